@@ -23,7 +23,7 @@ func (h *hexBytes) UnmarshalText(b []byte) (err error) {
 	return err
 }
 
-// modulusDigest is sha256 of the 256 big-endian bytes.
+// modulusDigest is sha256 of the RSA-2048 modulus, encoded as 256 big-endian bytes.
 const modulusDigest = "6ae9d033c1d76c4f535b5ad5c0073933a0b375b4120a75fbb66be814eab1a9ce"
 
 type vector struct {
@@ -131,8 +131,8 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// The delays surround every boundary: the digit size, the challenge size, the distance between marks and the maximum
-// number of marks.
+// The tested delays lie around every boundary in the proof: the size of an exponent digit, the size of the challenge,
+// the distance between stored powers of x (marks), and their maximum number.
 func TestEvaluationMatchesDirectExponentiation(t *testing.T) {
 	input := types.Keccak([]byte("oracle"))
 	x := hashToElement(input)
@@ -180,7 +180,7 @@ func element(z *big.Int) (out Element) {
 	return out
 }
 
-// Only the correct result for this input and delay may pass.
+// Only the correct VDF result for this input and delay may pass.
 func TestVerifyRejectsForgeries(t *testing.T) {
 	input, delay := types.Keccak([]byte("input")), Squarings(5000)
 	good := evaluate(t, input, delay)

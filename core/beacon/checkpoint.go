@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// checkpointVersion is the first byte of a saved evaluation. It must change if digit or maxMarks changes.
+// checkpointVersion is the first byte of a saved evaluation. It must change if the constant digit or maxMarks changes.
 const checkpointVersion = 1
 
 // MaxCheckpoint is the maximum size of a saved evaluation in bytes.

@@ -66,7 +66,7 @@ func (e Evaluation) Delay() Squarings { return e.delay }
 // Done returns the number of squarings performed so far.
 func (e Evaluation) Done() Squarings { return e.done }
 
-// Finished reports whether the output and the proof are complete.
+// Finished reports whether the VDF output and the proof are complete.
 func (e Evaluation) Finished() bool { return e.done == e.delay && e.rows == e.delay.rows() }
 
 // Advance performs up to budget squarings and returns the new state. Once all squarings are done, it instead computes
@@ -121,7 +121,7 @@ var bigOne = big.NewInt(1) // read only
 // at most maxMarks marks.
 func (s Squarings) stride() Squarings { return digit * max(1, ceil(s, digit*maxMarks)) }
 
-// rows returns the number of proof rows, which is the number of digits between two marks.
+// rows returns the number of proof rows, which is the number of exponent digits between two stored powers of x.
 func (s Squarings) rows() uint64 { return uint64(s.stride() / digit) }
 
 // marksAt returns the number of stored powers (marks) that an evaluation has after done squarings.

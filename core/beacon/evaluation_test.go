@@ -31,7 +31,7 @@ func reload(t *testing.T, e Evaluation) Evaluation {
 
 // The test saves and restores the evaluation after each number of squarings, and expects the same result every time.
 func TestEvaluationResumesAtEverySquaring(t *testing.T) {
-	input, delay := types.Keccak([]byte("resume")), Squarings(17*digit) // The last squaring coincides with a mark.
+	input, delay := types.Keccak([]byte("resume")), Squarings(17*digit) // A power is stored at the last squaring.
 	want := evaluate(t, input, delay)
 	for stop := Squarings(0); stop <= delay; stop++ {
 		e := start(t, input, delay).Advance(stop)
@@ -134,7 +134,8 @@ func TestResultFailsForZeroEvaluation(t *testing.T) {
 	}
 }
 
-// If one bit of the current power or of a mark is flipped, the evaluation must not return a result.
+// If one bit of the current power or of a power that is stored for the proof is flipped, the evaluation must not return
+// a result.
 func TestResultDetectsBitFlips(t *testing.T) {
 	e := start(t, types.Hash{5}, 2000).Advance(1001)
 	wrongPower, wrongMark := e, e

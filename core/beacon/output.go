@@ -9,7 +9,7 @@ import (
 // Output is the randomness beacon data that a block carries alongside the two hashes in its header. It includes the
 // input, so that it can be verified on its own.
 type Output struct {
-	Input  types.Hash // Input is the Header.BeaconInput of the block that follows the epoch root.
+	Input  types.Hash // Input is the VDF input, from Header.BeaconInput.
 	Result Result
 }
 

@@ -39,7 +39,7 @@ func (e Evaluation) prove(budget Squarings) Evaluation {
 type prover struct {
 	multiplier
 	delay, stride Squarings
-	l, step       *big.Int // The challenge, and 2^stride mod l, which advances a remainder by one mark.
+	l, step       *big.Int // The challenge prime, and 2^stride mod l, which steps from one stored power to the next.
 	shift         *big.Int // 2^digit
 	marks         []*big.Int
 }
@@ -59,8 +59,9 @@ func (p *prover) remainder(n Squarings) *big.Int {
 	return new(big.Int).Exp(big.NewInt(2), new(big.Int).SetUint64(uint64(n)), p.l)
 }
 
-// row multiplies acc by Π_i C_i^b_(i·rows+j). It iterates from the last mark whose digit can be nonzero down to the
-// first, with one multiplication modulo l per mark. For later marks, the exponent of 2 would be negative.
+// row computes row j of the proof. It multiplies acc by Π_i C_i^b_(i·rows+j), where C_i is the i-th stored power of x
+// (mark) and b_k is the k-th digit of the proof's exponent. It iterates from the last mark whose digit can be nonzero
+// down to the first, with one multiplication modulo l per mark. For later marks, the exponent of 2 would be negative.
 func (p *prover) row(acc *big.Int, j Squarings) {
 	low := digit * (j + 1)
 	if low > p.delay || len(p.marks) == 0 {

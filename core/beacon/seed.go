@@ -12,8 +12,8 @@ var (
 	tagSeed      = types.Keccak([]byte("espresso/beacon/seed/v1"))
 )
 
-// Input returns the value of Header.BeaconInput in the epoch root's child, which is the keccak256 hash of that block's
-// encoded justify QC.
+// Input returns the value of Header.BeaconInput in the block after the epoch root (the block that fixes a future stake
+// table). It is the keccak256 hash of that block's encoded justify QC.
 func Input(qc *types.QC) types.Hash { return types.Keccak(types.EncodeQC(qc)) }
 
 // OutputHash returns the value of Header.BeaconOutput, keccak256(tag ‖ output). The preimage is nine ABI words.

@@ -78,7 +78,8 @@ func prepare(p bn254.G2Affine) *PreparedKey {
 	return &PreparedKey{point: p, id: keyID(&p), identity: p.IsInfinity()}
 }
 
-// lines computes the line evaluations on first use. Keys that are only ever combined by mergeChecks never need them.
+// lines computes the key's precomputed pairing data (line evaluations) on first use. Keys that are only ever combined
+// by mergeChecks never need them.
 func (k *PreparedKey) lines() *lines {
 	k.once.Do(func() {
 		l := bn254.PrecomputeLines(k.point)

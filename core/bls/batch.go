@@ -42,6 +42,7 @@ func VerifyAll(claims ...Claim) error {
 }
 
 // combine returns the pairing inputs: Σ rᵢσᵢ paired with g2, and each key paired with −Σ rᵢH(mᵢ) over its signatures.
+// σᵢ is a signature, mᵢ its digest and rᵢ its pseudorandom weight.
 func combine(claims []Claim) (points []bn254.G1Affine, keys []*lines, err error) {
 	seed := transcript(claims)
 	sums, keys := [][]term{nil}, []*lines{&g2GenLines}

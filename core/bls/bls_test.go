@@ -67,7 +67,7 @@ func TestParseRejectsInvalidPoints(t *testing.T) {
 	k := newKey(t, 1)
 	good := k.Sign(digest(1))
 	overflow := good
-	// x+p encodes the same point, but is not canonical.
+	// Adding the field modulus p to x encodes the same point, but is not canonical.
 	new(big.Int).Add(new(big.Int).SetBytes(good[:32]), fp.Modulus()).FillBytes(overflow[:32])
 	off := good
 	off[63] ^= 1
@@ -114,7 +114,7 @@ func outsideSubgroup() (out [128]byte) {
 	b.Square(&g2.X).Mul(&b, &g2.X)
 	var y2 bn254.E2
 	y2.Square(&g2.Y)
-	b.Sub(&y2, &b) // the twist's constant
+	b.Sub(&y2, &b) // b in the G2 curve's equation y² = x³ + b
 	for i := uint64(1); ; i++ {
 		p.X.A0.SetUint64(i)
 		y2.Square(&p.X).Mul(&y2, &p.X).Add(&y2, &b)
@@ -218,7 +218,7 @@ func TestVerifyAllRejectsInvalidSignaturesOfOneKey(t *testing.T) {
 	}
 }
 
-// shift adds or subtracts the generator.
+// shift corrupts a signature by adding or subtracting the G1 generator.
 func shift(t *testing.T, s types.Signature, minus bool) types.Signature {
 	t.Helper()
 	var p bn254.G1Affine

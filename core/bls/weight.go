@@ -15,8 +15,9 @@ var eigenvalue, _ = new(big.Int).SetString("440792097029624384239336721500615608
 // cubeRoot is a cube root of one in the base field. It can be read off directly because the generator's x is 1.
 var cubeRoot = new(bn254.G1Affine).ScalarMultiplicationBase(eigenvalue).X
 
-// weight is the scalar a + b·eigenvalue. It takes 2^128 distinct values, because no nontrivial combination with such
-// small coefficients is zero. Multiplying by it needs half as many doublings as multiplying by a 128-bit scalar.
+// weight is a signature's coefficient in a batch verification, the scalar a + b·eigenvalue. It takes 2^128 distinct
+// values, because no nontrivial combination with such small coefficients is zero. Multiplying by it needs half as many
+// doublings as multiplying by a 128-bit scalar.
 type weight struct{ a, b uint64 }
 
 func drawWeight(seed types.Hash, i int) weight {
@@ -24,7 +25,7 @@ func drawWeight(seed types.Hash, i int) weight {
 	return weight{binary.BigEndian.Uint64(h[:8]), binary.BigEndian.Uint64(h[8:])}
 }
 
-// term is a point with its weight.
+// term is a curve point with the scalar by which weightedSum multiplies it.
 type term struct {
 	weight
 	times [3]bn254.G1Affine // The point times 1, eigenvalue, and 1+eigenvalue = −eigenvalue².

@@ -12,7 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Weights rely on the endomorphism, which requires the eigenvalue to be a cube root of one.
+// The scalars of batch verification rely on the curve's endomorphism, which requires the eigenvalue to be a cube root
+// of one.
 func TestWeightsSplitIntoShortHalves(t *testing.T) {
 	cube := new(big.Int).Exp(eigenvalue, big.NewInt(3), fr.Modulus())
 	if cube.Cmp(big.NewInt(1)) != 0 {

@@ -164,7 +164,7 @@ func outside() (p bn254.G2Affine) {
 	_, _, _, g2 := bn254.Generators()
 	var b, y2 bn254.E2
 	b.Square(&g2.X).Mul(&b, &g2.X)
-	b.Sub(y2.Square(&g2.Y), &b) // the twist's constant
+	b.Sub(y2.Square(&g2.Y), &b) // b in the G2 curve's equation y² = x³ + b
 	for y2.Legendre() != 1 || p.X.IsZero() {
 		p.X.A0.SetUint64(p.X.A0.Uint64() + 1)
 		y2.Square(&p.X).Mul(&y2, &p.X).Add(&y2, &b)
@@ -173,8 +173,8 @@ func outside() (p bn254.G2Affine) {
 	return p
 }
 
-// The test corrupts each part of a valid dealing, and also builds the dealings that a dishonest dealer or aggregator
-// could send.
+// The test corrupts each part of a valid dealing (a sharing of the coin's secret), and also builds the dealings that a
+// dishonest dealer or aggregator could send.
 func TestVerifyRejectsInvalidDealings(t *testing.T) {
 	c := newDealtTable(t, 30, 25, 9, 20, 5, 11)
 	d := sum(t, c.deal(t, 0, 1), c.deal(t, 2, 1))
@@ -191,7 +191,7 @@ func TestVerifyRejectsInvalidDealings(t *testing.T) {
 		},
 		"a secret taken out again": func() ([]byte, error) {
 			one := c.deal(t, 0, 1).Encode()
-			// Two dealers are listed for one dealer's polynomial.
+			// The dealing lists two dealers, but contains the polynomial of only one.
 			return append(bytes.Clone(raw[:5+2*228]), one[5+228:]...), nil
 		},
 		"a public point of another polynomial": func() ([]byte, error) {
@@ -230,7 +230,8 @@ func TestVerifyRejectsInvalidDealings(t *testing.T) {
 	}
 }
 
-// Dealings are decoded and summed without a subgroup check, so Verify must do it before any other check of the shares.
+// Dealings (sharings of the coin's secret) are decoded and summed without a subgroup check, so Verify must do it before
+// any other check of the shares.
 func TestVerifyRejectsShareOutsideSubgroup(t *testing.T) {
 	c := newDealtTable(t, equal(4)...)
 	raw, p := c.deal(t, 0, 1).Encode(), outside()
@@ -244,7 +245,8 @@ func TestVerifyRejectsShareOutsideSubgroup(t *testing.T) {
 	}
 }
 
-// Dealings come from peers, so a duplicate dealer must be rejected before the dealers' stake is counted.
+// Dealings (sharings of the coin's secret) come from peers, so a duplicate dealer must be rejected before the dealers'
+// stake is counted.
 func TestDecodeRejectsDuplicateDealers(t *testing.T) {
 	c := newDealtTable(t, equal(4)...)
 	raw := c.deal(t, 1, 1).Encode()

@@ -32,8 +32,8 @@ type dealer struct {
 	sig      types.Signature // Signature on the result of Table.statement.
 }
 
-// Deal creates the dealing of one operator. random must be a cryptographically secure source, and sign must sign with
-// that operator's key.
+// Deal creates one operator's dealing, an encrypted sharing of a new random secret. random must be a cryptographically
+// secure source, and sign must sign with that operator's key.
 func (t *Table) Deal(random io.Reader, index types.OperatorIndex,
 	sign func(types.Statement) (types.Signature, error)) (*Dealing, error) {
 	drawn := make([]fr.Element, t.split.Need+1) // The last element is the nonce of the proof.
@@ -88,7 +88,8 @@ func (d *Dealing) Dealers() (b types.Bitmap) {
 	return b
 }
 
-// Sum aggregates dealings. They must belong to the same table and have no dealer in common.
+// Sum combines dealings into one that shares the sum of their secrets. They must belong to the same table and have no
+// dealer in common.
 func Sum(parts ...*Dealing) (*Dealing, error) {
 	if len(parts) == 0 {
 		return nil, fmt.Errorf("%w: no dealings to aggregate", ErrDealing)

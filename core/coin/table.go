@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrDealing is wrapped by every error for an invalid dealing, and ErrToss by every error for invalid tosses.
+// ErrDealing is wrapped by every error for an invalid sharing of the coin's secret, and ErrToss by every error for
+// invalid shares of a coin value.
 var (
 	ErrDealing = errors.New("invalid dealing")
 	ErrToss    = errors.New("invalid coin toss")
@@ -45,7 +46,8 @@ func NewTable(separator types.Hash, epoch types.Epoch, keys []*bls.PublicKey, we
 // Epoch returns the epoch in which the coin is used.
 func (t *Table) Epoch() types.Epoch { return t.epoch }
 
-// Enough reports whether dealers have more than a third of the stake, so that one of them is honest.
+// Enough reports whether the dealers, who contributed to the coin's secret, have more than a third of the stake, so
+// that one of them is honest.
 func (t *Table) Enough(dealers types.Bitmap) bool {
 	var w types.Weight
 	for i := range dealers.All() {

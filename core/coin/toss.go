@@ -19,13 +19,15 @@ type Coin struct {
 	shares []bn254.G2Affine
 }
 
-// Coin returns the coin for d. The caller must have checked d with Verify, and its dealers with Enough.
+// Coin returns the common coin whose secret d shares. The caller must have checked d with Verify, and its dealers with
+// Enough.
 func (t *Table) Coin(d *Dealing) *Coin { return &Coin{t, d.shares} }
 
-// Enough reports whether the signers' tosses suffice to compute the coin.
+// Enough reports whether the signers' tosses (shares of the coin value) suffice to compute the coin.
 func (c *Coin) Enough(signers types.Bitmap) bool { return c.table.split.Enough(signers) }
 
-// Check verifies each signer's toss for the digest. The tosses must be in signer order. Errors wrap ErrToss.
+// Check verifies each signer's toss (share of the coin value) for the digest. The tosses must be in signer order.
+// Errors wrap ErrToss.
 func (c *Coin) Check(digest types.Hash, signers types.Bitmap, tosses []types.Signature) error {
 	points, err := c.parse(signers, tosses)
 	if err != nil {
@@ -66,8 +68,8 @@ func (c *Coin) parse(signers types.Bitmap, tosses []types.Signature) ([]bn254.G1
 	return points, nil
 }
 
-// Value computes the coin from tosses that passed Check. Every sufficient set of signers gives the same value. It
-// returns ErrToss if the tosses are malformed or too few.
+// Value computes the coin from the operators' shares (tosses) that passed Check. Every sufficient set of signers gives
+// the same value. It returns ErrToss if the tosses are malformed or too few.
 func (c *Coin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error) {
 	points, err := c.parse(signers, tosses)
 	if err != nil {

@@ -14,7 +14,7 @@ const (
 	dealerBytes = 4 + 64 + 64 + 32 + 64
 )
 
-// MaxBytes is the maximum size of an encoded dealing. It relies on NewSplit using at most 3n shares.
+// MaxBytes is the maximum size of an encoded Dealing. It relies on NewSplit using at most 3n shares for n operators.
 const MaxBytes = 5 + types.MaxOperators*dealerBytes + 64 + 3*types.MaxOperators*192
 
 // Encode returns the canonical encoding, which takes about 230 bytes per dealer and 192 bytes per share.

@@ -7,8 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Capacity of each generation of the prepared key caches. Each key takes 17 KiB. Single keys have their own cache,
-// because proposals and timeouts cycle through all operators and would evict the few signer sets that certificates use.
+// The capacities of the caches of keys that are prepared for pairings, for each of a cache's two generations. Each key
+// takes 17 KiB. Single keys have their own cache, because proposals and timeouts cycle through all operators and would
+// evict the few signer sets that certificates use.
 const (
 	maxSets    = 64
 	maxSingles = 256

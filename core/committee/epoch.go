@@ -10,19 +10,19 @@ import (
 type Terms struct {
 	ReadAt   types.L1Ref    // Finalized L1 block at which the table was read.
 	Expires  uint64         // Last L1 block at which the table is valid: ReadAt plus half the slashable window.
-	CoinSeed types.Hash     // Determines the elected lanes of fallback eras if Coin is nil.
-	Coin     Coin           // The coin that the epoch's operators dealt, or nil.
+	CoinSeed types.Hash     // Selects the winning proposer of each leaderless (fallback) era if Coin is nil.
+	Coin     Coin           // The common coin that the epoch's operators generated jointly, or nil.
 	Protocol types.Protocol // Zero means types.ProtocolBase.
 }
 
-// Coin is a dealt common coin (see package coin). It has one value per era, which is unpredictable until enough
-// operators have revealed their tosses.
+// Coin is a common coin whose secret the operators have shared (see package coin). It has one value per era, which is
+// unpredictable until enough operators have revealed their shares of it (tosses).
 type Coin interface {
-	// Enough reports whether the signers' tosses suffice to compute the coin.
+	// Enough reports whether the signers' shares (tosses) suffice to compute the coin.
 	Enough(signers types.Bitmap) bool
-	// Check verifies each signer's toss for the digest. The tosses must be in signer order.
+	// Check verifies each signer's share of the coin (toss) for the digest. The tosses must be in signer order.
 	Check(digest types.Hash, signers types.Bitmap, tosses []types.Signature) error
-	// Value computes the coin from verified tosses. Every sufficient set of signers gives the same value.
+	// Value computes the coin from verified shares (tosses). Every sufficient set of signers gives the same value.
 	Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error)
 }
 
@@ -53,16 +53,17 @@ func (c *Committee) Expires() uint64 { return c.terms.Expires }
 // Protocol returns the epoch's protocol version.
 func (c *Committee) Protocol() types.Protocol { return max(c.terms.Protocol, types.ProtocolBase) }
 
-// Dealt returns the epoch's dealt coin. If it is nil, lanes are elected by Drawn.
+// Dealt returns the common coin that the epoch's operators generated jointly. If it is nil, Drawn selects the winner of
+// each fallback era instead.
 func (c *Committee) Dealt() Coin { return c.terms.Coin }
 
-// Found returns the lane that the value of a dealt coin elects. The lane is sampled by stake, so it is honest with a
-// probability above two thirds.
+// Found returns the lane (one operator's chain in a fallback era) that a value of the common coin elects. The lane is
+// sampled by stake, so it is honest with a probability above two thirds.
 func (c *Committee) Found(value types.Hash) types.Lane { return types.LaneOf(c.Sample(value)) }
 
-// Drawn returns the lane that a fallback era elects if there is no dealt coin. It is sampled by stake from
-// keccak256(coin seed ‖ epoch ‖ era) (Rule R10). The result is known in advance, so such an epoch does not guarantee
-// liveness on an asynchronous network (see docs/adr/0010-coin.md).
+// Drawn returns the lane (one operator's chain) that wins a fallback era if the operators have not generated a common
+// coin. It is sampled by stake from keccak256(coin seed ‖ epoch ‖ era) (Rule R10). The result is known in advance, so
+// such an epoch does not guarantee liveness on an asynchronous network (see docs/adr/0010-coin.md).
 func (c *Committee) Drawn(era types.Era) types.Lane {
 	var b [16]byte
 	binary.BigEndian.PutUint64(b[:], uint64(c.epoch))

@@ -46,8 +46,8 @@ func TestTermsAreRetainedAcrossEpochs(t *testing.T) {
 	}
 }
 
-// Over 30,000 fallback eras, each operator's lane must be elected in proportion to its stake. The elected lane must
-// depend on the coin seed, the epoch and the era.
+// Over 30,000 fallback eras, in which all operators propose, each operator's chain (lane) must be elected in proportion
+// to its stake. The elected lane must depend on the coin seed, the epoch and the era.
 func TestElectedLanesFollowStake(t *testing.T) {
 	c, _ := table(t, 1, 2, 3)
 	d := c.WithTerms(committee.Terms{CoinSeed: types.Hash{3}})

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Leader returns the leader of a slot, ignoring suspensions (see Leaders). In a steady era, it is sampled by stake from
-// keccak256(seed ‖ epoch ‖ era ‖ view). In a fallback era, each operator leads its own lane.
+// Leader returns the leader of a slot, ignoring suspensions (see Leaders). In a steady (normal) era, it is sampled by
+// stake from keccak256(seed ‖ epoch ‖ era ‖ view). In a fallback era, each operator leads its own chain (lane).
 func (c *Committee) Leader(s types.Slot) types.OperatorIndex {
 	if s.Lane != 0 {
 		return types.OperatorIndex(s.Lane - 1)
@@ -18,8 +18,8 @@ func (c *Committee) Leader(s types.Slot) types.OperatorIndex {
 	return c.Sample(types.Keccak(c.seed[:], b[:]))
 }
 
-// Redraw returns the replacement leader of a steady slot if all earlier draws selected suspended operators. It samples
-// like Leader, but also hashes the draw number. Leader is draw 0.
+// Redraw returns the replacement leader of a view if all earlier draws selected suspended operators. It samples like
+// Leader, but also hashes the draw number. Leader is draw 0.
 func (c *Committee) Redraw(s types.Slot, draw uint64) types.OperatorIndex {
 	b := slotBytes(s)
 	return c.Sample(types.Keccak(c.seed[:], b[:], binary.BigEndian.AppendUint64(nil, draw)))

@@ -41,7 +41,7 @@ const (
 	// maxDraws limits how often a slot's leader is sampled. If every draw selects a suspended operator, the first one
 	// leads.
 	maxDraws   = 64
-	maxSkipped = 64 // Maximum number of skipped views before a block that cause suspensions.
+	maxSkipped = 64 // Of the views that a block skips, at most this many get their leaders suspended.
 
 	// MaxSuspensions is the maximum number of suspensions that are tracked. The oldest are dropped first.
 	MaxSuspensions = 1000
@@ -90,7 +90,7 @@ func (l Leaders) Suspends(op types.Address) bool {
 	return slices.ContainsFunc(l.Suspended, func(s Suspension) bool { return s.Operator == op && !s.Over })
 }
 
-// MayReturn reports whether a header may reinstate op on the basis of its vote at the given rank.
+// MayReturn reports whether a header may end op's suspension as a leader, given that op voted in the given view.
 func (l Leaders) MayReturn(op types.Address, voted types.Rank) bool {
 	return slices.ContainsFunc(l.Suspended, func(s Suspension) bool {
 		return s.Operator == op && !s.Over && l.ClockMs >= s.endMs() && s.Failed.Less(voted)

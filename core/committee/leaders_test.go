@@ -69,8 +69,8 @@ func TestLeadersSuspendLeaderOfSkippedView(t *testing.T) {
 	}
 }
 
-// Reinstatement requires that the term has ended and that the vote is later than the skipped view. Each further
-// suspension lasts four times as long.
+// A suspended leader only returns after its term has ended, and with a vote from after the view that it missed. Each
+// further suspension lasts four times as long.
 func TestLeadersReinstateOperatorAfterVote(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1)
 	c.next(0)
@@ -144,7 +144,7 @@ func TestLeadersKeepQuorumEligible(t *testing.T) {
 	}
 }
 
-// Epochs under protocol 1 must keep their original leaders.
+// Epochs under protocol 1 must keep the leaders that were first drawn, because that version suspends nobody.
 func TestLeadersAreNotSuspendedInBaseProtocol(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1)
 	c.table = c.table.WithTerms(committee.Terms{})

@@ -20,7 +20,7 @@ func (o *Observed) Saw(c *Committee, w *types.Words) {
 	delete(o.suspended, c.Operator(leader))
 }
 
-// Pass records that op is suspended.
+// Pass records that op is suspended as a leader.
 func (o *Observed) Pass(op types.Address) {
 	if o.suspended == nil {
 		o.suspended = map[types.Address]bool{}

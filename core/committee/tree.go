@@ -55,7 +55,7 @@ func (t *Tree) Up(i types.OperatorIndex) types.OperatorIndex {
 	return t.inner[int(i)%len(t.inner)]
 }
 
-// Gathers reports whether an operator is an inner node.
+// Gathers reports whether an operator is an inner node of the tree, which aggregates the votes of others.
 func (t *Tree) Gathers(i types.OperatorIndex) bool { return t.set.Has(i) }
 
 // Below returns the inner node i and all operators whose votes it aggregates. It returns nil if i is not an inner node.

@@ -9,17 +9,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Plan holds the parameters of an epoch, as far as certified headers have fixed them. They come from the epoch root two
-// epochs earlier, the root's child, and the headers that carry the VDF output and the coin.
+// Plan holds the parameters of an epoch, as far as certified headers have fixed them. They come from the block that
+// fixed its stake table two epochs earlier (the epoch root), that block's child, and the headers that carry the VDF
+// output and the coin.
 type Plan struct {
 	Epoch    types.Epoch
 	Table    types.Hash  // commitment to the stake table
 	L1       types.L1Ref // L1 block at which the stake table was read
-	CoinSeed types.Hash  // seed that elects a fallback lane if the epoch has no dealt coin
-	// Coin is the hash of the dealing of the epoch's common coin. It is zero if no header of the previous epoch names
-	// one.
+	CoinSeed types.Hash  // selects the winner of a fallback era if the epoch has no common coin
+	// Coin is the hash of the secret sharing (dealing) behind the epoch's common coin. It is zero if no header of the
+	// previous epoch names one.
 	Coin types.Hash
-	// BeaconInput is the input of the VDF. It is zero until the root's child exists, and always in epochs 0 and 1.
+	// BeaconInput is the input of the VDF. It is zero until the block after the epoch root, which fixes the stake
+	// table, exists, and always in epochs 0 and 1.
 	BeaconInput  types.Hash
 	BeaconOutput types.Hash // BeaconOutput is the output of the VDF. It is zero until a header carries it.
 	Protocol     types.Protocol
@@ -32,7 +34,7 @@ type Agenda struct {
 	Seed    types.Hash         // seed for leader election in the current epoch
 	Now     Plan               // the block's epoch
 	Next    Plan               // the following epoch
-	After   Plan               // the epoch after Next, whose stake table is unknown until the epoch root
+	After   Plan               // the epoch after Next, whose stake table is unknown until late in the current epoch
 }
 
 // GenesisAgenda returns the schedule at block 0. The genesis table and seed apply to epochs 0 and 1.
@@ -99,7 +101,7 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 }
 
 // wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no such coin,
-// and elect their fallback lanes from the genesis seed instead.
+// and select the winners of their fallback eras from the genesis seed instead.
 func (a *Agenda) wantsCoin() bool { return a.Next.Epoch > 1 && a.Next.Coin.IsZero() }
 
 // beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with

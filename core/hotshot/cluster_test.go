@@ -72,7 +72,7 @@ type cluster struct {
 	deliveries []delivery
 	log        strings.Builder
 	blockNames map[types.Hash]string                                             // short names for transcripts
-	newMachine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) // hotshot.New unless a rule is broken
+	newMachine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) // hotshot.New, except for mutants
 	silent     bool                                                              // disables the transcript
 	// watched is the only node that appears in the transcript, or -1 for all nodes.
 	watched int
@@ -93,8 +93,8 @@ type replica struct {
 	beaconRequests  []hotshot.EvaluateBeacon
 	opensByHand     bool                 // If opensByHand is set, the test responds to OpenEpoch itself.
 	readsByHand     bool                 // If readsByHand is set, the test responds to ReadTable itself.
-	noBeacons       bool                 // ignores EvaluateBeacon
-	handOvers       []*types.HandOverMsg // stored handovers
+	noBeacons       bool                 // If noBeacons is set, EvaluateBeacon effects get no response.
+	handOvers       []*types.HandOverMsg // stored proofs that an epoch has ended
 	record          *hotshot.Record
 	stored          map[types.Hash]*types.Block
 	tip             *hotshot.Decided
@@ -170,7 +170,7 @@ func newClusterWith(t testing.TB, n int, epochBlocks uint64,
 	params := types.DefaultParams()
 	params.EpochBlocks, params.BeaconSteps = epochBlocks, 8
 	h.cfg = hotshot.Config{Genesis: h.genesis, Crypto: trustingCrypto{}, Params: params, TauMs: 1000, L1DelayMs: 30_000,
-		Protocol: h.protocol, ExchangeUpTo: -1} // Votes are never broadcast here. core/sim tests that route.
+		Protocol: h.protocol, ExchangeUpTo: -1} // No vote broadcasts, which core/sim tests.
 	h.verifier = h.newVerifier(allTables{h})
 	for i := range n {
 		h.nodes = append(h.nodes, h.open(types.OperatorIndex(i),
@@ -390,7 +390,8 @@ func (cl *cluster) persist(r *replica, e hotshot.Persist) {
 	}
 }
 
-// broadcast queues a message for the members of its epoch. A handover also goes to the members of the next epoch.
+// broadcast queues a message for the members of its epoch. A handover, which proves that the epoch has ended, also goes
+// to the members of the next epoch.
 func (cl *cluster) broadcast(from types.OperatorIndex, message types.Message) {
 	to := cl.replicasIn(message.Epoch())
 	if m, ok := message.(*types.HandOverMsg); ok {

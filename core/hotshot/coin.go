@@ -15,13 +15,14 @@ import (
 type eraCoin interface {
 	// combine builds an era's coin from verified shares of distinct signers. It returns nil if there are too few.
 	combine(com verify.Committee, crypto verify.Crypto, shares []types.Signed[types.Coin]) (*types.CoinCert, error)
-	// electedLane returns the lane that the coin elects.
+	// electedLane returns the lane (one operator's chain in the fallback era) that the coin selects as the winner.
 	electedLane(com verify.Committee, k *types.CoinCert) types.Lane
 }
 
-// protocolCoin is the real eraCoin. If the epoch's operators have dealt a coin, its value is unpredictable until enough
-// of them release their shares. Otherwise the lane is derived from the epoch's seed. That is also unique, but
-// predictable, so it does not guarantee liveness against an adversary that controls message delivery.
+// protocolCoin is the real eraCoin. If the epoch's operators have jointly generated (dealt) a coin, its value is
+// unpredictable until enough of them release their shares. Otherwise the winning operator's chain (lane) is derived
+// from the epoch's seed. That is also unique, but predictable, so it does not guarantee liveness against an adversary
+// that controls message delivery.
 type protocolCoin struct{}
 
 func (protocolCoin) combine(com verify.Committee, crypto verify.Crypto,
@@ -46,7 +47,8 @@ func (protocolCoin) combine(com verify.Committee, crypto verify.Crypto,
 		Sigs: []types.Signature{sum}}, nil
 }
 
-// combineTosses builds the dealt coin from as few shares as possible, to keep the certificate small.
+// combineTosses builds the certificate of a jointly generated common coin from as few shares as possible, to keep the
+// certificate small.
 func combineTosses(com verify.Committee, dealt committee.Coin,
 	shares []types.Signed[types.Coin]) (*types.CoinCert, error) {
 	body := shares[0].Body
@@ -78,7 +80,7 @@ func coinStatement(com verify.Committee, epoch types.Epoch, era types.Era) types
 	return types.Coin{Epoch: epoch, Era: era}
 }
 
-// coinOf returns the coin of an era in the current epoch, or nil if this node does not have it.
+// coinOf returns the common coin that ended a fallback era in the current epoch, or nil if this node does not have it.
 func (m *Machine) coinOf(era types.Era) *types.CoinCert {
 	for i := range m.rec.Coins {
 		if m.rec.Coins[i].Era == era {
@@ -88,7 +90,8 @@ func (m *Machine) coinOf(era types.Era) *types.CoinCert {
 	return nil
 }
 
-// maxTosses limits the coin shares in the safety record to 4 MiB, because the record is written for every vote.
+// maxTosses limits the coin shares in the safety record (the consensus state on disk) to 4 MiB, because the record is
+// written for every vote.
 const maxTosses = 1 << 16
 
 // addCoin adds a coin to the record. A dealt coin's certificate grows with the committee, so the oldest coins are
@@ -110,7 +113,8 @@ func (r *Record) addCoin(k *types.CoinCert) {
 	})
 }
 
-// coinFor returns the coin that must accompany a lane's certificate outside its era, or nil for other certificates.
+// coinFor returns the common coin that proves that q's lane (one operator's chain) won its fallback era. It must
+// accompany q outside that era. The result is nil for certificates that are not from a lane.
 func (m *Machine) coinFor(q *types.QC) *types.CoinCert {
 	if q.Slot.Lane == 0 {
 		return nil
@@ -118,14 +122,16 @@ func (m *Machine) coinFor(q *types.QC) *types.CoinCert {
 	return m.coinOf(q.Slot.Era)
 }
 
-// isEndorsed reports whether a certificate is from a steady era, or from the lane that its era's coin elected. Only an
-// endorsed certificate can be a high QC, justify a block in a later era, commit a block or prove a handover. The lanes
-// of a fallback era conflict with each other by design, so counting a lane that was not elected would fork the chain.
+// isEndorsed reports whether a certificate is from a steady (leader-based) era, or from the lane (one operator's chain)
+// that the common coin elected in a fallback era. Only an endorsed certificate can be a high QC, justify a block in a
+// later era, commit a block or prove a handover. The lanes of a fallback era conflict with each other by design, so
+// counting a lane that was not elected would fork the chain.
 func isEndorsed(m *Machine, q *types.QC) bool {
 	return q.Slot.Lane == 0 || m.isElected(q.Slot)
 }
 
-// isElected reports whether this node has the coin of the slot's era, and that coin elects the slot's lane.
+// isElected reports whether this node has the common coin of the slot's fallback era, and that coin selects the slot's
+// lane (one operator's chain) as the winner.
 func (m *Machine) isElected(s types.Slot) bool {
 	k := m.coinOf(s.Era)
 	return k != nil && m.rules.coin.electedLane(m.committee, k) == s.Lane
@@ -187,9 +193,9 @@ func (m *Machine) onCoin(from Peer, k *types.CoinCert, best *types.QC) error {
 	return nil
 }
 
-// exitFallback ends a fallback era and starts the next steady era at view 0 (Rule R11). Every node times out view 0
-// immediately. The first leader must then justify its block with a TC, which shows the highest certificate of a quorum
-// and so preserves any block that the elected lane committed.
+// exitFallback ends a fallback era and starts the next steady (leader-based) era at view 0 (Rule R11). Every node times
+// out view 0 immediately. The first leader must then justify its block with a TC, which shows the highest certificate
+// of a quorum and so preserves any block that the elected lane committed.
 func (m *Machine) exitFallback(k *types.CoinCert, best *types.QC) error {
 	lane := m.rules.coin.electedLane(m.committee, k)
 	if q := m.lanes.best[lane]; k.Era == m.rec.Era && q != nil && (best == nil || best.Rank().Less(q.Rank())) {
@@ -211,8 +217,8 @@ func (m *Machine) exitFallback(k *types.CoinCert, best *types.QC) error {
 }
 
 // mergeLaneQC raises the high QC to the certificate that this node recorded when it voted for the second block of the
-// elected fallback lane (Rules R4 and R11). From now on, that vote locks the node in the same way as a vote in a steady
-// era.
+// operator's chain (lane) that won the fallback era (Rules R4 and R11). From now on, that vote locks the node in the
+// same way as a vote in a steady era.
 func mergeLaneQC(r *Record, era types.Era, lane types.Lane) {
 	for i := range r.LaneQCs {
 		q := &r.LaneQCs[i]

@@ -11,7 +11,8 @@ import "github.com/espresso-avs/espresso/core/types"
 // harm the chain.
 
 const (
-	// complaintTaus is how long another operator's complaint stays valid, as a multiple of the view timeout.
+	// complaintTaus is how long another operator's timeout counts as a complaint about the leaders, as a multiple of
+	// the view timeout.
 	complaintTaus = 4
 	votedViews    = 256 // number of views for which this node remembers that it voted
 )
@@ -21,7 +22,7 @@ const (
 type complaints struct {
 	byOperator map[types.OperatorIndex]complaint
 	ownVotes   [votedViews]types.View
-	sentMs     uint64 // when this node last complained
+	sentMs     uint64 // when this node last sent a timeout to signal censorship
 }
 
 type complaint struct {
@@ -33,7 +34,8 @@ func (c *complaints) votedIn(v types.View) bool { return v > 0 && c.ownVotes[v%v
 
 func (c *complaints) addVote(v types.View) { c.ownVotes[v%votedViews] = v }
 
-// addComplaint records a verified view timeout of the current era. Era timeouts are stored in Machine.eraTimeouts.
+// addComplaint records a verified view timeout of the current era. Timeouts of the whole era, which request the
+// leaderless fallback, are stored in Machine.eraTimeouts.
 func (m *Machine) addComplaint(t *types.TimeoutMsg) {
 	if t.Body.View == types.ViewEra {
 		return

@@ -7,7 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// One operator sees a censored transaction, or hears from no peer for a long time. It must not time out the era alone.
+// One operator sees a censored transaction, or hears from no peer for a long time. It must not be the only one to give
+// up on the leaders by signing an era timeout.
 func TestComplaintOfOneOperatorLosesNoView(t *testing.T) {
 	for name, trouble := range map[string]func(h *cluster){
 		"a transaction that nobody else sees": func(h *cluster) {

@@ -12,7 +12,7 @@ import (
 type Config struct {
 	// Operator is this node's address. The node only observes an epoch whose stake table does not contain it.
 	Operator   types.Address
-	Genesis    *types.Block // block 0, which acts as the handover into epoch 0 (Rule R12)
+	Genesis    *types.Block // block 0, from which epoch 0 starts (Rule R12)
 	Params     types.Params
 	Protocol   types.Protocol // protocol of epochs 0 and 1, where zero means types.ProtocolBase
 	Committees verify.Committees
@@ -48,13 +48,14 @@ func (c *Config) Validate() error {
 
 // DiskState is the state that a node loads at startup. For a new key, set only Record, to the result of NewRecord.
 type DiskState struct {
-	// Record is nil if the safety record is lost or corrupt. The machine then signs nothing until it has recovered
-	// (docs/protocol.md, section 7).
+	// Record is nil if the safety record, which shows what the key has signed, is lost or corrupt. The machine then
+	// signs nothing until it has recovered (docs/protocol.md, section 7).
 	Record *Record
 	Tip    *Decided // last decided block, or nil for the genesis block
 	// Blocks are the stored blocks above Tip, in any order. The machine fetches any that are missing.
 	Blocks []*types.Block
 
-	// HandOver is the stored handover into the epoch of Tip. It is only needed if Record is nil and the epoch is not 0.
+	// HandOver is the stored proof that the epoch before that of Tip has ended. It is only needed if Record is nil and
+	// the epoch is not 0.
 	HandOver *types.HandOverMsg
 }

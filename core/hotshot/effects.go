@@ -16,12 +16,12 @@ type Store struct {
 	Hash  types.Hash
 }
 
-// Persist asks the caller to write and sync the safety record before it performs any later effect (docs/protocol.md,
-// section 7).
+// Persist asks the caller to write and sync the safety record, which prevents conflicting signatures, before it
+// performs any later effect (docs/protocol.md, section 7).
 type Persist struct{ Record *Record }
 
-// Sign requests this node's signature, which the caller returns as a Signed event. The preceding Persist covers the
-// statement. After a restart, the machine may request a signature for the same statement again.
+// Sign requests this node's signature, which the caller returns as a Signed event. The preceding Persist has recorded
+// the statement on disk. After a restart, the machine may request a signature for the same statement again.
 type Sign struct{ Statement types.Statement }
 
 // Send asks the caller to send a message to the given operators of the message's epoch. To never contains this node.
@@ -31,7 +31,8 @@ type Send struct {
 }
 
 // Broadcast asks the caller to send a message to all other operators of the message's epoch. A HandOverMsg also goes to
-// the operators of the new epoch (Rule R12). With a ProposalMsg, the caller sends each operator its shares.
+// the operators of the new epoch (Rule R12). With a ProposalMsg, the caller sends each operator its erasure-coded
+// shares of the payload.
 type Broadcast struct{ Message types.Message }
 
 // SetTimer requests a TimerFired event after AfterMs milliseconds. It replaces any earlier timer of the same kind.
@@ -77,8 +78,8 @@ type BuildPayload struct {
 // It has no response.
 type PreparePayload struct{ Request BuildPayload }
 
-// ObtainShares asks the caller to fetch, verify and sync this node's shares of a proposed block. The response is a
-// SharesAvailable event.
+// ObtainShares asks the caller to fetch, verify and sync this node's erasure-coded shares of a proposed block's
+// payload. The response is a SharesAvailable event.
 type ObtainShares struct {
 	Block *types.Block
 	Hash  types.Hash
@@ -119,7 +120,7 @@ type FetchBlock struct {
 // Decide reports blocks that have become final, in ascending order (Rule R6). Child and Cert prove the last one to
 // clients and contracts (see types.Checkpoint).
 type Decide struct {
-	Blocks []Decided // never includes closing blocks
+	Blocks []Decided // never includes the empty blocks that only serve to finalize an epoch
 	// Child is the child of the last block, from the next view. It is nil if no single certificate proves the last
 	// block. A later Decide then proves a descendant.
 	Child *types.Block
@@ -130,7 +131,7 @@ type Decide struct {
 type Decided struct {
 	Block  *types.Block
 	Hash   types.Hash
-	Tree   types.Tree // frontier of the block tree, including this block
+	Tree   types.Tree // Merkle frontier over all block hashes, including this block's
 	Agenda Agenda     // epoch schedule after this block (see EncodeAgenda)
 }
 
@@ -153,7 +154,7 @@ type Offence uint8
 const (
 	E1 Offence = 1 // two votes for one slot
 	E2 Offence = 2 // two proposals for one slot
-	E3 Offence = 3 // a timeout that reports an older certificate than the signer has voted on top of
+	E3 Offence = 3 // a timeout that reports an older QC than the signer has seen in a block that it voted for
 )
 
 // Reject reports that a peer's message was ignored, because it is invalid or arrived too early or too late.
@@ -163,8 +164,8 @@ type Reject struct {
 }
 
 // ReadTable requests an epoch's stake table as of a finalized L1 block. A node needs it to propose or vote for an epoch
-// root. The caller applies committee.Successor, stores the table and responds with TableRead. The machine may repeat
-// the request.
+// root, the block that fixes that table. The caller applies committee.Successor, stores the table and responds with
+// TableRead. The machine may repeat the request.
 type ReadTable struct {
 	Epoch types.Epoch
 	L1    types.L1Ref
@@ -178,9 +179,9 @@ type OpenEpoch struct {
 	Seed types.Hash // seed for leader election
 }
 
-// FetchHandOver requests the handover into an epoch. The caller tries From first, unless it is empty. The response is a
-// Received event with a HandOverMsg. A node that is k epochs behind makes k requests, and fetches each epoch's blocks
-// in between.
+// FetchHandOver requests the handover into an epoch, which proves that the previous epoch's last block is final. The
+// caller tries From first, unless it is empty. The response is a Received event with a HandOverMsg. A node that is k
+// epochs behind makes k requests, and fetches each epoch's blocks in between.
 type FetchHandOver struct {
 	Into types.Epoch
 	From Peer
@@ -193,16 +194,16 @@ type EvaluateBeacon struct {
 	Input types.Hash
 }
 
-// DealCoin reports that the next epoch's stake table is fixed, so its operators should now deal its common coin (Rule
-// R10). The caller sends CoinDealt whenever it has verified and stored a complete dealing. The machine may repeat the
-// request after a restart.
+// DealCoin reports that the next epoch's stake table is fixed, so its operators should now jointly generate (deal) its
+// common coin (Rule R10). The caller sends CoinDealt whenever it has verified and stored a complete dealing. The
+// machine may repeat the request after a restart.
 type DealCoin struct {
 	Epoch types.Epoch
 	Table types.Hash // commitment to the stake table
 }
 
-// FetchDealing requests the coin dealing that a header names. The caller tries the header's proposer first, and
-// responds with CoinDealt. The request replaces any earlier one for the same proposer.
+// FetchDealing requests the sharing of a common coin's secret (dealing) that a header names. The caller tries the
+// header's proposer first, and responds with CoinDealt. The request replaces any earlier one for the same proposer.
 type FetchDealing struct {
 	Epoch types.Epoch // the coin's epoch, which follows the header's
 	Coin  types.Hash
@@ -219,23 +220,24 @@ type UnsupportedProtocol struct {
 // EnteredView reports that the current view has changed.
 type EnteredView struct {
 	Rank types.Rank
-	// Leaders lists the leaders of this steady view and the following ones, assuming that no view fails. It ends with
-	// the last view of the epoch whose block can contain transactions.
+	// Leaders lists the leaders of this view and the following ones, assuming that no view fails. It ends with the last
+	// view of the epoch whose block can contain transactions.
 	Leaders []types.OperatorIndex
 	Patient bool // the leader will wait for transactions if it has none
 }
 
-// GaveUpEra reports that this node has signed an era timeout (Rule R7). It signs nothing more until the era ends. If
-// the other operators do not time out the era as well, that lasts until the end of the epoch.
+// GaveUpEra reports that this node has signed an era timeout, which asks to switch to the leaderless fallback (Rule
+// R7). It signs nothing more until the era ends. If the other operators do not time out the era as well, that lasts
+// until the end of the epoch.
 type GaveUpEra struct {
-	Rank  types.Rank // the view in which the node timed out the era
+	Rank  types.Rank // the view in which the node signed the era timeout
 	Cause Cause
 }
 
-// Cause is the reason for an era timeout.
+// Cause is the reason for an era timeout, by which a node asks to switch to the leaderless fallback.
 type Cause string
 
-// The causes correspond to the conditions of Rule R7.
+// The reasons to give up on the leaders and ask for the fallback. They correspond to the conditions of Rule R7.
 const (
 	ViewsFailed    Cause = "views_failed"    // (a) several views failed without a commit in between
 	NothingDecided Cause = "nothing_decided" // (b) no block was committed for 20 view timeouts

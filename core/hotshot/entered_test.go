@@ -4,9 +4,9 @@ import (
 	"testing"
 )
 
-// Operators forward transactions to the leaders in EnteredView. The list must omit the leaders of closing blocks, which
-// are always empty, and must mark a leader that waits for transactions. Otherwise the transactions go to the following
-// leader, and both leaders wait.
+// Operators forward transactions to the leaders in EnteredView. The list must omit the leaders of the closing blocks
+// after an epoch's last block, which are always empty, and must mark a leader that waits for transactions. Otherwise
+// the transactions go to the following leader, and both leaders wait.
 func TestEnteredViewListsOnlyLeadersThatCanIncludeTransactions(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.deliverAll()

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// epochBlocks is the shortest allowed epoch. Its root is block 11.
+// epochBlocks is the shortest allowed epoch. In epoch 0, block 11 then fixes the stake table of epoch 2.
 const epochBlocks = 16
 
 // newEpochCluster returns a cluster with short epochs, for which L1 blocks 100 to 120 have long been finalized.
@@ -74,7 +74,7 @@ func (cl *cluster) heights() (out string) {
 	return out
 }
 
-// answerFetches serves the requests for blocks and handovers from the other nodes' disks.
+// answerFetches serves the requests for blocks and end-of-epoch proofs (handovers) from the other nodes' disks.
 func (cl *cluster) answerFetches() {
 	cl.t.Helper()
 	for more := true; more; {
@@ -126,7 +126,7 @@ func (cl *cluster) blockOf(hash types.Hash) *types.Block {
 	return nil
 }
 
-// handOverInto returns the handover into an epoch from any node that has stored it.
+// handOverInto returns the proof that starts an epoch (its handover) from any node that has stored it.
 func (cl *cluster) handOverInto(e types.Epoch) *types.HandOverMsg {
 	for _, r := range cl.nodes {
 		for _, m := range r.handOvers {
@@ -138,7 +138,8 @@ func (cl *cluster) handOverInto(e types.Epoch) *types.HandOverMsg {
 	return nil
 }
 
-// wantAgreement fails unless all nodes decided one chain without gaps or closing blocks.
+// wantAgreement fails unless all nodes decided one chain without gaps and without the empty closing blocks that only
+// serve to finalize an epoch.
 func (cl *cluster) wantAgreement() {
 	cl.t.Helper()
 	chain := map[types.Height]types.Hash{}

@@ -11,19 +11,19 @@ import (
 type epochChange struct {
 	openingBlock types.Hash                     // last block of the previous epoch
 	highestEpoch types.Epoch                    // highest epoch seen in any message
-	askedMs      uint64                         // when this node last requested a handover
-	asked        bool                           // whether askedMs is set
-	answeredMs   map[types.OperatorIndex]uint64 // when each lagging operator was last sent the handover
+	askedMs      uint64                         // when this node last requested the proof that ends its epoch
+	asked        bool                           // whether askedMs is valid
+	answeredMs   map[types.OperatorIndex]uint64 // when each lagging operator last got the end-of-epoch proof
 }
 
-// enterEpoch resets the record for the epoch that a handover opens (Rule R12). The old votes can be forgotten, because
-// the node never signs anything of an earlier epoch again.
+// enterEpoch resets the safety record for a new epoch, given the proof h that the previous one has ended (Rule R12).
+// The old votes can be forgotten, because the node never signs anything of an earlier epoch again.
 func (r *Record) enterEpoch(h *types.HandOverMsg, cert types.QC) {
 	*r = Record{Epoch: h.Into, HighQC: cert, HandOver: h}
 }
 
-// onHandOver handles a verified handover (Rule R12). It ends the current epoch even if this node does not have the
-// epoch's last block yet.
+// onHandOver handles a verified handover, the proof that an epoch's last block is final (Rule R12). It ends the current
+// epoch even if this node does not have the epoch's last block yet.
 func (m *Machine) onHandOver(from Peer, h *types.HandOverMsg) error {
 	if h.Into != m.rec.Epoch+1 || !m.epochOpen {
 		return nil // outdated, or for an epoch that this node has not reached
@@ -34,9 +34,9 @@ func (m *Machine) onHandOver(from Peer, h *types.HandOverMsg) error {
 // leaveEpoch permanently ends the current epoch. The record moves to the next epoch before its committee is known.
 func (m *Machine) leaveEpoch(from Peer, h *types.HandOverMsg) error {
 	m.rec.enterEpoch(h, m.rules.openingQC(h))
-	m.out.persist, m.out.signs = true, m.out.signs[:0] // drop signatures of the old epoch
+	m.out.persist, m.out.signs = true, m.out.signs[:0] // cancel signing requests of the old epoch
 	m.resetEpoch()
-	m.out.add(Broadcast{h}) // relay once, to both committees
+	m.out.add(Broadcast{h}) // relay once, to the old and the new committee
 	return m.decideLastBlock(from)
 }
 
@@ -92,7 +92,7 @@ func (m *Machine) requestCommittee() error {
 	return nil
 }
 
-// onEpochOpened starts the record's epoch, now that its committee is known.
+// onEpochOpened starts the epoch that the safety record is in, now that its committee is known.
 func (m *Machine) onEpochOpened(e types.Epoch) error {
 	if m.epochOpen || e != m.rec.Epoch || m.forks.tip.hash != m.epochChange.openingBlock {
 		return nil
@@ -102,7 +102,8 @@ func (m *Machine) onEpochOpened(e types.Epoch) error {
 		return fmt.Errorf("%w: epoch %d was opened without its stake table", ErrState, e)
 	}
 	m.forks.forgetOrphans()
-	m.forks.tip.finalHeight = m.forks.tip.block.Height // The handover proves to all nodes that this block is final.
+	// All nodes know that the last block of an epoch is final.
+	m.forks.tip.finalHeight = m.forks.tip.block.Height
 	m.joinCommittee(com)
 	m.restartView()
 	m.dealCoin()
@@ -111,7 +112,7 @@ func (m *Machine) onEpochOpened(e types.Epoch) error {
 	return nil
 }
 
-// joinCommittee adopts the committee of the record's epoch, as a member or as an observer.
+// joinCommittee adopts the committee of the epoch that the safety record is in, as a member or as an observer.
 func (m *Machine) joinCommittee(com verify.Committee) {
 	m.epochOpen, m.committee, m.weights = true, com, com.Weights()
 	self, member := com.Index(m.cfg.Operator)
@@ -130,9 +131,10 @@ func (m *Machine) joinCommittee(com verify.Committee) {
 	}
 }
 
-// closeEpoch builds the handover if the tip is the last block of its epoch. closing lists the closing blocks that were
-// committed above the tip, and q certifies their child. Different nodes may use different pairs of certificates, but
-// all pairs result in the same handover certificate.
+// closeEpoch builds the handover, which proves that the epoch has ended, if the last decided block (the tip) is the
+// last block of its epoch. closing lists the empty closing blocks that were committed above the tip, and q certifies
+// their child. Different nodes may use different pairs of certificates, but all pairs result in the same handover
+// certificate.
 func (m *Machine) closeEpoch(closing []*blockNode, child *blockNode, q *types.QC) error {
 	tip := m.forks.tip
 	if tip.block.Height != m.cfg.Params.Last(tip.block.Slot.Epoch) {
@@ -158,7 +160,7 @@ func chainTo(below, n *blockNode) (path []*blockNode) {
 	return path
 }
 
-// onOtherEpoch handles a message that is not from the open epoch.
+// onOtherEpoch handles a message that is not from the epoch that this node is running.
 func (m *Machine) onOtherEpoch(from Peer, msg types.Message) error {
 	e := msg.Epoch()
 	switch h := carriedHandOver(msg); {
@@ -196,8 +198,8 @@ func (m *Machine) noteLaterEpoch(from Peer, e types.Epoch) {
 	m.fetchHandOver(from)
 }
 
-// fetchHandOver requests the handover into the next epoch if a later epoch has been seen, at most once per view
-// timeout.
+// fetchHandOver requests the proof that the current epoch has ended if a later epoch has been seen, at most once per
+// view timeout.
 func (m *Machine) fetchHandOver(from Peer) {
 	p := &m.epochChange
 	if !m.epochOpen || p.highestEpoch <= m.rec.Epoch || p.asked && m.nowMs >= p.askedMs &&
@@ -208,7 +210,7 @@ func (m *Machine) fetchHandOver(from Peer) {
 	m.out.add(FetchHandOver{Into: m.rec.Epoch + 1, From: from})
 }
 
-// carriedHandOver returns the handover that a message includes for lagging peers, or nil.
+// carriedHandOver returns the end-of-epoch proof (handover) that a message includes for lagging peers, or nil.
 func carriedHandOver(msg types.Message) *types.HandOverMsg {
 	var h *types.HandOver
 	switch m := msg.(type) {
@@ -225,8 +227,8 @@ func carriedHandOver(msg types.Message) *types.HandOverMsg {
 	return &types.HandOverMsg{Into: msg.Epoch(), HandOver: *h}
 }
 
-// openingHandOver returns the handover to include in outgoing messages. It returns nil once the epoch has a certificate
-// of its own (Rule R12).
+// openingHandOver returns the proof that started this epoch (its handover), to include in outgoing messages. It returns
+// nil once the epoch has a certificate of its own (Rule R12).
 func (m *Machine) openingHandOver() *types.HandOver {
 	if h := m.rec.HandOver; h != nil && m.rec.HighQC.Slot.IsHandOver() {
 		return &h.HandOver
@@ -234,8 +236,8 @@ func (m *Machine) openingHandOver() *types.HandOver {
 	return nil
 }
 
-// isForeignHandOver reports whether q is a handover certificate for a different block than the one that opened this
-// epoch.
+// isForeignHandOver reports whether q is an epoch's opening certificate that names a different block than the one that
+// opened this epoch.
 func (m *Machine) isForeignHandOver(q *types.QC) bool {
 	return q.Slot.IsHandOver() && q.Block != m.epochChange.openingBlock
 }

@@ -5,12 +5,14 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// The thresholds for timing out a steady era (Rule R7).
+// The thresholds for giving up on the leaders and switching to the leaderless fallback (Rule R7).
 const (
-	// maxFailedViews is the number of timeout certificates since the last commit that triggers Rule R7(a).
+	// maxFailedViews is the number of timeout certificates since the last commit that makes a node ask for the
+	// leaderless fallback (Rule R7(a)).
 	maxFailedViews = 4
-	// maxIdleTaus is the number of view timeouts without a commit that triggers Rule R7(b). The node counts timer
-	// events instead of elapsed time, so a process that was suspended does not time out the era when it resumes.
+	// maxIdleTaus is the number of view timeouts without a commit that makes a node ask for the leaderless fallback
+	// (Rule R7(b)). The node counts timer events instead of elapsed time, so a process that was suspended does not time
+	// out the era when it resumes.
 	maxIdleTaus = 20
 	// minWaitTaus is the minimum time, in view timeouts, before an omitted transaction counts as censored (Rule R7(c)).
 	// The rule's 3n/2 views alone are not enough, because a busy chain can pass that many before this node has read the
@@ -23,8 +25,8 @@ const (
 // would appear to censor when the chain is overloaded.
 const FullPart = 8
 
-// eraProgress holds the counters that detect a steady era without progress. Every new era resets all of them. A commit
-// resets all except those of the pending transactions.
+// eraProgress holds the counters that detect leaders that make no progress, so that the node can ask for the fallback.
+// Every new era resets all of them. A commit resets all except those of the pending transactions.
 type eraProgress struct {
 	failedViews int
 	idleTicks   int
@@ -32,7 +34,7 @@ type eraProgress struct {
 	waiting     map[types.Hash]waitStart
 }
 
-// waitStart is the view and time since which a transaction has been omitted.
+// waitStart is the view and time since which a transaction has been waiting for leaders to include it.
 type waitStart struct {
 	view types.View
 	ms   uint64
@@ -73,7 +75,7 @@ func (m *Machine) noteDecided(blocks []Decided) {
 	}
 }
 
-// onWaiting updates the set of certified transactions that have not been included yet (Rule R7(c)).
+// onWaiting updates the set of transactions that a quorum has stored but that no block has included yet (Rule R7(c)).
 func (m *Machine) onWaiting(list []types.Hash) {
 	before := m.progress.waiting
 	m.progress.waiting = make(map[types.Hash]waitStart, min(len(list), MaxWaiting))
@@ -109,8 +111,9 @@ func (m *Machine) checkEscalation() error {
 // that it does not know about.
 func (m *Machine) missesBlocks() bool { return m.forks.nodes[m.rec.HighQC.Block] == nil }
 
-// leadersCensor reports whether a certified transaction has been omitted for 3n/2 views although blocks are being
-// committed. It is false if the stake table has expired, because all blocks must then be empty.
+// leadersCensor reports whether a transaction that a quorum has stored has been omitted for 3n/2 views, with n
+// operators, although blocks are being committed. It is false if the stake table has expired, because all blocks must
+// then be empty.
 func (m *Machine) leadersCensor() bool {
 	if !m.progress.hasDecided || len(m.progress.waiting) == 0 || m.isTableExpired(m.forks.tip.block.Header.L1) {
 		return false
@@ -123,7 +126,8 @@ func (m *Machine) leadersCensor() bool {
 	return false
 }
 
-// timeOutEra signs an era timeout (Rule R7). The node signs nothing else in the era afterward.
+// timeOutEra signs an era timeout, which asks to switch to the leaderless fallback (Rule R7). The node signs nothing
+// else in the era afterward.
 func (m *Machine) timeOutEra(why Cause) error {
 	if !m.canSign || m.rec.EraTimedOut || !m.rec.Era.Steady() {
 		return nil
@@ -141,8 +145,8 @@ func (m *Machine) timeOutEra(why Cause) error {
 	return nil
 }
 
-// countEraTimeouts joins the era timeouts of more than one third of the stake (Rule R7(d)). With those of a quorum, it
-// forms the certificate that ends the era (Rule R8).
+// countEraTimeouts signs an era timeout (a request for the leaderless fallback) once more than one third of the stake
+// has done so (Rule R7(d)). With the timeouts of a quorum, it forms the certificate that ends the era (Rule R8).
 func (m *Machine) countEraTimeouts() error {
 	signers := signersOf(m.eraTimeouts)
 	w, err := m.committee.Weight(signers)
@@ -166,8 +170,9 @@ func signersOf(list []*types.TimeoutMsg) (b types.Bitmap) {
 	return b
 }
 
-// enterFallback starts a fallback era with the certificate that ended the steady era (Rule R8). The record holds no
-// lane state at this point, because leaving the previous fallback era cleared it.
+// enterFallback starts a fallback era, in which every operator proposes its own chain (lane), with the certificate that
+// ended the steady era (Rule R8). The record holds no lane state at this point, because leaving the previous fallback
+// era cleared it.
 func (m *Machine) enterFallback(t *types.TC) {
 	m.out.add(Broadcast{&types.TCMsg{TC: *t}})
 	m.rec.beginEra(t.Era + 1)
@@ -175,16 +180,17 @@ func (m *Machine) enterFallback(t *types.TC) {
 	m.resetEra()
 }
 
-// beginEra moves the record to a later era. The node never signs anything of an earlier era again.
+// beginEra moves the safety record to a later era (a period of normal or fallback operation). The node never signs
+// anything of an earlier era again.
 func (r *Record) beginEra(s types.Era) {
 	r.Era, r.Voted, r.TimedOut, r.EraTimedOut = s, 0, 0, false
 	r.Vote, r.Timeout, r.Proposed, r.HighTC = nil, nil, nil, nil
 	r.Lanes, r.LaneVotes, r.LaneQCs = [2]*types.Block{}, nil, nil
 }
 
-// resetEra clears all state of the previous era.
+// resetEra clears all state of the previous era (a period of normal or fallback operation).
 func (m *Machine) resetEra() {
-	m.out.signs = m.out.signs[:0] // drop signatures of the old era
+	m.out.signs = m.out.signs[:0] // cancel signing requests of the old era
 	m.view, m.highestProposal, m.leaders, m.pending = 0, 0, [8]viewLeader{}, pendingProposal{}
 	clear(m.timeouts)
 	clear(m.eraTimeouts)

@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Limits on the messages that are retained for comparison.
+// Limits on the messages that are retained to detect slashable offenses.
 const (
 	windowViews       = 256 // windowViews is the number of views of the current era whose messages are retained.
 	windowEras        = 4   // windowEras is the number of earlier eras whose messages are retained.
@@ -191,9 +191,8 @@ func (w *evidenceWindow) findUnderReports(m *Machine, q *types.QC, t *types.TC) 
 }
 
 // underReportsHighQC reports whether a vote and a timeout of one signer are offense E3: the timeout is for the vote's
-// view or a
-// later one in the same epoch, but reports a high QC below the vote's justify. The commit rule is only safe if no
-// quorum does that (see safety.go).
+// view or a later one in the same epoch, but reports a high QC below the certificate that the voted block extends. The
+// commit rule is only safe if no quorum does that (see safety.go).
 func (m *Machine) underReportsHighQC(v types.Vote, t types.Timeout) bool {
 	at := types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	return t.High.Less(v.Justify) && !at.Less(v.Slot.Rank()) && t.Epoch == v.Slot.Epoch &&
@@ -204,7 +203,8 @@ func (m *Machine) accuse(who types.Bitmap, a, b types.Message) {
 	m.out.add(Accuse{E3, a.Epoch(), who, a, b})
 }
 
-// asEvidence wraps a certificate as evidence. The certificate of an elected lane is accompanied by its coin.
+// asEvidence wraps a certificate as evidence. If it is from the chain (lane) that won a fallback era, the common coin
+// that proves the win is attached.
 func (m *Machine) asEvidence(q *types.QC) *types.QCMsg {
 	if q.Slot.Lane != 0 && isEndorsed(m, q) {
 		return &types.QCMsg{QC: *q, Coin: m.coinFor(q)}
@@ -212,8 +212,9 @@ func (m *Machine) asEvidence(q *types.QC) *types.QCMsg {
 	return &types.QCMsg{QC: *q}
 }
 
-// bindsTimeouts reports whether a vote in slot s restricts its signer's timeouts in the given era. A vote for the
-// second block of a lane only does so in later eras, and only if the coin elected that lane.
+// bindsTimeouts reports whether a vote in slot s sets a minimum for the high QC in its signer's timeouts in the given
+// era. A vote for the second block of a fallback lane (one operator's chain) only does so in later eras, and only if
+// the coin elected that lane.
 func bindsTimeouts(m *Machine, s types.Slot, era types.Era) bool {
 	if s.Lane == 0 || s.View == 1 {
 		return true

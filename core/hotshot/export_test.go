@@ -30,7 +30,8 @@ func Broken(change func(*Rules, Config)) func(Config, DiskState) (*Machine, erro
 // Rules is the ruleset, for tests.
 type Rules = ruleset
 
-// LaneRootNeedsL1 makes an epoch root in a fallback lane read its stake table from Ethereum, as release 0.2.0 did.
+// LaneRootNeedsL1 makes the block that fixes a future stake table (the epoch root) read that table from Ethereum even
+// in a fallback era, as release 0.2.0 did.
 func LaneRootNeedsL1(r *Rules, _ Config) { r.laneRootNeedsL1 = true }
 
 // These mutations each break a consensus rule. Tests pass them to Broken.
@@ -85,7 +86,7 @@ var (
 	CoinUnrecorded = func(r *Rules, _ Config) {
 		r.persisted = func(rec Record) Record { rec.Coins = nil; return rec }
 	}
-	// EraUnrecorded returns to the first steady era after a crash in a later era.
+	// EraUnrecorded makes a node forget its era in a crash, so that it returns to the epoch's first era.
 	EraUnrecorded = func(r *Rules, _ Config) {
 		r.persisted = func(rec Record) Record {
 			if rec.Era.Steady() {
@@ -94,7 +95,7 @@ var (
 			return rec
 		}
 	}
-	// The mutants of fallback eras.
+	// These mutations break the rules of the leaderless fallback.
 	NoLaneLock = func(r *Rules, _ Config) { r.recordsLaneQC = func(types.Slot) bool { return false } }
 	AnyLane    = func(r *Rules, _ Config) {
 		r.isEndorsed = func(m *Machine, q *types.QC) bool { return q.Slot.Lane == 0 || m.coinOf(q.Slot.Era) != nil }
@@ -120,7 +121,7 @@ var (
 		}
 	}
 	HighNotRaised = func(r *Rules, _ Config) { r.raiseHighQC = func(*Record, *types.QC) {} }
-	// SuspensionForgotten drops suspensions too early.
+	// SuspensionForgotten drops the suspensions of failed leaders too early.
 	SuspensionForgotten = func(r *Rules, _ Config) {
 		r.leaders = func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders {
 			if l = l.Next(t, parent, s); s.View%16 == 0 {
@@ -167,7 +168,8 @@ func (c twoCoins) electedLane(com verify.Committee, k *types.CoinCert) types.Lan
 	return types.Lane((uint64(k.Lane-1)+uint64(i)%2)%uint64(com.N())) + 1
 }
 
-// LanesOf returns the numbers of lane certificates, completed lanes and coin shares that a machine has.
+// LanesOf returns the numbers of lane certificates, completed lanes and coin shares that a machine has. A lane is one
+// operator's chain in a fallback era.
 func LanesOf(m *Machine) (best, done, shares int) {
 	return len(m.lanes.best), m.lanes.done.Count(), len(m.lanes.shares)
 }

@@ -20,8 +20,8 @@ func (cl *cluster) runToEpochEnd() {
 		cl.answerBuild(l.index, 3)
 		if b := l.record.Proposed; b.Height == epochBlocks && !b.Closing() {
 			for range 3 {
-				// Deliver the epoch's last block, its votes, and the first closing block, which carries its
-				// certificate.
+				// Deliver the epoch's last block, its votes, and the empty closing block that follows it and carries
+				// its certificate.
 				cl.deliver()
 			}
 			cl.deliveries = nil
@@ -31,8 +31,8 @@ func (cl *cluster) runToEpochEnd() {
 	cl.t.Fatal("the epoch does not end")
 }
 
-// handOverFromFallback ends the steady era between the last block and the handover, so that a lane produces the
-// handover.
+// handOverFromFallback starts a fallback era right after the epoch's last block, so that the proof that the block is
+// final (the handover) comes from the fallback.
 func handOverFromFallback(h *cluster) {
 	h.runToEpochEnd()
 	h.timeOutEra(0, 1, 2, 3)
@@ -46,7 +46,8 @@ func handOverFromFallback(h *cluster) {
 	h.wantAgreement()
 }
 
-// The handover includes the coin, and the next epoch starts at era 0 (Rule R12).
+// If an epoch ends in a fallback era, the proof of its end includes the common coin, and the next epoch starts at era 0
+// (Rule R12).
 func TestHandOverFromFallbackEra(t *testing.T) {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	h.silent = true
@@ -63,7 +64,8 @@ func TestHandOverFromFallbackEra(t *testing.T) {
 	}
 }
 
-// secondLaneBlock returns the second block of a lane, on a certificate that the test makes up.
+// secondLaneBlock returns the second block of a lane (one operator's chain in a fallback era), on a certificate that
+// the test makes up.
 func (cl *cluster) secondLaneBlock(lane types.Lane) *types.Block {
 	parent := cl.nodes[0].stored[cl.nodes[0].record.HighQC.Block]
 	first := &types.Block{Words: types.Words{Slot: types.Slot{Era: 1, View: 1, Lane: lane},
@@ -75,13 +77,13 @@ func (cl *cluster) secondLaneBlock(lane types.Lane) *types.Block {
 		Header: types.Header{Proposer: types.OperatorIndex(lane - 1), Payload: cl.genesis.Header.Payload}}, Cert: cert}
 }
 
-// coinOf returns the coin of an era.
+// coinOf returns the common coin of a fallback era.
 func (cl *cluster) coinOf(era types.Era) *types.CoinMsg {
 	return &types.CoinMsg{Coin: types.CoinCert{Era: era, Lane: cl.elected(era), Signers: types.NewBitmap(0, 1, 2),
 		Sigs: make([]types.Signature, 1)}}
 }
 
-// beginEra1 decides three blocks, and then makes all nodes time out the steady era.
+// beginEra1 decides three blocks, and then makes all nodes give up on the leaders, which starts the first fallback era.
 func (cl *cluster) beginEra1() {
 	cl.startEpochs()
 	cl.run(3)
@@ -118,7 +120,8 @@ func TestScriptsDetectFallbackMutants(t *testing.T) {
 	}
 }
 
-// unendorsedLane sends a certificate of a lane that the coin does not elect, before the coin or after it.
+// unendorsedLane sends a certificate of an operator's fallback chain (lane) that the common coin does not elect, before
+// the coin or after it.
 func unendorsedLane(h *cluster, coinFirst bool) {
 	h.beginEra1()
 	cert := h.secondLaneBlock(h.elected(1)%4 + 1).Cert
@@ -154,7 +157,7 @@ func electedLaneIsMerged(h *cluster) {
 	h.answerLaneBuilds()
 	h.deliveries = nil
 	h.restartWith(func(r *hotshot.Record) {
-		// The record shows that the node voted for the lane's second block before it crashed.
+		// The safety record shows that the node voted for the second block of this fallback chain before it crashed.
 		r.LaneQCs = []types.QC{b.Cert}
 		r.LaneVotes = append(r.LaneVotes, types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Words.Justify.Rank()})
 	})

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// eraTimeouts returns the era timeouts that a node has signed.
+// eraTimeouts returns the era timeouts (requests for the leaderless fallback) that a node has signed.
 func eraTimeouts(r *replica) (out []types.Timeout) {
 	for _, t := range timeouts(r) {
 		if t.View == types.ViewEra {
@@ -19,7 +19,8 @@ func eraTimeouts(r *replica) (out []types.Timeout) {
 	return out
 }
 
-// timeOutEra isolates the nodes for 20 view timeouts and then reconnects them, which triggers Rule R7(b).
+// timeOutEra isolates the nodes for 20 view timeouts and then reconnects them, which makes them ask for the leaderless
+// fallback (Rule R7(b)).
 func (cl *cluster) timeOutEra(nodes ...types.OperatorIndex) {
 	for _, i := range nodes {
 		for range 19 {
@@ -37,7 +38,7 @@ func (cl *cluster) timeOutEra(nodes ...types.OperatorIndex) {
 	})
 }
 
-// newFallbackCluster returns a cluster that has just entered its first fallback era. The first blocks of the lanes have
+// newFallbackCluster returns a cluster that has just entered its first fallback era. Each operator's first proposal has
 // not been delivered.
 func newFallbackCluster(t testing.TB, n int) *cluster {
 	t.Helper()
@@ -63,7 +64,7 @@ func newFallbackCluster(t testing.TB, n int) *cluster {
 	return h
 }
 
-// runLanes lets the lanes propose, and delivers messages until there are none left.
+// runLanes lets every operator propose its blocks of the fallback era, and delivers messages until there are none left.
 func (cl *cluster) runLanes() {
 	cl.deliverAll()
 	for cl.answerLaneBuilds() {
@@ -72,8 +73,8 @@ func (cl *cluster) runLanes() {
 	}
 }
 
-// The leader's payload arrives after it has signed an era timeout. It must not propose, because the signer would reject
-// the proposal (Rule R7).
+// The leader's payload arrives after it has signed an era timeout to ask for the fallback. It must not propose, because
+// the signer would reject the proposal (Rule R7).
 func TestLeaderDoesNotProposeAfterEraTimeout(t *testing.T) {
 	h := newCluster(t, 7)
 	h.start()
@@ -87,7 +88,7 @@ func TestLeaderDoesNotProposeAfterEraTimeout(t *testing.T) {
 	h.timeOutEra(others...)
 	leader.disconnected = false
 	h.deliveries = slices.DeleteFunc(h.deliveries, func(l delivery) bool {
-		// three era timeouts make the leader join them (Rule R7(d))
+		// Three requests for the fallback (era timeouts) make the leader sign one too (Rule R7(d)).
 		return l.to != leader.index || !slices.Contains(others[:3], l.from)
 	})
 	h.deliver()
@@ -97,7 +98,8 @@ func TestLeaderDoesNotProposeAfterEraTimeout(t *testing.T) {
 	}
 }
 
-// Every lane proposes two blocks, the coin elects one lane, and the next steady era extends it (Rules R8 to R11).
+// In a fallback era, every operator proposes a chain of two blocks, the common coin elects one chain, and the next
+// leader extends it (Rules R8 to R11).
 func TestFallbackEraCommitsElectedLane(t *testing.T) {
 	h := newFallbackCluster(t, 4)
 	height := h.nodes[0].height()
@@ -132,7 +134,7 @@ func TestFallbackEraCommitsElectedLane(t *testing.T) {
 	}
 }
 
-// deliverTimeout delivers a timeout that reports the handover as its high QC.
+// deliverTimeout delivers a timeout that reports the epoch's opening certificate as its high QC.
 func (cl *cluster) deliverTimeout(from, to types.OperatorIndex, v types.View) {
 	cl.t.Helper()
 	t := types.Signed[types.Timeout]{Body: types.Timeout{View: v}, Signer: from}
@@ -144,7 +146,7 @@ func (cl *cluster) elected(era types.Era) types.Lane {
 	return c.Drawn(era)
 }
 
-// escalations has one check for each condition of Rule R7.
+// escalations has one check for each condition under which a node asks for the leaderless fallback (Rule R7).
 var escalations = map[string]func(t *testing.T, h *cluster){
 	"four failed views":                   afterFourFailedViews,
 	"twenty tau":                          afterTwentyTau,
@@ -217,8 +219,8 @@ func withOthersOfBlockingWeight(t *testing.T, h *cluster) {
 	}
 }
 
-// leaveOut runs views of laterMs each that omit a transaction, until node 0 times out the era. It returns the number of
-// views.
+// leaveOut runs views of laterMs each that omit a transaction, until node 0 asks for the leaderless fallback. It
+// returns the number of views.
 func (cl *cluster) leaveOut(laterMs uint64, disturb func()) types.View {
 	cl.t.Helper()
 	cl.run(2)
@@ -251,7 +253,7 @@ func whenLeadersLeaveOut(t *testing.T, h *cluster) {
 }
 
 func failedViewsLeaveNothingOut(t *testing.T, h *cluster) {
-	const failed = 3   // One more failed view would make the node time out the era (Rule R7(a)).
+	const failed = 3   // One more failed view would make the node ask for the fallback (Rule R7(a)).
 	left := 1 + failed // the first round only distributes the last block's certificate
 	got := h.leaveOut(h.cfg.TauMs/2, func() {
 		for ; left > 0; left-- {
@@ -316,7 +318,8 @@ func TestLaneVoteIsRepeatedOnlyForTheSameBlock(t *testing.T) {
 	if got := mine(); len(got) != 2 || got[0] != got[1] || len(h.deliveries) != 1 || h.deliveries[0].to != 2 {
 		t.Fatalf("votes %v, sent %d", got, len(h.deliveries))
 	}
-	// A block whose justify is below the era timeout certificate's is rejected.
+	// A block is rejected if it extends a lower QC than the one in the timeout certificate that started the fallback
+	// era.
 	low, err := types.DecodeBlock(types.EncodeBlock(first.Block))
 	if err != nil {
 		t.Fatal(err)
@@ -425,8 +428,8 @@ func TestLaggingPeerReceivesTheCoinOfItsEra(t *testing.T) {
 	h.wantAgreement()
 }
 
-// A node that voted for a lane's second block receives the coin of a later era first. It must not sign in that era
-// until it has the coin of its own era (Rule R8).
+// A node that voted for the second block of an operator's fallback chain receives the common coin of a later era first.
+// It must not sign in that era until it has the coin of its own era (Rule R8).
 func TestRecordedLaneCertificateDelaysLaterCoin(t *testing.T) {
 	h := newFallbackCluster(t, 4)
 	r := h.nodes[3]

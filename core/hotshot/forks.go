@@ -12,18 +12,18 @@ import (
 type blockNode struct {
 	block  *types.Block
 	hash   types.Hash
-	parent *blockNode // nil for the tip
+	parent *blockNode // nil for the last decided block
 	tree   types.Tree
 	agenda Agenda
 	// finalHeight is the highest height that is final by the certificates contained in this block and its ancestors.
 	finalHeight types.Height
 
 	from          Peer // the peer that sent the proposal
-	isAvailable   bool // this node's shares are on disk
+	isAvailable   bool // this node's shares of the payload are on disk
 	isProposed    bool // this node has seen the leader's signature
 	isCandidate   bool
 	isRejected    bool // the block names a different stake table than this node read
-	isCoinFetched bool // this node has requested the coin that the block names
+	isCoinFetched bool // this node has requested the common coin setup that the block names
 }
 
 // forks holds the tree of blocks above the last decided block (the tip), and the orphans whose ancestors are missing.
@@ -59,7 +59,7 @@ func (f *forks) attach(b *types.Block, hash types.Hash, parent *blockNode, l com
 		b), finalHeight: parent.finalHeight}
 	n.agenda.setLeaders(l)
 	if !b.Closing() {
-		n.tree = parent.tree.Append(hash) // closing blocks are not part of the chain (Rule R12)
+		n.tree = parent.tree.Append(hash) // the empty blocks that close an epoch are not part of the chain (Rule R12)
 	}
 	if g := parent.parent; g != nil && commits(g.block.Slot, parent.block.Slot) {
 		// The grandparent is final, because this block carries the parent's certificate, the parent carries the
@@ -83,7 +83,7 @@ func (f *forks) markProposed(hash types.Hash) {
 	f.proposed[hash] = struct{}{}
 }
 
-// markAvailable records that this node has stored its shares of the block.
+// markAvailable records that this node has stored its erasure-coded shares of the block's payload.
 func (f *forks) markAvailable(hash types.Hash) {
 	if n := f.nodes[hash]; n != nil {
 		n.isAvailable = true
@@ -104,7 +104,7 @@ func (f *forks) isUrgent(parent *blockNode) bool {
 	return false
 }
 
-// undecided returns n and its ancestors above the tip, newest first.
+// undecided returns n and its ancestors above the last decided block, newest first.
 func (f *forks) undecided(n *blockNode) []Store {
 	var out []Store
 	for ; n != nil && n != f.tip; n = n.parent {
@@ -123,8 +123,9 @@ func (m *Machine) applyQC(n *blockNode, q *types.QC) error {
 	return m.decide(b, n, q)
 }
 
-// decide commits b and its ancestors, and prunes the branches that conflict with them. If b is a closing block, it
-// commits the epoch's last block instead (Rule R12). child and q are nil if a handover proved b final.
+// decide commits b and its ancestors, and prunes the branches that conflict with them. If b is a closing block, which
+// only serves to finalize an epoch, it commits the epoch's last block instead (Rule R12). child and q are nil if a
+// handover proved b final.
 func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	f := &m.forks
 	last := b
@@ -145,12 +146,13 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	}
 	slices.Reverse(path)
 	d := Decide{Blocks: path}
-	if child != nil && b == last && child.block.Slot.Lane == 0 { // clients cannot verify a commit in a lane (Rule R6)
+	if child != nil && b == last && child.block.Slot.Lane == 0 { // clients cannot verify a fallback commit (Rule R6)
 		d.Child, d.Cert = child.block, *q
 	}
 	m.out.add(d)
 	m.noteDecided(path)
-	closing := chainTo(last, b) // Collect the closing blocks before prune drops all other blocks at this height.
+	// Collect the epoch's empty closing blocks before prune drops all other blocks at this height.
+	closing := chainTo(last, b)
 	f.prune(last)
 	for i := range path {
 		if !path[i].Block.Header.BeaconInput.IsZero() {
@@ -160,8 +162,8 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	return m.closeEpoch(closing, child, q)
 }
 
-// prune makes a block the new tip, and drops all other blocks up to its height. Their descendants are dropped when the
-// tip reaches them.
+// prune makes a block the new tip (the last decided block), and drops all other blocks up to its height. Their
+// descendants are dropped when the tip reaches them.
 func (f *forks) prune(tip *blockNode) {
 	for h := f.tip.block.Height; h <= tip.block.Height; h++ {
 		for _, n := range f.byHeight[h] {

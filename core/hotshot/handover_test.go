@@ -9,7 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// One node proves the end of the epoch with different closing blocks than the others.
+// One node proves the end of the epoch with different closing blocks than the others. Those are the empty blocks that
+// make the epoch's last block final.
 func TestHandOverCertificateIsTheSameForAnyClosingPair(t *testing.T) {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	h.silent = true
@@ -27,8 +28,8 @@ func TestHandOverCertificateIsTheSameForAnyClosingPair(t *testing.T) {
 		len(b.Signers) != 0 {
 		t.Fatalf("two ranks: %v and %v", a, b)
 	}
-	// If a later pair of closing blocks commits the epoch's last block, no single certificate proves it to clients, so
-	// its Decide has no Child. The next Decide proves it instead.
+	// If a later pair of closing blocks (the empty blocks after an epoch's end) commits the epoch's last block, no
+	// single certificate proves it to clients, so its Decide has no Child. The next Decide proves it instead.
 	for _, r := range h.nodes {
 		for _, d := range r.decides {
 			last := d.Blocks[len(d.Blocks)-1].Block
@@ -60,7 +61,7 @@ func TestHandOverBeforeItsBlocksFetchesThemFirst(t *testing.T) {
 	h.fire(3, hotshot.TimerView)
 	h.step(3, "", hotshot.EpochOpened{Epoch: 1}) // The node has not requested this epoch's committee yet.
 	h.receive(0, 3, h.nodes[0].handOvers[0])     // a duplicate
-	// After a restart, the node finds the handover in its record.
+	// After a restart, the node finds the proof that the epoch has ended in its safety record.
 	h.restart(3)
 	r = h.nodes[3]
 	r.opensByHand = true

@@ -58,7 +58,7 @@ func (m *Machine) isSuccessor(b *types.Block, parent *blockNode) bool {
 		return !p.Closing() && !b.Closing() && b.Slot.Epoch == e+1 && b.Height == p.Height+1 &&
 			b.Words.Justify == types.HandOverSlot(e+1)
 	}
-	// This also covers block 1, because the handover into epoch 0 has the genesis block's slot.
+	// This also covers block 1, because the certificate that opens epoch 0 has the genesis block's slot.
 	return !b.Closing() && b.Slot.Epoch == e && b.Height == p.Height+1 && b.Words.Justify == p.Slot
 }
 
@@ -69,7 +69,7 @@ func (m *Machine) matchesLocalView(n *blockNode) bool {
 	h := &n.block.Header
 	late := m.isTableExpired(h.L1)
 	if !n.block.Slot.Era.Steady() {
-		// A lane's block is proposed only once, so L1 progress after the proposal must not invalidate it.
+		// A block of a fallback era is proposed only once, so L1 progress after the proposal must not invalidate it.
 		late = h.L1.Number > m.committee.Expires()
 	}
 	if h.TimestampMs > m.nowMs+maxAheadMs || h.PayloadSize > 0 && late || !m.rootTableMatches(n) ||

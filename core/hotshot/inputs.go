@@ -61,11 +61,11 @@ type Signed struct {
 	Sig       types.Signature
 }
 
-// SharesAvailable reports that this node's shares of a block's payload are verified and synced to disk. The node may
-// only vote for the block after that (docs/protocol.md, section 6).
+// SharesAvailable reports that this node's erasure-coded shares of a block's payload are verified and synced to disk.
+// The node may only vote for the block after that (docs/protocol.md, section 6).
 type SharesAvailable struct{ Block types.Hash }
 
-// Payload is the response to BuildPayload. This node's own shares must already be on disk.
+// Payload is the response to BuildPayload. This node's own erasure-coded shares of the payload must already be on disk.
 type Payload struct {
 	Slot       types.Slot // Slot is copied from the BuildPayload request.
 	Parent     types.Hash // Parent is copied from the BuildPayload request.
@@ -97,14 +97,15 @@ type L1Finalized struct{ L1 []types.L1Ref }
 // TimerFired reports that a timer from SetTimer has expired.
 type TimerFired struct{ Timer Timer }
 
-// CoinDealt is the response to DealCoin and FetchDealing. It reports that this node has verified and stored a dealing
-// of the next epoch's coin, to which more than one third of that epoch's stake contributed.
+// CoinDealt is the response to DealCoin and FetchDealing. It reports that this node has verified and stored a sharing
+// (dealing) of the secret of the next epoch's common coin, to which more than one third of that epoch's stake
+// contributed.
 type CoinDealt struct {
 	Epoch types.Epoch
 	Coin  types.Hash
 }
 
-// ProtocolReady reports a verified certificate that 90% of the epoch's stake supports a protocol.
+// ProtocolReady reports a verified certificate that 90% of the epoch's stake supports a protocol version.
 type ProtocolReady struct {
 	Epoch    types.Epoch
 	Protocol types.Protocol
@@ -123,7 +124,7 @@ type TableRead struct {
 type EpochOpened struct{ Epoch types.Epoch }
 
 // Behind reports a message from an epoch whose stake table this node does not know. The caller may send it for every
-// such message, because the machine requests the next handover at most once per view timeout.
+// such message, because the machine requests the proof that its own epoch has ended at most once per view timeout.
 type Behind struct{ Epoch types.Epoch }
 
 // BeaconEvaluated is the response to EvaluateBeacon. Result is an encoded result of package beacon.
@@ -133,16 +134,17 @@ type BeaconEvaluated struct {
 	Result []byte
 }
 
-// WaitingTransactions lists the transactions that have an availability certificate but are not in a decided block,
-// oldest first. It replaces the previous list. If a transaction stays on the list for too many views, the node times
-// out the era (Rule R7(c)).
+// WaitingTransactions lists the transactions that a quorum has stored but that are not in a decided block, oldest
+// first. It replaces the previous list. If a transaction stays on the list for too many views, the node asks for the
+// leaderless fallback (Rule R7(c)).
 type WaitingTransactions struct{ Transactions []types.Hash }
 
 // MaxWaiting is the maximum number of entries that the machine reads from WaitingTransactions.
 const MaxWaiting = 64
 
-// RecordRecovery gives a node that has lost its safety record the highest rank that a quorum of peers reported having
-// signed (docs/protocol.md, section 7). The node resumes signing only at a rank that its key cannot have reached.
+// RecordRecovery gives a node that has lost its record of what it has signed the highest rank (epoch, era and view)
+// that a quorum of peers reported having signed (docs/protocol.md, section 7). The node resumes signing only at a rank
+// that its key cannot have reached.
 type RecordRecovery struct{ Max types.Rank }
 
 func (Start) event()               {}
@@ -165,7 +167,8 @@ func (WaitingTransactions) event() {}
 func (RecordRecovery) event()      {}
 
 // Decode verifies a frame from the network and returns it as a Received or Voted event. For a message from an unknown
-// epoch, it returns the handover that the message carries, or else Behind. Errors are of type *verify.Error.
+// epoch, it returns the end-of-epoch proof (handover) that the message carries, or else Behind. Errors are of type
+// *verify.Error.
 func Decode(v *verify.Verifier, frame []byte) (Event, error) {
 	m, claim, err := v.Bytes(frame)
 	switch {

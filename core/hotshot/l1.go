@@ -75,9 +75,9 @@ func (l *l1Chain) choose(parent types.L1Ref, nowMs, delayMs uint64) types.L1Ref 
 	return parent
 }
 
-// nextL1 returns the L1 block that this node's proposal refers to. In a lane, that is always the parent's. A lane
-// proposes only once, so an L1 block that some voters cannot see would stall the era for as long as Ethereum is
-// unreachable.
+// nextL1 returns the L1 block that this node's proposal refers to. In a fallback era, that is always the parent's. Each
+// block of such an era is proposed only once, so an L1 block that some voters cannot see would stall the era for as
+// long as Ethereum is unreachable.
 func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 	if !s.Era.Steady() {
 		return parent.Header.L1

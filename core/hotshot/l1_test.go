@@ -31,7 +31,7 @@ func TestEthereumOutageCostsEachLeaderOneView(t *testing.T) {
 	h.finalized(1, 121, 121)
 	h.nowMs += 3_600_000
 	failed := 0
-	for h.nodes[0].height() < epochBlocks-6 { // stop before the epoch root
+	for h.nodes[0].height() < epochBlocks-6 { // stop before the block that fixes a future stake table
 		before := h.leader().Rank()
 		h.answerBuild(h.leader().index, 3)
 		h.deliverAll()

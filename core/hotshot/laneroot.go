@@ -16,13 +16,13 @@ const (
 	// retainedStateBlocks is the number of finalized L1 blocks whose state an ordinary provider still has. Such a
 	// provider retains 128 states, and at least 64 of those are not final yet.
 	retainedStateBlocks = 64
-	// laneReadTimeouts is the number of view timeouts for which a fallback lane waits to read a stake table at an L1
-	// block whose state may have been pruned. An archive node responds within that time.
+	// laneReadTimeouts is the number of view timeouts for which a proposer in a fallback era waits to read a stake
+	// table at an L1 block whose state may have been pruned. An archive node responds within that time.
 	laneReadTimeouts = 4
 )
 
-// ownRootTable returns the stake table commitment for the epoch root that this node proposes. It returns false if the
-// proposal must wait for the table to be read.
+// ownRootTable returns the stake table commitment for this node's proposal of an epoch root, the block that fixes a
+// future stake table. It returns false if the proposal must wait for the table to be read.
 func (m *Machine) ownRootTable(s types.Slot, l1 types.L1Ref) (types.Hash, bool) {
 	if m.alwaysKeepsTable(s) {
 		return types.Hash{}, true
@@ -31,17 +31,17 @@ func (m *Machine) ownRootTable(s types.Slot, l1 types.L1Ref) (types.Hash, bool) 
 	return table, known || m.lanes.readTimeouts >= laneReadTimeouts
 }
 
-// alwaysKeepsTable reports whether an epoch root in slot s keeps the current stake table, by naming the zero hash,
-// without reading Ethereum. Before protocol 3, the committee may contain releases that only vote for the table that
-// they have read. A fallback lane then reads the table as they do, and only keeps the current one if the L1 state has
-// been pruned (see onLaneReadTimeout).
+// alwaysKeepsTable reports whether an epoch root (the block that fixes a future stake table) in slot s keeps the
+// current stake table, by naming the zero hash, without reading Ethereum. Before protocol 3, the committee may contain
+// releases that only vote for the table that they have read. A proposer in a fallback era then reads the table as they
+// do, and only keeps the current one if the L1 state has been pruned (see onLaneReadTimeout).
 func (m *Machine) alwaysKeepsTable(s types.Slot) bool {
 	return !s.Era.Steady() && m.committee.Protocol() >= types.ProtocolKeptTable && !m.rules.laneRootNeedsL1
 }
 
-// onLaneReadTimeout handles a view timeout in a fallback era. If this node's epoch root has been waiting for L1 state
-// that its provider has probably pruned, it proposes the root with a zero table hash, which keeps the current stake
-// table.
+// onLaneReadTimeout handles a view timeout in a fallback era. If this node's epoch root (the block that fixes a future
+// stake table) has been waiting for L1 state that its provider has probably pruned, it proposes the root with a zero
+// table hash, which keeps the current stake table.
 func (m *Machine) onLaneReadTimeout() {
 	if m.roots.heldPayload == nil || !m.isProbablyPruned(m.pending.l1) || m.rules.laneRootNeedsL1 {
 		return
@@ -57,7 +57,8 @@ func (m *Machine) isProbablyPruned(l1 types.L1Ref) bool {
 	return head > l1.Number+retainedStateBlocks
 }
 
-// laneRootMatches reports whether this node may vote for the stake table that an epoch root in a fallback lane names.
+// laneRootMatches reports whether this node may vote for the stake table that a block of a fallback era names for a
+// future epoch.
 func (m *Machine) laneRootMatches(n *blockNode) bool {
 	h := &n.block.Header
 	if h.NextTable.IsZero() {
@@ -70,14 +71,15 @@ func (m *Machine) laneRootMatches(n *blockNode) bool {
 	if m.readTableMatches(n) {
 		return true
 	}
-	// A lane that proposed a stake table before its L1 state was pruned cannot propose again, so the table must be
-	// checked without that state. Both checks below rely only on what this node has read itself. Trusting other
-	// proposers would let less than a quorum replace the committee, without committing a slashable offense.
+	// An operator that proposed a stake table before its L1 state was pruned cannot propose again in this fallback era,
+	// so the table must be checked without that state. Both checks below rely only on what this node has read itself.
+	// Trusting other proposers would let less than a quorum replace the committee, without committing a slashable
+	// offense.
 	return !n.isRejected && (m.hasProposedTable(h) || m.isProbablyPruned(h.L1) && m.isCurrentTable(h.NextTable))
 }
 
-// hasProposedTable reports whether this node's own lane names the same table at the same L1 block as h. The node read
-// that table before it proposed it, even if it has restarted since.
+// hasProposedTable reports whether this node's own proposal in this fallback era names the same table at the same L1
+// block as h. The node read that table before it proposed it, even if it has restarted since.
 func (m *Machine) hasProposedTable(h *types.Header) bool {
 	for _, b := range m.rec.Lanes {
 		if b != nil && b.Header.L1 == h.L1 && b.Header.NextTable == h.NextTable {

@@ -13,8 +13,8 @@ import (
 // rootL1 is the number of the L1 block that the headers refer to in a cluster from newRootFallback.
 const rootL1 = 120
 
-// newRootFallback returns four nodes that have just entered a fallback era whose lanes must contain the epoch root.
-// The nodes listed in released behave like release 0.2.0.
+// newRootFallback returns four nodes that have just entered a fallback era in which they must propose the epoch root,
+// the block that fixes a future stake table. The nodes listed in released behave like release 0.2.0.
 func newRootFallback(t *testing.T, protocol types.Protocol, released ...types.OperatorIndex) *cluster {
 	t.Helper()
 	h := newClusterWith(t, 4, epochBlocks, nil, protocol)
@@ -63,7 +63,8 @@ func (cl *cluster) answerRecentReads(table types.Hash) {
 }
 
 // runUntilRoot runs up to 50 view timeouts, in which only the given nodes can read the stake table at rootL1. All nodes
-// can read it at later blocks, where it is unchanged. It returns the decided root, or nil if there is none.
+// can read it at later blocks, where it is unchanged. It returns the decided epoch root (the block that names the
+// table), or nil if there is none.
 func (cl *cluster) runUntilRoot(readers ...types.OperatorIndex) *types.Block {
 	return cl.runUntilRootWith(cl.table(2).Commitment(), readers...)
 }
@@ -116,9 +117,9 @@ func TestFallbackEraAtRootEndsAfterEthereumOutage(t *testing.T) {
 	}
 }
 
-// newUpgradedHaltedNetwork halts a network that runs release 0.2.0, after some lanes have already proposed an epoch
-// root with a stake table, and upgrades it. The proposals are recorded and cannot be replaced, and the providers have
-// pruned the L1 state that they refer to.
+// newUpgradedHaltedNetwork halts a network that runs release 0.2.0, after some operators have already proposed a future
+// stake table in a fallback era, and upgrades it. The proposals are recorded and cannot be replaced, and the providers
+// have pruned the L1 state that they refer to.
 func newUpgradedHaltedNetwork(t *testing.T, proposers int) *cluster {
 	t.Helper()
 	all := []types.OperatorIndex{0, 1, 2, 3}
@@ -149,7 +150,7 @@ func TestHaltedNetworkResumesAfterUpgrade(t *testing.T) {
 }
 
 // TestHaltedNetworkWithChangedStakeResumes covers the one case that needs an archive endpoint: the stake has changed,
-// and neither the lanes that proposed the table nor the other lanes are a quorum.
+// and neither the operators that proposed the table in the fallback era nor the others are a quorum.
 func TestHaltedNetworkWithChangedStakeResumes(t *testing.T) {
 	changed := types.Hash{7}
 	for proposers := range 5 {
@@ -166,7 +167,7 @@ func TestHaltedNetworkWithChangedStakeResumes(t *testing.T) {
 }
 
 // TestFallbackEraAtRootEndsDuringRollingUpgrade checks that upgraded nodes and nodes that run release 0.2.0 vote for
-// each other's lanes.
+// each other's proposals in a fallback era.
 func TestFallbackEraAtRootEndsDuringRollingUpgrade(t *testing.T) {
 	h := newRootFallback(t, types.ProtocolSuspension, 0, 1)
 	if h.runUntilRoot() != nil {
@@ -178,7 +179,8 @@ func TestFallbackEraAtRootEndsDuringRollingUpgrade(t *testing.T) {
 	}
 }
 
-// TestLaneRootWithUnreadTableGetsNoVote checks that one operator of four cannot make the others accept a table.
+// TestLaneRootWithUnreadTableGetsNoVote checks that one operator of four cannot make the others accept a stake table
+// that they have not read.
 func TestLaneRootWithUnreadTableGetsNoVote(t *testing.T) {
 	const liar = 3
 	h := newRootFallback(t, types.ProtocolSuspension)
@@ -196,9 +198,9 @@ func TestLaneRootWithUnreadTableGetsNoVote(t *testing.T) {
 	}
 }
 
-// TestSimulatorFindsHaltWhenLaneRootNeedsL1 makes an epoch root in a fallback lane depend on Ethereum, and expects
-// random provider faults to halt the chain. It runs protocol 2, where a stall only counts as a violation if it lasts
-// after all providers are back.
+// TestSimulatorFindsHaltWhenLaneRootNeedsL1 makes the block that fixes a future stake table depend on Ethereum even in
+// a fallback era, and expects random provider faults to halt the chain. It runs protocol 2, where a stall only counts
+// as a violation if it lasts after all providers are back.
 func TestSimulatorFindsHaltWhenLaneRootNeedsL1(t *testing.T) {
 	operators, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {

@@ -5,29 +5,31 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// lanes is the state of the current fallback era that is not in the safety record (Rules R9 and R10).
+// lanes is the state of the current fallback era that is not in the safety record (Rules R9 and R10). In such an era,
+// every operator proposes its own chain of two blocks, called a lane.
 type lanes struct {
 	ownBlocks    [2]*types.ProposalMsg    // this node's two proposals, once they are signed
-	best         map[types.Lane]*types.QC // highest certificate of each lane
-	done         types.Bitmap             // operators whose lane has both blocks certified
+	best         map[types.Lane]*types.QC // highest certificate of each operator's chain
+	done         types.Bitmap             // operators whose two fallback blocks are both certified
 	ownDone      *types.LaneDoneMsg
 	shareAsked   bool // this node has requested the signature for its coin share
 	ownShare     *types.CoinShareMsg
 	shares       []types.Signed[types.Coin]
 	shareSigners types.Bitmap // signers of shares
 
-	// recentL1 is the L1 block at which this node reads the stake table if the state of the L1 block in an epoch root
-	// is pruned.
+	// recentL1 is the L1 block at which this node reads the stake table if the state of the L1 block that a proposed
+	// table refers to is pruned.
 	recentL1 types.L1Ref
-	// readTimeouts counts the view timeouts for which this node's epoch root has waited for pruned L1 state.
+	// readTimeouts counts the view timeouts for which this node's proposal of a future stake table has waited for
+	// pruned L1 state.
 	readTimeouts int
 }
 
 func newLanes() lanes { return lanes{best: map[types.Lane]*types.QC{}} }
 
-// mayVoteLane reports whether this node may vote in a lane's slot (Rule R9). It votes at most once per slot, and only
-// in its current era. As in a steady era, two quorums overlap in an honest node, so each slot certifies at most one
-// block.
+// mayVoteLane reports whether this node may vote in a slot of a lane, which is one operator's chain in a fallback era
+// (Rule R9). It votes at most once per slot, and only in its current era. As in a steady era, two quorums overlap in an
+// honest node, so each slot certifies at most one block.
 func mayVoteLane(r *Record, s types.Slot) bool {
 	if s.Epoch != r.Epoch || s.Era != r.Era || s.Era.Steady() {
 		return false
@@ -45,9 +47,10 @@ func (r *Record) laneVote(s types.Slot) (types.Vote, bool) {
 	return types.Vote{}, false
 }
 
-// laneJustified reports whether a lane's block extends the right certificate (Rule R9). The first block must extend a
-// certificate at least as high as any in the certificate that ended the steady era, so that it preserves every block
-// committed there. The second block must extend the first block of the same lane.
+// laneJustified reports whether a block of a lane (one operator's chain in a fallback era) extends the right
+// certificate (Rule R9). The first block must extend a certificate at least as high as any in the certificate that
+// ended the steady era, so that it preserves every block committed there. The second block must extend the first block
+// of the same lane.
 func laneJustified(b *types.Block) bool {
 	s, j := b.Slot, b.Words.Justify
 	if s.View == 2 {
@@ -58,9 +61,9 @@ func laneJustified(b *types.Block) bool {
 		t.Era+1 == s.Era && !j.Rank().Less(t.High())
 }
 
-// recordLaneVote updates the safety record for a vote in a lane, and returns the vote (Rule R9). A vote for the first
-// block locks the node immediately. A vote for the second block stores the lane's certificate, which only locks the
-// node if the coin elects that lane.
+// recordLaneVote updates the safety record for a vote in a lane (one operator's chain in a fallback era), and returns
+// the vote (Rule R9). A vote for the first block locks the node immediately. A vote for the second block stores the
+// lane's certificate, which only locks the node if the coin elects that lane.
 func (r *Record) recordLaneVote(rules *ruleset, b *types.Block, hash types.Hash) types.Vote {
 	vote := types.Vote{Slot: b.Slot, Block: hash, Justify: b.Words.Justify.Rank()}
 	r.LaneVotes = append(r.LaneVotes[:len(r.LaneVotes):len(r.LaneVotes)], vote)
@@ -76,22 +79,24 @@ func (r *Record) recordLaneVote(rules *ruleset, b *types.Block, hash types.Hash)
 	return vote
 }
 
-// countsAtOnce reports whether a lane vote raises Record.HighestJustify immediately (Rule R4).
+// countsAtOnce reports whether a vote in a fallback era raises Record.HighestJustify immediately, instead of only if
+// the common coin elects that chain (Rule R4).
 func countsAtOnce(s types.Slot) bool { return s.View == 1 }
 
-// recordsLaneQC reports whether a lane vote stores the certificate of the lane's first block (Rule R9).
+// recordsLaneQC reports whether a vote in a lane (one operator's chain in a fallback era) stores the certificate of
+// that lane's first block (Rule R9).
 func recordsLaneQC(s types.Slot) bool { return s.View == 2 }
 
-// resendLaneVote repeats this node's vote when a lane's block is received again, because the vote may have been lost
-// (Rule R10).
+// resendLaneVote repeats this node's vote when a block of a fallback era is received again, because the vote may have
+// been lost (Rule R10).
 func (m *Machine) resendLaneVote(s types.Slot, hash types.Hash) {
 	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash {
 		m.sign(v)
 	}
 }
 
-// proposeLane proposes the next block of this node's lane (Rule R9). The first block extends the high QC, and the
-// second extends the first.
+// proposeLane proposes the next block of this node's own two-block chain (lane) in a fallback era (Rule R9). The first
+// block extends the high QC, and the second extends the first.
 func (m *Machine) proposeLane() {
 	lane := types.LaneOf(m.self)
 	b := pendingProposal{slot: types.Slot{Epoch: m.rec.Epoch, Era: m.rec.Era, View: 1, Lane: lane}, cert: m.rec.HighQC,
@@ -106,8 +111,8 @@ func (m *Machine) proposeLane() {
 	m.startProposal(b)
 }
 
-// onLaneQC handles the certificate of a lane in the current era. It has no effect outside that lane until the coin is
-// known.
+// onLaneQC handles the certificate of a lane (one operator's chain) in the current fallback era. It has no effect
+// outside that lane until the common coin has elected a lane.
 func (m *Machine) onLaneQC(q *types.QC) {
 	lane := q.Slot.Lane
 	if old := m.lanes.best[lane]; old != nil && !old.Rank().Less(q.Rank()) {
@@ -121,8 +126,9 @@ func (m *Machine) onLaneQC(q *types.QC) {
 	}
 }
 
-// onLaneDone releases this node's coin share once the lanes of a quorum are complete (Rule R10). An earlier release
-// would let an adversary learn the elected lane in time to delay it.
+// onLaneDone releases this node's share of the common coin once a quorum of operators have had both blocks of their
+// fallback chains (lanes) certified (Rule R10). An earlier release would let an adversary learn the elected lane in
+// time to delay it.
 func (m *Machine) onLaneDone(q *types.QC) {
 	m.onLaneQC(q)
 	m.lanes.done = m.lanes.done.With(types.OperatorIndex(q.Slot.Lane - 1))
@@ -153,7 +159,7 @@ func (m *Machine) resendFallback() {
 	}
 }
 
-// sendLaneBlock broadcasts a block of this node's lane once it is signed.
+// sendLaneBlock broadcasts a block that this node proposes in a fallback era, once it is signed.
 func (m *Machine) sendLaneBlock(s types.Proposal, sig types.Signature) {
 	for i, b := range m.rec.Lanes {
 		if isProposalOf(b, s) {

@@ -63,7 +63,7 @@ func (m *Machine) leadsAfter(n *blockNode) bool {
 	return m.canSign && m.leaderOn(n, viewAfter(n.block.Slot)) == m.self
 }
 
-// head returns the block of the high QC, or the tip if this node does not have that block.
+// head returns the block of the high QC, or the last decided block if this node does not have that block.
 func (m *Machine) head() *blockNode {
 	if n := m.forks.nodes[m.rec.HighQC.Block]; n != nil {
 		return n
@@ -109,8 +109,8 @@ func (m *Machine) nextLeader(s types.Slot) types.OperatorIndex {
 func (m *Machine) leadsNext(s types.Slot) bool { return m.canSign && m.nextLeader(s) == m.self }
 
 // comingLeaders returns the leaders of the current view and the following ones, assuming that no view fails. The list
-// ends with the epoch's last block, because closing blocks contain no transactions. patient reports whether the current
-// leader will wait for transactions (Rule R2).
+// ends with the epoch's last block, because the closing blocks after it contain no transactions. patient reports
+// whether the current leader will wait for transactions (Rule R2).
 func (m *Machine) comingLeaders() (leaders []types.OperatorIndex, patient bool) {
 	if !m.epochOpen || !m.rec.Era.Steady() {
 		return nil, false
@@ -130,8 +130,8 @@ func (m *Machine) comingLeaders() (leaders []types.OperatorIndex, patient bool) 
 }
 
 // collectsVotes reports whether this node builds the certificate for a vote's block. next reports whether it does so
-// immediately, which is the case for the next leader, the owner of a lane, and every node if votes are broadcast. The
-// block's proposer only builds it later, if the next leader fails.
+// immediately, which is the case for the next leader, the proposer in a fallback era, and every node if votes are
+// broadcast. The block's proposer only builds it later, if the next leader fails.
 func (m *Machine) collectsVotes(v types.Vote) (builds, next bool) {
 	if !m.canSign || v.Slot.Lane != 0 {
 		own := m.canSign && v.Slot.Lane == types.LaneOf(m.self)

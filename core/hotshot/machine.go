@@ -21,18 +21,18 @@ type Machine struct {
 	cfg          Config
 	genesis      types.Hash
 	rules        ruleset
-	committee    verify.Committee // committee of the record's epoch
+	committee    verify.Committee // committee of the epoch that the safety record is in
 	self         types.OperatorIndex
 	leaders      [8]viewLeader // leaders of recent views
-	epochOpen    bool          // the committee of the record's epoch is known
+	epochOpen    bool          // the committee of the safety record's epoch is known
 	canSign      bool          // this node is in the committee and has its safety record
-	recordLost   bool          // the safety record is lost
+	recordLost   bool          // the safety record, which shows what the key has signed, is lost
 	recoveryRank *types.Rank
 
 	nowMs uint64
 	out   outbox
 	fatal error
-	rec   Record // working copy, of which each Persist gets a snapshot
+	rec   Record // working copy of the safety record, of which each Persist gets a snapshot
 
 	// The following fields belong to the pacemaker, which advances views.
 	view            types.View // current view
@@ -45,9 +45,9 @@ type Machine struct {
 
 	complaints    complaints
 	alive         map[types.OperatorIndex]signOfLife // latest vote of each suspended operator
-	eraTimeouts   []*types.TimeoutMsg                // by signer
+	eraTimeouts   []*types.TimeoutMsg                // requests for the leaderless fallback, by signer
 	lanes         lanes
-	eraAnsweredMs map[types.OperatorIndex]uint64 // when each lagging operator was last sent a coin
+	eraAnsweredMs map[types.OperatorIndex]uint64 // when each lagging operator was last sent a common coin
 
 	forks           forks
 	storedBlocks    []*types.Block // blocks from disk, until Start processes them
@@ -58,7 +58,7 @@ type Machine struct {
 	weights    []types.Weight // stake of each committee member
 	trees      [4]slotTree    // aggregation trees of recent views
 	treeVote   *types.VoteMsg // this node's latest vote that used the tree
-	calledSlot types.Slot     // slot for which the next leader requested this node's vote
+	calledSlot types.Slot     // slot in which the next leader asked for this node's vote directly
 
 	pending     pendingProposal
 	evidence    evidenceWindow
@@ -102,7 +102,7 @@ func newMachine(cfg Config, found DiskState, rules ruleset) (*Machine, error) {
 	return m, nil
 }
 
-// alignEpoch moves the record to the epoch of the stored chain if the record is lost or older than the chain.
+// alignEpoch moves the safety record to the epoch of the stored chain if the record is lost or older than the chain.
 func (m *Machine) alignEpoch(h *types.HandOverMsg) error {
 	tip := m.forks.tip
 	e := m.cfg.Params.EpochOf(tip.block.Height)
@@ -248,12 +248,12 @@ func (m *Machine) applyRules() error {
 // Persist and Send.
 func (m *Machine) start() error {
 	slices.SortStableFunc(m.storedBlocks, func(a, b *types.Block) int {
-		// Closing blocks have the same height, so compare ranks too.
+		// The empty blocks that close an epoch have the same height as its last block, so compare ranks too.
 		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Slot.Rank().Compare(b.Slot.Rank()))
 	})
 	for _, b := range m.storedBlocks {
 		if b.Slot.Epoch > m.rec.Epoch {
-			break // the handover was lost with the record, so fetch it and these blocks from peers
+			break // The safety record and its end-of-epoch proof are lost, so fetch the proof and these blocks.
 		}
 		if _, err := m.addBlock("", b, b.Hash()); err != nil {
 			return err
@@ -275,7 +275,7 @@ func (m *Machine) start() error {
 		m.onLaneQC(&b.Cert)
 	}
 	if m.epochOpen && m.forks.tip.block.Height == m.cfg.Params.Last(m.rec.Epoch) {
-		m.noteLaterEpoch("", m.rec.Epoch+1) // other nodes have the handover
+		m.noteLaterEpoch("", m.rec.Epoch+1) // other nodes have the proof that this epoch has ended
 	}
 	if !m.epochOpen || !m.canSign {
 		return nil
@@ -293,11 +293,11 @@ func (m *Machine) resumeSigning() error {
 		if _, err := m.addBlock("", b, hash); err != nil {
 			return err
 		}
-		m.forks.markAvailable(hash) // the shares were on disk before the block was proposed
+		m.forks.markAvailable(hash) // the payload shares were on disk before the block was proposed
 		m.addCandidate("", hash)
 		m.noteProposal(b.Slot)
 		m.sign(types.Proposal{Slot: b.Slot, Block: hash})
-		m.resendLaneVote(b.Slot, hash) // this node also votes in its own lane
+		m.resendLaneVote(b.Slot, hash) // this node also votes for its own fallback blocks
 	}
 	if v := m.rec.Vote; v != nil && m.isCurrent(v.Slot.Epoch, v.Slot.Era) && v.Slot.View+1 >= m.view {
 		m.sign(*v)
@@ -306,8 +306,8 @@ func (m *Machine) resumeSigning() error {
 	case t != nil && m.isCurrent(t.Body.Epoch, t.Body.Era) && (t.Body.View == m.view || t.Body.View == types.ViewEra):
 		m.sign(t.Body)
 	case m.view == 0 && m.rec.Era > 0:
-		// The previous run crashed after it recorded the coin, but before it timed out view 0 of the new era (Rule
-		// R11).
+		// The previous run crashed after it recorded the common coin that ended a fallback era, but before it timed out
+		// view 0 of the new era (Rule R11).
 		return m.timeOutView()
 	}
 	return nil
@@ -368,8 +368,8 @@ type outbox struct {
 
 func (o *outbox) add(e Effect) { o.rest = append(o.rest, e) }
 
-// dropSigns cancels signature requests of this step that the record no longer covers. The record holds only one timeout
-// and one steady vote, so a newer one replaces the older.
+// dropSigns cancels signature requests of this step that the safety record no longer covers. The record holds only one
+// timeout and one vote outside fallback eras, so a newer one replaces the older.
 func (o *outbox) dropSigns(old func(types.Statement) bool) {
 	o.signs = slices.DeleteFunc(o.signs, func(e Effect) bool {
 		s, ok := e.(Sign)

@@ -75,7 +75,8 @@ func TestSimulatorKillsMutantsOfEpochs(t *testing.T) {
 	}
 }
 
-// These Byzantine nodes fork a chain that does not check the justify's view. The real rules must withstand them.
+// These Byzantine nodes fork a chain that does not check the view of the QC that a block extends. The real rules must
+// withstand them.
 func TestRulesWithstandUntimedTwins(t *testing.T) {
 	c, err := sim.NewOperators(3, 2, 2, 2, 2, 2, 0, 0)
 	if err != nil {

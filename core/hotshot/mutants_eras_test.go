@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// skipped returns a schedule in which operator 0 votes in the lanes of era 1, and then receives neither that era's coin
-// nor anything of era 2 for a minute. The others advance to era 3, whose coin it does receive. The seventh operator is
-// offline, so a coin may elect a lane without certificates.
+// skipped returns a schedule in which operator 0 votes for the operators' chains (lanes) in fallback era 1, and then
+// receives neither that era's coin nor anything of era 2 for a minute. The others advance to era 3, whose coin it does
+// receive. The seventh operator is offline, so a coin may elect a lane without certificates.
 func skipped(c *sim.Operators) sim.Config {
 	return sim.Config{Operators: c, Blocks: 8, GapTau: 400, Down: []types.OperatorIndex{6},
 		Drop: func(l sim.Delivery) bool {
@@ -52,9 +52,10 @@ func TestNodeContinuesAfterReceivingCoinsOutOfOrder(t *testing.T) {
 	}
 }
 
-// The simulator must detect mutants of Rules R7 to R11. Two mutants are omitted. An era that starts without its
-// certificate causes harm too rarely, so TestScriptsDetectFallbackMutants and core/model cover it. A machine that
-// treats every lane as elected is stopped by package verify before it can fork, so core/model covers it.
+// The simulator must detect mutants of the rules of the leaderless fallback (R7 to R11). Two mutants are omitted. An
+// era that starts without its certificate causes harm too rarely, so TestScriptsDetectFallbackMutants and core/model
+// cover it. A machine that treats every lane as elected is stopped by package verify before it can fork, so core/model
+// covers it.
 func TestSimulatorKillsMutantsOfEras(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {

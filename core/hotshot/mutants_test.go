@@ -16,7 +16,8 @@ type lowQuorum struct{ verify.Committee }
 
 func (l lowQuorum) Quorum() types.Weight { return l.Committee.Quorum() - 1 }
 
-// wantViolation runs seeds until one violates the given invariant. With HUNT_FOR, it counts how many do.
+// wantViolation runs seeds until one violates the given invariant. If the environment variable HUNT_FOR is set, it
+// counts how many do.
 func wantViolation(t *testing.T, cfg sim.Config, from, within uint64, invariant string) {
 	t.Helper()
 	killed, seed := 0, from
@@ -80,7 +81,8 @@ func TestSimulatorKillsMutants(t *testing.T) {
 	}
 }
 
-// These Byzantine nodes fork a chain that does not compare the justify with the TC. The real rules must withstand them.
+// These Byzantine nodes fork a chain that does not compare the QC that a block extends with the QCs reported in its
+// timeout certificate. The real rules must withstand them.
 func TestRulesWithstandAmnesiacTwins(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {

@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxGroups is the maximum number of groups in an encoded timeout certificate.
+// maxGroups is the maximum number of groups in an encoded timeout certificate. A group holds the signers that reported
+// the same high QC rank.
 const maxGroups = 256
 
 // onQC handles a verified certificate. It raises the high QC, enters the next view (Rule R1) and commits (Rule R6).
@@ -32,10 +33,10 @@ func (m *Machine) onQC(from Peer, q *types.QC) error {
 		return nil
 	}
 	if q.Slot.Era > m.rec.Era && q.Slot.Era.Steady() && !m.canSign {
-		m.rec.beginEra(q.Slot.Era) // an observer does not need the coin to enter an era
+		m.rec.beginEra(q.Slot.Era) // a node that does not sign can enter an era without the last common coin
 		m.resetEra()
 	}
-	if q.Slot.Era <= m.rec.Era { // a signing node enters a later era only with its coin
+	if q.Slot.Era <= m.rec.Era { // a signing node enters a later era only with the common coin that starts it
 		m.rules.raiseHighQC(&m.rec, q)
 	}
 	if q.Slot.Era == m.rec.Era && q.Slot.Era.Steady() {
@@ -176,7 +177,7 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 }
 
 // resendTimeout broadcasts this node's timeout (Rule R4). To let lagging peers catch up, it attaches the last TC and,
-// until the era has a certificate, the coin that started the era.
+// until the era has a certificate, the common coin that ended the previous (fallback) era.
 func (m *Machine) resendTimeout() {
 	again := *m.ownTimeout
 	again.LastTC, again.HandOver, again.Coin = m.rec.HighTC, m.openingHandOver(), m.coinFor(&again.Cert)

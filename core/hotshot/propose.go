@@ -15,8 +15,8 @@ type pendingProposal struct {
 	urgent bool
 }
 
-// propose starts a proposal if this node leads the current view and can justify a block (Rule R2). It starts again if a
-// higher certificate arrives. In a fallback era, every operator proposes in its own lane (Rule R9).
+// propose starts a proposal if this node leads the current view and has the certificates that a block needs (Rule R2).
+// It starts again if a higher certificate arrives. In a fallback era, every operator proposes its own chain (Rule R9).
 func (m *Machine) propose() {
 	if !m.rec.Era.Steady() {
 		m.proposeLane()
@@ -71,7 +71,8 @@ func (m *Machine) startProposal(b pendingProposal) {
 	m.out.add(SetTimer{Timer{TimerPropose, b.slot}, m.idleHoldMs()})
 }
 
-// atEpochEnd reports whether a child of parent in this epoch must be a closing block (Rule R12).
+// atEpochEnd reports whether a child of parent in this epoch must be a closing block, an empty block that only serves
+// to make the epoch's last block final (Rule R12).
 func (m *Machine) atEpochEnd(parent *blockNode) bool {
 	return parent.block.Height == m.cfg.Params.Last(m.rec.Epoch)
 }
@@ -95,7 +96,7 @@ func (m *Machine) hasProposed(s types.Slot) bool {
 }
 
 // isBuilding reports whether the pending proposal may still be signed. That is not the case after its view has ended,
-// or after an era timeout (Rule R7).
+// or after this node has asked for the leaderless fallback (Rule R7).
 func (m *Machine) isBuilding() bool {
 	s := m.pending.slot
 	return m.pending.parent != nil && m.epochOpen && !m.rec.EraTimedOut && m.isCurrent(s.Epoch, s.Era) &&
@@ -103,7 +104,7 @@ func (m *Machine) isBuilding() bool {
 }
 
 // onPayload proposes the payload if it matches the pending proposal. An empty payload is ignored unless the proposal is
-// urgent.
+// urgent, which means that it may not wait for transactions.
 func (m *Machine) onPayload(p Payload) {
 	if !m.isBuilding() || p.Slot != m.pending.slot || p.Parent != m.pending.parent.hash || p.Size == 0 &&
 		!m.pending.urgent {
@@ -118,11 +119,11 @@ func (m *Machine) proposeEmpty() {
 	}
 }
 
-// signProposal adds the proposal to the safety record and requests its signature. An epoch root is delayed until its
-// stake table has been read.
+// signProposal adds the proposal to the safety record and requests its signature. An epoch root, which fixes a future
+// stake table, is delayed until that table has been read.
 func (m *Machine) signProposal(p Payload) {
 	parent := m.pending.parent
-	if !m.beforeRoot(parent) { // An epoch root must keep the L1 block at which its stake table is being read.
+	if !m.beforeRoot(parent) { // A block that fixes a stake table keeps the L1 block at which it is read.
 		m.pending.l1 = m.nextL1(m.pending.slot, parent.block)
 	}
 	b := &types.Block{
@@ -224,7 +225,8 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 	return nil
 }
 
-// enterEraOf advances to the era of a block, using the coin or the era timeout certificate that the block carries.
+// enterEraOf advances to the era of a block, using the block's proof that the previous era has ended: a common coin or
+// an era timeout certificate.
 func (m *Machine) enterEraOf(from Peer, b *types.Block) error {
 	if err := m.onCoin(from, b.Coin, nil); err != nil || !m.epochOpen {
 		return err
@@ -243,7 +245,8 @@ func (m *Machine) enterEraOf(from Peer, b *types.Block) error {
 	return m.onQC(from, &b.Cert)
 }
 
-// addCandidate considers a proposal of the current view for this node's vote, and requests its shares.
+// addCandidate considers a proposal of the current view for this node's vote, and requests this node's shares of its
+// payload.
 func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 	n := m.forks.nodes[hash]
 	if n == nil || !m.epochOpen || !n.isProposed || n.isCandidate || !m.isVotable(n.block.Slot) {
@@ -258,14 +261,14 @@ func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 		m.reject(from, verify.HeaderL1)
 	}
 	if n.block.Header.PayloadSize == 0 {
-		n.isAvailable = true // an empty block has no shares
+		n.isAvailable = true // an empty block has no payload shares to wait for
 	}
 	if m.canSign && !n.isAvailable && m.mayVote(n.block.Slot) {
 		m.out.add(ObtainShares{n.block, hash, from})
 	}
 }
 
-// isVotable reports whether s is the current view, or any lane of the current fallback era.
+// isVotable reports whether s is the current view, or any operator's slot of the current fallback era.
 func (m *Machine) isVotable(s types.Slot) bool {
 	return s == m.slotOf(m.view) || s.Lane != 0 && m.isCurrent(s.Epoch, s.Era)
 }

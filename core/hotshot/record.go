@@ -22,19 +22,19 @@ type Record struct {
 	Era            types.Era
 	Voted          types.View // highest view of this era in which the key voted
 	TimedOut       types.View // highest view of this era that the key timed out
-	EraTimedOut    bool       // the key signed an era timeout, and signs nothing more in this era (Rule R7)
-	HighQC         types.QC   // highest endorsed certificate
+	EraTimedOut    bool       // the key asked for the fallback, and signs nothing more in this era (Rule R7)
+	HighQC         types.QC   // highest certificate, ignoring fallback chains that the coin did not elect
 	HighTC         *types.TC
-	HighestJustify types.Rank     // highest justify of any vote, which timeouts must not go below (Rule R4)
-	Vote           *types.Vote    // last vote in a steady era
+	HighestJustify types.Rank     // highest QC that a voted block extends, the minimum for timeouts (Rule R4)
+	Vote           *types.Vote    // last vote outside fallback eras
 	Timeout        *SignedTimeout // last timeout
-	Proposed       *types.Block   // last proposal in a steady era
-	// Lanes holds the two blocks that this node proposed in its lane of the fallback era (Rule R9).
+	Proposed       *types.Block   // last proposal outside fallback eras
+	// Lanes holds the two blocks that this node proposed as its own chain (lane) in the fallback era (Rule R9).
 	Lanes     [2]*types.Block
-	LaneVotes []types.Vote // at most one vote for each slot of each lane (Rule R9)
-	LaneQCs   []types.QC   // certificates from votes for the second block of a lane (Rule R9)
+	LaneVotes []types.Vote // votes in the fallback era, at most one per proposer and height (Rule R9)
+	LaneQCs   []types.QC   // QCs of the fallback blocks whose child the key voted for (Rule R9)
 	Coins     []types.CoinCert
-	HandOver  *types.HandOverMsg // handover into this epoch, or nil in epoch 0
+	HandOver  *types.HandOverMsg // proof that the previous epoch has ended, or nil in epoch 0
 }
 
 // SignedTimeout is a timeout with the certificate that it reports, so that it can be resent unchanged after a restart.
@@ -61,7 +61,8 @@ func (r *Record) Covers(s types.Statement) error {
 	case types.Toss:
 		return r.Covers(types.Coin(s))
 	case types.Coin:
-		covered = !s.Era.Steady() && s.Epoch == r.Epoch && s.Era == r.Era // an era has only one coin statement
+		// Each fallback era has only one statement to sign for its common coin.
+		covered = !s.Era.Steady() && s.Epoch == r.Epoch && s.Era == r.Era
 	}
 	if !covered {
 		return fmt.Errorf("%w: %T %v", ErrNotCovered, s, s)

@@ -93,14 +93,15 @@ func FuzzRecord(f *testing.F) {
 	})
 }
 
-// wideCoin is a dealt coin whose certificate needs many shares.
+// wideCoin is a common coin whose certificate needs many shares.
 type wideCoin struct{}
 
 func (wideCoin) Enough(types.Bitmap) bool                                  { return true }
 func (wideCoin) Check(types.Hash, types.Bitmap, []types.Signature) error   { return nil }
 func (wideCoin) Value(types.Bitmap, []types.Signature) (types.Hash, error) { return types.Hash{}, nil }
 
-// The record is written for every vote, so it must stay small. The coin of the high QC must be kept.
+// The safety record is written for every vote, so it must stay small. The common coin that the high QC depends on must
+// be kept.
 func TestRecordDropsOldCoins(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	tables := h.newTableSet()

@@ -25,7 +25,8 @@ func mayRecover(r *Record, m types.Rank) bool {
 	return r.Epoch == m.Epoch && q.Era > m.Era+1
 }
 
-// tryRecovery resumes signing once mayRecover allows it.
+// tryRecovery lets a node that lost its safety record resume signing, once it is past anything that its key can have
+// signed (see mayRecover).
 func (m *Machine) tryRecovery() {
 	if !m.recordLost || m.recoveryRank == nil || !m.rules.mayRecover(&m.rec, *m.recoveryRank) {
 		return
@@ -37,7 +38,7 @@ func (m *Machine) tryRecovery() {
 	}
 }
 
-// onRecordRecovery retains the highest rank that has been reported.
+// onRecordRecovery retains the highest rank that peers have reported to a node that lost its safety record.
 func (m *Machine) onRecordRecovery(r types.Rank) {
 	if m.recoveryRank == nil || m.recoveryRank.Less(r) {
 		m.recoveryRank = &r

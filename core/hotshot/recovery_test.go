@@ -144,8 +144,8 @@ func TestScriptsDetectSteadyMutants(t *testing.T) {
 	}
 }
 
-// closeEpochAfterFailedView drops the votes for the first closing block, so that the next two closing blocks prove the
-// handover.
+// closeEpochAfterFailedView drops the votes for the first empty (closing) block after the epoch's last block, so that
+// it takes the next two closing blocks to prove that the epoch has ended.
 func closeEpochAfterFailedView(h *cluster) {
 	h.startEpochs()
 	h.run(epochBlocks - 6)
@@ -160,8 +160,8 @@ func closeEpochAfterFailedView(h *cluster) {
 		h.answerBuild(l.index, 3)
 		if b := l.record.Proposed; b.Height == epochBlocks && !b.Closing() {
 			for range 3 {
-				// Deliver the epoch's last block, its votes, and the first closing block, which carries its
-				// certificate.
+				// Deliver the epoch's last block, its votes, and the empty closing block that follows it and carries
+				// its certificate.
 				h.deliver()
 			}
 			h.deliveries = nil // drop the votes for the first closing block
@@ -212,7 +212,7 @@ func TestRecoveryResumesSigningOnlyAtASafeRank(t *testing.T) {
 }
 
 // The disk holds blocks of the next epoch, but the decided chain ends in this one. Those blocks must not be decided
-// before the handover arrives.
+// before the proof that this epoch has ended arrives.
 func TestRecoveryStartsInTheEpochOfTheDecidedChain(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 4)

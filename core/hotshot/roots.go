@@ -24,26 +24,30 @@ type tableResult struct {
 	known bool // false while the request is pending
 }
 
-// roots is the state for proposing and checking epoch roots and other epoch fields (docs/protocol.md, section 5).
+// roots is the state for proposing and checking the header fields about future epochs, such as their stake tables
+// (docs/protocol.md, section 5).
 type roots struct {
 	tables map[tableQuery]tableResult
-	// heldPayload is the payload of this node's epoch root, which waits until the stake table has been read.
+	// heldPayload is the payload of this node's block that fixes a future stake table. It waits until that table has
+	// been read.
 	heldPayload *Payload
-	coins       []types.Hash   // dealings of the next epoch's coin that this node has
+	coins       []types.Hash   // hashes of the stored secret sharings for the next epoch's common coin
 	ready       *ProtocolReady // set once enough operators support a newer protocol
 }
 
 func newRoots() roots { return roots{tables: map[tableQuery]tableResult{}} }
 
-// dealCoin starts the dealing of the next epoch's coin, whose stake table is already fixed (Rule R10).
+// dealCoin starts the joint generation of the next epoch's common coin. That epoch's stake table is already fixed (Rule
+// R10).
 func (m *Machine) dealCoin() {
 	if a := m.forks.tip.agendaFor(m.rec.Epoch); a.wantsCoin() {
 		m.out.add(DealCoin{Epoch: a.Next.Epoch, Table: a.Next.Table})
 	}
 }
 
-// onCoinDealt records a dealing of the next epoch's coin. The list has no limit of its own, because dropping the
-// dealing of an honest lane could stall a fallback era. The caller bounds the dealings that it stores.
+// onCoinDealt records a dealing, which shares the secret of the next epoch's common coin. The list has no limit of its
+// own, because dropping the dealing of an honest proposer could stall a fallback era. The caller bounds the dealings
+// that it stores.
 func (m *Machine) onCoinDealt(e CoinDealt) {
 	if r := &m.roots; m.epochOpen && e.Epoch == m.rec.Epoch+1 && !slices.Contains(r.coins, e.Coin) {
 		r.coins = append(r.coins, e.Coin)
@@ -51,16 +55,17 @@ func (m *Machine) onCoinDealt(e CoinDealt) {
 }
 
 // onProtocolReady records that this epoch's operators support a newer protocol. This node then proposes the upgrade in
-// its next block, if the epoch root has not passed.
+// its next block, unless the block that fixes the epoch after next (the epoch root) has passed.
 func (m *Machine) onProtocolReady(e ProtocolReady) {
 	if m.epochOpen && e.Epoch == m.rec.Epoch {
 		m.roots.ready = &e
 	}
 }
 
-// holdsNamedCoin reports whether this node has the coin dealing that a block names (Rule R10). The node does not vote
-// without it, which guarantees that a certified dealing is available to all operators. It makes one request per
-// proposal, so invalid dealings from Byzantine proposers cannot displace the request for an honest one.
+// holdsNamedCoin reports whether this node has the sharing of a common coin's secret (dealing) that a block names (Rule
+// R10). The node does not vote without it, which guarantees that a certified dealing is available to all operators. It
+// makes one request per proposal, so invalid dealings from Byzantine proposers cannot displace the request for an
+// honest one.
 func (m *Machine) holdsNamedCoin(n *blockNode) bool {
 	named := n.block.Header.CoinSeed
 	if named.IsZero() || slices.Contains(m.roots.coins, named) {
@@ -73,8 +78,8 @@ func (m *Machine) holdsNamedCoin(n *blockNode) bool {
 	return false
 }
 
-// tableCommitment returns the stake table commitment that a root must contain. If it is not known yet, it requests the
-// table and returns false.
+// tableCommitment returns the stake table commitment that an epoch root, the block that fixes a future table, must
+// contain. If it is not known yet, it requests the table and returns false.
 func (m *Machine) tableCommitment(r tableQuery) (types.Hash, bool) {
 	a, asked := m.roots.tables[r]
 	if !asked {
@@ -96,7 +101,8 @@ func (m *Machine) onTableRead(e TableRead) {
 	m.proposeHeldPayload()
 }
 
-// proposeHeldPayload tries again to propose this node's epoch root, if it was waiting for its stake table.
+// proposeHeldPayload tries again to propose this node's block that fixes a future stake table, if it was waiting for
+// that table to be read.
 func (m *Machine) proposeHeldPayload() {
 	if p := m.roots.heldPayload; p != nil {
 		m.roots.heldPayload = nil
@@ -104,7 +110,7 @@ func (m *Machine) proposeHeldPayload() {
 	}
 }
 
-// isRoot reports whether a block is the root of its epoch.
+// isRoot reports whether a block is the root of its epoch, which fixes the stake table of the epoch after next.
 func (m *Machine) isRoot(b *types.Block) bool {
 	return !b.Closing() && b.Height == m.cfg.Params.Root(b.Slot.Epoch)
 }
@@ -124,8 +130,8 @@ func (m *Machine) rootTableMatches(n *blockNode) bool {
 	return !lags && m.l1.has(h.L1) && m.readTableMatches(n)
 }
 
-// readTableMatches reports whether this node has read the table that a root names. It requests the table if necessary.
-// If it has read a different table, it rejects the root permanently.
+// readTableMatches reports whether this node has read the future stake table that a block names. It requests the table
+// if necessary. If it has read a different table, it rejects the block permanently.
 func (m *Machine) readTableMatches(n *blockNode) bool {
 	if n.isRejected {
 		return false
@@ -165,8 +171,8 @@ func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode) verify.Rea
 	return ""
 }
 
-// fillEpochFields sets the header fields about future epochs in this node's own block. It returns false if the block is
-// an epoch root whose stake table has not been read yet.
+// fillEpochFields sets the header fields about future epochs in this node's own block. It returns false if the block
+// must name a future stake table that has not been read yet.
 func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 	h, a := &b.Header, parent.agendaFor(b.Slot.Epoch)
 	switch root := m.cfg.Params.Root(b.Slot.Epoch); {

@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// newRootCluster returns a cluster whose next proposal is the root of epoch 0. The test responds to stake table
-// requests.
+// newRootCluster returns a cluster whose next proposal is the root of epoch 0, the block that fixes the stake table of
+// epoch 2. The test responds to stake table requests.
 func newRootCluster(t *testing.T) (h *cluster, leader *replica) {
 	t.Helper()
 	h = newEpochCluster(t, 4, nil)
@@ -39,8 +39,8 @@ func (cl *cluster) answerTableRead(i types.OperatorIndex, table types.Hash) {
 	r.tableReads = nil
 }
 
-// The leader requests the stake table when it starts to build an epoch root, and the root names the L1 block of that
-// request.
+// The leader requests the stake table when it starts to build the block that fixes it (the epoch root), and that block
+// names the L1 block of that request.
 func TestRootProposalWaitsForItsTable(t *testing.T) {
 	h, l := newRootCluster(t)
 	if want := []hotshot.ReadTable{{Epoch: 2, L1: types.L1Ref{Number: 120, Hash: types.Hash{120}}}}; !slices.Equal(
@@ -52,7 +52,7 @@ func TestRootProposalWaitsForItsTable(t *testing.T) {
 	if l.record.Proposed.Slot == at {
 		t.Fatal("proposed without the table")
 	}
-	h.finalized(l.index, 121, 130) // the root must keep the requested L1 block
+	h.finalized(l.index, 121, 130) // the proposal must keep the L1 block of the table request
 	h.nowMs += 60_000
 	// The leader must ignore a stake table that it did not request.
 	h.step(l.index, "", hotshot.TableRead{Epoch: 3, L1: types.L1Ref{Number: 120}, Table: types.Hash{1}})
@@ -66,8 +66,8 @@ func TestRootProposalWaitsForItsTable(t *testing.T) {
 	}
 }
 
-// Before it votes for an epoch root, a node reads the stake table itself. It rejects a different table, and an L1 block
-// that is too old or unknown.
+// Before it votes for a block that fixes a future stake table, a node reads that table itself. It rejects a different
+// table, and an L1 block that is too old or unknown.
 func TestRootVoterReadsTheTableItself(t *testing.T) {
 	table := types.Hash{9}
 	for name, c := range map[string]struct {
@@ -135,12 +135,12 @@ func TestBeaconOutputWithoutInputIsRejected(t *testing.T) {
 	}
 }
 
-// The first leader that has a dealing of the next epoch's coin puts its hash in a header. A voter without that dealing
-// requests it before it votes (Rule R10).
+// The first leader that has a dealing (the shared secret) of the next epoch's common coin puts its hash in a header. A
+// voter without that dealing requests it before it votes (Rule R10).
 func TestCoinDealingIsNamedByOneHeader(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 2)
-	// Only epoch 2 needs a dealt coin, because epochs 0 and 1 use the genesis seed.
+	// Only epoch 2 needs a jointly generated common coin, because epochs 0 and 1 use the genesis seed.
 	if deals := h.nodes[0].deals; !slices.Equal(deals, []types.Epoch{2}) {
 		t.Fatalf("dealt for %v", deals)
 	}
@@ -181,8 +181,9 @@ func TestCoinDealingIsNamedByOneHeader(t *testing.T) {
 	}
 }
 
-// Byzantine leaders name many dealings that do not exist. A voter must still request the dealing of an honest lane,
-// because that lane proposes only once and the era cannot end without it (Rule R10).
+// Byzantine leaders name many dealings (shared secrets of a common coin) that do not exist. A voter must still request
+// the dealing of an honest proposer in a fallback era, because it proposes only once and the era cannot end without it
+// (Rule R10).
 func TestInvalidDealingsDoNotDisplaceHonestOne(t *testing.T) {
 	h := newClusterOf(t, 4, 160, nil)
 	h.silent = true
@@ -250,7 +251,7 @@ func TestBeaconInputIsValidIfRootChildSkipsAView(t *testing.T) {
 		h.deliverAll()
 		l := h.leader()
 		if b := h.blockOf(l.build.Parent); b != nil && b.Height == root && b.Slot.View+1 == l.Rank().View {
-			h.fireAll() // the leader of the root's child is too slow
+			h.fireAll() // the leader of the block after the one that fixes the stake table is too slow
 			continue
 		}
 		h.answerBuild(l.index, 3)

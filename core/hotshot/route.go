@@ -16,7 +16,7 @@ type voteRoute interface {
 	keeps(m *Machine, s types.Slot, voter types.OperatorIndex) bool
 	// allCertify reports whether every operator builds the certificate itself, instead of only the leaders.
 	allCertify() bool
-	// tallied is called whenever a tally may have changed.
+	// tallied is called whenever the votes collected for a block may have changed.
 	tallied(m *Machine, t *tally)
 	// overdue reports whether the votes in the tally show that the next leader has failed to build a certificate from
 	// them.
@@ -25,7 +25,7 @@ type voteRoute interface {
 	votesLost(m *Machine, s types.Slot)
 }
 
-// routeOf returns the route for the votes of a slot. Fallback lanes always use the direct route.
+// routeOf returns the route for the votes of a slot. In a fallback era, votes always go straight to the proposer.
 func (m *Machine) routeOf(s types.Slot) voteRoute {
 	switch {
 	case m.usesTree(s):

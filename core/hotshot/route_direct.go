@@ -4,7 +4,7 @@ import "github.com/espresso-avs/espresso/core/types"
 
 // directRoute sends each vote straight to the block's proposer and to the leader of the next view. The next leader
 // includes the certificate in its proposal. The proposer broadcasts the certificate if that proposal does not arrive.
-// In a fallback lane, the vote goes only to the operator that owns the lane.
+// In a fallback era, the vote goes only to the proposer.
 type directRoute struct{}
 
 func (directRoute) send(m *Machine, v *types.VoteMsg) {

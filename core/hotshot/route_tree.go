@@ -29,7 +29,7 @@ func (treeRoute) votesLost(m *Machine, s types.Slot) { m.callMissingVoters(s) }
 // to the proposer only after they have waited that long for the next proposal.
 func (treeRoute) overdue(m *Machine, t *tally) bool { return m.nowMs >= t.sinceMs+m.cfg.TauMs/2 }
 
-// usesTree reports whether the votes of a slot travel up the tree.
+// usesTree reports whether the votes of a slot travel up the aggregation tree.
 func (m *Machine) usesTree(s types.Slot) bool { return s.Lane == 0 && len(m.weights) >= m.cfg.TreeFrom }
 
 // slotTree caches the aggregation tree of a view.
@@ -60,13 +60,14 @@ func (m *Machine) treeOf(s types.Slot) *committee.Tree {
 	return t.tree
 }
 
-// keeps reports whether this node is the inner node that collects the voter's vote.
+// keeps reports whether this node is the inner node of the aggregation tree that collects the voter's vote.
 func (treeRoute) keeps(m *Machine, s types.Slot, voter types.OperatorIndex) bool {
 	t := m.treeOf(s)
 	return m.canSign && t.Gathers(m.self) && (voter == m.self || t.Up(voter) == m.self)
 }
 
-// send sends this node's vote to its inner node, and retains it in case it must be sent again directly.
+// send sends this node's vote to its parent in the aggregation tree, and retains it in case it must be sent again
+// directly.
 func (treeRoute) send(m *Machine, v *types.VoteMsg) {
 	s := v.Body.Slot
 	t := m.treeOf(s)
@@ -88,15 +89,16 @@ func (treeRoute) send(m *Machine, v *types.VoteMsg) {
 	m.sendVoteTo(v, to...)
 }
 
-// onVoteTimer sends this node's vote directly to both leaders, because the tree has not produced a certificate in time.
+// onVoteTimer sends this node's vote directly to the current and the next leader, because the aggregation tree has not
+// produced a certificate in time.
 func (m *Machine) onVoteTimer(s types.Slot) {
 	if v := m.treeVote; v != nil && v.Body.Slot == s && s == m.slotOf(m.view) && m.epochOpen {
 		m.sendVoteTo(v, m.collectors(v.Body)...)
 	}
 }
 
-// onPart handles an inner node's aggregate. It may only contain signers from that node's subtree, so the aggregates of
-// honest nodes never overlap with others.
+// onPart handles the combined votes from an inner node of the aggregation tree. They may only have signers from that
+// node's subtree, so the aggregates of honest nodes never overlap with others.
 func (m *Machine) onPart(from Peer, p *types.PartMsg) {
 	s := p.Body.Slot
 	if !m.isTimely(from, s) || !m.leadsNext(s) {
@@ -109,8 +111,8 @@ func (m *Machine) onPart(from Peer, p *types.PartMsg) {
 	m.addPart(p.Body, part{p.Part, p.From, from, p.Signers.Count()})
 }
 
-// waitForSubtree sets the timer for the remaining votes. The wait is an eighth of the view timeout, or three times as
-// long as the first half of the stake took, whichever is shorter.
+// waitForSubtree sets the timer for the remaining votes from this node's part of the aggregation tree. The wait is an
+// eighth of the view timeout, or three times as long as the first half of the stake took, whichever is shorter.
 func (m *Machine) waitForSubtree(t *tally) {
 	s, c := t.vote.Slot, &t.subtree
 	tree := m.treeOf(s)

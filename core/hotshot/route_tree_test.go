@@ -24,7 +24,7 @@ func newTreeCluster(t testing.TB) (h *cluster, b types.Vote) {
 	return h, types.Vote{Slot: types.Slot{View: 1}, Block: h.nodes[1].record.Proposed.Hash()}
 }
 
-// gatherer returns an inner node of view 1 and one of its leaves. Neither of them leads view 1.
+// gatherer returns an inner node of view 1's vote aggregation tree and one of its leaves. Neither of them leads view 1.
 func gatherer(t testing.TB, h *cluster) (inner, leaf types.OperatorIndex) {
 	t.Helper()
 	tree := h.table(0).Tree(types.Slot{View: 1}, 2)
@@ -102,7 +102,8 @@ func (cl *cluster) deliverWithout(k types.MessageKind) {
 	}
 }
 
-// An inner node claims that its leaves voted for a different block. They are not accused, and their real votes count.
+// An inner node of the aggregation tree claims that its leaves voted for a different block. They are not accused, and
+// their real votes count.
 func TestTreeRouteFalseAggregateFramesNoVoter(t *testing.T) {
 	h, b := newTreeCluster(t)
 	inner, leaf := gatherer(t, h)
@@ -126,7 +127,7 @@ func TestTreeRouteFalseAggregateFramesNoVoter(t *testing.T) {
 	}
 }
 
-// The inner node forwards the valid votes, so that it is not blamed for the forged one.
+// An inner node of the aggregation tree forwards the valid votes, so that it is not blamed for the forged one.
 func TestTreeRouteInnerNodeDropsForgedVote(t *testing.T) {
 	h, b := newTreeCluster(t)
 	inner, leaf := gatherer(t, h)

@@ -142,7 +142,7 @@ func TestProposalNamesL1BlockOnlyAfterTheDelay(t *testing.T) {
 	if got := h.nodes[1].record.Proposed.Header.L1; got != refs[39] {
 		t.Fatalf("named %v", got)
 	}
-	// A gap restarts the list, and its length is bounded.
+	// A gap in the finalized L1 blocks restarts the node's list of them, whose length is limited.
 	h.step(1, "", hotshot.L1Finalized{L1: refs[60:]})
 	h.step(1, "", hotshot.L1Finalized{L1: nil})
 }
@@ -267,7 +267,7 @@ func TestProposerBroadcastsCertificateThatItBuiltEarly(t *testing.T) {
 	h.cfg.ExchangeUpTo = 4
 	leader := h.restart(2)
 	h.start()
-	h.answerBuild(1, 10) // after this view, the node knows that views are long
+	h.answerBuild(1, 10) // after this view, the node knows that views are slow enough to broadcast votes
 	h.deliverAll()
 	h.cutOff(3)
 	h.answerBuild(2, 10)
@@ -398,7 +398,7 @@ func TestNewRejectsInvalidConfig(t *testing.T) {
 }
 
 // Two operators whose BLS keys sum to zero could be the only ones to report some high QC rank in their timeouts. Their
-// aggregate signature never verifies, so every node would reject a TC that includes their group.
+// aggregate signature never verifies, so every node would reject a TC that includes it.
 func TestFormTCOmitsKeysThatSumToZero(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()

@@ -52,8 +52,8 @@ type ruleset struct {
 	isEndorsed    func(m *Machine, q *types.QC) bool
 	bindsTimeouts func(m *Machine, s types.Slot, era types.Era) bool
 	mergeLaneQC   func(r *Record, era types.Era, lane types.Lane)
-	// skipsCoin is set by tests. It lets a node leave a fallback era without that era's coin, even if it has recorded
-	// lane certificates.
+	// skipsCoin is set by tests. It lets a node leave a fallback era without that era's common coin, even if it has
+	// recorded certificates of chains that the coin might elect.
 	skipsCoin  bool
 	coin       eraCoin
 	openingQC  func(h *types.HandOverMsg) types.QC
@@ -62,8 +62,8 @@ type ruleset struct {
 	leaders    func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders
 	reinstate  func(l committee.Leaders, operator types.Address, voted types.Rank) bool
 
-	// laneRootNeedsL1 makes an epoch root in a fallback lane always read its stake table from Ethereum, contrary to
-	// Rule R13. Tests set it to behave like release 0.2.0.
+	// laneRootNeedsL1 makes the block that fixes a future stake table read it from Ethereum even in a fallback era,
+	// contrary to Rule R13. Tests set it to behave like release 0.2.0.
 	laneRootNeedsL1 bool
 }
 
@@ -100,9 +100,10 @@ func justify(r *Record, s types.Slot) (cert types.QC, tc *types.TC, ok bool) {
 	return r.HighQC, tc, tc != nil && tc.View+1 == s.View
 }
 
-// mayVote reports whether this node may vote in a steady slot (Rule R3). It votes at most once per view, and never in
-// or before a view that it has timed out. A vote after a timeout would be unsafe, because the timeout has already
-// reported a high QC that does not reflect the vote. A later leader could then use it to abandon a committed block.
+// mayVote reports whether this node may vote in a slot outside fallback eras (Rule R3). It votes at most once per view,
+// and never in or before a view that it has timed out. A vote after a timeout would be unsafe, because the timeout has
+// already reported a high QC that does not reflect the vote. A later leader could then use it to abandon a committed
+// block.
 func mayVote(r *Record, current types.View, s types.Slot) bool {
 	return s.Epoch == r.Epoch && s.Era == r.Era && !r.EraTimedOut && s.View >= current && s.View > r.Voted &&
 		s.View > r.TimedOut
@@ -133,7 +134,8 @@ func gapAllowed(b *types.Block) bool {
 		!b.Words.Justify.Rank().Less(t.High())
 }
 
-// highQC returns the certificate that a timeout reports, which is the highest endorsed one (Rule R4).
+// highQC returns the certificate that a timeout reports, which is the highest one, ignoring fallback chains that the
+// common coin did not elect (Rule R4).
 func highQC(r *Record) types.QC { return r.HighQC }
 
 // joinsTimeout reports whether the timeouts of others make this node time out too (Rule R5). More than one third of the
@@ -164,11 +166,12 @@ func raiseHighQC(r *Record, q *types.QC) {
 	}
 }
 
-// isChain reports whether a block is part of the chain. Closing blocks are not (Rule R12).
+// isChain reports whether a block is part of the chain. Closing blocks, the empty blocks that only make an epoch's last
+// block final, are not (Rule R12).
 func isChain(b *types.Block) bool { return !b.Closing() }
 
 // openingQC returns the certificate that starts an epoch (Rule R12). It always certifies the previous epoch's last
-// block at rank (e+1, 0, 0), regardless of which closing blocks proved it. All nodes therefore start from the same
+// block at rank (e+1, 0, 0), regardless of which later blocks proved it final. All nodes therefore start from the same
 // certificate.
 func openingQC(h *types.HandOverMsg) types.QC { return h.Cert() }
 
@@ -176,7 +179,7 @@ func openingQC(h *types.HandOverMsg) types.QC { return h.Cert() }
 func persisted(r Record) Record { return r }
 
 // recordVote updates the safety record for a vote, and returns the vote (Rule R3). Raising the high QC in the same
-// write guarantees that later timeouts report the block's justify, even after a crash.
+// write guarantees that later timeouts report the QC that the block extends, even after a crash.
 func (r *Record) recordVote(rules *ruleset, b *types.Block, hash types.Hash) types.Vote {
 	vote := types.Vote{Slot: b.Slot, Block: hash, Justify: b.Words.Justify.Rank()}
 	r.Voted, r.Vote = b.Slot.View, &vote
@@ -188,7 +191,7 @@ func (r *Record) recordVote(rules *ruleset, b *types.Block, hash types.Hash) typ
 }
 
 // recordTimeout updates the safety record for a timeout, and returns the timeout (Rule R4). It fails if cert is below
-// the justify of an earlier vote, because signing that would be the slashable offense E3.
+// the QC extended by a block that the key has voted for, because signing that would be the slashable offense E3.
 func (r *Record) recordTimeout(v types.View, cert types.QC) (types.Timeout, error) {
 	t := types.Timeout{Epoch: r.Epoch, Era: r.Era, View: v, High: cert.Rank()}
 	if t.High.Less(r.HighestJustify) {

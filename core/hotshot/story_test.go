@@ -117,7 +117,7 @@ func (cl *cluster) command(t *testing.T, line string) {
 		cl.run(types.Height(who))
 	case "fail": // time out the view on all nodes
 		cl.timeOutAll()
-	case "lanes": // let all lanes propose
+	case "lanes": // let every operator propose in the fallback era
 		cl.answerLaneBuilds()
 	case "equivocate":
 		cl.equivocate(who)

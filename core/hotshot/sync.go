@@ -39,7 +39,7 @@ func (m *Machine) addBlock(from Peer, b *types.Block, hash types.Hash) (missing 
 	// above is one more than the number of ancestors that b can have above the last decided block.
 	above := b.Height - f.tip.block.Height
 	if b.Closing() {
-		above = fetchChain + 1 // there can be any number of closing blocks
+		above = fetchChain + 1 // there can be any number of empty closing blocks at one height
 	}
 	if b.Height <= f.tip.block.Height || above <= 1 {
 		f.dropWithDescendants(hash) // The block is already final, or conflicts with a final block.
@@ -119,8 +119,8 @@ func (f *forks) addOrphan(from Peer, b *types.Block, hash types.Hash) {
 	f.queue = append(f.queue, hash)
 }
 
-// dropOrphan evicts the orphan that arrived first. Blocks are fetched from the head downward, so that is the one
-// furthest from the tip and the last to be needed.
+// dropOrphan evicts the orphan that arrived first. Blocks are fetched from the newest downward, so that is the one
+// furthest from the last decided block and the last to be needed.
 func (f *forks) dropOrphan() {
 	for len(f.queue) > 0 {
 		hash := f.queue[0]

@@ -151,7 +151,7 @@ func TestRestartContinuesFromStoredState(t *testing.T) {
 }
 
 // A leader whose clock was behind delayed the vote for its own block, and then crashed. After the restart it votes
-// immediately. It must not also sign the previous view's vote, which the record no longer covers.
+// immediately. It must not also sign the previous view's vote, which its safety record no longer contains.
 func TestRestartSignsOnlyTheNewestVote(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
@@ -199,7 +199,8 @@ func TestTimeoutLetsLaggingPeerCatchUp(t *testing.T) {
 	}
 }
 
-// A payload for a different parent block is ignored. So is an empty payload, unless the proposal is urgent (Rule R2).
+// A payload for a different parent block is ignored. So is an empty payload, unless the proposal may not wait for
+// transactions (Rule R2).
 func TestPayloadForDifferentParentIsIgnored(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()

@@ -15,7 +15,7 @@ func (cl *cluster) nameOf(hash types.Hash) string {
 	return hash.Short()
 }
 
-// nameBlock names a block by its height and view, and in a lane by its operator.
+// nameBlock names a block by its height and view, and in a fallback era by its proposer.
 func (cl *cluster) nameBlock(b *types.Block, hash types.Hash) {
 	if _, named := cl.blockNames[hash]; named {
 		return
@@ -67,7 +67,7 @@ func (cl *cluster) show(e hotshot.Effect) string {
 		for _, d := range e.Blocks {
 			names = append(names, cl.nameOf(d.Hash))
 		}
-		if e.Child == nil { // a commit in a lane has no proof for clients
+		if e.Child == nil { // a commit in a fallback era has no proof for clients
 			return "Decide " + strings.Join(names, " ")
 		}
 		return "Decide " + strings.Join(names, " ") + " by " + cl.nameOf(e.Cert.Block)

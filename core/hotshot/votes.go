@@ -27,7 +27,7 @@ type tally struct {
 	firstSender types.OperatorIndex // sender of the first vote
 	sinceMs     uint64              // when the first vote arrived
 	parts       []part
-	signers     types.Bitmap // union of the signers of all parts
+	signers     types.Bitmap // union of the signers of all votes and aggregates
 	weight      types.Weight // stake of signers, an upper bound until the votes are verified
 	certifying  bool         // a Certify effect is pending
 	askedMs     uint64       // when that effect was issued
@@ -36,7 +36,7 @@ type tally struct {
 	subtree     subtreeProgress
 }
 
-// part is a single vote, or an inner node's aggregate of several votes.
+// part is a single vote, or several votes that a node of the aggregation tree has combined.
 type part struct {
 	types.Part
 	by   types.OperatorIndex // the operator that sent it
@@ -44,7 +44,8 @@ type part struct {
 	size int // number of signers
 }
 
-// voteForCandidates votes for each pending proposal that meets all conditions of Rule R3, or of Rule R9 in a lane.
+// voteForCandidates votes for each pending proposal that meets all conditions for a vote (Rule R3, or Rule R9 in a
+// fallback era).
 func (m *Machine) voteForCandidates() {
 	for _, n := range m.candidates {
 		s := n.block.Slot
@@ -62,7 +63,8 @@ func (m *Machine) voteForCandidates() {
 	}
 }
 
-// mayVote applies Rule R3 in a steady era, and Rule R9 in a fallback era.
+// mayVote reports whether this node may vote in slot s. It applies Rule R3 in an era with leaders, and Rule R9 in a
+// fallback era.
 func (m *Machine) mayVote(s types.Slot) bool {
 	if s.Era.Steady() {
 		return m.rules.mayVote(&m.rec, m.view, s)
@@ -82,7 +84,8 @@ func (m *Machine) onVoted(from Peer, msg types.Message) {
 	}
 }
 
-// addVote checks a vote for evidence, and counts it if this node builds the certificate or forwards the vote.
+// addVote checks a vote for slashable conflicts, and counts it if this node builds the certificate or forwards the
+// vote.
 func (m *Machine) addVote(from Peer, v *types.VoteMsg) {
 	s := v.Body.Slot
 	if !m.isTimely(from, s) {
@@ -142,7 +145,7 @@ func (b *ballot) tallyOf(v types.Vote, by types.OperatorIndex, nowMs uint64) *ta
 }
 
 func (t *tally) add(p part, weights []types.Weight) bool {
-	if t.signers.Intersects(p.Signers) { // a part without overlap cannot be a duplicate
+	if t.signers.Intersects(p.Signers) { // a vote or aggregate with only new signers cannot be a duplicate
 		copies := 0
 		for i := range t.parts {
 			if o := &t.parts[i]; o.by == p.by {
@@ -167,8 +170,8 @@ func (t *tally) count(p *part, weights []types.Weight) {
 	}
 }
 
-// disjoint selects parts that have no signer in common, largest first. A single vote can therefore fill the gap that a
-// missing or invalid aggregate leaves, but never displaces a valid aggregate.
+// disjoint selects votes and aggregates that have no signer in common, largest first. A single vote can therefore fill
+// the gap that a missing or invalid aggregate leaves, but never displaces a valid aggregate.
 func (t *tally) disjoint(weights []types.Weight) (parts []types.Part, sum tally) {
 	order := slices.Clone(t.parts)
 	slices.SortStableFunc(order, func(a, b part) int { return b.size - a.size })
@@ -302,7 +305,7 @@ func (m *Machine) dropForged(t *tally, bad []types.Part) {
 	}
 }
 
-// dropParts removes the parts with invalid signatures, and reports the peers that sent them.
+// dropParts removes the votes and aggregates with invalid signatures, and reports the peers that sent them.
 func (m *Machine) dropParts(t *tally, bad []types.Part) {
 	kept := t.parts[:0]
 	for _, p := range t.parts {

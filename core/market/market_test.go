@@ -145,7 +145,8 @@ func TestPackNeverSplitsBundles(t *testing.T) {
 	}
 }
 
-// chain is a random sequence of blocks in one namespace, with plain transactions, orderings, replays and forgeries.
+// chain is a random sequence of blocks in one namespace, with plain transactions, signed orderings of transactions,
+// replays and forgeries.
 type chain struct {
 	holders []types.Address
 	blocks  [][][]byte
@@ -159,7 +160,7 @@ func randomChain(t *testing.T, terms market.Terms, seed uint64, blocks int) chai
 	for h := range blocks {
 		right := holder.address()
 		if h/20%3 == 2 {
-			right = types.Address{} // This auction period has no holder.
+			right = types.Address{} // Nobody holds the right to order the namespace in this auction period.
 		}
 		var txs [][]byte
 		for range r.IntN(4) {
@@ -187,7 +188,8 @@ func randomChain(t *testing.T, terms market.Terms, seed uint64, blocks int) chai
 	return c
 }
 
-// A reader only needs the last Patience + Window blocks to agree with all other readers.
+// An OrderReader that starts late only needs the last Terms.Patience + Terms.Window blocks to derive the same
+// transaction order as all others.
 func TestOrderReadersAgreeFromAnyStartHeight(t *testing.T) {
 	terms := market.Terms{Domain: domain, Seller: types.Address{5}, Namespace: 7, Patience: 4, Window: 5}
 	for seed := range uint64(40) {

@@ -10,7 +10,7 @@ import (
 // ErrFee means that the builder fee in a header does not have a valid signed offer.
 var ErrFee = errors.New("the fee was not offered")
 
-// OfferOf returns the offer that the builder must have signed for a block.
+// OfferOf returns the fee offer that the builder must have signed for a block.
 func OfferOf(w *types.Words, proposer types.Address) types.Offer {
 	return types.Offer{Slot: w.Slot, Parent: w.Parent, Payload: w.Header.Payload, FeeGwei: w.Header.FeeGwei,
 		Proposer: proposer}

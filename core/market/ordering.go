@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// orderingTag is the prefix of a transaction that contains a signed ordering. Its last byte is the version.
+// orderingTag is the prefix of a transaction that contains a SignedOrdering, which sets the order of a namespace's
+// transactions. Its last byte is the version.
 var orderingTag = []byte("espresso/lineup\x01")
 
 // maxOrdering is the maximum number of transactions in a signed ordering. The size in bytes is limited by the
@@ -32,7 +33,8 @@ func (s *SignedOrdering) body() []byte {
 	return w.Bytes()
 }
 
-// Digest returns the digest that the holder signs for a seller's namespace.
+// Digest returns the digest that the holder of the right to order a namespace signs. seller is the account that sold
+// that right.
 func (s *SignedOrdering) Digest(d types.Domain, seller types.Address, ns types.NamespaceID) types.Hash {
 	return types.Ordering{Seller: seller, Namespace: ns, Until: s.Until, Transactions: types.Keccak(s.body())}.Digest(d)
 }

@@ -4,8 +4,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Terms holds the settings that a rollup fixes at genesis: which seller's sequencing right it follows, and how long a
-// transaction waits for the holder of that right to order it.
+// Terms holds the settings that a rollup fixes at genesis: which seller's sequencing right (the right to order the
+// rollup's transactions) it follows, and how long a transaction waits for the holder of that right to order it.
 type Terms struct {
 	Domain    types.Domain
 	Seller    types.Address
@@ -13,7 +13,7 @@ type Terms struct {
 	// Patience is the number of blocks after which a transaction is executed even if the holder of the right has not
 	// ordered it. It is at least 1.
 	Patience types.Height
-	Window   types.Height // An ordering is valid for this many blocks, ending at its Until. At least 1.
+	Window   types.Height // A signed ordering is valid for this many blocks, up to its Until height. At least 1.
 }
 
 // OrderReader derives a rollup's transaction order from a namespace that has a sequencing right. Call Next with every
@@ -29,23 +29,24 @@ type Terms struct {
 type OrderReader struct {
 	terms   Terms
 	waiting []unorderedTx
-	used    map[types.Hash]types.Height // Orderings that have been applied, with their Until.
+	used    map[types.Hash]types.Height // Applied orderings, with the last height at which each is valid.
 }
 
-// unorderedTx is a transaction that has not appeared in a signed ordering.
+// unorderedTx is a transaction that the holder of the right to order its namespace has not ordered yet.
 type unorderedTx struct {
 	tx    []byte
 	hash  types.Hash
 	since types.Height
 }
 
-// NewOrderReader returns a reader for the given terms.
+// NewOrderReader returns an OrderReader for a rollup with the given genesis settings.
 func NewOrderReader(t Terms) *OrderReader {
 	return &OrderReader{terms: t, used: map[types.Hash]types.Height{}}
 }
 
 // Next processes the namespace's transactions in the block at height h, and returns the transactions to execute. holder
-// is the holder of the right in that block's auction period, or zero if there is none. The result may alias txs.
+// is the holder of the right to order the namespace in that block's auction period, or zero if there is none. The
+// result may alias txs.
 func (o *OrderReader) Next(h types.Height, holder types.Address, txs [][]byte) (out [][]byte) {
 	taken := map[types.Hash]bool{}
 	for _, tx := range txs {
@@ -79,7 +80,7 @@ func (o *OrderReader) Next(h types.Height, holder types.Address, txs [][]byte) (
 }
 
 // applyOrdering returns the transactions of a signed ordering. It returns nil unless the ordering is signed by the
-// holder, is valid at height h and has not been applied before.
+// holder of the right to order the namespace, is valid at height h and has not been applied before.
 func (o *OrderReader) applyOrdering(h types.Height, holder types.Address, tx []byte) [][]byte {
 	l, err := DecodeOrdering(tx)
 	if err != nil || holder == (types.Address{}) || h > l.Until || l.Until-h >= o.terms.Window {

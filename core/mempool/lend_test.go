@@ -37,7 +37,7 @@ func TestLendExcludesTransactionsFromProposals(t *testing.T) {
 	if p.Ready() != 1 || p.Len() != 4 {
 		t.Errorf("%d ready of %d", p.Ready(), p.Len())
 	}
-	p.ReturnUndecided(types.Rank{Epoch: 9}) // Lent transactions are not tied to a slot.
+	p.ReturnUndecided(types.Rank{Epoch: 9}) // Transactions that are in a batch belong to no proposal.
 	slot := types.Slot{View: 1}
 	if got := datas(p.Take(slot, 1<<20)); !slices.Equal(got, []string{"d"}) {
 		t.Errorf("taken %v", got)

@@ -39,7 +39,8 @@ type Pool struct {
 	readySize int // Payload size of all queued transactions.
 	settled   uint64
 	arrived   uint64
-	maxServed uint64 // maxServed is the highest value of queue.served that any queue had when it was selected.
+	// maxServed is the highest fair queuing counter (queue.served) of any queue at the time it was selected.
+	maxServed uint64
 }
 
 // entry is one transaction in the pool.
@@ -55,7 +56,7 @@ type state uint8
 const (
 	queued state = iota
 	inFlight
-	lent    // In a batch, until it is dropped or reclaimed.
+	lent    // Handed out for a batch, until it is finalized or requeued.
 	dropped // Removed from the pool, but possibly still listed in its queue.
 )
 
@@ -138,9 +139,9 @@ func (p *Pool) TakeToForward(slot types.Slot, limit, count int, from uint64) ([]
 	return p.pick(takeRequest{limit, count, from, math.MaxUint64}, p.markInFlight(slot))
 }
 
-// Lend is like TakeHashed, but selects transactions for a batch (see core/mempool/batch). It takes at most count
-// transactions, and only those with a sequence number (see Arrived) below before. They are not tied to a slot, and stay
-// lent until Drop removes them or Reclaim requeues them.
+// Lend is like TakeHashed, but selects transactions for a batch, which a quorum stores before it is proposed (see
+// core/mempool/batch). It takes at most count transactions, and only those with a sequence number (see Arrived) below
+// before. They are not tied to a slot, and stay lent until Drop removes them or Reclaim requeues them.
 func (p *Pool) Lend(limit, count int, before uint64) ([]payload.Transaction, []types.Hash) {
 	return p.pick(takeRequest{limit: limit, count: count, before: before}, func(e *entry) { e.state = lent })
 }
@@ -193,8 +194,8 @@ func (p *Pool) MarkProposed(slot types.Slot, txs []types.Hash) {
 	p.setAside(txs, p.markInFlight(slot))
 }
 
-// MarkBatched marks the pending transactions that are in another operator's batch as lent, so that this node does not
-// batch them again.
+// MarkBatched marks the pending transactions that are in another operator's batch as handed out (lent), so that this
+// node does not batch them again.
 func (p *Pool) MarkBatched(txs []types.Hash) {
 	p.setAside(txs, func(e *entry) { e.state = lent })
 }
@@ -218,7 +219,8 @@ func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
 	}
 }
 
-// Reclaim requeues lent transactions whose batch will not be ordered. They return to their original positions.
+// Reclaim requeues transactions that were handed out for a batch that will not be ordered. They return to their
+// original positions.
 func (p *Pool) Reclaim(txs []types.Hash) {
 	back := map[types.NamespaceID][]*entry{}
 	for _, h := range txs {
@@ -239,7 +241,7 @@ func (p *Pool) Drop(decided []types.Hash) {
 	}
 }
 
-// remove releases the capacity of a transaction whose record has already been removed.
+// remove releases the pool capacity that a transaction used. The caller has already removed it from the index by hash.
 func (p *Pool) remove(e *entry) {
 	q := p.queues[e.tx.Namespace]
 	p.settled += uint64(e.cost())
@@ -296,7 +298,8 @@ func (p *Pool) Release(slot types.Slot, txs []types.Hash) {
 	p.returnEntries(back)
 }
 
-// collectReturned marks an in-flight entry as queued and adds it to back. It ignores entries that have been dropped.
+// collectReturned marks a transaction that was taken from its queue as queued again, and adds it to the map back. It
+// ignores entries that have been dropped.
 func collectReturned(back map[types.NamespaceID][]*entry, e *entry) {
 	if e.state == inFlight {
 		e.state = queued

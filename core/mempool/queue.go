@@ -13,15 +13,15 @@ type queue struct {
 	ns      types.NamespaceID
 	entries []*entry // In order of arrival. Dropped entries are removed lazily by trim.
 	dropped int      // Number of dropped entries that are still in entries.
-	bytes   int      // Cost of all entries that are not dropped, including those in flight.
+	bytes   int      // Size plus Overhead of all entries that are not dropped, including proposed ones.
 	// served is the queue's virtual time for fair queuing: its start value plus the cost of the entries that were taken
 	// and not requeued.
 	served    uint64
 	heapIndex int // Index in the heap, or -1 if the queue is not in the heap.
 }
 
-// queueOf returns the queue for a namespace, creating it if necessary. An empty queue starts no lower than the least
-// served active queue, so a namespace earns no credit while it is idle.
+// queueOf returns the queue for a namespace, creating it if necessary. An empty queue's count of served bytes is raised
+// to that of the least served active queue, so a namespace earns no credit while it is idle.
 func (p *Pool) queueOf(ns types.NamespaceID) *queue {
 	q := p.queues[ns]
 	if q == nil {

@@ -6,9 +6,9 @@ import (
 	"math/bits"
 )
 
-// table is a hash map from half hashes to records. A lookup takes one memory access, compared with three for a Go map.
-// This matters because a busy node looks up every transaction several times, and nearly every access is a cache miss.
-// The table is split into parts, so that growing it never causes a long pause.
+// table is a hash map from the first halves of transaction hashes to records. A lookup takes one memory access,
+// compared with three for a Go map. This matters because a busy node looks up every transaction several times, and
+// nearly every access is a cache miss. The table is split into parts, so that growing it never causes a long pause.
 type table[V any] struct {
 	seed  [2]uint64 // Random, so that an attacker cannot craft colliding keys.
 	parts [tableParts]tablePart[V]

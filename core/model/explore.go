@@ -5,10 +5,10 @@ import (
 	"hash/maphash"
 )
 
-// Result is the outcome of an exploration.
+// Result is the outcome of an exhaustive search of the model's states.
 type Result struct {
-	States  int         // Sum of the distinct states after each layer.
-	Widest  int         // Number of states in the largest layer.
+	States  int         // Sum of the distinct states after each signing step (layer).
+	Widest  int         // Number of states in the widest signing step (layer).
 	Broken  map[Law]int // Number of states that violate each invariant.
 	Example map[Law]string
 }
@@ -50,7 +50,8 @@ func Explore(in Instance, stop Law) (Result, error) {
 	return res, nil
 }
 
-// explorer computes the states of each layer from those of the previous one.
+// explorer computes the states of each layer, a step in which every replica signs at most one statement, from those of
+// the previous layer.
 type explorer struct {
 	*rules
 	res      *Result
@@ -60,8 +61,8 @@ type explorer struct {
 	out      []state
 }
 
-// next returns the states after layer l. Each replica in turn either does nothing or makes one of its choices.
-// Certificates then form, and obsolete statements are dropped.
+// next returns the states after the signing step l. Each replica in turn either does nothing or makes one of its
+// choices. Certificates then form, and obsolete statements are dropped.
 func (e *explorer) next(level []state, l layer) []state {
 	e.seen, e.out = make(map[[2]uint64]struct{}, 2*len(level)), nil
 	for i := range level {
@@ -113,7 +114,7 @@ func (e *explorer) chooseInTurn(before *state, s state, i int, last uint8, l lay
 	}
 }
 
-// voteTwice adds a second vote in the same lane slot, which is offense E1.
+// voteTwice adds a second vote in the same slot of a fallback era, which is the slashable offense E1.
 func (e *explorer) voteTwice(before *state, s state, i int, l layer, choices []uint8, first uint8) {
 	for _, c := range choices {
 		if c == first {
@@ -127,7 +128,7 @@ func (e *explorer) voteTwice(before *state, s state, i int, l layer, choices []u
 	}
 }
 
-// add records a state if it is new in its layer, and checks the invariants.
+// add records a state if it is new in its signing step (layer), and checks the invariants.
 func (e *explorer) add(s state, l layer) {
 	e.forget(&s, l)
 	e.canonical(&s)

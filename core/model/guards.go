@@ -1,7 +1,8 @@
 package model
 
-// endorsed reports whether a certificate is endorsed. Only an endorsed certificate can be a high QC, justify a block in
-// a later era, commit a block or prove a handover.
+// endorsed reports whether a certificate is from an era with leaders, or from the chain (lane) that the common coin
+// elected in a fallback era. Only such a certificate can be a high QC, justify a block in a later era, commit a block
+// or prove the end of an epoch.
 func (r *rules) endorsed(c cert) bool {
 	lane := r.slots[c.slot()].lane
 	return lane != other || r.Mutant == AnyLane || r.Mutant == TwoCoins
@@ -9,7 +10,7 @@ func (r *rules) endorsed(c cert) bool {
 
 func (r *rules) rank(c cert) uint8 { return r.slots[c.slot()].rank }
 
-// justifies reports whether a block in slot at may use c as its justify (Rules R3 and R9).
+// justifies reports whether a block in slot at may extend the certificate c (Rules R3 and R9).
 func (r *rules) justifies(s *state, at int, c cert) bool {
 	to, from := &r.slots[at], &r.slots[c.slot()]
 	if !s.has(c) || from.rank >= to.rank || from.epoch != to.epoch {
@@ -30,8 +31,8 @@ func (r *rules) justifies(s *state, at int, c cert) bool {
 	return r.countTimeouts(s, to.timeoutSet, from.rank) >= r.Need
 }
 
-// countTimeouts returns the number of honest replicas whose timeouts can be part of a TC with a high rank of at most
-// rank. Byzantine replicas report whichever rank is needed.
+// countTimeouts returns the number of honest replicas whose timeouts can be part of a timeout certificate in which no
+// reported high QC is above rank. Byzantine replicas report whichever rank is needed.
 func (r *rules) countTimeouts(s *state, set int, rank uint8) (n int) {
 	for i := range s.replicas[:r.Honest] {
 		if named := s.replicas[i].timeouts[set]; named != 0 && (named-1 <= rank || r.Mutant == NoTCMax) {
@@ -60,8 +61,8 @@ func (r *rules) voteFor(p *replica, at int, b block) {
 	}
 }
 
-// options returns a replica's choices in a layer, other than doing nothing. They are blocks to vote for, or ranks to
-// report in a timeout.
+// options returns a replica's choices in a signing step (layer), other than doing nothing. They are blocks to vote for,
+// or ranks to report in a timeout.
 func (r *rules) options(s *state, i int, l layer, out []uint8) []uint8 {
 	switch l.kind {
 	case votes, lateVotes:
@@ -82,7 +83,8 @@ func (r *rules) options(s *state, i int, l layer, out []uint8) []uint8 {
 	return out
 }
 
-// merged returns a replica's high rank after it learns that the coin elects lane (Rule R11).
+// merged returns the rank of a replica's high QC after it learns that the common coin elects the given fallback chain
+// (lane) (Rule R11).
 func (r *rules) merged(p *replica, lane int) uint8 {
 	if p.lockedLanes&(1<<lane) == 0 || r.Mutant == LaneQCNotMerged {
 		return p.high
@@ -100,7 +102,8 @@ func (r *rules) blocks(s *state, i int, l layer, out []uint8) []uint8 {
 			continue
 		}
 		out = append(out, uint8(blockOf(c, 0)))
-		if r.count(s, l.slot, blockOf(c, 0)) > 0 { // By symmetry, variant 1 is only needed once variant 0 has a vote.
+		// Conflicting blocks are symmetric, so try the second only once the first has a vote.
+		if r.count(s, l.slot, blockOf(c, 0)) > 0 {
 			out = append(out, uint8(blockOf(c, 1)))
 		}
 	}

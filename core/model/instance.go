@@ -5,24 +5,28 @@ type Mutant uint8
 
 // The mutants, each with the rule that it breaks.
 const (
-	None                Mutant = iota
-	NoTCMax                    // R3: a TC justifies a block regardless of its high ranks.
-	VoteAfterTimeout           // R4: a replica votes in a view that it has timed out.
-	NoLaneLock                 // R9: the vote for F(i,2) does not record the lane's QC.
-	LaneQCNotMerged            // R11: leaving the fallback era ignores the elected lane's QC.
-	LaneTwice                  // R9: a replica votes twice for one lane and height.
-	AnyLane                    // Every lane is endorsed.
-	TwoCoins                   // R10: replicas disagree about the elected lane.
-	GapCommit                  // R6: QCs from nonconsecutive views commit a block.
-	EraIgnored                 // R6: a light client accepts consecutive views from different eras.
-	LowTimeout                 // R4: a timeout reports any rank.
-	HighNotRaised              // R3: a vote does not raise the high QC.
-	QuorumTwoF                 // A quorum is 2f instead of 2f+1.
-	NoEntryTC                  // R11: view 1 of an era needs no TC for view 0.
-	UnendorsedLane             // A QC from a lane that was not elected can justify a block.
-	LaneTwoCounts              // LaneTwoCounts makes offense E3 apply to every vote for a lane's second block.
-	HandOverUncommitted        // R12: a single QC proves a handover.
-	HandOverByPair             // R12: the handover has the rank of the QCs that prove it.
+	None Mutant = iota
+	// R3: after a timeout certificate, a block may extend a lower QC than the timeouts reported.
+	NoTCMax
+	VoteAfterTimeout // R4: a replica votes in a view that it has timed out.
+	// R9: a vote for the second block of a fallback chain does not record the first block's QC.
+	NoLaneLock
+	LaneQCNotMerged // R11: leaving the fallback era ignores the QC of the chain that the coin elected.
+	LaneTwice       // R9: a replica votes twice at one height of one proposer's fallback chain.
+	AnyLane         // Every proposer's fallback chain counts as elected by the coin.
+	TwoCoins        // R10: replicas disagree about which fallback chain the coin elects.
+	GapCommit       // R6: QCs from nonconsecutive views commit a block.
+	EraIgnored      // R6: a light client accepts consecutive views from different eras.
+	LowTimeout      // R4: a timeout reports any rank.
+	HighNotRaised   // R3: a vote does not raise the high QC.
+	QuorumTwoF      // A quorum is 2f instead of 2f+1.
+	NoEntryTC       // R11: view 1 of an era needs no TC for view 0.
+	UnendorsedLane  // A QC from a fallback chain that the coin did not elect can be extended.
+	// LaneTwoCounts makes timeouts that ignore a vote for the second block of a fallback chain slashable (offense E3),
+	// whether or not the coin elects that chain.
+	LaneTwoCounts
+	HandOverUncommitted // R12: a single QC proves the end of an epoch.
+	HandOverByPair      // R12: an epoch's opening certificate has the rank of the QCs that prove it.
 )
 
 // Instance holds the size of a model to explore.
@@ -30,8 +34,8 @@ type Instance struct {
 	Honest int // Number of honest replicas, at most 5.
 	Need   int // Number of honest replicas that form a quorum with the Byzantine ones.
 
-	Views    int // Number of views in era 0.
-	Fallback int // Number of views in era 2, or 0 for no fallback era.
+	Views    int // Number of views in era 0, before the fallback.
+	Fallback int // Number of views in era 2, which follows the fallback, or 0 for no fallback.
 	Last     int // Height of the epoch's last block, or 0 if the epoch does not end.
 	Next     int // Number of views in the next epoch.
 
@@ -50,8 +54,8 @@ func Four(m Mutant) Instance {
 // Seven returns an instance with n = 7 and f = 2.
 func Seven() Instance { return Instance{Honest: 5, Need: 3} }
 
-// The lanes of the model. Proposers do not know the coin, and lanes are otherwise identical, so one lane represents the
-// elected lane and one represents all others.
+// The lanes of the model. A lane is one proposer's chain in a fallback era. Proposers do not know the coin, and lanes
+// are otherwise identical, so one lane represents the elected lane and one represents all others.
 const (
 	steady  = 0
 	elected = 1
@@ -77,27 +81,29 @@ const (
 	votes kind = iota
 	lateVotes
 	timeouts
-	entry // timeouts for view 0 of era 2
+	entry // timeouts for view 0 of the era that follows the fallback
 	handOver
 )
 
 // layer is a step in which each replica signs at most one statement. Its conditions only depend on earlier layers.
 type layer struct {
 	kind       kind
-	slot       int // Set for layers of votes.
-	timeoutSet int // Set for layers of timeouts.
+	slot       int // The slot, if votes are signed in this step.
+	timeoutSet int // Identifies the view, if timeouts are signed in this step.
 }
 
-// rules is an Instance compiled into slots and layers.
+// rules is an Instance compiled into block positions (slots) and signing steps (layers).
 type rules struct {
 	Instance
 	slots       []slot
 	layers      []layer
 	timeoutSets int
-	epochs      []int // Epoch of each timeout set.
-	ranks       []int // ranks holds, for each timeout set, the rank below which its signers can know certificates.
-	laneRank    uint8 // Rank of lane height 1.
-	opening     int   // Slot of the handover, or 0 if there is none.
+	epochs      []int // Epoch of each view that can be timed out.
+	// ranks holds, for each view that can be timed out, the rank below which the signers of its timeouts can know
+	// certificates.
+	ranks    []int
+	laneRank uint8 // Rank of the first block of a fallback chain.
+	opening  int   // Slot of the certificate that opens the next epoch, or 0 if there is none.
 }
 
 // maxSlots and maxTimeoutSets limit the size of an instance.
@@ -130,8 +136,8 @@ func compile(in Instance) *rules {
 	return r
 }
 
-// steadyEra adds the views of a steady era, each with a layer of votes and a layer of timeouts. The last view only
-// needs timeouts if a fallback era follows.
+// steadyEra adds the views of an era with leaders, each with one signing step (layer) for votes and one for timeouts.
+// The last view only needs timeouts if a fallback era follows.
 func (r *rules) steadyEra(epoch, era, views, set, after int) int {
 	before := -1
 	if r.slots[after].handOver {

@@ -6,10 +6,10 @@ type Law uint8
 // The invariants.
 const (
 	Agreement  Law = iota // Of any two final blocks, one extends the other.
-	Lock                  // An endorsed certificate that ranks above a final block extends it.
-	Uniqueness            // There is at most one endorsed certificate per rank.
+	Lock                  // A QC that ranks above a final block extends it, except in losing fallback chains.
+	Uniqueness            // There is at most one QC per rank, ignoring losing fallback chains.
 	Framing               // No honest replica commits a slashable offense (E1 or E3).
-	Progress              // The next leader can justify a block with any rank that a timeout reports.
+	Progress              // The next leader can find a certificate for any rank that a timeout reports.
 	lawCount
 )
 
@@ -78,7 +78,8 @@ func (s *state) extends(c, b cert) bool {
 	return c == b
 }
 
-// height returns the number of blocks from genesis to c. It counts closing blocks, but not handovers.
+// height returns the number of blocks from genesis to c. It counts the empty blocks that close an epoch, but not the
+// certificates that open one.
 func (r *rules) height(s *state, c cert) (h int) {
 	for ; c != 0; c = s.parent(c) {
 		if !r.slots[c.slot()].handOver {
@@ -88,7 +89,7 @@ func (r *rules) height(s *state, c cert) (h int) {
 	return h
 }
 
-// chain returns b, or the epoch's last block if b is a closing block (Rule R12).
+// chain returns b, or the epoch's last block if b is one of the empty (closing) blocks that follow it (Rule R12).
 func (r *rules) chain(s *state, b cert) cert {
 	if r.Last == 0 || r.slots[b.slot()].epoch > 0 {
 		return b
@@ -99,8 +100,8 @@ func (r *rules) chain(s *state, b cert) cert {
 	return b
 }
 
-// handOvers adds the handover certificates. All pairs of QCs that prove the same last block give one certificate (Rule
-// R12).
+// handOvers adds the handover certificates, which open the next epoch. All pairs of QCs that prove the same last block
+// give one certificate (Rule R12).
 func (r *rules) handOvers(s *state, at int) {
 	var certs []cert
 	for c := cert(1); int(c) < 2*at; c++ {
@@ -129,7 +130,7 @@ func (r *rules) handOvers(s *state, at int) {
 }
 
 // isStuck reports whether a timeout in the next epoch reports a rank that neither a certificate of that epoch nor a
-// valid handover can match.
+// valid proof of the previous epoch's end can match.
 func (r *rules) isStuck(s *state, named uint8) bool {
 	at := r.opening
 	if named >= r.slots[at].rank {

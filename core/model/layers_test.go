@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// exploreUnordered explores all states without the two shortcuts of Explore, which fixes the order of layers and
-// forgets obsolete data. Any replica can act at any time, in any layer after its own last one.
+// exploreUnordered explores all states without the two shortcuts of Explore, which fixes the order of the signing steps
+// (layers) and forgets obsolete data. Any replica can act at any time, in any layer after its own last one.
 func exploreUnordered(r *rules) map[state]struct{} {
 	seen := map[state]struct{}{statements(r, start()): {}}
 	for todo := []state{start()}; len(todo) > 0; {
@@ -44,7 +44,7 @@ func plainAct(r *rules, s state, i, k int, choice uint8) state {
 	return s
 }
 
-// arrive applies the coin to a replica that acts in the era after the fallback era (Rule R11).
+// arrive applies the result of the common coin to a replica that acts in the era after the fallback era (Rule R11).
 func arrive(r *rules, p *replica, k int) {
 	for j := int(p.at); j < k; j++ {
 		if r.layers[j].kind == entry {
@@ -53,7 +53,7 @@ func arrive(r *rules, p *replica, k int) {
 	}
 }
 
-// inOrder explores layer by layer like Explore, but does not forget obsolete data.
+// inOrder explores one signing step (layer) at a time like Explore, but does not forget obsolete data.
 func inOrder(r *rules) map[state]struct{} {
 	level := map[state]struct{}{start(): {}}
 	for _, l := range r.layers {
@@ -108,7 +108,7 @@ func statements(r *rules, s state) state {
 	return least
 }
 
-// rename swaps the variants in a slot so that the first replica's vote is for variant 0.
+// rename swaps the numbers of the two conflicting blocks in a slot, so that the first replica's vote is for block 0.
 func rename(s *state, at int) {
 	first := map[cert]int{}
 	for i := range s.replicas[:3] {
@@ -137,7 +137,8 @@ func has(of map[state]struct{}, s state) bool {
 	return ok
 }
 
-// The layered search must reach exactly the same sets of statements as the unordered search.
+// Explore, which fixes the order in which replicas sign, must reach exactly the same sets of statements as a search
+// over all orders.
 func TestLayeredExplorationIsComplete(t *testing.T) {
 	small := map[string]Instance{"two views": {Honest: 3, Need: 2, Views: 2}}
 	if testsize.Full() {

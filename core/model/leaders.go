@@ -6,14 +6,14 @@ import "slices"
 // leaders, so Explore lets any replica propose any block. Leader election only affects liveness: all replicas must
 // agree on the leader, and must not keep waiting for offline operators.
 
-// Turn is one block of a history.
+// Turn is one block of a modeled chain, with the data that leader suspension depends on.
 type Turn struct {
 	Lost int // Number of skipped views between the block and its parent.
 	AtMs int // Milliseconds since the parent's timestamp.
-	Back int // The operator that the header reinstates, or Nobody.
+	Back int // The operator whose suspension the header ends, or Nobody.
 }
 
-// Nobody is the value of Turn.Back if no operator is reinstated.
+// Nobody is the value of Turn.Back if the block ends no leader suspension.
 const Nobody = -1
 
 // LeaderMutant selects one part of the suspension rule to break.
@@ -29,7 +29,8 @@ const (
 	LossesForgive              // Repeated suspensions do not get longer.
 )
 
-// Leading is an instance of the model: the number of operators with equal stake, the draws for each view, and a mutant.
+// Leading is an instance of the model: the number of operators with equal stake, the random leader candidates (draws)
+// for each view, and a mutant.
 type Leading struct {
 	Operators int
 	Draw      func(view, draw int) int
@@ -42,14 +43,15 @@ type failure struct {
 	out              bool
 }
 
-// leaderState is the state after a history: the last view, the chain time, and the suspensions, oldest first.
+// leaderState is the state after a sequence of blocks: the last view, the chain time, and the suspensions, oldest
+// first.
 type leaderState struct {
 	view, clock, head int // head is the time of the last block, and clock is that of its parent.
-	back              int // The operator that the last header reinstates.
+	back              int // The operator whose suspension the last header ends.
 	failed            []failure
 }
 
-// After returns the state after a complete history.
+// After returns the leader suspension state after a sequence of blocks.
 func (l Leading) After(history []Turn) leaderState {
 	s := leaderState{back: Nobody}
 	for _, t := range history {
@@ -126,8 +128,8 @@ func (l Leading) skipViews(s leaderState, views int) leaderState {
 	return s
 }
 
-// before reports whether a is reinstated before b to keep a quorum eligible. The term that ends soonest comes first,
-// and terms that have already ended come last.
+// before reports whether suspension a is ended before b when too few operators may lead. The term that ends soonest
+// comes first, and terms that have already ended come last.
 func (s leaderState) before(a, b failure) bool {
 	endA, endB := a.since+a.term, b.since+b.term
 	if over := s.clock >= endA; over != (s.clock >= endB) {

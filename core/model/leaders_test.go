@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// everyHistory calls do with every history of the given length. Each block has up to three skipped views before it, a
-// time close to the first suspension term, and any valid reinstatement or none.
+// everyHistory calls do with every sequence of blocks of the given length. Each block has up to three skipped views
+// before it, a time close to the first suspension term, and any valid reinstatement or none.
 func everyHistory(l Leading, blocks int, do func([]Turn)) {
 	var walk func([]Turn)
 	walk = func(h []Turn) {
@@ -35,7 +35,8 @@ func everyHistory(l Leading, blocks int, do func([]Turn)) {
 	walk(nil)
 }
 
-// draws returns an arbitrary draw function that selects different operators in the first draws of a view.
+// draws returns an arbitrary function for drawing leader candidates that selects different operators in the first draws
+// of a view.
 func draws(n int) func(view, draw int) int {
 	return func(view, draw int) int { return (view*view/3 + view + draw) % n }
 }

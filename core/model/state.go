@@ -11,7 +11,8 @@ type cert uint8
 
 func (c cert) slot() int { return int(c / 2) }
 
-// block identifies the block in a vote by its parent's certificate and one of two variants. Zero means no vote.
+// block identifies the block in a vote by its parent's certificate and a bit that distinguishes two conflicting
+// children. Zero means no vote.
 type block uint8
 
 func blockOf(parent cert, variant int) block { return block(parent)*2 + block(variant) + 1 }
@@ -21,14 +22,14 @@ func (b block) variant() int                 { return int(b-1) % 2 }
 // replica holds the statements that one honest replica has signed, and the state that follows from them.
 type replica struct {
 	votes      [maxSlots]block // Its vote in each slot.
-	secondVote block           // Its second vote in the current slot, under the LaneTwice mutant.
+	secondVote block           // Its second vote in the current slot, which only the LaneTwice mutant allows.
 	// timeouts holds the rank that it reported in each timeout, plus one. Zero means no timeout.
 	timeouts        [maxTimeoutSets]uint8
 	high            uint8 // Lower bound on the rank of its high QC.
-	minTimeout      uint8 // Lowest rank that its timeouts may report without committing E3.
-	minLaterTimeout uint8 // Like minTimeout, but only for eras after that of the lane vote.
-	lockedLanes     uint8 // Bit mask of the lanes whose QC at height 1 it has recorded.
-	at              uint8 // Its last layer plus one. Only the unordered search uses this.
+	minTimeout      uint8 // Lowest rank that its timeouts may report without being slashable (offense E3).
+	minLaterTimeout uint8 // Like minTimeout, but only for eras after the fallback era in which it voted.
+	lockedLanes     uint8 // Bit mask of the fallback chains whose first QC it has recorded.
+	at              uint8 // Its last signing step plus one. Only a test's search uses this.
 }
 
 // state is one state of the model. Certificates are derived from votes, and are retained after the votes are dropped.
@@ -74,25 +75,26 @@ func (r *rules) count(s *state, at int, b block) (n int) {
 	return n
 }
 
-// forget clears data that no later layer reads, so that states that differ only in that data are merged.
+// forget clears data that no later signing step (layer) reads, so that states that differ only in that data are merged.
 func (r *rules) forget(s *state, l layer) {
 	at := r.slots[l.slot]
 	for i := range s.replicas[:r.Honest] {
 		p := &s.replicas[i]
 		switch {
 		case l.kind == entry:
-			// A replica adopts the elected lane's QC when it enters the era (Rule R11), even if it signs nothing.
+			// A replica adopts the QC of the fallback chain that the coin elected when it enters the next era (Rule
+			// R11), even if it signs nothing.
 			p.high = r.merged(p, elected)
 			p.lockedLanes, p.minLaterTimeout = 0, 0
 		case l.kind == votes && r.Mutant == VoteAfterTimeout && r.hasLate(l.slot):
-			continue // Keep the votes, because the layer of votes after a timeout still reads them.
+			continue // Keep the votes, because the step for votes after a timeout still reads them.
 		case l.kind == votes || l.kind == lateVotes:
 			p.votes[l.slot], p.secondVote = 0, 0
 			if set := at.timeoutSet; set >= 0 && (at.era != 1 || at.lane == other) {
 				p.timeouts[set] = 0
 			}
 			if r.Mutant != TwoCoins {
-				p.lockedLanes &^= 1 << other // The coin does not elect this lane.
+				p.lockedLanes &^= 1 << other // Forget the fallback chain that the coin does not elect.
 			}
 		}
 		if p.minTimeout <= p.high && r.Mutant != LowTimeout {
@@ -101,7 +103,7 @@ func (r *rules) forget(s *state, l layer) {
 	}
 	if l.kind == votes && at.lane == other && at.view == 2 && !r.endorsed(cert(2*l.slot)) &&
 		r.Mutant != UnendorsedLane {
-		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // Forget the certificates of the lane's first block.
+		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // Forget the certificates of this fallback chain's first block.
 		clear(s.certs[2*l.slot : 2*l.slot+2])
 	}
 }

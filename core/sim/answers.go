@@ -27,7 +27,8 @@ func (r *replica) answerBuildPayload(e hotshot.BuildPayload) {
 	}
 }
 
-// answerObtainShares delivers the replica's shares after a delay. Each simulated loss adds one view timeout.
+// answerObtainShares delivers the replica's erasure-coded shares of a payload after a delay. Each simulated loss adds
+// one view timeout.
 func (r *replica) answerObtainShares(e hotshot.ObtainShares) {
 	w := r.w
 	wait := w.delay() / 2

@@ -31,8 +31,8 @@ func (r *replica) misbehave(m types.Message) {
 	}
 }
 
-// signAll implements Config.SignAll. The replica votes for every proposal in any view or lane, joins timeouts while
-// reporting the lowest possible high QC, and reveals its coin share immediately.
+// signAll implements Config.SignAll. The replica votes for every proposal in any view or fallback era, joins timeouts
+// while reporting the lowest possible high QC, and reveals its coin share immediately.
 func (r *replica) signAll(e *epoch, m types.Message) {
 	if r.signedFalsely == nil {
 		r.signedFalsely = map[types.Statement]bool{}

@@ -69,7 +69,7 @@ func latency(t *testing.T, n int, seed uint64) {
 	}
 }
 
-// withoutExchange returns a machine constructor. The first machines that it creates never broadcast their votes.
+// withoutExchange returns a machine constructor. Operators whose index is below first never broadcast their votes.
 func withoutExchange(first int) func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) {
 	return func(c hotshot.Config, found hotshot.DiskState) (*hotshot.Machine, error) {
 		if com, _ := c.Committees.Committee(0); com != nil {
@@ -163,7 +163,8 @@ func messages(t *testing.T, seed uint64) {
 			cfg.Blocks, cfg.Busy, cfg.TreeFrom = 20, true, from
 			warm := runWithoutViolation(t, cfg, seed)
 			cfg.Blocks = 60
-			// Subtracting a run that is 40 blocks shorter cancels the partial blocks at both ends.
+			// Subtracting a run that is 40 blocks shorter cancels the messages for unfinished blocks at the start and
+			// the end.
 			res := runWithoutViolation(t, cfg, seed)
 			perBlock := float64(res.Messages-warm.Messages) / float64(res.Decided-warm.Decided)
 			if perBlock > float64(limit) {

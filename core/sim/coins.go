@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// tokenCoin is a cheap replacement for a dealt coin, just as tokens replace signatures. Replicas can only learn its
-// value through Check and Value.
+// tokenCoin is a cheap replacement for the cryptographic common coin, just as the simulator replaces BLS signatures
+// with cheap tokens. Replicas can only learn its value through Check and Value.
 type tokenCoin struct {
 	w      *Simulation
 	table  *committee.Committee
@@ -41,7 +41,8 @@ func (c *tokenCoin) Check(digest types.Hash, signers types.Bitmap, tosses []type
 	return nil
 }
 
-// Value implements committee.Coin. It relies on every toss starting with the era's digest.
+// Value implements committee.Coin. It relies on every coin share (toss) starting with the digest that identifies the
+// fallback era.
 func (c *tokenCoin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error) {
 	if !c.Enough(signers) {
 		return types.Hash{}, errTossed
@@ -49,7 +50,8 @@ func (c *tokenCoin) Value(signers types.Bitmap, tosses []types.Signature) (types
 	return types.Keccak(c.secret[:], tosses[0][:32]), nil
 }
 
-// toss returns the digest, followed by a token that differs from the operator's signature on that digest.
+// toss returns a simulated share of the common coin: the digest, followed by a value that differs from the operator's
+// simulated signature on that digest.
 func (tokens) toss(op types.OperatorIndex, digest types.Hash) (s types.Signature) {
 	t := token(op, types.Keccak(digest[:]))
 	t.write(&s)
@@ -61,7 +63,8 @@ func (r realKeys) toss(op types.OperatorIndex, digest types.Hash) types.Signatur
 	return r.keys[op].Toss(digest)
 }
 
-// newCoin deals a coin for an epoch, with as many dealers as necessary. Different values of which give different coins.
+// newCoin generates a common coin for an epoch, with as many contributing operators as necessary. Different values of
+// the last argument give different coins.
 func (si *Simulation) newCoin(table *committee.Committee, epoch types.Epoch,
 	which uint64) (types.Hash, committee.Coin, error) {
 	if !si.cfg.RealKeys {
@@ -99,8 +102,8 @@ func (si *Simulation) newCoin(table *committee.Committee, epoch types.Epoch,
 	return d.Hash(), t.Coin(d), nil
 }
 
-// epochDealings holds the coins that were dealt for an epoch. There can be several, if operators aggregate different
-// dealings or a dealer equivocates.
+// epochDealings holds the common coins that were generated for an epoch. There can be several, if operators aggregate
+// different contributions or a contributor equivocates.
 type epochDealings struct {
 	coins   []types.Hash
 	unasked int // Number of coins that can reach a replica without being fetched.
@@ -126,7 +129,7 @@ func (r *replica) answerDealCoin(e hotshot.DealCoin) {
 		}
 		w.dealt[e.Epoch] = d
 	}
-	if r.twin && w.rng.IntN(2) == 0 { // A twin may propose a coin that does not exist.
+	if r.twin && w.rng.IntN(2) == 0 { // A Byzantine replica may propose a common coin that does not exist.
 		r.answerAfter(w.rng.Uint64N(8*w.cfg.TauMs), hotshot.CoinDealt{Epoch: e.Epoch,
 			Coin: types.Keccak([]byte(r.name))})
 		return
@@ -137,14 +140,16 @@ func (r *replica) answerDealCoin(e hotshot.DealCoin) {
 	}
 }
 
-// answerFetchDealing handles hotshot.FetchDealing. It never responds if the hash does not belong to a dealt coin.
+// answerFetchDealing handles hotshot.FetchDealing. It never responds if the hash does not belong to a common coin that
+// was generated.
 func (r *replica) answerFetchDealing(e hotshot.FetchDealing) {
 	if r.w.coins[e.Coin] != nil {
 		r.answerAfter(1+r.w.rng.Uint64N(r.w.cfg.TauMs/4), hotshot.CoinDealt{Epoch: e.Epoch, Coin: e.Coin})
 	}
 }
 
-// elected returns the lane that a fallback era elects. It computes the coin with all operators' keys.
+// elected returns the lane (one operator's chain) that wins a fallback era. It computes the common coin with all
+// operators' keys.
 func (si *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
 	at := si.epochs[e]
 	dealt := at.com.Dealt()

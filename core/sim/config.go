@@ -16,14 +16,14 @@ type Config struct {
 	Operators *Operators
 	// Domain is the signature domain. If it is zero, a test domain is used.
 	Domain types.Domain
-	Twins  []types.OperatorIndex // Operators that run two replicas with the same key.
+	Twins  []types.OperatorIndex // Byzantine operators that run two replicas with the same key.
 
 	ChaosMs  uint64 // Time until GST. If it is 0, the network is stable from the start.
 	Blocks   int    // Blocks that every honest committee member must finalize after GST.
 	PlayMs   uint64 // Minimum time to run after GST.
 	Quiet    bool   // There are never any transactions.
 	Busy     bool   // There are always transactions.
-	RealKeys bool   // Use real BLS signatures instead of tokens.
+	RealKeys bool   // Use real BLS signatures instead of cheap stand-ins.
 	Down     []types.OperatorIndex
 	TauMs    uint64  // View timeout. The default is one second.
 	Loss     float64 // Message loss rate after GST.
@@ -43,7 +43,7 @@ type Config struct {
 	EpochBlocks  uint64 // Blocks per epoch. If it is 0, the run stays in one epoch.
 	Churn        bool   // If Churn is set, operators join, leave and change their stake on L1.
 	Away         bool   // If Away is set, one operator goes offline for three epochs.
-	UndealtCoins bool   // No coins are dealt, so the elected lanes are predictable.
+	UndealtCoins bool   // No coin is generated jointly, so fallback winners are predictable.
 	WindowL1     uint64 // L1 blocks until a stake table expires, or 0 for never.
 
 	// Providers gives operators a faulty Ethereum endpoint. If DrawProviders is set, the seed draws one for every
@@ -55,22 +55,24 @@ type Config struct {
 	Restarts float64 // Probability of a crash before each effect, after GST.
 
 	// These fields let a test replace production components. Nil selects the production code.
-	Honest    func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error)
-	Byzantine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) // Creates the machines of the twins.
+	Honest func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error)
+	// Creates the machines of Byzantine replicas.
+	Byzantine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error)
 	Verifier  func(verify.Config) *verify.Verifier
 	Committee func(verify.Committee) verify.Committee
 	EffectBug EffectBug
 
 	// These fields let a test script a run by hand.
 	Drop func(Delivery) bool // Returns true for messages to drop.
-	// Forge returns the bytes that a twin sends instead of a message, or nil to send it unchanged.
+	// Forge returns the bytes that a Byzantine replica sends instead of a message, or nil to send it unchanged.
 	Forge         func(*rand.Rand, types.Message) []byte
 	Script        func(*Control)                         // Runs once, at the start.
-	SignAll       bool                                   // Twins also sign everything that they receive.
-	ByzantineStep func(*ByzantineReplica, types.Message) // Called for each message that a twin receives.
-	// Censoring makes all leaders of steady eras propose empty blocks. Fallback lanes still include transactions.
+	SignAll       bool                                   // Byzantine replicas also sign everything that they receive.
+	ByzantineStep func(*ByzantineReplica, types.Message) // Called for each message that a Byzantine replica receives.
+	// Censoring makes all leaders propose empty blocks. The blocks of the leaderless fallback still include
+	// transactions.
 	Censoring bool
-	// FalseAnswers makes twins respond to fetch requests with the wrong blocks and handovers.
+	// FalseAnswers makes Byzantine replicas respond to fetch requests with the wrong blocks and end-of-epoch proofs.
 	FalseAnswers bool
 	TauOf        func(types.OperatorIndex) uint64 // Returns an operator's own view timeout.
 	SlowOf       func(types.OperatorIndex) uint64 // Returns the latency that an operator's link adds.
@@ -92,7 +94,7 @@ type Config struct {
 
 // Faults configures crash and disk faults. Before GST, the simulator also injects random crashes.
 type Faults struct {
-	Torn     float64 // Fraction of crashes that corrupt the safety record.
+	Torn     float64 // Fraction of crashes that corrupt the record of what the key has signed.
 	FullDisk float64 // Fraction of crashes after which all writes fail for a while.
 
 	// These fields schedule one crash of operator CrashOf, before or after its CrashAt-th Persist, Sign, Send or
@@ -111,7 +113,7 @@ const (
 	BugNone         EffectBug = iota
 	BugSkipsPersist           // Persist does not write the record.
 	BugSignsFirst             // Sign and Send run before Persist.
-	BugLosesRecord            // A crash silently resets the record to that of a new key.
+	BugLosesRecord            // A crash silently resets the safety record to that of a new key.
 )
 
 // Result is the outcome of one simulation run.
@@ -136,11 +138,11 @@ type Result struct {
 	GapMs     uint64       `json:"gap_ms"` // Longest time between two finalized heights, after GST.
 	// Effects counts the Persist, Sign, Send and Broadcast effects of each operator.
 	Effects []int `json:"-"`
-	// Fallbacks lists the number of fallback eras for each commit after GST that needed any.
+	// Fallbacks lists the number of leaderless (fallback) eras for each commit after GST that needed any.
 	Fallbacks []int `json:"fallbacks,omitempty"`
 	Paid      bool  `json:"-"`        // Whether a block with a payload was finalized.
-	PaidEras  int   `json:"-"`        // Number of fallback eras before that block.
-	Expired   int   `json:"-"`        // Blocks whose L1 block is after their table's expiry.
-	Observed  int   `json:"observed"` // Number of times that a node started without its record.
-	Returned  int   `json:"returned"` // Number of times that such a node resumed signing.
+	PaidEras  int   `json:"-"`        // Number of fallback eras before the first block with a payload.
+	Expired   int   `json:"-"`        // Blocks made after their stake table expired.
+	Observed  int   `json:"observed"` // Number of times that a node started without its safety record.
+	Returned  int   `json:"returned"` // Number of times that a node resumed signing after losing its safety record.
 }

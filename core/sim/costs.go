@@ -39,7 +39,7 @@ type Role uint8
 // The roles. Leaders and inner nodes also vote.
 const (
 	Voting    Role = iota // Receives and checks the proposal, and signs a vote.
-	Gathering             // Aggregates the votes of a subtree (Rule R3).
+	Gathering             // Aggregates the votes of a part of the aggregation tree (Rule R3).
 	// Leading is the role that forms the previous block's QC and proposes. Without an aggregation tree, it also
 	// receives the votes of its own view.
 	Leading
@@ -60,7 +60,7 @@ type costMeter struct {
 	spent uint64 // Total so far, in nanoseconds.
 }
 
-// meteredScheme wraps a scheme and records what real signatures would have cost.
+// meteredScheme wraps a signature scheme and records what real signatures would have cost.
 type meteredScheme struct {
 	scheme
 	l *costMeter

@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// With the tree, a leader receives one aggregate per inner node instead of two votes per operator, and does less work
-// per block. An inner node receives about √n votes.
+// With the vote aggregation tree, a leader receives one aggregate per inner node instead of two votes per operator, and
+// does less work per block. An inner node receives about √n votes.
 func TestTreeReducesLeaderWork(t *testing.T) {
 	const n = 64
 	work := func(from int) [3]sim.Work {

@@ -9,9 +9,9 @@ import (
 
 // disk is a replica's simulated storage. A crash loses the pending writes and keeps everything else.
 type disk struct {
-	record    *hotshot.Record // The last persisted record, or nil if it is corrupt.
+	record    *hotshot.Record // The last persisted safety record, or nil if it is corrupt.
 	blocks    map[types.Hash]*types.Block
-	recent    []stored // The blocks at or above the tip's height.
+	recent    []stored // The blocks at or above the last decided height.
 	tip       *hotshot.Decided
 	epochs    map[types.Epoch]bool // Epochs whose stake tables are stored.
 	handOvers map[types.Epoch]*types.HandOverMsg

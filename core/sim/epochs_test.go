@@ -14,8 +14,8 @@ func changingCommittee(t testing.TB) sim.Config {
 	return sim.Config{Operators: newOperators(t, 3, 2, 2, 2, 2, 2, 0, 0), EpochBlocks: 16, Churn: true}
 }
 
-// The test runs six epochs on a stable network with joins, exits and stake changes. Every root must commit to the table
-// on L1.
+// The test runs six epochs on a stable network with joins, exits and stake changes. Every block that fixes a future
+// stake table must commit to the table on L1.
 func TestEpochsFollowStakeOnL1(t *testing.T) {
 	for seed := range seeds {
 		cfg := changingCommittee(t)
@@ -26,9 +26,9 @@ func TestEpochsFollowStakeOnL1(t *testing.T) {
 	}
 }
 
-// TestEpochsUnderChaos runs epochs with a twin, partitions, message loss, crashes, corrupt records and full disks,
-// followed by 2.5 epochs after GST. In seed 23, a later pair of closing blocks proves the handover, which must still
-// include the earlier closing blocks.
+// TestEpochsUnderChaos runs epochs with a Byzantine operator, partitions, message loss, crashes, corrupt safety records
+// and full disks, followed by 2.5 epochs after GST. In seed 23, a later pair of closing blocks (the empty blocks after
+// an epoch's last) proves the epoch's end, and that proof must still include the earlier closing blocks.
 func TestEpochsUnderChaos(t *testing.T) {
 	for name, c := range map[string]sim.Config{
 		"n=6 of 8": {Operators: newOperators(t, 3, 2, 2, 2, 2, 2, 0, 0), Twins: []types.OperatorIndex{1}},
@@ -48,8 +48,8 @@ func TestEpochsUnderChaos(t *testing.T) {
 				crashes, observed, returned = crashes+res.Crashes, observed+res.Observed, returned+res.Returned
 				epochs += res.Epoch
 			}
-			// Only the larger committee can lose a safety record and keep a quorum. With four operators, the twin is
-			// already the one tolerated fault.
+			// Only the larger committee can lose a safety record and keep a quorum. With four operators, the Byzantine
+			// one is already the one tolerated fault.
 			spare := name == "n=6 of 8"
 			if seed > 50 && (crashes == 0 || spare && observed == 0) {
 				t.Errorf("%d crashes, %d torn records: the schedules are too tame", crashes, observed)
@@ -76,7 +76,7 @@ func TestNodeResumesSigningAfterLosingRecord(t *testing.T) {
 	t.Logf("%d observed, %d came back", observed, returned)
 }
 
-// The node must catch up through three handovers and the blocks between them.
+// The node must catch up through three end-of-epoch proofs and the blocks between them.
 func TestNodeCatchesUpAfterThreeEpochs(t *testing.T) {
 	for seed := range seeds {
 		cfg := changingCommittee(t)
@@ -99,8 +99,8 @@ func TestExpiredTableAllowsOnlyEmptyBlocks(t *testing.T) {
 	}
 }
 
-// TestSoak runs for a long virtual time with stake changes, a twin and occasional crashes of honest nodes. SIM_SOAK
-// sets the number of minutes.
+// TestSoak runs for a long virtual time with stake changes, a Byzantine operator and occasional crashes of honest
+// nodes. SIM_SOAK sets the number of minutes.
 func TestSoak(t *testing.T) {
 	cfg := changingCommittee(t)
 	cfg.Twins, cfg.Blocks, cfg.EpochBlocks = []types.OperatorIndex{1}, 1, 64

@@ -10,13 +10,13 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// delayed is a Config.Drop function that drops every proposal in a steady era.
+// delayed is a Config.Drop function that drops every proposal by a leader, but none of the leaderless fallback.
 func delayed(l sim.Delivery) bool {
 	p, ok := l.Message.(*types.ProposalMsg)
 	return ok && p.Block.Slot.Era.Steady()
 }
 
-// eras lists the number of fallback eras that each commit needed.
+// eras lists the number of leaderless (fallback) eras that each commit needed.
 type eras []int
 
 func (e eras) mean() float64 {
@@ -38,8 +38,8 @@ func (e eras) within(n int) float64 {
 	return float64(few) / float64(max(1, len(e)))
 }
 
-// No steady proposal arrives, and f operators are offline. The lanes must commit within 1.6 fallback eras on average,
-// and within three in 95% of all cases. SIM_FALLBACK sets the number of seeds.
+// No leader's proposal arrives, and f operators are offline. The leaderless fallback must commit a block within 1.6
+// fallback eras on average, and within three in 95% of all cases. SIM_FALLBACK sets the number of seeds.
 func TestFallbackErasCommitWithoutLeaders(t *testing.T) {
 	each := testsize.Of(t, "SIM_FALLBACK", 60, 2)
 	for name, cfg := range map[string]sim.Config{
@@ -73,12 +73,12 @@ func TestFallbackErasCommitWithoutLeaders(t *testing.T) {
 	}
 }
 
-// The adversary delays every steady leader, and the one lane that the seed would elect. That stalls a chain without a
-// dealt coin forever. With a dealt coin, the adversary can only guess the lane.
+// The adversary delays every leader, and the one operator whose fallback chain the public seed would elect. That stalls
+// a chain without a secret common coin forever. With such a coin, the adversary can only guess the winner.
 func TestDealtCoinDefeatsAdaptiveScheduler(t *testing.T) {
 	c := newOperators(t, 1, 1, 1, 1)
 	var needed eras
-	for seed := uint64(1); seed < 2*seeds; seed += 2 { // Odd seeds have a dealt coin in epoch 0.
+	for seed := uint64(1); seed < 2*seeds; seed += 2 { // Odd seeds have a secret common coin in epoch 0.
 		guess, err := sim.Drawn(c, seed)
 		if err != nil {
 			t.Fatal(err)
@@ -102,7 +102,8 @@ func TestDealtCoinDefeatsAdaptiveScheduler(t *testing.T) {
 	t.Logf("%d commits with a dealt coin: %.2f fallback eras on average; none without", len(needed), needed.mean())
 }
 
-// Every steady leader proposes empty blocks on time. The transaction must be included within a few fallback eras.
+// Every leader proposes empty blocks on time. The transaction must be included within a few rounds of the leaderless
+// fallback.
 func TestFallbackIncludesCensoredTransaction(t *testing.T) {
 	var needed eras
 	for seed := range seeds {
@@ -121,7 +122,7 @@ func TestFallbackIncludesCensoredTransaction(t *testing.T) {
 }
 
 // TestErasUnderChaos uses long partitions, so that consecutive views fail and replicas enter or skip several fallback
-// eras. The twins sign anything.
+// eras. The Byzantine replicas sign anything.
 func TestErasUnderChaos(t *testing.T) {
 	each := testsize.Of(t, "SIM_ERAS", 200, 6) / 4
 	for name, cfg := range families(t) {
@@ -142,8 +143,8 @@ func TestErasUnderChaos(t *testing.T) {
 	}
 }
 
-// TestErasAndEpochsUnderChaos is like TestErasUnderChaos, but epochs end during the partitions. In seed 15, the lanes
-// stall if a restarted replica does not count its own vote for its lane.
+// TestErasAndEpochsUnderChaos is like TestErasUnderChaos, but epochs end during the partitions. In seed 15, the
+// fallback stalls if a restarted replica does not count its own vote for its own blocks.
 func TestErasAndEpochsUnderChaos(t *testing.T) {
 	all := testsize.Of(t, "SIM_ERAS", 200, 6) / 10
 	cfg := changingCommittee(t)

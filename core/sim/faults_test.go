@@ -99,7 +99,7 @@ func TestB02OldLockDoesNotBlockVotes(t *testing.T) {
 	runSeeds(t, cfg)
 }
 
-// forging returns a configuration in which twins modify their messages with change before sending them.
+// forging returns a configuration in which Byzantine replicas modify their messages with change before sending them.
 func forging(t *testing.T, change func(*rand.Rand, types.Message) bool) sim.Config {
 	cfg := calmNetwork(t, 4)
 	cfg.Twins, cfg.Blocks, cfg.ChaosMs = []types.OperatorIndex{2}, 10, 6000
@@ -212,7 +212,7 @@ func TestB08CertificateBeforeItsBlock(t *testing.T) {
 	runSeeds(t, cfg)
 }
 
-// Certificates include a signature twice, and TCs have overlapping groups.
+// Certificates include a signature twice, and timeout certificates list a signer under several high QC ranks.
 func TestB09SignerCountedTwice(t *testing.T) {
 	runSeeds(t, forging(t, func(_ *rand.Rand, m types.Message) bool {
 		tc, ok := m.(*types.TCMsg)

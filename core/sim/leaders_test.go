@@ -163,7 +163,7 @@ func TestSuspensionPrefersToReinstateLiveOperator(t *testing.T) {
 	}
 }
 
-// An operator leads again as soon as a block includes its vote, no matter how long it was offline.
+// A suspended operator leads again as soon as a block includes its vote, no matter how long it was offline.
 func TestReturningOperatorIsReinstatedQuickly(t *testing.T) {
 	for n := range thirds {
 		for _, away := range []uint64{20, 100} {
@@ -182,7 +182,7 @@ func TestReturningOperatorIsReinstatedQuickly(t *testing.T) {
 	}
 }
 
-// An operator whose votes are too late for every QC must still be reinstated.
+// A suspended operator whose votes are too late for every QC must still become a leader again.
 func TestSlowOperatorKeepsItsTurns(t *testing.T) {
 	cfg := leading(t, 7, 60)
 	cfg.SlowOf = func(op types.OperatorIndex) uint64 { return map[types.OperatorIndex]uint64{3: 200}[op] }

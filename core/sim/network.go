@@ -17,7 +17,8 @@ func (si *Simulation) send(from *replica, m types.Message, members []types.Opera
 	})
 }
 
-// broadcast sends a message to its epoch's whole committee. A handover also goes to the next committee (Rule R12).
+// broadcast sends a message to its epoch's whole committee. A handover, which proves that the epoch has ended, also
+// goes to the next committee (Rule R12).
 func (si *Simulation) broadcast(from *replica, m types.Message) {
 	e := si.epochs[m.Epoch()]
 	var next []types.OperatorIndex
@@ -202,7 +203,7 @@ func (si *Simulation) anyBlock(server *replica) types.Hash {
 	return types.Hash{}
 }
 
-// fetchHandOver requests the handover into an epoch from a peer. Nodes store all handovers.
+// fetchHandOver requests the proof that starts an epoch (its handover) from a peer. Nodes store all handovers.
 func (si *Simulation) fetchHandOver(asker *replica, f hotshot.FetchHandOver) {
 	server := si.pickPeer(asker, f.From, func(r *replica) bool { return r.disk.handOvers[f.Into] != nil })
 	if server == nil {

@@ -22,14 +22,14 @@ type oracle struct {
 	lastMs       uint64                    // Time at which the chain last grew.
 	goal         types.Height              // Finalized height at GST.
 	marked       bool
-	l1BackMs     uint64       // Time at which the last provider outage ends.
+	l1BackMs     uint64       // Time at which the last outage of an Ethereum endpoint ends.
 	received     statementLog // Statements that honest replicas received.
 	signedLog    statementLog // Statements that honest operators signed.
 	verdicts     map[types.Message]error
 	fork         bool
 	tooManyTwins bool // Twins hold more than one third of the stake.
 	last         *types.Words
-	lead         committee.Leaders // Suspension state after the block in last.
+	lead         committee.Leaders // Suspended leaders after the last finalized block.
 }
 
 func newOracle(w *Simulation) oracle {
@@ -44,8 +44,8 @@ func newOracle(w *Simulation) oracle {
 	return o
 }
 
-// deadline returns the time by which the next block must be decided. Before protocol 3, the chain may wait at an epoch
-// root while providers are offline.
+// deadline returns the time by which the next block must be decided. Before protocol 3, the chain may wait at the block
+// that fixes a future stake table while Ethereum endpoints are offline.
 func (o *oracle) deadline() uint64 {
 	since := max(o.lastMs, o.w.gstMs)
 	if o.w.protocol < types.ProtocolKeptTable {
@@ -54,10 +54,11 @@ func (o *oracle) deadline() uint64 {
 	return since + o.w.cfg.GapTau*o.w.cfg.TauMs
 }
 
-// noteOutage records that a provider is offline until the given time. The run does not end before then.
+// noteOutage records that an Ethereum endpoint is offline until the given time. The run does not end before then.
 func (o *oracle) noteOutage(untilMs uint64) { o.l1BackMs = max(o.l1BackMs, untilMs) }
 
-// noteOutageOver restarts the count of blocks that the run must finalize, because an outage has ended.
+// noteOutageOver restarts the count of blocks that the run must finalize, because an outage of an Ethereum endpoint has
+// ended.
 func (o *oracle) noteOutageOver() { o.goal = o.highest() }
 
 // onSigned checks an honest key's statement against everything that it has signed before, including before restarts.
@@ -178,7 +179,8 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 	}
 }
 
-// checkLeader checks that a finalized block has the right proposer, and that any reinstatement in it is allowed.
+// checkLeader checks that a finalized block has the right proposer, and that it only ends a leader's suspension if that
+// is allowed.
 func (o *oracle) checkLeader(b *types.Block) {
 	com := o.w.epochs[b.Slot.Epoch].com
 	l := o.lead.At(com, o.last.Slot, b.Slot)
@@ -193,7 +195,7 @@ func (o *oracle) checkLeader(b *types.Block) {
 	o.lead, o.last = o.lead.Next(com, o.last, b.Slot), &b.Words
 }
 
-// onEraEntered records the fallback eras between two commits.
+// onEraEntered records the leaderless (fallback) eras between two commits.
 func (o *oracle) onEraEntered(at types.Rank) {
 	if !at.Era.Steady() {
 		o.fallbackEras[types.Rank{Epoch: at.Epoch, Era: at.Era}] = true

@@ -5,8 +5,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// showReady passes a readiness certificate for the newest protocol to a node, once per view timeout, until the node's
-// epoch runs that protocol. The certificate only exists if enough operators have seen the release notice.
+// showReady passes a node a certificate that 90% of the stake can run the newest protocol version, once per view
+// timeout, until the node's epoch runs that protocol. The certificate only exists if enough operators have seen the
+// release notice on L1.
 func (r *replica) showReady() {
 	w := r.w
 	if w.cfg.EpochBlocks == 0 || w.cfg.Protocol != 0 || r.machine == nil {

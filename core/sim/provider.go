@@ -33,15 +33,15 @@ type Provider struct {
 	Restart bool
 }
 
-// provider is the state of a replica's Provider.
+// provider is the state of a replica's simulated Ethereum endpoint.
 type provider struct {
 	Provider
 	backAtMs  uint64 // the end of the outage; zero until the outage begins
-	sawNotice bool   // the operator has read the release notice, which is in the first L1 block
+	sawNotice bool   // the operator has read the newest protocol's announcement in the first L1 block
 }
 
-// drawProviders generates a random provider for each operator. In half of the runs, all outages begin at the same
-// height, because operators often share a provider.
+// drawProviders generates an Ethereum endpoint (provider) with random faults for each operator. In half of the runs,
+// all outages begin at the same height, because operators often share a provider.
 func drawProviders(seed uint64, operators int, epochBlocks uint64) map[types.OperatorIndex]Provider {
 	rng := rand.New(rand.NewPCG(seed, 0x70726f7669646572))
 	drawOutage := func() (types.Height, uint64) {
@@ -68,7 +68,7 @@ func drawProviders(seed uint64, operators int, epochBlocks uint64) map[types.Ope
 	return providers
 }
 
-// startOutages takes the providers offline whose outage begins at the given height.
+// startOutages takes the Ethereum endpoints offline whose outage begins at the given height.
 func (si *Simulation) startOutages(height types.Height) {
 	for _, r := range si.replicas {
 		p := &r.provider
@@ -88,18 +88,19 @@ func (si *Simulation) startOutages(height types.Height) {
 	}
 }
 
-// head returns the newest finalized block that the provider serves. It returns false if the provider is offline.
+// head returns the newest finalized block that the Ethereum endpoint serves. It returns false if the endpoint is
+// offline.
 func (p *provider) head(nowMs uint64) (uint64, bool) {
 	return max(l1Head(nowMs)-min(p.LagBlocks, l1Start), l1Start), nowMs >= p.backAtMs
 }
 
-// serves reports whether the provider responds to a query about an L1 block, given how many blocks it retains.
+// serves reports whether the Ethereum endpoint responds to a query about an L1 block, given how many blocks it retains.
 func (p *provider) serves(nowMs, number, retained uint64) bool {
 	head, online := p.head(nowMs)
 	return online && number <= head && (retained == 0 || head <= number+retained)
 }
 
-// pollL1 polls the replica's provider at a fixed interval.
+// pollL1 polls the replica's Ethereum endpoint at a fixed interval.
 func (r *replica) pollL1() {
 	if r.w.cfg.EpochBlocks == 0 {
 		return // Without epochs, nothing reads L1.

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// TestProviderFaultsNeverHaltTheChain lets every operator's provider go offline, lag and prune at random.
+// TestProviderFaultsNeverHaltTheChain lets every operator's Ethereum endpoint go offline, lag and prune at random.
 // SIM_PROVIDERS sets the number of seeds for each configuration.
 func TestProviderFaultsNeverHaltTheChain(t *testing.T) {
 	four := newOperators(t, 1, 1, 1, 1)
@@ -36,8 +36,8 @@ func TestProviderFaultsNeverHaltTheChain(t *testing.T) {
 	}
 }
 
-// TestOutageAtAnyHeightIsFollowedByAFreshTable takes all providers offline at each height of an epoch, under every
-// protocol. When they are back, the chain must continue and read a new stake table.
+// TestOutageAtAnyHeightIsFollowedByAFreshTable takes all Ethereum endpoints offline at each height of an epoch, under
+// every protocol. When they are back, the chain must continue and read a new stake table.
 func TestOutageAtAnyHeightIsFollowedByAFreshTable(t *testing.T) {
 	for protocol := types.ProtocolBase; protocol <= types.ProtocolLatest; protocol++ {
 		for height := range testsize.Choose[types.Height](16, 2) {
@@ -65,7 +65,8 @@ func TestOutageAtAnyHeightIsFollowedByAFreshTable(t *testing.T) {
 	}
 }
 
-// TestPrunedLogsPreventOnlyTheUpgrade checks that operators that never see the release notice stay on their protocol.
+// TestPrunedLogsPreventOnlyTheUpgrade checks that operators that never see the L1 log that announces a release stay on
+// their protocol version.
 func TestPrunedLogsPreventOnlyTheUpgrade(t *testing.T) {
 	for logBlocks, want := range map[uint64]types.Protocol{0: types.ProtocolLatest, 1: types.ProtocolBase} {
 		var got types.Protocol

@@ -202,7 +202,7 @@ func (r *replica) execute(effects []hotshot.Effect) {
 	}
 }
 
-// reportPersisted calls Config.Persisted with a written record and the statements that this step signs under it.
+// reportPersisted calls Config.Persisted with a written safety record and the statements that this step signs under it.
 func (r *replica) reportPersisted(e hotshot.Effect, rest []hotshot.Effect) {
 	p, ok := e.(hotshot.Persist)
 	if !ok || r.twin || r.machine == nil || r.w.cfg.Persisted == nil {
@@ -310,7 +310,7 @@ func (r *replica) persist(rec *hotshot.Record) {
 	}
 }
 
-// sign simulates the node's signer. It reports a violation if the persisted record does not cover the statement.
+// sign simulates the node's signer. It reports a violation if the safety record on disk does not contain the statement.
 func (r *replica) sign(s types.Statement) {
 	w := r.w
 	if !r.twin {
@@ -370,7 +370,8 @@ func (r *replica) setTimer(e hotshot.SetTimer) {
 	})
 }
 
-// signsFirst implements BugSignsFirst. It reorders effects so that signatures are sent before the record is persisted.
+// signsFirst implements BugSignsFirst. It reorders effects so that signatures are sent before the safety record is
+// persisted.
 func signsFirst(effects []hotshot.Effect) []hotshot.Effect {
 	var first, last []hotshot.Effect
 	for _, e := range effects {

@@ -62,7 +62,8 @@ func Scenarios() []Scenario {
 	}
 }
 
-// steadyProposal reports whether a message is a proposal in a steady era. Dropping these blocks every leader.
+// steadyProposal reports whether a message is a leader's proposal, as opposed to one of the leaderless fallback.
+// Dropping these blocks every leader.
 func steadyProposal(l Delivery) bool {
 	p, ok := l.Message.(*types.ProposalMsg)
 	return ok && p.Block.Slot.Era.Steady()

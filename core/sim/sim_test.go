@@ -27,7 +27,8 @@ func run(t testing.TB, cfg sim.Config, seed uint64) sim.Result {
 	return res
 }
 
-// families returns configurations in which twins hold f of the stake, with equal and unequal weights.
+// families returns configurations in which twins (Byzantine operators that run two replicas with one key) hold f of the
+// stake, with equal and unequal weights.
 func families(t *testing.T) map[string]sim.Config {
 	return map[string]sim.Config{
 		"n=4":         {Operators: newOperators(t, 1, 1, 1, 1), Twins: []types.OperatorIndex{1}},
@@ -57,7 +58,8 @@ func TestNoForkAndNoFramingWithTwins(t *testing.T) {
 			seed := uint64(0)
 			for ; testsize.More(t, seed < each); seed++ {
 				cfg.TreeFrom, cfg.SignAll = noTree, seed%8 == 7
-				if seed%4 == 3 { // Use the aggregation tree. In half of these runs, the twins sign anything.
+				// Use the aggregation tree. In half of these runs, the Byzantine replicas sign anything.
+				if seed%4 == 3 {
 					cfg.TreeFrom = 1
 				}
 				res := run(t, cfg, seed)
@@ -74,8 +76,8 @@ func TestNoForkAndNoFramingWithTwins(t *testing.T) {
 	}
 }
 
-// With more than one third of the stake, twins must be able to fork the chain, and the messages that honest replicas
-// received must identify them. SIM_FORKS sets the number of forks to find.
+// With more than one third of the stake, twins (operators that run two replicas with one key) must be able to fork the
+// chain, and the messages that honest replicas received must identify them. SIM_FORKS sets the number of forks to find.
 func TestTooManyTwinsForkAndAreSlashable(t *testing.T) {
 	for name, cfg := range map[string]sim.Config{
 		"n=4": {Operators: newOperators(t, 1, 1, 1, 1), Twins: []types.OperatorIndex{0, 1}},
@@ -142,7 +144,8 @@ func TestSameSeedSameTrace(t *testing.T) {
 	t.Logf("%d seeds of each of %d families, twice", seed, len(all))
 }
 
-// TestRealSignatures runs a few seeds with BLS, to check that tokens do not hide any bugs.
+// TestRealSignatures runs a few seeds with BLS, to check that the simulator's cheap stand-ins for signatures do not
+// hide any bugs.
 func TestRealSignatures(t *testing.T) {
 	for name, cfg := range families(t) {
 		cfg.ChaosMs, cfg.Blocks, cfg.RealKeys = 4_000, 2, true

@@ -28,13 +28,13 @@ type Simulation struct {
 	protocol  types.Protocol // Protocol version of epoch 0.
 	l1        l1Chain
 	epochs    map[types.Epoch]*epoch
-	planned   map[types.Epoch]*committee.Committee // Stake tables that a finalized epoch root has determined.
+	planned   map[types.Epoch]*committee.Committee // Stake tables that finalized blocks have fixed.
 	tables    map[types.Hash]*committee.Committee  // Stake tables by commitment.
 	read      map[[2]uint64]*committee.Committee   // Stake tables by epoch and L1 block.
-	kept      map[[2]uint64]bool                   // Whether the entry in read reuses the previous table.
+	kept      map[[2]uint64]bool                   // Whether that epoch and L1 block keep the previous table.
 	beacons   map[types.Hash][]byte
 	dealt     map[types.Epoch]*epochDealings
-	coins     map[types.Hash]committee.Coin // Dealt coins by their hash in headers.
+	coins     map[types.Hash]committee.Coin // Common coins by their hash in headers.
 	verifier  *verify.Verifier
 	checks    verify.Config                                // Configuration of verifier.
 	costs     *costMeter                                   // Nil if processing takes no time.
@@ -149,12 +149,13 @@ func (si *Simulation) makeGenesis(seed uint64) error {
 		expires = l1Start + cfg.WindowL1
 	}
 	if si.protocol = cfg.Protocol; si.protocol == 0 {
-		// The second bit of the seed selects the protocol, because the lowest bit selects whether there is a dealt
-		// coin.
+		// The second bit of the seed selects the protocol, because the lowest bit selects whether there is a jointly
+		// generated common coin.
 		si.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2]
 	}
 	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: si.protocol}
-	// Production has no dealt coin in epoch 0. Odd seeds get one anyway, because most runs never leave that epoch.
+	// Production has no jointly generated common coin in epoch 0. Odd seeds get one anyway, because most runs never
+	// leave that epoch.
 	if seed%2 == 1 && !cfg.UndealtCoins {
 		if _, terms.Coin, err = si.newCoin(table, 0, 0); err != nil {
 			return fmt.Errorf("deal the first coin: %w", err)
@@ -196,7 +197,8 @@ func (si *Simulation) pickOffline(bad map[types.OperatorIndex]bool) types.Operat
 	return types.OperatorIndex(len(weights)) // No operator qualifies.
 }
 
-// startReplicas creates one replica for each online operator, and two for a twin.
+// startReplicas creates one replica for each online operator, and two for a twin, a Byzantine operator that uses its
+// key in both.
 func (si *Simulation) startReplicas() {
 	for i := range si.cfg.Operators.members {
 		op := types.OperatorIndex(i)

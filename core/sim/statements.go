@@ -80,9 +80,9 @@ func (l *statementLog) add(op types.OperatorIndex, s types.Statement) {
 	}
 }
 
-// checkUnderReporting detects offense E3: a timeout that reports a lower rank than the justify of a vote at the same or
-// an earlier slot in the epoch. A vote at lane height 2 only counts if its lane is elected and the timeout is in a
-// later era.
+// checkUnderReporting detects offense E3: a timeout that reports a lower rank than the QC extended by a block that the
+// signer voted for at the same or an earlier slot in the epoch. A vote for the second block of a fallback chain only
+// counts if the coin elects that chain and the timeout is in a later era.
 func (l *statementLog) checkUnderReporting(op types.OperatorIndex, v types.Vote, t types.Timeout) {
 	at := types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	if v.Slot.Rank().Compare(at) > 0 || !t.High.Less(v.Justify) {

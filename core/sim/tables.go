@@ -35,8 +35,8 @@ func (si *Simulation) newEpoch(table *committee.Committee) *epoch {
 	return e
 }
 
-// openedCommittees provides every committee that any replica has opened. Messages are verified once against these, and
-// each receiver then only checks that it knows the epoch.
+// openedCommittees provides every committee that any replica has started an epoch with. Messages are verified once
+// against these, and each receiver then only checks that it knows the epoch.
 type openedCommittees struct{ w *Simulation }
 
 // Committee implements verify.Committees.
@@ -48,7 +48,7 @@ func (o openedCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
 	return known.com, true
 }
 
-// replicaCommittees provides the committees that one replica has opened.
+// replicaCommittees provides the committees of the epochs that one replica has started.
 type replicaCommittees struct{ r *replica }
 
 // Committee implements verify.Committees.
@@ -62,7 +62,8 @@ func (r replicaCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
 func (r *replica) knowsEpoch(e types.Epoch) bool { return r.disk.epochs[e] }
 
 // answerReadTable handles hotshot.ReadTable. It returns the stake table at an L1 block, or keeps the previous table if
-// there is too little stake. If the provider does not serve that block's state, it retries until the root is finalized.
+// there is too little stake. If the Ethereum endpoint does not serve that block's state, it retries until the block
+// that fixes the table is finalized.
 func (r *replica) answerReadTable(e hotshot.ReadTable) {
 	if p := &r.provider; !p.serves(r.w.nowMs, e.L1.Number, p.StateBlocks) {
 		if r.w.oracle.top[r.id] < r.w.params.Root(e.Epoch-2) {
@@ -80,7 +81,7 @@ func (r *replica) answerReadTable(e hotshot.ReadTable) {
 }
 
 // successor returns the stake table of epoch e as read at an L1 block. The previous epoch's table must be known,
-// because its root was finalized an epoch earlier.
+// because the block that fixed it was finalized an epoch earlier.
 func (si *Simulation) successor(e types.Epoch, at types.L1Ref) (*committee.Committee, error) {
 	key := [2]uint64{uint64(e), at.Number}
 	if t := si.read[key]; t != nil {
@@ -108,10 +109,11 @@ func (si *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committ
 	return table.Commitment()
 }
 
-// decidedRoot checks the stake table in a finalized epoch root, and records it for epoch e+2.
+// decidedRoot checks the stake table in a finalized epoch root, the block of epoch e that fixes a future table, and
+// records the table for epoch e+2.
 func (si *Simulation) decidedRoot(b *types.Block) {
 	e := b.Slot.Epoch + 2
-	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // Rule R13: a lane may keep the table
+	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // Rule R13: a fallback block may keep the current table
 		si.planned[e] = si.planned[e-1].WithEpoch(e, types.Hash{})
 		return
 	}

@@ -13,14 +13,14 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// errToken is the error for an invalid token.
+// errToken is the error for an invalid simulated signature (token).
 var errToken = errors.New("token does not verify")
 
 // scheme is a signature scheme that holds the keys of all simulated operators.
 type scheme interface {
 	verify.Crypto
 	sign(op types.OperatorIndex, digest types.Hash) types.Signature
-	toss(op types.OperatorIndex, digest types.Hash) types.Signature // Creates a share of a dealt coin.
+	toss(op types.OperatorIndex, digest types.Hash) types.Signature // Creates a share of a common coin.
 }
 
 // tokens is a cheap replacement for BLS. A token is four words derived from the signer and the digest, and tokens are

@@ -16,8 +16,8 @@ func treeNetwork(t testing.TB, n, blocks int) sim.Config {
 	return cfg
 }
 
-// Just under one third of the operators forward no votes, or omit every second leaf. No view may fail, and a block may
-// only take a few more message delays, not a timeout.
+// Just under one third of the operators forward no votes, or omit every second vote, when they are inner nodes of the
+// aggregation tree. No view may fail, and a block may only take a few more message delays, not a timeout.
 func TestTreeToleratesInnerNodesThatDropVotes(t *testing.T) {
 	bad := types.NewBitmap(1, 4, 7, 8, 12)
 	means := map[string]float64{}
@@ -49,7 +49,8 @@ func TestTreeToleratesInnerNodesThatDropVotes(t *testing.T) {
 // tau is the default view timeout in milliseconds.
 const tau = 1000
 
-// Twins send aggregates with wrong signers, signatures and blocks. No honest operator may be accused as a result.
+// Byzantine replicas send vote aggregates with wrong signers, signatures and blocks. No honest operator may be accused
+// as a result.
 func TestTreeToleratesForgedAggregates(t *testing.T) {
 	cfg := treeNetwork(t, 16, 20)
 	cfg.Twins = []types.OperatorIndex{1, 4, 7, 8, 12}

@@ -37,9 +37,10 @@ func (o Offer) Digest(d Domain) Hash {
 		addressWord(o.Proposer)))
 }
 
-// Ordering is the message that the holder of a sequencing right signs to set the transaction order in its namespace.
+// Ordering is the message that the holder of a sequencing right, the purchased right to order a namespace's
+// transactions, signs to set that order.
 type Ordering struct {
-	Seller       Address // Seller of the sequencing right.
+	Seller       Address // Account that sold the right to order the namespace.
 	Namespace    NamespaceID
 	Until        Height // Last height at which the ordering is valid.
 	Transactions Hash   // Hash of the encoded transactions.

@@ -7,7 +7,7 @@ type L1Ref struct {
 }
 
 // FlagClosing marks a closing block (Rule R12). A closing block is empty, has the same height as the epoch's last
-// block, and is not part of the chain.
+// block, and is not part of the chain. It only serves to make that last block final.
 const FlagClosing uint64 = 1
 
 // Header holds the fields of a block other than its position in the chain. Fields that do not apply are zero.
@@ -22,13 +22,16 @@ type Header struct {
 	Proposer    OperatorIndex
 	FeeAccount  Address // Account of the builder that pays the fee.
 	FeeGwei     uint64
-	// NextTable is only set in an epoch root. It is the commitment to the stake table of epoch+2. If it is zero, that
-	// epoch reuses the table of epoch+1, which retains its original expiry.
+	// NextTable is only set in an epoch root, the block five heights before the end of an epoch. It is the commitment
+	// to the stake table of epoch+2. If it is zero, that epoch reuses the table of epoch+1, which retains its original
+	// expiry.
 	NextTable Hash
-	// CoinSeed is the hash of the dealing for the next epoch's common coin (Rule R10). At most one header per epoch
-	// sets it. In the genesis block, it is the leader seed of epochs 0 and 1.
-	CoinSeed     Hash
-	BeaconInput  Hash // BeaconInput is the hash of the epoch root's QC. Only the block after the epoch root sets it.
+	// CoinSeed is the hash of the secret sharing (dealing) behind the next epoch's common coin (Rule R10). At most one
+	// header per epoch sets it. In the genesis block, it is the leader seed of epochs 0 and 1.
+	CoinSeed Hash
+	// BeaconInput is the input of the randomness beacon: the hash of the QC for the epoch root, the block that fixes a
+	// future stake table. Only the block after the root sets it.
+	BeaconInput  Hash
 	BeaconOutput Hash // Hash of the randomness beacon's output. Set once per epoch.
 	BeaconProof  Hash // Hash of the proof for that output.
 }
@@ -38,7 +41,7 @@ type Words struct {
 	Slot    Slot
 	Height  Height
 	Parent  Hash
-	Justify Slot // Slot of the justify certificate.
+	Justify Slot // Slot of the QC that certifies the parent.
 	Header  Header
 }
 
@@ -67,7 +70,8 @@ func (w *Words) Hash() Hash {
 	return hashWords(list[:]...)
 }
 
-// Closing reports whether this is a closing block (R12).
+// Closing reports whether this is a closing block, an empty block that only serves to make an epoch's last block final
+// (Rule R12).
 func (w *Words) Closing() bool { return w.Header.Flags&FlagClosing != 0 }
 
 // Namespace is one row of the namespace table. The namespace's bytes run from the previous row's End to this row's End.
@@ -83,9 +87,9 @@ const MaxNamespaces = 16_384
 // Block is a block as proposed by a leader: the hashed fields, the supporting certificates and the namespace table.
 type Block struct {
 	Words
-	Cert       QC                // The justify QC, for slot Words.Justify and block Words.Parent.
-	TC         *TC               // Set if the justify is not from the previous view (Rule R2).
-	Coin       *CoinCert         // Set if the justify is from a fallback lane.
+	Cert       QC                // The parent's QC, for slot Words.Justify and block Words.Parent.
+	TC         *TC               // Set if the parent's QC is not from the previous view (Rule R2).
+	Coin       *CoinCert         // Set if the parent's QC is from a fallback era.
 	DA         *AvailabilityCert // The certificate that hashes to Header.DACert.
 	Namespaces []Namespace       // Covered by the payload commitment.
 	Builder    *AccountSignature // The fee account's signature on its Offer, if there is a fee.
@@ -93,7 +97,7 @@ type Block struct {
 	// are zero.
 	Beacon []byte
 	Ready  *ReadyCert    // Set if the header proposes a new protocol version.
-	Alive  *Signed[Vote] // A recent vote from the operator that the header reinstates.
+	Alive  *Signed[Vote] // A recent vote from the operator whose suspension the header ends.
 }
 
 // MaxBeacon is the maximum length of Block.Beacon in bytes.
@@ -101,7 +105,7 @@ const MaxBeacon = 1024
 
 // GenesisParams determines block 0. The light client on L1 starts from the same values (see docs/deploying.md).
 type GenesisParams struct {
-	L1           L1Ref // Parent of the L1 block that sealed the stake snapshot.
+	L1           L1Ref // Parent of the L1 block that fixed the initial operators' stake.
 	TimestampMs  uint64
 	Table        Hash // Commitment to the stake table of epochs 0 and 1.
 	Seed         Hash // Leader seed of epochs 0 and 1.
@@ -112,7 +116,7 @@ type GenesisParams struct {
 // data so that the deployer does not pick it.
 func GenesisSeed(l1 Hash, table Hash) Hash { return hashWords(l1, table) }
 
-// Genesis returns block 0. The handover into epoch 0 certifies it without any signature (Rule R12).
+// Genesis returns block 0. The certificate that opens epoch 0 certifies it without any signature (Rule R12).
 func Genesis(p GenesisParams) *Block {
 	w := Words{Header: Header{Payload: p.EmptyPayload, L1: p.L1, TimestampMs: p.TimestampMs,
 		TreeRoot: EmptyTree().Root(), NextTable: p.Table, CoinSeed: p.Seed}}

@@ -11,7 +11,7 @@ func (r *Reader) canonical() {
 	}
 }
 
-// EncodeHandOver returns the canonical encoding of a handover.
+// EncodeHandOver returns the canonical encoding of a handover, the proof that an epoch has ended.
 func EncodeHandOver(m *HandOverMsg) []byte {
 	w := Writer{b: make([]byte, 0, 1024)}
 	w.U8(CanonicalVersion)

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// QC is a quorum certificate: the aggregated votes of a quorum for one slot, block and justify rank. A QC for a
-// HandOverSlot has no signature. It represents the handover, regardless of which pair of QCs proves it (Rule R12).
+// QC is a quorum certificate: the aggregated votes of a quorum for one slot, one block and the rank of the QC that the
+// block extends. A QC for a HandOverSlot has no signature. It represents the handover (the proof that the previous
+// epoch has ended), regardless of which pair of QCs proves it (Rule R12).
 type QC struct {
 	Slot    Slot
 	Block   Hash
@@ -46,7 +47,7 @@ type TC struct {
 	View    View
 	Groups  []TCGroup
 	Highest QC
-	Coin    *CoinCert // Set if Highest is from a fallback lane.
+	Coin    *CoinCert // Set if Highest is from a fallback era.
 }
 
 // Rank returns the rank of the view that timed out.
@@ -71,14 +72,15 @@ func (t *TC) Equal(o *TC) bool {
 		})
 }
 
-// CoinCert proves that the common coin of a fallback era has been revealed, and which lane it elects (Rule R10). The
-// lane does not depend on the set of signers.
+// CoinCert proves that the common coin of a fallback era has been revealed, and which lane (one operator's chain) it
+// elects (Rule R10). The lane does not depend on the set of signers.
 type CoinCert struct {
 	Epoch   Epoch
 	Era     Era
 	Lane    Lane
 	Signers Bitmap
-	Sigs    []Signature // For a dealt coin, each signer's toss in order. Otherwise, one aggregate signature.
+	// Each signer's share in order if the coin has a shared secret, or else one aggregate signature.
+	Sigs []Signature
 }
 
 // Equal reports whether c and o are identical. Two nil certificates are equal.
@@ -91,7 +93,7 @@ func (c *CoinCert) Equal(o *CoinCert) bool {
 }
 
 // AvailabilityCert aggregates Availability signatures. It is either the DA committee's certificate or, if more than one
-// third of all stake signed, the soundness certificate.
+// third of all stake signed, the soundness certificate, which shows that the payload is correctly encoded.
 type AvailabilityCert struct {
 	Epoch   Epoch
 	Payload Hash
@@ -106,13 +108,14 @@ func (c *AvailabilityCert) Hash() Hash {
 	return Keccak(w.Bytes())
 }
 
-// HandOver proves that Last is final and ends its epoch. It holds two QCs from consecutive views on Last or its closing
-// blocks (Rule R12). The handover into epoch 0 consists of the genesis block and has no certificates.
+// HandOver proves that Last is final and ends its epoch. It holds two QCs from consecutive views on Last or the empty
+// (closing) blocks that follow it (Rule R12). The handover into epoch 0 consists of the genesis block and has no
+// certificates.
 type HandOver struct {
 	Last    Words
-	Closing []Words // The chain of closing blocks on top of Last, in order.
-	First   QC      // Certifies Last or one of the closing blocks.
-	Second  QC      // Certifies that block's child, in the next view of the same era.
+	Closing []Words // The chain of empty blocks that make Last final, in order.
+	First   QC      // Certifies Last or one of the blocks in Closing.
+	Second  QC      // Certifies the child of First's block, in the next view of the same era.
 	Coin    *CoinCert
 }
 

@@ -71,12 +71,12 @@ func Digest(separator Hash, s Statement) Hash { return typed(separator, s.Struct
 
 func typed(separator, body Hash) Hash { return Keccak([]byte{0x19, 0x01}, separator[:], body[:]) }
 
-// Vote states that the signer accepts the block and its justify, and has verified and stored its shares of the block's
-// payload (Rule R3).
+// Vote states that the signer accepts the block and the QC that it extends, and has verified and stored its
+// erasure-coded shares of the block's payload (Rule R3).
 type Vote struct {
 	Slot    Slot
 	Block   Hash
-	Justify Rank // Rank of the block's justify certificate.
+	Justify Rank // Rank of the QC that the block extends.
 }
 
 // Proposal is the statement that a leader signs for its block. It does not count as a vote.
@@ -90,7 +90,7 @@ type Timeout struct {
 	Epoch Epoch
 	Era   Era
 	View  View
-	High  Rank // Rank of the signer's highest endorsed certificate.
+	High  Rank // Rank of the signer's high QC.
 }
 
 // Availability states that the signer has re-encoded the whole payload and that it matches the commitment.
@@ -99,15 +99,15 @@ type Availability struct {
 	Payload Hash
 }
 
-// Coin is the statement that is signed to reveal a fallback era's coin if the epoch has no dealt coin. The coin is then
-// derived from the epoch's seed (Rule R10).
+// Coin is the statement that is signed to reveal a fallback era's coin if the epoch has no jointly generated (dealt)
+// coin. The coin is then derived from the epoch's seed (Rule R10).
 type Coin struct {
 	Epoch Epoch
 	Era   Era
 }
 
-// Toss is the statement that reveals a fallback era's coin if the epoch has a dealt coin (Rule R10). Its digest is
-// passed to bls.SecretKey.Toss instead of being signed.
+// Toss is the statement that reveals a fallback era's coin if the epoch has a jointly generated (dealt) coin (Rule
+// R10). Its digest is passed to bls.SecretKey.Toss instead of being signed.
 type Toss struct {
 	Epoch Epoch
 	Era   Era

@@ -11,13 +11,16 @@ import (
 type (
 	// Epoch numbers the periods in which the committee is fixed.
 	Epoch uint64
-	// Era numbers the steady (even) and fallback (odd) periods within an epoch.
+	// Era numbers the periods within an epoch. Even eras are steady and have a leader per view. Odd eras are fallback
+	// eras, in which all operators propose at once.
 	Era uint64
-	// View numbers the rounds of a steady era, starting at 1. In a fallback era, it is the lane height (1 or 2).
+	// View numbers the rounds of an era with leaders, starting at 1. In a fallback era, it is the height within the
+	// proposer's own chain (1 or 2).
 	View uint64
 	// Height is the position of a block in the chain.
 	Height uint64
-	// Lane is 0 in steady eras and operator index + 1 in fallback eras.
+	// Lane identifies one operator's chain in a fallback era, in which all operators propose at once. It is the
+	// operator index + 1, or 0 in eras with leaders.
 	Lane uint32
 	// OperatorIndex is a position in an epoch's committee.
 	OperatorIndex uint32
@@ -27,13 +30,13 @@ type (
 	Weight uint64
 )
 
-// ViewEra is the view number in a timeout that applies to the whole era (Rule R7). Rule R1 never advances to it.
+// ViewEra is the view number in a timeout that applies to the whole era (Rule R7). No node ever enters this view.
 const ViewEra View = math.MaxUint64
 
 // Steady reports whether e is a steady (even) era, which has leaders. Odd eras are fallback eras.
 func (e Era) Steady() bool { return e%2 == 0 }
 
-// LaneOf returns the lane of operator i in a fallback era.
+// LaneOf returns the identifier of the chain that operator i proposes in a fallback era.
 func LaneOf(i OperatorIndex) Lane { return Lane(i) + 1 }
 
 // Hash is a 32-byte keccak256 or SHA-256 digest. The zero value means "none".
@@ -111,7 +114,8 @@ func (r Rank) Less(o Rank) bool { return r.Compare(o) < 0 }
 // String formats the rank as epoch/era/view.
 func (r Rank) String() string { return fmt.Sprintf("%d/%d/%d", r.Epoch, r.Era, r.View) }
 
-// Slot is a rank and a lane. A key may sign at most one vote and one proposal per slot.
+// Slot is the position of a proposal or vote: an epoch, era and view, and in a fallback era also the proposer's chain
+// (lane). A key may sign at most one vote and one proposal per slot.
 type Slot struct {
 	Epoch Epoch
 	Era   Era
@@ -119,7 +123,7 @@ type Slot struct {
 	Lane  Lane
 }
 
-// Rank returns the slot without its lane.
+// Rank returns the slot's epoch, era and view.
 func (s Slot) Rank() Rank { return Rank{s.Epoch, s.Era, s.View} }
 
 // Compare orders slots by rank, then lane.
@@ -138,7 +142,7 @@ func (s Slot) String() string {
 	return fmt.Sprintf("%s:%d", s.Rank(), s.Lane)
 }
 
-// IsHandOver reports whether s is the slot of the handover into its epoch (Rule R12).
+// IsHandOver reports whether s is the slot of the certificate that opens its epoch (Rule R12).
 func (s Slot) IsHandOver() bool { return s.Era == 0 && s.View == 0 && s.Lane == 0 }
 
 // HandOverSlot returns the slot of the certificate that opens epoch e (Rule R12).

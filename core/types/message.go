@@ -34,7 +34,8 @@ type Message interface {
 	encode(*Writer)
 }
 
-// ProposalMsg is a block with its leader's signature. In the first views of an epoch, it also includes the handover.
+// ProposalMsg is a block with its leader's signature. In the first views of an epoch, it also includes the handover,
+// which proves that the previous epoch has ended.
 type ProposalMsg struct {
 	Block    *Block
 	Sig      Signature // The proposer's signature on the Proposal statement.
@@ -74,42 +75,47 @@ type TimeoutMsg struct {
 	Signed[Timeout]
 	Cert     QC
 	LastTC   *TC
-	Coin     *CoinCert // Coin of the previous fallback era, until this era has a QC (Rule R4).
-	HandOver *HandOver // Included until the epoch has a QC (Rule R12).
+	Coin     *CoinCert // Common coin that ended the previous era, until this era has a QC (Rule R4).
+	HandOver *HandOver // Proof of the last epoch's end, until this one has a QC (Rule R12).
 }
 
 // TCMsg relays a timeout certificate (R1, R5).
 type TCMsg struct{ TC }
 
-// QCMsg broadcasts a QC that would be lost if the next leader is offline (Rule R3), or the QC of a lane (Rule R10).
+// QCMsg broadcasts a QC that would be lost if the next leader is offline (Rule R3), or the QC of a block in a fallback
+// era (Rule R10).
 type QCMsg struct {
 	QC
-	Coin *CoinCert // Set if the QC is from a fallback lane and the coin is known.
+	Coin *CoinCert // Set if the QC is from a fallback era whose common coin is known.
 }
 
-// HandOverMsg relays the handover into an epoch (Rule R12).
+// HandOverMsg relays the proof that the previous epoch's last block is final, which starts an epoch (Rule R12).
 type HandOverMsg struct {
 	Into     Epoch
 	HandOver HandOver
 }
 
-// Cert returns the certificate that represents the handover. It does not depend on which pair of QCs proves it.
+// Cert returns the certificate that represents the handover and opens the new epoch. It does not depend on which pair
+// of QCs proves it.
 func (m *HandOverMsg) Cert() QC { return HandOverQC(m.Into, m.HandOver.Last.Hash()) }
 
-// LaneDoneMsg announces that both blocks of the sender's lane are certified (Rule R9). Cert is the QC at height 2.
+// LaneDoneMsg announces that both blocks of the sender's lane, its own chain in a fallback era, are certified (Rule
+// R9). Cert is the QC at height 2.
 type LaneDoneMsg struct{ Cert QC }
 
-// CoinShareMsg is one operator's share of the coin (Rule R10). It holds a toss if the epoch has a dealt coin, and a
-// signature on the Coin statement otherwise.
+// CoinShareMsg is one operator's share of the common coin that ends a fallback era (Rule R10). It holds the result of
+// bls.SecretKey.Toss if the operators have jointly generated a coin for the epoch, and a signature on the Coin
+// statement otherwise.
 type CoinShareMsg struct{ Signed[Coin] }
 
-// CoinMsg broadcasts the coin, together with the sender's highest QC from the elected lane (Rule R10).
+// CoinMsg broadcasts the common coin that ends a fallback era, together with the sender's highest QC from the
+// operator's chain (lane) that the coin elects (Rule R10).
 type CoinMsg struct {
 	Coin CoinCert
 	Best *QC
 }
 
-// AvailabilityMsg is one operator's Availability signature (see docs/tiramisu.md).
+// AvailabilityMsg is one operator's signature that a payload is correctly encoded (see docs/tiramisu.md).
 type AvailabilityMsg struct{ Signed[Availability] }
 
 // Kind implements Message.

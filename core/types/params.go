@@ -9,14 +9,14 @@ import (
 // operators, contracts and clients use the same values.
 type Params struct {
 	EpochBlocks uint64 // Blocks per epoch, from 16 to 16,384.
-	// RootLag is the maximum number of blocks by which an epoch root's L1 block may trail the voter's finalized L1
-	// block.
+	// RootLag is the maximum number of blocks by which the L1 block at which a proposal reads a future stake table may
+	// trail the voter's finalized L1 block.
 	RootLag     uint64
 	BeaconSteps uint64 // Number of squarings in the verifiable delay function.
 	MinWeight   Weight // Minimum total weight. Below it, the previous stake table is reused.
 	MaxPayload  uint64 // Maximum payload size in bytes.
-	DADraws     uint32 // Number of draws for the DA committee, from 1 to 1,024.
-	DAPercent   uint32 // Percentage of the draws that must sign a DA certificate, from 51 to 100.
+	DADraws     uint32 // Number of DA committee seats, drawn by stake, from 1 to 1,024.
+	DAPercent   uint32 // Percentage of the seats that must sign a DA certificate, from 51 to 100.
 }
 
 // Limits on the parameters. The epoch length is limited because a node that catches up must hold an epoch's blocks.
@@ -29,7 +29,8 @@ const (
 	maxDADraws     = 1024
 )
 
-// rootDistance is the number of blocks between an epoch's root and its last block.
+// rootDistance is the number of blocks between an epoch's root, which fixes a future stake table, and the epoch's last
+// block.
 const rootDistance = 5
 
 // DefaultParams returns the parameters for a devnet.
@@ -74,5 +75,6 @@ func (p *Params) EpochOf(h Height) Epoch {
 }
 
 // CoinSeed returns keccak256(abi.encode(seed, epoch)), where seed is the previous epoch's leader seed. The result
-// determines the elected lanes if the epoch has no dealt coin (Rule R10).
+// determines the winners of fallback eras if the operators have not jointly generated a common coin for the epoch (Rule
+// R10).
 func CoinSeed(seed Hash, epoch Epoch) Hash { return hashWords(seed, uintWord(uint64(epoch))) }

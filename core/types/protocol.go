@@ -10,8 +10,8 @@ const (
 	ProtocolBase Protocol = 1
 	// ProtocolSuspension suspends leaders whose views did not produce a block in the chain.
 	ProtocolSuspension Protocol = 2
-	// ProtocolKeptTable makes an epoch root in a fallback era keep the current stake table, so that the era can end
-	// without Ethereum.
+	// ProtocolKeptTable makes the block that fixes a future stake table keep the current table if it is proposed in a
+	// fallback era, so that the era can end without Ethereum.
 	ProtocolKeptTable Protocol = 3
 	// ProtocolLatest is the newest version that this release supports.
 	ProtocolLatest = ProtocolKeptTable

@@ -55,7 +55,7 @@ func EncodeTree(t Tree) []byte {
 	return w.Bytes()
 }
 
-// Tree appends a frontier.
+// Tree appends the frontier of a block tree: its size and the roots of its perfect subtrees.
 func (w *Writer) Tree(t Tree) {
 	w.U64(t.size)
 	for _, p := range t.peaks {
@@ -63,7 +63,7 @@ func (w *Writer) Tree(t Tree) {
 	}
 }
 
-// Tree reads a frontier.
+// Tree reads the frontier of a block tree: its size and the roots of its perfect subtrees.
 func (r *Reader) Tree() Tree {
 	t := Tree{size: r.U64()}
 	for range bits.OnesCount64(t.size) {

@@ -8,7 +8,7 @@ const (
 	// MaxMessage is the maximum size of an encoded message. It fits a namespace table and certificates for 10,000
 	// operators.
 	MaxMessage  = 4 << 20
-	maxGroups   = 256 // distinct high ranks in a TC
+	maxGroups   = 256 // distinct high QC ranks in a timeout certificate
 	maxClosing  = 4096
 	bitmapBytes = (MaxOperators + 7) / 8
 	rankBytes   = 24

@@ -48,7 +48,8 @@ func (r *Reader) Words() (b Words) {
 
 const wordsBytes = 28 + 8 + 32 + 28 + 8 + 32 + 8 + 32 + 8 + 32 + 8 + 32 + 4 + 20 + 8 + 5*32
 
-// Block appends a block. The slot and block hash of the justify QC are omitted, because the hashed fields contain them.
+// Block appends a block. The slot and block hash of the parent's QC are omitted, because the hashed fields contain
+// them.
 func (w *Writer) Block(b *Block) {
 	w.Words(&b.Words)
 	w.Rank(b.Cert.Justify)

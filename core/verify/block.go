@@ -88,7 +88,8 @@ func (c *check) da(b *types.Block) error {
 }
 
 // Namespaces checks a namespace table. The ids must be ascending, and the ranges must be non-empty and cover the
-// payload without gaps (docs/tiramisu.md). Whether the table matches the payload commitment is checked with the shares.
+// payload without gaps (docs/tiramisu.md). Whether the table matches the payload commitment is checked together with
+// the payload's erasure-coded shares.
 func Namespaces(table []types.Namespace, size uint64) error {
 	if len(table) > types.MaxNamespaces {
 		return rejectf(BadNamespaces, "%d rows, limit %d", len(table), types.MaxNamespaces)

@@ -22,7 +22,8 @@ func (c *check) qc(q *types.QC) error {
 	return c.aggregate(com, com.Quorum(), q.Vote(), q.Signers, q.Sig)
 }
 
-// vote checks that a vote's slot can exist, and that its justify is an earlier rank of the same epoch.
+// vote checks that a vote's slot can exist, and that the QC that its block extends has an earlier rank of the same
+// epoch.
 func (c *check) vote(v types.Vote) error {
 	if err := c.shape(v.Slot); err != nil {
 		return err
@@ -33,8 +34,8 @@ func (c *check) vote(v types.Vote) error {
 	return nil
 }
 
-// qcMsg checks a certificate message. A lane's certificate may arrive without its coin, and then only counts within
-// that lane.
+// qcMsg checks a certificate message. A certificate from a lane (one operator's chain in a fallback era) may arrive
+// without the common coin that elects the lane, and then only counts within that lane.
 func (c *check) qcMsg(m *types.QCMsg) error {
 	if m.Coin != nil {
 		if err := c.endorsed(&m.QC, m.Coin); err != nil {
@@ -115,8 +116,8 @@ func (c *check) groups(com Committee, t *types.TC) error {
 	return nil
 }
 
-// timeoutRank checks that a timeout is for a view of a steady era, or for the whole era (Rule R7). View 0 exists only
-// in an era that follows a fallback (Rule R11).
+// timeoutRank checks that a timeout is for a view of an era with leaders, or for the whole era (Rule R7). View 0 exists
+// only in an era that follows a fallback (Rule R11).
 func (c *check) timeoutRank(r types.Rank) error {
 	if !r.Era.Steady() || r.View == 0 && r.Era == 0 {
 		return rejectf(BadSlot, "%s cannot be timed out", r)

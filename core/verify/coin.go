@@ -5,8 +5,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// shape checks that a slot can exist. A steady era has views from 1 and no lanes. A fallback era has views 1 and 2 in
-// each member's lane (docs/protocol.md, section 1).
+// shape checks that a slot can exist. An era with leaders has views from 1 and no lanes. A fallback era has views 1 and
+// 2 in each member's own chain (lane) (docs/protocol.md, section 1).
 func (c *check) shape(s types.Slot) error {
 	if s.Era.Steady() {
 		if s.Lane != 0 || s.View == 0 || s.View == types.ViewEra {
@@ -27,8 +27,9 @@ func (c *check) shape(s types.Slot) error {
 	return nil
 }
 
-// coin checks that a fallback era's coin has been released and elects the stated lane (Rule R10). A dealt coin needs
-// enough shares. Otherwise the certificate needs the signatures of a quorum.
+// coin checks that a fallback era's coin has been released and elects the stated operator's chain (lane) (Rule R10). A
+// coin that the operators generated jointly needs enough shares. Otherwise the certificate needs the signatures of a
+// quorum.
 func (c *check) coin(k *types.CoinCert) error {
 	if k.Era.Steady() {
 		return rejectf(BadCoin, "era %d is steady and has no coin", k.Era)
@@ -58,7 +59,8 @@ func (c *check) coin(k *types.CoinCert) error {
 	return c.aggregate(com, com.Quorum(), types.Coin{Epoch: k.Epoch, Era: k.Era}, k.Signers, k.Sigs[0])
 }
 
-// checkDealtCoin checks each share of a dealt coin, and that the resulting value elects the stated lane.
+// checkDealtCoin checks each share of a jointly generated common coin, and that the resulting value elects the stated
+// operator's chain (lane).
 func (v *Verifier) checkDealtCoin(com Committee, dealt committee.Coin, k *types.CoinCert) error {
 	lane, err := v.tosses.electedLane(com, dealt, types.Digest(v.separator, types.Toss{Epoch: k.Epoch, Era: k.Era}), k)
 	if err != nil {
@@ -70,9 +72,9 @@ func (v *Verifier) checkDealtCoin(com Committee, dealt committee.Coin, k *types.
 	return nil
 }
 
-// endorsed checks that a lane's certificate is accompanied by the coin that elects the lane. The lanes of an era
-// conflict with each other, so accepting any other lane outside its era could fork the chain. A certificate from a
-// steady era needs no coin.
+// endorsed checks that a certificate from a lane (one operator's chain in a fallback era) is accompanied by the common
+// coin that elects the lane. The lanes of an era conflict with each other, so accepting any other lane outside its era
+// could fork the chain. A certificate from a steady era needs no coin.
 func (c *check) endorsed(q *types.QC, k *types.CoinCert) error {
 	if k != nil {
 		if err := c.coin(k); err != nil {
@@ -92,8 +94,8 @@ func (c *check) endorsed(q *types.QC, k *types.CoinCert) error {
 }
 
 // justify checks that a block carries the certificates that its slot requires (Rules R3 and R9). The first block of a
-// lane must carry the era timeout certificate, and the second must extend the first. Any other block that extends a
-// lane must carry that era's coin.
+// lane (one operator's chain in a fallback era) must carry the timeout certificate that ended the previous era, and the
+// second must extend the first. Any other block that extends a lane must carry that era's coin.
 func (c *check) justify(b *types.Block) error {
 	s, j := b.Slot, b.Cert.Slot
 	if !s.Era.Steady() && s.View == 2 {
@@ -113,7 +115,8 @@ func (c *check) justify(b *types.Block) error {
 	return c.endorsed(&b.Cert, b.Coin)
 }
 
-// laneDone checks that a certificate is for the second block of a lane (Rule R9).
+// laneDone checks that a certificate is for the second block of a lane, the two-block chain that one operator proposes
+// in a fallback era (Rule R9).
 func (c *check) laneDone(q *types.QC) error {
 	if q.Slot.Era.Steady() || q.Slot.View != 2 {
 		return rejectf(BadSlot, "slot %s does not complete a lane", q.Slot)
@@ -121,7 +124,8 @@ func (c *check) laneDone(q *types.QC) error {
 	return c.qc(q)
 }
 
-// coinMsg checks a coin, and that the optional certificate is from the lane that it elects (Rule R10).
+// coinMsg checks a fallback era's common coin, and that the optional certificate is from the operator's chain (lane)
+// that the coin elects (Rule R10).
 func (c *check) coinMsg(m *types.CoinMsg) error {
 	if m.Best == nil {
 		return c.coin(&m.Coin)

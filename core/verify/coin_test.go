@@ -7,7 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// fallbackEra holds the era timeout certificate, the coin and the elected lane's blocks for era 1.
+// fallbackEra holds the timeout certificate that starts the leaderless era 1, the common coin that ends it, and the
+// blocks of the operator that the coin elects.
 type fallbackEra struct {
 	lane   types.Lane
 	high   types.QC

@@ -12,15 +12,16 @@ import (
 // has few fallback eras, so this also covers a peer that replays old coins to waste CPU time.
 const maxFoundCoins = 16
 
-// coinCache remembers verified coin shares and the lanes that they elect. Each operator has exactly one valid share per
-// era, so a known share can be checked by comparing bytes. That matters because every operator sends its own
-// certificate when an era ends, and verifying each one would take most of a second with 1,000 operators.
+// coinCache remembers verified shares of the common coin, and the winner (lane) that they elect for each fallback era.
+// Each operator has exactly one valid share per era, so a known share can be checked by comparing bytes. That matters
+// because every operator sends its own certificate when an era ends, and verifying each one would take most of a second
+// with 1,000 operators.
 type coinCache struct {
 	mu   sync.Mutex  // also held while verifying, so that concurrent callers reuse the result
 	eras []foundCoin // oldest first
 }
 
-// foundCoin holds the verified shares and the elected lane of one era.
+// foundCoin holds the verified coin shares of one fallback era, and the operator's chain (lane) that they elect.
 type foundCoin struct {
 	epoch types.Epoch
 	era   types.Era
@@ -28,8 +29,8 @@ type foundCoin struct {
 	of    map[types.OperatorIndex]types.Signature
 }
 
-// electedLane verifies a certificate's shares and returns the lane that they elect. It rejects exactly what an uncached
-// check would reject.
+// electedLane verifies a certificate's shares of the common coin and returns the operator's chain (lane) that they
+// elect. It rejects exactly what an uncached check would reject.
 func (c *coinCache) electedLane(com Committee, dealt committee.Coin, digest types.Hash,
 	k *types.CoinCert) (types.Lane, error) {
 	c.mu.Lock()

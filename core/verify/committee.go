@@ -29,10 +29,11 @@ type Committee interface {
 	Protocol() types.Protocol
 	// Expires returns the last L1 block at which the stake table is valid (docs/protocol.md, section 5).
 	Expires() uint64
-	// Dealt returns the epoch's dealt coin, or nil if it has none (Rule R10).
+	// Dealt returns the common coin that the operators generated jointly for the epoch, or nil if there is none (Rule
+	// R10).
 	Dealt() committee.Coin
-	// Drawn returns the lane that an era elects if there is no dealt coin. Found returns the lane that a dealt coin's
-	// value elects.
+	// Drawn returns the operator's chain (lane) that wins a fallback era if there is no jointly generated coin. Found
+	// returns the lane that the value of such a coin elects.
 	Drawn(types.Era) types.Lane
 	Found(value types.Hash) types.Lane
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// countingCoin counts the calls to a dealt coin.
+// countingCoin counts the calls to a common coin.
 type countingCoin struct {
 	committee.Coin
 	checked, found int
@@ -27,7 +27,7 @@ func (c *countingCoin) Value(signers types.Bitmap, tosses []types.Signature) (ty
 	return c.Coin.Value(signers, tosses)
 }
 
-// newDealtCommittee returns a committee whose epoch has a dealt coin.
+// newDealtCommittee returns a committee whose epoch has a jointly generated common coin.
 func newDealtCommittee(t testing.TB, n int) (*testCommittee, *countingCoin) {
 	t.Helper()
 	w := newTestCommitteeOf(t, n)
@@ -114,7 +114,8 @@ func TestDealtCoinResultDoesNotDependOnTheCache(t *testing.T) {
 	}
 }
 
-// When a fallback era ends, every operator sends a certificate, and most have different sets of shares.
+// When a fallback era ends, every operator sends a certificate for the common coin, and most have different sets of
+// shares.
 func TestDealtCoinIsComputedOncePerEra(t *testing.T) {
 	w, m := newDealtCommittee(t, 7)
 	var certs []types.CoinCert

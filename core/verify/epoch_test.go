@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// epochEnd is the end of an epoch of 16 blocks: the last block in view 20, and closing blocks in views 21, 23 and 24.
+// epochEnd is the end of an epoch of 16 blocks: the last block in view 20, and the empty (closing) blocks that make it
+// final in views 21, 23 and 24.
 type epochEnd struct {
 	last       *types.Block
 	closing    []*types.Block
@@ -30,7 +31,8 @@ func (te *testCommittee) ending(t testing.TB) *epochEnd {
 	return e
 }
 
-// byFirstPair returns the handover that the last block and the first closing block prove.
+// byFirstPair returns the end-of-epoch proof that uses the QCs of the epoch's last block and of the empty block after
+// it.
 func (e *epochEnd) byFirstPair() *types.HandOverMsg {
 	return &types.HandOverMsg{Into: 1, HandOver: types.HandOver{Last: e.last.Words,
 		Closing: []types.Words{e.closing[0].Words}, First: e.lastQC, Second: e.closingQCs[0]}}

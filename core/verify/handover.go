@@ -4,7 +4,7 @@ import "github.com/espresso-avs/espresso/core/types"
 
 // opening checks the certificate that starts an epoch, which has no signatures (Rule R12). In epoch 0, it must name the
 // genesis block. In later epochs, only its form is checked here. Package hotshot compares its block with the verified
-// handover, and rejects any other.
+// proof of the previous epoch's end, and rejects any other.
 func (c *check) opening(q *types.QC) error {
 	if q.Justify != (types.Rank{}) || len(q.Signers) != 0 || q.Sig != (types.Signature{}) || q.Slot.Epoch == 0 &&
 		q.Block != c.v.cfg.Genesis {
@@ -13,8 +13,8 @@ func (c *check) opening(q *types.QC) error {
 	return nil
 }
 
-// handOver checks the proof that an epoch has ended (Rule R12). The proof has the epoch's last block, a chain of
-// closing blocks on top of it, and the old committee's certificates for the last two blocks of that chain. These must
+// handOver checks the proof that an epoch has ended (Rule R12). The proof has the epoch's last block, a chain of empty
+// (closing) blocks on top of it, and the old committee's certificates for the last two blocks of that chain. These must
 // be from consecutive views of one era and lane. By the commit rule, the last block is then final, so two valid
 // handovers cannot name different blocks.
 func (c *check) handOver(into types.Epoch, h *types.HandOver) error {
@@ -41,7 +41,8 @@ func (c *check) handOver(into types.Epoch, h *types.HandOver) error {
 	if !certifies(&h.First, first) || !certifies(&h.Second, second) {
 		return rejectf(BadHandOver, "the certificates are not for the last two blocks")
 	}
-	if err := c.endorsed(&h.Second, h.Coin); err != nil { // both certificates are from the same lane
+	// Both certificates are from the same chain, so checking the second one's coin covers both.
+	if err := c.endorsed(&h.Second, h.Coin); err != nil {
 		return err
 	}
 	if err := c.qc(&h.First); err != nil {
@@ -50,7 +51,7 @@ func (c *check) handOver(into types.Epoch, h *types.HandOver) error {
 	return c.qc(&h.Second)
 }
 
-// closes reports whether b is a closing block that extends p.
+// closes reports whether b is a closing block (an empty block after an epoch's last) that extends p.
 func closes(b, p *types.Words) bool {
 	return b.Closing() && b.Height == p.Height && b.Slot.Epoch == p.Slot.Epoch && b.Parent == p.Hash() &&
 		b.Justify == p.Slot &&
@@ -61,7 +62,8 @@ func certifies(q *types.QC, b *types.Words) bool {
 	return q.Slot == b.Slot && q.Block == b.Hash() && q.Justify == b.Justify.Rank()
 }
 
-// carried checks the handover that a message may include, and that it matches the message's opening certificate.
+// carried checks the proof of the previous epoch's end (handover) that a message may include, and that it matches the
+// certificate with which the message opens the new epoch.
 func (c *check) carried(epoch types.Epoch, cert *types.QC, h *types.HandOver) error {
 	if h == nil {
 		return nil

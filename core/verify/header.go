@@ -6,9 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// header checks that the fields of the epoch root, its child and the VDF appear only at the heights where they belong,
-// and that a closing block is empty (docs/protocol.md, section 5). Package hotshot checks the values that depend on the
-// parent.
+// header checks that the fields for a future stake table and for the VDF's input and output appear only at the heights
+// where they belong, and that a closing block, which only finalizes an epoch, is empty (docs/protocol.md, section 5).
+// Package hotshot checks the values that depend on the parent.
 func (c *check) header(b *types.Block) error {
 	p, h := &c.v.cfg.Params, &b.Header
 	if !h.FlagsKnown() {
@@ -30,7 +30,7 @@ func (c *check) header(b *types.Block) error {
 		return rejectf(HeaderParent, "height %d is not in epoch %d", b.Height, b.Slot.Epoch)
 	}
 	root := p.Root(b.Slot.Epoch)
-	if b.Height != root && !h.NextTable.IsZero() { // a root may omit the table, which keeps the previous one
+	if b.Height != root && !h.NextTable.IsZero() { // omitting the table at its height keeps the previous one
 		return rejectf(HeaderFields, "stake table at height %d, but the epoch root is at %d", b.Height, root)
 	}
 	switch due := b.Height == root+1; {
@@ -62,7 +62,8 @@ func (c *check) fee(b *types.Block) error {
 	return nil
 }
 
-// closing checks that a closing block is empty and has the height of the epoch's last block (Rule R12).
+// closing checks that a closing block, which only serves to finalize an epoch, is empty and has the height of the
+// epoch's last block (Rule R12).
 func (c *check) closing(b *types.Block) error {
 	h := &b.Header
 	if last := c.v.cfg.Params.Last(b.Slot.Epoch); b.Height != last {

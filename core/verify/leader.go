@@ -18,9 +18,9 @@ func leader(com Committee, b *types.Block) error {
 	return nil
 }
 
-// alive checks that a block which reinstates an operator includes an earlier vote by that operator from this epoch. The
-// last block of an epoch may not reinstate an operator, because indexes change with the epoch. Package hotshot checks
-// that the operator is suspended and that the vote is recent enough.
+// alive checks that a block which ends an operator's suspension as a leader includes an earlier vote by that operator
+// from this epoch. The last block of an epoch may not reinstate an operator, because indexes change with the epoch.
+// Package hotshot checks that the operator is suspended and that the vote is recent enough.
 func (c *check) alive(b *types.Block) error {
 	i, named := b.Header.Reinstated()
 	if !named && b.Alive == nil {

@@ -11,7 +11,7 @@ type ruleset struct {
 
 var defaultRules = ruleset{countsTwice: countsTwice, hasRank: hasRank}
 
-// countsTwice reports whether a TC group repeats a signer of an earlier group.
+// countsTwice reports whether a timeout certificate lists a signer again under another high QC rank.
 func countsTwice(seen, signers types.Bitmap) bool { return seen.Intersects(signers) }
 
 // hasRank reports whether q proves the rank that a timeout reports.

@@ -44,9 +44,9 @@ func (c *check) signers(e types.Epoch, signers types.Bitmap) error {
 	return c.member(e, signers.Max()-1)
 }
 
-// Certify builds the certificate for a vote from parts that have no signer in common. It verifies their sum with one
-// pairing, and bisects only if that fails. It returns the certificate, or the invalid parts, or an error if the parts
-// have too little stake.
+// Certify builds the certificate for a vote from parts (single votes or partial aggregates) that have no signer in
+// common. It verifies their sum with one pairing, and bisects only if that fails. It returns the certificate, or the
+// invalid parts, or an error if the parts have too little stake.
 func (v *Verifier) Certify(vote types.Vote, parts []types.Part) (*Verified[*types.QC], []types.Part, error) {
 	sum, err := v.add(parts)
 	if err == nil {
@@ -73,7 +73,8 @@ func (v *Verifier) Combine(vote types.Vote, parts []types.Part) (*types.Part, []
 	return nil, nil, err
 }
 
-// add aggregates the parts. It fails if a signature is not a point on the curve, and badParts then finds that part.
+// add aggregates single votes and partial aggregates (parts). It fails if a signature is not a point on the curve, and
+// badParts then finds that part.
 func (v *Verifier) add(parts []types.Part) (sum types.Part, err error) {
 	if len(parts) == 0 {
 		return sum, rejectf(NoQuorum, "no votes")
@@ -93,8 +94,8 @@ func (v *Verifier) add(parts []types.Part) (sum types.Part, err error) {
 	return sum, err
 }
 
-// badParts finds the invalid parts by bisection, treating a set whose sum verifies as valid. Signers could craft
-// invalid signatures whose errors cancel out, but the sum then still proves that all of them voted.
+// badParts finds the invalid votes and partial aggregates by bisection, treating a set whose sum verifies as valid.
+// Signers could craft invalid signatures whose errors cancel out, but the sum then still proves that all of them voted.
 func (v *Verifier) badParts(vote types.Vote, parts []types.Part) []types.Part {
 	if sum, err := v.add(parts); len(parts) == 0 || err == nil && v.holds(vote, sum) {
 		return nil

@@ -79,12 +79,12 @@ func TestDecodeRejectsUnparsedBytes(t *testing.T) {
 	}
 }
 
-// References must resolve to exactly the payload that a leader would build from the same transactions, so that
-// namespace proofs work unchanged.
+// A proposal's references to batches must resolve to exactly the payload that a leader would build from the same
+// transactions, so that namespace proofs work unchanged.
 func TestMergeMatchesBuiltPayload(t *testing.T) {
 	a := newBatch(t, Author{0, 1}, 0, tx(5, "a5"), tx(1, "a1"), tx(9, "a9"))
 	b := newBatch(t, Author{0, 2}, 0, tx(1, "b1"), tx(5, "a5"), tx(5, "b5"))
-	// a5 is in both batches.
+	// Transaction a5 is in both batches.
 	refs := []Ref{{Digest: a.Digest()}, {Digest: b.Digest(), Skip: types.NewBitmap(1)}}
 	data, table, txs, err := Merge(refs, []*Batch{a, b}, 1<<20)
 	if err != nil {
@@ -115,7 +115,8 @@ func TestMergeMatchesBuiltPayload(t *testing.T) {
 	}
 }
 
-// The pieces must reassemble into the payload, for any overlap between batches and any skipped transactions.
+// The byte ranges of batches that Pieces returns must reassemble into the payload, for any overlap between batches and
+// any skipped transactions.
 func TestPiecesReassemblePayload(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 2))
 	for range 300 {
@@ -168,7 +169,7 @@ func mergedAsBuilt(t *testing.T, refs []Ref, batches []*Batch) []byte {
 }
 
 func TestBatchAllowsTransactionsWithSameTag(t *testing.T) {
-	for _, first := range []byte{0, 1} { // Include the tag 0, which tagSet stores separately.
+	for _, first := range []byte{0, 1} { // Include the hash prefix 0, which tagSet stores separately.
 		a, b := types.Hash{0: first, 31: 1}, types.Hash{0: first, 31: 2}
 		if err := (&Batch{hashes: []types.Hash{a, {9}, b}}).distinct(); err != nil {
 			t.Error(err)

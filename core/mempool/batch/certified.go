@@ -7,13 +7,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Certificates are verified lazily, because most batches are ordered and removed before this node depends on their
-// certificates. A certificate is stored unverified at first. The caller verifies it when the node wants to propose the
-// batch, report its transactions as waiting, or reject a resubmitted transaction. It then calls Certify or
-// RejectCertificate.
+// A batch's certificate shows that a quorum has stored the batch. Certificates are verified lazily, because most
+// batches are ordered and removed before this node depends on their certificates. A certificate is stored unverified at
+// first. The caller verifies it when the node wants to propose the batch, report its transactions as waiting, or reject
+// a resubmitted transaction. It then calls Certify or RejectCertificate.
 
-// AddUnverified stores a certificate without verifying it. It returns false if the batch is not in the pool, belongs to
-// a different epoch or already has a certificate.
+// AddUnverified stores a batch's certificate, which shows that a quorum has stored the batch, without verifying it. It
+// returns false if the batch is not in the pool, belongs to a different epoch or already has a certificate.
 func (po *Pool) AddUnverified(c *types.AvailabilityCert) bool {
 	e := po.entries[c.Payload]
 	if e == nil || e.cert != nil || e.batch.Author.Epoch != c.Epoch {
@@ -61,9 +61,9 @@ func (po *Pool) Unverified(refs []Ref) (heard []*types.AvailabilityCert) {
 	return heard
 }
 
-// Waiting returns up to limit certified transactions that are not finalized, oldest certificate first. Rule R7(c) uses
-// them to detect censorship. The second result lists the unverified certificates that the first one depends on. The
-// caller must verify those, and check the transactions against the index of finalized transactions.
+// Waiting returns up to limit transactions that a quorum has stored but that are not finalized, oldest certificate
+// first. Rule R7(c) uses them to detect censorship. The second result lists the unverified certificates that the first
+// one depends on. The caller must verify those, and check the transactions against the index of finalized transactions.
 func (po *Pool) Waiting(limit int) (txs []types.Hash, heard []*types.AvailabilityCert) {
 	var certified []*entry
 	for _, e := range po.entries {

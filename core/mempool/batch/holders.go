@@ -72,7 +72,7 @@ func (h *holders) decide(tx types.Hash) (first *entry, others []*entry) {
 	return first, others
 }
 
-// drop removes batch e from the holders of tx. It returns false if tx is no longer pending.
+// drop removes batch e from the batches that are listed as containing tx. It returns false if tx is no longer pending.
 func (h *holders) drop(tx types.Hash, e *entry) bool {
 	first, _ := h.first.Get(tx)
 	if first == nil {

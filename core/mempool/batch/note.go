@@ -23,17 +23,18 @@ func Tags(txs []types.Hash) []Tag {
 	return out
 }
 
-// MaxTags is the maximum number of tags in a note (1 MiB). A payload with more transactions has no note, so the next
-// leader must retrieve the payload before it proposes transactions.
+// MaxTags is the maximum number of transaction hash prefixes (tags) in the Note that accompanies a proposal (1 MiB). A
+// payload with more transactions has no note, so the next leader must retrieve the payload before it proposes
+// transactions.
 const MaxTags = 1 << 17
 
 // MaxNote is the maximum size of an encoded note.
 const MaxNote = 1 + 4 + 8*MaxTags
 
-// Note describes a payload and is sent alongside the proposal. It holds either the references that the payload resolves
-// from, or the tags of its transactions, so that the next leader does not order them again. It is not hashed or signed.
-// If the references are wrong, the proposal fails. Wrong tags can cause a transaction to be ordered twice or a few
-// views later, which a dishonest leader can do anyway.
+// Note describes a payload and is sent alongside the proposal. It holds either references to the batches that make up
+// the payload, or the hash prefixes (tags) of its transactions, so that the next leader does not order them again. It
+// is not hashed or signed. If the references are wrong, the proposal fails. Wrong tags can cause a transaction to be
+// ordered twice or a few views later, which a dishonest leader can do anyway.
 type Note struct {
 	Refs []Ref
 	Tags []Tag

@@ -27,7 +27,7 @@ func Pieces(refs []Ref, batches []*Batch) (out []Piece) {
 	return out
 }
 
-// span is a piece within one namespace.
+// span is a contiguous range of a batch's transactions within one namespace.
 type span struct {
 	Piece
 	namespace   types.NamespaceID

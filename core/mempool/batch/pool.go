@@ -11,8 +11,8 @@ import (
 
 // Limits holds the capacity limits of a Pool.
 type Limits struct {
-	AuthorBytes int // Total size of one author's pending batches.
-	AuthorCount int // Number of one author's pending batches.
+	AuthorBytes int // Total size of the pending batches that one operator has created.
+	AuthorCount int // Number of pending batches that one operator has created.
 	Decided     int // Number of finalized transaction hashes to remember.
 	Blocks      int // Number of unfinalized blocks whose transactions to remember.
 }
@@ -40,7 +40,7 @@ type Pool struct {
 	lastAuthor    Author // Author of the most recently proposed batch.
 }
 
-// authorQueue holds one author's pending batches.
+// authorQueue holds the pending batches that one operator has created.
 type authorQueue struct {
 	bytes   int
 	waiting []*entry // Sorted by sequence number, then by digest.
@@ -123,8 +123,8 @@ func (po *Pool) MarkDecided(txs []types.Hash) (done []types.Hash) {
 	return done
 }
 
-// blockTags holds the tags of a block's transactions. The set is built on first use, because most blocks are finalized
-// before this node proposes on top of them.
+// blockTags holds the hash prefixes (tags) of a block's transactions. The set is built on first use, because most
+// blocks are finalized before this node proposes on top of them.
 type blockTags struct {
 	list []Tag
 	set  *tagSet
@@ -141,8 +141,8 @@ func (b *blockTags) has(t Tag) bool {
 	return b.set.has(t)
 }
 
-// NoteBlock records the transactions of an unfinalized block that this node proposed, resolved or retrieved, or whose
-// leader sent their tags. The pool takes ownership of txs.
+// NoteBlock records the transactions of an unfinalized block that this node proposed, assembled from batches or
+// retrieved, or whose leader sent their hash prefixes (tags). The pool takes ownership of txs.
 func (po *Pool) NoteBlock(block types.Hash, txs []Tag) {
 	if _, twice := po.blocks[block]; twice {
 		return
@@ -276,7 +276,7 @@ func (p *payloadBuild) pick(l *Pool, e *entry) (skip types.Bitmap, some, all boo
 	}
 	for j, h := range hashes {
 		tx, waits, shared := &b.txs[j], true, false
-		if !untouched { // A transaction that holders does not list as pending has been finalized.
+		if !untouched { // A transaction that is no longer listed as pending has been finalized.
 			waits, shared = l.holders.waits(h)
 		}
 		if !waits || shared && p.shared[h] || p.isBelow(TagOf(h)) {
@@ -314,7 +314,7 @@ func (po *Pool) NoteDecided(block types.Hash, txs []types.Hash) (done []types.Ha
 	return po.MarkDecided(txs)
 }
 
-// remove removes a batch from the pool, but does not update holders.
+// remove removes a batch from the pool, but does not update the index from transactions to batches (holders).
 func (po *Pool) remove(e *entry) {
 	delete(po.entries, e.digest)
 	a := po.authors[e.batch.Author]
@@ -335,8 +335,8 @@ type Expired struct {
 }
 
 // Expire removes the batches from epochs before first. It returns them, together with their transactions that were
-// certified but not finalized. An operator has accepted those orphans, so the caller must resubmit them to the current
-// committee.
+// certified but not finalized. An operator has accepted those transactions (the orphans), so the caller must resubmit
+// them to the current committee.
 func (po *Pool) Expire(first types.Epoch) (gone []Expired, orphans []payload.Transaction) {
 	var old []*entry
 	for _, e := range po.entries {

@@ -150,7 +150,7 @@ func TestPoolLimitsAuthorsAndAlternatesBetweenThem(t *testing.T) {
 }
 
 // A batch that is larger than a payload is ordered in parts, and the author's later batches do not overtake it.
-// Otherwise, it would wait forever and keep triggering Rule R7(c).
+// Otherwise, it would wait forever and keep being reported as censored (Rule R7(c)).
 func TestProposeSplitsLargeBatch(t *testing.T) {
 	l := newTestPool()
 	addCertified(t, l, newBatch(t, Author{0, 0}, 0, tx(1, "a"), tx(1, "long one"), tx(1, "b")))
@@ -166,7 +166,8 @@ func TestProposeSplitsLargeBatch(t *testing.T) {
 	}
 }
 
-// Certified transactions that are not finalized are returned once for resubmission. All others are dropped.
+// When a batch expires, its transactions that a quorum has stored but that are not finalized are returned once for
+// resubmission. All others are dropped.
 func TestExpireReturnsCertifiedTransactions(t *testing.T) {
 	l := newTestPool()
 	addCertified(t, l, newBatch(t, Author{0, 0}, 0, tx(1, "both"), tx(1, "decided"), tx(1, "a")))

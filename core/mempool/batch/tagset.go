@@ -5,8 +5,8 @@ import (
 	"math/bits"
 )
 
-// tagSet is a fixed-capacity hash set with open addressing. Every node builds one for every batch, and a Go map would
-// be slower.
+// tagSet is a fixed-capacity set of transaction hash prefixes (tags), implemented with open addressing. Every node
+// builds one for every batch, and a Go map would be slower.
 type tagSet struct {
 	seed  maphash.Seed // Random, so that an attacker cannot craft colliding tags.
 	slots []Tag        // Zero marks a free slot. The length is a power of two, and over a third stays free.

@@ -32,7 +32,7 @@ type Committee struct {
 	threshold uint32
 }
 
-// maxDraws limits the work in Draw. A chain's parameters allow far fewer draws.
+// maxDraws limits the number of seats that Draw samples for a DA committee. A chain's parameters allow far fewer.
 const maxDraws = 1 << 16
 
 // Draw selects a DA committee. Draw j is the operator that the table samples from keccak256("espresso/mascarpone" ‖
@@ -70,10 +70,11 @@ func (c *Committee) Has(i types.OperatorIndex) bool { return c.set.Has(i) }
 // Draws returns the number of times that operator i was drawn.
 func (c *Committee) Draws(i types.OperatorIndex) uint32 { return c.draws[i] }
 
-// Threshold returns the number of draws that a certificate needs.
+// Threshold returns the number of seats (draws) whose holders must sign a DA certificate.
 func (c *Committee) Threshold() uint32 { return c.threshold }
 
-// Weight returns the signers' total number of draws. It returns ErrSigners if a signer is not a member.
+// Weight returns the signers' total number of seats (draws) on the DA committee. It returns ErrSigners if a signer is
+// not a member.
 func (c *Committee) Weight(signers types.Bitmap) (uint32, error) {
 	sum := uint32(0)
 	for i := range signers.All() {

@@ -12,10 +12,12 @@ type Proof struct {
 	Present bool
 	Data    []byte               // The namespace's bytes, if it is present.
 	Range   savoiardi.RangeProof // Proof for Data, if the namespace is present.
-	Root    types.Hash           // If the namespace is absent, the shard tree root that opens the commitment.
+	// If the namespace is absent, the Merkle root over all shards, to recompute the commitment.
+	Root types.Hash
 }
 
-// Constants of the proof encoding. A path has at most two hashes for each level of three trees.
+// Constants of the proof encoding. A path has at most two hashes for each level of three Merkle trees: those of the
+// range's first and last shard, and the one over all shards.
 const (
 	maxPath      = 2 * 3 * 32
 	proofVersion = 1

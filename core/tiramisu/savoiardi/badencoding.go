@@ -13,7 +13,7 @@ import (
 // The forms of a bad-encoding proof (see docs/tiramisu.md). Both prove that the commitment covers shards that are not
 // part of any valid encoding.
 const (
-	formColumn = 1 // k+1 chunks from one column, of which the first k contradict the last.
+	formColumn = 1 // k+1 shards' chunks at one offset, where decoding the first k contradicts the last.
 	// formShares consists of k shards that re-encode to a different commitment. It is used if no available column is
 	// inconsistent, because only the padding is wrong or there are exactly k shards.
 	formShares = 2
@@ -73,8 +73,8 @@ func (col *column) bounds(shard int) (lo, hi int) {
 	return col.chunk * ChunkSize, min((col.chunk+1)*ChunkSize, shard)
 }
 
-// contradiction returns a column in which k of the available shards decode to a different value than another available
-// shard has. It returns nil if there is none.
+// contradiction returns a column (the chunks at one offset of all shards) in which k of the available shards decode to
+// a different value than another available shard has. It returns nil if there is none.
 func (p *Params) contradiction(e *Encoder, c Claim, held []*Share) (*column, error) {
 	size := p.ShardSize(c.Size)
 	shards, have := make([][]byte, p.N), 0
@@ -249,7 +249,8 @@ func (p *Params) verifyColumn(e *Encoder, c Claim, b []byte) error {
 	return p.contradicts(e, windows)
 }
 
-// readColumn reads one operator's part of a column proof into windows, and returns the shard tree root that it implies.
+// readColumn reads one operator's part of a proof of bad encoding, puts its chunks into windows, and returns the Merkle
+// root over all shards that it implies.
 func (p *Params) readColumn(r *types.Reader, i types.OperatorIndex, col *column, size int,
 	windows [][]byte) types.Hash {
 	var h hasher
@@ -282,8 +283,8 @@ func (p *Params) readColumn(r *types.Reader, i types.OperatorIndex, col *column,
 	return root
 }
 
-// contradicts requires exactly k+1 chunks. It decodes the column from the first k, and returns nil if the result
-// differs from the last chunk.
+// contradicts checks that k+1 chunks from the same offset of different shards are inconsistent. It requires exactly
+// that many, decodes from the first k, and returns nil if the result differs from the last chunk.
 func (p *Params) contradicts(e *Encoder, windows [][]byte) error {
 	have, last := 0, 0
 	for s := range windows {

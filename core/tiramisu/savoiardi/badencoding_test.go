@@ -48,7 +48,7 @@ func TestBadEncodingIsProven(t *testing.T) {
 			if c.form == formColumn && len(proof) > (k+1)*(2*ChunkSize)+d.p.N*64 {
 				t.Errorf("n = %d, %s: %d bytes", n, name, len(proof))
 			}
-			// Use only slightly more than k shards.
+			// Use only slightly more than the k shards that decoding needs.
 			few := d.prove(t, []int{n - 1, n - 2, n - 3, n - 4, n - 5, n - 6, n - 7}[:min(7, n/3+1)])
 			if n < 20 {
 				if err := d.p.VerifyBadEncoding(d.e, d.claim, few); err != nil {
@@ -82,7 +82,8 @@ func overlong(t *testing.T, weights []types.Weight, size int) *dispersed {
 	return d
 }
 
-// If only the padding is wrong, every column is consistent, so the proof must consist of complete shares.
+// If only the padding is wrong, the shards are consistent at every offset, so the proof must consist of complete
+// shares.
 func TestWrongPaddingIsProvenByShares(t *testing.T) {
 	d, bad := disperse(t, ones(7), counting(4001)), overlong(t, ones(7), 4001)
 	proof := bad.prove(t, []int{0, 1, 2, 3, 4, 5, 6})

@@ -2,8 +2,8 @@ package savoiardi
 
 import "slices"
 
-// circuit records operations on rows without executing them. Rows are numbered as in a schedule, except that every step
-// writes a new row.
+// circuit records the GF(2^8) operations that compute parity shards, without executing them. They work on rows of
+// bytes, which are numbered as in a schedule (the compiled program), except that every step writes a new row.
 type circuit struct {
 	Code
 	steps []step
@@ -11,7 +11,8 @@ type circuit struct {
 
 func (c *circuit) zero() row { return row(c.N) }
 
-// mulAdd returns the row that holds a + by·b. It only records a step if the result is not trivial.
+// mulAdd records the GF(2^8) operation a + by·b on two rows of bytes, and returns the row that holds the result. It
+// only records a step if the result is not trivial.
 func (c *circuit) mulAdd(a row, by byte, b row) row {
 	switch {
 	case by == 0 || b == c.zero():
@@ -28,16 +29,16 @@ func (c *circuit) record(a row, by byte, b row) row {
 	return to
 }
 
-// compile turns the circuit into a schedule. It removes steps that no parity shard depends on, and reuses each scratch
-// row after its last read. It walks the steps backward, so it allocates a row at its last read and frees it at its
-// write.
+// compile turns the recorded operations into an executable program (a schedule). It removes steps that no parity shard
+// depends on, and reuses each scratch row after its last read. It walks the steps backward, so it allocates a row at
+// its last read and frees it at its write.
 func (c *circuit) compile(parity []row) *schedule {
 	places := map[row]row{}
 	for r := range c.zero() + 1 {
 		places[r] = r
 	}
 	for i, r := range parity {
-		// This parity row is already placed as another shard, so add a step that copies it.
+		// This row is already the output for another shard, so add a step that copies it to this parity shard.
 		if _, taken := places[r]; taken {
 			r = c.record(r, 1, c.zero())
 		}
@@ -69,7 +70,8 @@ func (c *circuit) compile(parity []row) *schedule {
 	return out
 }
 
-// butterflies merges pairs of consecutive steps that form a butterfly into single steps.
+// butterflies merges pairs of consecutive steps that form an FFT butterfly, in which the second uses the result of the
+// first, into single steps.
 func butterflies(steps []step) (out []step) {
 	for _, next := range steps {
 		if len(out) > 0 && out[len(out)-1].formsButterflyWith(next) {

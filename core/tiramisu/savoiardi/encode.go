@@ -8,9 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// stripeBudget is the size of one stripe across all shards. It is small enough to stay in the CPU cache between
-// encoding and hashing, and large enough to amortize each call to the encoder. Sizes from 1 to 4 MiB are equally fast,
-// and the smallest saves memory when several workers run.
+// stripeBudget is the size of one stripe, a byte range of all shards that is encoded at once. It is small enough to
+// stay in the CPU cache between encoding and hashing, and large enough to amortize each call to the encoder. Sizes from
+// 1 to 4 MiB are equally fast, and the smallest saves memory when several workers run.
 const stripeBudget = 1 << 20
 
 // Option configures an Encoder.
@@ -28,10 +28,10 @@ func WithGoroutines(n int) Option { return func(o *options) { o.goroutines = n }
 type Encoder struct {
 	Shards
 	rs     reedsolomon.Encoder
-	points *schedule // A faster implementation of the same code, or nil to use rs.
+	points *schedule // A faster way to compute the same parity, or nil to use the library.
 
 	claim   Claim // The current payload. Finish sets its commitment.
-	width   int   // Stripe width in bytes, a multiple of ChunkSize.
+	width   int   // Bytes of each shard that are encoded at once, a multiple of ChunkSize.
 	leaves  []types.Hash
 	roots   []types.Hash
 	proven  []types.Hash // Verified root of each shard that need not be hashed again, or zero.
@@ -58,7 +58,8 @@ func NewEncoder(p *Params, opts ...Option) (*Encoder, error) {
 // Params returns the committee's erasure code parameters.
 func (e *Encoder) Params() *Params { return e.params }
 
-// Keep selects the shards that an Encoder retains for AppendShare. Other parity shards are discarded after each stripe.
+// Keep selects the shards that an Encoder retains for AppendShare. Other parity shards are discarded as soon as they
+// are hashed.
 type Keep struct{ first, count int }
 
 // KeepAll keeps every operator's shards.
@@ -94,8 +95,8 @@ func (e *Encoder) finishAlone() (Claim, error) {
 }
 
 // Start begins encoding a payload, and invalidates all earlier results. The payload is not copied, and must not change
-// until the next call to Start. Next, call Worker.Stripe for every stripe, in any order and on any number of Workers.
-// Then call Worker.Roots for all shards, and finally Finish.
+// until the next call to Start. Next, call Worker.Stripe for every stripe (a byte range of all shards), in any order
+// and on any number of Workers. Then call Worker.Roots for all shards, and finally Finish.
 func (e *Encoder) Start(payload []byte, table types.Hash, keep Keep) error {
 	if len(payload) == 0 || len(payload) > MaxPayload {
 		return fmt.Errorf("%w: encode %d bytes, want 1 to %d", ErrOversize, len(payload), MaxPayload)
@@ -120,10 +121,12 @@ func grow[T any](b []T, n int) []T {
 	return b[:n]
 }
 
-// Stripes returns the number of stripes in the current payload.
+// Stripes returns the number of stripes in the current payload. A stripe is a byte range of all shards that is encoded
+// at once.
 func (e *Encoder) Stripes() int { return (e.shard + e.width - 1) / e.width }
 
-// Finish returns the payload's commitment, size and table hash. All stripes and roots must have been computed.
+// Finish returns the payload's commitment, size and table hash. All calls to Worker.Stripe and Worker.Roots must have
+// completed.
 func (e *Encoder) Finish() Claim {
 	e.tree = e.Worker(0).h.tree(e.roots)
 	e.claim.Commitment = Commit(e.params.Code, e.claim.Size, e.claim.Table, e.tree.root())
@@ -147,8 +150,8 @@ func (e *Encoder) Release() {
 	}
 }
 
-// ShardRoots returns a copy of the roots of all shards, in order. A namespace proof needs them in addition to the
-// payload.
+// ShardRoots returns a copy of the Merkle roots of all shards, in order. A namespace proof needs them in addition to
+// the payload.
 func (e *Encoder) ShardRoots() []types.Hash { return append([]types.Hash(nil), e.roots...) }
 
 // Worker holds the scratch memory of one encoding goroutine.
@@ -156,8 +159,8 @@ type Worker struct {
 	e       *Encoder
 	h       hasher
 	windows [][]byte
-	scratch []byte   // One window of zeros, and the parity shards that are not kept.
-	rows    [][]byte // Working memory for the schedule.
+	scratch []byte   // Zeros for the data shards past the payload's end, and the parity shards that are not kept.
+	rows    [][]byte // Working memory for the program that computes parity.
 }
 
 // Worker returns the i-th worker. The encoder's owner must obtain all workers before it runs them in parallel.
@@ -174,8 +177,8 @@ func (e *Encoder) Worker(i int) *Worker {
 	return w
 }
 
-// passWidth returns the number of columns to encode at a time. A schedule has no setup cost, so it uses a width that
-// fits in a core's private cache.
+// passWidth returns the number of bytes of each shard to encode at a time. A schedule (this package's own parity
+// program) has no setup cost, so it uses a width that fits in a core's private cache.
 func (e *Encoder) passWidth() int {
 	if e.points != nil {
 		return ChunkSize
@@ -183,7 +186,7 @@ func (e *Encoder) passWidth() int {
 	return e.width
 }
 
-// Stripe encodes stripe j and hashes its chunks while they are in the cache.
+// Stripe encodes stripe j, the j-th byte range of all shards, and hashes its chunks while they are in the cache.
 func (w *Worker) Stripe(j int) error {
 	e := w.e
 	for at, end := j*e.width, min((j+1)*e.width, e.shard); at < end; at += e.passWidth() {
@@ -194,7 +197,7 @@ func (w *Worker) Stripe(j int) error {
 	return nil
 }
 
-// pass encodes and hashes the columns [a, b).
+// pass encodes and hashes the bytes [a, b) of every shard.
 func (w *Worker) pass(a, b int) error {
 	e := w.e
 	zeros, parity := w.scratch[:b-a], w.scratch[b-a:]
@@ -225,7 +228,7 @@ func (w *Worker) pass(a, b int) error {
 	return nil
 }
 
-// Roots computes the roots of the shards [lo, hi) from the leaves of all stripes.
+// Roots computes the Merkle roots of the shards [lo, hi) from the chunk hashes that Stripe has computed.
 func (w *Worker) Roots(lo, hi int) {
 	e, count := w.e, chunks(w.e.shard)
 	for lo < hi {

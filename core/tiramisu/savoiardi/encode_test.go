@@ -49,7 +49,8 @@ func TestCommitmentsAreStable(t *testing.T) {
 	}
 }
 
-// The result must not depend on the shards that are kept, the order of the stripes or the number of workers.
+// The result must not depend on the shards that are kept, the order in which byte ranges (stripes) are encoded or the
+// number of workers.
 func TestEncodingIsIndependentOfScheduling(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 5))
 	for _, n := range []int{1, 4, 16, 60} {

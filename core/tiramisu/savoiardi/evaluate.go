@@ -20,8 +20,8 @@ type evaluator struct {
 	vanishing [][256]byte
 }
 
-// fasterSchedule returns a schedule for the code, or nil if the library is at least as fast. That is the case for the
-// GF(2^16) code, and on processors with GFNI or without AVX2.
+// fasterSchedule returns an FFT-based program that computes the code's parity shards, or nil if the Reed-Solomon
+// library is at least as fast. That is the case for the GF(2^16) code, and on processors with GFNI or without AVX2.
 func fasterSchedule(c Code) *schedule {
 	if c.ID() != CodeGF8 || !simdhash.LacksGFNI() {
 		return nil

@@ -21,7 +21,8 @@ func rowsOf(n, size int) [][]byte {
 	return out
 }
 
-// The schedule must compute the same parity as the matrix, for many numbers of data and parity shards.
+// The FFT-based program must compute the same parity as the Reed-Solomon matrix, for many numbers of data and parity
+// shards.
 func TestScheduleMatchesMatrixCode(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{3})
 	for k := 1; k < maxMatrix; k += testsize.Choose(1, 42) {

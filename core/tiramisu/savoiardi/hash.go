@@ -45,8 +45,8 @@ type Claim struct {
 // Empty reports whether c describes the empty payload.
 func (c Claim) Empty() bool { return c.Size == 0 }
 
-// Check rejects a descriptor that no payload can match. The size must not exceed MaxPayload, and the commitment must be
-// EmptyCommitment exactly if the size is zero.
+// Check rejects a commitment and size that no payload can match. The size must not exceed MaxPayload, and the
+// commitment must be EmptyCommitment exactly if the size is zero.
 func (c Claim) Check() error {
 	if c.Size > MaxPayload {
 		return fmt.Errorf("%w: %d bytes, limit %d", ErrOversize, c.Size, MaxPayload)

@@ -14,11 +14,11 @@ const (
 	MaxPayload = 128 << 20
 	// ChunkSize is the number of bytes in one Merkle leaf.
 	ChunkSize = 1024
-	// align divides the length of every shard, because Leopard works on 64-byte columns.
+	// align divides the length of every shard, because the Leopard Reed-Solomon code works on 64-byte columns.
 	align = 64
-	// maxMatrix is the largest N of the GF(2^8) matrix code.
+	// maxMatrix is the largest number of shards that the matrix-based Reed-Solomon code over GF(2^8) supports.
 	maxMatrix = 256
-	// maxParity is the maximum number of parity shards that Leopard supports in GF(2^16).
+	// maxParity is the maximum number of parity shards that the Leopard Reed-Solomon code supports in GF(2^16).
 	maxParity = 32_768
 )
 
@@ -69,9 +69,9 @@ type Params struct {
 	first []int // first[i] is the first shard of operator i; first[n] = N
 }
 
-// NewParams derives the code from the committee's weights, in committee order. Operator i gets ceil(M*w_i/W)
-// consecutive shards and k = floor(M/3)+1, so every set of operators with more than a third of the stake holds at least
-// k shards.
+// NewParams derives the code from the committee's weights, in committee order. With total weight W and M units of stake
+// (see granularity), operator i gets ceil(M*w_i/W) consecutive shards and k = floor(M/3)+1, so every set of operators
+// with more than a third of the stake holds at least k shards.
 func NewParams(weights []types.Weight) (*Params, error) {
 	n := len(weights)
 	if n == 0 || n > types.MaxOperators {
@@ -98,11 +98,11 @@ func NewParams(weights []types.Weight) (*Params, error) {
 func granularity(n int) int {
 	switch {
 	case n <= 28:
-		return 8 * n // N < 9n <= 252: the matrix code
+		return 8 * n // fewer than 9n <= 252 shards, which fits the GF(2^8) code
 	case n <= 48:
-		return maxMatrix + 1 - n // N <= 256: still the matrix code
+		return maxMatrix + 1 - n // at most 256 shards, which still fits the GF(2^8) code
 	default:
-		return min(8*n, (maxParity-n)*3/2) // parity at most 32,768
+		return min(8*n, (maxParity-n)*3/2) // at most 32,768 parity shards
 	}
 }
 

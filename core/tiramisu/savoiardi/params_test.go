@@ -147,7 +147,8 @@ func TestShardsAreConsecutiveAndCoverAll(t *testing.T) {
 	}
 }
 
-// For every committee size and any weights, N is at most M + n - 1, which limits the expansion and fits both codes.
+// For every committee size and any weights, the number of shards is at most M + n - 1, for n operators and M units of
+// stake. That limits the size of the encoding and fits both Reed-Solomon codes.
 func TestExpansionIsBoundedForEveryCommitteeSize(t *testing.T) {
 	for n := 1; n <= types.MaxOperators; n++ {
 		m := granularity(n)

@@ -12,7 +12,7 @@ import (
 type RangeProof struct {
 	Head []byte       // The bytes from the start of the first chunk to the range.
 	Tail []byte       // The bytes from the range to the end of its last chunk or the payload.
-	Path []types.Hash // Paths in the first shard, the last shard if it differs, and the shard tree.
+	Path []types.Hash // Merkle paths in the first shard, the last if it differs, and the tree of all shards.
 }
 
 // span is the position of a byte range within the shards.
@@ -108,7 +108,7 @@ func (c Code) VerifyRange(claim Claim, start uint32, data []byte, p *RangeProof)
 	return nil
 }
 
-// root rebuilds the root of the shard tree.
+// root rebuilds the Merkle root over all shards from a byte range and its proof.
 func (s span) root(data []byte, p *RangeProof) types.Hash {
 	covered := make([]byte, 0, (s.last+1)*s.shard-s.from)
 	covered = append(append(append(covered, p.Head...), data...), p.Tail...)

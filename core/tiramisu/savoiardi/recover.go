@@ -6,15 +6,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The size of one decoding stripe. Stripes are wider than for encoding because each has a fixed cost: Leopard evaluates
-// its error locator, and the matrix code inverts a matrix. For Leopard, 2 MiB was fastest with 512 to 2,048 shards.
+// The size of one stripe, a byte range of all shards that is decoded at once. Stripes are wider than for encoding
+// because each has a fixed cost: the Leopard Reed-Solomon code evaluates its error locator, and the matrix code inverts
+// a matrix. For Leopard, 2 MiB was fastest with 512 to 2,048 shards.
 const (
 	leopardBudget = 2 << 20
 	matrixBudget  = 8 << 20
 )
 
-// Recovery collects verified pieces of one payload until there are enough to decode it. It ignores duplicates. Only
-// Stripe is safe for concurrent use.
+// Recovery collects verified erasure-coded shares of one payload until there are enough to decode it. It ignores
+// duplicates. Only Stripe is safe for concurrent use.
 type Recovery struct {
 	params *Params
 	claim  Claim
@@ -43,7 +44,7 @@ func NewRecovery(p *Params, c Claim) (*Recovery, error) {
 		roots: make([]types.Hash, p.N)}, nil
 }
 
-// Add adds a piece that was verified for the same commitment and committee. It uses at most k shards in total, which
+// Add adds a share that was verified for the same commitment and committee. It uses at most k shards in total, which
 // Encoder.SkipHashing relies on.
 func (r *Recovery) Add(piece Piece) error {
 	if piece.commitment != r.claim.Commitment || piece.shard != r.shard ||
@@ -127,10 +128,11 @@ func (r *Recovery) Start() error {
 	return nil
 }
 
-// Stripes returns the number of stripes to decode.
+// Stripes returns the number of stripes (byte ranges of all shards) to decode.
 func (r *Recovery) Stripes() int { return (r.shard + r.width - 1) / r.width }
 
-// Stripe decodes stripe j. The encoder must be for the same committee, and is not modified.
+// Stripe decodes stripe j, the j-th byte range of all shards. The encoder must be for the same committee, and is not
+// modified.
 func (r *Recovery) Stripe(e *Encoder, j int) error {
 	a, b := j*r.width, min((j+1)*r.width, r.shard)
 	windows, missing := make([][]byte, r.params.N), false
@@ -160,5 +162,5 @@ func (r *Recovery) Stripe(e *Encoder, j int) error {
 // Payload returns the decoded bytes. They must not be trusted until re-encoding them has reproduced the commitment.
 func (r *Recovery) Payload() []byte { return r.out[:r.claim.Size:r.claim.Size] }
 
-// Claim returns the descriptor of the payload that is being recovered.
+// Claim returns the commitment, size and namespace table hash of the payload that is being recovered.
 func (r *Recovery) Claim() Claim { return r.claim }

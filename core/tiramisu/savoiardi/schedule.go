@@ -27,10 +27,11 @@ func (f *factor) times(b byte) byte { return f[0][b&15] ^ f[1][b>>4] }
 // row is the index of a row of bytes.
 type row uint16
 
-// step computes to = a + c·b in every column. A butterfly also computes then = b + d·to, while both are in registers.
+// step computes to = a + c·b in GF(2^8), for every byte of the rows. A butterfly (a merged pair of FFT steps) also
+// computes then = b + d·to, while both are in registers.
 type step struct {
 	to, a, b, then row
-	c, d           byte // d is 0 unless the step is a butterfly, in which case c or d is 1.
+	c, d           byte // d is 0 unless the step is a merged pair (butterfly), in which case c or d is 1.
 }
 
 // schedule is an immutable program that computes parity shards from data shards. Its rows are the shards, one row of

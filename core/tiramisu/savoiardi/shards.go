@@ -42,7 +42,7 @@ func (sh *Shards) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error)
 	return dst, nil
 }
 
-// window returns the columns [a, b) of shard s. It returns nil for a data shard after the end of the payload, and for a
+// window returns the bytes [a, b) of shard s. It returns nil for a data shard after the end of the payload, and for a
 // parity shard that was not kept.
 func (sh *Shards) window(s, a, b int) []byte {
 	end := len(sh.payload) / sh.shard // end is the index of the shard that sh.tail holds.

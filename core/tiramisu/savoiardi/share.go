@@ -14,7 +14,7 @@ const shareHead = 1 + 4
 type Share struct {
 	Operator types.OperatorIndex
 	Data     []byte       // The concatenated shards.
-	Proof    []types.Hash // Connects the shards' roots to the root of the shard tree.
+	Proof    []types.Hash // Connects the shards' Merkle roots to the root over all shards.
 }
 
 // Piece is a share that has been verified against its commitment. Only Verify and VerifyHashed create one.

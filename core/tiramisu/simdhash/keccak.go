@@ -73,7 +73,7 @@ type sponge struct {
 // blocks after it in place, and pads the last block in buffer.
 type stream struct {
 	message     int
-	nextBlocks  []byte // The complete blocks to absorb next, or nil if the stream is idle.
+	nextBlocks  []byte // The complete blocks to absorb next, or nil if there is no message.
 	wholeBlocks []byte // The complete blocks after nextBlocks.
 	rest        []byte // The final partial block.
 	last        bool   // Whether nextBlocks ends the message.
@@ -115,7 +115,8 @@ func (s *stream) advance() bool {
 	return true
 }
 
-// absorb absorbs as many blocks as all busy streams have available. Idle streams duplicate a busy one.
+// absorb absorbs as many blocks into the parallel Keccak states as each of their messages has available. A state
+// without a message duplicates the input of another.
 func (s *sponge) absorb() {
 	var at [streams]*byte
 	var busy *byte
@@ -146,7 +147,7 @@ func (s *sponge) absorb() {
 	}
 }
 
-// busy reports whether any stream of the half that begins at l has a message.
+// busy reports whether any of the four parallel Keccak states starting at index l is hashing a message.
 func (s *sponge) busy(l int) bool {
 	for i := range streams / 2 {
 		if s.inputs[l+i].nextBlocks != nil {
