@@ -90,8 +90,8 @@ func until(ctx context.Context, condition func() (bool, error)) error {
 	}
 }
 
-// Entered waits until the rollup has processed the inbox entry that an L1 transaction created, and returns the rollup
-// block that did so.
+// Entered waits until the rollup has processed the deposit or forced transaction that an L1 transaction added to the
+// bridge contract's inbox, and returns the rollup block that did so.
 func (b *Bridge) Entered(ctx context.Context, receipt *gethtypes.Receipt) (block uint64, err error) {
 	var entry *bindings.RollupEntry
 	for _, log := range receipt.Logs {
@@ -124,7 +124,8 @@ func (b *Bridge) Entered(ctx context.Context, receipt *gethtypes.Receipt) (block
 	return uint64(first), err
 }
 
-// Left returns the exit that a rollup transaction created in the Outbox.
+// Left returns the exit (a transfer of ETH out of the rollup) that a rollup transaction made through the Outbox
+// contract.
 func (b *Bridge) Left(receipt *gethtypes.Receipt) (*bindings.OutboxSent, error) {
 	for _, log := range receipt.Logs {
 		if sent, err := b.Outbox.ParseSent(*log); err == nil {
@@ -134,7 +135,7 @@ func (b *Bridge) Left(receipt *gethtypes.Receipt) (*bindings.OutboxSent, error) 
 	return nil, fmt.Errorf("transaction %s sent no ETH through the Outbox", receipt.TxHash)
 }
 
-// LeftIn returns the rollup block that contains the exit with this id.
+// LeftIn returns the rollup block that contains the exit (a transfer of ETH out of the rollup) with this id.
 func (b *Bridge) LeftIn(ctx context.Context, id *big.Int) (uint64, error) {
 	head, err := b.Node.BlockNumber(ctx)
 	if err != nil {
@@ -160,9 +161,10 @@ func (b *Bridge) Final(ctx context.Context, number uint64) (final *gethtypes.Hea
 	return final, err
 }
 
-// Accepted waits until Ethereum accepts a state root at or after a rollup block. It returns the newest such root whose
-// exit delay has ended, because a node may lack older states, or else the one whose delay ends first. It returns an
-// error if there is none in the logs that the provider has, and the provider lacks older logs.
+// Accepted waits until the bridge contract accepts a state root at or after a rollup block. Withdrawals can use a root
+// once a waiting period, the exit delay, has ended. Accepted returns the newest such root whose delay has ended,
+// because a node may lack older states, or else the one whose delay ends first. It returns an error if there is none in
+// the logs that the provider has, and the provider lacks older logs.
 func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom uint64, err error) {
 	from := b.Status.L1Start
 	if header, err := b.Node.HeaderByNumber(ctx, new(big.Int).SetUint64(block)); err == nil {
@@ -203,7 +205,8 @@ func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom 
 	return number, exitsFrom, err
 }
 
-// acceptedRoot is a rollup block whose state root was accepted. The root may have been dropped since.
+// acceptedRoot is a rollup block whose state root the bridge contract accepted. The contract may have dropped the root
+// since, because attesters can retract their attestations.
 type acceptedRoot struct{ number, exitsFrom uint64 }
 
 // byPreference returns the roots at or after a rollup block, in the order in which Accepted tries them.
@@ -215,8 +218,8 @@ func byPreference(roots []acceptedRoot, block, l1Head uint64) []acceptedRoot {
 	return roots
 }
 
-// latestRoot returns the newest accepted root without reading logs. It returns the zero value if the call fails, as
-// it does for the Rollup contract.
+// latestRoot returns the newest state root that the bridge contract has accepted, without reading logs. It returns the
+// zero value if the call fails, as it does for the older contract, which is named Rollup.
 func (b *Bridge) latestRoot(ctx context.Context) acceptedRoot {
 	contract, err := bindings.NewRollupBridge(b.Status.Contract, b.L1)
 	if err != nil {

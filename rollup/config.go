@@ -20,10 +20,10 @@ type Config struct {
 	L1RPC      []string  `yaml:"l1_rpc"`
 	Operators  []string  `yaml:"operators"` // APIs that the node reads from and submits to
 	SyncFrom   []string  `yaml:"sync_from"` // JSON-RPC URLs of rollup nodes, see SyncState
-	Gateway    string    `yaml:"gateway"`   // JSON-RPC URL of a submitter's node, if this node is not a submitter
+	Gateway    string    `yaml:"gateway"`   // JSON-RPC URL of a node that may submit batches, if this one may not
 	LogLevel   string    `yaml:"log_level"`
-	// Account posts checkpoints if no aggregator does, and signs batches if the genesis lists submitters. If it is
-	// empty, the node holds no key.
+	// Account posts the sequencer's checkpoints to Ethereum if no aggregator does. It also signs transaction batches if
+	// the genesis restricts who may submit them. If it is empty, the node holds no key.
 	Account poster.Settings `yaml:"account"`
 }
 

@@ -12,10 +12,11 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// A rollup and its partner have separate databases, and each buffers its newest writes. A crash must not leave the
-// partner behind the rollup's finalized block, because the node could not align the two chains again.
+// A node derives its own rollup and a partner rollup in lockstep. They have separate databases, and each buffers its
+// newest writes. A crash must not leave the partner behind the rollup's finalized block, because the node could not
+// bring the two chains to the same block again.
 func TestNodeWithPartnerOpensAfterACrash(t *testing.T) {
-	fixture := released.All[1].Unpack(t, "rollup") // has a partner
+	fixture := released.All[1].Unpack(t, "rollup") // this release's data includes a partner rollup
 	genesis, err := LoadGenesis(filepath.Join(fixture, "genesis.json"))
 	ok(t, err)
 	open := func(dir string) *Node {
@@ -33,7 +34,7 @@ func TestNodeWithPartnerOpensAfterACrash(t *testing.T) {
 		ok(t, err)
 	}
 	ok(t, n.finalize(math.MaxUint64))
-	ok(t, n.chain.ChainDb().SyncKeyValue()) // the rollup's own buffer happens to be written
+	ok(t, n.chain.ChainDb().SyncKeyValue()) // flush the rollup's database, but not the partner's
 
 	ok(t, os.CopyFS(crashed, os.DirFS(dir))) // the files as a killed process leaves them
 	if final := number(open(crashed).chain.BlockChain().CurrentFinalBlock()); final != 1 {

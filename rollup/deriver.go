@@ -36,10 +36,10 @@ type deriver struct {
 
 	// Other goroutines may read these.
 	passed   atomic.Uint64 // the sequencer height up to which all resulting rollup blocks are in the chain
-	inOutage atomic.Bool   // the chain has reached an outage that has not ended
+	inOutage atomic.Bool   // a sequencer outage is in progress, and the chain has reached it
 }
 
-// derivedChain is the chain of the rollup or of a partner.
+// derivedChain is a chain that the node derives: its own rollup, or a partner rollup that exchanges ETH with it.
 type derivedChain struct {
 	*core.BlockChain
 	genesis *Genesis
@@ -68,8 +68,8 @@ func newDeriver(chains []derivedChain, l1 *Ethereum, log zerolog.Logger) (*deriv
 // own returns the chain of the node's own rollup.
 func (d *deriver) own() *core.BlockChain { return d.chains[0].BlockChain }
 
-// step finalizes what it can, and then processes one sequencer block or one L1 block of an outage. It returns false if
-// it needs more sequencer blocks or L1 events first.
+// step marks rollup blocks as finalized where possible, and then processes one sequencer block or, during a sequencer
+// outage, one L1 block. It returns false if it needs more sequencer blocks or L1 events first.
 func (d *deriver) step(ctx context.Context) (progressed bool, err error) {
 	final, outages := d.l1.finality()
 	outage, err := d.firstUnfinished(outages)
@@ -77,7 +77,7 @@ func (d *deriver) step(ctx context.Context) (progressed bool, err error) {
 		return false, err
 	}
 	if outage != nil {
-		final = min(final, outage.Cut) // the outage rolls back all later blocks
+		final = min(final, outage.Cut) // rollup blocks from later heights will be rolled back
 	}
 	if err := d.finalize(final); err != nil {
 		return false, err
@@ -90,7 +90,8 @@ func (d *deriver) step(ctx context.Context) (progressed bool, err error) {
 	return d.deriveFromSequencer(ctx)
 }
 
-// deriveFromSequencer passes the next sequencer block to the pipelines, and adds the blocks that it closes.
+// deriveFromSequencer passes the next sequencer block to each chain's pipeline, and adds the rollup blocks that it
+// completes.
 func (d *deriver) deriveFromSequencer(ctx context.Context) (progressed bool, err error) {
 	if missing, err := d.missingHeight(); err != nil || missing == d.next {
 		return false, err
@@ -134,7 +135,7 @@ func (d *deriver) missingHeight() (types.Height, error) {
 	return d.blocks.firstMissing(d.next, d.chains[0].genesis.Terms.Namespace)
 }
 
-// pipelines returns a new pipeline for each chain.
+// pipelines returns a new derivation pipeline for the rollup and for each partner rollup.
 func (d *deriver) pipelines() (out []*derive.Pipeline) {
 	for _, c := range d.chains {
 		terms := &c.genesis.Terms
@@ -191,7 +192,8 @@ func (d *deriver) extend(ctx context.Context, next []*derive.Attributes) error {
 		d.log.Info().Uint64("block", number(head)).Uint64("height", uint64(next[0].Cursor.Height)).
 			Stringer("behind", time.Since(time.Unix(int64(head.Time), 0)).Truncate(time.Second)).Msg("derived a block")
 	}
-	// If outages are disabled, nothing can roll this block back, so its inputs are no longer needed.
+	// Only a sequencer outage rolls blocks back. If the genesis disables outage handling, the inputs of this block are
+	// therefore no longer needed.
 	if d.chains[0].genesis.Terms.Silence == 0 {
 		return d.pruneSequencerBlocks(number(head))
 	}

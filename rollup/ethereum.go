@@ -19,8 +19,9 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// Ethereum follows the inboxes of a rollup and its partners, and the sequencer's checkpoints, up to the last finalized
-// L1 block. One goroutine calls Run. All other methods are safe for concurrent use.
+// Ethereum reads the L1 events that derivation needs, up to the last finalized L1 block: the deposits and forced
+// transactions of a rollup and its partner rollups, and the sequencer's checkpoints. One goroutine calls Run. All other
+// methods are safe for concurrent use.
 type Ethereum struct {
 	chain      *chain.Chain
 	source     l1Source
@@ -28,21 +29,22 @@ type Ethereum struct {
 	genesis    *Genesis
 	log        zerolog.Logger
 	db         ethdb.KeyValueStore // where events are stored; in memory until a node attaches its database
-	entry      *uint64             // see registry.CheckpointCursor; only Run uses it
+	entry      *uint64             // the last checkpoint's position in the light client's history; only Run uses it
 
 	mu         sync.Mutex    // guards the fields below
 	updated    chan struct{} // closed and replaced after each update
 	final      derive.L1Block
 	inboxes    map[common.Address]inbox // by contract
-	checkpoint derive.Checkpoint        // the newest one
-	ended      []derive.Silence         // the outages before that checkpoint
+	checkpoint derive.Checkpoint        // the newest sequencer checkpoint on L1
+	ended      []derive.Silence         // the sequencer outages before that checkpoint
 	consumed   consumed
 }
 
-// consumed identifies the L1 events that only finalized rollup blocks need.
+// consumed identifies the L1 events that can be dropped from memory, because the rollup blocks that used them are
+// finalized.
 type consumed struct {
-	height  types.Height              // outages with a lower cutoff
-	entries map[common.Address]uint64 // the entries with a lower number, by contract
+	height  types.Height              // the outages that began below this sequencer height
+	entries map[common.Address]uint64 // the inbox entries with a lower number, by contract
 }
 
 // NewEthereum returns a reader that starts after the L1 block of the genesis. It reads nothing until Run is called.
@@ -147,7 +149,8 @@ func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
 	return nil
 }
 
-// publish makes the events of a verified record visible to other goroutines, and drops the consumed events.
+// publish makes newly read and verified L1 events visible to other goroutines, and drops the events that only finalized
+// rollup blocks needed.
 func (e *Ethereum) publish(r *l1Record, inboxes map[common.Address]inbox) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -166,7 +169,7 @@ func (e *Ethereum) publish(r *l1Record, inboxes map[common.Address]inbox) {
 	e.updated = make(chan struct{})
 }
 
-// release allows the next update to drop events from memory. They remain on disk.
+// release allows the next update to drop the L1 events that c identifies from memory. They remain on disk.
 func (e *Ethereum) release(c consumed) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -199,14 +202,14 @@ func (e *Ethereum) Checkpoint() types.Height {
 	return e.checkpoint.Height
 }
 
-// Silences returns the sequencer outages, oldest first. If a Node uses e, the result can lack outages that ended before
-// its finalized block.
+// Silences returns the sequencer outages (overly long periods without a checkpoint), oldest first. If a Node uses e,
+// the result can lack outages that ended before its finalized block.
 func (e *Ethereum) Silences() []derive.Silence {
 	_, outages := e.finality()
 	return outages
 }
 
-// finality returns the last checkpoint and the outages, both as of the same L1 block.
+// finality returns the height of the last sequencer checkpoint and the sequencer outages, both as of the same L1 block.
 func (e *Ethereum) finality() (types.Height, []derive.Silence) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

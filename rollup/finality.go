@@ -39,7 +39,8 @@ func (d *deriver) finalize(height types.Height) error {
 	return errors.Join(d.pruneSequencerBlocks(final), d.releaseL1Events())
 }
 
-// releaseL1Events lets the L1 reader forget the inbox entries and outages before the finalized block.
+// releaseL1Events lets the L1 reader forget the deposits, forced transactions and sequencer outages that precede the
+// rollup's finalized block.
 func (d *deriver) releaseL1Events() error {
 	if d.l1 == nil {
 		return nil
@@ -57,8 +58,9 @@ func (d *deriver) releaseL1Events() error {
 	return nil
 }
 
-// align rolls all chains back to the last block up to which they belong together. Each chain has its own database, so
-// a crash can lose the newest blocks of one of them, or even a rollback.
+// align rolls the rollup and its partner rollups back to the last block that all of them derived from the same
+// sequencer or L1 block. Each chain has its own database, so a crash can lose the newest blocks of one of them, or even
+// a rollback.
 func (d *deriver) align() error {
 	last := number(d.own().CurrentBlock())
 	for _, partner := range d.chains[1:] {

@@ -71,8 +71,9 @@ func (p *countingProvider) entries(ctx context.Context, contract common.Address,
 	return found, err
 }
 
-// The first sync reads the whole history of the inbox before any block consumes an entry. It must not hold all forced
-// transactions at once, in a response or in a record. After a restart, they must still be available.
+// The first sync reads the whole history of the L1 inbox before any block consumes an entry. It must not hold all
+// forced transactions at once, neither in an RPC response nor in a database record. After a restart, they must still be
+// available.
 func TestEthereumKeepsForcedTransactionsOnDisk(t *testing.T) {
 	const count, size = 20, 100_000
 	g, db := newTestGenesisV2(t), memorydb.New()

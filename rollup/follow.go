@@ -12,9 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// follow runs the deriver until ctx ends or derivation fails. Whenever the deriver cannot proceed, follow waits for an
-// L1 update or stores the next sequencer block. It keeps storing blocks during an outage, because the operators may
-// have pruned them by the time it ends.
+// follow derives rollup blocks until ctx ends or derivation fails. Whenever derivation lacks input, follow waits for an
+// L1 update or stores the next sequencer block. It keeps storing blocks during a sequencer outage (a period without
+// checkpoints), because the operators may have pruned them by the time it ends.
 func (n *Node) follow(ctx context.Context) error {
 	var current *download
 	defer func() { current.stop() }()

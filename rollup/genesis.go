@@ -24,16 +24,17 @@ type Terms struct {
 	// Namespace holds the rollup's transactions on the sequencer.
 	Namespace types.NamespaceID `json:"namespace"`
 	// Contract is the bridge contract on Ethereum, or zero if there is none. It must have been deployed after the L1
-	// block in the genesis cursor.
+	// block at which the rollup starts.
 	Contract common.Address `json:"contract"`
 	// L1Chain is the chain id of Ethereum.
 	L1Chain uint64 `json:"l1_chain"`
-	// Partners are the rollups to which ETH can move within one block.
+	// Partners are the rollups to which ETH can move within one block, without going through Ethereum.
 	Partners []Partner `json:"partners,omitempty"`
 	derive.Rules
 }
 
-// Partner identifies a partner rollup. Its genesis must list this rollup as a partner too.
+// Partner identifies another rollup with which this one exchanges ETH directly. Its genesis must list this rollup as a
+// partner too.
 type Partner struct {
 	ChainID  uint64         `json:"chain_id"`
 	Contract common.Address `json:"contract"` // the partner's bridge contract on Ethereum
@@ -51,7 +52,8 @@ type Genesis struct {
 // GenesisParams are the inputs of BuildGenesis.
 type GenesisParams struct {
 	ChainID uint64
-	// Terms must include a FeeRecipient. BuildGenesis sets the Version.
+	// Terms connect the rollup to the sequencer and to Ethereum. They must include a FeeRecipient. BuildGenesis sets
+	// the Version.
 	Terms Terms
 	// StartHeight and StartL1Block are the sequencer block and the L1 block after which the rollup starts.
 	StartHeight  types.Height
@@ -81,8 +83,9 @@ func BuildGenesis(p GenesisParams) (*Genesis, error) {
 	return g, nil
 }
 
-// NewGenesis returns a genesis that starts after a cursor, with the rules that terms.Version selects. No ETH on
-// Ethereum backs the balances. Use BuildGenesis for a new rollup, because it also validates the parameters.
+// NewGenesis returns the genesis of a rollup that starts after the sequencer block and L1 block in at, with the rules
+// that terms.Version selects. No ETH on Ethereum backs the balances. Use BuildGenesis for a new rollup, because it also
+// validates the parameters.
 func NewGenesis(chainID uint64, terms Terms, at derive.Cursor, seconds uint64,
 	balances map[common.Address]*big.Int) (*Genesis, error) {
 	alloc, err := systemContracts(&terms)
@@ -115,5 +118,5 @@ func NewGenesis(chainID uint64, terms Terms, at derive.Cursor, seconds uint64,
 
 func (g *Genesis) chainID() uint64 { return g.Ethereum.Config.ChainID.Uint64() }
 
-// withPartners returns the rollup followed by its partners.
+// withPartners returns this genesis, followed by those of the rollups with which it exchanges ETH directly.
 func (g *Genesis) withPartners() []*Genesis { return append([]*Genesis{g}, g.Partners...) }

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// Limits of a version 2 genesis.
+// These limits apply to a genesis that selects version 2 of the derivation rules.
 const (
 	// minGasLimit is high enough that a block without room for another transaction has always used more than the
 	// EIP-1559 gas target.
@@ -51,13 +51,13 @@ func (g *Genesis) Validate() error {
 	return errors.Join(errs.Err(), g.checkOutbox())
 }
 
-// start returns the cursor after which the rollup starts.
+// start returns the sequencer height and the L1 block after which the rollup starts.
 func (g *Genesis) start() (derive.Cursor, error) {
 	return derive.CursorOf(&gethtypes.Header{Number: common.Big0, Extra: g.Ethereum.ExtraData})
 }
 
-// checkChainIDs requires a distinct chain id and contract for every destination of the Outbox. If two destinations
-// shared a chain id, ETH that is sent there would be paid out on both.
+// checkChainIDs requires a distinct chain id and contract for every chain to which ETH can be sent through the Outbox
+// contract. If two destinations shared a chain id, ETH that is sent there would be paid out on both.
 func (g *Genesis) checkChainIDs(errs *configfile.Faults) {
 	t := &g.Terms
 	errs.Check(g.chainID() != t.L1Chain, "chainId and l1_chain are both %d, so every withdrawal would also be "+
@@ -92,8 +92,9 @@ func (g *Genesis) checkVersion2(errs *configfile.Faults, start derive.Cursor) {
 		"restore the original file, or set mixHash to %s to define a different rollup", termsKeyV2, g.parametersHash())
 }
 
-// checkOutbox verifies the code and the entire storage of the Outbox. The bridge contract and the partners pay out
-// whatever the Outbox records, so any other code or entry could release ETH that was never burned.
+// checkOutbox verifies the code and the entire storage of the Outbox, the contract through which ETH leaves the rollup.
+// The bridge contract and the partner rollups pay out whatever the Outbox records, so any other code or entry could
+// release ETH that was never burned.
 func (g *Genesis) checkOutbox() error {
 	if g.Terms.Contract == (common.Address{}) {
 		return nil
@@ -115,8 +116,8 @@ func (g *Genesis) checkOutbox() error {
 	return errs.Err()
 }
 
-// LinkPartners sets g.Partners after checking that all the rollups can be derived together. The partners must be in
-// the order of g.Terms.Partners.
+// LinkPartners sets g.Partners, the rollups that exchange ETH directly with g, after checking that all of them can be
+// derived together. They must be in the order of g.Terms.Partners.
 func (g *Genesis) LinkPartners(partners ...*Genesis) error {
 	if len(partners) != len(g.Terms.Partners) {
 		return fmt.Errorf("the genesis lists %d partners, but %d were given", len(g.Terms.Partners), len(partners))

@@ -24,7 +24,7 @@ const (
 	termsKeyV2 = "espresso_rollup"
 )
 
-// termsV2 is the object under termsKeyV2. Every key is required.
+// termsV2 is the JSON form of the rollup's parameters (Terms) in a version 2 genesis file. Every key is required.
 type termsV2 struct {
 	Version      uint64            `json:"version"`
 	Namespace    types.NamespaceID `json:"namespace"`
@@ -152,7 +152,7 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 
 func parseTermsV1(file, object configfile.JSONValue) (Terms, error) {
 	var terms Terms
-	// The first Decode only serves to reject a file in which the key of the terms occurs twice.
+	// The first Decode only serves to reject a file in which the key for the rollup's parameters occurs twice.
 	if err := errors.Join(file.Decode(new(struct {
 		Terms json.RawMessage `json:"espresso"`
 	})), object.DecodeStrict(&terms)); err != nil {

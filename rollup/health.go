@@ -20,7 +20,7 @@ import (
 const (
 	sampleInterval = 2 * time.Second
 	sampleTimeout  = 20 * time.Second
-	// anchorInterval is the time between two calls of checkAnchors.
+	// anchorInterval is the time between two checks of the state roots on Ethereum that a state sync relied on.
 	anchorInterval = time.Minute
 	// maxLag is the number of sequencer blocks that a healthy node may be behind.
 	maxLag = 500
@@ -38,7 +38,7 @@ type monitor struct {
 	lag        atomic.Uint64    // sequencer blocks that are not derived yet
 	tip        atomic.Uint64    // the sequencer's height
 	tipAt      atomic.Int64     // when an operator last reported tip, in Unix seconds
-	outage     atomic.Bool      // a sequencer outage is in progress, and blocks are derived from the inbox
+	outage     atomic.Bool      // the sequencer has an outage, so blocks come from L1 alone
 	pruned     atomic.Uint64    // the sequencer block that derivation needs and that is pruned, or 0
 	startBlock atomic.Uint64    // the head when the node started
 }
@@ -88,7 +88,8 @@ func (m *monitor) problems() (out []health.Problem) {
 	return out
 }
 
-// watch updates the monitor until ctx ends. It returns errAnchor if a state sync turns out to be invalid.
+// watch updates the node's health samples until ctx ends. It returns errAnchor if the state that the node downloaded
+// from other nodes turns out to be invalid.
 func (n *Node) watch(ctx context.Context) error {
 	n.monitor.startBlock.Store(number(n.chain.BlockChain().CurrentBlock()))
 	var checked time.Time

@@ -20,14 +20,14 @@ var (
 // entryRange is the number of L1 blocks whose inbox entries are requested at once.
 const entryRange = 2_048
 
-// inbox holds the entries of a bridge contract, except those that finalized rollup blocks have consumed. Forced
-// transactions stay on disk until they are due.
+// inbox holds the deposits and forced transactions of a bridge contract, except those that finalized rollup blocks have
+// consumed. The bytes of forced transactions stay on disk until a block has to include them.
 type inbox struct {
 	entries []storedEntry
 	hash    common.Hash // the contract's running hash after all entries
 }
 
-// due returns the entries that a block includes.
+// due returns the deposits and forced transactions that a rollup block has to include.
 func (i inbox) due(due derive.Due) []storedEntry {
 	rest := i.entries[sort.Search(len(i.entries), func(n int) bool { return i.entries[n].L1 > due.After }):]
 	return rest[:sort.Search(len(rest), func(n int) bool {
@@ -38,13 +38,15 @@ func (i inbox) due(due derive.Due) []storedEntry {
 // startingWith returns the inbox without the entries before a number.
 func (i inbox) startingWith(entry uint64) inbox {
 	if count := sort.Search(len(i.entries), func(n int) bool { return i.entries[n].Number >= entry }); count > 0 {
-		i.entries = append([]storedEntry(nil), i.entries[count:]...) // a copy lets the earlier ones be collected
+		// copy, so that the dropped entries can be garbage collected
+		i.entries = append([]storedEntry(nil), i.entries[count:]...)
 	}
 	return i
 }
 
-// Inbox is the rollup's derive.Inbox. It waits until Run has read the L1 blocks in question. If a Node uses e, the
-// result can lack entries that its finalized blocks include.
+// Inbox returns the rollup's L1 deposits and forced transactions that are due, and implements derive.Inbox. It waits
+// until Run has read the L1 blocks in question. If a Node uses e, the result can lack entries that its finalized blocks
+// include.
 func (e *Ethereum) Inbox(ctx context.Context, due derive.Due) ([]derive.Entry, error) {
 	for {
 		updated := e.Updated()
@@ -59,7 +61,8 @@ func (e *Ethereum) Inbox(ctx context.Context, due derive.Due) ([]derive.Entry, e
 	}
 }
 
-// inboxOf returns the inbox of the rollup or of a partner. It returns errInboxPending instead of waiting.
+// inboxOf returns a reader for the L1 deposits and forced transactions of the rollup or of a partner rollup. If their
+// L1 blocks have not been read yet, the reader returns errInboxPending instead of waiting.
 func (e *Ethereum) inboxOf(g *Genesis) derive.Inbox {
 	if g.Terms.Contract == (common.Address{}) {
 		return derive.NoInbox
@@ -83,7 +86,8 @@ func (e *Ethereum) inboxOf(g *Genesis) derive.Inbox {
 	}
 }
 
-// readEntries returns the new entries of each inbox that has any. They are not verified yet.
+// readEntries returns the new deposits and forced transactions of each bridge contract that has any. They are not
+// verified yet.
 func (e *Ethereum) readEntries(ctx context.Context, from, to uint64) (map[common.Address][]storedEntry, error) {
 	entries := map[common.Address][]storedEntry{}
 	for contract := range e.inboxes {
@@ -107,8 +111,8 @@ func (e *Ethereum) readEntries(ctx context.Context, from, to uint64) (map[common
 	return entries, nil
 }
 
-// extendedInboxes returns the inboxes with the entries of a record appended. It only writes beyond the end of the
-// published slices, which readers do not access.
+// extendedInboxes returns the inboxes with the newly read entries in r appended. It only writes beyond the end of the
+// slices that other goroutines can see, so it does not race with them.
 func (e *Ethereum) extendedInboxes(r *l1Record) (map[common.Address]inbox, error) {
 	inboxes := make(map[common.Address]inbox, len(e.inboxes))
 	for contract, box := range e.inboxes {
@@ -124,7 +128,7 @@ func (e *Ethereum) extendedInboxes(r *l1Record) (map[common.Address]inbox, error
 	return inboxes, nil
 }
 
-// inboxHashes returns the running hash of each contract's inbox.
+// inboxHashes reads the hash that each bridge contract keeps over all its deposits and forced transactions.
 func (e *Ethereum) inboxHashes(ctx context.Context, at types.L1Ref) (map[common.Address]common.Hash, error) {
 	hashes := make(map[common.Address]common.Hash, len(e.inboxes))
 	for contract := range e.inboxes {

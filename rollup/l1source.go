@@ -14,10 +14,12 @@ import (
 
 // l1Source provides the data that a rollup needs from finalized L1 blocks.
 type l1Source interface {
-	// checkpoints returns an error unless it has verified that none is missing.
+	// checkpoints returns the sequencer checkpoints in a range of L1 blocks. It returns an error unless it has verified
+	// that none is missing.
 	checkpoints(ctx context.Context, from registry.CheckpointCursor,
 		to types.L1Ref) ([]registry.Checkpoint, registry.CheckpointCursor, error)
-	// entries may omit entries, which the caller detects with inboxHash.
+	// entries returns a contract's deposits and forced transactions. It may omit some, which the caller detects by
+	// comparing with inboxHash.
 	entries(ctx context.Context, contract common.Address, from uint64, to types.L1Ref) ([]registry.Entry, error)
 	inboxHash(ctx context.Context, contract common.Address, at types.L1Ref) (common.Hash, error)
 	block(ctx context.Context, number uint64) (derive.L1Block, error)

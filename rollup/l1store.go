@@ -32,7 +32,8 @@ var (
 
 const l1RecordVersion = 1
 
-// l1Record holds the events between the previous record and Final.
+// l1Record is the stored form of the L1 events in one range of blocks. The range starts after that of the previous
+// record, and ends with the block Final.
 type l1Record struct {
 	Version      int                              `json:"version"`
 	LightClient  common.Address                   `json:"light_client"`
@@ -59,7 +60,7 @@ type storedEntry struct {
 	Seconds     uint64         `json:"seconds"`
 	To          common.Address `json:"to"`
 	AmountGwei  uint64         `json:"amount_gwei"`
-	Transaction common.Hash    `json:"transaction_hash,omitzero"` // of the forced bytes; zero for a deposit
+	Transaction common.Hash    `json:"transaction_hash,omitzero"` // hash of the forced transaction; zero for a deposit
 }
 
 // saveForced stores a forced transaction and returns its hash. It returns the zero hash if there is no transaction.
@@ -86,7 +87,7 @@ func (s *storedEntry) forced(db ethdb.KeyValueReader) ([]byte, error) {
 	return raw, nil
 }
 
-// hashAfter returns the contract's running hash after this entry.
+// hashAfter returns the hash that the bridge contract keeps over all inbox entries, as it is after this entry.
 func (s *storedEntry) hashAfter(db ethdb.KeyValueReader, before common.Hash) (common.Hash, error) {
 	raw, err := s.forced(db)
 	if err != nil {
@@ -110,7 +111,7 @@ func (s *storedEntry) entry(db ethdb.KeyValueReader) (derive.Entry, error) {
 	return entry, nil
 }
 
-// save writes a record.
+// save writes the L1 events of one range of blocks to the database.
 func (e *Ethereum) save(r *l1Record) error {
 	key := l1IdleKey
 	if len(r.Checkpoints) > 0 || len(r.Entries) > 0 {
@@ -151,7 +152,7 @@ func (e *Ethereum) load(prefix []byte) error {
 		case r.LightClient != e.deployment.LightClient:
 			return fmt.Errorf("they are from the light client %s, but the deployment file names %s: use the "+
 				"original deployment file, or a new data directory", r.LightClient, e.deployment.LightClient)
-		case r.Final.Number <= e.Final().Number: // an idle record that is older than the last events
+		case r.Final.Number <= e.Final().Number: // a stored range without events, which a later record has overtaken
 			continue
 		}
 		inboxes, err := e.extendedInboxes(&r)

@@ -65,8 +65,9 @@ func TestNodeRestartsOnAProviderWithoutOldLogs(t *testing.T) {
 	}
 }
 
-// Ethereum finalizes a short sequencer outage and the checkpoint after it at once, while the node waits for the L1
-// block that a header names. The blocks that the outage rolls back must not be marked as finalized first.
+// Ethereum finalizes a short sequencer outage (a period without checkpoints) and the checkpoint that ends it at once,
+// while the node waits for the L1 block that a sequencer header refers to. The rollup blocks that the outage rolls back
+// must not be marked as finalized first.
 func TestNodeDoesNotFinalizeBlocksThatAnOutageRollsBack(t *testing.T) {
 	w := newWorld(t)
 	endpoint := rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{Finality: 14})

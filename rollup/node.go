@@ -23,8 +23,8 @@ type Sources struct {
 	Verifier *client.Verifier
 	Ethereum *Ethereum
 	Poster   Poster            // nil: the node does not post checkpoints
-	Key      *ecdsa.PrivateKey // a submitter's key; nil if the rollup has no submitters, or if Gateway is set
-	Gateway  *ethclient.Client // a submitter's node; nil if this node submits directly
+	Key      *ecdsa.PrivateKey // signs batches; nil if anyone may submit them, or if Gateway is set
+	Gateway  *ethclient.Client // a node that may submit batches; nil if this node submits directly
 	Log      zerolog.Logger
 }
 
@@ -36,10 +36,11 @@ type Node struct {
 	chain   *evmnode.Node // the chain of the node's own rollup
 	monitor *monitor
 	wanted  atomic.Uint64 // the sequencer block that is being downloaded; 0 before the first download
-	sides   []side        // the rollup itself, then its partners
+	sides   []side        // the rollup itself, then its partner rollups
 }
 
-// side is the go-ethereum instance of the rollup or of a partner.
+// side is the go-ethereum instance of one chain that the node derives: its own rollup, or a partner rollup that
+// exchanges ETH with it.
 type side struct {
 	genesis *Genesis
 	chain   *evmnode.Node

@@ -11,15 +11,17 @@ import (
 // errL1Unavailable marks a failed request to Ethereum. The step that returned it can be retried.
 var errL1Unavailable = errors.New("cannot read an L1 block")
 
-// unfinishedOutage is a sequencer outage that has not ended, or whose blocks are not all in the chain.
+// unfinishedOutage is a sequencer outage (a period without checkpoints, in which rollup blocks come from L1 alone) that
+// has not ended, or whose blocks are not all in the chain yet.
 type unfinishedOutage struct {
 	derive.Silence
 	parent  uint64 // the rollup block that the next outage block follows
-	nextL1  uint64 // the L1 block that produces it; zero if Ethereum has not finalized it yet
+	nextL1  uint64 // the L1 block that produces the next block; zero if it is not finalized yet
 	started bool   // the chain already has a block of this outage
 }
 
-// firstUnfinished returns the oldest unfinished outage, or nil.
+// firstUnfinished returns the oldest sequencer outage that has not ended or whose rollup blocks are not all derived
+// yet. It returns nil if there is none.
 func (d *deriver) firstUnfinished(outages []derive.Silence) (*unfinishedOutage, error) {
 	for _, s := range outages {
 		parent, nextL1, err := s.Next(d.own())
@@ -38,8 +40,9 @@ func (d *deriver) firstUnfinished(outages []derive.Silence) (*unfinishedOutage, 
 	return nil, nil //nolint:nilnil // there is no unfinished outage
 }
 
-// deriveFromInbox adds the next block of a sequencer outage. It first rolls back the blocks that the last checkpoint
-// before the outage does not cover (rule 7 in derive/doc.go).
+// deriveFromInbox adds the next rollup block during a sequencer outage, using only deposits and forced transactions
+// from L1. It first rolls back the blocks that the last checkpoint before the outage does not cover (rule 7 in
+// derive/doc.go).
 func (d *deriver) deriveFromInbox(ctx context.Context, outage *unfinishedOutage) (progressed bool, err error) {
 	if outage.nextL1 == 0 {
 		return false, nil

@@ -68,8 +68,8 @@ func (w *world) useVersion2() {
 	w.genesis = g
 }
 
-// The sequencer halts on a rollup whose genesis disables outages, so no further block is derived after the last
-// checkpoint. The blocks that it covers must still be finalized.
+// The sequencer halts, and the rollup's genesis disables the fallback to blocks from L1, so no further block is derived
+// after the last checkpoint. The blocks that the checkpoint covers must still be finalized.
 func TestDeriverFinalizesWithoutANewBlock(t *testing.T) {
 	s := newSimulation(t, 0)
 	s.rollups[0].Terms.Silence, s.rollups[0].Terms.Deadline = 0, 0

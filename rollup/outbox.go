@@ -50,17 +50,19 @@ func (t *Terms) outboxStorage() map[common.Hash]common.Hash {
 	return out
 }
 
-// Exit is ETH that was sent through the Outbox, with the proof that the contract's withdraw function requires.
+// Exit is ETH that was sent out of the rollup through its Outbox contract, with the proof that the bridge contract's
+// withdraw function requires.
 type Exit struct {
 	ID         *big.Int
-	To         common.Address // the partner's contract, if the ETH moved to a partner
+	To         common.Address // the recipient, or the bridge contract of the rollup that the ETH moved to
 	AmountGwei uint64
 	Block      uint64 // the rollup block whose state root the proof refers to
 	Account    [][]byte
 	Slot       [][]byte
 }
 
-// ProveExit returns the proof that the Outbox contains an exit at a rollup block.
+// ProveExit returns the proof that the Outbox contract has recorded an exit (a transfer of ETH out of the rollup) as of
+// a rollup block.
 func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64) (*Exit, error) {
 	outbox, err := bindings.NewOutbox(OutboxAddress, ethclient.NewClient(node))
 	if err != nil {
@@ -93,8 +95,8 @@ func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64)
 	return out, err
 }
 
-// findExit returns the log of an exit in the blocks up to last. It searches the newest blocks first, and uses smaller
-// ranges if the node rejects a query.
+// findExit returns the log of a transfer out of the rollup, in the blocks up to last. It searches the newest blocks
+// first, and uses smaller ranges if the node rejects a query.
 func findExit(ctx context.Context, outbox *bindings.Outbox, id *big.Int, last uint64) (*bindings.OutboxSent, error) {
 	const minSpan = 64
 	for end, span := last+1, last+1; end > 0; {
@@ -120,8 +122,8 @@ func findExit(ctx context.Context, outbox *bindings.Outbox, id *big.Int, last ui
 	return nil, explainMissingExit(&bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(last)}, outbox, id)
 }
 
-// explainMissingExit returns the error for an exit whose log was not found. It uses the state of the Outbox to
-// distinguish an exit that does not exist from a node that lacks the log.
+// explainMissingExit returns the error for a transfer out of the rollup whose log was not found. It uses the state of
+// the Outbox contract to distinguish a transfer that does not exist from a node that lacks the log.
 func explainMissingExit(at *bind.CallOpts, outbox *bindings.Outbox, id *big.Int) error {
 	message, err := outbox.Sent(at, id)
 	switch {

@@ -22,8 +22,8 @@ import (
 // because it must be compared before go-ethereum opens a chain, which it may rewind if the configuration has changed.
 const parametersFile = "parameters.json"
 
-// parametersHash commits to the chain id and the terms. It is the mixHash of a version 2 genesis block, so rollups
-// with different parameters have no block hash in common. The encoding must never change.
+// parametersHash commits to the chain id and the rollup's parameters (Terms). It is the mixHash of a version 2 genesis
+// block, so rollups with different parameters have no block hash in common. The encoding must never change.
 func (g *Genesis) parametersHash() common.Hash {
 	t := &g.Terms
 	data := []byte("Espresso rollup parameters\n")

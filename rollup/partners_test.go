@@ -37,7 +37,7 @@ func partnerGenesis(t *testing.T, i int, rich common.Address) *Genesis {
 	return g
 }
 
-// pair holds two partners that are derived together.
+// pair holds two partner rollups, which are derived together so that ETH can move between them within one block.
 type pair struct {
 	t         *testing.T
 	key       *ecdsa.PrivateKey
@@ -68,7 +68,7 @@ func newPair(t *testing.T) *pair {
 
 func (p *pair) owner() common.Address { return crypto.PubkeyToAddress(p.key.PublicKey) }
 
-// send returns a signed call of a rollup's Outbox.
+// send returns a signed transaction that sends ETH to another chain through a rollup's Outbox contract.
 func (p *pair) send(on int, nonce uint64, chain uint64, to common.Address, ether int64) []byte {
 	p.t.Helper()
 	abi, err := bindings.OutboxMetaData.GetAbi()
@@ -150,7 +150,7 @@ func TestPartnersTransferETHWithinOneBlock(t *testing.T) {
 func TestPartnersOnlyMintWhatWasBurned(t *testing.T) {
 	p, guest := newPair(t), common.Address{0xee}
 	move := p.send(0, 0, 1002, guest, 2)
-	p.take(nil, move)                          // only in the receiver's namespace
+	p.take(nil, move)                          // no effect: it is only in the receiving rollup's namespace
 	p.take(p.send(0, 0, 1002, guest, 11), nil) // more than the balance
 	p.take(p.send(0, 0, 1003, guest, 1), nil)  // not a partner, so the call reverts
 	p.take(p.send(0, 0, 1002, guest, 1), move) // the reverted call used this nonce

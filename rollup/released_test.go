@@ -13,8 +13,9 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// The rollup and its partner open with the same blocks in each other's data directory. The first start reads the L1
-// events that version 0.2.0 did not store, and the second start finds them on disk.
+// In the data of each release, the nodes of the rollup and of its partner rollup each store both chains, and their
+// copies must have the same blocks. The first start reads the L1 events that version 0.2.0 did not store, and the
+// second start finds them on disk.
 func TestRollupsOfEveryReleaseOpenIntact(t *testing.T) {
 	for _, r := range released.All {
 		if !r.Rollups {

@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// sequencerPrefix is followed by a height and a namespace. It includes the version of the record, so a release with a
-// different format downloads the blocks again.
+// sequencerPrefix starts the database key of a stored sequencer block, and is followed by a height and a namespace. It
+// includes the version of the record, so a release with a different format downloads the blocks again.
 const sequencerPrefix = "espresso/rollup/sequencer/v1/"
 
 // sequencerStore holds verified sequencer blocks in the database of the rollup's chain until the rollup blocks that

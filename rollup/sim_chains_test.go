@@ -46,7 +46,7 @@ func (l *simL1) lastCheckpoint() types.Height {
 
 var errSimProvider = errors.New("the simulated provider cannot serve the request")
 
-// simProvider is the l1Source of one node.
+// simProvider is the simulated Ethereum RPC provider of one node.
 type simProvider struct {
 	l1      *simL1
 	oldest  uint64 // it has pruned the logs of earlier blocks
@@ -59,7 +59,7 @@ func (p *simProvider) checkpoints(_ context.Context, from registry.CheckpointCur
 		if c.L1.Number < from.Next || c.L1.Number > to.Number {
 			continue
 		}
-		if c.L1.Number < p.oldest { // TestEthereumRejectsIncompleteCheckpointLogs shows that rpcSource detects this
+		if c.L1.Number < p.oldest { // the real reader also fails if checkpoint logs were pruned
 			return nil, from, errSimProvider
 		}
 		found = append(found, c)

@@ -21,7 +21,7 @@ type simNode struct {
 	genesis  *Genesis
 	disks    []*simDisk
 	provider *simProvider
-	checked  uint64 // the finalized blocks up to here have been compared since the last start
+	checked  uint64 // the last finalized block that the test has checked since the node started
 }
 
 func (s *simulation) newNode(g *Genesis) *simNode {

@@ -148,7 +148,7 @@ func (s *simulation) postCheckpoint(height types.Height) {
 	s.l1.checkpoints = append(s.l1.checkpoints, registry.Checkpoint{Height: height, L1: simL1Ref(s.l1.head)})
 }
 
-// faultyTurn lets a node work for a while, and possibly crash.
+// faultyTurn lets a node run for a few steps, and may crash it.
 func (s *simulation) faultyTurn(n *simNode) {
 	*n.provider = simProvider{l1: &s.l1, offline: s.chance(10)}
 	if s.chance(4) {
@@ -193,7 +193,7 @@ func (s *simulation) settle() {
 		if err != nil || at.Height != s.sequencer.tip() {
 			s.t.Fatalf("node %d finalized up to %+v, want height %d: %v", i, at, s.sequencer.tip(), err)
 		}
-		n.checked = 0 // compare its entire chain again
+		n.checked = 0 // make checkFinalized compare the node's entire chain again
 		s.checkFinalized(n)
 	}
 }
@@ -263,7 +263,8 @@ func (s *simulation) checkBacking(n *simNode, block uint64) {
 	}
 }
 
-// circulatingWei returns the sum of all balances, except the ETH that was burned in the Outbox.
+// circulatingWei returns the sum of all balances, except the ETH that was burned in the Outbox contract when it left
+// the rollup.
 func (s *simulation) circulatingWei(c derivedChain, header *gethtypes.Header) *big.Int {
 	state, err := c.StateAt(header.Root, header.Number, header.Time)
 	ok(s.t, err)

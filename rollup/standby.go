@@ -13,17 +13,18 @@ import (
 // Poster posts the sequencer's checkpoints to Ethereum until ctx ends, at most once per interval.
 type Poster func(ctx context.Context, every time.Duration) error
 
-// checkpointWatcher is the part of Ethereum that a standby uses.
+// checkpointWatcher is the part of the L1 reader (type Ethereum) that tells whether a sequencer checkpoint is overdue.
 type checkpointWatcher interface {
 	checkpointAge() uint64
 	Updated() <-chan struct{}
 	duration(ctx context.Context, blocks uint64) (time.Duration, error)
 }
 
-// standby posts checkpoints once half of the outage threshold has passed without one. Otherwise the rollup would roll
-// back blocks merely because the aggregators are offline.
+// standby is a backup for the aggregators, which normally post the sequencer's checkpoints to Ethereum. After a number
+// of L1 blocks without a checkpoint, the rollup assumes a sequencer outage and rolls back blocks. standby starts
+// posting after half of that number, so that this does not happen merely because the aggregators are offline.
 type standby struct {
-	threshold uint64 // L1 blocks without a checkpoint until an outage begins
+	threshold uint64 // L1 blocks without a checkpoint until the rollup assumes a sequencer outage
 	l1        checkpointWatcher
 	post      Poster
 	log       zerolog.Logger
@@ -87,7 +88,8 @@ func (e *Ethereum) checkpointAge() uint64 {
 	return e.final.Number - min(e.final.Number, e.checkpoint.L1)
 }
 
-// duration returns how long the last finalized L1 blocks took, and at least one second.
+// duration returns how long Ethereum took to produce the given number of its latest finalized blocks. It returns at
+// least one second.
 func (e *Ethereum) duration(ctx context.Context, blocks uint64) (time.Duration, error) {
 	last := e.Final()
 	first, err := e.Block(ctx, last.Number-min(last.Number, blocks))

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// The database of the node's own chain has these records.
+// These are the keys under which a state sync records its status in the database of the node's own chain.
 var (
 	// syncingKey exists from the first write of a state sync until its last write.
 	syncingKey = []byte("espresso/rollup/sync/unfinished")
@@ -102,8 +102,9 @@ func (n *Node) findAnchors(ctx context.Context) ([]registry.StateRoot, error) {
 	return anchors, nil
 }
 
-// download copies the chains of the rollup and its partners up to the same block, which is the parent of the lowest
-// block in anchors. The node's own chain gets its head last, in the same write that ends the state sync.
+// download copies the chains of the rollup and its partner rollups up to the same block. anchors are their state roots
+// that Ethereum has accepted, and that block is the parent of the lowest one. The node's own chain gets its head last,
+// in the same write that ends the state sync.
 func (n *Node) download(ctx context.Context, sources *statesync.Sources, anchors []registry.StateRoot) error {
 	head := uint64(math.MaxUint64)
 	for _, anchor := range anchors {
@@ -183,9 +184,9 @@ func (n *Node) checkSyncFinished() error {
 // errAnchor stops a node whose state sync can no longer be trusted.
 var errAnchor = errors.New("the state root that this node started from is invalid")
 
-// checkAnchors confirms the roots that a state sync was verified against. The attesters can retract a root during the
-// exit delay, and the node must derive the same root itself. It returns errAnchor if either check fails. Once both have
-// passed for all sides, it deletes the record.
+// checkAnchors confirms the state roots on Ethereum that a state sync was verified against. The attesters who reported
+// a root can still retract it during a waiting period, and the node must derive the same root itself. It returns
+// errAnchor if either check fails. Once both have passed for every chain, it deletes the stored roots.
 func (n *Node) checkAnchors(ctx context.Context) error {
 	db := n.chain.ChainDb()
 	if pending, err := db.Has(anchorsKey); err != nil || !pending {

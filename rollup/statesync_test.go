@@ -31,10 +31,10 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// exitBlocks is an exit delay that does not pass during a test.
+// exitBlocks is the number of L1 blocks until withdrawals can use an accepted state root. No test runs that long.
 const exitBlocks = 1000
 
-// addPartner replaces the world's rollup with two partners on the released contract.
+// addPartner replaces the test's rollup with two partner rollups that use the older bridge contract, Rollup.
 func (w *world) addPartner() {
 	var named []Partner
 	for _, id := range []uint64{4242, 4243} {
@@ -82,7 +82,7 @@ func (w *world) attestRoot(g *Genesis, block uint64, root common.Hash) {
 	}
 }
 
-// prunedBelow returns the same world with an operator that has pruned the blocks below a height.
+// prunedBelow returns the same test environment with an operator that has pruned the blocks below a height.
 func (w *world) prunedBelow(height uint64) *world {
 	route := regexp.MustCompile(`/(\d+)/namespace/`)
 	pruned := *w
@@ -238,8 +238,8 @@ func TestMonitorEstimatesBlocksBehind(t *testing.T) {
 	expect(1000, 10_000, 0)
 }
 
-// interruptSync starts a state sync, and cancels it when it first requests the node's own chain. The partners are
-// complete by then.
+// interruptSync starts a state sync, and cancels it when it first requests the node's own chain. The chains of the
+// partner rollups have been downloaded by then.
 func (w *world) interruptSync(dir string, source running) {
 	t := w.t
 	ctx, cancel := context.WithCancel(t.Context())

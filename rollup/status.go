@@ -14,17 +14,17 @@ import (
 type Status struct {
 	ChainID   uint64         `json:"chain_id"`
 	Namespace uint64         `json:"namespace"`
-	Contract  common.Address `json:"contract"` // on Ethereum; zero: none
+	Contract  common.Address `json:"contract"` // the bridge contract on Ethereum, or zero
 	L1Chain   uint64         `json:"l1_chain"`
 	L1Start   uint64         `json:"l1_start"` // the contract was deployed after this L1 block
-	Partners  []uint64       `json:"partners"` // chain ids
+	Partners  []uint64       `json:"partners"` // chain ids of the partner rollups
 
 	Block      uint64 `json:"block"`
 	Finalized  uint64 `json:"finalized"`        // the last block that is final on Ethereum
 	Height     uint64 `json:"sequencer_height"` // the last derived sequencer height
 	Checkpoint uint64 `json:"checkpoint"`       // the last sequencer height that is final on Ethereum
 	L1Block    uint64 `json:"l1_block"`         // the last finalized L1 block that was read
-	Silent     bool   `json:"silent"`           // blocks are derived from the inbox alone, because of an outage
+	Silent     bool   `json:"silent"`           // a sequencer outage: blocks come from L1 alone
 
 	Tip      uint64   `json:"sequencer_tip"`      // the sequencer's height, as an operator reports it; 0: unknown
 	Syncing  bool     `json:"syncing"`            // the node is behind, or cannot confirm that it is not

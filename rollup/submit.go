@@ -38,8 +38,8 @@ type submitter struct {
 	chain     *core.BlockChain
 	nodes     *client.Client
 	namespace types.NamespaceID
-	key       *ecdsa.PrivateKey // signs batches; nil if the rollup has no submitters
-	gateway   *ethclient.Client // a submitter's node; nil if this node submits directly
+	key       *ecdsa.PrivateKey // signs batches; nil if the genesis lets anyone submit them
+	gateway   *ethclient.Client // a node that may submit batches; nil if this node submits directly
 	log       zerolog.Logger
 	due       map[common.Hash]time.Time // when to resubmit each submitted transaction
 	failing   bool
@@ -109,7 +109,8 @@ type pendingTx struct {
 	raw  []byte
 }
 
-// batches groups the transactions that are due. It forgets those that have left the pool.
+// batches groups the transactions that need to be submitted or resubmitted now. It forgets those that have left the
+// pool.
 func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 	fee, _ := uint256.FromBig(eip1559.CalcBaseFee(s.chain.Config(), s.chain.CurrentBlock()))
 	accounts, _ := s.pool.Pending(txpool.PendingFilter{BaseFee: fee})
@@ -159,7 +160,8 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 	return nil
 }
 
-// send submits transactions to the sequencer as one batch, or to the gateway one by one.
+// send submits transactions to the sequencer as one batch. If this node is not allowed to submit, it forwards them one
+// by one to the gateway, a node that is.
 func (s *submitter) send(ctx context.Context, list []pendingTx, now time.Time) error {
 	if s.gateway != nil {
 		for _, tx := range list {

@@ -41,7 +41,7 @@ type world struct {
 	genesis  *Genesis
 	contract *bindings.Rollup
 	signer   *bind.TransactOpts
-	named    uint64 // the L1 block that the sequencer's headers name
+	named    uint64 // the L1 block that new sequencer headers refer to
 	nonce    uint64
 }
 
@@ -107,7 +107,7 @@ func (w *world) deposit() {
 	w.mine(w.contract.Deposit(&paying, common.Address{0xdd}))
 }
 
-// sequence orders a transfer, just after Ethereum's newest block, and makes it final.
+// sequence puts a transfer into a final sequencer block, whose timestamp is just after that of Ethereum's newest block.
 func (w *world) sequence() {
 	tx := gethtypes.MustSignNewTx(w.L1.Account(2).Key, gethtypes.LatestSignerForChainID(big.NewInt(4242)),
 		&gethtypes.DynamicFeeTx{ChainID: big.NewInt(4242), Nonce: w.nonce, GasTipCap: common.Big1,

@@ -44,10 +44,11 @@ type Fixture struct {
 type Options struct {
 	Operators   int      // The operators use accounts 1 to Operators. Account 0 owns the contracts.
 	Small       int      // This many of the last operators have 0.1% of the usual stake.
-	Sockets     []string // The sockets of the first operators. The others get unused ports.
+	Sockets     []string // The p2p addresses of the first operators. The others get unused ports.
 	EpochBlocks uint64   // 0 selects the default epoch length.
-	// Window is the slashable window in L1 blocks. New mines past it first, because EigenLayer cannot slash on a
-	// younger chain. 0 selects a long window, with which slashing fails.
+	// Window is the number of L1 blocks for which stake stays slashable after an operator leaves. New mines that many
+	// blocks first, because EigenLayer cannot slash on a shorter chain. 0 selects a long window, with which slashing
+	// fails.
 	Window uint32
 	// Amsterdam runs the chain under the Amsterdam rules instead of Osaka.
 	Amsterdam bool
@@ -109,7 +110,7 @@ func (f *Fixture) deploy(t *testing.T, owner *bind.TransactOpts, o Options) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	devl1test.Mined(t, f.L1, tx) // The account's next transaction takes its nonce from the head.
+	devl1test.Mined(t, f.L1, tx) // Wait, because the account's next nonce is read from the latest block.
 	strategy, err := deploy.Strategy(t.Context(), f.L1.Client(), owner, core.StrategyFactory, token)
 	if err != nil {
 		t.Fatal(err)

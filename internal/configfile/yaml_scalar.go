@@ -14,7 +14,8 @@ import (
 
 var (
 	leadingZero = regexp.MustCompile(`^[-+]?0[0-9_]+$`)
-	// In many countries, 1.500 means 1500. A fraction is rarely written with three digits and a trailing zero.
+	// thousands matches ambiguous numbers such as 1.500, which means 1500 in many countries. A fraction is rarely
+	// written with three digits and a trailing zero.
 	thousands = regexp.MustCompile(`^[-+]?[1-9][0-9]{0,2}\.[0-9]{2}0[a-zµ]*$`)
 	variable  = regexp.MustCompile(`\$\{[A-Za-z_][^}]*\}|^\$[A-Z_]+(/|$)`)
 	// Errors only repeat values that look like a number with a unit, because other values may be secrets.

@@ -80,7 +80,7 @@ func (s scope) definition(node, parent ast.Node) (m metric, ok bool) {
 	return m, true
 }
 
-// callsOf returns a scope for each call to the innermost named function on the stack.
+// callsOf finds the innermost named function in a stack of syntax nodes, and returns the arguments of each call to it.
 func callsOf(stack []ast.Node) (scopes []scope) {
 	var name string
 	var parameters []*ast.Field

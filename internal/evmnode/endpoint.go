@@ -35,7 +35,7 @@ type Endpoint struct {
 }
 
 var (
-	// safeNamespaces have a bounded cost per request.
+	// safeNamespaces are the JSON-RPC namespaces whose requests have a bounded cost.
 	safeNamespaces = []string{"eth", "net", "web3", "espresso", "sync"}
 	// allNamespaces adds those that can use a lot of memory, and that reveal pending transactions.
 	allNamespaces = append(slices.Clone(safeNamespaces), "debug", "txpool")
@@ -56,9 +56,9 @@ func (e Endpoint) withDefaults() Endpoint {
 	return e
 }
 
-// enabledNamespaces returns the configured namespaces. By default, a published server has only the safe ones. A server
-// on a public address also has txpool, as in earlier releases. It does not have debug, because one trace can exhaust
-// the node's memory.
+// enabledNamespaces returns the configured JSON-RPC namespaces. By default, a server with configured host names or
+// proxies has only safeNamespaces. Any other server on a public address also has txpool, as in earlier releases. It
+// does not have debug, because one trace can exhaust the node's memory.
 func (e *Endpoint) enabledNamespaces(anyHost bool) []string {
 	switch {
 	case len(e.Namespaces) > 0:

@@ -103,7 +103,7 @@ func (f *limitedFilters) resolve(ctx context.Context, block *big.Int) (uint64, b
 	return header.Number.Uint64(), true
 }
 
-// acquire reserves a subscription or filter for the calling client.
+// acquire counts a new subscription or filter toward the calling client's limit.
 func (f *limitedFilters) acquire(ctx context.Context) (netip.Prefix, error) {
 	client := httplimit.ClientOf(rpc.PeerInfoFromContext(ctx).RemoteAddr)
 	if !f.active.Acquire(client) {
@@ -137,22 +137,22 @@ func (f *limitedFilters) subscribe(ctx context.Context,
 	return subscription, nil
 }
 
-// NewHeads is the subscription newHeads.
+// NewHeads implements eth_subscribe("newHeads").
 func (f *limitedFilters) NewHeads(ctx context.Context) (*rpc.Subscription, error) {
 	return f.subscribe(ctx, func() (*rpc.Subscription, error) { return f.geth.NewHeads(ctx) })
 }
 
-// Logs is the subscription logs.
+// Logs implements eth_subscribe("logs").
 func (f *limitedFilters) Logs(ctx context.Context, query filters.FilterCriteria) (*rpc.Subscription, error) {
 	return f.subscribe(ctx, func() (*rpc.Subscription, error) { return f.geth.Logs(ctx, query) })
 }
 
-// NewPendingTransactions is the subscription newPendingTransactions.
+// NewPendingTransactions implements eth_subscribe("newPendingTransactions").
 func (f *limitedFilters) NewPendingTransactions(ctx context.Context, full *bool) (*rpc.Subscription, error) {
 	return f.subscribe(ctx, func() (*rpc.Subscription, error) { return f.geth.NewPendingTransactions(ctx, full) })
 }
 
-// TransactionReceipts is the subscription transactionReceipts.
+// TransactionReceipts implements eth_subscribe("transactionReceipts").
 func (f *limitedFilters) TransactionReceipts(ctx context.Context,
 	query *filters.TransactionReceiptsQuery) (*rpc.Subscription, error) {
 	return f.subscribe(ctx, func() (*rpc.Subscription, error) { return f.geth.TransactionReceipts(ctx, query) })
@@ -175,7 +175,8 @@ func (f *limitedFilters) install(ctx context.Context, criteria *filters.FilterCr
 	return id, nil
 }
 
-// forget releases the reservation of a filter that was uninstalled, or that go-ethereum removes because it expired.
+// forget stops counting a filter toward its client's limit, once it was uninstalled or go-ethereum removes it because
+// it expired.
 func (f *limitedFilters) forget(id rpc.ID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -46,8 +46,8 @@ func Open(s Settings) (*Node, error) {
 	return n, nil
 }
 
-// isolated returns the configuration of a stack that opens no socket. It disables peers, discovery, port mapping and
-// go-ethereum's own JSON-RPC servers.
+// isolated returns the configuration of a go-ethereum node that opens no socket. It disables peers, discovery, port
+// mapping and go-ethereum's own JSON-RPC servers.
 func isolated(s Settings) *node.Config {
 	c := node.DefaultConfig
 	c.Name, c.DataDir = s.Name, s.DataDir

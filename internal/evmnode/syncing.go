@@ -8,7 +8,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 )
 
-// syncingInterval is how often the subscription syncing polls eth_syncing.
+// syncingInterval is how often an eth_subscribe("syncing") subscription polls eth_syncing.
 const syncingInterval = 5 * time.Second
 
 // syncingSubscription replaces go-ethereum's subscription, which only reports downloads from peers.
@@ -17,7 +17,7 @@ type syncingSubscription struct {
 	limits *limitedFilters
 }
 
-// Syncing is the subscription syncing. It sends a notification when the node starts or stops being behind.
+// Syncing implements eth_subscribe("syncing"). It sends a notification when the node starts or stops being behind.
 func (s syncingSubscription) Syncing(ctx context.Context) (*rpc.Subscription, error) {
 	notifier, ok := rpc.NotifierFromContext(ctx)
 	if !ok {

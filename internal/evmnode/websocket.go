@@ -97,8 +97,9 @@ func isSubscription(c call) bool {
 	return c.ID != nil && (strings.HasSuffix(c.Method, "_subscribe") || strings.HasSuffix(c.Method, "_unsubscribe"))
 }
 
-// forward passes a message to the connection's codec. A batch may also contain other calls, so forward waits for its
-// response. It returns false on a failure or timeout. The caller then closes the connection, which cancels the calls.
+// forward passes a subscription request to go-ethereum's handler for this connection. A batch may also contain other
+// calls, so forward waits for its response. It returns false on a failure or timeout. The caller then closes the
+// connection, which cancels the calls.
 func (g *gate) forward(s *socket, codec io.Writer, m message) bool {
 	if _, err := codec.Write(m.encode()); err != nil || !m.batch {
 		return err == nil

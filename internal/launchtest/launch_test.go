@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// window is the slashable window that the guide deploys, in blocks.
+// window is the number of L1 blocks for which stake stays slashable in the deployment of docs/launch.md.
 const window = 1000
 
 func TestLaunchGuide(t *testing.T) {

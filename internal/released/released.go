@@ -21,13 +21,14 @@ type Devnet struct {
 	Release      string // The release's version.
 	Height       uint64 // The height of the last decided block, which operator-3 has.
 	Transactions int    // The number of transactions in all blocks.
-	Cases        int    // The number of slashing cases in each evidence store.
+	Cases        int    // The number of pieces of slashing evidence in each evidence store.
 
-	// Linked is set if the operators' stores have payloads that refer to batch files, which protocol 2 introduced.
+	// Linked is set if the operators' stored payloads refer to separate files of transaction batches, which protocol
+	// version 2 introduced.
 	Linked bool
 	// FullNodes is set if the directory has the full nodes node-disk and node-postgres. Both have reached Height.
 	FullNodes bool
-	// Rollups is set if the directory has the rollup nodes rollup and partner.
+	// Rollups is set if the directory has the data of two rollup nodes, named "rollup" and "partner".
 	Rollups bool
 }
 

@@ -31,7 +31,7 @@ func (e Earnings) Add(earner, token common.Address, amount *big.Int) {
 	e[earner][token].Add(e[earner][token], amount)
 }
 
-// Root returns the distribution root.
+// Root returns the Merkle root of the earnings, which EigenLayer calls the distribution root.
 func (e Earnings) Root() common.Hash {
 	root, _ := prove(e.earnerLeaves(), 0)
 	return root
@@ -110,7 +110,8 @@ func Start(t testing.TB) *Server {
 	return s
 }
 
-// Publish adds an active root. The pending amounts are reported as earned in addition, but not active.
+// Publish adds a rewards root with the amounts in active, which can be claimed. The pending amounts are reported as
+// earned in addition, but cannot be claimed yet.
 func (s *Server) Publish(active, pending Earnings) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

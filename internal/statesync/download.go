@@ -24,7 +24,7 @@ type Ref struct {
 	Hash   common.Hash
 }
 
-// Progress describes a running download. Blocks sets the first field, and State sets the others.
+// Progress describes a running download. Download.Blocks sets the first field, and Download.State sets the others.
 type Progress struct {
 	BlocksLeft uint64
 	StateItems uint64 // trie nodes and contracts that this attempt has downloaded
@@ -44,7 +44,8 @@ func NewDownload(db ethdb.Database, sources *Sources, report func(Progress)) *Do
 	return &Download{db: db, genesis: rawdb.ReadCanonicalHash(db, 0), sources: sources, report: report}
 }
 
-// Parent returns the parent of the block that has a number and a trusted state root. The number must be positive.
+// Parent returns the parent of the block with a given number and trusted state root. It reads the parent's hash from
+// the EIP-2935 history contract in that state. The number must be positive.
 func (d *Download) Parent(ctx context.Context, number uint64, root common.Hash) (Ref, error) {
 	nodes := remoteNodes(func(hash common.Hash) ([]byte, error) {
 		data, err := d.fetchPreimages(ctx, []common.Hash{hash})
@@ -96,7 +97,7 @@ func (r remoteNodes) read(root common.Hash, key []byte, out any) error {
 	return rlp.DecodeBytes(value, out)
 }
 
-// fetchPreimages returns the preimages of all hashes.
+// fetchPreimages downloads the trie node or contract code that has each of the hashes.
 func (d *Download) fetchPreimages(ctx context.Context, hashes []common.Hash) ([][]byte, error) {
 	var out [][]byte
 	for len(out) < len(hashes) {

@@ -75,8 +75,8 @@ func (a *API) Blocks(genesis, hash common.Hash, count uint64) ([]Block, error) {
 	return out, nil
 }
 
-// Preimages is sync_preimages. It returns the trie node or the contract code for each of the first hashes, and for at
-// least one.
+// Preimages implements the JSON-RPC method sync_preimages. It returns the trie node or the contract code for each hash.
+// The response may end early, but has at least one item.
 func (a *API) Preimages(genesis common.Hash, hashes []common.Hash) ([][]byte, error) {
 	db, err := a.chain(genesis)
 	if err != nil {

@@ -34,7 +34,7 @@ type Sources struct {
 	retry    time.Duration
 	log      zerolog.Logger
 	requests int
-	skipTo   []int // for each source, the request from which it takes turns again
+	skipTo   []int // for each source, the request number until which it is tried last
 }
 
 // NewSources returns sources for JSON-RPC URLs. If all of them fail, a request is repeated after retry, which doubles

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The first byte of a batch. A signed batch is only recognized on a rollup with submitters.
+// These constants are the first byte of an encoded batch. A signed batch is only recognized on a rollup whose genesis
+// restricts who may submit batches.
 const (
 	batchKind  = 0
 	signedKind = 1
@@ -34,7 +35,7 @@ func (b *Batch) Encode() ([]byte, error) {
 	return append([]byte{batchKind}, raw...), nil
 }
 
-// signedBatch is a batch with the signature of a submitter that the genesis names.
+// signedBatch is a batch with the signature of a submitter, which is an account that the genesis allows to submit.
 type signedBatch struct {
 	Batch     []byte // the result of Encode
 	Signature []byte
@@ -63,8 +64,8 @@ func batchDigest(namespace types.NamespaceID, batch []byte) []byte {
 		binary.BigEndian.AppendUint64(nil, uint64(namespace)), batch)
 }
 
-// authorized returns the part of a sequencer transaction that counts for the rollup. If the rollup has submitters, that
-// is the batch that one of them signed, or nil.
+// authorized returns the part of a sequencer transaction that counts for the rollup. If Rules.Submitters restricts who
+// may submit, that is the batch that one of those accounts signed, or nil.
 func (r *Rules) authorized(namespace types.NamespaceID, data []byte) []byte {
 	if len(r.Submitters) == 0 {
 		return data

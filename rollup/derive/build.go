@@ -32,8 +32,9 @@ type builder struct {
 	size     uint64
 }
 
-// Build executes attributes on top of the chain's newest block and returns the block to insert. It does not modify
-// the chain, which must use the Osaka rules. For a rollup with partners, use BuildTogether.
+// Build executes the block inputs (Attributes) on top of the chain's newest block and returns the block to insert. It
+// does not modify the chain, which must use the Osaka rules. For a rollup that exchanges ETH with partner rollups, use
+// BuildTogether.
 func Build(ctx context.Context, chain *core.BlockChain, a *Attributes) (*gethtypes.Block, error) {
 	blocks, err := BuildTogether(ctx, []Side{{chain, a}})
 	if err != nil {
@@ -42,7 +43,8 @@ func Build(ctx context.Context, chain *core.BlockChain, a *Attributes) (*gethtyp
 	return blocks[0], nil
 }
 
-// execute runs everything except the transfers from partners. The caller must release the builder's EVM.
+// execute runs a block's transactions and deposits, but does not credit the ETH that partner rollups send to it. The
+// caller must release the builder's EVM.
 func execute(ctx context.Context, chain *core.BlockChain, a *Attributes) (*builder, error) {
 	parent := chain.CurrentBlock()
 	b, err := newBuilder(chain, parent, a)
@@ -61,7 +63,7 @@ func execute(ctx context.Context, chain *core.BlockChain, a *Attributes) (*build
 	return b, nil
 }
 
-// newBuilder creates the header (rule 2 in doc.go).
+// newBuilder starts a block by creating its header (rule 2 in doc.go).
 func newBuilder(chain *core.BlockChain, parent *gethtypes.Header, a *Attributes) (*builder, error) {
 	config, blobs := chain.Config(), eip4844.CalcExcessBlobGas(chain.Config(), parent, a.Time)
 	h := &gethtypes.Header{ParentHash: parent.Hash(), Number: new(big.Int).Add(parent.Number, common.Big1),
@@ -110,7 +112,7 @@ func (b *builder) cannotPay(tx *gethtypes.Transaction) bool {
 	return tx.Gas() < params.TxGas || tx.GasFeeCapIntCmp(b.header.BaseFee) < 0
 }
 
-// position is the place of a transaction in the order of its account.
+// position identifies a transaction by its sender and nonce.
 type position struct {
 	from  common.Address
 	nonce uint64

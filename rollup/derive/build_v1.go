@@ -10,7 +10,8 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// fillV1 executes the entries and transactions of a version 1 block, and returns its cursor.
+// fillV1 executes a block's L1 inbox entries and sequenced transactions under version 1 of the derivation rules. It
+// returns the block's cursor, which records how far those inputs have been consumed.
 func (b *builder) fillV1(ctx context.Context, a *Attributes) Cursor {
 	at := b.applyEntriesV1(ctx, a)
 	core.SenderCacher().Recover(b.signer, slices.DeleteFunc(slices.Clone(a.Transactions), b.cannotPay))
@@ -26,7 +27,8 @@ func (b *builder) fillV1(ctx context.Context, a *Attributes) Cursor {
 	return at
 }
 
-// applyEntriesV1 executes the inbox entries that fit (rule 3 in doc.go), and returns the cursor after them.
+// applyEntriesV1 executes the L1 deposits and forced transactions that fit into the block (rule 3 in doc.go), and
+// returns the cursor (the position in the inputs) after them.
 func (b *builder) applyEntriesV1(ctx context.Context, a *Attributes) Cursor {
 	at := a.Cursor
 	for i := range a.Entries {

@@ -11,12 +11,13 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// fillV2 executes the entries and transactions of a version 2 block, and returns its cursor.
+// fillV2 executes a block's L1 inbox entries and sequenced transactions under version 2 of the derivation rules. It
+// returns the block's cursor, which records how far those inputs have been consumed.
 func (b *builder) fillV2(ctx context.Context, a *Attributes) (Cursor, error) {
 	at := b.applyEntriesV2(ctx, a)
 	var reserved uint64
-	// While replaying the backlog of an outage, withhold the gas above the EIP-1559 target, so that the base fee does
-	// not rise and price out the backlog (rule 7 in doc.go).
+	// While the rollup catches up on the transactions left over from a sequencer outage, fill blocks only up to the
+	// EIP-1559 gas target, so that the base fee does not rise above their fee caps (rule 7 in doc.go).
 	if a.replay {
 		target := b.header.GasLimit / b.chain.Config().ElasticityMultiplier()
 		reserved = min(b.gas.Available(false), b.header.GasLimit-target)
@@ -41,10 +42,12 @@ func (b *builder) fillV2(ctx context.Context, a *Attributes) (Cursor, error) {
 	return at, nil
 }
 
-// applyEntriesV2 executes the inbox entries (rule 3), and returns the cursor after them.
+// applyEntriesV2 executes the deposits and forced transactions from the L1 inbox (rule 3 in doc.go), and returns the
+// cursor (the position in the inputs) after them.
 //
-// go-ethereum credits withdrawals at the end of a block, so a forced transaction has to wait one block for an earlier
-// deposit. The deposits after it are credited at once. Otherwise each pair of entries would take a block.
+// Deposits are credited as EIP-4895 withdrawals, which go-ethereum applies at the end of a block. A forced transaction
+// therefore has to wait one block for an earlier deposit. The deposits after it are credited at once. Otherwise each
+// pair of entries would take a block.
 func (b *builder) applyEntriesV2(ctx context.Context, a *Attributes) Cursor {
 	at, entries := a.Cursor, a.Entries[:min(len(a.Entries), MaxSignatures)]
 	done := len(entries)
@@ -70,8 +73,8 @@ func (b *builder) isFull(err error) bool {
 	return errors.Is(err, core.ErrGasLimitReached) && len(b.body.Transactions) > 0
 }
 
-// applyGroup tries the transactions of a group (rule 4 in doc.go). It returns false if the block became full. early
-// holds the transactions that wait for their predecessors.
+// applyGroup tries to execute the transactions of a group, which is about one second of sequencer blocks (rule 4 in
+// doc.go). It returns false if the block became full. early holds the transactions whose nonce is still too high.
 func (b *builder) applyGroup(ctx context.Context, g *group, early map[position]*gethtypes.Transaction) bool {
 	var unchecked []*gethtypes.Transaction
 	for _, c := range g.candidates {
@@ -99,7 +102,8 @@ func (b *builder) applyGroup(ctx context.Context, g *group, early map[position]*
 	return true
 }
 
-// applyWithSuccessors executes a transaction and those that wait for it. It returns false if the block became full.
+// applyWithSuccessors executes a transaction, and then the sender's later transactions that were waiting for its nonce.
+// It returns false if the block became full.
 func (b *builder) applyWithSuccessors(ctx context.Context, tx *gethtypes.Transaction, at position,
 	early map[position]*gethtypes.Transaction) bool {
 	for tx != nil {

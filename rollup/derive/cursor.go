@@ -13,26 +13,28 @@ import (
 // cursorSize is the most that go-ethereum allows in extraData.
 const cursorSize = 32
 
-// Cursor is the position of a rollup block in the sequencer's chain, in Ethereum and in the inbox. Because it is part
-// of the block, a node's progress cannot disagree with its chain.
+// Cursor records how far a rollup block has consumed its inputs: the sequencer's chain, Ethereum, and the L1 inbox of
+// deposits and forced transactions. Because it is stored in the block's extraData, a node's progress cannot disagree
+// with its chain.
 type Cursor struct {
 	Height types.Height // the sequencer block that completed this rollup block
-	L1     uint64       // the last L1 block whose inbox entries are all done
-	Entry  uint64       // the first inbox entry that is not done
+	L1     uint64       // the last L1 block whose inbox entries have all been processed
+	Entry  uint64       // the first inbox entry that has not been processed
 	Silent uint64       // the L1 block that produced this block during a sequencer outage, or zero
 
 	// Version is Version2 if the fields below are in use. It is zero in version 1 and in every genesis block.
 	Version uint64
-	// Done is the sequencer height up to which all transactions have been tried. It is always the end of a group, and
-	// is below Height while there is a backlog.
+	// Done is the sequencer height up to which the rollup has tried to execute all transactions. It is always the end
+	// of a group (about one second of sequencer blocks), and is below Height while transactions wait for block space.
 	Done types.Height
-	// Replay is the number of further blocks that may replay the backlog of an outage.
+	// Replay is the number of further blocks that may be spent on catching up with the transactions left over from a
+	// sequencer outage.
 	Replay uint64
-	// Credited is the number of inbox entries, starting with Entry, whose deposits have already been credited.
+	// Credited is the number of L1 inbox entries, starting with Entry, whose deposits have already been credited.
 	Credited uint64
 }
 
-// cursorField is a big-endian number in extraData.
+// cursorField is one field of a Cursor, encoded as a big-endian number in the header's extraData.
 type cursorField struct {
 	value *uint64
 	bytes int
@@ -58,7 +60,8 @@ func (c Cursor) Extra() []byte {
 	return out
 }
 
-// CursorOf decodes the cursor of a rollup block. It returns an error if the header is nil or has no cursor.
+// CursorOf decodes the Cursor (the derivation progress) in a rollup block's extraData. It returns an error if the
+// header is nil or has no cursor.
 func CursorOf(h *gethtypes.Header) (Cursor, error) {
 	if h == nil {
 		return Cursor{}, errors.New("a rollup block is missing")
@@ -80,7 +83,8 @@ func CursorOf(h *gethtypes.Header) (Cursor, error) {
 	return c, nil
 }
 
-// done returns Done, or its equivalent in version 1 and in a genesis block.
+// done returns the sequencer height up to which the rollup has tried to execute all transactions. That is Done, or
+// Height in version 1 and in a genesis block.
 func (c Cursor) done() types.Height {
 	if c.Version != Version2 {
 		return c.Height

@@ -40,7 +40,7 @@ func rules() *params.ChainConfig {
 
 var testRules = derive.Rules{Deadline: 60, Silence: 20}
 
-// rollup is a chain with its pipeline.
+// rollup is a test chain together with the Pipeline that derives its blocks.
 type rollup struct {
 	t     testing.TB
 	chain *core.BlockChain
@@ -120,7 +120,7 @@ func (r *rollup) balance(a common.Address) uint64 {
 // receiver returns an address that is not a precompiled contract.
 func receiver(i byte) *common.Address { return &common.Address{0: 0xee, 19: i} }
 
-// transfer sends a wei to a receiver.
+// transfer returns a transaction that sends 1 wei to a receiver.
 func transfer(t *testing.T, from *ecdsa.PrivateKey, nonce uint64, to byte) []byte {
 	t.Helper()
 	tx, err := gethtypes.SignNewTx(from, gethtypes.LatestSigner(rules()), &gethtypes.DynamicFeeTx{
@@ -239,7 +239,8 @@ func TestBuildExecutesInboxEntriesFirstAndOnce(t *testing.T) {
 	}
 }
 
-// One of two nodes restarts after every sequencer block, so pending transactions and entries cannot depend on memory.
+// One of two nodes restarts after every sequencer block. Both must derive the same blocks, which shows that pending
+// transactions and inbox entries are not lost with a node's memory.
 func TestPipelineDerivesTheSameBlocksAfterEveryRestart(t *testing.T) {
 	forBothVersions(t, testRestarts)
 }
@@ -255,7 +256,7 @@ func testRestarts(t *testing.T, newRollup constructor) {
 	var stream []*client.Namespace
 	for h := uint64(1); h <= blocks; h++ {
 		b := sequenced(h, 10_000+300*h)
-		if h <= 20 { // swap each pair of nonces
+		if h <= 20 { // submit the transactions of each pair in reverse nonce order
 			b = sequenced(h, 10_000+300*h, transfer(t, account(1), (h-1)^1, 9))
 		}
 		b.L1.Number = 100 + h/2

@@ -15,8 +15,8 @@ import (
 // including the next boundary.
 type group struct {
 	first, last types.Height
-	// blocks holds the group's blocks until load decodes them. It is unused if the pipeline can read them from its
-	// history.
+	// blocks holds the sequencer blocks until load decodes their transactions. It is unused if the pipeline has a
+	// History function, which reads them again on demand.
 	blocks []*client.Namespace
 
 	loaded     bool
@@ -55,7 +55,8 @@ func (g *group) load(rules *Rules, history History) error {
 	return nil
 }
 
-// add decodes one sequencer transaction within the limits of rule 5 in doc.go.
+// add decodes one sequencer transaction and adds the Ethereum transactions in it, within the limits on their number and
+// size (rule 5 in doc.go).
 func (g *group) add(rules *Rules, namespace types.NamespaceID, data []byte) {
 	if len(data) < minTransactionBytes || g.signatures == MaxSignatures || g.bytes+len(data) > MaxGroupBytes {
 		return
@@ -78,8 +79,8 @@ func (g *group) add(rules *Rules, namespace types.NamespaceID, data []byte) {
 	}
 }
 
-// entriesOf returns the entries of a batch without copying them, or the data itself if it is not a batch. A malformed
-// batch has no entries.
+// entriesOf returns the encoded transactions in a batch without copying them, or the data itself if it is not a batch.
+// It returns nothing for a malformed batch.
 func entriesOf(data []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		if len(data) == 0 || data[0] != batchKind {
@@ -88,7 +89,7 @@ func entriesOf(data []byte) iter.Seq[[]byte] {
 		}
 		for list := batchList(data[1:]); len(list) > 0; {
 			var entry []byte
-			entry, list, _ = rlp.SplitString(list) // batchList has checked it
+			entry, list, _ = rlp.SplitString(list) // batchList has checked the encoding
 			if !yield(entry) {
 				return
 			}

@@ -17,16 +17,16 @@ type Checkpoint struct {
 	L1     uint64
 }
 
-// Silence is a sequencer outage: a range of L1 blocks in which a checkpoint was overdue. Each of them produces a rollup
-// block (rule 7 in doc.go).
+// Silence is a sequencer outage: a range of L1 blocks in which Ethereum had received no sequencer checkpoint for too
+// long. Each of these L1 blocks produces a rollup block from the L1 inbox alone (rule 7 in doc.go).
 type Silence struct {
 	Cut         types.Height // the cutoff: the sequencer height of the last checkpoint before the outage
 	First, Last uint64       // the first and last L1 block of the outage
 	Open        bool         // no checkpoint has ended the outage yet, so Last can still grow
 }
 
-// Silences returns the outages between the checkpoints and after the last one, up to a finalized L1 block. The oldest
-// comes first.
+// Silences returns the sequencer outages, which are the overly long gaps between the checkpoints and after the last
+// one, up to a finalized L1 block. The oldest comes first.
 func (r Rules) Silences(checkpoints []Checkpoint, final uint64) (out []Silence) {
 	for i, c := range checkpoints {
 		s := Silence{Cut: c.Height, First: c.L1 + r.Silence + 1, Last: final, Open: i == len(checkpoints)-1}
@@ -78,8 +78,9 @@ type L1Block struct {
 	Seconds uint64
 }
 
-// Silent returns the attributes of the rollup block that an L1 block produces during an outage. Its parent is the
-// newest block of the chain. After adding the block, use a new Pipeline for the sequencer's blocks.
+// Silent returns the inputs of the rollup block that an L1 block produces during a sequencer outage, when blocks come
+// from the L1 inbox alone. Its parent is the newest block of the chain. After adding the block, use a new Pipeline for
+// the sequencer's blocks.
 func (p *Pipeline) Silent(ctx context.Context, l1 L1Block) (*Attributes, error) {
 	parent := p.chain.CurrentBlock()
 	last, err := CursorOf(parent)
@@ -94,7 +95,8 @@ func (p *Pipeline) Silent(ctx context.Context, l1 L1Block) (*Attributes, error) 
 		feeRecipient: p.rules.FeeRecipient,
 	}
 	if p.rules.Version >= Version2 {
-		// The groups that were being retried return to the backlog, because outage blocks do not try them.
+		// Blocks that are built during a sequencer outage contain no sequenced transactions. Move Done back, so that
+		// the transactions that were still being retried are tried again after the outage.
 		out.Cursor.Version, out.Cursor.Credited = Version2, last.Credited
 		if out.Cursor.Done, err = p.windowStart(); err != nil {
 			return nil, err

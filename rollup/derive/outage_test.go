@@ -14,7 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// applyOutage adds the blocks of an outage, for tests of the rules. Package rollup tests how a node handles outages.
+// applyOutage adds the blocks that the rollup derives from L1 alone during a sequencer outage. It only serves to test
+// the derivation rules. Package rollup tests how a node handles outages.
 func (r *rollup) applyOutage(s derive.Silence) {
 	r.t.Helper()
 	for {
@@ -55,15 +56,16 @@ func TestSilencesFindsOpenAndClosedOutages(t *testing.T) {
 	}
 }
 
-// The sequencer keeps producing half-full blocks while no checkpoint arrives. The backlog is far longer than the retry
-// window, and full blocks would raise the base fee above the fee cap of the transfers.
+// The sequencer keeps producing half-full blocks while no checkpoint reaches Ethereum, so the rollup has to execute
+// them afterward. That takes far more blocks than a transaction is normally retried for, and full blocks would raise
+// the base fee above the fee cap of the transfers.
 func TestVersion2ReplaysEveryTransactionAfterAnOutage(t *testing.T) {
 	const cutoff, sent, height = 4, 60, 130
 	var stream []*client.Namespace
 	for h := uint64(1); h <= height; h++ {
 		b := sequenced(h, (1_950+h)*1000)
-		// The transfer with nonce 3 is sequenced before the outage's cutoff, but has to wait for nonce 2, which is
-		// sequenced after it.
+		// The transfer with nonce 3 is sequenced before the last checkpoint that precedes the outage. It has to wait
+		// for nonce 2, which is sequenced after that checkpoint.
 		if h <= sent {
 			nonce := cmp.Or(map[uint64]uint64{3: 3, 4: 4, 5: 2}[h], h-1)
 			b = sequenced(h, (1_950+h)*1000, transfer(t, account(1), nonce, 9))

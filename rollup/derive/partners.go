@@ -17,17 +17,19 @@ var Outbox = common.HexToAddress("0x4500000000000000000000000000000000000001")
 
 var sentTopic = crypto.Keccak256Hash([]byte("Sent(uint256,uint256,address,uint64)"))
 
-// Side is a rollup and the attributes of its next block.
+// Side is one of several rollups whose blocks are built together, with the inputs of its next block.
 type Side struct {
 	Chain      *core.BlockChain
 	Attributes *Attributes
 }
 
-// ErrApart reports that the chains of partners are at different blocks, which indicates damaged data.
+// ErrApart reports that partner rollups, which must advance in lockstep, are at different blocks. That indicates
+// damaged data.
 var ErrApart = errors.New("partners have different blocks: derive them again in a new data directory")
 
-// BuildTogether executes the next blocks of partners, and credits the ETH that they send to each other (rule 8 in
-// doc.go). The credits come after all transactions, so no block's execution depends on another.
+// BuildTogether executes the next block of each of several partner rollups, and credits the ETH that those blocks send
+// to each other (rule 8 in doc.go). The credits come after all transactions, so no block's execution depends on
+// another.
 func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error) {
 	builders := make([]*builder, len(sides))
 	var moved []move
@@ -59,7 +61,7 @@ func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error
 	return blocks, nil
 }
 
-// move is a transfer of ETH through the Outbox.
+// move is a transfer of ETH out of a rollup, made through its Outbox contract.
 type move struct {
 	from     uint64 // the sending rollup's chain id
 	to       common.Hash
@@ -68,7 +70,7 @@ type move struct {
 	gwei     uint64
 }
 
-// moves returns the block's transfers through the Outbox, in order.
+// moves returns the block's transfers of ETH out of the rollup, in order.
 func (b *builder) moves() (out []move) {
 	for _, log := range b.logs {
 		if log.Address != Outbox || len(log.Topics) != 4 || log.Topics[0] != sentTopic || len(log.Data) != 32 {

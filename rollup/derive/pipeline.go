@@ -17,16 +17,17 @@ type Attributes struct {
 	Time    uint64
 	Random  common.Hash
 	L1Hash  common.Hash
-	Cursor  Cursor  // Build adjusts it to the entries and transactions that fit
-	Entries []Entry // the inbox entries that are due and not done
+	Cursor  Cursor  // progress in the inputs; Build adjusts it to what fits into the block
+	Entries []Entry // the L1 deposits and forced transactions that are due and not yet processed
 	// Transactions are the sequenced transactions in order, including those that earlier blocks have executed. In
-	// version 2, they are for information only, because Build also needs to know their groups.
+	// version 2 of the rules they are for information only, because Build reads them from a field that groups them by
+	// second.
 	Transactions []*gethtypes.Transaction
 
 	// Only version 2 of the rules uses the following fields.
 	feeRecipient common.Address
 	groups       []*group
-	replay       bool // the block replays the backlog of an outage
+	replay       bool // the block catches up on transactions left over from a sequencer outage
 }
 
 // Headers provides the rollup's own blocks. core.BlockChain implements it.
@@ -45,7 +46,7 @@ type Pipeline struct {
 	rules   Rules
 	chain   Headers
 	inbox   Inbox
-	history History      // nil: groups hold their blocks in memory
+	history History      // if nil, the pipeline keeps the sequencer blocks that it needs in memory
 	read    types.Height // the last sequencer block that was passed to Next
 
 	recent []sequenced // the transactions that are still being tried; version 1 only
@@ -64,31 +65,33 @@ func New(rules Rules, chain Headers, inbox Inbox) *Pipeline {
 	return &Pipeline{rules: rules, chain: chain, inbox: inbox}
 }
 
-// WithHistory makes a version 2 pipeline read its backlog from history, instead of holding it in memory. Call it before
-// Next. It returns p.
+// WithHistory makes a version 2 pipeline read earlier sequencer blocks from history when it needs them, instead of
+// holding them in memory. Call it before Next. It returns p.
 func (p *Pipeline) WithHistory(history History) *Pipeline {
 	p.history = history
 	return p
 }
 
 // First returns the height of the first sequencer block that the pipeline needs. That is usually lower than the height
-// of the newest rollup block's cursor, because earlier transactions are still being retried.
+// that completed the newest rollup block, because earlier transactions are still being retried.
 func (p *Pipeline) First() (types.Height, error) {
 	start, err := p.windowStart()
 	if err != nil || p.rules.Version < Version2 {
 		return start + 1, err
 	}
 	genesis, err := CursorOf(p.chain.GetHeaderByNumber(0))
-	// Version 2 also needs the block at start itself, because its timestamp determines where the next group ends.
+	// Version 2 also needs the block at start itself, because its timestamp determines how the following blocks are
+	// grouped by second.
 	return max(start, genesis.Height+1), err
 }
 
-// windowStart returns the last sequencer height whose transactions the next block does not try.
+// windowStart returns the sequencer height after which the next rollup block starts trying transactions. Those up to
+// that height have used up their retries.
 func (p *Pipeline) windowStart() (types.Height, error) {
 	head := p.chain.CurrentBlock().Number.Uint64()
 	start := ^types.Height(0)
-	// Take the minimum over the whole retry window, because an outage block can have a lower Cursor.Done than its
-	// parent.
+	// Take the minimum over the last RetryWindow blocks, because a block that was built during a sequencer outage can
+	// have a lower Cursor.Done than its parent.
 	for n := head - min(head, RetryWindow-1); n <= head; n++ {
 		at, err := CursorOf(p.chain.GetHeaderByNumber(n))
 		if err != nil {
@@ -99,9 +102,9 @@ func (p *Pipeline) windowStart() (types.Height, error) {
 	return start, nil
 }
 
-// Next takes the next verified sequencer block. It returns the attributes of the rollup block that it closes, or nil if
-// it closes none (rule 1 in doc.go). If the caller has not added that block, or if the inbox returned an error, it can
-// call Next again with the same sequencer block.
+// Next takes the next verified sequencer block. If that block completes a rollup block by starting a new second (rule 1
+// in doc.go), Next returns the rollup block's inputs, and otherwise nil. If the caller has not added that block, or if
+// the inbox returned an error, it can call Next again with the same sequencer block.
 func (p *Pipeline) Next(ctx context.Context, b *client.Namespace) (*Attributes, error) {
 	if p.rules.Version >= Version2 {
 		return p.nextV2(ctx, b)
@@ -134,8 +137,8 @@ func (p *Pipeline) Next(ctx context.Context, b *client.Namespace) (*Attributes, 
 	return out, nil
 }
 
-// attributes returns the header fields and the inbox entries that a sequencer block determines (rules 2 and 3 in
-// doc.go). The cursor has the parent's position in the inbox.
+// attributes returns the header fields and the L1 inbox entries that a sequencer block determines for a rollup block
+// (rules 2 and 3 in doc.go). The cursor that is passed in must have the parent block's position in the inbox.
 func (p *Pipeline) attributes(ctx context.Context, source boundary, at Cursor) (*Attributes, error) {
 	out := &Attributes{
 		Time:         source.second,
@@ -151,7 +154,8 @@ func (p *Pipeline) attributes(ctx context.Context, source boundary, at Cursor) (
 	return out, p.addEntries(ctx, out, due)
 }
 
-// addEntries adds the inbox entries that are due and not done (rule 3 in doc.go).
+// addEntries adds the L1 deposits and forced transactions that are due and that no earlier block has processed (rule 3
+// in doc.go).
 func (p *Pipeline) addEntries(ctx context.Context, out *Attributes, due Due) error {
 	entries, err := p.inbox(ctx, due)
 	if err != nil {

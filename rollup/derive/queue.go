@@ -24,12 +24,13 @@ func boundaryOf(b *client.Namespace) boundary {
 
 func secondOf(b *client.Namespace) uint64 { return b.TimestampMs / 1000 }
 
-// queue divides the sequencer's blocks into groups. The division only depends on their timestamps, so it is the same
-// for any pipeline that starts at a boundary.
+// queue divides the sequencer's blocks into groups of about one second. Each group ends with a boundary, which is the
+// first block of a new second. The division only depends on the timestamps, so it is the same for any pipeline that
+// starts at a boundary.
 type queue struct {
-	opening, closing boundary            // the last two boundaries
-	groups           []*group            // up to closing, oldest first
-	open             []*client.Namespace // the blocks after closing, if the pipeline has no history
+	opening, closing boundary            // the last two blocks that started a new second
+	groups           []*group            // the finished groups, oldest first; the last ends with closing
+	open             []*client.Namespace // the blocks of the unfinished group, unless a History provides them
 }
 
 func (p *Pipeline) nextV2(ctx context.Context, b *client.Namespace) (*Attributes, error) {
@@ -61,8 +62,8 @@ func (p *Pipeline) nextV2(ctx context.Context, b *client.Namespace) (*Attributes
 	return out, nil
 }
 
-// enqueue adds a sequencer block to the open group, and closes that group if the block is a boundary. It ignores blocks
-// that the pipeline does not need or already has.
+// enqueue adds a sequencer block to the current group of blocks, and ends that group if the block is the first of a new
+// second. It ignores blocks that the pipeline does not need or already has.
 func (p *Pipeline) enqueue(b *client.Namespace) error {
 	if p.queue == nil {
 		if err := p.startQueue(b); err != nil || p.queue == nil {
@@ -87,7 +88,8 @@ func (p *Pipeline) enqueue(b *client.Namespace) error {
 	return nil
 }
 
-// startQueue creates the queue at the start of the retry window, unless b is before it.
+// startQueue creates the queue, which starts after the last sequencer block that is no longer retried. It
+// does nothing if b is too old to be needed.
 func (p *Pipeline) startQueue(b *client.Namespace) error {
 	start, err := p.windowStart()
 	if err != nil {
@@ -107,8 +109,9 @@ func (p *Pipeline) startQueue(b *client.Namespace) error {
 	return nil
 }
 
-// addGroups adds to out the groups of transactions that the next rollup block tries (rule 4 in doc.go), and decides
-// whether that block replays the backlog of an outage (rule 7). last is the cursor of its parent.
+// addGroups adds to out the sequenced transactions that the next rollup block tries to execute, in groups of about one
+// second of sequencer blocks (rule 4 in doc.go). It also decides whether that block is catching up after a sequencer
+// outage (rule 7). last is the progress recorded in the block's parent.
 func (p *Pipeline) addGroups(out *Attributes, last Cursor) error {
 	start, err := p.windowStart()
 	if err != nil {

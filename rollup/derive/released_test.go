@@ -23,9 +23,9 @@ func TestVersion2DerivesUnchangedBlocks(t *testing.T) {
 	checkFixedInput(t, newRollupV2, "0xa7d1085176f5d6053473e71ff0bbd53d2b504ccba674fefd042f76626bfa34e5")
 }
 
-// checkFixedInput compares the hash of the last block. The input covers the cases that the versions treat differently:
-// full blocks, transactions that are out of order, underpriced or short of gas, a forced transaction after its deposit,
-// and the backlog of an outage.
+// checkFixedInput derives a chain from a fixed input, and checks the hash of its last block. The input covers the cases
+// that the two versions of the rules treat differently: full blocks, transactions that are out of order, underpriced or
+// short of gas, a forced transaction after its deposit, and catching up after a sequencer outage.
 func checkFixedInput(t *testing.T, newRollup constructor, want string) {
 	r := newRollup(t, 5*params.TxGas, entries(
 		derive.Entry{To: addressOf(account(3)), AmountGwei: 1e9},

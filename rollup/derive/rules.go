@@ -7,11 +7,11 @@ const Version2 = 2
 
 // Rules are the derivation parameters of a rollup. Its genesis sets them, and they never change.
 type Rules struct {
-	// Deadline is the age in seconds at which an inbox entry is included, even if the sequencer refers to an older L1
-	// block. Zero disables the deadline.
+	// Deadline is the age in seconds at which a deposit or forced transaction on L1 is included, even if the sequencer
+	// still refers to an older L1 block. Zero disables the deadline.
 	Deadline uint64 `json:"deadline"`
-	// Silence is the number of L1 blocks without a checkpoint after which a sequencer outage begins. Zero disables
-	// outages.
+	// Silence is the number of L1 blocks without a sequencer checkpoint after which the rollup assumes a sequencer
+	// outage, and builds blocks from its L1 inbox alone. Zero disables outages.
 	Silence uint64 `json:"silence"`
 	// Submitters are the accounts that may submit batches to the namespace. If it is empty, anyone may. The inbox is
 	// always open to everyone.
@@ -25,21 +25,24 @@ type Rules struct {
 
 // Limits that are part of the rules. All nodes of a rollup must use the same values.
 const (
-	// RetryWindow is the number of blocks that try a sequenced transaction.
+	// RetryWindow is the number of consecutive rollup blocks that try to execute a sequenced transaction.
 	RetryWindow = 8
-	// MaxDeposits is the number of deposits in a version 1 block.
+	// MaxDeposits is the maximum number of deposits in a block under version 1 of the rules.
 	MaxDeposits = 8_192
-	// MaxSignatures is the number of transactions and signed batches that version 2 reads from one second of the
-	// sequencer. It is also the number of inbox entries in a version 2 block.
+	// MaxSignatures is the maximum number of transactions and signed batches that version 2 of the rules reads from one
+	// second of sequencer blocks. It also limits the L1 inbox entries in a version 2 block.
 	MaxSignatures = 4_096
-	// MaxGroupBytes is the amount of data that version 2 reads from one second of the sequencer.
+	// MaxGroupBytes is the maximum amount of data that version 2 of the rules reads from one second of sequencer
+	// blocks.
 	MaxGroupBytes = 4 << 20
 
-	// minTransactionBytes is the size of a signature alone.
+	// minTransactionBytes is the size of a signature alone. Shorter data cannot be a transaction, and is ignored.
 	minTransactionBytes = 64
-	// backlogFactor is how much more than one full group a block may take, so that a backlog shrinks.
+	// backlogFactor lets a rollup block take this many times the data and signatures that one second of sequencer
+	// blocks may contain, so that a rollup that is behind can catch up.
 	backlogFactor = 2
-	// maxGroups is the number of new groups that a block may take.
+	// maxGroups is the maximum number of groups (each about one second of sequencer blocks) that a rollup block may
+	// take, not counting those that it retries.
 	maxGroups = 1_024
 )
 

@@ -81,8 +81,8 @@ func TestCursorSurvivesEncoding(t *testing.T) {
 	}
 }
 
-// The leader of the sequencer block that closes a rollup block has seen that block's transactions, so nothing that this
-// leader chooses may affect their execution.
+// The leader of the last sequencer block that goes into a rollup block has seen that rollup block's transactions, so
+// nothing that this leader chooses may affect their execution.
 func TestVersion2FixesTheInputsOfABlockBeforeItsTransactions(t *testing.T) {
 	var roots []common.Hash
 	for _, closing := range []*client.Namespace{sequenced(3, 11_000), sequenced(3, 19_000)} {
@@ -160,7 +160,7 @@ func TestVersion2KeepsTheOrderOfTransactionsThatDoNotFit(t *testing.T) {
 	}
 }
 
-// junk returns an entry that decodes as a transaction, but has no gas.
+// junk returns bytes that decode as a transaction, but one whose gas limit is zero.
 func junk(t testing.TB, signature *big.Int) []byte {
 	return encode(t, gethtypes.NewTx(&gethtypes.LegacyTx{V: big.NewInt(27), R: signature, S: signature}))
 }
@@ -230,7 +230,7 @@ func TestBuildHandlesUnusualTransactions(t *testing.T) {
 	})
 }
 
-// BenchmarkJunk measures what one sequencer transaction of 1 MiB costs a node over the entire retry window.
+// BenchmarkJunk measures what 1 MiB of invalid transactions costs a node, summed over all the blocks that retry them.
 func BenchmarkJunk(b *testing.B) {
 	signed := gethtypes.MustSignNewTx(account(9), gethtypes.HomesteadSigner{},
 		&gethtypes.LegacyTx{Gas: 1e6, GasPrice: big.NewInt(1e10)})

@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// These constants define the first three bytes of a commitment, and its length. Commitments stay on Ethereum forever,
-// so a new layout needs a new version.
+// These constants define the first three bytes and the length of a commitment, which is the reference to stored data
+// that an OP Stack chain posts to Ethereum. Commitments stay there forever, so a new layout needs a new version.
 const (
 	typeKeccak     = 0x00 // the OP Stack's commitment types
 	typeGeneric    = 0x01

@@ -18,7 +18,7 @@ const pollInterval = 5 * time.Second
 type status struct {
 	mu        sync.Mutex // guards the fields below
 	lastBlock time.Time  // the timestamp of the last block that watchChain verified
-	putFailed time.Time  // when the last put failed; zero if it succeeded
+	putFailed time.Time  // when the last request to store data failed; zero if it succeeded
 }
 
 func (s *status) recordPut(err error, now time.Time) {
@@ -35,8 +35,8 @@ func (s *status) recordBlock(created time.Time) {
 	s.lastBlock = created
 }
 
-// problems is the health check. A failed put counts only for a while, because a load balancer sends no further puts to
-// an unhealthy server.
+// problems is the health check. A failed request to store data (a put) counts only for a while, because a load balancer
+// sends no further puts to an unhealthy server.
 func (s *Server) problems() []health.Problem {
 	s.status.mu.Lock()
 	defer s.status.mu.Unlock()

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// retryInterval is the time between two rounds of attempts to store an input.
+// retryInterval is the time between two rounds of attempts to store an OP Stack chain's batch data on the sequencer.
 const retryInterval = 500 * time.Millisecond
 
 var (
@@ -22,8 +22,9 @@ var (
 	errTooLarge = errors.New("the input is larger than the operators accept; lower op-batcher's --max-l1-tx-size-bytes")
 )
 
-// network stores and retrieves inputs. It has one client per node, because a client with several nodes accepts the
-// first node's claim that a request is invalid or that a transaction is queued.
+// network stores and retrieves an OP Stack chain's batch data (its inputs) on the sequencer. It has one client per
+// node, because a client with several nodes accepts the first node's claim that a request is invalid or that a
+// transaction is queued.
 type network struct {
 	nodes     []*client.Client
 	verifier  *client.Verifier

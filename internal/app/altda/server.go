@@ -82,8 +82,8 @@ func (s *Server) routes() http.Handler {
 // operation returns the body of a successful response, or an error and its HTTP status.
 type operation func(*http.Request) (body []byte, status int, err error)
 
-// handler limits, measures and logs an operation. Each operation has its own slots, so that a stalled chain, which
-// blocks every put, does not block reads. A request that finds no free slot is rejected.
+// handler limits, measures and logs an operation (put or get). Each operation has its own limit on concurrent requests,
+// so that a stalled chain, which blocks every put, does not block reads. A request beyond the limit is rejected.
 func (s *Server) handler(name string, run operation) http.HandlerFunc {
 	slots := make(chan struct{}, s.cfg.MaxRequests)
 	return func(w http.ResponseWriter, r *http.Request) {

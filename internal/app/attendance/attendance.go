@@ -58,7 +58,7 @@ func Read(ctx context.Context, node *client.Client, operator types.Address, sinc
 	r := &Report{Operator: operator, Epochs: []Epoch{}}
 	size := types.Height(max(1, limits.Headers))
 	step := size * max(1, (tip-first)/(size*maxRequests)+1)
-	// The tip is skipped, because no block contains its certificate yet.
+	// The newest block is skipped, because the certificate that shows its signers only appears in the next block.
 	for from := first; from < tip; from += step {
 		blocks, err := summaries(ctx, node, from, min(from+size, tip))
 		if err != nil {

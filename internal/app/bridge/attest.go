@@ -19,7 +19,7 @@ import (
 )
 
 // attestationSlots is the number of storage slots that the contract fills when an attestation completes the quorum: one
-// for the root and one for the end of its exit delay.
+// for the state root, and one for the L1 block from which withdrawals can use it.
 const attestationSlots = 2
 
 var errConflict = errors.New("refusing to attest because the rollup node contradicts an earlier attestation")
@@ -29,13 +29,14 @@ func conflictError(number uint64, earlier, now common.Hash) error {
 		"earlier one was wrong, run `espresso rollup attest --retract %d`", errConflict, number, earlier, now, number)
 }
 
-// attestor makes the attestations of one operator. It never attests to two different roots for one block.
+// attestor reports the rollup's state roots to the bridge contract on behalf of one operator. It never attests to two
+// different roots for one block.
 type attestor struct {
 	node     *ethclient.Client
 	contract *Contract
 	operator common.Address
 	history  *history
-	readOnly bool // in a dry run
+	readOnly bool // true in a dry run
 }
 
 func newAttestor(ctx context.Context, node *ethclient.Client, contract *Contract, operator common.Address,
@@ -57,8 +58,8 @@ func (a *attestor) header(ctx context.Context, number uint64) (*gethtypes.Header
 	return header, nil
 }
 
-// encode returns the call that attests to a finalized block. The encoder checks the block against the earlier
-// attestations, and stores it in the history.
+// encode returns the call that attests to a finalized block's state root. The returned function checks the root against
+// the operator's earlier attestations, and adds it to the local record of them.
 func (a *attestor) encode(ctx context.Context, block *gethtypes.Header) payer.Encoder {
 	return func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
 		number := block.Number.Uint64()
@@ -109,8 +110,9 @@ func (a *attestor) checkHistory(ctx context.Context, finalized uint64) error {
 	return err
 }
 
-// Attest makes one attestation. It joins other attesters if they have recently attested to a block whose root has
-// not settled, and otherwise attests to the newest finalized block. dir stores the attestation history.
+// Attest reports one state root to the bridge contract. If other attesters have recently attested to a block whose root
+// is not yet irreversible (settled), it chooses that block, and otherwise the newest finalized block. dir stores the
+// attestation history.
 func (s *Session) Attest(ctx context.Context, operator common.Address, dir string) error {
 	a, err := newAttestor(ctx, s.Bridge.Node, s.Contract, operator, dir)
 	if err != nil {
@@ -144,8 +146,8 @@ func (s *Session) Attest(ctx context.Context, operator common.Address, dir strin
 	return err
 }
 
-// Retract removes an operator's attestation for a block from the contract and from the history. If the block's root has
-// settled, only the history changes.
+// Retract removes an operator's attestation for a block from the contract and from the local history. If the block's
+// root has settled (can no longer change), only the history changes.
 func (s *Session) Retract(ctx context.Context, operator common.Address, number uint64, dir string) error {
 	a, err := newAttestor(ctx, s.Bridge.Node, s.Contract, operator, dir)
 	if err != nil {
@@ -180,7 +182,8 @@ func (s *Session) Retract(ctx context.Context, operator common.Address, number u
 	return a.history.remove(number)
 }
 
-// settledBy reports whether a rollup block has a root that is settled in a given L1 block.
+// settledBy reports whether a rollup block's state root is settled as of a given L1 block, which means that it was
+// accepted and the period for retracting it has ended.
 func (c *Contract) settledBy(ctx context.Context, number, l1Block uint64) (bool, error) {
 	root, err := c.shared.Roots(at(ctx), number)
 	if err != nil {

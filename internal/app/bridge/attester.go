@@ -23,9 +23,10 @@ import (
 )
 
 const (
-	// The attester polls twice per interval, but within these limits.
+	// The attester polls twice per attestation interval, but the time between two polls stays within these limits.
 	minPoll, maxPoll = 250 * time.Millisecond, 30 * time.Second
-	// roundTimeout ends a round in which a request hangs. The next round completes a transaction that is in flight.
+	// roundTimeout ends a polling round in which a request hangs. The next round completes a transaction that is in
+	// flight.
 	roundTimeout = 5 * time.Minute
 )
 
@@ -36,7 +37,7 @@ type AttesterConfig struct {
 	L1   *ethclient.Client
 	// Signer pays for the attestations.
 	Signer poster.Signer
-	// Operator is the attester for which Signer acts. The default is Signer's own address.
+	// Operator is the operator in whose name the attestations are made. The default is Signer's own address.
 	Operator common.Address
 	// Every is the interval between attestations, in the rollup's time. It is rounded down to whole seconds, but is at
 	// least one second.
@@ -143,8 +144,8 @@ func (a *Attester) round(ctx context.Context) error {
 	if err := a.connect(ctx); err != nil {
 		return err
 	}
-	// If the contract's events cannot be read, the round continues, because only joining other attesters (rule 3 of
-	// Attester) needs them.
+	// If the contract's events cannot be read, the round continues. They are only needed to attest to the blocks that
+	// other attesters have chosen (rule 3 in the description of Attester).
 	eventsErr := a.seen.update(ctx)
 	member, contractErr := a.watchContract(ctx)
 	final, err := a.finalized(ctx)
@@ -221,8 +222,9 @@ func (a *Attester) attestIfDue(ctx context.Context, final *gethtypes.Header) err
 	return nil
 }
 
-// scheduledBlock returns the last block before the latest multiple of the interval, or final if the node has finalized
-// nothing for two intervals. These are rules 1 and 2 of Attester.
+// scheduledBlock returns the rollup block to attest to: the last one whose timestamp is before the latest multiple of
+// the attestation interval, or final if the node has finalized nothing for two intervals. These are rules 1 and 2 in
+// the description of Attester.
 func (a *Attester) scheduledBlock(ctx context.Context, final *gethtypes.Header) (*gethtypes.Header, error) {
 	if a.finality.Idle() >= 2*a.cfg.Every {
 		return final, nil
@@ -246,7 +248,7 @@ func (a *Attester) attest(ctx context.Context, block *gethtypes.Header) error {
 		receipt, err = a.account.Send(ctx, call, nil)
 	}
 	switch {
-	case revert.Is(err, "Settled"): // the other attesters were faster
+	case revert.Is(err, "Settled"): // the other attesters have already made the root irreversible
 		return nil
 	case err != nil:
 		return fmt.Errorf("attest to block %d: %w", block.Number, err)

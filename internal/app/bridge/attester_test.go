@@ -53,7 +53,8 @@ func startAtDifferentTimes(w *world) {
 func useDifferentIntervals(w *world) {
 	w.node.finalize(100)
 	var all []*Attester
-	// No two of these intervals select the same block here, so the attesters have to join each other.
+	// No two of these attestation intervals select the same block here, so a quorum only forms if the attesters adopt
+	// each other's choice.
 	for i, seconds := range []time.Duration{130, 170, 190, 230} {
 		all = append(all, w.attester(i+1, seconds*time.Second, ""))
 	}

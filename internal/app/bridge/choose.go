@@ -11,7 +11,8 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 )
 
-// maxJoinChecks is how many blocks of other attesters are checked in one poll.
+// maxJoinChecks is how many of the blocks that other attesters have chosen are considered for an attestation in one
+// poll.
 const maxJoinChecks = 8
 
 // lastBlockBefore returns the last rollup block, up to final, whose timestamp is before boundary. Timestamps never
@@ -33,9 +34,9 @@ func (a *attestor) lastBlockBefore(ctx context.Context, boundary uint64,
 	return a.header(ctx, uint64(max(first-1, 0)))
 }
 
-// isNeeded reports whether an attestation to a block would have an effect. A root that is accepted but not settled
-// still needs more attestations. Without them, one of its attesters could drop the root by retracting, and repeat that
-// for every block.
+// isNeeded reports whether an attestation to a block would have an effect. A root that a quorum has attested to still
+// needs more attestations for as long as they can be retracted. Without them, one of its attesters could make the
+// contract drop the root by retracting, and repeat that for every block.
 func (a *attestor) isNeeded(ctx context.Context, seen *observer, block *gethtypes.Header) (bool, error) {
 	number := block.Number.Uint64()
 	if number <= seen.settled {
@@ -44,14 +45,14 @@ func (a *attestor) isNeeded(ctx context.Context, seen *observer, block *gethtype
 	if done, err := a.hasAttested(ctx, block); done || err != nil {
 		return false, err
 	}
-	// The transaction would revert if the root settles before it is mined.
+	// The transaction would revert if the root becomes irreversible (settles) before it is mined.
 	settled, err := a.contract.settledBy(ctx, number, seen.head+2)
 	return !settled && err == nil, err
 }
 
 // blockToJoin returns a finalized block that other attesters have attested to with the same root as the node, or nil.
-// It prefers the block with the most attesters, and then the newest one. At least one of the block's attesters must be
-// allowed, and that attester is also returned.
+// It prefers the block with the most attesters, and then the newest one. At least one of the block's attesters must
+// pass the caller's filter, and that attester is also returned.
 func (a *attestor) blockToJoin(ctx context.Context, seen *observer, finalized uint64,
 	allowed func(common.Address) bool) (*gethtypes.Header, common.Address, error) {
 	by := map[attestation][]common.Address{}
@@ -94,7 +95,8 @@ func (a *attestor) blockToJoin(ctx context.Context, seen *observer, finalized ui
 	return nil, common.Address{}, nil
 }
 
-// forget removes an attestation that the node disagrees with, so that it does not hide the others.
+// forget removes another attester's attestation whose root differs from the node's, so that it does not keep the
+// remaining attestations from being considered.
 func (o *observer) forget(wrong attestation) {
 	for attester, list := range o.open {
 		o.open[attester] = slices.DeleteFunc(list, func(a attestation) bool { return a == wrong })

@@ -29,7 +29,7 @@ type Contract struct {
 	address common.Address
 	l1      *ethclient.Client
 	shared  *bindings.Rollup       // bindings that work with both Rollup and RollupBridge
-	current *bindings.RollupBridge // nil for the Rollup contract
+	current *bindings.RollupBridge // nil for the older contract, which is named Rollup
 }
 
 // OpenContract detects whether the contract at an address is a Rollup or a RollupBridge, and opens it.
@@ -101,7 +101,7 @@ func chainIDOf(ctx context.Context, url string) (uint64, error) {
 // at returns the options for a call at the newest block.
 func at(ctx context.Context) *bind.CallOpts { return &bind.CallOpts{Context: ctx} }
 
-// weights returns the attesters, and the total weight to which the thresholds refer.
+// weights returns the attesters with their voting weights, and the total weight against which a quorum is measured.
 func (c *Contract) weights(ctx context.Context) (attesters []AttesterStatus, total *big.Int, err error) {
 	if c.current == nil {
 		return c.uncappedWeights(ctx)
@@ -117,7 +117,8 @@ func (c *Contract) weights(ctx context.Context) (attesters []AttesterStatus, tot
 	return attesters, total, err
 }
 
-// uncappedWeights implements weights for the Rollup contract, whose total is at least the stake at its deployment.
+// uncappedWeights implements weights for the older contract, Rollup, which does not limit an attester's weight. Its
+// total is never less than the attesters' stake at its deployment.
 func (c *Contract) uncappedWeights(ctx context.Context) (attesters []AttesterStatus, total *big.Int, err error) {
 	addresses, err := c.shared.Attesters(at(ctx))
 	if err != nil {

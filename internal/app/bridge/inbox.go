@@ -21,7 +21,8 @@ func (s *Session) Deposit(ctx context.Context, to common.Address, wei *big.Int) 
 		what:  "deposit on Ethereum",
 		value: wei,
 		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
-			// The Rollup contract would accept the deposit and could not pay it out again.
+			// Without a quorum of attesters, the older Rollup contract would accept the deposit but could not pay it
+			// out again.
 			if err := s.Contract.checkQuorum(ctx); err != nil {
 				return nil, err
 			}
@@ -34,7 +35,8 @@ func (s *Session) Deposit(ctx context.Context, to common.Address, wei *big.Int) 
 	return s.awaitEntry(ctx, receipt)
 }
 
-// ForceTransfer is like Force for a transfer from the session's account.
+// ForceTransfer signs a rollup transfer from the session's account, and submits it through Ethereum like Force, so that
+// the sequencer cannot censor it.
 func (s *Session) ForceTransfer(ctx context.Context, to common.Address, wei *big.Int) error {
 	// A second run must not sign a new transfer, which would have the next nonce once the first one is executed.
 	tx, err := poster.Plan(ctx, s.OnL1.Sender, "forced transaction", func() (*gethtypes.Transaction, error) {
@@ -81,7 +83,7 @@ func (s *Session) Force(ctx context.Context, tx *gethtypes.Transaction) error {
 	return err
 }
 
-// awaitEntry waits until the rollup has processed the inbox entry that a transaction created.
+// awaitEntry waits until the rollup has processed the deposit or forced transaction that an L1 transaction submitted.
 func (s *Session) awaitEntry(ctx context.Context, receipt *gethtypes.Receipt) error {
 	return s.wait("arrives on the rollup", func() (uint64, error) { return s.Bridge.Entered(ctx, receipt) })
 }

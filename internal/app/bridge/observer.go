@@ -32,10 +32,10 @@ type observer struct {
 
 	head uint64                           // the newest L1 block
 	open map[common.Address][]attestation // each attester's most recent attestations, oldest first
-	// accepted maps each rollup block whose root is accepted but not settled to the L1 block in which its exit delay
-	// ends.
+	// accepted maps each rollup block whose root the contract has accepted, but could still drop, to the L1 block from
+	// which that root is irreversible.
 	accepted map[uint64]uint64
-	settled  uint64 // the highest rollup block whose root is known to have settled
+	settled  uint64 // the highest rollup block whose root is known to be irreversible
 	// unchecked has the rollup blocks whose accepted roots have not been compared with the node's.
 	unchecked map[uint64]bool
 }
@@ -104,7 +104,8 @@ func (o *observer) apply(log gethtypes.Log) {
 	}
 }
 
-// updateSettled advances settled past the roots whose exit delay has ended, unless they were dropped.
+// updateSettled advances settled past the accepted roots whose retraction period (the exit delay) has ended, unless the
+// contract has dropped them.
 func (o *observer) updateSettled(ctx context.Context) error {
 	for number, exitsFrom := range o.accepted {
 		if exitsFrom > o.head {

@@ -17,13 +17,14 @@ import (
 
 var errNoProposal = errors.New("no proposal is pending; run `espresso rollup attesters show` to see the attesters")
 
-// Set is a complete set of attesters with its guardian.
+// Set is a complete list of a bridge's attesters, together with the guardian: the account that can propose or veto new
+// attesters if the bridge stalls.
 type Set struct {
 	Attesters []common.Address
 	Guardian  common.Address // zero keeps the current guardian
 }
 
-// Vote records an attester's vote for a new set. A set without attesters withdraws the vote.
+// Vote records an attester's vote to replace the bridge's attesters with a new set. An empty set withdraws the vote.
 func (s *Session) Vote(ctx context.Context, operator common.Address, next Set) error {
 	next, err := s.normalize(ctx, next)
 	if err != nil {
@@ -35,8 +36,9 @@ func (s *Session) Vote(ctx context.Context, operator common.Address, next Set) e
 	return s.finishChange(ctx, next)
 }
 
-// Recover proposes a new set for a stalled bridge. The guardian does that directly. An attester first votes for the
-// set, and proposes it if more than one third of the weight has voted for it.
+// Recover proposes new attesters for a bridge that has stalled. The guardian, an account that is appointed for this
+// purpose, does that directly. An attester first votes for the new set, and proposes it if more than one third of the
+// weight has voted for it.
 func (s *Session) Recover(ctx context.Context, operator common.Address, next Set) error {
 	next, err := s.normalize(ctx, next)
 	if err != nil {
@@ -78,7 +80,8 @@ func (s *Session) Recover(ctx context.Context, operator common.Address, next Set
 	return s.finishChange(ctx, next)
 }
 
-// Veto objects to the pending proposal. The guardian vetoes a recovery directly, and any other veto is an attester's.
+// Veto objects to the pending proposal to replace the attesters. If the proposal is for the recovery of a stalled
+// bridge, the bridge's guardian account can veto it alone. Any other veto is cast as an attester.
 func (s *Session) Veto(ctx context.Context, operator common.Address) error {
 	proposal, err := s.pendingProposal(ctx)
 	if err != nil {
@@ -91,8 +94,8 @@ func (s *Session) Veto(ctx context.Context, operator common.Address) error {
 	if _, err := s.send(ctx, s.OnL1, transaction{
 		what:     fmt.Sprint("veto proposal ", proposal.ID),
 		showData: true,
-		// A deciding veto deletes the proposal. Even for the largest proposal, that costs less gas than three new
-		// slots.
+		// The veto that reaches the threshold also deletes the proposal. Even for the largest proposal, that costs less
+		// gas than three new storage slots.
 		gasLimit: withNewSlots(3),
 		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
 			if opts.From == guardian && proposal.Recovery {
@@ -106,7 +109,8 @@ func (s *Session) Veto(ctx context.Context, operator common.Address) error {
 	return s.finishChange(ctx, Set{})
 }
 
-// Activate puts the pending proposal into effect. Unless this is a dry run, it first waits for the proposal's delay.
+// Activate replaces the attesters as the pending proposal specifies. Unless this is a dry run, it first waits for the
+// proposal's delay.
 func (s *Session) Activate(ctx context.Context) error {
 	proposal, err := s.pendingProposal(ctx)
 	if err != nil {
@@ -131,7 +135,8 @@ func (s *Session) Activate(ctx context.Context) error {
 	return s.finishChange(ctx, Set{})
 }
 
-// pendingProposal returns the proposal that the command acts on. A resumed run gets the one of its first run.
+// pendingProposal returns the proposed change of attesters that the command acts on. A command that resumes after an
+// interruption gets the same proposal as in its first run.
 func (s *Session) pendingProposal(ctx context.Context) (*Proposal, error) {
 	return poster.Plan(ctx, s.OnL1.Sender, "proposal", func() (*Proposal, error) {
 		proposal, err := s.Contract.proposal(ctx)
@@ -142,7 +147,8 @@ func (s *Session) pendingProposal(ctx context.Context) (*Proposal, error) {
 	})
 }
 
-// normalize returns a set in the form that the contract requires, so that the order of the addresses does not matter.
+// normalize returns a set of attesters in the form that the contract requires, so that the order of the addresses does
+// not matter.
 func (s *Session) normalize(ctx context.Context, set Set) (_ Set, err error) {
 	if s.Contract.current == nil {
 		return Set{}, errFixedAttesters
@@ -173,8 +179,8 @@ func (s *Session) vote(ctx context.Context, operator common.Address, next Set) e
 	return err
 }
 
-// finishChange adds the contract's state to the result. If a set is given and has not been proposed, it reports how
-// many votes the set has.
+// finishChange adds the contract's state to the command's result. If a new set of attesters is given and has not become
+// a proposal yet, it reports how many votes the set has.
 func (s *Session) finishChange(ctx context.Context, set Set) error {
 	status, err := s.Contract.Status(ctx)
 	if err != nil {

@@ -22,10 +22,10 @@ type Session struct {
 	// Bridge and OnRollup are not needed to replace attesters.
 	Bridge   *rollup.Bridge
 	OnRollup payer.Account
-	// Contract and OnL1 are not needed for Move.
+	// Contract and OnL1 are not needed for Move, which sends ETH to another rollup without using Ethereum.
 	Contract *Contract
 	OnL1     payer.Account
-	// Signer signs a forced transfer.
+	// Signer signs the rollup transaction that ForceTransfer submits through Ethereum.
 	Signer poster.Signer
 	// Note receives progress messages and warnings.
 	Note func(message string)
@@ -58,9 +58,11 @@ type Step struct {
 
 // transaction is one contract call of a command.
 type transaction struct {
-	// what describes the call. It is also part of the JSON output and of the journal, so it must not change.
+	// what describes the call. It is also part of the JSON output and of the on-disk transaction journal, so it must
+	// not change.
 	what string
-	// name identifies the call in the journal. The default is what.
+	// name identifies the call in the transaction journal, from which an interrupted command resumes. It defaults to
+	// the field what.
 	name   string
 	value  *big.Int
 	encode payer.Encoder

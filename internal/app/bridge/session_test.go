@@ -121,7 +121,8 @@ func chooseRoot(t *testing.T, w *world) {
 		w.attestDirectly(number, common.Hash{1}, 1, 2, 3)
 	}
 	b := w.session(0).Bridge
-	// The roots of blocks 5 and 6 have settled. Those of 7 and 8 have not, and that of 7 settles first.
+	// The roots of blocks 5 and 6 have settled, so withdrawals can use them. Those of 7 and 8 are still in their
+	// waiting period, which ends first for 7.
 	for block, want := range map[uint64]uint64{5: 6, 7: 7} {
 		if got, _, err := b.Accepted(t.Context(), block); err != nil || got != want {
 			t.Errorf("a withdrawal in block %d uses block %d, want %d (%v)", block, got, want, err)

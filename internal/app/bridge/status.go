@@ -21,19 +21,22 @@ type Status struct {
 	Quorum       bool `json:"quorum"`
 	DepositsOpen bool `json:"deposits_open"`
 
-	// Replaceable is false for the Rollup contract, which has none of the following values.
+	// Replaceable reports whether the attesters can be replaced. It is false for the older contract, Rollup, which has
+	// none of the following values.
 	Replaceable      bool           `json:"replaceable"`
 	Guardian         common.Address `json:"guardian,omitzero"`
 	ReplacementDelay uint64         `json:"replacement_delay,omitzero"`
 	StallDelay       uint64         `json:"stall_delay,omitzero"`
-	// StalledFrom is the L1 block in which deposits close and recovery opens, unless another root settles.
+	// StalledFrom is the L1 block from which the bridge counts as stalled, unless another state root becomes
+	// irreversible first. A stalled bridge rejects deposits, and allows an emergency replacement of its attesters.
 	StalledFrom  uint64    `json:"stalled_from,omitzero"`
 	LatestBlock  uint64    `json:"latest_block,omitzero"`  // the rollup block of the newest accepted root
 	SettledBlock uint64    `json:"settled_block,omitzero"` // a rollup block whose root can no longer change
 	Proposal     *Proposal `json:"proposal,omitempty"`
 }
 
-// AttesterStatus is one attester with its current weight. Cap is 0 for the Rollup contract, which has no caps.
+// AttesterStatus is one attester with its current weight. Cap is the upper limit of that weight. It is 0 for the older
+// contract, Rollup, which has no such limits.
 type AttesterStatus struct {
 	Address common.Address `json:"address"`
 	Weight  uint64         `json:"weight"`
@@ -59,7 +62,7 @@ func (p *Proposal) Share(index int) float64 {
 	return float64(p.Caps[index]) / total
 }
 
-// Stalled reports whether no root has settled for the stall delay.
+// Stalled reports whether the bridge has gone too long without a new irreversible state root.
 func (s *Status) Stalled() bool { return s.Replaceable && s.L1Block >= s.StalledFrom }
 
 // Status reads the contract's current state.

@@ -14,7 +14,8 @@ const (
 	// finalityTimeout is how long an attester may wait for a new finalized rollup block before it is unhealthy. A
 	// rollup builds blocks even if it is idle, and every sequencer checkpoint on Ethereum finalizes some of them.
 	finalityTimeout = time.Hour
-	// aheadTimeout is how long an accepted root may be ahead of the node's finalized block.
+	// aheadTimeout is how long the contract may have a root for a block that the node has not finalized, before the
+	// attester reports a problem.
 	aheadTimeout = 20 * time.Minute
 	// statusInterval is the least time between two reads of the contract's status, which takes about 12 requests.
 	statusInterval = 30 * time.Second
@@ -33,7 +34,7 @@ type watchState struct {
 	status     *Status
 	statusRead time.Time
 	proposal   uint64               // the id of the last proposal that was logged
-	ahead      map[uint64]time.Time // since when each accepted root has been ahead of the node
+	ahead      map[uint64]time.Time // since when the node has yet to finalize each accepted block
 }
 
 func (a *Attester) checkFinality() error {
@@ -96,7 +97,7 @@ func (a *Attester) watchRoots(ctx context.Context, finalized uint64) error {
 			return fmt.Errorf("read the state root of block %d: %w", number, err)
 		}
 		switch {
-		case root.StateRoot == (common.Hash{}): // it was dropped
+		case root.StateRoot == (common.Hash{}): // the contract has dropped the root
 			delete(a.seen.unchecked, number)
 		case number > finalized:
 			if ahead[number] = a.watch.ahead[number]; ahead[number].IsZero() {

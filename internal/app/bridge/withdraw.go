@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// Move sends ETH to an account on a partner rollup.
+// Move sends ETH to an account on a partner rollup, which receives it directly instead of through Ethereum.
 func (s *Session) Move(ctx context.Context, chain uint64, to common.Address, wei *big.Int) error {
 	id, block, err := s.burn(ctx, chain, to, wei)
 	// Partner rollups build their blocks together, so the ETH arrives in the block with the same number.
@@ -41,8 +41,8 @@ func (s *Session) Withdraw(ctx context.Context, to common.Address, wei *big.Int)
 	return err
 }
 
-// CompleteWithdrawal makes the contract pay for ETH that has already left the rollup. If that ETH moved to a partner,
-// the partner's contract is paid.
+// CompleteWithdrawal makes the bridge contract pay for ETH that has already left the rollup. If that ETH moved to
+// another rollup, that rollup's bridge contract is paid.
 func (s *Session) CompleteWithdrawal(ctx context.Context, id *big.Int) error {
 	block, err := s.Bridge.LeftIn(ctx, id)
 	if err != nil {
@@ -51,14 +51,15 @@ func (s *Session) CompleteWithdrawal(ctx context.Context, id *big.Int) error {
 	return s.claim(ctx, id, block)
 }
 
-// burn sends ETH through the Outbox, and returns the withdrawal's id and block. The id is nil in a dry run.
+// burn sends ETH out of the rollup through its Outbox contract, and returns the withdrawal's id and block. The id is
+// nil in a dry run.
 func (s *Session) burn(ctx context.Context, chain uint64, to common.Address, wei *big.Int) (*big.Int, uint64, error) {
 	receipt, err := s.send(ctx, s.OnRollup, transaction{
 		what:  "leaves the rollup",
 		value: wei,
 		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
-			// The check is inside the encoder, so that it is skipped when an interrupted run that has already burned
-			// the ETH is resumed.
+			// checkPayable is called inside encode, so that it is skipped when an interrupted run that has already
+			// burned the ETH is resumed.
 			if chain == s.Bridge.Status.L1Chain {
 				if err := s.checkPayable(ctx, to, wei); err != nil {
 					return nil, err
@@ -78,7 +79,8 @@ func (s *Session) burn(ctx context.Context, chain uint64, to common.Address, wei
 	return sent.Id, receipt.BlockNumber.Uint64(), nil
 }
 
-// claim waits for a settled root at or after a withdrawal's block, and submits the proof.
+// claim waits until the contract has an irreversible state root at or after a withdrawal's block, and submits the proof
+// of the withdrawal.
 func (s *Session) claim(ctx context.Context, id *big.Int, block uint64) error {
 	number, err := s.awaitSettledRoot(ctx, block)
 	if err != nil {
@@ -102,7 +104,8 @@ func (s *Session) claim(ctx context.Context, id *big.Int, block uint64) error {
 	return err
 }
 
-// awaitSettledRoot returns a rollup block, not before the given one, whose root has passed the exit delay.
+// awaitSettledRoot returns a rollup block, not before the given one, whose root the contract accepted long enough ago
+// for withdrawals to use it.
 func (s *Session) awaitSettledRoot(ctx context.Context, block uint64) (number uint64, err error) {
 	for {
 		var exitsFrom uint64

@@ -55,7 +55,7 @@ type world struct {
 	client   *ethclient.Client // connected to the rollup node
 }
 
-// newWorld deploys RollupBridge, or Rollup if released is set, with 2 ETH.
+// newWorld deploys the RollupBridge contract, or its predecessor Rollup if released is set, and funds it with 2 ETH.
 func newWorld(t *testing.T, chain *avstest.Fixture, released bool) *world {
 	w := &world{Fixture: chain, t: t}
 	var attesters []common.Address
@@ -132,7 +132,7 @@ func (w *world) attestDirectly(number uint64, root common.Hash, accounts ...int)
 	}
 }
 
-// healthyRound runs one round of each attester.
+// healthyRound runs one polling round of each attester.
 func (w *world) healthyRound(attesters ...*Attester) {
 	w.t.Helper()
 	for _, a := range attesters {

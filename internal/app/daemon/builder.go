@@ -23,7 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// account signs offers with an Ethereum key.
+// account signs a builder's offers (its bids to have a payload included) with an Ethereum key.
 type account struct{ key *ecdsa.PrivateKey }
 
 // Address implements builders.Account.

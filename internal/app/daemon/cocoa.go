@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa"
 )
 
-// Relay runs a Cocoa relay with the configuration file at path config, until ctx ends or an error occurs.
+// Relay runs a Cocoa relay, an untrusted service that speeds up the distribution of payloads. It uses the configuration
+// file at path config, and runs until ctx ends or an error occurs.
 func Relay(ctx context.Context, config string) error {
 	cfg, err := cocoa.LoadConfig(config)
 	if err != nil {
@@ -23,7 +24,7 @@ func Relay(ctx context.Context, config string) error {
 		return err
 	}
 	defer closeTables()
-	// Operators disconnect from a relay that pushes shares of a payload above the chain's limit.
+	// Operators disconnect from a relay that sends them erasure-coded shares of a payload above the chain's size limit.
 	cfg.MaxPayload = min(cfg.MaxPayload, tables.params.MaxPayload)
 	relay, err := cocoa.New(cfg, cocoa.Deps{Domain: tables.domain, Tables: tables, Now: time.Now, Log: log,
 		Health: tables.problems})

@@ -28,7 +28,7 @@ type Ethereum struct {
 	Deployment *deploy.Deployment
 	Start      *registry.Start
 	Client     *ethclient.Client // Client reads from one endpoint at a time.
-	posting    *poster.Endpoints // posting sends to all endpoints.
+	posting    *poster.Endpoints // posting sends transactions to all endpoints.
 	Log        zerolog.Logger
 	// OneShot is set by a command that should fail if it cannot send, where a service would retry forever.
 	OneShot bool

@@ -103,7 +103,7 @@ func openArchive(ctx context.Context, cfg *node.Config, log zerolog.Logger, fata
 	return postgres.New(ctx, url) // The node serves its health check while it waits for the database.
 }
 
-// nodeTrust reads the genesis table from its file or from L1.
+// nodeTrust reads the genesis stake table, from which the node verifies the chain, from a file or from L1.
 func nodeTrust(ctx context.Context, cfg *node.Config, log zerolog.Logger) (out node.Trust, err error) {
 	if cfg.Table != "" {
 		raw, err := os.ReadFile(cfg.Table)

@@ -112,8 +112,8 @@ func OpenSigner(ctx context.Context, cfg *operator.Config, domain types.Domain,
 	return openVault(cfg.Key.Vault, key, domain)
 }
 
-// openVault opens the slashing protection database. If the safety record is lost, it opens the database in observing
-// mode, which locks the directory but does not vote.
+// openVault opens the slashing protection database. If its record of the operator's last votes is lost, it opens the
+// database in observing mode, which locks the directory but does not vote.
 func openVault(dir string, key *bls.SecretKey, domain types.Domain) (*vault.Vault, error) {
 	v, err := vault.Open(dir, key, domain)
 	if errors.Is(err, vault.ErrNoRecord) {

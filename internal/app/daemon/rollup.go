@@ -121,7 +121,8 @@ func rollupPoster(cfg *rollup.Config, log zerolog.Logger) rollup.Poster {
 	}
 }
 
-// openSubmitter sets up the gateway or the signing key, if the genesis restricts who can submit transactions.
+// openSubmitter applies if the genesis restricts which accounts can submit transactions. It loads the key of such an
+// account, or connects to the gateway, which is a node that has one.
 func openSubmitter(ctx context.Context, cfg *rollup.Config, genesis *rollup.Genesis, from *rollup.Sources) error {
 	submitters := genesis.Terms.Submitters
 	if len(submitters) == 0 {

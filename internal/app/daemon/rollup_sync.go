@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// syncRollupState runs the state sync, if one is configured. Meanwhile, the listener serves /healthz and /metrics, and
-// responds to everything else with 503. It stays open afterward.
+// syncRollupState downloads the rollup's state from other nodes, if that is configured. Meanwhile, the listener serves
+// /healthz and /metrics, and responds to everything else with 503. It stays open afterward.
 func syncRollupState(ctx context.Context, listener net.Listener, cfg *rollup.Config, genesis *rollup.Genesis,
 	from rollup.Sources) error {
 	tcp, ok := listener.(*net.TCPListener)

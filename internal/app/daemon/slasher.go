@@ -47,7 +47,8 @@ func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handle
 // the configured operators. Closing eth also closes the slasher's stores.
 func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer poster.Signer, sources []slasher.Source,
 	notify func(cases.Case, *slasher.Slash)) (*slasher.Slasher, error) {
-	// A dry run does not open the journal, because it must not send what an earlier run left there.
+	// A dry run does not open the transaction journal, because it must not send the pending transactions that an
+	// earlier run left there.
 	p := poster.Watch(eth.posting, signer.Address)
 	if cfg.Broadcast {
 		var err error

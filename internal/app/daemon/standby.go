@@ -30,7 +30,7 @@ func watchStandby(ctx context.Context, cfg *rollup.Config, genesis *rollup.Genes
 	watch := poster.Watch(eth.posting, signer.Address)
 	go func() {
 		defer eth.Close()
-		_ = watch.Run(ctx) // Run could only fail on a journal, and watch has none
+		_ = watch.Run(ctx) // Run only fails on errors of a transaction journal, and watch has none
 	}()
 	check = func() []schema.CheckReason { return standbyProblems(watch.Health()) }
 	return check, []prometheus.Collector{watch.Metric()}

@@ -44,7 +44,7 @@ type Config struct {
 	} `yaml:"chain"`
 }
 
-// StrategyWeight is a strategy and the weight of one of its shares, in ETH.
+// StrategyWeight is an EigenLayer strategy and the stake weight of one of its shares, in ETH.
 type StrategyWeight struct {
 	Strategy common.Address `yaml:"strategy"`
 	Weight   string         `yaml:"weight"`

@@ -18,8 +18,9 @@ import (
 // attestBlocks is the time between two attestations, in L1 blocks.
 const attestBlocks = 3
 
-// startAttesters starts one attester service for each attester of a rollup, and returns them. The services do not
-// coordinate with each other. To save CPU time they share the named rollup node, which real attesters must not do.
+// startAttesters starts and returns one service for each operator that reports a rollup's state roots to its bridge.
+// The services do not coordinate with each other. To save CPU time they share the named rollup node, which real
+// attesters must not do.
 func (d *Network) startAttesters(ctx context.Context, group *errgroup.Group, node string) ([]*runningProgram, error) {
 	cfg, err := rollup.LoadConfig(d.path(node, "rollup.yaml"))
 	if err != nil {
@@ -34,8 +35,8 @@ func (d *Network) startAttesters(ctx context.Context, group *errgroup.Group, nod
 	return started, nil
 }
 
-// attester returns the attester service of operator i. Its services for the rollup and the partner share a journal,
-// because they send from the same account.
+// attester returns the service with which operator i reports state roots to a bridge. The operator's services for the
+// two rollups share a transaction journal, because they send from the same account.
 func (d *Network) attester(i int, node, url string) program {
 	name, dir := fmt.Sprintf("%s-attester-%d", node, i), d.operators[i].dir
 	journal, every := filepath.Join(dir, "espresso-journal"), attestBlocks*max(d.cfg.BlockTime, time.Second)

@@ -66,7 +66,7 @@ func (d *Network) runBridge(ctx context.Context, b *rollup.Bridge) error {
 	return nil
 }
 
-// sendToOutbox sends 1 ETH from the spare account through the rollup's Outbox to another chain.
+// sendToOutbox sends 1 ETH from the devnet's spare account to another chain, through the rollup's Outbox contract.
 func (d *Network) sendToOutbox(ctx context.Context, b *rollup.Bridge, chain uint64,
 	to common.Address) (*gethtypes.Receipt, error) {
 	sender, err := bind.NewKeyedTransactorWithChainID(d.account(accountSpare),
@@ -82,7 +82,7 @@ func (d *Network) sendToOutbox(ctx context.Context, b *rollup.Bridge, chain uint
 	return rollup.Mined(ctx, b.Node, tx)
 }
 
-// withdrawFromRollup sends 1 ETH through the Outbox, and claims it on L1 once a state root covers it.
+// withdrawFromRollup sends 1 ETH from the rollup to L1, and claims it there once a state root covers it.
 func (d *Network) withdrawFromRollup(ctx context.Context, b *rollup.Bridge, to common.Address) error {
 	receipt, err := d.sendToOutbox(ctx, b, d.l1.ChainID(), to)
 	if err != nil {
@@ -120,7 +120,8 @@ func (d *Network) withdrawFromRollup(ctx context.Context, b *rollup.Bridge, to c
 	return nil
 }
 
-// outageTime returns the time without a checkpoint after which the rollup continues from its inbox.
+// outageTime returns the time without a sequencer checkpoint after which the rollup builds blocks from L1 deposits and
+// forced transactions alone.
 func (d *Network) outageTime() time.Duration { return time.Duration(d.outageBlocks) * d.cfg.BlockTime }
 
 // runHalt kills all operators, executes a rollup transaction through the inbox on Ethereum, and restarts the operators.
@@ -159,8 +160,8 @@ func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
 	return nil
 }
 
-// runAggregatorOutage stops the aggregator. It checks that the rollup node posts checkpoints instead, soon enough to
-// prevent a sequencer outage.
+// runAggregatorOutage stops the aggregator. It checks that the rollup node posts checkpoints instead, before the rollup
+// concludes that the sequencer is down.
 func (d *Network) runAggregatorOutage(ctx context.Context, group *errgroup.Group) error {
 	b, err := d.openBridge(ctx, "rollup")
 	if err != nil {

@@ -13,18 +13,19 @@ import (
 
 const (
 	censoredTxs = 3 // number of transactions, which are submitted one at a time
-	// maxCensoredEras limits the fallback eras that one transaction may need. Under an adversary, 95% need at most
-	// three (see docs/verification.md), and the devnet delays no message.
+	// maxCensoredEras limits how many fallback eras (periods of leaderless consensus) a censored transaction may need
+	// to become final. Under an adversary, 95% need at most three (see docs/verification.md), and the devnet delays no
+	// message.
 	maxCensoredEras = 5
 )
 
-// censorPayloads makes every leader of a steady era propose empty blocks on time. It only works for nodes in this
-// process, because an operator has no setting for it.
+// censorPayloads makes every leader propose empty blocks on time, so that only the leaderless fallback mode includes
+// transactions. It only works for nodes in this process, because an operator has no setting for it.
 func censorPayloads(d *operator.Dependencies) {
 	d.Composer = func(own proposer.Composer) proposer.Composer { return censor{own} }
 }
 
-// censor is a composer that includes no transactions in steady eras.
+// censor builds payloads without transactions while consensus is in its normal, leader-based mode.
 type censor struct{ proposer.Composer }
 
 // Compose implements proposer.Composer.
@@ -47,8 +48,8 @@ func (d *Network) nodeOverrides() []func(*operator.Dependencies) {
 	return out
 }
 
-// runBribedLeaders submits transactions that every steady leader censors, and checks that each is final after a few
-// fallback eras (Rule R7(c)).
+// runBribedLeaders submits transactions that every leader censors, and checks that each is final after a few fallback
+// eras, in which all operators propose at once (Rule R7(c) in docs/protocol.md).
 func (d *Network) runBribedLeaders(ctx context.Context) error {
 	d.events.emit("bribed", nil, "every leader proposes empty blocks on time, and ignores pending transactions")
 	for n := range censoredTxs {
@@ -88,8 +89,8 @@ func (d *Network) runBribedLeaders(ctx context.Context) error {
 	return nil
 }
 
-// waitForProofs waits until every operator has a finality proof for a block. A block of a fallback era only gets one
-// from the first steady blocks after it (Rule R6).
+// waitForProofs waits until every operator has a finality proof for a block. A block from the leaderless fallback mode
+// only gets one from the first leader-based blocks after it (Rule R6 in docs/protocol.md).
 func (d *Network) waitForProofs(ctx context.Context, h types.Height) error {
 	for i, node := range d.nodes {
 		if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
@@ -102,8 +103,9 @@ func (d *Network) waitForProofs(ctx context.Context, h types.Height) error {
 	return nil
 }
 
-// countFallbacks counts the fallback eras between a rank and a slot in a fallback era, including the slot's era. Era
-// numbers restart in each epoch, so the eras of an earlier epoch are not counted.
+// countFallbacks counts how often consensus entered its leaderless mode (a fallback era) between two positions. to is
+// in such an era, which is included. Era numbers restart in each epoch, so the eras of an earlier epoch are not
+// counted.
 func countFallbacks(from types.Rank, to types.Slot) types.Era {
 	eras := (to.Era + 1) / 2
 	if from.Epoch == to.Epoch {

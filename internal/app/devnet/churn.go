@@ -186,8 +186,8 @@ func (d *Network) growStake(ctx context.Context, index int) error {
 	return d.enrollOperator(ctx, index, new(big.Int).Mul(big.NewInt(2), stakeOf(index)))
 }
 
-// leaveSet deregisters an operator. Its node keeps running, because it signs until its last epoch ends and serves its
-// shares afterward.
+// leaveSet deregisters an operator. Its node keeps running, because it signs until its last epoch ends, and afterward
+// still serves its erasure-coded shares of past payloads.
 func (d *Network) leaveSet(ctx context.Context, index int) error {
 	o, err := d.newEnrollment(index, stakeOf(index))
 	if err != nil {
@@ -295,7 +295,7 @@ type blockGaps struct {
 	gap           time.Duration
 	at, tip       types.Height
 	lost          types.View
-	doubleSignGap time.Duration // the longest gap during the double signing, which gap excludes
+	doubleSignGap time.Duration // the longest gap while a key signed twice, which gap excludes
 }
 
 func (b *blockGaps) take(parent, block *types.Words, doubleSignSpan timeSpan) {
@@ -334,7 +334,8 @@ func (d *Network) measureGaps(ctx context.Context) (p blockGaps, err error) {
 }
 
 // waitForRoots waits until the light client has the stake table of every epoch up to the current one. It returns an
-// error if a table differs from the one that the chain's epoch roots prove.
+// error if a table differs from the one that the chain proves with its epoch roots, the blocks that fix future stake
+// tables.
 func (d *Network) waitForRoots(ctx context.Context) error {
 	light, err := bindings.NewLightClient(d.deployment.LightClient, d.l1.Client())
 	if err != nil {

@@ -31,7 +31,8 @@ type compromisedKey struct {
 	waitTimeout time.Duration
 }
 
-// compromise returns the key of the given operator, set up to send its votes to a stable operator.
+// compromise returns the key of the given operator, set up to send its votes to an operator that the scenario leaves
+// untouched.
 func (d *Network) compromise(victim int) *compromisedKey {
 	node := d.stableOperators()[0]
 	witness := slices.Index(d.nodes, node)
@@ -100,11 +101,11 @@ func (c *compromisedKey) connect(table *committee.Committee) (*p2p.Network, erro
 	return network, network.SetPeers([]p2p.Peer{c.peer})
 }
 
-// slotsAhead is the number of views by which the votes are ahead of the chain, because nodes do not compare votes for
-// old slots.
+// slotsAhead is the number of views by which the conflicting votes are ahead of the chain, because nodes do not look
+// for double votes in old views.
 const slotsAhead = 8
 
-// upcomingSlot returns a slot in the near future, and its committee.
+// upcomingSlot returns a slot (the position of a vote in consensus) in the near future, and its committee.
 func (c *compromisedKey) upcomingSlot(ctx context.Context) (*committee.Committee, types.Slot, error) {
 	status, err := c.node.Status(ctx)
 	if err != nil {
@@ -115,8 +116,8 @@ func (c *compromisedKey) upcomingSlot(ctx context.Context) (*committee.Committee
 	return table, slot, err
 }
 
-// signTwice repeatedly sends two votes for one slot until there is evidence. If the slot becomes too old, it signs two
-// votes for a later one.
+// signTwice repeatedly sends two conflicting votes for one view until the receiver has evidence of it. If the view
+// becomes too old, it signs two votes for a later one.
 func (c *compromisedKey) signTwice(ctx context.Context, network *p2p.Network) (found *schema.Evidence, err error) {
 	var slot types.Slot
 	var votes [][]byte
@@ -158,9 +159,9 @@ func (c *compromisedKey) findEvidence(ctx context.Context) *schema.Evidence {
 	return nil
 }
 
-// twoVotes returns two conflicting votes for one slot. Their justify rank is the start of the epoch. With a later rank,
-// the timeouts of the operator's own node would under-report the high QC (offense E3), which would cause a second
-// slash.
+// twoVotes returns two conflicting votes for one slot. Both claim that the parent's certificate (Justify) is from the
+// start of the epoch. With a later one, the timeout messages of the operator's own node would report a lower
+// certificate than these votes did. That is another offense (E3), and would cause a second slash.
 func (c *compromisedKey) twoVotes(table *committee.Committee, slot types.Slot) (out [][]byte) {
 	index, _ := table.Index(c.operator)
 	for i := byte(1); i <= 2; i++ {

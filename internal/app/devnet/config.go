@@ -55,7 +55,8 @@ type Config struct {
 	// End stops the devnet when it receives a value, just as the end of the For duration does. It lets a test choose
 	// the moment.
 	End <-chan time.Time `yaml:"-"`
-	// DemoAttesters stops the attesters after the devnet's own withdrawal, so that a test can use their accounts.
+	// DemoAttesters stops the services that report the rollup's state roots after the devnet's own withdrawal, so that
+	// a test can use their accounts.
 	DemoAttesters bool `yaml:"-"`
 }
 
@@ -153,7 +154,8 @@ func (c *Config) CheckMachine(cores int) error {
 const (
 	churnIdleEpoch   = types.MinEpochBlocks
 	churnLoadedEpoch = 256
-	// idleEpoch lets an operator that joins an idle chain vote after two epochs, which is about three minutes.
+	// idleEpoch is the epoch length without load. An operator that joins can vote after two epochs, which is then about
+	// three minutes.
 	idleEpoch = 128
 )
 
@@ -179,8 +181,8 @@ func (c *Config) params() types.Params {
 func (c *Config) chain() deploy.DevConfig {
 	block := c.Timeout / 2
 	if c.Fork {
-		// Blocks are slower during the fork, because the views of the leaders on the other side of the partition time
-		// out.
+		// Blocks are slower in the fork scenario, because the views of the leaders on the other side of the network
+		// partition time out.
 		block = 4 * c.Timeout
 	}
 	return deploy.DevConfig{Params: c.params(), Delays: deploy.DelaysFor(c.params(),

@@ -27,10 +27,10 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// The roles in the fork scenario. Three of seven operators are Byzantine and hold more than one third of the stake.
-// Each of them runs two nodes with the same key and separate safety records, which docs/operator.md warns against. The
-// network is partitioned so that each half of the honest operators sees one node of each pair, and both halves have a
-// quorum.
+// These constants assign the roles in the fork scenario. Three of seven operators are Byzantine and hold more than one
+// third of the stake. Each of them runs two nodes with the same key and separate slashing protection, which
+// docs/operator.md warns against. The network is partitioned so that each half of the honest operators sees one node of
+// each pair, and both halves have a quorum.
 const (
 	forkOperators   = 7
 	firstIsolated   = 2 // operators 0 and 1 are on the side whose checkpoints reach L1
@@ -118,7 +118,7 @@ func (d *Network) partitionNetwork(programs []program) ([]program, error) {
 	return programs, writeYAML(file, c)
 }
 
-// newDuplicate creates a second node with the same key as s and an empty safety record.
+// newDuplicate creates a second node with the same key as s, but without its record of what it has signed.
 func (d *Network) newDuplicate(s *Operator) (*Operator, error) {
 	t := &Operator{name: s.name + "-twin", dir: d.path(s.name + "-twin"), key: s.key}
 	if err := os.MkdirAll(t.dir, 0o700); err != nil {
@@ -146,8 +146,8 @@ func (d *Network) newDuplicate(s *Operator) (*Operator, error) {
 	return t, t.configure(d, api)
 }
 
-// runNode runs an operator on one side of the partition. A node stops when it detects its doppelganger, so runNode
-// restarts it as an attacker would.
+// runNode runs an operator on one side of the partition. A node stops when it detects another node that signs with its
+// key, so runNode restarts it as an attacker would.
 func (p *partition) runNode(ctx context.Context, s *Operator, otherSide bool) error {
 	log := daemon.NewLogger(os.Stderr, s.cfg.LogLevel).With().Str("node", s.name).Logger()
 	for {
@@ -193,8 +193,8 @@ func (d *Network) runFork(ctx context.Context, group *errgroup.Group) error {
 	if err := d.waitForForkEvidence(ctx); err != nil {
 		return err
 	}
-	// Stop the isolated side. Its honest operators keep their safety records and delete their chain. They restart after
-	// the epoch in which they signed has ended.
+	// Stop the isolated side of the partition. Its honest operators keep their slashing protection records and delete
+	// their chain. They restart after the epoch in which they signed has ended.
 	for _, s := range slices.Concat(d.operators[firstIsolated:firstByzantine], d.partition.duplicates) {
 		d.running[s.name].stop()
 	}

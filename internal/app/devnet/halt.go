@@ -24,7 +24,7 @@ func (d *Network) stopCheckpoints(ctx context.Context, b *rollup.Bridge) error {
 	}
 	if err := waitUntil(ctx, d.waitTimeout()+d.outageTime(), func() (bool, error) {
 		now, err := rollup.OpenBridge(ctx, b.Node, nil)
-		// The node posts checkpoints itself if this takes long.
+		// Check the current checkpoint too: if the wait is long, the rollup node posts checkpoints itself.
 		return err == nil && now.Status.Height >= max(tip, now.Status.Checkpoint), err
 	}); err != nil {
 		return fmt.Errorf("the rollup node did not reach sequencer block %d: %w", tip, err)

@@ -43,8 +43,8 @@ type observedBlock struct {
 	bytes    uint64
 }
 
-// chooseKillTargets returns the programs that --kill names. It returns an error if the DA committee has one third of
-// the stake or more, because the chain would stall without it.
+// chooseKillTargets returns the programs that --kill names. It returns an error if the data availability (DA) committee
+// is to be killed and has one third of the stake or more, because the chain would stall without it.
 func (d *Network) chooseKillTargets(ctx context.Context) (*killTargets, error) {
 	table, err := d.tables.Table(0)
 	if err != nil {
@@ -214,7 +214,7 @@ func (k *killTargets) checkPace(blocks []observedBlock, tau time.Duration) error
 			return errors.New("the run went past epoch 0, whose DA committee was killed: increase --epoch-blocks")
 		}
 		if now.slot.Era != before.slot.Era {
-			continue // several leaders in a row were offline, so the chain used its fallback
+			continue // several leaders in a row were offline, so consensus switched to its leaderless mode
 		}
 		lost := now.slot.View - before.slot.View - 1
 		for view := before.slot.View + 1; view < now.slot.View; view++ {
@@ -232,7 +232,7 @@ func (k *killTargets) checkPace(blocks []observedBlock, tau time.Duration) error
 	return nil
 }
 
-// reportRelay prints how much data went through the Cocoa relay.
+// reportRelay prints how much data went through Cocoa, the relay that distributes payloads.
 func (d *Network) reportRelay(ctx context.Context) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+d.relayAddress+"/metrics", nil)
 	if err != nil {

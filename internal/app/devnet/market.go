@@ -23,7 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// accountBuilder returns the index of the account from which the builder pays for payloads.
+// accountBuilder returns the index of the account from which the builder pays leaders to propose its payloads.
 func (d *Network) accountBuilder() int { return accountOperators + d.cfg.operatorDirs() }
 
 func (d *Network) builderConfig() (string, error) {
@@ -81,7 +81,7 @@ func (d *Network) runMarket(ctx context.Context) error {
 	return d.settleFee(ctx, signer, heights[0], block.Header.FeeGwei)
 }
 
-// depositFee deposits the ETH that backs the builder's offers.
+// depositFee deposits the ETH from which the builder pays the fees that it offers to leaders.
 func (d *Network) depositFee(ctx context.Context, signer *bind.TransactOpts) error {
 	escrow, err := bindings.NewBuilderEscrow(d.deployment.Escrow, d.l1.Client())
 	if err != nil {

@@ -29,8 +29,9 @@ const (
 // maxAttesters limits the number of attester services, and the gas of each attestation, on a large devnet.
 const maxAttesters = 8
 
-// createRollups creates the rollup and its partner with the code of `espresso rollup new`, unless the data directory
-// already has a rollup. An existing rollup keeps its contract and its derivation rules.
+// createRollups creates the rollup and the partner rollup that it exchanges ETH with, unless the data directory already
+// has a rollup. It uses the code of `espresso rollup new`. An existing rollup keeps its contract and its derivation
+// rules.
 func (d *Network) createRollups(ctx context.Context) error {
 	file := d.path("rollup", rollupGenesis(rollupChain))
 	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
@@ -54,7 +55,8 @@ func (d *Network) deployRollups(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// The aggregator has not started, and L1 has only mined blocks in advance, so use the configured timing.
+	// The network's timing cannot be measured yet, because the aggregator has not started and L1 has only mined blocks
+	// in advance. Use the configured timing instead.
 	slot := max(d.cfg.BlockTime, time.Second)
 	network.SlotSeconds, network.Finality = uint64(slot/time.Second), d.cfg.Finality
 	network.CheckpointInterval, network.CheckpointAge = uint64((d.cfg.EveryT+slot-1)/slot), 0
@@ -103,5 +105,6 @@ func (d *Network) rollupParams(n *newrollup.Network) newrollup.Params {
 	return p
 }
 
-// attesterCount returns the number of operators that attest. They are the first ones.
+// attesterCount returns the number of operators that report the rollup's state roots to its bridge. They are the
+// operators with the lowest indexes.
 func (d *Network) attesterCount() int { return min(d.cfg.Operators, maxAttesters) }

@@ -144,7 +144,7 @@ func (o *Operator) configure(d *Network, api string) error {
 		[]string{d.l1.HTTP()}
 	c.Key = operator.KeyFiles{Keystore: filepath.Join(o.dir, "bls.json"), PasswordFile: filepath.Join(o.dir,
 		"bls.password"),
-		// The doppelganger check is off, because no other node has this key.
+		// The check for a second node with the same key is off, because there is none.
 		Vault: filepath.Join(o.dir, "data", "vault")}
 	if d.relayAddress != "" {
 		c.Relays = []string{"http://" + d.relayAddress}

@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// rollupPrograms returns the nodes of the rollup and of its partner.
+// rollupPrograms returns the nodes of the rollup and of its partner, a second rollup that exchanges ETH with it.
 func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error) {
 	if !d.cfg.Rollup {
 		return nil, nil
@@ -32,8 +32,8 @@ func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error)
 	return []program{node, partner}, err
 }
 
-// runPartner moves 1 ETH from the rollup to its partner. It first submits a similar transaction to the partner's
-// namespace only, which must have no effect.
+// runPartner moves 1 ETH from the rollup directly to a second rollup, its partner. It first submits a similar
+// transaction to the partner's namespace only, which must have no effect.
 func (d *Network) runPartner(ctx context.Context, group *errgroup.Group) error {
 	here, err := d.openBridge(ctx, "rollup")
 	if err != nil {

@@ -55,8 +55,9 @@ var testAccounts = [...]struct {
 		"0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d"},
 }
 
-// rollupProgram writes the configuration of a rollup node to the directory name, and returns the node. It listens
-// where it did before, or else on port, or else on any free port. Its first operator is the archive.
+// rollupProgram writes the configuration of a rollup node to the directory name, and returns the node. It listens where
+// it did before, or else on port, or else on any free port. The first operator that it reads from is the one that never
+// prunes.
 func (d *Network) rollupProgram(name string, chain uint64, port int) (program, error) {
 	c := rollup.DefaultConfig()
 	c.Genesis, c.DataDir, c.Deployment = d.path("rollup", rollupGenesis(chain)), d.path(name, "data"),

@@ -115,7 +115,7 @@ func runSteps(ctx context.Context, steps ...scenarioStep) error {
 	return nil
 }
 
-// watchKills calls watch, and meanwhile kills programs if --kill or --kill-every is set.
+// watchKills prints the live summary until the run ends, and meanwhile kills programs if --kill or --kill-every is set.
 func (d *Network) watchKills(ctx context.Context, end <-chan time.Time, load *load, group *errgroup.Group) error {
 	var killer errgroup.Group
 	enough := make(chan struct{})

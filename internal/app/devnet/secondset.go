@@ -9,8 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// mintForSecondSet gives the account in keys/operator.json tokens that it can stake in operator set 1. It does nothing
-// if the token has a supply already, which includes devnets of earlier releases, where both sets have the same token.
+// mintForSecondSet gives the account in keys/operator.json tokens that it can stake in the AVS's second operator set
+// (set 1). It does nothing if the token has a supply already, which includes devnets of earlier releases, where both
+// sets have the same token.
 func (d *Network) mintForSecondSet(ctx context.Context) error {
 	if len(d.deployment.Redistributing) == 0 {
 		return nil

@@ -90,10 +90,10 @@ type Network struct {
 	enrolled       time.Time                  // when the operators were registered and the light client started
 	kills          atomic.Int32               // number of programs that were killed
 	doubleSigner   types.Address              // the operator whose key signed twice, or zero
-	doubleSignSpan timeSpan                   // when the compromised key held that operator's connection
+	doubleSignSpan timeSpan                   // when the compromised key was connected in that operator's place
 	partition      *partition                 // only set in the fork scenario
 	done           bool                       // whether the scenario finished successfully
-	outageBlocks   uint64                     // L1 blocks without a checkpoint until the rollup detects an outage
+	outageBlocks   uint64                     // L1 blocks without a checkpoint until the rollup bypasses the sequencer
 	resumed        time.Time                  // when this process started or resumed the network
 	drained        atomic.Int32               // 1 + the index of the operator that gets no load, or 0
 	downtimes      []downtime                 // when each operator was stopped for its upgrade
@@ -198,7 +198,7 @@ func (d *Network) signer(i int) poster.Signer {
 	return poster.Signer{Address: wallet.Address, Sign: wallet.Sign}
 }
 
-// genesis seals the genesis stake table on L1, and mines blocks until it is final.
+// genesis fixes the first stake table on L1, starts the light client, and mines blocks until that is final.
 func (d *Network) genesis(ctx context.Context) error {
 	signer, err := d.l1.Signer(accountDeployer)
 	if err != nil {

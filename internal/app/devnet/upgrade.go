@@ -185,9 +185,9 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 	return nil
 }
 
-// checkLostViews returns an error if a view was lost although its leader was running. It computes the leaders,
-// including suspensions, under the protocol that the network ran before the upgrade. That is sufficient because no
-// operator is stopped after the protocol changes.
+// checkLostViews returns an error if a view produced no block although its leader was running. It computes the leaders,
+// including which ones were suspended from leading, under the protocol that the network ran before the upgrade. That is
+// sufficient because no operator is stopped after the protocol changes.
 func (d *Network) checkLostViews(ctx context.Context, protocol types.Protocol) error {
 	tip, err := d.stableOperators()[0].Height(ctx)
 	if err != nil {

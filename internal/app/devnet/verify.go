@@ -25,7 +25,7 @@ func (d *Network) checkTranscripts(ctx context.Context, tip types.Height) error 
 		return d.tables.Reached(ctx, d.stableOperators()[0], e)
 	}
 	for e := types.Epoch(0); params.First(e) <= tip; e++ {
-		t := evidence.NewTranscript(d.deployment.Domain(), tables) // no offense spans two epochs
+		t := evidence.NewTranscript(d.deployment.Domain(), tables) // one per epoch is enough, as no offense spans two
 		for _, url := range d.urls() {
 			from := slasher.Node{Node: &operatorapi.Node{URL: url, Client: http.DefaultClient}}
 			for h := params.First(e); h <= min(tip, params.First(e+1)); h++ {

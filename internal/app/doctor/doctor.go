@@ -39,7 +39,7 @@ type checker struct {
 	key        *bls.PublicKey
 	status     *enroll.Status // The status of the operator that registered key.
 	members    []committee.Member
-	sockets    []string        // The socket of each member.
+	sockets    []string        // The p2p address of each registered operator.
 	ahead      []time.Duration // How far the local clock is ahead of each peer's.
 }
 
@@ -77,7 +77,7 @@ func (c *checker) add(f Finding) {
 func (c *checker) ok(check, found string)      { c.add(Finding{check, OK, found, ""}) }
 func (c *checker) unknown(check, found string) { c.add(Finding{check, Unknown, found, ""}) }
 
-// record adds a finding. The remedy is dropped if the grade is OK.
+// record adds the result of one check to the report. The suggested remedy is dropped if the check passed.
 func (c *checker) record(check string, g Grade, found, remedy string) {
 	if g == OK {
 		remedy = ""

@@ -259,7 +259,7 @@ func TestRunWorksBeforeRegistration(t *testing.T) {
 	}
 }
 
-// The doctor queries a running node, and does not open its key, safety record or port.
+// The doctor queries a running node, and does not open its key, slashing protection database or port.
 func TestRunLeavesARunningNodeAlone(t *testing.T) {
 	p := newFixture(t)
 	p.serve(t, 1, p.own, "data")

@@ -14,8 +14,8 @@ import (
 
 const signerTimeout = 3 * time.Second
 
-// checkKey unlocks the BLS key as the node would, and checks its safety record. It opens neither while the node is
-// running.
+// checkKey unlocks the BLS key as the node would, and checks its slashing protection database. It opens neither while
+// the node is running.
 func (c *checker) checkKey(ctx context.Context) {
 	const check = "key"
 	switch {

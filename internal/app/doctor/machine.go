@@ -79,7 +79,8 @@ func (c *checker) checkSync() {
 		"every vote waits for an fsync: put "+dir+" on a local SSD, not on a network or spinning disk")
 }
 
-// timeSyncs measures writes like those of the safety record. Each overwrites 4 KiB in place and calls fsync.
+// timeSyncs measures disk writes like the one that a node makes before each vote. Each overwrites 4 KiB in place and
+// calls fsync.
 func timeSyncs(dir string) (took []time.Duration, err error) {
 	f, err := os.CreateTemp(dir, ".doctor-*")
 	if err != nil {

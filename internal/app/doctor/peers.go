@@ -71,7 +71,7 @@ func (c *checker) newVisitor() (*p2p.Visitor, error) {
 	return v, err
 }
 
-// identity returns the peer ID that should respond at this machine's socket, or "" if it is unknown.
+// identity returns the peer ID that should respond at this machine's p2p address, or "" if it is unknown.
 func (c *checker) identity(v *p2p.Visitor) string {
 	if c.node == nil {
 		return v.ID()
@@ -99,7 +99,8 @@ func (c *checker) isSelf(operator types.Address) bool {
 	return c.status != nil && strings.EqualFold(c.status.Operator, operator.String())
 }
 
-// ownSocket returns the operator's registered socket, or the first listen address if it has none.
+// ownSocket returns the p2p address that the operator has registered on Ethereum, or the first listen address if it has
+// none.
 func (c *checker) ownSocket() string {
 	if c.status != nil && c.status.Socket != "" {
 		return c.status.Socket

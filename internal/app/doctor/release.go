@@ -43,8 +43,8 @@ func (c *checker) checkRelease(ctx context.Context) {
 	}
 }
 
-// newestRelease returns the newest notice that names a protocol, or else the newest notice. It returns an error if such
-// a notice could be in blocks whose logs the endpoints do not have.
+// newestRelease returns the newest release announcement on Ethereum that names a protocol version, or else the newest
+// announcement of any kind. It returns an error if one could be in blocks whose logs the endpoints do not have.
 func (c *checker) newestRelease(ctx context.Context) (*registry.Release, error) {
 	from := max(c.final.Number-min(c.final.Number, releaseBlocks), c.deployment.DeployedAtBlock)
 	found, _, err := ethlogs.Newest(ctx, from, c.final.Number, func(from, to uint64) ([]registry.Release, error) {

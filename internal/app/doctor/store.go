@@ -14,7 +14,8 @@ import (
 // storeTimeout limits how long the doctor reads a large store. The running node verifies all of it.
 const storeTimeout = 30 * time.Second
 
-// checkStore reports damage that the node has recorded. If the node is stopped, it also reads the stored data.
+// checkStore reports damage that the node has found in its database. If the node is stopped, it also reads the stored
+// data.
 func (c *checker) checkStore(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()

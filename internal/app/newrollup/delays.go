@@ -12,10 +12,12 @@ import (
 
 const day = 24 * time.Hour
 
-// maxDelay is the longest delay that is accepted. Anything longer is a mistake, and would lock funds for years.
+// maxDelay is the longest value that is accepted for any of a rollup's waiting periods. Anything longer is a mistake,
+// and would lock funds for years.
 const maxDelay = 365 * day
 
-// Delays are the requested delays of a rollup. Zero selects the default, which depends on the network.
+// Delays are the waiting periods that the user requests for a rollup and its bridge, such as the one before
+// withdrawals. Zero selects the default, which depends on the network.
 type Delays struct {
 	Deadline    time.Duration
 	Outage      time.Duration
@@ -26,7 +28,7 @@ type Delays struct {
 	RaiseToMin bool
 }
 
-// Delay is the chosen value of one delay, with the explanation that a dry run prints.
+// Delay is the chosen value of one of a rollup's waiting periods, with the explanation that a dry run prints.
 type Delay struct {
 	Flag    string `json:"flag"`
 	Blocks  uint64 `json:"l1_blocks"`
@@ -38,7 +40,7 @@ type Delay struct {
 	Rule      string `json:"default_rule"`
 }
 
-// ChosenDelays are the delays of a planned rollup.
+// ChosenDelays are the waiting periods of a planned rollup and its bridge, with the defaults filled in.
 type ChosenDelays struct {
 	Deadline    Delay `json:"deadline"`
 	Outage      Delay `json:"outage"`
@@ -52,7 +54,7 @@ func (c *ChosenDelays) List() []Delay {
 	return []Delay{c.Deadline, c.Outage, c.Exit, c.Stall, c.Replacement}
 }
 
-// delayRule defines one delay. Its numbers are L1 blocks.
+// delayRule holds the default and the bounds of one of a rollup's waiting periods, in L1 blocks.
 type delayRule struct {
 	flag, meaning string
 	preferred     uint64 // the default, unless it is less than twice the minimum

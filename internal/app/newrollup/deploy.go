@@ -35,7 +35,8 @@ func (p *Plan) Simulate(ctx context.Context, l1 *ethclient.Client, from common.A
 	if err != nil {
 		return err
 	}
-	// A node rejects the estimate with an unhelpful error if the account cannot pay the value.
+	// Check the balance first, because an Ethereum node rejects a gas estimate with an unhelpful error if the account
+	// cannot pay the transaction's value.
 	if p.Backing.Sign() > 0 {
 		if err := poster.CheckFunds(ctx, l1, from, calls); err != nil {
 			return err

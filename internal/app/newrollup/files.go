@@ -81,9 +81,10 @@ func (r *Created) checkGenesisFile(dir string) error {
 type Output struct {
 	Dir        string
 	Deployment *deploy.Deployment
-	// DeploymentPath is the file that Deployment was read from. The network's genesis record may be next to it.
+	// DeploymentPath is the file that Deployment was read from. A file with the sequencer network's genesis state may
+	// be next to it.
 	DeploymentPath string
-	Listen         string // the first rollup's JSON-RPC address; partners use the following ports
+	Listen         string // the first rollup's JSON-RPC address; further rollups use the following ports
 	L1RPC          []string
 	Operators      []string
 }
@@ -124,8 +125,8 @@ func (o *Output) Prepare() error {
 	if err := o.Deployment.Save(target); err != nil {
 		return err
 	}
-	// Copy the network's genesis record, which lets a node start even if its provider has pruned the logs of the
-	// genesis.
+	// Copy the file with the sequencer network's genesis state, which lets a node start even if its Ethereum provider
+	// has pruned the logs of the genesis.
 	record, err := os.ReadFile(registry.RecordFile(o.DeploymentPath))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

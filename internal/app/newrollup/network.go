@@ -36,7 +36,8 @@ type Network struct {
 	CheckpointAge   uint64 `json:"checkpoint_age_blocks"`
 	SlashableWindow uint64 `json:"slashable_window_blocks"`
 
-	// The rollup starts after the finalized L1 block, and after the last sequencer block with a checkpoint there.
+	// The rollup starts after the finalized L1 block, and after the last sequencer block that had a checkpoint on
+	// Ethereum at that point.
 	StartL1Block uint64       `json:"start_l1_block"`
 	StartHeight  types.Height `json:"start_height"`
 	StartHash    common.Hash  `json:"start_hash"`

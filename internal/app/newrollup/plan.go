@@ -36,7 +36,8 @@ type Chain struct {
 
 // Params describe the rollups to create.
 type Params struct {
-	// Chains has one rollup, or several that become partners. Partners share all the other parameters.
+	// Chains has one rollup, or several that become partners, between which ETH moves directly. Partners share all the
+	// other parameters.
 	Chains       []Chain          `json:"rollups"`
 	Attesters    []common.Address `json:"attesters"`
 	Guardian     common.Address   `json:"guardian"`
@@ -50,7 +51,8 @@ type Params struct {
 	// so they are only for a devnet.
 	TestBalances map[common.Address]*big.Int `json:"-"`
 	Delays       Delays                      `json:"-"`
-	// DefaultGuardian is true if the user named no guardian, so that Guardian is the deploying account.
+	// DefaultGuardian is true if the user named no guardian (the account that can propose or veto the recovery of a
+	// stalled bridge), so that Guardian is the deploying account.
 	DefaultGuardian bool `json:"-"`
 }
 
@@ -144,8 +146,9 @@ func (p *Plan) checkAccounts(errs *configfile.Faults) {
 	errs.Check(p.FeeRecipient != common.Address{}, "--fee-recipient must not be the zero address")
 }
 
-// AttestInterval returns the recommended time between two attestations. It is short enough that several of them can
-// fail before the bridge counts as stalled, and that attesting is not the slowest part of a withdrawal.
+// AttestInterval returns the recommended time between two reports of the rollup's state root to the bridge. It is short
+// enough that several of them can fail before the bridge counts as stalled, and that attesting is not the slowest part
+// of a withdrawal.
 func (p *Plan) AttestInterval() time.Duration {
 	blocks := min(p.Delays.Exit.Blocks, (p.Delays.Stall.Blocks-p.Delays.Exit.Blocks)/4)
 	return min(p.Network.Duration(max(blocks, 2)), time.Hour)

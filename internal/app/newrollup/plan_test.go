@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// mainnetTiming has a checkpoint every minute, and EigenLayer's window of 14 days.
+// mainnetTiming returns a network with a checkpoint every minute, on which stake stays slashable for 14 days.
 func mainnetTiming() Network {
 	return Network{L1Chain: mainnet, SlotSeconds: 12, Finality: 96, CheckpointInterval: 5, SlashableWindow: 100_800,
 		StartL1Block: 24_000_000, StartHeight: 500, StartTime: 1_790_000_000}
@@ -72,8 +72,8 @@ func TestNewPlanDefaultsAreValidOnEveryNetwork(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%+v: %v", n, err)
 		}
-		// The bridge contract's constructor requires a positive exit delay, and stall and replacement delays that are
-		// at least twice as long.
+		// The bridge contract's constructor requires a positive delay before withdrawals (Exit). The delays until the
+		// bridge counts as stalled and until new attesters take over must be at least twice as long.
 		if d := plan.Delays; d.Exit.Blocks == 0 || min(d.Stall.Blocks, d.Replacement.Blocks) < 2*d.Exit.Blocks {
 			t.Fatalf("%+v gives %+v", n, d)
 		}

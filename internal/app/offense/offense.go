@@ -90,8 +90,8 @@ func Verify(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 	return out, err
 }
 
-// Submit sends p, which Verify has described as j, and runs the slasher until the case has ended. It records the
-// outcome in j, and returns an error unless the slashing is final.
+// Submit sends the evidence p, which Verify has described as j, and runs the slasher until the submission has an
+// outcome. It records that outcome in j, and returns an error unless the slashing is final.
 func Submit(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Proof, j *Case) error {
 	ctx, done := context.WithCancel(ctx)
 	defer done()

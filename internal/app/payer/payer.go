@@ -1,4 +1,4 @@
-// Package payer simulates and sends the single contract calls of a command.
+// Package payer simulates and sends contract calls for command-line commands, one call at a time.
 package payer
 
 import (
@@ -28,7 +28,8 @@ type Encoder func(opts *bind.TransactOpts) (*types.Transaction, error)
 
 // Call is a call that has passed simulation.
 type Call struct {
-	// Name identifies the call in the journal. A call without a name is not remembered once it has been mined.
+	// Name identifies the call in the transaction journal, from which an interrupted command resumes. A call without a
+	// name is not remembered once it has been mined.
 	Name  string         `json:"name"`
 	To    common.Address `json:"to"`
 	Value *hexutil.Big   `json:"value"`
@@ -50,7 +51,7 @@ func (a Account) Plan(ctx context.Context, name string, encode Encoder) (Call, e
 // Simulate encodes a call and estimates its gas. It returns an error if the call reverts or the account lacks its
 // value.
 func (a Account) Simulate(ctx context.Context, encode Encoder) (Call, error) {
-	// With a nonce, a price and a gas limit, the binding makes no requests.
+	// These values are set so that the contract binding only encodes the call, and makes no RPC requests.
 	tx, err := encode(&bind.TransactOpts{
 		From:     a.Address,
 		Context:  ctx,
@@ -90,7 +91,8 @@ func (a Account) Send(ctx context.Context, call Call, onSend func(*types.Transac
 	return receipts[0], nil
 }
 
-// Fail ends the command's action with an error that a second run could not fix, so that the next run starts anew.
+// Fail marks the command as finished in the transaction journal and returns err, so that the next run starts anew
+// instead of resuming. Use it for errors that resuming could not fix.
 func (a Account) Fail(ctx context.Context, err error) error {
 	return errors.Join(err, a.Sender.Finish(ctx))
 }

@@ -39,7 +39,7 @@ type Changes struct {
 	Repeat bool
 }
 
-// change is one call, and a way to find out whether it is still needed.
+// change is one contract call of a timelock operation, and a way to find out whether it is still needed.
 type change struct {
 	to       common.Address
 	meta     *bind.MetaData

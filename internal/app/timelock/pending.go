@@ -94,8 +94,8 @@ func (t *Timelock) proposals(logs []types.Log) (list []*Operation, err error) {
 				op = &Operation{ID: e.Id, predecessor: e.Predecessor}
 				byID[e.Id], list = op, append(list, op)
 			}
-			// The first call starts a new proposal. Drop earlier calls, because a canceled operation can be proposed
-			// again.
+			// The call with index 0 starts a new proposal. Drop the calls collected so far, because a canceled
+			// operation can be proposed again.
 			if e.Index.Sign() == 0 {
 				op.Calls = nil
 			}

@@ -143,8 +143,8 @@ func (t *Timelock) Find(ctx context.Context, changes Changes) (*Operation, error
 	switch {
 	case applied && previous != nil:
 		return previous, nil
-	// A removal is never reported as done here, because it also looks applied if its address or operator set is
-	// mistyped. Propose reports that case as an error.
+	// The removal of a proposer or strategy is never reported as done here, because it also looks applied if its
+	// address or operator set is mistyped. Propose reports that case as an error.
 	case applied && changes.RemoveProposer == none && changes.RemoveStrategy == none:
 		op.State = Done
 	}
@@ -278,7 +278,7 @@ func (t *Timelock) hash(ctx context.Context, op *Operation) (id common.Hash, err
 	return id, nil
 }
 
-// columns returns the calls in the form that the contract takes.
+// columns returns the calls as the parallel arrays that the contract takes.
 func (op *Operation) columns() (targets []common.Address, values []*big.Int, payloads [][]byte) {
 	for _, c := range op.Calls {
 		targets, values, payloads = append(targets, c.To), append(values, c.value), append(payloads, c.Data)
