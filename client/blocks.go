@@ -16,13 +16,14 @@ type Blocks struct {
 	// Soundness holds each block's soundness certificate, which shows that its payload was encoded correctly. An entry
 	// is nil if the node has no certificate for that block yet.
 	Soundness []*types.AvailabilityCert
-	// Final is the checkpoint that proves finality of the last block, or of its first descendant that a single
-	// certificate can prove.
+	// Final is the finality proof of the last block. If a single quorum certificate cannot prove that block final, it
+	// is the proof of the first descendant for which one can.
 	Final *types.Checkpoint
 }
 
 // Blocks fetches the blocks of the heights [from, until), at most 500, and verifies them: one proof of finality for the
-// last block, the hashes down to the first, and the justify and soundness certificates.
+// last block, the hashes down to the first, and each block's certificates for its parent and for the correct
+// erasure coding of its payload.
 //
 // The block hash does not cover a block's other fields, and Blocks returns them unverified: Namespaces, TC, Coin, DA,
 // Builder, Beacon, Ready and Alive. Payloads and Parts replace Namespaces with the verified table.
@@ -51,7 +52,7 @@ func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Heig
 	return out, err
 }
 
-// leaves fetches a range of blocks in one request, or one at a time if the node is too old to have the range route.
+// leaves fetches a range of consensus blocks in one request, or one at a time if the node is too old to serve ranges.
 func (c *Client) leaves(ctx context.Context, base string, from, until types.Height) ([]schema.Leaf, error) {
 	var out []schema.Leaf
 	err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/leaf/%d/%d", from, until), nil, &out)
@@ -109,8 +110,9 @@ func (v *Verifier) blocks(from, until types.Height, leaves []schema.Leaf, f *sch
 	return out, nil
 }
 
-// certificates appends the signature checks for b's justify certificate and its soundness certificate s to claims. It
-// returns an error if the signers of either have too little stake.
+// certificates appends two signature checks to claims: one for the quorum certificate of b's parent, and one for s,
+// which certifies that b's payload was encoded correctly. It returns an error if the signers of either have too little
+// stake.
 func (v *Verifier) certificates(claims []verify.Claim, b *types.Block, s *schema.Soundness) ([]verify.Claim, error) {
 	table, err := v.tables(b.Slot.Epoch)
 	if err != nil {

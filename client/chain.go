@@ -11,9 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Chain derives the stake table of every epoch from a trusted genesis table. The root block of epoch e, which is
-// verified with the table of epoch e, commits to the table of epoch e+2. The entries of that table can therefore come
-// from any node, and a verifier needs L1 only for the genesis table. Chain is safe for concurrent use.
+// Chain derives the stake table of every epoch from a trusted genesis table. A block near the end of epoch e (the epoch
+// root), which is verified with the table of epoch e, commits to the table of epoch e+2. The entries of that table can
+// therefore come from any node, and a verifier needs L1 only for the genesis table. Chain is safe for concurrent use.
 type Chain struct {
 	domain types.Domain
 	params types.Params
@@ -72,8 +72,8 @@ func (c *Chain) reachVia(ctx context.Context, nodes *Client, base string, to typ
 	return nil
 }
 
-// fetchTables fetches the stake tables that are needed to verify f: those of the block's epoch and of the checkpoint's
-// epoch. It does nothing if the verifier has fixed tables.
+// fetchTables fetches the stake tables that are needed to verify f: those for the epochs of the proven block and of the
+// certificate that finalizes it. It does nothing if the verifier has fixed tables.
 func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base string, f *schema.Finality) error {
 	if v.chain == nil {
 		return nil
@@ -90,7 +90,8 @@ func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base string, 
 	return v.chain.reachVia(ctx, nodes, base, to)
 }
 
-// proveTable fetches the stake table of epoch next and verifies it against the root block of epoch next-2.
+// proveTable fetches the stake table of epoch next, and verifies it against the block that commits to it, which is the
+// root block of epoch next-2.
 func (c *Chain) proveTable(ctx context.Context, nodes *Client, base string,
 	next types.Epoch) (*committee.Committee, error) {
 	at := c.params.Root(next - 2)

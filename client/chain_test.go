@@ -37,10 +37,10 @@ func epochs(t *testing.T) *apitest.Chain {
 	table(3, genesis[0], heavier)
 	for h := 1; h <= 3*types.MinEpochBlocks+4; h++ {
 		if h == int(c.Epochs.Root(0)) {
-			c.SkipView() // The root block of epoch 0 comes after a skipped view.
+			c.SkipView() // The block that fixes the stake table of epoch 2 follows a skipped view.
 		}
 		if h == int(c.Epochs.Root(1))+1 {
-			c.SkipView() // the child of the root of epoch 1 skips a view
+			c.SkipView() // This view lies between the block that fixes epoch 3's stake table and its child.
 		}
 		c.Append(tx(42, "block"))
 	}

@@ -156,7 +156,7 @@ func proxy(t *testing.T, target string, change func(http.ResponseWriter, *http.R
 	return server.URL
 }
 
-// cuttingWriter aborts the response after a set number of lines.
+// cuttingWriter aborts a streamed HTTP response after a set number of lines.
 type cuttingWriter struct {
 	http.ResponseWriter
 	lines int

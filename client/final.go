@@ -108,8 +108,8 @@ func (c *Client) FinalByProof(ctx context.Context, v *Verifier, tx types.Hash) (
 	return &Final{ByProof, out.Height, out.Block, time.Since(start)}, nil
 }
 
-// FinalByEthereum calls FinalByProof, and then waits until the light client on Ethereum has the block or one of its
-// descendants.
+// FinalByEthereum calls FinalByProof, and then waits until the light client contract on Ethereum has recorded the
+// transaction's block or one of its descendants.
 func (c *Client) FinalByEthereum(ctx context.Context, v *Verifier, tx types.Hash, settled Settled) (*Final, error) {
 	start := time.Now()
 	out, err := c.FinalByProof(ctx, v, tx)
@@ -159,8 +159,8 @@ func (c *Client) locate(ctx context.Context, base string, v *Verifier, tx types.
 	return out, err
 }
 
-// checkAncestry verifies that block is the anchor block that is stored on Ethereum, or is in the anchor's Merkle tree
-// of earlier blocks.
+// checkAncestry verifies that block is the sequencer block that Ethereum has recorded (the anchor), or is in the
+// anchor's Merkle tree of earlier blocks.
 func (c *Client) checkAncestry(ctx context.Context, base string, block *Final, anchor types.Height,
 	hash types.Hash) error {
 	if anchor == block.Height {

@@ -19,14 +19,15 @@ import (
 const maxBackoffFactor = 20
 
 // Verified fetches the transactions of namespace ns at height h and verifies them. It tries each node until one returns
-// a valid proof. If that node has no availability certificate, Verified downloads the whole payload and re-encodes it.
+// a valid proof. If that node has no certificate that the payload was erasure-coded correctly, Verified downloads the
+// whole payload and re-encodes it.
 func (c *Client) Verified(ctx context.Context, v *Verifier, h types.Height, ns types.NamespaceID) (*Namespace, error) {
 	out, _, err := c.Prove(ctx, v, h, ns, false)
 	return out, err
 }
 
 // Prove is like Verified, but also returns the proof, which can be stored and verified offline. If whole is true, Prove
-// re-encodes the payload even if there is an availability certificate.
+// downloads and re-encodes the payload even if operators have certified that it was erasure-coded correctly.
 func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns types.NamespaceID,
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	var out *Namespace
@@ -88,8 +89,8 @@ func (c *Client) check(ctx context.Context, base string, v *Verifier, p *schema.
 	return out, nil
 }
 
-// reencode downloads the whole payload and verifies it by re-encoding, which makes an availability certificate
-// unnecessary. It adds the payload to p.
+// reencode downloads the whole payload and verifies it by erasure-coding it again, so that no certificate of correct
+// encoding is needed. It adds the payload to p.
 func (c *Client) reencode(ctx context.Context, base string, v *Verifier, p *schema.NamespaceProof) error {
 	whole := &schema.PayloadData{}
 	if err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/payload/%d", p.Height), nil,

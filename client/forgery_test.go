@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// forge returns a proof for a made-up block. The payload, the namespace proof and the availability certificate are all
-// valid for that block, but no quorum certified it.
+// forge returns a proof for a made-up block. The payload, the namespace proof and the certificate of correct encoding
+// are all valid for that block, but no quorum voted for the block.
 func forge(t *testing.T, c *apitest.Chain, h types.Height) *schema.NamespaceProof {
 	t.Helper()
 	raw, table, err := payload.Build([]payload.Transaction{tx(42, "forged")}, 1000)
@@ -43,7 +43,7 @@ func forge(t *testing.T, c *apitest.Chain, h types.Height) *schema.NamespaceProo
 	}
 }
 
-// checkpoint returns the genuine checkpoint of the block at h.
+// checkpoint returns the genuine finality proof of the block at h.
 func checkpoint(t *testing.T, c *apitest.Chain, h types.Height) schema.Checkpoint {
 	t.Helper()
 	p, ok := c.Checkpoint(h)
@@ -146,8 +146,9 @@ func TestVerifierRejectsUnlinkedProofParts(t *testing.T) {
 	}
 }
 
-// A closing block is not part of the chain, even if a quorum certified it (R12). It must be rejected as the proven
-// block, in the header path and as the checkpoint's parent.
+// A closing block is an empty block that only serves to finalize an epoch's last block. It is not part of the chain,
+// even if a quorum certified it (rule R12 in docs/protocol.md). A finality proof must be rejected if it has one as the
+// proven block, in the header path or as the checkpoint's parent.
 func TestVerifierRejectsClosingBlocks(t *testing.T) {
 	c := chain(t)
 	closing := c.Blocks[1].Words

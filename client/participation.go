@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Participation measures how much each operator has signed. An operator's stake is counted once for each sampled
-// certificate that contains its signature.
+// Participation measures how much each operator has taken part in consensus. An operator's stake is counted once for
+// each sampled quorum certificate that contains its signature.
 type Participation struct {
 	Blocks int                      // number of blocks sampled
 	Signed map[types.Address]uint64 // summed stake in gwei, or zero if the operator signed nothing

@@ -22,7 +22,8 @@ type Parts struct {
 	// Proofs holds an encoded payload.Proof for each namespace. A proof contains the namespace's bytes, or shows that
 	// the namespace is absent.
 	Proofs map[types.NamespaceID][]byte
-	// Soundness is a soundness certificate that arrived with the proofs, for a block that had none before.
+	// Soundness certifies that the payload was erasure-coded correctly. It is set if the certificate arrived with the
+	// proofs, for a block that had none before.
 	Soundness *types.AvailabilityCert
 	// BadEncoding is a proof that the payload was encoded incorrectly. The protocol treats such a payload as empty.
 	BadEncoding []byte
@@ -32,10 +33,10 @@ type Parts struct {
 
 func (p *Parts) known() bool { return p.Proofs != nil || p.BadEncoding != nil }
 
-// Parts fetches the namespaces ids, at most schema.MaxParts of them, for consecutive blocks that Blocks returned. It
-// verifies them against the headers, and stores the verified namespace tables in the blocks. If a node reports data as
-// pruned, Parts tries the next node. It requests many blocks at once, but falls back to one request per block and
-// namespace for older nodes.
+// Parts fetches the data of the namespaces in ids, at most schema.MaxParts of them, for consecutive blocks that Blocks
+// returned. It verifies the data against the headers, and stores the verified namespace tables in the blocks. If a node
+// reports data as pruned, Parts tries the next node. It requests many blocks at once, but falls back to one request per
+// block and namespace for older nodes.
 func (c *Client) Parts(ctx context.Context, v *Verifier, b *Blocks, ids []types.NamespaceID) ([]Parts, error) {
 	f := &partsFetch{client: c, verifier: v, Blocks: b, ids: slices.Compact(slices.Sorted(slices.Values(ids))),
 		got: make([]Parts, len(b.Blocks)), params: map[types.Epoch]*savoiardi.Params{}}
@@ -45,8 +46,9 @@ func (c *Client) Parts(ctx context.Context, v *Verifier, b *Blocks, ids []types.
 	}, func() int { return slices.IndexFunc(f.got, func(p Parts) bool { return p.Pruned }) }, b.Blocks)
 }
 
-// tryUntilUnpruned calls fetch for one node after another, until pruned returns a negative index. It also returns nil
-// if every node responded and some blocks are pruned on all of them.
+// tryUntilUnpruned calls fetch for one node after another, until no block is missing because of pruning. The function
+// pruned returns the index of such a block, or a negative number. The result is also nil if every node responded and
+// some blocks are pruned on all of them.
 func (c *Client) tryUntilUnpruned(ctx context.Context, fetch func(base string) error, pruned func() int,
 	blocks []*types.Block) error {
 	responded := 0
@@ -125,7 +127,7 @@ func (f *partsFetch) fetchEach(ctx context.Context) error {
 }
 
 // accept verifies a node's response for block i. It falls back to fetchOne if proofs are missing, or if the block has
-// no soundness certificate and its whole payload may be needed.
+// no certificate of correct erasure coding, so that its whole payload may be needed.
 func (f *partsFetch) accept(ctx context.Context, i int, a *schema.BlockParts) error {
 	b := f.Blocks.Blocks[i]
 	if !f.wants(i) {

@@ -22,7 +22,7 @@ type Payload struct {
 	Pruned bool
 }
 
-// known reports whether the payload or a bad-encoding proof has been fetched.
+// known reports whether the payload, or a proof that it was erasure-coded incorrectly, has been fetched.
 func (p *Payload) known() bool { return p.Raw != nil || p.BadEncoding != nil }
 
 // These limits on bytes and blocks per request keep one client from delaying a node's other readers. A payload larger
@@ -32,9 +32,9 @@ const (
 	maxFetchBlocks = 100
 )
 
-// Payloads fetches the payloads of consecutive blocks that Blocks returned. It verifies each payload by re-encoding it,
-// so it needs no availability certificates, and stores the verified namespace tables in the blocks. If a node reports a
-// payload as pruned, Payloads tries the next node.
+// Payloads fetches the payloads of consecutive blocks that Blocks returned. It verifies each payload by erasure-coding
+// it again, so it needs no certificates of correct encoding, and stores the verified namespace tables in the blocks. If
+// a node reports a payload as pruned, Payloads tries the next node.
 func (c *Client) Payloads(ctx context.Context, v *Verifier, blocks []*types.Block) ([]Payload, error) {
 	f := &payloadFetch{client: c, verifier: v, blocks: blocks, got: make([]Payload, len(blocks)),
 		encoders: map[types.Epoch]*savoiardi.Encoder{}}
@@ -127,7 +127,8 @@ func (f *payloadFetch) halve(ctx context.Context, from, until int) error {
 	return f.fetch(ctx, from, middle)
 }
 
-// check verifies payload i by re-encoding it. If the node sent no data, check requests a bad-encoding proof.
+// check verifies payload i by erasure-coding it again. If the node sent no data, check requests a proof that the
+// payload was encoded incorrectly.
 func (f *payloadFetch) check(ctx context.Context, i int, p *schema.Payload) error {
 	block := f.blocks[i]
 	if !f.wants(i) {
@@ -146,8 +147,8 @@ func (f *payloadFetch) check(ctx context.Context, i int, p *schema.Payload) erro
 	return nil
 }
 
-// encoder returns the encoder for b's epoch. Encoders are cached, because creating one takes longer than encoding a
-// small payload.
+// encoder returns the erasure encoder for b's epoch. Encoders are cached, because creating one takes longer than
+// encoding a small payload.
 func (f *payloadFetch) encoder(b *types.Block) (e *savoiardi.Encoder, err error) {
 	if e = f.encoders[b.Slot.Epoch]; e == nil {
 		e, err = f.verifier.encoder(&b.Words)
@@ -156,8 +157,8 @@ func (f *payloadFetch) encoder(b *types.Block) (e *savoiardi.Encoder, err error)
 	return e, err
 }
 
-// checkEmpty verifies that block i is empty even though its header declares a payload, which requires a bad-encoding
-// proof. The response for any namespace contains that proof.
+// checkEmpty verifies that block i counts as empty even though its header declares a payload. That requires a proof
+// that the payload was erasure-coded incorrectly, which the response for any namespace contains.
 func (f *payloadFetch) checkEmpty(ctx context.Context, i int) error {
 	block := f.blocks[i]
 	var data schema.NamespaceData
@@ -178,7 +179,8 @@ func (f *payloadFetch) checkEmpty(ctx context.Context, i int) error {
 	return nil
 }
 
-// checkPayload verifies a complete payload against a finalized header by re-encoding it.
+// checkPayload verifies a complete payload by erasure-coding it again and comparing the commitment with that of a
+// finalized header.
 func checkPayload(h *types.Header, table []types.Namespace, raw []byte,
 	encoder func() (*savoiardi.Encoder, error)) error {
 	if err := payload.Check(h, table); err != nil {

@@ -17,9 +17,9 @@ import (
 // switch to a different beacon output.
 var ErrNoBeacon = errors.New("no block contains the randomness beacon's output")
 
-// Randomness is an output of the randomness beacon. It is unpredictable if the deployment's VDF delay is long enough
-// that leaders must choose the input before they can compute the output (see package core/beacon). The delay of a
-// devnet is too short for that.
+// Randomness is an output of the randomness beacon, which uses a verifiable delay function (VDF). It is unpredictable
+// if the deployment's delay is long enough that leaders must choose the input before they can compute the output (see
+// package core/beacon). The delay of a devnet is too short for that.
 type Randomness struct {
 	Value  types.Hash   `json:"value"`
 	Epoch  types.Epoch  `json:"epoch"`  // the epoch whose leaders are drawn from Value
@@ -93,8 +93,8 @@ func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomne
 	return nil, missing
 }
 
-// findOutput returns the block in the heights [from, until) that contains the output for input, or nil. It has to
-// compare inputs, because the last blocks of an epoch can contain the previous epoch's output.
+// findOutput returns the block in the heights [from, until) that contains the randomness beacon's output for input, or
+// nil. It has to compare inputs, because the last blocks of an epoch can contain the previous epoch's output.
 func (s *beaconSearch) findOutput(ctx context.Context, input types.Hash, from, until types.Height) (*types.Words,
 	error) {
 	var headers []schema.Header
@@ -119,7 +119,8 @@ func (s *beaconSearch) findOutput(ctx context.Context, input types.Hash, from, u
 	return nil, nil
 }
 
-// inputOf verifies the VDF output in a finalized block, and returns the input that it was computed from.
+// inputOf verifies the output of the verifiable delay function in a finalized block, and returns the input that it was
+// computed from.
 func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.Hash, error) {
 	var leaf schema.Leaf
 	if err := s.get(ctx, &leaf, "/v0/availability/leaf/%d", block.Height); err != nil {
@@ -135,8 +136,8 @@ func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.H
 		return types.Hash{}, unproven("the randomness beacon's output at height %d does not match the header",
 			block.Height)
 	}
-	// If the verifier does not know the number of VDF steps (the delay), it is safe to take it from the untrusted node.
-	// A certified output and proof are valid for only one number of steps.
+	// If the verifier does not know the number of steps of the verifiable delay function, it is safe to take that
+	// number from the untrusted node. A certified output and proof are valid for only one number of steps.
 	delay := beacon.Squarings(cmp.Or(s.verifier.chain.params.BeaconSteps, s.limits.BeaconSteps))
 	if delay == 0 {
 		return types.Hash{}, errors.New(
@@ -148,7 +149,7 @@ func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.H
 	return out.Input, nil
 }
 
-// final returns the verified hashed fields of the block at height h.
+// final verifies that the block at height h is final, and returns the fields that its hash covers.
 func (s *beaconSearch) final(ctx context.Context, h types.Height) (*types.Words, error) {
 	var proof schema.Finality
 	if err := s.get(ctx, &proof, "/v0/checkpoint/%d", h); err != nil {

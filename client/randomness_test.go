@@ -17,8 +17,9 @@ import (
 
 const beaconSteps = 777
 
-// beacons returns a chain with epochs of 20 blocks and roots at heights 15, 35, 55 and 75. The output for the first
-// root is so late that it falls into the range for the second root. The output for the third root is missing.
+// beacons returns a chain with epochs of 20 blocks, in which the randomness beacon starts a computation at heights 15,
+// 35, 55 and 75 (the epoch roots). The first output is so late that it falls into the range of blocks for the second.
+// The third output is missing.
 func beacons(t *testing.T) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
@@ -56,7 +57,8 @@ func evaluated(t *testing.T, input types.Hash) beacon.Output {
 	return beacon.Output{Input: input, Result: result}
 }
 
-// fromTableFile returns a verifier that knows only what a stake table file contains, which excludes the VDF delay.
+// fromTableFile returns a verifier that knows only what a stake table file contains. That excludes the number of steps
+// of the randomness beacon's verifiable delay function.
 func fromTableFile(c *apitest.Chain) *client.Verifier {
 	return client.Trust(c.Domain, types.Params{EpochBlocks: c.Epochs.EpochBlocks}, c.Table(0))
 }

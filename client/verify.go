@@ -16,8 +16,8 @@ import (
 var (
 	// ErrProof is wrapped by every error for invalid data. The node that sent the data is faulty, so try another one.
 	ErrProof = errors.New("not proven")
-	// ErrNotYetKnown means that a proof is valid, but does not show that the payload was encoded correctly. Retry
-	// later, when the node may have an availability certificate, or check the whole payload with Verifier.Payload.
+	// ErrNotYetKnown means that a proof is valid, but does not show that the payload was erasure-coded correctly. Retry
+	// later, when the node may have a certificate for that, or check the whole payload with Verifier.Payload.
 	ErrNotYetKnown = errors.New("not yet known: no availability certificate")
 	// ErrTable means that the verifier does not have the stake table of the required epoch.
 	ErrTable = errors.New("no stake table for this epoch")
@@ -103,8 +103,8 @@ func (v *Verifier) Finality(f *schema.Finality) (*types.Words, error) {
 	return block, v.Checkpoint(c)
 }
 
-// checkLinks verifies all of a finality proof except the certificate. It runs first, because hashes are much cheaper to
-// check than a pairing.
+// checkLinks verifies all of a finality proof except its quorum certificate. It runs first, because hashes are much
+// cheaper to check than a BLS signature.
 func checkLinks(f *schema.Finality) (*types.Words, *types.Checkpoint, error) {
 	block := f.Header.Words()
 	if block.Hash() != types.Hash(f.Hash) || uint64(block.Height) != f.Height {
@@ -145,7 +145,8 @@ func followHeaders(block *types.Words, path []schema.Header) (*types.Words, erro
 	return top, nil
 }
 
-// Checkpoint verifies that c.Parent is final, using the single-certificate rule for external verifiers (R6).
+// Checkpoint verifies that c.Parent is final, from a single quorum certificate for its child (rule R6 in
+// docs/protocol.md).
 func (v *Verifier) Checkpoint(c *types.Checkpoint) error {
 	if c.Parent.Closing() {
 		return unproven("a closing block is not part of the chain")
@@ -214,8 +215,8 @@ func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 	return out, nil
 }
 
-// checkBadEncoding verifies that a finalized block counts as empty, because its shards do not decode to a payload that
-// matches the commitment (docs/tiramisu.md).
+// checkBadEncoding verifies that a finalized block counts as empty, because its erasure-coded shards do not decode to a
+// payload that matches the header's commitment (docs/tiramisu.md).
 func (v *Verifier) checkBadEncoding(block *types.Words, c *types.Checkpoint, p *schema.NamespaceProof) error {
 	table := schema.Table(p.Table)
 	if err := payload.Check(&block.Header, table); err != nil {
@@ -271,8 +272,8 @@ func (v *Verifier) soundness(block *types.Words, s *schema.Soundness) error {
 	return nil
 }
 
-// Payload verifies a complete payload by re-encoding it and comparing the result with the header's commitment. It needs
-// no availability certificate. The caller must already have verified that block is final.
+// Payload verifies a complete payload by erasure-coding it again and comparing the result with the header's commitment.
+// It needs no certificate of correct encoding. The caller must already have verified that block is final.
 func (v *Verifier) Payload(block *types.Words, table []types.Namespace, raw []byte) error {
 	return checkPayload(&block.Header, table, raw, func() (*savoiardi.Encoder, error) { return v.encoder(block) })
 }

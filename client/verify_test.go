@@ -110,7 +110,7 @@ func TestVerifierAcceptsValidProofs(t *testing.T) {
 		{1, 7, []string{"seven"}},
 		{1, 8, nil},
 		{2, 42, nil},
-		// A view is skipped after block 3, so only the checkpoint of a later block proves it.
+		// A view is skipped after block 3, so it can only be proven final through a later block.
 		{3, 42, []string{string(apitest.Bytes("big", 3_000))}},
 	} {
 		p := proofOf(t, c, x.h, x.ns)
@@ -318,8 +318,8 @@ func TestVerifierEnforcesCertificateThresholds(t *testing.T) {
 	}
 }
 
-// A quorum can certify a commitment to valid data shards and invalid parity shards. The namespace proof is then valid,
-// but must not be accepted, because the payload counts as empty.
+// A quorum can certify a commitment to an erasure-coded payload with valid data shards and invalid parity shards. The
+// namespace proof is then valid, but must not be accepted, because an incorrectly encoded payload counts as empty.
 func TestVerifierRejectsInvalidParity(t *testing.T) {
 	c := chain(t)
 	raw, table, err := payload.Build([]payload.Transaction{tx(42, "looks real")}, 1000)
@@ -357,7 +357,8 @@ func TestVerifierRejectsInvalidParity(t *testing.T) {
 	}
 }
 
-// One dishonest proposer must not halt rollups. Its block counts as empty, and there is a proof of that.
+// One dishonest proposer must not halt rollups with an incorrectly erasure-coded payload. Its block counts as empty,
+// and there is a proof of that.
 func TestFollowDeliversBadlyEncodedBlockAsEmpty(t *testing.T) {
 	c := chain(t)
 	bad := c.AppendGarbled(tx(42, "looks real"))

@@ -40,8 +40,9 @@ func (a *api) object(name string, o types.Object) {
 	}
 }
 
-// constant records a constant's type. It also records the value of strings and enumerations. Other numbers are
-// limits, defaults and versions, which a release may change. So is a constant such as types.ProtocolLatest.
+// constant records a constant's type. It also records the value of strings and enumerations. It omits the value of
+// other numbers and of constants such as types.ProtocolLatest, because those are limits, defaults and versions, which a
+// release may change.
 func (a *api) constant(name string, c *types.Const) {
 	kind := "const " + text(c.Type())
 	exact := kind + " " + c.Val().ExactString()

@@ -35,15 +35,18 @@ func Updating() bool { return *update }
 type Entry struct {
 	Name, Meaning string
 
-	// Also lists older meanings that this one is compatible with. For example, a required flag may become optional.
+	// Also lists older values of Meaning that this entry is compatible with. For example, a required flag may become
+	// optional.
 	Also []string
-	// Advice explains what to do if the meaning has changed. The default is to keep the old name.
+	// Advice tells the developer what to do if the entry's type or kind has changed. The default is to keep the old
+	// name.
 	Advice string
 	// Beyond marks an entry that exists but is not part of the public API, and is therefore not recorded.
 	Beyond bool
 }
 
-// List pairs a file in the directory offered with the entries that the current code has.
+// List pairs the public names of earlier releases, which a file in compat/offered records, with those that the current
+// code has.
 type List struct {
 	File string
 	// Of selects the recorded names that have this prefix. An empty string selects all of them.
@@ -53,7 +56,7 @@ type List struct {
 	Rename func(meaning string) string
 }
 
-// Check reports an error for each recorded name that was removed or changed.
+// Check reports an error for each public name of an earlier release that was removed or changed.
 func Check(t testing.TB, l List) {
 	t.Helper()
 	if *update {
@@ -67,7 +70,7 @@ func Check(t testing.TB, l List) {
 	}
 }
 
-// recorded returns the entries of earlier releases.
+// recorded returns the public names that earlier releases had, with their types.
 func (l List) recorded(t testing.TB) []Entry {
 	t.Helper()
 	text, err := offered.ReadFile("offered/" + l.File)
@@ -81,7 +84,7 @@ func (l List) recorded(t testing.TB) []Entry {
 	return old
 }
 
-// entries parses the lines that belong to this list.
+// entries parses the lines of a file in compat/offered that belong to this list.
 func (l List) entries(text []byte) (out []Entry) {
 	for line := range strings.Lines(string(text)) {
 		name, meaning, ok := strings.Cut(strings.TrimRight(line, "\n"), ": ")
@@ -122,7 +125,7 @@ func (l List) lost(old []Entry) (messages []string) {
 	return messages
 }
 
-// add writes the missing entries to the file. It never removes an entry.
+// add writes the public names that are not recorded yet to the list's file. It never removes a name.
 func (l List) add() error {
 	root, err := Root()
 	if err != nil {

@@ -22,7 +22,8 @@ func TestTheGoAPIIsWhatWasOffered(t *testing.T) {
 	}
 }
 
-// Every recorded name is removed in turn from the real packages, and the check must report each of them.
+// Every public name of earlier releases is removed in turn from the current API, and the compatibility check must
+// report each removal.
 func TestCheckReportsEveryRemovedName(t *testing.T) {
 	for _, list := range append(goLists(t), typeScriptList(t)) {
 		now := map[string][]compat.Entry{}

@@ -125,7 +125,7 @@ func TestInterfacesMatchEigenLayerCore(t *testing.T) {
 			}
 		}
 	}
-	// EspressoAVS must implement every function that the core calls on a registrar.
+	// EspressoAVS must implement every function that EigenLayer's core contracts call on an AVS registrar.
 	registrar := parse(t, readArtifact(t, "IAVSRegistrar").ABI)
 	own := parse(t, readArtifact(t, "EspressoAVS").ABI)
 	for _, m := range registrar.Methods {

@@ -15,10 +15,11 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// The bridge's delays, in L1 blocks. The stall delay is longer than the time that an operator needs to leave.
+// These are the bridge's delays, in L1 blocks. The stall delay is the time without a new state root after which
+// recovery opens. It is longer than the time that an operator needs to leave.
 const bridgeExitDelay, bridgeStallDelay, bridgeReplacementDelay = 10, delay + 40, 20
 
-// testBridge is a RollupBridge with 10 ETH, whose guardian is the fixture's owner.
+// testBridge is a RollupBridge with 10 ETH. The fixture's owner is its guardian, who can propose or veto a recovery.
 type testBridge struct {
 	*bindings.RollupBridge
 	address common.Address
@@ -46,7 +47,7 @@ func (w *fixture) deployBridge(attesters ...operator) testBridge {
 	return testBridge{RollupBridge: bridge, address: address, shared: shared}
 }
 
-// payOut has the attesters accept a state with one exit, and submits its proof.
+// payOut has the bridge's operators attest to a rollup state with one withdrawal, and submits the withdrawal's proof.
 func (w *fixture) payOut(contract *bindings.Rollup, e exit, attesters ...operator) {
 	w.t.Helper()
 	root, prove := w.outboxState(e)
@@ -146,7 +147,7 @@ func attestAsAppointee(w *fixture, all []operator) {
 	tx, err = bridge.Attest(w.owner, all[0].From, 1, common.Hash{1})
 	w.sent("attest", tx, err)
 	tx, err = bridge.Vote(w.owner, all[0].From, []common.Address{all[1].From}, w.owner.From)
-	w.wantRevert("NotAllowed", tx, err) // The appointed account may attest for the operator, but may not vote for it.
+	w.wantRevert("NotAllowed", tx, err) // The operator's appointee may attest to state roots, but may not vote.
 }
 
 func addStakeToOneAttester(w *fixture, all []operator) {

@@ -68,8 +68,8 @@ func (c *chain) add(w avs.Words) *avs.Words {
 	return &c.blocks[len(c.blocks)-1]
 }
 
-// next appends a block in the next view, starting a new epoch if necessary. An epoch root names its stake table from
-// c.later.
+// next appends a block in the next view, starting a new epoch if necessary. A block that fixes a future stake table (an
+// epoch root) takes that table from c.later.
 func (c *chain) next() *avs.Words { return c.nextAt(1) }
 
 // nextAt is like next, but advances by this many views.
@@ -79,7 +79,7 @@ func (c *chain) nextAt(views avs.View) *avs.Words {
 	slot.View += views
 	epoch := params.EpochOf(height)
 	if epoch != slot.Epoch {
-		slot, justify = avs.Slot{Epoch: epoch, View: views}, avs.Slot{Epoch: epoch} // The epoch handover.
+		slot, justify = avs.Slot{Epoch: epoch, View: views}, avs.Slot{Epoch: epoch} // A new epoch restarts the views.
 	}
 	b := avs.Words{
 		Slot: slot, Height: height, Parent: last.Hash(), Justify: justify,
@@ -128,14 +128,14 @@ func (c *chain) sign(table *committee.Committee, s avs.Statement,
 	return signers, sig
 }
 
-// commit extends the chain by one block and prepares the checkpoint of the block before it.
+// commit extends the chain by one block, and prepares the light client call that proves the block before it final.
 func (c *chain) commit(absent ...avs.OperatorIndex) calldata.CheckpointCall {
 	c.w.t.Helper()
 	child := c.next()
 	return c.prepare(child, &c.blocks[len(c.blocks)-2], absent...)
 }
 
-// at prepares the checkpoint for the block at a height.
+// at prepares the light client call that proves the block at a height final.
 func (c *chain) at(height avs.Height, absent ...avs.OperatorIndex) calldata.CheckpointCall {
 	c.w.t.Helper()
 	c.to(height + 1)

@@ -93,7 +93,8 @@ func TestLightClientCountsStakeNotSigners(t *testing.T) {
 	w.wantRevert("QuorumMissing", tx, err)
 }
 
-// checkpointForgeries lists ways to corrupt a checkpoint that has one non-signer.
+// checkpointForgeries lists ways to corrupt a finality proof for the light client that all operators but one have
+// signed.
 var checkpointForgeries = map[string]struct {
 	change func(*calldata.CheckpointCall)
 	want   string
@@ -199,7 +200,8 @@ func TestLightClientRejectsCheckpointOfGenesis(t *testing.T) {
 	w.wantRevert("NotNewer", tx, err)
 }
 
-// With 10 or more non-signers, each one must add at most 9,000 gas to the cost of a checkpoint.
+// With 10 or more operators missing from its certificate, each one must add at most 9,000 gas to the cost of a finality
+// proof.
 func TestCheckpointGasGrowsSlowlyWithNonSigners(t *testing.T) {
 	stakes := make([]int64, 40)
 	for i := range stakes {

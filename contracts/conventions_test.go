@@ -20,7 +20,7 @@ func TestAVSViewsListRestakedStrategiesAndSocket(t *testing.T) {
 		}
 	}
 	first, second := w.strategies[0], w.lsts[0]
-	// The first strategy is now in both sets, and the second one is in set 0 without any allocation there.
+	// The first strategy is now in both operator sets, and the second one is in set 0 without any allocation there.
 	tx, err := w.avs.AddStrategies(w.owner, 1, w.strategies, oneEach)
 	w.sent("add a strategy to set 1", tx, err)
 	tx, err = w.avs.AddStrategies(w.owner, 0, w.lsts, oneEach)

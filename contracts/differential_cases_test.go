@@ -8,8 +8,9 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// openCase builds two conflicting chains, and proves a case that can be escalated to a fork. It also finds an L1 block
-// in which all stake tables have expired but the initial snapshot has not.
+// openCase builds two conflicting chains, and proves a double vote by two quorums, which a fork proof can later build
+// on. It also finds an L1 block in which all stake tables have expired, but the light client's initial snapshot of the
+// stake has not.
 func (d *differential) openCase() {
 	t := d.w.t
 	t.Helper()
@@ -44,7 +45,8 @@ func (d *differential) twoCertificates() differentialCall {
 		valid: soundA && soundB && a.Vote() != b.Vote()}
 }
 
-// lyingCertificates returns a random E3 case. The timeout certificate's signer group does not need to be a quorum.
+// lyingCertificates returns random evidence that the signers of a timeout understated their highest quorum certificate
+// (offense E3). They do not need to be a quorum.
 func (d *differential) lyingCertificates() differentialCall {
 	v, to, lies := d.someLie()
 	table := d.c.of(v.Slot.Epoch)
@@ -86,7 +88,8 @@ func (d *differential) final(side *chain, height int) (f bindings.CasesFinal, bl
 	return f, parent.Hash(), quorum
 }
 
-// resume returns a random Resume signed by the initial snapshot, for an L1 block in which all tables have expired.
+// resume returns a random statement that restarts the light client, signed by operators of its initial stake snapshot,
+// for an L1 block in which all stake tables have expired.
 func (d *differential) resume() differentialCall {
 	height := avs.Height(1 + d.r.IntN(100))
 	r := avs.Resume{Epoch: params.EpochOf(height), Height: height, Block: d.hash(), TreeRoot: d.hash(), Table: d.hash(),

@@ -144,7 +144,7 @@ func (d *differential) votes() differentialCall {
 	a, b := vote(), vote()
 	if d.r.IntN(6) == 0 {
 		b = a
-		b.Justify.View += avs.View(d.r.IntN(2)) // A different justify alone makes it a different vote.
+		b.Justify.View += avs.View(d.r.IntN(2)) // A different parent certificate alone makes it a different vote.
 	}
 	sigA, sigB, sound := d.pair(op, a, b)
 	call := calldata.TwoVotes(d.w.domain, avs.Address(op.From), op.key.Public(), a, b, sigA, sigB)
@@ -179,8 +179,8 @@ func (d *differential) lie() differentialCall {
 		valid: sound && lies}
 }
 
-// someLie returns a vote and a timeout, and whether they form an E3 offense. It is biased toward offenses, because many
-// purely random pairs are not.
+// someLie returns a vote and a timeout, and whether the timeout understates the highest quorum certificate that the
+// vote shows its signer knew (offense E3). It is biased toward offenses, because many purely random pairs are not.
 func (d *differential) someLie() (v avs.Vote, to avs.Timeout, lies bool) {
 	rank := func(e avs.Epoch, top int) avs.Rank {
 		return avs.Rank{Epoch: e, Era: avs.Era(d.r.IntN(2) * 2), View: avs.View(d.r.IntN(top))}
@@ -211,7 +211,7 @@ func (d *differential) someLie() (v avs.Vote, to avs.Timeout, lies bool) {
 	return v, to, lies
 }
 
-// certificate returns a checkpoint that is signed by a random subset of the committee and may be corrupted.
+// certificate returns a finality proof that is signed by a random subset of the committee and may be corrupted.
 func (d *differential) certificate() differentialCall {
 	t, table := d.w.t, d.c.table
 	parent := avs.Words{

@@ -22,7 +22,7 @@ func TestContractsRejectSignaturesFromOtherDomains(t *testing.T) {
 	cells := w.submitAllCombinations(op, targets)
 
 	c.tableFor(2, 4)
-	must(t, w.l1.Mine(delay/2+1)) // A Resume requires expired stake tables.
+	must(t, w.l1.Mine(delay/2+1)) // The light client can only be restarted once its stake tables have expired.
 	snapshot := w.snapshot(op)
 	r := c.resumption(40, c.later[2], c.tableFor(3, 4))
 	resume := target{"a Resume", func(a, _ avs.Signature) error {

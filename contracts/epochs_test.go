@@ -15,7 +15,7 @@ import (
 )
 
 // tableFor creates an epoch's stake table from n fictitious operators whose keys the chain knows. They need no stake,
-// because the light client accepts any table that an epoch root names.
+// because the light client accepts any table that a final block commits to.
 func (c *chain) tableFor(epoch avs.Epoch, n int) *committee.Committee {
 	c.w.t.Helper()
 	members := make([]committee.Member, n)
@@ -40,7 +40,8 @@ func secretOf(t testing.TB, name string) *bls.SecretKey {
 	return key
 }
 
-// The light client follows five epochs, and learns the stake tables of epochs 2 to 4 only from the epoch roots.
+// The light client follows five epochs. It learns the stake tables of epochs 2 to 4 only from the blocks that commit to
+// them (the epoch roots).
 func TestLightClientFollowsEpochs(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	for e := avs.Epoch(2); e <= 4; e++ {
@@ -61,7 +62,8 @@ func TestLightClientFollowsEpochs(t *testing.T) {
 	w.sent("first block of epoch 1", tx, err)
 	w.wantNextRoot(1)
 
-	// The child of epoch 1's root skips a view, so the root cannot be finalized directly.
+	// Epoch 1's root, the block that fixes a later stake table, gets a child that skips a view, so it cannot be
+	// finalized directly.
 	c.to(params.Root(1))
 	c.nextAt(2)
 	skipped := c.prepare(&c.blocks[params.Root(1)+1], &c.blocks[params.Root(1)])
@@ -81,8 +83,8 @@ func TestLightClientFollowsEpochs(t *testing.T) {
 	t.Logf("gas: epoch root below a final block, by headers %d", w.sent("root by headers", tx, err).GasUsed)
 	w.wantTable(3, c.later[3], rootWords.Header.L1.Number)
 
-	// The table of epoch 2 is known only from an epoch root. Post two checkpoints in one transaction, of which the
-	// second proves the preceding root through the block tree.
+	// The stake table of epoch 2 is known only from the block that commits to it (an epoch root). Post two finality
+	// proofs in one transaction, of which the second also proves the preceding root with a Merkle proof.
 	first, second := c.at(params.Last(1)+2), c.at(params.Last(2)+1)
 	path := avs.TreeProof(c.leaves[:params.Last(2)+1], uint64(params.Root(2)))
 	tx, err = w.postAll(first.Commit(), second.Commit(calldata.RootByTree(&c.blocks[params.Root(2)], path)))
@@ -119,7 +121,7 @@ func (w *fixture) wantNextRoot(epoch avs.Epoch) {
 	}
 }
 
-// A single checkpoint can include two pending epoch roots.
+// A single finality proof can also deliver two earlier blocks that fix future stake tables (epoch roots).
 func TestLightClientAcceptsTwoRootsInOneCheckpoint(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	c.tableFor(2, 5)
@@ -139,8 +141,8 @@ func TestLightClientAcceptsTwoRootsInOneCheckpoint(t *testing.T) {
 	w.wantNextRoot(2)
 }
 
-// A root with a wrong L1 block hash is rejected, whether that L1 block is recent or older. A root without a stake table
-// reuses the previous table and its expiry.
+// An epoch root, the block that fixes a future stake table, is rejected if it has a wrong L1 block hash, whether that
+// L1 block is recent or older. A root without a stake table reuses the previous table and its expiry.
 func TestLightClientChecksL1HashOfRoots(t *testing.T) {
 	w := newFixtureWith(t, 1, 0, 1200)
 	c := w.run(100, 100, 100, 100)
@@ -175,7 +177,7 @@ func TestLightClientChecksL1HashOfRoots(t *testing.T) {
 		t.Errorf("age %+v, %v", age, err)
 	}
 
-	// The root of epoch 1 names no stake table, as if the total stake were below the minimum.
+	// The block that should fix the stake table of epoch 3 names none, as if the total stake were below the minimum.
 	tx, err = w.post(c.at(params.Root(1)))
 	w.sent("root without a table", tx, err)
 	kept, err := w.light.TableOf(w.call(), 3)
@@ -212,7 +214,8 @@ func TestLightClientRejectsExpiredTables(t *testing.T) {
 	}
 }
 
-// History entries are overwritten in order, and only blocks that are still in the history can anchor a proof.
+// The light client's history of final blocks is overwritten in order. An ancestry proof can only start from a block
+// that is still in it.
 func TestLightClientHistoryIsRingBuffer(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	entries := map[int64]avs.Hash{0: c.leaves[0]}
@@ -250,7 +253,7 @@ func (w *fixture) wantVerified(p bindings.ILightClientBlockProof, h avs.Height, 
 	}
 }
 
-// A closing child can finalize the last block of an epoch, but a closing block itself is never final.
+// A closing block, which is an empty child of an epoch's last block, can finalize that block but is never final itself.
 func TestLightClientFinalizesLastBlockThroughClosingChild(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	c.tableFor(2, 4)

@@ -20,13 +20,14 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// exit is ETH that was sent through a rollup's Outbox.
+// exit is a withdrawal of ETH from a rollup, sent through its Outbox contract.
 type exit struct {
 	to   common.Address
 	gwei uint64
 }
 
-// outboxState returns the root of a rollup state that contains these exits, and a function that proves each of them.
+// outboxState returns the root of a rollup state that contains these withdrawals, and a function that proves each of
+// them.
 func (w *fixture) outboxState(exits ...exit) (root common.Hash, prove func(id int) (account, slot [][]byte)) {
 	t := w.t
 	word := func(n uint64) []byte { return common.BigToHash(new(big.Int).SetUint64(n)).Bytes() }
@@ -59,7 +60,7 @@ func (w *fixture) outboxState(exits ...exit) (root common.Hash, prove func(id in
 	}
 }
 
-// deployRollup deploys the Rollup contract with an exit delay and a balance.
+// deployRollup deploys the Rollup contract with a withdrawal delay and a balance.
 func (w *fixture) deployRollup(delay int64, ether int64, attesters ...operator) (common.Address, *bindings.Rollup) {
 	w.t.Helper()
 	at, tx, rollup, err := bindings.DeployRollup(paying(w.owner, gwei(uint64(ether)*1e9)), w.client, w.avsAt,
@@ -68,7 +69,7 @@ func (w *fixture) deployRollup(delay int64, ether int64, attesters ...operator) 
 	return at, rollup
 }
 
-// attest sends the operators' attestations to a root, and reports whether the root is accepted.
+// attest sends the operators' attestations to a rollup state root, and reports whether the contract accepts the root.
 func (w *fixture) attest(rollup *bindings.Rollup, number uint64, root common.Hash, by ...operator) bool {
 	w.t.Helper()
 	for _, op := range by {
@@ -93,7 +94,8 @@ func TestRollupRejectsDuplicateAndUnstakedAttesters(t *testing.T) {
 	}
 }
 
-// If two of four attesters leave, the remaining two must not control the funds.
+// If two of the four operators that attest to a rollup's state roots leave, the remaining two must not control the
+// funds.
 func TestRollupThresholdDoesNotShrinkWhenAttestersLeave(t *testing.T) {
 	w := newFixture(t, 1)
 	all := []operator{w.enroll(1, 100), w.enroll(2, 100), w.enroll(3, 100), w.enroll(4, 100)}
@@ -183,7 +185,8 @@ func (w *fixture) deployCaller(input []byte) common.Address {
 	return at
 }
 
-// A partner's contract pays its debts with a plain transfer. A plain transfer from an ordinary account reverts.
+// The contract of a linked (partner) rollup pays its debts with a plain ETH transfer, so that must be accepted. A plain
+// transfer from an ordinary account reverts.
 func TestRollupAcceptsPlainTransfersOnlyFromContracts(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)

@@ -81,7 +81,7 @@ func newFixtureWith(t testing.TB, strategies, redistributing int, delay uint32) 
 
 var amsterdamRules = flag.Bool("amsterdam", false, "run the contracts under the Amsterdam rules instead of Osaka")
 
-// newFixtureOn is newFixtureWith under the Amsterdam or the Osaka rules.
+// newFixtureOn is like newFixtureWith, but also selects the Ethereum hard fork: Amsterdam or Osaka.
 func newFixtureOn(t testing.TB, amsterdam bool, strategies, redistributing int, delay uint32) *fixture {
 	t.Helper()
 	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "contracts", Accounts: 64,

@@ -84,8 +84,8 @@ func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
 	a, b := forked(c)
 	qcA, qcB := a.certify(&a.blocks[4], 27), b.certify(&b.blocks[4])
 
-	// One operator tries to protect itself by reporting its own double vote (E1) and double proposal (E2). That uses up
-	// the epoch's cap on penalties for these offenses.
+	// One operator tries to protect itself by reporting its own double vote and double proposal. That uses up the
+	// epoch's cap on penalties for these offenses.
 	shield := c.operator(0)
 	tx, err := w.proveVotes(w.owner, w.twoVotes(shield, avs.Slot{View: 900}))
 	w.sent("own small offence", tx, err)
@@ -130,8 +130,8 @@ func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
 	w.wantRevert("NothingSlashed", tx, err)
 }
 
-// A quorum voted with a justify that a signer group of a timeout certificate under-reports (E3). Without a fork, this
-// costs the fixed share.
+// A quorum voted for a block, and some of the voters then signed a timeout that reports a lower quorum certificate than
+// the block's (offense E3). Without a fork, this costs the fixed share of their stake.
 func TestSlasherSlashesCommonSignersOfTimeoutCase(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)
@@ -157,13 +157,13 @@ func TestSlasherSlashesCommonSignersOfTimeoutCase(t *testing.T) {
 	tx, err = w.execute(c, verdict, 3)
 	w.sent("execution", tx, err)
 	w.wantMagnitudes(c.operator(3), 4.5e17)
-	// The individual messages prove the same offense, which has already been slashed.
+	// One operator's own vote and timeout prove the same offense as the certificates, which was already slashed.
 	v := qc.Vote()
 	tx, err = w.proveLie(w.owner, w.lie(c.operator(3), v, timeout))
 	w.wantRevert("AlreadyPunished", tx, err)
 
-	// Two final blocks at the same height turn the case into a fork. Chain b has grown past that height, so its block
-	// is proven with a Merkle proof in the block tree.
+	// Two final blocks at the same height escalate the proven offense to a fork. Chain b has grown past that height, so
+	// its block is proven with a Merkle proof from a later block.
 	b.to(7)
 	fa, _ := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
 	top := b.final(&b.blocks[7], &b.blocks[6])
@@ -216,7 +216,8 @@ func TestSlasherRejectsForgedCases(t *testing.T) {
 	w.wantRevert("EvidenceTooOld", tx, err)
 }
 
-// A multi-operator case skips an operator if the given key is not the one that EspressoAVS has recorded.
+// When several operators are slashed at once, one is skipped if the given key is not the one that EspressoAVS has
+// recorded.
 func TestSlasherSkipsRotatedKey(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)

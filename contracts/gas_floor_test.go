@@ -7,8 +7,9 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// Under Amsterdam, slashing an operator costs more than the gas floor that execute checks for. A sender can therefore
-// make a slash run out of gas inside EigenLayer. That must only postpone the slash.
+// Under Ethereum's Amsterdam fork, slashing an operator costs more than the minimum gas that
+// EquivocationSlasher.execute checks for. A sender can therefore make a slash run out of gas inside EigenLayer. That
+// must only postpone the slash.
 func TestExecuteWithTooLittleGasUnderAmsterdamLosesNoSlash(t *testing.T) {
 	w := newFixtureOn(t, true, 2, 1, delay)
 	c := w.run(100, 100, 100, 100)

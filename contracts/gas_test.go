@@ -22,8 +22,8 @@ import (
 var updateGas = flag.Bool("update-gas", false,
 	"write testdata/gas*.json, averaging over GAS_DIGESTS digests (default 100)")
 
-// gasRow is the cost of a checkpoint for one committee size and number of non-signers. The first few digests are
-// compared exactly, and the mean is compared with the limits.
+// gasRow is the gas of a finality proof for one committee size and number of non-signers. The gas depends on the signed
+// digest, so several are measured. The first few are compared exactly, and the mean is compared with the limits.
 type gasRow struct {
 	Operators int      `json:"operators"`
 	Absent    int      `json:"absent"`
@@ -41,8 +41,8 @@ type gasTable struct {
 
 const comparedDigests = 2
 
-// TestGasTable compares the cost of checkpoints and evidence under each fork with the committed tables, so that a
-// change of the contracts that affects gas becomes visible. -update-gas writes new tables.
+// TestGasTable compares the gas of finality proofs and evidence under each Ethereum fork with the tables in the
+// repository, so that a change of the contracts that affects gas becomes visible. -update-gas writes new tables.
 func TestGasTable(t *testing.T) {
 	t.Run("Osaka", func(t *testing.T) { checkGoals(t, compareGas(t, "testdata/gas.json", false)) })
 	t.Run("Amsterdam", func(t *testing.T) { compareGas(t, "testdata/gas-amsterdam.json", true) })
@@ -86,8 +86,8 @@ func compareGas(t *testing.T, gasFile string, amsterdam bool) gasTable {
 	return want
 }
 
-// checkGoals compares the committed means with their limits, which are a fixed budget for verification plus 25,000 gas
-// for storage.
+// checkGoals compares the recorded mean gas of finality proofs with its limits, which are a fixed budget for
+// verification plus 25,000 gas for storage.
 func checkGoals(t *testing.T, table gasTable) {
 	t.Helper()
 	const storage = 25_000
@@ -132,7 +132,7 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 				out.Checkpoint = append(out.Checkpoint, g.measure(e, n, absent, digests))
 			}
 		}
-		// Post the root of epoch e, signed by that epoch's table.
+		// Post the block of epoch e that fixes a later stake table, signed by the operators of epoch e.
 		call := g.pair(e, params.Root(e), 0, 0)
 		tx, err := w.post(call)
 		r := w.sent("root", tx, err)
@@ -140,7 +140,7 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 			out.Calls["epoch root, 4 operators"] = r.GasUsed
 		}
 	}
-	if !amsterdam { // executionGas subtracts Osaka's intrinsic gas.
+	if !amsterdam { // executionGas subtracts the intrinsic gas of the Osaka fork.
 		out.Signatures = signatureGas(w, c, digests)
 	}
 	measureOffenses(w, c, out.Calls)
@@ -183,7 +183,7 @@ func (g *gasChain) tableOf(epoch avs.Epoch, n int) {
 	g.later[epoch] = table
 }
 
-// pair returns a checkpoint for a made-up parent and child block. They need no ancestors, because the contract only
+// pair returns a finality proof for a made-up parent and child block. They need no ancestors, because the contract only
 // checks these two.
 func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int) calldata.CheckpointCall {
 	t, table := g.w.t, g.of(epoch)

@@ -75,7 +75,7 @@ func (e *feeEscrow) settleRow(b *avs.Words, row bindings.BuilderEscrowSeat, sig 
 	return e.Settle(e.stranger, calldata.Words(b), row, sig, proof)
 }
 
-// The fee of a final block goes to its proposer exactly once, regardless of which account settles it.
+// A builder's fee for a final block goes to the block's proposer exactly once, regardless of which account settles it.
 func TestEscrowPaysFeesOfFinalBlocksOnce(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	const notice = 20
@@ -132,8 +132,8 @@ func (e *feeEscrow) paysOnlyTheProposer(block *avs.Words) {
 	w.wantRevert("NotTheProposer", tx, err)
 }
 
-// coversFeesUntilItIsEmpty checks that an uncovered fee can be settled after a deposit, and that an announced
-// withdrawal still covers fees until it is executed.
+// coversFeesUntilItIsEmpty checks that a fee that exceeds the builder's escrow can be settled after a deposit, and that
+// funds announced for withdrawal still pay fees until they are withdrawn.
 func (e *feeEscrow) coversFeesUntilItIsEmpty(notice int, settle func() (*types.Transaction, error)) {
 	w := e.c.w
 	w.t.Helper()
@@ -215,7 +215,8 @@ func TestMarketAwardsPeriodToHighestBid(t *testing.T) {
 	}
 }
 
-// auction offers the right and places bids for the period after now. Alice's bid of 2,000 wei is the highest.
+// auction offers the right to order the namespace, and places bids for the auction period after now. Alice's bid of
+// 2,000 wei is the highest.
 func (s *orderingSale) auction(now uint64, payee common.Address, alice, bob *bind.TransactOpts) {
 	s.w.t.Helper()
 	w, next := s.w, now+1
@@ -235,7 +236,7 @@ func (s *orderingSale) auction(now uint64, payee common.Address, alice, bob *bin
 	w.wantRevert("BidTooLow", tx, err)
 	tx, err = s.bid(bob, next, 1051)
 	w.sent("higher bid", tx, err)
-	// Ending the sale does not affect periods that have a bid.
+	// Ending the sale of ordering rights does not affect auction periods that have a bid.
 	tx, err = s.Offer(s.rollup, soldNamespace, common.Address{}, big.NewInt(0))
 	w.sent("end of the sale", tx, err)
 	tx, err = s.bid(alice, next, 2000)

@@ -188,7 +188,7 @@ func TestSlasherRejectsEvidenceAgainstHonestOperators(t *testing.T) {
 	}
 	w.t = t
 	w.wantMagnitudes(honest, 5e17)
-	// The same evidence is accepted without hints, which only affect the gas cost.
+	// The same evidence is accepted without its precomputed hash-to-curve roots, which only affect the gas cost.
 	good.Proof.RootsA, good.Proof.RootsB = nil, nil
 	tx, err := w.proveVotes(w.owner, good)
 	w.sent("E1 without hints", tx, err)
@@ -240,7 +240,7 @@ func TestSlasherSlashesOperatorThatLeft(t *testing.T) {
 	w.wantMagnitudes(op, 4.5e17)
 
 	w.leave(gone)
-	must(t, w.l1.Mine(delay+1)) // The slashable window has passed.
+	must(t, w.l1.Mine(delay+1)) // The operator's stake can no longer be slashed.
 	tx, err = w.proveVotes(w.owner, w.twoVotes(gone, avs.Slot{View: 3}))
 	w.wantRevert("NotSlashable", tx, err)
 }
@@ -261,7 +261,8 @@ func TestSlasherDoesNotRecordEmptySlash(t *testing.T) {
 	}
 }
 
-// Evidence is accepted for the slashable window after the epoch's stake table was read.
+// Evidence is only accepted for as long as an epoch's stake remains slashable, counted from the L1 block at which its
+// stake table was read.
 func TestSlasherRejectsOldEvidence(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)

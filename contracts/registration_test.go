@@ -148,8 +148,8 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 	tx, err = light.Snapshot(owner, addresses([]operator{outsider}))
 	w.wantRevert("NotMember", tx, err)
 
-	// A snapshot transaction for a batch of operators must not fail if another transaction has already processed one of
-	// them.
+	// The light client records the operators' stake in batches. A batch must not fail if another transaction has
+	// already recorded one of its operators.
 	marked := func(want uint32) {
 		t.Helper()
 		if open, err := light.OpenSnapshotState(w.call()); err != nil || open.Marked != want {
@@ -164,7 +164,7 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 	tx, err = light.Snapshot(owner, addresses(all[:3]))
 	w.wantRevert("AlreadyMarked", tx, err)
 
-	// A snapshot that is not completed in time starts over.
+	// A snapshot of the operators' stake that is not completed in time starts over.
 	must(t, w.l1.Mine(257))
 	tx, err = light.Snapshot(signer(t, w.l1, 40), addresses(all)) // Anyone can call it.
 	w.sent("everybody", tx, err)
@@ -188,7 +188,8 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 	w.wantRevert("AlreadyStarted", tx, err)
 }
 
-// Members without stake are counted but get no row, because core/committee rejects rows with zero weight.
+// Operators without stake count as processed but get no row in the stake table, because core/committee rejects rows
+// with zero weight.
 func TestSnapshotOmitsMembersWithoutStake(t *testing.T) {
 	w := newFixture(t, 1)
 	rich, empty := w.enroll(1, 100), w.enroll(2, 100)

@@ -10,7 +10,8 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// resumption returns a Resume statement for the block at a height, with the stake tables of its epoch and the next.
+// resumption returns the statement that restarts the light client from the block at a height, with the stake tables of
+// its epoch and the next.
 func (c *chain) resumption(height avs.Height, table, next *committee.Committee) avs.Resume {
 	b := c.to(height)
 	return avs.Resume{
@@ -28,7 +29,7 @@ func (c *chain) resume(snapshot *committee.Committee, r avs.Resume,
 	return c.w.light.Resume(c.w.owner, call.Resumption, call.Certificate)
 }
 
-// snapshot seals a snapshot of these operators and returns it as a table.
+// snapshot has the light client record the current stake of these operators, and returns it as a stake table.
 func (w *fixture) snapshot(operators ...operator) *committee.Committee {
 	w.t.Helper()
 	tx, err := w.light.Snapshot(w.owner, addresses(operators))
@@ -38,7 +39,8 @@ func (w *fixture) snapshot(operators ...operator) *committee.Committee {
 	return w.tableFromEvents(sealed.Id, avs.Hash{})
 }
 
-// forgedResumes lists ways to make a Resume invalid before a quorum signs it. The latest final height is 3.
+// forgedResumes lists ways to make the statement that restarts the light client invalid before a quorum signs it. The
+// latest final height is 3.
 var forgedResumes = map[string]struct {
 	change func(*avs.Resume)
 	want   string
@@ -101,7 +103,8 @@ func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
 	tx, err = c.resume(snapshot, r)
 	w.wantRevert("NotExpired", tx, err)
 
-	// Checkpoints are accepted again. A skipped epoch counts as expired, and a future epoch does not.
+	// After the restart, the light client accepts finality proofs again. A skipped epoch counts as expired, and a
+	// future epoch does not.
 	c.tableFor(4, 4)
 	tx, err = w.post(c.at(42))
 	w.sent("checkpoint after the resume", tx, err)
@@ -110,7 +113,8 @@ func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
 	}
 }
 
-// Epochs that a Resume skipped count as expired, because L1 does not know when their stake tables were read.
+// Epochs that a restart of the light client skipped count as expired, because L1 does not know when their stake tables
+// were read.
 func TestResumeExpiresSkippedEpochs(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	for e := avs.Epoch(2); e <= 6; e++ {
@@ -134,7 +138,8 @@ func TestResumeExpiresSkippedEpochs(t *testing.T) {
 	w.sent("E1 in an epoch to come", tx, err)
 }
 
-// An operator that leaves or joins during a snapshot neither stalls it nor is omitted from it.
+// The light client records the operators' stake in a snapshot that spans several transactions. An operator that leaves
+// or joins meanwhile neither stalls the snapshot nor is omitted from it.
 func TestSnapshotHandlesMembershipChanges(t *testing.T) {
 	w := newFixture(t, 1)
 	var all []operator

@@ -36,8 +36,9 @@ func ether(milli int64) *big.Int {
 	return new(big.Int).Mul(big.NewInt(milli), big.NewInt(1e15))
 }
 
-// The oldest commitment from a block before the slash wins 5% of the slashed value. Copying the commitment, the slash
-// or the claim earns nothing, and the slash does not wait for commitments.
+// Reporters commit to evidence before they reveal it. The oldest commitment from a block before the slash wins 5% of
+// the slashed value. Copying the commitment, the slash or the claim earns nothing, and the slash does not wait for
+// commitments.
 func TestBountyGoesToOldestCommitment(t *testing.T) {
 	w := newFixture(t, 1)
 	guilty := w.enroll(1, 100)
@@ -123,7 +124,8 @@ func (w *fixture) checkPayouts(finder, other *bind.TransactOpts) {
 	w.wantOwed(finder.From, ether(50))
 }
 
-// A third vote for the slot proves the same offense, and its finder may have committed first.
+// A third vote for the slot proves the same offense, so its finder can claim the reward if it committed to its evidence
+// first.
 func TestBountyClaimAcceptsOtherEvidenceOfSameOffense(t *testing.T) {
 	w := newFixture(t, 1)
 	guilty := w.enroll(1, 100)
@@ -147,8 +149,8 @@ func TestBountyClaimAcceptsOtherEvidenceOfSameOffense(t *testing.T) {
 	w.wantOwed(finder.From, ether(250))
 }
 
-// All forks in an epoch share one reward pot, so an account that copies the evidence cannot take the reward by opening
-// a separate case.
+// All forks in an epoch share one reward, so an account that copies the evidence cannot take the reward by submitting
+// it as a separate offense.
 func TestBountyForForkGoesToFirstReporter(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)
@@ -170,7 +172,7 @@ func TestBountyForForkGoesToFirstReporter(t *testing.T) {
 	w.commit(finder, pot, calldata.SignaturesHash(call.CertificateA.Sigma, call.CertificateB.Sigma), finder.From,
 		avs.Hash{1})
 
-	copied := forkOf(part)() // The copier's own case omits operator 3.
+	copied := forkOf(part)() // The copier's own fork proof omits operator 3.
 	w.commit(copier, pot, copied.Case.Signatures, copier.From, avs.Hash{2})
 	tx, err := w.execute(c, copied.Case, 0, 1, 2)
 	w.sent("execution by the copier", tx, err)
@@ -188,7 +190,7 @@ func TestBountyForForkGoesToFirstReporter(t *testing.T) {
 	w.wantOwed(copier.From, new(big.Int))
 }
 
-// Front-running a pending slash with a commitment in the same block earns nothing.
+// Front-running a pending slash by committing to its evidence in the same block earns no reward.
 func TestBountyRejectsCommitmentInBlockOfSlash(t *testing.T) {
 	w := newFixture(t, 1)
 	guilty := w.enroll(1, 100)
@@ -232,7 +234,7 @@ func TestBountyIsCappedByOperatorsOwnLoss(t *testing.T) {
 	for i, c := range []struct{ own, reward int64 }{
 		{0, 0},
 		{20, 500},     // The operator loses one token of its own.
-		{1000, 5_000}, // 5% of the total is less than half of 50 tokens.
+		{1000, 5_000}, // 5% of the 100 slashed tokens is below the cap, half of the operator's own 50.
 	} {
 		guilty := w.prepare(1+i, c.own)
 		w.delegate(signer(t, w.l1, 30+i), guilty, 2000-c.own)

@@ -131,8 +131,8 @@ func TestNamespaceReaderProvesAbsence(t *testing.T) {
 	must(t, finalize(c.add(empty))(bindings.NamespacesAbsence{}, 7))
 }
 
-// A root needs more than two thirds of the attesters' stake, regardless of their number. They can retract it until
-// withdrawals open.
+// A rollup's state root needs attestations from more than two thirds of the attesters' stake, regardless of their
+// number. They can retract it until withdrawals open.
 func TestRollupAcceptsRootsByStake(t *testing.T) {
 	w, c := startedChain(t, 500, 100, 100, 100)
 	var operators []operator

@@ -17,8 +17,8 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// Both operator sets use one key. Stake in set 1 only has weight while the operator is also slashable in set 0. If it
-// is slashed, it goes to the treasury.
+// An operator uses one BLS key in both operator sets. Its stake in set 1 only gives it voting weight while it is also
+// slashable in set 0. Stake that is slashed in set 1 goes to the treasury.
 func TestAVSWeighsAndSlashesBothOperatorSets(t *testing.T) {
 	w := newFixtureWith(t, 1, 2, delay)
 	recipient, err := w.allocation.GetRedistributionRecipient(w.call(), w.setOne())
@@ -73,7 +73,7 @@ func (w *fixture) wantWeight(op operator, want uint64) {
 	}
 }
 
-// A reward can be withdrawn in a strategy's token, converted at its multiplier.
+// A reporter can withdraw its reward in a strategy's token, converted at that strategy's stake multiplier.
 func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	op := w.enroll(1, 100)
@@ -92,7 +92,7 @@ func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	must(t, w.l1.Mine(claimBlocks))
 	tx, err = w.slasher.Settle(finder, id)
 	w.sent("settle", tx, err)
-	w.wantOwed(finder.From, ether(750)) // 5% of 5 + 2 x 5 tokens.
+	w.wantOwed(finder.From, ether(750)) // 5% of the slashed value: 5 tokens, plus 5 that count double.
 
 	if got := w.redistributed(); got.Cmp(ether(5000)) != 0 {
 		t.Errorf("operator set 1 will give the treasury %v, want 5 tokens", got)
@@ -144,7 +144,7 @@ func (w *fixture) redistributed() *big.Int {
 	return amounts[0].([]*big.Int)[0]
 }
 
-// An operator can cancel its ejection by contesting it, unless its stake is below the minimum.
+// An operator can cancel its pending removal from the AVS by contesting it, unless its stake is below the minimum.
 func TestEjectionCanBeContested(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	op, poor := w.enroll(1, 100), w.enroll(2, 100)

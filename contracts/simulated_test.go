@@ -24,8 +24,9 @@ func TestSlasherSlashesSimulatedForks(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	cfg := sim.Config{Operators: c.simOperators(), Domain: w.domain, Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000,
 		Blocks: 3,
-		// The lanes that a dealt common coin elects depend on the keys. The test runs without one, so that it can find
-		// a schedule with placeholder signatures and replay it with real ones.
+		// Without a leader, consensus picks a proposal with a common coin, whose value normally depends on the
+		// operators' keys. The test uses a coin that does not, so that it can find a schedule with placeholder
+		// signatures and replay it with real ones.
 		UndealtCoins: true}
 	guilty := avs.NewBitmap(cfg.Twins...) // The simulator uses the stake table's indexes.
 	want := 10
@@ -83,8 +84,8 @@ func (c *chain) simOperators() *sim.Operators {
 	return out
 }
 
-// replay reruns a schedule that was found with placeholder signatures, this time with real ones. It returns the
-// messages that the honest operators received.
+// replay reruns a simulation that forked with placeholder signatures, this time with real ones. It returns the messages
+// that the honest operators received.
 func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	t := c.w.t
 	t.Helper()
@@ -93,7 +94,7 @@ func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	})
 	cfg.RealKeys = true
 	cfg.Heard = func(m avs.Message) {
-		if m.Kind() != avs.KindCoinShare { // Each era has only one coin statement, so it cannot conflict.
+		if m.Kind() != avs.KindCoinShare { // All shares of one common coin sign the same message, so none conflict.
 			must(t, merged.Add(m))
 		}
 	}
@@ -132,8 +133,8 @@ func (c *chain) slashIndividually(merged *evidence.Transcript, guilty avs.Bitmap
 	return convicted
 }
 
-// proveCases submits and returns the multi-operator cases, escalating them to forks if both branches have a finality
-// proof. It checks that each one can be executed.
+// proveCases submits and returns the offenses that certificates prove against several operators at once, escalating
+// them to forks if both branches have a finality proof. It checks that the offenders of each can be slashed.
 func (c *chain) proveCases(merged *evidence.Transcript, guilty avs.Bitmap) (verdicts []bindings.CasesCase) {
 	t := c.w.t
 	t.Helper()
@@ -141,7 +142,7 @@ func (c *chain) proveCases(merged *evidence.Transcript, guilty avs.Bitmap) (verd
 	must(t, err)
 	for _, j := range joints {
 		if !j.Provable() {
-			continue // L1 does not slash this offense in a fallback lane.
+			continue // L1 does not slash this offense while consensus runs without a leader.
 		}
 		tx, err := c.proveJoint(j)
 		verdict := c.w.proven(c.w.sent("certificates", tx, err))

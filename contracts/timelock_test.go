@@ -42,8 +42,9 @@ func (w *fixture) change(name string, to common.Address, meta *bind.MetaData, ar
 	return change{name, to, data}
 }
 
-// Upgrades and changes of strategies or the slasher go through a timelock that is longer than the slashable window.
-// Only the proposer can schedule them, and it cannot shorten the delay, so existing evidence can be executed first.
+// Upgrades and changes of strategies or the slasher go through a timelock that is longer than the period in which stake
+// remains slashable. Only the timelock's proposer can schedule them, and it cannot shorten the delay, so existing
+// evidence can be executed first.
 func TestTimelockDelaysDangerousChanges(t *testing.T) {
 	const window = 40
 	w := newFixtureWith(t, 1, 0, window)
@@ -78,7 +79,7 @@ func TestTimelockDelaysDangerousChanges(t *testing.T) {
 		tx, err = lock.Execute(w.owner, c.to, new(big.Int), c.data, none, salt)
 		w.wantRevert("TimelockUnexpectedOperationState", tx, err)
 	}
-	must(t, w.l1.Mine(window)) // The slashable window ends before the timelock does.
+	must(t, w.l1.Mine(window)) // The period for slashing ends before the timelock does.
 	tx, err = lock.Execute(w.owner, changes[2].to, new(big.Int), changes[2].data, none, salt)
 	w.wantRevert("TimelockUnexpectedOperationState", tx, err)
 	tx, err = w.proveVotes(w.owner, w.twoVotes(op, avs.Slot{View: 3}))

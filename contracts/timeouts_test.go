@@ -10,7 +10,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// lie signs a vote and a timeout as evidence for E3, in which the timeout under-reports the high QC.
+// lie signs a vote and a timeout as evidence that the timeout understates its signer's highest quorum certificate.
 func (w *fixture) lie(op operator, v avs.Vote, t avs.Timeout) calldata.LieCall {
 	return calldata.Lie(w.domain, avs.Address(op.From), op.key.Public(), v, t, sign(w, op, v), sign(w, op, t))
 }
@@ -21,9 +21,9 @@ func (w *fixture) proveLie(by *bind.TransactOpts, c calldata.LieCall) (*types.Tr
 	})
 }
 
-// A timeout under-reports (offense E3) if its high QC ranks below the justify of the signer's vote. The offense only
-// applies within one epoch, if the vote and its justify are from steady eras, and if the timeout is not before the
-// vote.
+// A timeout is an offense (E3) if the highest quorum certificate that it reports ranks below the one in a block that
+// its signer voted for. This only applies within one epoch, if the vote and that block's certificate are from periods
+// with a leader (steady eras), and if the timeout is not before the vote.
 func TestSlasherSlashesUnderReportingTimeout(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
@@ -60,7 +60,8 @@ func TestSlasherSlashesUnderReportingTimeout(t *testing.T) {
 	tx, err := w.proveLie(w.owner, bad)
 	w.wantRevert("InvalidSignatures", tx, err)
 
-	// An era timeout counts as the highest view of its era.
+	// A timeout can give up on a whole era, which is a run of views in one consensus mode. It then counts as a timeout
+	// for the era's highest view.
 	era := timeout
 	era.View = avs.ViewEra
 	tx, err = w.proveLie(w.owner, w.lie(op, vote, era))

@@ -59,7 +59,8 @@ func TestLightClientViewMatchesEspressoInterface(t *testing.T) {
 	w.wantRevert("InvalidHotShotBlockForCommitmentCheck", nil, err)
 }
 
-// A reported lag opens a rollup's escape hatch, so it must never be a false positive.
+// If LightClientView reports that the light client lags, rollups bypass the sequencer (their escape hatch). The report
+// must therefore never be a false positive.
 func TestLightClientViewNeverReportsFalseLag(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	_, tx, view, err := bindings.DeployLightClientView(w.owner, w.client, w.lightClientAt)
@@ -70,7 +71,7 @@ func TestLightClientViewNeverReportsFalseLag(t *testing.T) {
 	recorded, err := view.StateHistoryCommitments(w.call(), big.NewInt(0))
 	must(t, err)
 	must(t, w.l1.Mine(6))
-	checkpointed(w, c) // This checkpoint is not recorded in the view.
+	checkpointed(w, c) // LightClientView does not record this final block.
 	now, err := view.CurrentBlockNumber(w.call())
 	must(t, err)
 	lag := func(at uint64, threshold int64) (bool, error) {
@@ -80,7 +81,7 @@ func TestLightClientViewNeverReportsFalseLag(t *testing.T) {
 	if late, err := lag(past, 4); err != nil || late {
 		t.Errorf("four blocks after a checkpoint: %v, %v", late, err)
 	}
-	// The view cannot tell whether the light client lagged, because it may have missed a checkpoint.
+	// LightClientView cannot tell whether the light client lagged, because it may have missed one of its updates.
 	_, err = lag(past, 3)
 	w.wantRevert("InsufficientSnapshotHistory", nil, err)
 	_, err = lag(recorded.L1BlockHeight-1, 1000)

@@ -18,8 +18,8 @@ import (
 
 const chart = "helm/espresso-operator"
 
-// A real API server must accept the chart without warnings under the "restricted" pod security level. It must also
-// accept an upgrade, because some fields of a StatefulSet are immutable.
+// A real Kubernetes API server must accept the Helm chart without warnings under the "restricted" pod security level.
+// It must also accept an upgrade, because some fields of a StatefulSet are immutable.
 func TestChartInstallsAndUpgradesOnAnAPIServer(t *testing.T) {
 	newCluster(t)
 	deployment, err := filepath.Abs("../config-files/deployments/devnet.json")

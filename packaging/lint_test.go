@@ -40,8 +40,8 @@ func TestScriptsAreClean(t *testing.T) {
 	tool(t, ".", "shellcheck", scripts...)
 }
 
-// systemd must recognize every setting in the units, and rate them as sandboxed. An unrestricted service has an
-// exposure of 100.
+// systemd must recognize every setting in the units, and rate them as sandboxed. Its exposure score for an unrestricted
+// service is 100.
 func TestUnitsAreValidAndSandboxed(t *testing.T) {
 	const system = "/usr/lib/systemd/system"
 	root := t.TempDir()
@@ -160,7 +160,7 @@ func TestDockerContextHasEveryPackage(t *testing.T) {
 	}
 }
 
-// The alerts and the dashboard rely on these job names.
+// The alerts and the dashboard rely on the Prometheus job names, so the Docker Compose setup must use the same ones.
 func TestComposeUsesTheSamePrometheusJobs(t *testing.T) {
 	job := regexp.MustCompile(`job_name: \S+|metrics_path: \S+`)
 	var found [2][]string

@@ -66,7 +66,8 @@ func random(b *testing.B, n int) []byte {
 	return out
 }
 
-// savoiardis returns the Savoiardi parameters and an encoder for n operators with equal stake.
+// savoiardis returns the parameters and an encoder of Savoiardi, this project's erasure code, for n operators with
+// equal stake.
 func savoiardis(b *testing.B, n int) (*savoiardi.Params, *savoiardi.Encoder) {
 	b.Helper()
 	weights := make([]types.Weight, n)
@@ -84,7 +85,8 @@ func savoiardis(b *testing.B, n int) (*savoiardi.Params, *savoiardi.Encoder) {
 	return p, e
 }
 
-// The Encode benchmarks measure a disperser's work: computing all shares, the commitment and the proof of each share.
+// The Encode benchmarks measure the work of the node that erasure-codes a payload: computing all shares, the commitment
+// and the proof of each share.
 
 func BenchmarkEncodeSavoiardi(b *testing.B) {
 	for _, c := range []struct{ operators, size int }{{16, 127_000}, {16, 8 << 20}, {125, 8 << 20}} {
@@ -126,7 +128,8 @@ func BenchmarkEncodePeerDAS(b *testing.B) {
 	})
 }
 
-// The Verify benchmarks check one share against the commitment, which is a Savoiardi shard or a PeerDAS cell.
+// The Verify benchmarks check one piece of an erasure-coded payload, such as a Savoiardi shard or a PeerDAS cell,
+// against the payload's commitment.
 
 func BenchmarkVerifySavoiardi(b *testing.B) {
 	p, e := savoiardis(b, 125)
@@ -223,8 +226,8 @@ func BenchmarkRecoverRsmt2d(b *testing.B) {
 	all := whole.Flattened()
 	for m := measure(b, side*side*shareSize); m.loop(); {
 		b.StopTimer()
-		// Keep only the bottom right quadrant of the square. One quadrant is enough to recover the rest, and this one
-		// is the most expensive because it holds only parity shares.
+		// Keep only the bottom right quadrant of Celestia's erasure-coded data square. One quadrant is enough to
+		// recover the rest, and this one is the most expensive because it holds only parity shares.
 		left := make([][]byte, len(all))
 		for i := range all {
 			if i/(2*side) >= side && i%(2*side) >= side {
@@ -271,7 +274,7 @@ func square(b *testing.B, side int) [][]byte {
 	return out
 }
 
-// extend computes the extended square with all roots.
+// extend erasure-codes the shares into Celestia's extended data square, and computes its Merkle roots.
 func extend(b *testing.B, shares [][]byte) *rsmt2d.ExtendedDataSquare {
 	b.Helper()
 	eds, err := rsmt2d.ComputeExtendedDataSquare(shares, rsmt2d.NewLeoRSCodec(), rsmt2d.NewDefaultTree)

@@ -65,13 +65,13 @@ type Block struct {
 	Payload         Payload   `json:"payload"`
 }
 
-// Payload holds the concatenated bytes of all namespaces, and the table of their boundaries.
+// Payload is a block's transaction data: the concatenated bytes of all namespaces, and the table of their boundaries.
 type Payload struct {
 	Raw        []byte      `json:"raw_payload"`
 	Namespaces []Namespace `json:"ns_table"`
 }
 
-// Namespace is a row of the namespace table.
+// Namespace is a row of the namespace table, which locates each rollup's data in a block's payload.
 type Namespace struct {
 	ID    uint64 `json:"id"`
 	End   uint32 `json:"end"` // exclusive byte offset in the payload
@@ -123,7 +123,7 @@ const MaxParts = 256
 // already verified the block's header.
 type BlockParts struct {
 	Height uint64 `json:"height"`
-	// Table is the block's namespace table, which the payload commitment binds.
+	// Table locates each namespace in the block's payload. The header's payload commitment covers it.
 	Table []Namespace `json:"ns_table"`
 	// Proofs holds an encoded payload.Proof for each requested namespace, in order. It is empty if the block is empty,
 	// if the payload was encoded incorrectly, or if Pruned is true.
@@ -132,8 +132,8 @@ type BlockParts struct {
 	Pruned bool `json:"pruned,omitempty"`
 }
 
-// Ancestry proves that a block is an ancestor of the anchor block. Path is the Merkle path from the block's hash to the
-// anchor's block_merkle_tree_root (RFC 9162, leaf first).
+// Ancestry proves that a block is an ancestor of a later block, the anchor. Path is the Merkle path from the block's
+// hash to the anchor's block_merkle_tree_root (RFC 9162, leaf first).
 type Ancestry struct {
 	Height uint64       `json:"height"`
 	Hash   BlockHash    `json:"hash"`
@@ -257,7 +257,7 @@ type Checks struct {
 
 // CheckReason explains why a service is not healthy.
 type CheckReason struct {
-	Reason string `json:"reason"` // the service's id
+	Reason string `json:"reason"` // the ID of the unhealthy service
 	Detail string `json:"detail"`
 }
 

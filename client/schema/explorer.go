@@ -21,12 +21,12 @@ type BlockSummary struct {
 type Live struct {
 	Moment
 	Blocks []BlockSummary `json:"blocks"` // certified blocks above the requested height, oldest first
-	// Seconds holds the totals for each second, oldest first. It starts with the second of the block at the requested
-	// height.
+	// Seconds holds the block and transaction totals for each second, oldest first. It starts with the second of the
+	// block at the height that the client requested.
 	Seconds []Second `json:"seconds"`
 }
 
-// Moment is the part of Live that every response contains in full.
+// Moment is the node's current status. Unlike the blocks in Live, it is sent in full in every response.
 type Moment struct {
 	Now      uint64         `json:"now_millis"` // by the node's clock
 	Status   Status         `json:"status"`     // omits the operators' versions, which are in OperatorTotals
@@ -57,7 +57,8 @@ type Totals struct {
 	NoL1 bool `json:"no_l1,omitempty"`
 }
 
-// Ejection is a pending ejection. The operator can cancel it with `espresso operator contest`.
+// Ejection is a pending removal of an operator from the AVS. The operator can cancel it with `espresso operator
+// contest`.
 type Ejection struct {
 	After    uint64 `json:"after_l1_block"` // anyone can complete the ejection after this block
 	L1Block  uint64 `json:"l1_block"`       // the latest finalized L1 block
@@ -93,8 +94,8 @@ type AttendedEpoch struct {
 	Blocks uint64      `json:"blocks"`
 	Signed uint64      `json:"signed"`
 	Led    uint64      `json:"led"`
-	// Silent counts the blocks in runs during which the operator neither signed nor proposed any block. It was offline
-	// or consistently late.
+	// Silent counts the blocks in sampled runs of consecutive blocks during which the operator neither signed nor
+	// proposed any block. It was offline or consistently late.
 	Silent uint64 `json:"silent"`
 }
 
@@ -108,7 +109,8 @@ type NamespaceTotals struct {
 	LastTimestamp uint64 `json:"last_timestamp_millis"`
 }
 
-// L1Checkpoint is a checkpoint that the light client on L1 accepted. It proves a block and all of its ancestors.
+// L1Checkpoint is a finality proof that the light client contract on L1 accepted. It proves a sequencer block and all
+// of its ancestors.
 type L1Checkpoint struct {
 	Height    uint64     `json:"height"`
 	L1Block   uint64     `json:"l1_block"`
@@ -142,7 +144,7 @@ type TransactionSummary struct {
 	Timestamp uint64 `json:"timestamp_millis"` // The timestamp of the transaction's block.
 	Namespace uint64 `json:"namespace"`
 	Size      uint64 `json:"size"`
-	Start     []byte `json:"start"` // its first bytes, at most 96
+	Start     []byte `json:"start"` // the transaction's first bytes, at most 96
 }
 
 // TransactionState reports whether a transaction is pending or final.

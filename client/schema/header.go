@@ -38,8 +38,8 @@ type Fields struct {
 	Flags           uint64              `json:"flags"`
 	DACert          types.Hash          `json:"da_certificate"`
 	Proposer        types.OperatorIndex `json:"proposer"`
-	// CoinSeed commits to the next epoch's common coin, in at most one header per epoch. In the genesis block, it is
-	// the seed.
+	// CoinSeed commits to the next epoch's common coin, the shared randomness with which consensus picks a proposal
+	// when it runs without a leader. At most one header per epoch sets it. In the genesis block, it is the seed itself.
 	CoinSeed     types.Hash `json:"coin_seed"`
 	BeaconInput  types.Hash `json:"beacon_input"`
 	BeaconOutput types.Hash `json:"beacon_output"`
@@ -58,7 +58,8 @@ type FeeInfo struct {
 	AmountGwei uint64        `json:"amount_gwei"`
 }
 
-// Slot is an epoch, era, view and lane.
+// Slot is the position of a proposal or vote in consensus. An era is a part of an epoch in which consensus runs either
+// with or without a leader. Without one, all operators propose at once, each in its own lane.
 type Slot struct {
 	Epoch types.Epoch `json:"epoch"`
 	Era   types.Era   `json:"era"`
@@ -66,7 +67,7 @@ type Slot struct {
 	Lane  types.Lane  `json:"lane"`
 }
 
-// NewHeader returns the JSON form of a block's hashed fields.
+// NewHeader returns the JSON form of the fields that a block's hash covers.
 func NewHeader(w *types.Words) Header {
 	h := &w.Header
 	out := Header{Fields: Fields{

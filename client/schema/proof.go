@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// MaxPath bounds the headers between a block and the checkpoint that proves it final.
+// MaxPath limits the number of headers in a finality proof that link the proven block to a later, certified one.
 const MaxPath = 512
 
 // Hex is a byte slice that is encoded as 0x-prefixed hex.
@@ -28,7 +28,7 @@ func (h *Hex) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// Finality proves that a block is final with a single certificate (R6, the rule for external verifiers).
+// Finality proves that a block is final with a single quorum certificate (rule R6 in docs/protocol.md).
 //
 //	block ◄─ path[0] ◄─ … ◄─ checkpoint.parent ◄─ checkpoint.child ◄─ certificate
 //
@@ -60,7 +60,7 @@ type Certificate struct {
 	Signature types.Signature `json:"signature"`
 }
 
-// Rank is an epoch, era and view.
+// Rank orders quorum certificates: by epoch, then by era (a part of an epoch with one consensus mode), then by view.
 type Rank struct {
 	Epoch types.Epoch `json:"epoch"`
 	Era   types.Era   `json:"era"`
@@ -97,15 +97,15 @@ type NamespaceProof struct {
 	Height    uint64   `json:"height"`
 	Namespace uint64   `json:"namespace"`
 	Finality  Finality `json:"finality"`
-	// Table is the block's namespace table, which the payload commitment binds.
+	// Table locates each namespace in the block's payload. The header's payload commitment covers it.
 	Table []Namespace `json:"ns_table"`
 	// Proof is an encoded payload.Proof against the header's payload commitment. It contains the namespace's bytes.
 	Proof []byte `json:"namespace_proof"`
-	// Soundness is the availability certificate, signed by more than one third of the stake. If the node does not have
-	// it yet, it is nil and the client must re-encode the payload.
+	// Soundness certifies that the payload was erasure-coded correctly, and is signed by more than one third of the
+	// stake. If the node does not have it yet, it is nil and the client must re-encode the payload.
 	Soundness *Soundness `json:"soundness,omitempty"`
-	// Payload is the block's complete payload. Nodes do not set it. A client that re-encoded the payload stores it here
-	// in place of the certificate.
+	// Payload is the block's complete payload. Nodes do not set it. A client that checked the erasure coding itself
+	// stores the payload here, in place of the certificate in Soundness.
 	Payload []byte `json:"raw_payload,omitempty"`
 	// BadEncoding proves that the payload was encoded incorrectly, so that the block counts as empty. If it is set,
 	// Proof, Soundness and Payload are absent.
@@ -120,7 +120,7 @@ type Soundness struct {
 	Signature types.Signature `json:"signature"`
 }
 
-// NewSoundness returns the JSON form of c, or nil if c is nil.
+// NewSoundness returns the JSON form of a certificate of correct payload encoding, or nil if c is nil.
 func NewSoundness(c *types.AvailabilityCert) *Soundness {
 	if c == nil {
 		return nil

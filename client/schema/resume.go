@@ -21,13 +21,14 @@ type Resumption struct {
 	Signatures []Endorsement `json:"signatures"`
 }
 
-// Endorsement is one operator's signature.
+// Endorsement is one operator's signature on a Resumption, the statement that restarts the L1 light client.
 type Endorsement struct {
 	Operator  types.Address `json:"operator"`
 	Signature Hex           `json:"signature"`
 }
 
-// NewResumption returns the JSON form of a statement and its signatures, sorted by operator address.
+// NewResumption returns the JSON form of a statement that restarts the L1 light client, with its signatures sorted by
+// operator address.
 func NewResumption(r types.Resume, signatures map[types.Address]types.Signature) *Resumption {
 	out := &Resumption{Epoch: uint64(r.Epoch), Height: uint64(r.Height), Block: r.Block, TreeRoot: r.TreeRoot,
 		Table: r.Table, NextTable: r.NextTable,
@@ -39,7 +40,8 @@ func NewResumption(r types.Resume, signatures map[types.Address]types.Signature)
 	return out
 }
 
-// Core returns the statement and its signatures without verifying them. It fails if a signature has the wrong length.
+// Core returns the statement that restarts the L1 light client and its signatures, without verifying them. It fails if
+// a signature has the wrong length.
 func (r *Resumption) Core() (types.Resume, map[types.Address]types.Signature, error) {
 	signatures := map[types.Address]types.Signature{}
 	for _, s := range r.Signatures {

@@ -52,7 +52,8 @@ type RollupTransaction struct {
 	DataSize uint64         `json:"data_size"`
 }
 
-// RollupSearch is the result of one step of the search for an Ethereum hash, which goes from new blocks to old ones.
+// RollupSearch is the result of one request in a paged search for a rollup transaction by its Ethereum hash. The search
+// goes from new blocks to old ones.
 type RollupSearch struct {
 	Transaction *RollupTransaction  `json:"transaction"` // nil if this step did not find it
 	Container   *TransactionSummary `json:"container"`   // the sequencer transaction that contains it

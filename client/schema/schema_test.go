@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// printed holds values from Espresso's reference files (data/v1 and data/v2 in its repository).
+// printed holds TaggedBase64 strings from Espresso's reference files (data/v1 and data/v2 in its repository).
 var printed = []string{
 	"NSTABLE~tMW0-hGn0563bgYgvsO9r95f2AUiTD_2tvjDOuGRwNA5",
 	"L1BLOCK~4HpzluLK2Isz3RdPNvNrDAyQcWOF2c9JeLZzVNLmfpQ9",

@@ -11,16 +11,17 @@ import (
 // StakeTable lists an epoch's operators in index order, and the domain of their signatures. It is the only input that a
 // verifier has to trust. The L1 light client stores Commitment for the epoch, so anyone can check the table against L1.
 type StakeTable struct {
-	ChainID    uint64        `json:"chain_id"`
-	AVS        types.Address `json:"avs"`
-	Epoch      types.Epoch   `json:"epoch"`
-	Blocks     uint64        `json:"epoch_blocks"` // blocks per epoch, needed to locate the epoch roots
-	Seed       types.Hash    `json:"seed"`
-	Root       types.Hash    `json:"root"`
-	Commitment types.Hash    `json:"commitment"`
-	Total      types.Weight  `json:"total"`
-	Quorum     types.Weight  `json:"quorum"`
-	Members    []Member      `json:"stake_table"`
+	ChainID uint64        `json:"chain_id"`
+	AVS     types.Address `json:"avs"`
+	Epoch   types.Epoch   `json:"epoch"`
+	// blocks per epoch, needed to find the blocks that fix later stake tables
+	Blocks     uint64       `json:"epoch_blocks"`
+	Seed       types.Hash   `json:"seed"`
+	Root       types.Hash   `json:"root"`
+	Commitment types.Hash   `json:"commitment"`
+	Total      types.Weight `json:"total"`
+	Quorum     types.Weight `json:"quorum"`
+	Members    []Member     `json:"stake_table"`
 }
 
 // Member is one operator of a stake table.

@@ -63,7 +63,7 @@ func chain(t *testing.T) *apitest.Chain {
 	c.Append()
 	c.Append(tx(7, apitest.Bytes("before", 2_500)), tx(42, apitest.Bytes("long", 9_000)),
 		tx(43, apitest.Bytes("behind", 700)))
-	c.SkipView() // After the skipped view, only the checkpoint of a later block can prove block 3.
+	c.SkipView() // After the skipped view, block 3 can only be proven final through a later block.
 	c.AppendGarbled(tx(42, []byte("lost")))
 	delete(c.Sound, c.Append(tx(42, apitest.Bytes("uncertified", 3_000))).Header.Payload)
 	for len(c.Blocks) <= 3*types.MinEpochBlocks+4 {

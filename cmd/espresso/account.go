@@ -30,7 +30,7 @@ func openWallet(c *cli.Context, sign bool) (enroll.Wallet, error) {
 	return openAccount(c, sign, common.Address{})
 }
 
-// openAccount is like openWallet, but uses the address from if --account is not given.
+// openAccount is like openWallet, but takes the address from the parameter from if --account is not given.
 func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Wallet, err error) {
 	if c.String("account") != "" {
 		if from, err = address(c, "account"); err != nil {

@@ -82,7 +82,8 @@ func resumeLightClient(c *cli.Context) error {
 	return group.Wait()
 }
 
-// runRecovery completes the transactions of an interrupted run, and then sends those that are still missing.
+// runRecovery sends the transactions that restart the L1 light client after its stake tables have expired. It first
+// completes those of an interrupted run.
 func runRecovery(ctx context.Context, c *cli.Context, r *aggregator.Recovery, p *poster.Poster) error {
 	completed, err := p.Drain(ctx)
 	if err != nil {
@@ -99,8 +100,8 @@ func runRecovery(ctx context.Context, c *cli.Context, r *aggregator.Recovery, p 
 	return printEndorsed(c, e, "resumed the light client, which now accepts checkpoints after this block")
 }
 
-// currentTable returns the stake table at the latest finalized L1 block, which is the table that an epoch root would
-// commit to now.
+// currentTable returns the stake table at the latest finalized L1 block, which is the table that consensus would now
+// choose for a future epoch.
 func currentTable(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) (*committee.Committee, error) {
 	at, err := l1.Finalized(ctx)
 	if err != nil {

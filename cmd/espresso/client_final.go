@@ -101,7 +101,8 @@ func waitFinal(c *cli.Context, nodes *client.Client, tx types.Hash) (*client.Fin
 	}
 }
 
-// executeUntil verifies and prints the namespace of every block, from --from up to the block that contains tx.
+// executeUntil verifies and prints one namespace's transactions in every block, from --from up to the block that
+// contains tx.
 func executeUntil(ctx context.Context, c *cli.Context, nodes *client.Client, v *client.Verifier,
 	tx types.Hash) (*client.Final, error) {
 	from := c.Uint64("from")
@@ -115,8 +116,8 @@ func executeUntil(ctx context.Context, c *cli.Context, nodes *client.Client, v *
 		})
 }
 
-// settledOnL1 returns a function that reads the light client's latest checkpoint at the finalized L1 block. The caller
-// must call end to close the connection.
+// settledOnL1 returns a function that reads the latest sequencer block in the light client contract, as of the
+// finalized L1 block. The caller must call end to close the connection.
 func settledOnL1(c *cli.Context) (settled client.Settled, end func(), err error) {
 	if !c.IsSet("deployment") || !c.IsSet("rpc") {
 		return nil, nil, clientRefused("--by ethereum requires --deployment and --rpc, an Ethereum JSON-RPC URL")

@@ -12,7 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
-// With real operators and contracts, all four finality levels must report the same block for a transaction.
+// With real operators and contracts, all four ways to wait for finality (server, execution, proof and ethereum) must
+// report the same block for a transaction.
 func TestClientFinalReportsTheSameBlockAtEveryLevel(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())

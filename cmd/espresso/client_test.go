@@ -171,7 +171,8 @@ func TestClientVerifies(t *testing.T) {
 	w.want(1, "--table", append(at, "--table", proof)...)
 	w.want(1, "pass --height and --namespace", "verify", "--table", w.table)
 
-	// The namespace cannot be proven yet, because there is no certificate and the payload is unavailable.
+	// The namespace cannot be proven yet. Nothing certifies that the payload was erasure-coded correctly, and the
+	// client cannot check that itself because the payload is unavailable.
 	w.node.Do(func(*apitest.Chain) {
 		w.node.Sound = func(types.Hash) bool { return false }
 		w.node.Fail = func(method string) error {

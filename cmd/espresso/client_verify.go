@@ -127,7 +127,8 @@ func (t *trust) follow(c *cli.Context, to types.Epoch) error {
 	if err != nil {
 		return clientExit(err)
 	}
-	// The seed of the leader schedule is left zero, because the epoch roots that prove the table do not prove the seed.
+	// The seed of the leader schedule is left zero, because the block headers that prove the stake table do not prove
+	// the seed.
 	t.table = table.WithEpoch(to, types.Hash{})
 	return nil
 }

@@ -130,7 +130,7 @@ func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 	now = append(now, compat.Fields("genesis.json espresso", rollup.Terms{}, "json")...)
 	compat.Check(t, compat.List{File: "config.txt", Now: now})
 
-	files["deploy-private.yaml"] = deployconfig.Config{} // a second example with the keys of deploy.yaml
+	files["deploy-private.yaml"] = deployconfig.Config{} // a second example file, with the same keys as deploy.yaml
 	examples, err := filepath.Glob("../../config-files/*.yaml")
 	if err != nil {
 		t.Fatal(err)

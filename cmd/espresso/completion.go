@@ -40,8 +40,8 @@ func wordsCommand(commands []*cli.Command, flags []cli.Flag) *cli.Command {
 		Action: func(c *cli.Context) error { return complete(c.App.Writer, root, c.Args().Slice()) }}
 }
 
-// complete writes the candidates for the last word. It writes nothing for a flag's value, so that the shell offers file
-// names.
+// complete writes the shell completions for the last word of a command line. It writes nothing for a flag's value, so
+// that the shell offers file names.
 func complete(out io.Writer, at *cli.Command, words []string) error {
 	if len(words) == 0 {
 		return nil

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// An empty expectation means that the shell offers file names.
+// A case that expects no completions means that the shell offers file names instead.
 func TestCompleteOffersMatchingCommandsAndFlags(t *testing.T) {
 	for line, want := range map[string]string{
 		"op":                              "operator",

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// explainCredentials adds a hint to an error about a key file that a Debian unit has provided. The unit substitutes a
-// blank file for a missing one, so the error itself only reports invalid content.
+// explainCredentials adds a hint to an error about a key file that a systemd unit of the Debian package has provided.
+// The unit substitutes a blank file for a missing one, so the error itself only reports invalid content.
 func explainCredentials(err error) error {
 	if err == nil || !strings.Contains(err.Error(), "/run/credentials/espresso-") {
 		return err

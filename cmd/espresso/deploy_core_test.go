@@ -21,8 +21,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 )
 
-// emptyChain starts a chain without contracts. It returns the flags of a funded account and of the deployment file,
-// and writes the configuration for a private core.
+// emptyChain starts a chain without contracts. It returns the flags of a funded account and of the deployment file, and
+// writes the configuration for deploying a private copy of EigenLayer's core contracts.
 func (s *shell) emptyChain(cfg devl1.Config) (l1 *devl1.L1, account string) {
 	s.t.Helper()
 	cfg.Fast, cfg.Accounts = true, 1
@@ -33,7 +33,8 @@ func (s *shell) emptyChain(cfg devl1.Config) (l1 *devl1.L1, account string) {
 	return l1, " --deployment @private.json --ecdsa-keystore @eth.json --ecdsa-password-file @password"
 }
 
-// writePrivateConfig writes the shipped configuration for a private core to deploy.yaml, with a proposer and an admin.
+// writePrivateConfig writes deploy.yaml from the sample for a private copy of EigenLayer's core contracts, and fills in
+// the timelock's proposer and the AVS admin.
 func (s *shell) writePrivateConfig() {
 	s.t.Helper()
 	example, err := os.ReadFile(filepath.Join("..", "..", "config-files", "deploy-private.yaml"))

@@ -19,8 +19,8 @@ import (
 
 const nothingSent = "Nothing was sent. Add --broadcast to do it.\n"
 
-// newDeployer returns the sender of a command's steps, after the account's pending transactions have been mined. It
-// returns nil in a dry run.
+// newDeployer returns the Deployer that sends a command's transactions, after the account's pending transactions have
+// been mined. It returns nil in a dry run.
 func newDeployer(c *cli.Context, eth *ethclient.Client,
 	wallet enroll.Wallet) (*deploy.Deployer, *poster.Sender, error) {
 	sender, err := newSender(c, eth, wallet)
@@ -32,8 +32,8 @@ func newDeployer(c *cli.Context, eth *ethclient.Client,
 	return deployer, sender, deployer.Settle(c.Context)
 }
 
-// executePlan calls plan and simulates its steps. With --broadcast, it also sends them. If an earlier run of the same
-// command was interrupted, it completes that run's steps instead, and does not call plan.
+// executePlan calls plan and simulates the transactions (steps) that it returns. With --broadcast, it also sends them.
+// If an earlier run of the same command was interrupted, it completes that run's steps instead, and does not call plan.
 func executePlan(c *cli.Context, eth *ethclient.Client, wallet enroll.Wallet,
 	plan func() ([]deploy.Step, error)) ([]deploy.Step, error) {
 	deployer, sender, err := newDeployer(c, eth, wallet)
@@ -53,8 +53,9 @@ func executePlan(c *cli.Context, eth *ethclient.Client, wallet enroll.Wallet,
 	return steps, deployer.SendOnce(c.Context, steps)
 }
 
-// simulateSteps checks the steps and the account's balance, and fills in the gas. If the node cannot simulate the
-// steps, a dry run fails. With --broadcast that is only a warning, because each step is estimated before it is sent.
+// simulateSteps checks the planned transactions and the account's balance, and fills in their gas. If the Ethereum node
+// cannot simulate them, a dry run fails. With --broadcast that is only a warning, because each one is estimated before
+// it is sent.
 func simulateSteps(c *cli.Context, eth *ethclient.Client, from common.Address, steps []deploy.Step) error {
 	err := deploy.Simulate(c.Context, eth, from, steps)
 	switch {
@@ -86,7 +87,8 @@ type deploymentJob struct {
 	send    func(deployer *deploy.Deployer, begun *deploy.Unfinished) (*deploy.Deployment, error)
 }
 
-// run plans and simulates the steps that are left. With --broadcast, it also sends them and writes the deployment file.
+// run plans and simulates the deployment's remaining transactions. With --broadcast, it also sends them and writes the
+// deployment file.
 func (j *deploymentJob) run(c *cli.Context, eth *ethclient.Client,
 	wallet enroll.Wallet) (*deploy.Deployment, []deploy.Step, error) {
 	config, err := json.Marshal(j.config)
@@ -157,7 +159,7 @@ func reportDeployment(c *cli.Context, eth *ethclient.Client, r deploymentReport,
 	return reportSteps(c, eth, r.Steps, addresses)
 }
 
-// reportSteps prints the result. A dry run also lists the steps and their cost.
+// reportSteps prints a command's result. A dry run also lists the planned transactions and their cost.
 func reportSteps(c *cli.Context, eth *ethclient.Client, steps []deploy.Step, result string) error {
 	if c.Bool("json") {
 		return printSteps(c, steps)
@@ -185,7 +187,7 @@ func describeSteps(c *cli.Context, eth *ethclient.Client, steps []deploy.Step) s
 	return b.String()
 }
 
-// printSteps prints the steps for --json.
+// printSteps prints the planned transactions for --json.
 func printSteps(c *cli.Context, steps []deploy.Step) error {
 	return printJSON(c.App.Writer, struct {
 		Sent  bool          `json:"sent"`

@@ -30,7 +30,8 @@ func TestDeployExample(t *testing.T) {
 	}
 }
 
-// deployExample returns the sample configuration, completed with a proposer, an admin and the given strategy.
+// deployExample returns the sample configuration, completed with the timelock's proposer, the AVS admin and the given
+// strategy.
 func deployExample(t *testing.T, strategy common.Address) string {
 	t.Helper()
 	example, err := os.ReadFile(filepath.Join("..", "..", "config-files", "deploy.yaml"))
@@ -46,8 +47,8 @@ func deployExample(t *testing.T, strategy common.Address) string {
 	).Replace(string(example))
 }
 
-// The commands alone lead from a chain with EigenLayer to a started light client, whose timelock delay is longer than
-// the slashable window.
+// Starting from a chain that only has EigenLayer, the commands alone must deploy the AVS and start its light client.
+// The timelock's delay must be longer than the period in which stake can still be slashed.
 func TestDeployLeadsToAStartedLightClient(t *testing.T) {
 	t.Parallel()
 	s := newShell(t)

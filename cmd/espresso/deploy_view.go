@@ -94,7 +94,7 @@ func openStarted(c *cli.Context) (*deploy.Deployment, *ethclient.Client, enroll.
 	return d, eth, wallet, nil
 }
 
-// reportStep prints the result of a plan with a single step.
+// reportStep prints the result of a command that sends a single transaction.
 func reportStep(c *cli.Context, steps []deploy.Step, what string) error {
 	if c.Bool("json") {
 		return printSteps(c, steps)

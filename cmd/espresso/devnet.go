@@ -67,7 +67,7 @@ func networkFlags(d devnet.Config) []cli.Flag {
 	}
 }
 
-// scenarioFlags returns the flags that select scenarios.
+// scenarioFlags returns the flags that select what the devnet demonstrates, such as a rollup, a crash or a fork.
 func scenarioFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "kill",
@@ -184,7 +184,8 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	return cfg, errors.Join(cfg.Validate(), cfg.CheckMachine(runtime.NumCPU()))
 }
 
-// thisProgram returns the devnet's access to this binary. Events are written to out.
+// thisProgram returns the hooks through which the devnet runs this binary's commands, writes its events to out, and
+// exits on a fatal error.
 func thisProgram(out io.Writer) devnet.Host {
 	command := func(ctx context.Context, out io.Writer, args ...string) error {
 		app := newApp()

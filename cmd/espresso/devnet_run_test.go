@@ -141,7 +141,8 @@ func TestDevnetProvesItsLoadAndResumes(t *testing.T) {
 	}
 }
 
-// checkArchive checks that the first operator, which the samples in config-files use, is the only archive.
+// checkArchive checks that the first operator, which the samples in config-files use, is the only one that keeps all
+// history.
 func checkArchive(t *testing.T, dir string) {
 	t.Helper()
 	for name, want := range map[string]bool{"operator-0": true, "operator-1": false} {
@@ -179,8 +180,9 @@ func checkSampleConfigs(t *testing.T, dir string) {
 	}
 }
 
-// A key that signs twice loses exactly the configured 10%, and the same evidence is rejected the second time. The same
-// devnet also tests that a builder's bundle is included and its fee is paid.
+// A key that signs two votes for one slot loses exactly the configured 10%, and the same evidence is rejected the
+// second time. The same devnet also tests that a bundle of transactions sent to a block builder is included, and that
+// the builder's fee is paid.
 func TestDevnetSlashesDoubleSignerByTheConfiguredShare(t *testing.T) {
 	t.Parallel()
 	out := &events{}

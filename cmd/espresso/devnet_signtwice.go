@@ -43,7 +43,8 @@ func signTwiceCommand() *cli.Command {
 	}
 }
 
-// drillCommand offers sign-twice to the operators of a test network that is not a devnet.
+// drillCommand offers the sign-twice command, which commits a slashable offense on purpose, to the operators of a test
+// network that is not a devnet.
 func drillCommand() *cli.Command {
 	drill := signTwiceCommand()
 	drill.Name = "drill"

@@ -105,7 +105,8 @@ func freePort(t *testing.T) string {
 	return strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
 }
 
-// beside prepares the working directory that README.md describes, with config-files and the keys of a devnet.
+// beside prepares the working directory that README.md describes, with the config-files directory and the keys of a
+// devnet.
 func beside(t *testing.T, network string, change *strings.Replacer) string {
 	t.Helper()
 	home := filepath.Join(t.TempDir(), "mine")

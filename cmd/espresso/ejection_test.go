@@ -2,7 +2,7 @@ package main
 
 import "testing"
 
-// The AVS admin announces a release and starts an ejection, which the operator then contests.
+// The AVS admin announces a software release and starts to eject an operator, which the operator then contests.
 func TestStewardAnnouncesAReleaseAndStartsAnEjection(t *testing.T) {
 	s, l1 := newStewardShell(t)
 	on := " --rpc " + l1.HTTP() + " --deployment @deployment.json --ecdsa-password-file @password"

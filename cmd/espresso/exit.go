@@ -40,14 +40,14 @@ var runtimeErrors = []error{
 	store.ErrCorrupt, chain.ErrDamagedPosition, archive.ErrUnavailable,
 }
 
-// codeOf returns the exit code for err, or otherwise if it does not recognize the error.
+// codeOf returns the exit code for err. If it does not recognize the error, it returns the parameter otherwise.
 func codeOf(err error, otherwise int) int {
 	var coded cli.ExitCoder
 	var input daemon.InputError
 	var sighting *doppelganger.Sighting
 	is := func(target error) bool { return errors.Is(err, target) }
 	switch {
-	case errors.As(err, &sighting): // After a restart, the node could sign alongside the duplicate instance.
+	case errors.As(err, &sighting): // Another process uses this key, so a restart could double-sign.
 		return exitRejected
 	case errors.As(err, &coded) && coded.ExitCode() <= exitRuntimeError:
 		return coded.ExitCode()
@@ -144,8 +144,8 @@ func untilStopped(run cli.ActionFunc) cli.ActionFunc {
 }
 
 // withStay implements --stay: after an error with exit code 1, it prints the error and waits for a signal instead of
-// exiting. This keeps a supervisor that ignores exit codes from restarting the node, which could then sign alongside a
-// duplicate instance.
+// exiting. This keeps a supervisor that ignores exit codes from restarting the node, which could then sign alongside
+// another process that uses the same key.
 func withStay(run cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		err := run(c)

@@ -63,7 +63,8 @@ func TestExitCodesDependOnlyOnTheError(t *testing.T) {
 	}
 }
 
-// After exit code 1, a supervisor that restarts every process must not get the chance to restart the node.
+// With --stay, a node waits instead of exiting with code 1, so that a supervisor that restarts every process does not
+// get the chance to restart it.
 func TestStayWaitsForASignalAfterARejection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())

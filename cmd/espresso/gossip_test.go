@@ -85,7 +85,7 @@ func TestSlasherSlashesFromTwoGossipedVotes(t *testing.T) {
 	t.Logf("%d runs; L1 blocks from the votes to the slash, and how often: %v", len(began), histogram)
 }
 
-// mineByClock mines an L1 block every 2 seconds, and starts one run in each block.
+// mineByClock mines an L1 block every 2 seconds, and starts one run of the double-vote scenario in each block.
 func (g *gossipNetwork) mineByClock(runs int, began map[types.Hash]uint64) {
 	done := make(chan struct{})
 	blocks := make(chan struct{}, 1)
@@ -242,8 +242,8 @@ func (g *gossipNetwork) slasher(ctx context.Context, sources []slasher.Source, e
 	go func() { ended <- errors.Join(s.Run(ctx), p.Close(), g.stored.Close()) }()
 }
 
-// forgeVotes connects with a victim's key and sends every node two votes for one slot. It returns the case ID and the
-// L1 head at that moment.
+// forgeVotes connects with a victim's key and sends every node two votes for one slot. It returns the ID under which
+// the slasher stores the evidence, and the L1 head at that moment.
 func (g *gossipNetwork) forgeVotes(victim int) (id types.Hash, head uint64) {
 	g.t.Helper()
 	address := types.Address(g.L1.Account(5 + victim).Address)

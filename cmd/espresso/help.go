@@ -29,8 +29,8 @@ func init() {
 // commandGroup is a heading in a long list of commands. names lists its commands in order, separated by spaces.
 type commandGroup struct{ title, names string }
 
-// commandGroups holds the groups of each command that has many subcommands. Subcommands that no group names are listed
-// last.
+// commandGroups holds the headings under which the help lists subcommands, for each command that has many. Subcommands
+// without a heading are listed last.
 var commandGroups = map[string][]commandGroup{
 	"espresso": {
 		{"Development", "devnet sim"},

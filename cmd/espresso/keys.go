@@ -173,8 +173,8 @@ func makeKey(c *cli.Context, cost keystore.Cost, source func(*cli.Context, keyst
 	return printKey(c, made)
 }
 
-// recordFor returns the deployment for which the key's first safety record must be written, or nil if the flags do not
-// request one.
+// recordFor returns the deployment for which a new key's slashing protection state (its safety record) must be
+// initialized, or nil if the flags do not request that.
 func recordFor(c *cli.Context, kind keystore.Kind) (*deploy.Deployment, error) {
 	file, dir := c.Path("deployment"), c.Path("vault")
 	imported := c.Command.Name == "import"
@@ -190,7 +190,7 @@ func recordFor(c *cli.Context, kind keystore.Kind) (*deploy.Deployment, error) {
 		return nil, errors.New("an imported key may have signed before. If it has never signed for this deployment, " +
 			"add --never-signed. Otherwise, remove --vault and transfer its record with `espresso keys protect`")
 	}
-	// Check the directory now, so that a failure does not leave a key without a record.
+	// Check the directory now, so that a failure does not leave a new key without slashing protection state.
 	if _, err := vault.Inspect(dir); !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("--vault %s: %w: each key needs a directory of its own", dir, vault.ErrExists)
 	}

@@ -88,8 +88,8 @@ func stateOf(dir string, p vault.Protection) vaultState {
 	return s
 }
 
-// readVaultState returns the state of the database in dir. A missing or damaged record is reported as a state, not as
-// an error.
+// readVaultState returns the state of the slashing protection database in dir. If its record of the last vote is
+// missing or damaged, that is reported as a state, not as an error.
 func readVaultState(dir string) (vaultState, error) {
 	p, err := vault.Inspect(dir)
 	if err != nil && !errors.Is(err, vault.ErrNoRecord) {
@@ -148,7 +148,8 @@ func exportProtection(c *cli.Context) (err error) {
 	if err := daemon.WriteNew(c.Path("out"), text, 0o600); err != nil {
 		return err
 	}
-	// Retire the database only after the file is on disk, so that the signing history cannot be lost.
+	// Retire the database, which stops it from signing, only after the exported file is on disk, so that the signing
+	// history cannot be lost.
 	if c.Bool("retire") {
 		if err := v.Retire(); err != nil {
 			return err
@@ -215,8 +216,8 @@ func importProtection(c *cli.Context) (err error) {
 		c.Bool("write")}, after)
 }
 
-// needsConfirmation returns an error if the import would rely on the file alone. Only the operator can know that the
-// key has not signed anything since the file was exported.
+// needsConfirmation returns an error if, after an import, slashing protection would rely on the imported file alone.
+// Only the operator can know that the key has not signed anything since the file was exported.
 func needsConfirmation(before, after vault.Protection) error {
 	const remedy = "if the key has not signed anything on any machine since the export, add --nothing-signed-since"
 	if before.Observing() {

@@ -245,7 +245,7 @@ type marketStatus struct {
 	Available    string         `json:"available_eth"` // The part of the deposit that can back new offers.
 	Earned       string         `json:"earned_eth"`    // The operator's uncollected fees.
 	Refunds      string         `json:"refunds_eth"`   // Losing bids that can be withdrawn.
-	Period       uint64         `json:"tenure"`        // The current auction period.
+	Period       uint64         `json:"tenure"`        // The current period of the auction for ordering rights.
 	PeriodBlocks uint64         `json:"tenure_blocks"`
 }
 

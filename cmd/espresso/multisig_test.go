@@ -126,7 +126,7 @@ func TestCalldataRegistersAMultisig(t *testing.T) {
 		t.Fatalf("the second register printed %s", text)
 	}
 
-	// The hot key can only change the socket after the multisig has granted that right.
+	// The hot key can only change the operator's network address after the multisig has granted that right.
 	move := "operator socket --broadcast --socket 127.0.0.1:9471 --ecdsa-keystore @hot.json --ecdsa-password-file " +
 		"@password --operator " + multisig.at.Hex() + on
 	s.refused(move, "NotOperator")
@@ -144,7 +144,7 @@ func TestCalldataRegistersAMultisig(t *testing.T) {
 	}
 }
 
-// A multisig creates a pod, deposits and proves a validator, using only printed calldata.
+// A multisig creates an EigenPod, and deposits and proves a validator, using only the calldata that commands print.
 func TestCalldataRestakesForAMultisig(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @hot.json --password-file @password")

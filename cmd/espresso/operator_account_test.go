@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/avstest"
 )
 
-// The node's status counts down the delays that the operator's commands have started.
+// The node's status counts down the waiting periods on Ethereum that the operator's commands have started.
 func TestNodeStatusShowsTheOperatorsPendingDelays(t *testing.T) {
 	t.Parallel()
 	r := newProviderFixture(t)

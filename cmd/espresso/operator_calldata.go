@@ -54,7 +54,7 @@ type plainCall struct {
 	// WaitBlocks is the number of blocks to wait after the previous transaction.
 	WaitBlocks  uint64 `json:"wait_blocks,omitempty"`
 	WaitSeconds uint64 `json:"wait_seconds,omitempty"` // The estimated duration of WaitBlocks.
-	// Gas is the simulated gas, or 0 if it is not known. It decides how many calls fit in one Safe batch.
+	// Gas is the simulated gas, or 0 if it is not known. It decides how many calls fit in one batch of a Safe multisig.
 	Gas uint64 `json:"-"`
 }
 
@@ -74,7 +74,8 @@ func (e *operatorSession) calldata(steps []enroll.Step) calldata {
 	return out
 }
 
-// report prints the transactions, or the message nothing if there are none. It also writes --safe-file if that is set.
+// report prints the transactions, or the text in the parameter nothing if there are none. It also writes --safe-file if
+// that is set.
 func (calls calldata) report(c *cli.Context, nothing string) error {
 	if path := c.Path("safe-file"); path != "" {
 		if err := calls.writeSafe(c, path); err != nil {

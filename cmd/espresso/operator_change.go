@@ -133,8 +133,9 @@ func rotateKey(c *cli.Context) error {
 		func(e *operatorSession) error { return e.identity(c) })
 }
 
-// withAccount runs the steps that plan returns for the operator's account. It is for one-off actions, which do not
-// describe a target state. If there are no steps, it prints the message nothing.
+// withAccount runs the transactions that plan returns for the operator's account. It is for one-off actions, as opposed
+// to commands that bring the operator to a target state. If there is no transaction to send, it prints the text in the
+// parameter nothing.
 func withAccount(c *cli.Context, nothing string,
 	plan func(*restaking.Account, *operatorSession) ([]enroll.Step, error)) error {
 	var e *operatorSession
@@ -204,7 +205,7 @@ func allocations(c *cli.Context) error {
 	})
 }
 
-// percent formats a magnitude as a percentage of the stake.
+// percent formats an EigenLayer allocation magnitude, of which 10^18 is the whole stake, as a percentage.
 func percent(magnitude *big.Int) string {
 	return enroll.FormatUnits(magnitude, 16) + " %"
 }

@@ -91,7 +91,7 @@ func proofsFlag(file string) cli.Flag {
 		Usage: "`FILE` that stores the proofs; they are reused while they are valid"}
 }
 
-// podSession holds the connections of one pod command.
+// podSession holds the connections of one EigenPod command.
 type podSession struct {
 	client *ethclient.Client
 	cfg    pod.Config
@@ -148,7 +148,7 @@ func connectPod(c *cli.Context) (*podSession, error) {
 	return s, nil
 }
 
-// stateProgress returns a function that prints a line for every 20 MB of a beacon state.
+// stateProgress returns a function that prints a line for every 20 MB of a beacon chain state that is downloaded.
 func stateProgress(c *cli.Context) func(received, total int64) {
 	const step = 20 << 20
 	next := int64(step)
@@ -183,11 +183,12 @@ type podReport struct {
 	Steps      []pod.Step      `json:"steps"`
 	Validators []pod.Standing  `json:"validators,omitempty"` // Validators that are skipped, waiting or confirmed.
 	Proofs     string          `json:"proofs,omitempty"`     // The path of the proofs file.
-	// Confirmed is set if a command sent a deposit or a request. It reports whether the beacon chain shows the effect.
+	// Confirmed is set if a command sent a validator deposit or a request to the beacon chain, such as an exit. It
+	// reports whether the beacon chain shows the effect.
 	Confirmed *bool `json:"confirmed,omitempty"`
 }
 
-// calldata converts steps to transactions for an external wallet.
+// calldata converts the planned EigenPod calls to transactions for an external wallet.
 func (s *podSession) calldata(steps []pod.Step) calldata {
 	out := calldata{ChainID: strconv.FormatUint(s.cfg.Deployment.ChainID, 10), From: s.cfg.Wallet.Address,
 		Transactions: []plainCall{}}
@@ -198,13 +199,13 @@ func (s *podSession) calldata(steps []pod.Step) calldata {
 	return out
 }
 
-// report prints the steps that were sent or would be sent, and the status of validators. If there are no steps, it
-// prints the message nothing.
+// report prints the transactions that were sent or would be sent, and the status of validators. If there are no
+// transactions, it prints the text in the parameter nothing.
 func (s *podSession) report(c *cli.Context, steps []pod.Step, others []pod.Standing, nothing string) error {
 	return s.print(c, steps, others, nil, nothing)
 }
 
-// reportResult is like report, but also prints whether the beacon chain shows the effect of the steps.
+// reportResult is like report, but also prints whether the beacon chain shows the effect of the transactions.
 func (s *podSession) reportResult(c *cli.Context, r pod.Result, nothing string) error {
 	var confirmed *bool
 	if broadcast(c) && len(r.Steps) > 0 {

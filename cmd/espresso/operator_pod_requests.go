@@ -46,7 +46,7 @@ func validatorsFlag(name, what string) cli.Flag {
 	return &cli.StringSliceFlag{Name: name, Required: true, Usage: "Public `KEY` of " + what + "; can be repeated"}
 }
 
-// requestFlags returns the flags of a command that sends requests to the beacon chain.
+// requestFlags returns the flags of a command that sends validator requests, such as exits, to the beacon chain.
 func requestFlags(more ...cli.Flag) []cli.Flag {
 	return podFlags(append(more, beaconFlag("that checks the request and confirms its effect"), &cli.StringFlag{
 		Name:  "max-request-fee",

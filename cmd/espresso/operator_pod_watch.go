@@ -70,7 +70,7 @@ func (s *podSession) watchRounds(c *cli.Context, least uint64, report func(error
 	}
 }
 
-// reportStale checks once for slashed validators, and proves their losses.
+// reportStale checks once for validators that the beacon chain has slashed, and proves their losses to EigenLayer.
 func (s *podSession) reportStale(c *cli.Context, least uint64) error {
 	// An error for one validator must not stop the proofs for the others.
 	found, failed := pod.FindStale(c.Context, s.client, s.cfg, s.node, least)

@@ -233,7 +233,7 @@ func printFirstVote(c *cli.Context, op *enroll.Operator) {
 		"--config …\nRun `espresso operator status` to see the remaining time.\n", s.VotesFrom())
 }
 
-// identity loads the BLS key and the socket, which identify an operator in operator set 0.
+// identity loads the BLS key and the network address (socket), which identify an operator in operator set 0.
 func (e *operatorSession) identity(c *cli.Context) error {
 	if c.Path("bls-keystore") == "" || c.String("socket") == "" {
 		return errors.New("--bls-keystore and --socket are required to join operator set 0")
@@ -316,8 +316,8 @@ func contest(c *cli.Context) error {
 	return runOperatorAction(c, (*enroll.Operator).Contest, "nothing to contest: no ejection is pending")
 }
 
-// runOperatorAction runs an action that is sent from the operator's Ethereum account, and prints its steps. If there
-// are none, it prints the message nothing. The prepare functions complete the configuration first.
+// runOperatorAction runs an action that is sent from the operator's Ethereum account, and prints its transactions. If
+// there are none, it prints the text in the parameter nothing. The prepare functions complete the configuration first.
 func runOperatorAction(c *cli.Context,
 	action func(*enroll.Operator, context.Context, bool) ([]enroll.Step, error), nothing string,
 	prepare ...func(*operatorSession) error) error {
@@ -348,7 +348,7 @@ func runOperatorAction(c *cli.Context,
 // note prints progress or a warning to standard error. It ignores write errors.
 func note(c *cli.Context, text string, a ...any) { _, _ = fmt.Fprintf(c.App.ErrWriter, text, a...) }
 
-// observer returns a function that prints the progress of each step to standard error.
+// observer returns a function that prints the progress of each transaction to standard error.
 func observer(c *cli.Context) func(enroll.Event) {
 	return func(e enroll.Event) {
 		switch e.State {
@@ -394,7 +394,8 @@ func (e *operatorSession) report(c *cli.Context, steps []enroll.Step, nothing st
 	return err
 }
 
-// notSimulatedWarning follows a plan that has steps after a wait, or whose Ethereum node cannot simulate.
+// notSimulatedWarning is printed after a plan in which some transactions were not simulated, because they follow a
+// waiting period or the Ethereum node cannot simulate.
 const notSimulatedWarning = "Steps marked \"about\" were not simulated, so they may fail. Their gas is typical for " +
 	"the Osaka rules, and is about three times as high under Amsterdam.\n"
 

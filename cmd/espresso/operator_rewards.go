@@ -40,7 +40,7 @@ func rewardsCommand() *cli.Command {
 	}
 }
 
-// earnerCommands returns the commands that operators and delegators share.
+// earnerCommands returns the reward commands that operators and delegators share.
 func earnerCommands() []*cli.Command {
 	return []*cli.Command{
 		{
@@ -78,10 +78,10 @@ func claimFlags(defaultRecipient string) []cli.Flag {
 			Usage: "`ADDRESS` that receives the tokens (default: " + defaultRecipient + ")"})
 }
 
-// proofSource returns an account's verified earnings.
+// proofSource returns an account's verified earnings from EigenLayer rewards.
 type proofSource func(*restaking.Account) (*restaking.Proof, error)
 
-// openProofSource returns the source that --sidecar or --earnings selects, or nil if neither is given.
+// openProofSource returns the source of reward proofs that --sidecar or --earnings selects, or nil if neither is given.
 func openProofSource(c *cli.Context) (proofSource, error) {
 	url, path := c.String("sidecar"), c.Path("earnings")
 	switch {
@@ -124,7 +124,7 @@ func readEarnings(path string) (*restaking.Distribution, error) {
 // claimRequest holds the parsed flags of a command that claims rewards.
 type claimRequest struct {
 	source    proofSource
-	recipient common.Address // The zero address selects the default.
+	recipient common.Address // The zero address selects the default recipient.
 	tokens    []common.Address
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/payer"
 )
 
-// newPayer returns the wallet's account on a chain. contracts identifies the contracts that the command calls, as in
-// newSenderFor.
+// newPayer returns the wallet's account on a chain, which pays for a command's transactions. The parameter contracts
+// identifies the contracts that the command calls, as in newSenderFor.
 func newPayer(c *cli.Context, chain *ethclient.Client, wallet enroll.Wallet, contracts string) (payer.Account, error) {
 	sender, err := newSenderFor(c, chain, wallet, contracts)
 	return payer.Account{Chain: chain, Address: wallet.Address, Sender: sender}, err

@@ -51,7 +51,7 @@ func voteIn(view types.View) types.Vote {
 	return types.Vote{Slot: types.Slot{View: view}, Block: types.Hash{1}, Justify: types.Rank{View: view - 1}}
 }
 
-// recordOf returns the safety record of a replica whose last vote was v.
+// recordOf returns the consensus state that a replica stores on disk (its safety record) if its last vote was v.
 func recordOf(v types.Vote) []byte {
 	r := hotshot.NewRecord(types.Hash{1})
 	r.Vote, r.Voted, r.HighestJustify, r.HighQC.Slot.View = &v, v.Slot.View, v.Justify, v.Justify.View
@@ -83,7 +83,7 @@ func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
 	s.says("keys protect show --vault @vault", "armed above epoch/era/view 0/0/5")
 	s.says("keys list --dir @. --vault @vault", "armed above epoch/era/view 0/0/5")
-	// A mistyped path must not be reported as a lost record.
+	// A mistyped path must not be reported as a slashing protection database that has lost its state.
 	s.refused("keys protect show --vault @nowhere", "no slashing protection database")
 	s.refused("keys protect show --vault @.", "no slashing protection database")
 	s.refused("keys protect export --vault @nowhere --out @p.json"+with, "no slashing protection database")
@@ -130,7 +130,8 @@ func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	s.says("keys protect show --vault @there", "observing")
 }
 
-// If the file lacks the vote that its record refers to, the key must not sign until it has recovered.
+// If an imported slashing protection file lacks the vote that its consensus state refers to, that state counts as lost.
+// The key must then not sign until it has recovered.
 func TestProtectImportTreatsAPartialFileAsALostRecord(t *testing.T) {
 	s, domain := deployedShell(t)
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
@@ -186,7 +187,7 @@ func TestProtectExplainsRejectedInput(t *testing.T) {
 	}
 }
 
-// signer runs the command in this process until ctx ends. The channel receives its result.
+// signer runs `espresso signer` in this process until ctx ends. The channel receives its result.
 func (s *shell) signer(ctx context.Context, line string) <-chan error {
 	app := &cli.App{Name: "espresso", Writer: new(bytes.Buffer), ErrWriter: new(bytes.Buffer),
 		ExitErrHandler: func(*cli.Context, error) {},

@@ -23,7 +23,8 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// followers are the rollup node and the full node of a providerFixture.
+// followers are the nodes that follow the chain without voting in the RPC provider tests: a rollup node and a full
+// node.
 type followers struct {
 	rollupRPC, nodeAPI string
 	status             rollup.Status     // the rollup node's status at the end of the previous run

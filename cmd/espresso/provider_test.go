@@ -25,8 +25,8 @@ import (
 // finality is how far the finalized block is behind the head of Ethereum, at most.
 const finality = 96
 
-// providerCases are the limits of commercial providers. The first start needs old logs, so the providers that prune
-// them come later.
+// providerCases are the limits and faults of commercial Ethereum RPC providers. The services need old logs on their
+// first start, so the providers that prune logs come later in the list.
 var providerCases = []struct {
 	name string
 	rpctest.Behaviour
@@ -45,7 +45,8 @@ var providerCases = []struct {
 	{"everything at once", rpctest.Behaviour{LogBlocks: 10, Batch: 10, Limited: 10, LogsKept: 100, StateKept: 128}, 1},
 }
 
-// providerFixture is one chain whose programs keep their data while they move from one provider to the next.
+// providerFixture is one chain whose services keep their data while they move from one Ethereum RPC provider to the
+// next.
 type providerFixture struct {
 	*shell
 	world *avstest.Fixture
@@ -83,7 +84,7 @@ func newProviderFixture(t *testing.T) *providerFixture {
 	return r
 }
 
-// configure points all programs at some RPCs.
+// configure points all services at the given Ethereum RPC endpoints.
 func (r *providerFixture) configure(urls []string) {
 	common := fmt.Sprintf("deployment: deployment.json\nl1_rpc: [%s]\nlog_level: error\n", strings.Join(urls, ", "))
 	r.write("operator.yaml", common+fmt.Sprintf(`data_dir: operator
@@ -138,8 +139,8 @@ func (r *providerFixture) programs(t *testing.T) {
 func TestEveryProgramWorksWithEveryProvider(t *testing.T) {
 	t.Parallel()
 	r := newProviderFixture(t)
-	// A quick run starts the programs once on a provider that has all logs, because their first start needs old logs
-	// and the providers that a quick run tests have pruned them.
+	// Unless the full test suite runs, start the services once on an RPC provider that has all logs. Their first start
+	// needs old logs, and the providers that the short suite tests have pruned them.
 	if !testsize.Full() {
 		r.configure([]string{rpctest.New(t, r.world.L1.HTTP(), rpctest.Behaviour{Finality: finality}).URL})
 		r.programs(t)
@@ -166,7 +167,7 @@ func TestEveryProgramWorksWithEveryProvider(t *testing.T) {
 			r.configure(urls)
 			r.programs(t)
 			rpcs := " --rpc " + strings.Join(urls, " --rpc ")
-			// Every command would wait once for the provider that never responds, so run only one command.
+			// Every command would wait once for the RPC provider that never responds, so run only one command.
 			if h.Silent {
 				r.must("operator status --deployment @deployment.json --ecdsa-keystore @eth.json" + rpcs)
 				return

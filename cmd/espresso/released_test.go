@@ -22,13 +22,15 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// The devnet data of each release must resume above its old height, both in one process and with a process per service.
-// Every operator must still prove the earlier transactions, and the stored evidence must survive.
+// The current code must resume a devnet from the data directory of each release and produce new blocks, both in one
+// process and with a process per service. Every operator must still prove the earlier transactions, and the stored
+// evidence must survive.
 func TestDevnetOfEveryReleaseResumes(t *testing.T) {
 	t.Parallel()
 	for i, r := range released.All {
 		for name, processes := range map[string]bool{"one process": false, "processes": true} {
-			// A quick run uses one process for the oldest release, and separate processes for the others.
+			// Unless the full test suite runs, test the oldest release only in one process, and the others only in
+			// separate processes.
 			if !testsize.Full() && processes != (i > 0) {
 				continue
 			}
@@ -69,7 +71,7 @@ func awaitSockets(t *testing.T, dir string) {
 	}
 }
 
-// resumed runs a devnet until it has produced blocks and a checkpoint, calls checked, and then stops it.
+// resumed runs a devnet until it has produced blocks and posted one to L1, calls checked, and then stops it.
 func resumed(t *testing.T, cfg devnet.Config, checked func(context.Context, *events) error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -94,7 +96,7 @@ func resumed(t *testing.T, cfg devnet.Config, checked func(context.Context, *eve
 	}
 }
 
-// provesAll fetches the release's transactions from every operator and verifies their proofs.
+// provesAll fetches the transactions in an old release's devnet data from every operator, and verifies their proofs.
 func provesAll(ctx context.Context, t *testing.T, r released.Devnet, dir string, out *events) error {
 	verifier, err := follower(ctx, filepath.Join(dir, "deployment.json"), out.last(t, "l1")["http"].(string))
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/sidecartest"
 )
 
-// claimShell has a chain and a mock sidecar. The keystore N.json holds account N. Account 0 is the AVS admin and
-// publishes EigenLayer's roots.
+// claimShell has a chain and a mock of EigenLayer's sidecar, the service that serves reward proofs. The keystore N.json
+// holds account N. Account 0 is the AVS admin and publishes EigenLayer's reward Merkle roots.
 type claimShell struct {
 	*shell
 	l1          *devl1.L1

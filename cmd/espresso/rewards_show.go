@@ -18,7 +18,7 @@ type shownRewards struct {
 	Root     *restaking.Root      `json:"newest_root,omitempty"`
 	Claimer  common.Address       `json:"claimer"`
 	Operator *common.Address      `json:"delegated_to,omitempty"`
-	Splits   []restaking.Split    `json:"splits,omitempty"` // The splits of Operator.
+	Splits   []restaking.Split    `json:"splits,omitempty"` // The shares of rewards that Operator keeps.
 	Earnings []restaking.Earnings `json:"earnings,omitempty"`
 	Pending  []restaking.Pending  `json:"pending,omitempty"`
 }
@@ -45,7 +45,7 @@ func showRewards(c *cli.Context) error {
 	})
 }
 
-// readRewardSettings reads everything that does not need the sidecar.
+// readRewardSettings reads the reward data that does not need EigenLayer's sidecar, the service that serves earnings.
 func readRewardSettings(c *cli.Context, a *restaking.Account) (out shownRewards, err error) {
 	newest, err := a.NewestRoot()
 	if err != nil {
@@ -96,7 +96,7 @@ func (r shownRewards) amountsText(c *cli.Context, chain enroll.Chain) string {
 	b := new(strings.Builder)
 	for _, e := range r.Earnings {
 		left := e.Left()
-		if left.Sign() < 0 { // The file is for an older root than the last claim.
+		if left.Sign() < 0 { // The earnings are for an older rewards root than the last claim.
 			left.SetUint64(0)
 		}
 		fmt.Fprintf(b, "earned    %s, unclaimed %s (token %s)\n", formatTokens(c, chain, e.Token, e.Earned.Int),

@@ -83,9 +83,9 @@ func TestRewardsSubmissionRequiresTokens(t *testing.T) {
 	}
 }
 
-// One command verifies a day's certificates against the stake table on L1, divides the reward and submits it to
-// EigenLayer. The day is paid only once, even if the command is repeated, runs elsewhere, or follows an interrupted
-// run.
+// One command verifies a day's quorum certificates against the stake table on L1, divides the reward among their
+// signers and submits it to EigenLayer. The day is paid only once, even if the command is repeated, runs elsewhere, or
+// follows an interrupted run.
 func TestRewardsPaysEachDayOnce(t *testing.T) {
 	s, l1 := newStewardShell(t)
 	l1At := " --rpc " + l1.HTTP() + " --deployment @deployment.json"
@@ -117,7 +117,7 @@ func TestRewardsPaysEachDayOnce(t *testing.T) {
 	}
 	for _, act := range []func() (*gethtypes.Transaction, error){
 		func() (*gethtypes.Transaction, error) { return token.Mint(owner, owner.From, big.NewInt(9e18)) },
-		// An interrupted run with a different amount left this approval.
+		// Simulate the token approval that an interrupted run with a different amount left behind.
 		func() (*gethtypes.Transaction, error) { return token.Approve(owner, d.EspressoAVS, big.NewInt(1)) },
 	} {
 		if _, err := act(); err != nil {

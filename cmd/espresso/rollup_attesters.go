@@ -92,7 +92,8 @@ func vetoAttesters(c *cli.Context, s *bridge.Session) error {
 	return s.Veto(c.Context, operator)
 }
 
-// attesterSetFlags returns --operator, and the set that --attester and --guardian describe.
+// attesterSetFlags returns --operator, and the bridge's attesters (who report state roots) and guardian (who can
+// propose or veto a recovery) as given by --attester and --guardian.
 func attesterSetFlags(c *cli.Context, s *bridge.Session) (operator common.Address, set bridge.Set, err error) {
 	for _, text := range c.StringSlice("attester") {
 		if text = strings.TrimSpace(text); !common.IsHexAddress(text) {

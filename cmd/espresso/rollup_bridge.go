@@ -23,10 +23,11 @@ const bridgeDryRun = "Without --broadcast, the command only simulates its first 
 // crossingResult is what the bridge commands print with --json.
 type crossingResult = bridge.Result
 
-// bridgeAction passes a command's flags to a method of the session.
+// bridgeAction passes a bridge command's flags to a method of bridge.Session.
 type bridgeAction func(c *cli.Context, s *bridge.Session) error
 
-// bridgeCommands returns the commands that move ETH and transactions between Ethereum, the rollup and its partners.
+// bridgeCommands returns the commands that move ETH and transactions between Ethereum, the rollup and the other rollups
+// that it is linked to (its partners).
 func bridgeCommands() []*cli.Command {
 	amount := func(required bool) cli.Flag {
 		return &cli.StringFlag{Name: "amount", Required: required, Usage: "Amount in ETH, e.g. 0.5"}

@@ -132,7 +132,8 @@ func createRollup(c *cli.Context) error {
 	return deployRollup(c, report, out, sender)
 }
 
-// planRollup measures the network, and performs every check that is possible before ETH is spent.
+// planRollup measures the sequencer network, and performs every check that is possible before ETH is spent on deploying
+// a rollup.
 func planRollup(c *cli.Context, params newrollup.Params, out *newrollup.Output, l1 *ethclient.Client,
 	from common.Address) (*newrollup.Plan, error) {
 	if err := out.Check(params.Chains); err != nil {

@@ -15,8 +15,9 @@ import (
 )
 
 // Every service runs in its own process. The devnet deposits and withdraws, kills all operators, forces a transaction
-// through Ethereum, and restarts the operators. It stops the aggregator, so that the rollup node must post checkpoints.
-// Finally, it kills and restarts the rollup node, and compares its blocks with those of a new node.
+// through Ethereum, and restarts the operators. It stops the aggregator, so that the rollup node must post the finality
+// proofs to L1 itself. Finally, it kills and restarts the rollup node, and compares its blocks with those of a new
+// node.
 func TestRollupNodesAgreeAfterOutagesAndARestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -58,9 +59,9 @@ func TestRollupNodesAgreeAfterOutagesAndARestart(t *testing.T) {
 	}
 }
 
-// Two partner rollups run on operators that censor one account. ETH must move between the rollups within one block, and
-// the censored account's transaction must be executed when it is forced. At the end, a new node must derive the same
-// blocks.
+// Two linked (partner) rollups run on operators that censor one account. ETH must move between the rollups within one
+// block, and the censored account's transaction must be executed when it is submitted through Ethereum. At the end, a
+// new node must derive the same blocks.
 func TestRollupMovesETHToPartnerAndResistsCensorship(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

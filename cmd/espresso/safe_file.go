@@ -9,8 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/safe"
 )
 
-// writeSafe writes the calls up to the first wait as batches for Safe. The first batch goes to path, and further ones
-// to numbered files next to it. It removes the files of an earlier run, which could otherwise be executed again.
+// writeSafe writes batch files for a Safe multisig, with the calls that come before the first waiting period. The first
+// batch goes to path, and further ones to numbered files next to it. It removes the files of an earlier run, which
+// could otherwise be executed again.
 func (calls calldata) writeSafe(c *cli.Context, path string) error {
 	removed, err := safe.RemoveFiles(path)
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/safe"
 )
 
-// writeSafeFiles writes the calls to batch.json in the shell's directory, and returns all batches that are there.
+// writeSafeFiles writes the calls as Safe multisig batches to batch.json in the shell's directory, and returns all
+// batches that are there.
 func writeSafeFiles(s *shell, calls []plainCall) (batches []safe.Batch) {
 	s.t.Helper()
 	c := cli.NewContext(&cli.App{ErrWriter: io.Discard}, flag.NewFlagSet("", flag.ContinueOnError), nil)

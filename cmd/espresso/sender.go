@@ -17,21 +17,21 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 )
 
-// transportFlags change how a command reaches the chain, signs or prints, but not what it does. They may differ
-// between an interrupted run and the run that completes it. The account is not part of the action either, because each
-// account has its own journal. The contracts that --deployment and a rollup's --rpc select are part of it: see
-// deployedContracts and newSenderFor.
+// transportFlags change how a command reaches the chain, signs or prints, but not what it does. They are ignored when a
+// run is matched with an interrupted run that it should complete. So is the account, because each account has its own
+// transaction journal. The contracts that --deployment and a rollup's --rpc select must match: see deployedContracts
+// and newSenderFor.
 var transportFlags = []string{
 	"rpc", "l1-rpc", "url", "beacon", "proofs", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
 	"ecdsa-keystore", "ecdsa-password-file", "bls-password-file", "web3signer", "kms-key", "account",
 	"json", "broadcast", "dry-run", "calldata", "safe-file", "timeout", "wait", "help", "listen", "every",
 }
 
-// sendersKey is the context key of the senders that a command has created.
+// sendersKey is the context key of the transaction managers that a command has created.
 type sendersKey struct{}
 
-// journalTransactions prepares a command that sends from an account given by flags. It adds the flags of the
-// transaction manager, and marks the command's action as finished once the command has succeeded.
+// journalTransactions prepares a command to record its transactions on disk, so that an interrupted run can be resumed.
+// It adds the flags of the transaction manager, and marks the run as finished once the command has succeeded.
 func journalTransactions(command *cli.Command) {
 	if !definesFlag(command, "broadcast") || !definesFlag(command, "ecdsa-keystore") {
 		return
@@ -53,7 +53,8 @@ func journalTransactions(command *cli.Command) {
 			return err
 		}
 		for _, s := range senders {
-			// The result has been printed, so an interrupt must not leave the action unfinished now.
+			// The result has been printed, so an interrupt must not leave the run unfinished in the transaction
+			// journal.
 			if err := s.Finish(context.WithoutCancel(c.Context)); err != nil {
 				return fmt.Errorf("the command succeeded, but its journal could not be updated: %w", err)
 			}
@@ -62,7 +63,7 @@ func journalTransactions(command *cli.Command) {
 	}
 }
 
-// listenFlag is for a command that keeps sending until it is stopped.
+// listenFlag returns the --listen flag of a command that keeps sending transactions until it is stopped.
 func listenFlag() cli.Flag {
 	return &cli.StringFlag{Name: "listen",
 		Usage: "Serve /healthz and /metrics, including the account's balance, on `HOST:PORT`"}
@@ -102,8 +103,8 @@ func newSenderFor(c *cli.Context, chain poster.Client, wallet enroll.Wallet,
 	if cfg.MaxFee, err = feeLimit(c); err != nil || !broadcast(c) {
 		return nil, err
 	}
-	// Use a journal on disk only if journalTransactions has prepared the command, and will therefore mark its action as
-	// finished. An action that stayed unfinished would make every later run of the command look like a repetition.
+	// Record transactions on disk only if journalTransactions has prepared the command, and will therefore mark the run
+	// as finished. A run that stayed unfinished would make every later run of the command look like a retry of it.
 	senders, journaled := c.Context.Value(sendersKey{}).(*[]*poster.Sender)
 	if journaled {
 		if cfg.Dir, err = journalDir(c); err != nil {
@@ -131,8 +132,8 @@ func feeLimit(c *cli.Context) (*big.Int, error) {
 	return limit, nil
 }
 
-// journalDir returns the directory of the account's journal. The default is next to the keystore, because that
-// directory outlives a container and is the same from every working directory.
+// journalDir returns the directory in which the account's sent transactions are recorded. The default is next to the
+// keystore, because that directory outlives a container and is the same from every working directory.
 func journalDir(c *cli.Context) (string, error) {
 	if dir := c.Path("journal-dir"); dir != "" {
 		return dir, nil

@@ -211,8 +211,8 @@ func simStory(c *cli.Context) error {
 	return nil
 }
 
-// sweep runs n seeds, starting at from, on several goroutines. It passes the results to report one at a time, in no
-// particular order. It stops early if report returns false, a run fails or ctx ends.
+// sweep runs one simulation for each of n seeds, starting at from, on several goroutines. It passes the results to
+// report one at a time, in no particular order. It stops early if report returns false, a run fails or ctx ends.
 func sweep(ctx context.Context, cfg sim.Config, from, n uint64, workers int,
 	report func(sim.Result) (more bool)) error {
 	var next atomic.Uint64

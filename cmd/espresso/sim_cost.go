@@ -73,8 +73,8 @@ func median(of []uint64) uint64 {
 	return of[len(of)/2]
 }
 
-// printWork prints the total number of messages per block, and the cost of each role. Leaders and inner nodes also do
-// the work of a voter.
+// printWork prints the total number of messages per block, and the cost of each consensus role. Leaders and the inner
+// nodes of the vote aggregation tree also do the work of a voter.
 func printWork(w io.Writer, r *sim.Result) {
 	total := 0
 	for _, k := range r.Work {

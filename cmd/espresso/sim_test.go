@@ -71,7 +71,8 @@ func TestSimNamesItsScenarios(t *testing.T) {
 	}
 }
 
-// The table has rows for the leader and the voters in every mode, and for the inner nodes of the tree.
+// The output of `sim cost` has rows for the leader and the voters in every mode, and for the inner nodes if votes are
+// aggregated along a tree.
 func TestSimCost(t *testing.T) {
 	out, err := simulate(t, "cost", "--n", "16", "--blocks", "5")
 	if err != nil {

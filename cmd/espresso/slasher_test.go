@@ -61,8 +61,9 @@ func newSlasherFixture(t *testing.T) *slasherFixture {
 	c.check(err)
 	window, err := slasher.Window(&bind.CallOpts{Context: t.Context()})
 	c.check(err)
-	// Mine past the slashable window first, because EigenLayer cannot slash on a chain that is shorter than that. Do it
-	// before the light client starts, because evidence is only valid for one window after that start.
+	// Mine past EigenLayer's deallocation delay (the slashable window) first, because EigenLayer cannot slash on a
+	// chain that is shorter than that. Do it before the light client starts, because evidence is only valid for one
+	// such window after that start.
 	c.check(l1.Mine(int(window.Int64()) + 1))
 	c.key, err = bls.NewSecretKey(rand.NewChaCha8([32]byte{1}))
 	c.check(err)
@@ -79,7 +80,7 @@ func newSlasherFixture(t *testing.T) *slasherFixture {
 	_, err = o.Run(t.Context(), true)
 	c.check(err)
 	c.check(deploy.Genesis(t.Context(), l1.Client(), owner, c.d, 0))
-	c.check(l1.Mine(int(l1.Finality()))) // Finalize the start.
+	c.check(l1.Mine(int(l1.Finality()))) // Finalize the light client's start on L1.
 
 	c.check(c.d.Save(c.path("deployment.json")))
 	c.check(keystore.CreateECDSA(c.path("key.json"), l1.Account(7).Key, mustPassword(t), keystore.Light))

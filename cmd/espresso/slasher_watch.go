@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// accusation is one case in the output of `slasher watch`.
+// accusation is one offense of the watched operator in the output of `slasher watch`.
 type accusation struct {
 	ID      types.Hash `json:"id"`
 	Offence string     `json:"offence"`
@@ -48,7 +48,8 @@ func watchOperator(c *cli.Context) error {
 	})
 }
 
-// watchAccusations polls for cases and prints each one once. It passes the health of each poll to report.
+// watchAccusations polls for evidence against the operator, and prints each offense once. It passes the health of each
+// poll to report.
 func watchAccusations(
 	c *cli.Context, cfg *slasher.Config, eth *daemon.Ethereum, accused common.Address, report func(error),
 ) error {

@@ -17,8 +17,9 @@ const attestersStallDelay, attestersReplacementDelay = 2, 5
 
 func init() { registerSpending(attestersSpending()) }
 
-// attestersSpending returns the commands that replace a bridge's attesters. At first, accounts 1 to 4 are the
-// attesters, account 0 is the guardian, and the bridge is already stalled.
+// attestersSpending returns the commands that replace the operators who report a rollup's state roots to its bridge
+// (the attesters). At first, those are accounts 1 to 4, and account 0 is the guardian, who can propose or veto a
+// recovery. The bridge has already gone without a new root for long enough to allow a recovery.
 func attestersSpending() spendingGroup {
 	const on = "--contract $BRIDGE --l1-rpc $RPC $KEY "
 	as := func(account int, others string, accounts ...int) func(*spendingWorld) {

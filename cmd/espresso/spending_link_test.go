@@ -142,7 +142,7 @@ func (l *faultyLink) nonce(w *spendingWorld, account common.Address) uint64 {
 	return nonce
 }
 
-// awaitLast waits until the newest transaction is mined, unless that is the one with the low tip.
+// awaitLast waits until the newest transaction is mined, unless the proxy gave it a tip that is too low to be mined.
 func (l *faultyLink) awaitLast(w *spendingWorld) {
 	if all := l.transactions(); len(all) > 1 || len(all) == 1 && l.ignoresTips {
 		w.until("the transaction is mined", func() bool { return l.nonce(w, w.address()) > all[len(all)-1].Nonce() })
@@ -202,7 +202,7 @@ func (w *spendingWorld) links() []*faultyLink {
 	return slices.DeleteFunc([]*faultyLink{w.l1Link, w.rollupLink}, func(l *faultyLink) bool { return l == nil })
 }
 
-// startCounting ends all faults and forgets the transactions so far.
+// startCounting turns off the faults of the RPC proxies, and forgets the transactions that they have seen.
 func (w *spendingWorld) startCounting() {
 	for _, l := range w.links() {
 		nonce := l.nonce(w, w.address())
@@ -210,7 +210,7 @@ func (w *spendingWorld) startCounting() {
 	}
 }
 
-// sent returns how many transactions pools have accepted since startCounting.
+// sent returns how many transactions the chains' mempools have accepted since startCounting.
 func (w *spendingWorld) sent() (n int) {
 	for _, l := range w.links() {
 		n += len(l.transactions())
@@ -218,7 +218,7 @@ func (w *spendingWorld) sent() (n int) {
 	return n
 }
 
-// wasInterrupted reports whether a link interrupted the last run.
+// wasInterrupted reports whether a faulty RPC proxy interrupted the last run of a command.
 func (w *spendingWorld) wasInterrupted() (interrupted bool) {
 	for _, l := range w.links() {
 		l.set(func() { interrupted = interrupted || l.interrupted })

@@ -41,8 +41,8 @@ type soloNetwork struct {
 	table   *committee.Committee
 }
 
-// networkSpending starts the sequencer on the shared chain. It must be the first group, because it needs the only
-// operator. At its end, that operator leaves.
+// networkSpending returns the commands that need a running sequencer, which it starts on the shared L1 chain. These
+// commands must be tested first, because their operator must be the only one. At the end, that operator leaves.
 func networkSpending() spendingGroup {
 	n := new(soloNetwork)
 	return spendingGroup{name: "network", rows: []spendingRow{
@@ -80,7 +80,8 @@ func (n *soloNetwork) register(w *spendingWorld) {
 	w.use(w.l1.Account(0).Key)
 }
 
-// finalizeBlockWithFee serves a chain on $NODE in whose block 1 the account pays a fee, and posts its checkpoint.
+// finalizeBlockWithFee serves a sequencer chain on $NODE in whose block 1 the account pays a builder's fee, and proves
+// that block final on L1.
 func (n *soloNetwork) finalizeBlockWithFee(w *spendingWorld) {
 	w.use(n.account)
 	w.mine(int(w.l1.Finality()))
@@ -133,7 +134,7 @@ log_level: error
 }
 
 // signTwice writes the evidence that the operator signed two votes or two proposals for one slot to a file. The two
-// slasher rows need different kinds, because each kind is slashed only once per epoch.
+// slasher commands under test need different kinds, because each kind is slashed only once per epoch.
 func (n *soloNetwork) signTwice(w *spendingWorld, file string, kind evidence.Kind) {
 	sign := func(block byte) evidence.SignedStatement {
 		slot := types.Slot{View: 5}
@@ -149,7 +150,7 @@ func (n *soloNetwork) signTwice(w *spendingWorld, file string, kind evidence.Kin
 	w.write(file, fmt.Sprintf("0x%x\n", e.Encode()))
 }
 
-// storeEvidence leaves an open case in the slasher's store, by submitting it from an empty account.
+// storeEvidence leaves unprocessed evidence in the slasher's store, by submitting it from an account without ETH.
 func (n *soloNetwork) storeEvidence(w *spendingWorld) {
 	n.signTwice(w, "second", evidence.TwoProposals)
 	w.l1Link.behave()
@@ -160,7 +161,8 @@ func (n *soloNetwork) storeEvidence(w *spendingWorld) {
 	}
 }
 
-// endorseRecovery serves the operator's signature on a recovery. All stake tables have expired by now.
+// endorseRecovery serves the operator's signature on the statement that restarts the L1 light client. All stake tables
+// have expired by now.
 func (n *soloNetwork) endorseRecovery(w *spendingWorld) {
 	head, err := w.l1.Client().HeaderByNumber(w.t.Context(), nil)
 	w.check(err)

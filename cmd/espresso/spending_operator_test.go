@@ -31,7 +31,7 @@ func showing(line, text string) func(*spendingWorld) {
 	return func(w *spendingWorld) { w.shows(line, text) }
 }
 
-// operatorSpending follows one operator from its registration until it has left.
+// operatorSpending returns the commands that take one operator from its registration until it has left.
 func operatorSpending() spendingGroup {
 	var operator *ecdsa.PrivateKey
 	asOperator := func(w *spendingWorld) { w.use(operator) }

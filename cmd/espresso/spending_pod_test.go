@@ -20,7 +20,8 @@ const (
 	beaconDelay = 65
 )
 
-// podSpending follows three validators from their deposits until their ETH has been withdrawn.
+// podSpending returns the EigenPod commands that take three validators from their deposits until their ETH has been
+// withdrawn.
 func podSpending() spendingGroup {
 	stake := "--deposit-data @deposits.json " + podArgs
 	rows := []spendingRow{

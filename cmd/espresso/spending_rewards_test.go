@@ -14,7 +14,8 @@ import (
 
 func init() { registerSpending(rewardsSpending()) }
 
-// rewardsSpending pays one day's rewards and claims them. It needs its own chain to be the only operator.
+// rewardsSpending returns the commands that pay one day's rewards and claim them. They need their own chain, so that
+// their operator is the only one.
 func rewardsSpending() spendingGroup {
 	const claim = "$ON --sidecar $SIDECAR"
 	as := func(account int) func(*spendingWorld) {
@@ -43,7 +44,7 @@ func startRewardsChain(w *spendingWorld) *devl1.L1 {
 	return l1
 }
 
-// serveSignedDay registers account 1 in both sets, and serves the blocks that it signed on $DAY at $NODE.
+// serveSignedDay registers account 1 in both operator sets, and serves the blocks that it signed on $DAY at $NODE.
 func serveSignedDay(w *spendingWorld) {
 	w.use(w.l1.Account(1).Key)
 	w.newBLS("bls.json")
@@ -59,7 +60,7 @@ func serveSignedDay(w *spendingWorld) {
 	w.vars["NODE"] = w.chainSince(day, w.do("client table --rpc $RPC --deployment @deployment.json"))
 }
 
-// publishEarnings divides the 6 tokens between the AVS and accounts 1 and 2.
+// publishEarnings publishes an EigenLayer rewards root that divides 6 tokens between the AVS and accounts 1 and 2.
 func publishEarnings(w *spendingWorld) {
 	earnings, sidecar := sidecartest.Earnings{}, sidecartest.Start(w.group)
 	for _, earner := range []common.Address{w.d.EspressoAVS, w.l1.Account(1).Address, w.l1.Account(2).Address} {

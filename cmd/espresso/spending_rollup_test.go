@@ -22,7 +22,8 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// The devnet's accounts that these rows use: a spare one that has ETH on both chains, and the first operator.
+// The rollup commands under test use two devnet accounts: a spare one that has ETH on Ethereum and on the rollup, and
+// the first operator's.
 const devnetSpareAccount, devnetOperatorAccount = 6, 7
 
 func using(devnetAccount int) func(*spendingWorld) {
@@ -46,7 +47,8 @@ func rollupSpending() spendingGroup {
 		{command: "rollup send", args: on + "--amount 1" + to, onRollup: true, after: received(1)},
 		{command: "rollup deposit", args: both + "--amount 2" + to, after: received(3)},
 		{command: "rollup force", args: both + "--amount 1" + to, forces: true, after: received(4)},
-		// This row can use the operator's account, because the devnet's attester, which sent from it, has stopped.
+		// This command can use the operator's account, because the devnet's attester service, which sent from it, has
+		// stopped.
 		{command: "rollup attest", args: both, before: using(devnetOperatorAccount)},
 		{command: "rollup move", args: on + "--amount 1 --to-chain 4243", onRollup: true,
 			before: using(devnetSpareAccount)},
@@ -59,7 +61,8 @@ func rollupSpending() spendingGroup {
 const newRollupArgs = "$KEY --l1-rpc $RPC --url $API --deployment $DEPLOYMENT --dir @new --chain-id 9001 " +
 	"--partner 9002:77 --attester $OPERATOR --fund $OPERATOR=2"
 
-// checkNewRollup checks that the files match the contracts, and that the finished command does not deploy again.
+// checkNewRollup checks that the files from `rollup new` match the deployed contracts, and that repeating the command
+// does not deploy again.
 func checkNewRollup(w *spendingWorld) {
 	genesis, err := rollup.LoadGenesis(w.path("new/genesis.json"))
 	w.check(err)
@@ -91,7 +94,7 @@ func checkNewRollup(w *spendingWorld) {
 	}
 }
 
-// startAttester runs the operator's attester service until the end of the row.
+// startAttester runs the operator's service that reports state roots to the bridge, until the current subtest ends.
 func startAttester(w *spendingWorld) {
 	wallet := enroll.FromKey(devl1.NewAccount("", devnetOperatorAccount).Key)
 	attester := bridge.NewAttester(bridge.AttesterConfig{Node: w.rollupLink.direct, L1: w.l1Link.direct,
@@ -101,7 +104,7 @@ func startAttester(w *spendingWorld) {
 	w.t.Cleanup(running.Wait)
 }
 
-// startRollupDevnet runs a devnet with a rollup and its partner, and waits until it has ended its own demonstration.
+// startRollupDevnet runs a devnet with two linked rollups, and waits until the devnet has finished its own demo.
 func startRollupDevnet(w *spendingWorld) *devl1.L1 {
 	ctx, stop := context.WithCancel(w.t.Context())
 	out, ended := &events{}, make(chan error, 1)

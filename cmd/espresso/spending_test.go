@@ -14,18 +14,21 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// spendingGroup is a sequence of commands, in which each one creates the state that the next one needs.
+// spendingGroup is a sequence of commands that send transactions, in which each one creates the state that the next one
+// needs.
 type spendingGroup struct {
 	name string
-	// ownChain starts a chain for a group that cannot share one. It writes @deployment.json if the rows need that.
+	// ownChain starts an L1 chain for commands that cannot share one with other tests. It writes @deployment.json if
+	// the commands need that.
 	ownChain func(w *spendingWorld) *devl1.L1
 	rows     []spendingRow
 }
 
-// spendingRow is one command that takes --broadcast.
+// spendingRow is the test case for one command that takes --broadcast.
 type spendingRow struct {
 	command string
-	// args may contain @file for a file in the group's directory, and $NAME for a variable of spendingWorld.vars.
+	// args are the command's arguments. They may contain @file for a file in the test's directory, and $NAME for a
+	// variable of spendingWorld.vars.
 	args   string
 	before func(w *spendingWorld)
 	// transactions is how many the command sends. 0 means 1. See also noTransactions and anyTransactions.
@@ -99,14 +102,14 @@ func TestSpendingCommandsActExactlyOnce(t *testing.T) {
 			for i, row := range group.rows {
 				unfunded := i == 0 || testsize.Full()
 				if !t.Run(row.command, func(t *testing.T) { w.in(t, func() { w.exercise(row, unfunded) }) }) {
-					return // the following rows depend on this one
+					return // the following commands depend on this one
 				}
 			}
 		})
 	}
 }
 
-// exercise runs one row. If unfunded is set, it also runs the command from an account without ETH.
+// exercise tests one command. If unfunded is set, it also runs the command from an account without ETH.
 func (w *spendingWorld) exercise(row spendingRow, unfunded bool) {
 	if row.before != nil {
 		row.before(w)
@@ -193,8 +196,8 @@ func (w *spendingWorld) checkTransactions(row spendingRow) {
 	}
 }
 
-// runRow runs a row's command once. Its links may interrupt it. wantUnhealthy is for a service, which does not exit
-// on an error: it is then stopped as soon as its health check fails, and the reason is returned.
+// runRow runs a test case's command once. The faulty RPC proxies may interrupt it. wantUnhealthy is for a service,
+// which does not exit on an error: it is then stopped as soon as its health check fails, and the reason is returned.
 func (w *spendingWorld) runRow(row spendingRow, flags string, wantUnhealthy bool) (string, error) {
 	ctx, interrupt := context.WithCancel(w.t.Context())
 	defer interrupt()

@@ -27,14 +27,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// Delays of the shared chain, in blocks. They are short because the test mines through them.
+// These are the contract delays on the L1 chain that the tests share, in blocks. They are short because the test mines
+// through them.
 const (
 	spendingWindow  = 400 // delay of deallocations and withdrawals in EigenLayer
 	spendingNotice  = 5   // delay of a builder's withdrawal from its escrow
 	spendingAuction = 50
 )
 
-// sharedChain is started by the first group that needs it. Account 0 has deployed it and is the AVS admin.
+// sharedChain is the L1 chain that sequences of commands share. The first one that needs it starts it. Account 0 has
+// deployed the contracts and is the AVS admin.
 type sharedChain struct {
 	t        *testing.T
 	l1       *devl1.L1
@@ -63,12 +65,12 @@ func (s *sharedChain) start(w *spendingWorld) {
 	s.d = d
 }
 
-// spendingWorld is the directory, the chain and the account of one group.
+// spendingWorld is the directory, the chain and the account with which one sequence of commands is tested.
 type spendingWorld struct {
 	*shell
-	group *testing.T // the group's test, which outlives the current row's test t
+	group *testing.T // the test of the whole command sequence, which outlives the subtest t
 	l1    *devl1.L1
-	d     *deploy.Deployment // nil on a group's own chain, unless the group sets it
+	d     *deploy.Deployment // nil on a chain that is not shared, unless the test sets it
 	// vars holds the values that replace $NAME in a command line. It has RPC, BEACON, ACCOUNT, KEY (the keystore flags)
 	// and ON (the keystore flags with --rpc and --deployment).
 	vars map[string]string
@@ -162,7 +164,7 @@ func (w *spendingWorld) mint(tokens int64) {
 	}
 }
 
-// do runs a command without faults, and returns what it printed to stdout and stderr.
+// do runs a command without injecting RPC faults, and returns what it printed to stdout and stderr.
 func (w *spendingWorld) do(line string) string {
 	w.t.Helper()
 	for _, link := range w.links() {
@@ -199,7 +201,8 @@ func (w *spendingWorld) runContext(ctx context.Context, line string) (string, er
 	app := newApp()
 	app.Writer, app.ErrWriter = &out, &out
 	err := devl1test.Within(ctx, devl1test.Limit, func(ctx context.Context) error { return app.RunContext(ctx, args) })
-	// The output includes standard error, whose note about the private core would break the parsing of JSON.
+	// The output includes standard error, whose note about the private copy of EigenLayer would break the parsing of
+	// JSON.
 	return strings.ReplaceAll(out.String(), "note: "+deploy.PrivateCoreNotice+"\n", ""), err
 }
 

@@ -77,8 +77,8 @@ type adminSession struct {
 	wallet enroll.Wallet
 }
 
-// runAdminCommand connects, calls plan, and simulates or sends the resulting steps. If there are none, it prints the
-// message nothing.
+// runAdminCommand connects, calls plan, and simulates or sends the resulting transactions. If there are none, it prints
+// the text in the parameter nothing.
 func runAdminCommand(c *cli.Context, nothing string, plan func(*adminSession) ([]deploy.Step, error)) error {
 	d, client, wallet, err := openDeployer(c)
 	if err != nil {

@@ -101,7 +101,8 @@ func rewards(c *cli.Context) error {
 	})
 }
 
-// participation verifies the sampled certificates against the stake tables on L1, so it does not trust the nodes.
+// participation measures how much each operator signed between from and to. It verifies the sampled quorum certificates
+// against the stake tables on L1, so it does not trust the nodes.
 func participation(c *cli.Context, from, to time.Time) (*client.Participation, error) {
 	nodes, err := client.New(c.StringSlice("url"))
 	if err != nil {

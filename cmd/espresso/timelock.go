@@ -105,14 +105,14 @@ func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error
 	if s.lock, err = timelock.Open(c.Context, s.client, s.deployment); err != nil {
 		return err
 	}
-	// This first completes the transaction of an interrupted run, so that act plans from its result.
+	// newDeployer first completes the transaction of an interrupted run, so that act plans from the resulting state.
 	if s.deployer, _, err = newDeployer(c, s.client, s.wallet); err != nil {
 		return err
 	}
 	return act(c, s)
 }
 
-// operation returns the operation that --id or the flags of the changes select.
+// operation returns the timelock operation that --id selects, or that the flags of changeFlags describe.
 func (s *timelockSession) operation(c *cli.Context) (*timelock.Operation, error) {
 	if !c.IsSet("id") {
 		return s.lock.Find(c.Context, s.changes)
@@ -153,7 +153,8 @@ func executeOperation(c *cli.Context, s *timelockSession) error {
 	return s.advance(c, s.lock.Execute)
 }
 
-// advance plans the next step of the selected operation, sends it with --broadcast, and prints the resulting state.
+// advance plans the next transaction of the selected timelock operation, sends it with --broadcast, and prints the
+// resulting state.
 func (s *timelockSession) advance(c *cli.Context, plan func(*timelock.Operation) ([]deploy.Step, error)) error {
 	op, err := s.operation(c)
 	if err != nil {
@@ -204,7 +205,7 @@ type timelockResult struct {
 	Implementation *common.Address     `json:"implementation,omitempty"`
 }
 
-// send simulates the steps, and sends them if --broadcast is given.
+// send simulates the planned transactions, and sends them if --broadcast is given.
 func (s *timelockSession) send(c *cli.Context, steps []deploy.Step) (timelockResult, error) {
 	result := timelockResult{Sent: broadcast(c) && len(steps) > 0, Steps: append([]deploy.Step{}, steps...)}
 	if err := simulateSteps(c, s.client, s.wallet.Address, result.Steps); err != nil || !result.Sent {

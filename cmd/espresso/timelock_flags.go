@@ -113,7 +113,7 @@ func readStrategy(c *cli.Context, changes *timelock.Changes) error {
 	return nil
 }
 
-// operationID parses --id, which cannot be combined with changes.
+// operationID parses --id, which selects a timelock operation and cannot be combined with the flags that describe one.
 func operationID(c *cli.Context, changes timelock.Changes) (id common.Hash, err error) {
 	if changes != (timelock.Changes{}) {
 		return id, errors.New("pass either --id or the flags of the changes, but not both")

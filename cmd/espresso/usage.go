@@ -12,8 +12,8 @@ func usageError(_ *cli.Context, err error, _ bool) error {
 	return cli.Exit(err.Error()+"; see --help", exitRejected)
 }
 
-// enforceUsage makes every command in the tree reject input that it would otherwise ignore. It also adds the
-// transaction journal to the commands that send transactions.
+// enforceUsage makes every command in the tree reject input that it would otherwise ignore. It also makes the commands
+// that send transactions record them on disk, so that an interrupted run can be resumed.
 func enforceUsage(commands []*cli.Command) {
 	for _, c := range commands {
 		c.OnUsageError = usageError

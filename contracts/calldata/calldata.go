@@ -11,17 +11,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Slot converts a slot to its contract type.
+// Slot converts the position of a proposal or vote in consensus to its contract type.
 func Slot(s types.Slot) bindings.Slot {
 	return bindings.Slot{Epoch: uint64(s.Epoch), Era: uint64(s.Era), View: uint64(s.View), Lane: uint32(s.Lane)}
 }
 
-// Rank converts a rank to its contract type.
+// Rank converts the (epoch, era, view) triple that orders quorum certificates to its contract type.
 func Rank(r types.Rank) bindings.Rank {
 	return bindings.Rank{Epoch: uint64(r.Epoch), Era: uint64(r.Era), View: uint64(r.View)}
 }
 
-// Words converts a block's hashed fields to their contract type.
+// Words converts the fields that a block's hash covers to their contract type.
 func Words(w *types.Words) bindings.BlockWords {
 	h := &w.Header
 	return bindings.BlockWords{

@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// MaxSlashed is the maximum number of operators in one call of execute (EquivocationSlasher.CHUNK).
+// MaxSlashed is the maximum number of operators that one call of EquivocationSlasher.execute slashes. The contract
+// calls it CHUNK.
 const MaxSlashed = 25
 
 // Certificate converts an aggregate signature of digest to a contract certificate, with the non-signers and their
@@ -33,8 +34,8 @@ type CertificatesCall struct {
 	CertificateA, CertificateB bindings.QuorumCertificate
 }
 
-// TwoCertificates prepares EquivocationSlasher.proveCertificates (E1) from two quorum certificates for one slot, in
-// either order.
+// TwoCertificates prepares EquivocationSlasher.proveCertificates from two conflicting quorum certificates for one slot,
+// in either order. Operators that signed both have voted twice (offense E1).
 func TwoCertificates(d types.Domain, table *committee.Committee, a, b *types.QC) (CertificatesCall, error) {
 	if d.Digest(a.Vote()).Compare(d.Digest(b.Vote())) > 0 {
 		a, b = b, a
@@ -58,8 +59,9 @@ type LyingCertificatesCall struct {
 	Certificate, Group bindings.QuorumCertificate
 }
 
-// LyingCertificates prepares EquivocationSlasher.proveLyingCertificates (E3) from a quorum certificate and one signer
-// group of a timeout certificate. The operators in group have signed t, and sig is their aggregate signature.
+// LyingCertificates prepares EquivocationSlasher.proveLyingCertificates, which shows that signers of qc understated
+// their highest known quorum certificate in the timeout t (offense E3). The operators in group have signed t as part of
+// a timeout certificate, and sig is their aggregate signature.
 func LyingCertificates(d types.Domain, table *committee.Committee, qc *types.QC, t types.Timeout, group types.Bitmap,
 	sig types.Signature) (LyingCertificatesCall, error) {
 	cert, err := Certificate(table, qc.Signers, qc.Sig, d.Digest(qc.Vote()))
@@ -73,7 +75,7 @@ func LyingCertificates(d types.Domain, table *committee.Committee, qc *types.QC,
 	return LyingCertificatesCall{Slot(qc.Slot), VoteBody(qc.Vote()), TimeoutBody(t), cert, lie}, nil
 }
 
-// Final prepares one side of EquivocationSlasher.proveFork from the checkpoint that finalizes a block.
+// Final prepares one of the two conflicting blocks for EquivocationSlasher.proveFork, from the block's finality proof.
 func Final(d types.Domain, table *committee.Committee, c *types.Checkpoint) (bindings.CasesFinal, error) {
 	call, err := Checkpoint(d, table, c)
 	if err != nil {
@@ -102,8 +104,8 @@ type ExecuteCall struct {
 	Keys  []bindings.G2Point
 }
 
-// Execute prepares EquivocationSlasher.execute for up to MaxSlashed of a case's offenders, which must be in ascending
-// order.
+// Execute prepares EquivocationSlasher.execute, which slashes up to MaxSlashed offenders of a case, that is, a proven
+// offense of several operators. The offenders must be in ascending order.
 func Execute(c bindings.CasesCase, table *committee.Committee, guilty []types.OperatorIndex) ExecuteCall {
 	call := ExecuteCall{Case: c, Table: Table(table), Proof: proof(table, guilty)}
 	for _, i := range guilty {
@@ -114,7 +116,7 @@ func Execute(c bindings.CasesCase, table *committee.Committee, guilty []types.Op
 	return call
 }
 
-// Guilty returns the stake table indexes of a case's offenders, in ascending order.
+// Guilty returns the stake table indexes of the operators that a proven offense convicts, in ascending order.
 func Guilty(c bindings.CasesCase) (out []types.OperatorIndex) {
 	for w, word := range c.Guilty {
 		for bit := range 256 {

@@ -14,9 +14,9 @@ var (
 	root = new(big.Int).Rsh(new(big.Int).Add(field, big.NewInt(1)), 2)
 )
 
-// Hint returns the hash-to-curve hint for a digest, which saves the contract one modular exponentiation per attempt and
-// cannot change the result. For each x that fails, it has a square root of -(x^3+3), which exists because -1 is not a
-// square. For the x that succeeds, it has a fourth root of x^3+3.
+// Hint returns precomputed roots for hashing a digest to the BN254 curve. They save the contract one modular
+// exponentiation per candidate x, and cannot change the result. For each x that is not on the curve, the hint has a
+// square root of -(x^3+3), which exists because -1 is not a square. For the x that is, it has a fourth root of x^3+3.
 func Hint(digest types.Hash) []*big.Int {
 	x := new(big.Int).SetBytes(digest[:])
 	x.Mod(x, field)

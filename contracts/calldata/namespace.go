@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Opening converts the proof of a namespace for the Namespaces library. It returns an error if the block contains
-// nothing for the namespace.
+// Opening converts the proof of a namespace's data in a block to the form that the Solidity library Namespaces
+// verifies. It returns an error if the block contains nothing for the namespace.
 func Opening(table []types.Namespace, code savoiardi.Code, id types.NamespaceID,
 	p *payload.Proof) (bindings.NamespacesOpening, error) {
 	row := slices.IndexFunc(table, func(n types.Namespace) bool { return n.ID == id })

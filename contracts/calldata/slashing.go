@@ -26,7 +26,7 @@ type VotesCall struct {
 	Proof    bindings.EquivocationSlasherProof
 }
 
-// TwoVotes prepares EquivocationSlasher.proveVotes (E1) from two votes for one slot, in either order.
+// TwoVotes prepares EquivocationSlasher.proveVotes from an operator's two votes for one slot, in either order.
 func TwoVotes(d types.Domain, operator types.Address, key *bls.PublicKey, a, b types.Vote, sigA,
 	sigB types.Signature) VotesCall {
 	digestA, digestB := d.Digest(a), d.Digest(b)
@@ -45,7 +45,8 @@ type ProposalsCall struct {
 	Proof    bindings.EquivocationSlasherProof
 }
 
-// TwoProposals prepares EquivocationSlasher.proveProposals (E2) from two proposals for one slot, in either order.
+// TwoProposals prepares EquivocationSlasher.proveProposals from an operator's two proposals for one slot, in either
+// order.
 func TwoProposals(d types.Domain, operator types.Address, key *bls.PublicKey, a, b types.Proposal, sigA,
 	sigB types.Signature) ProposalsCall {
 	digestA, digestB := d.Digest(a), d.Digest(b)
@@ -65,8 +66,8 @@ type LieCall struct {
 	Proof    bindings.EquivocationSlasherProof
 }
 
-// Lie prepares EquivocationSlasher.proveLie (E3) from a vote and a timeout that reports a high QC below the vote's
-// justify.
+// Lie prepares EquivocationSlasher.proveLie from an operator's vote and timeout. The offense (E3) is that the highest
+// quorum certificate that the timeout reports ranks below the one that the voted block extends.
 func Lie(d types.Domain, operator types.Address, key *bls.PublicKey, v types.Vote, t types.Timeout, sigV,
 	sigT types.Signature) LieCall {
 	return LieCall{common.Address(operator), Slot(v.Slot), VoteBody(v), TimeoutBody(t), signatures(key, d.Digest(v),
@@ -91,8 +92,9 @@ func signatures(key *bls.PublicKey, digestA, digestB types.Hash, sigA,
 	}
 }
 
-// EvidenceID returns the ID of an offense, which is keccak256(abi.encode(kind, operator, slot)). For E3, pass the
-// timeout's slot. For a fork, pass a slot in which only the epoch is set.
+// EvidenceID returns the ID of an offense, which is keccak256(abi.encode(kind, operator, slot)). For a timeout that
+// understates its signer's highest quorum certificate, pass the timeout's slot. For a fork, pass a slot in which only
+// the epoch is set.
 func EvidenceID(kind uint8, operator types.Address, slot types.Slot) types.Hash {
 	var words [6 * 32]byte
 	words[31] = kind
@@ -103,8 +105,8 @@ func EvidenceID(kind uint8, operator types.Address, slot types.Slot) types.Hash 
 	return types.Keccak(words[:])
 }
 
-// PotID returns the ID of the reward pot for a multi-operator case. All cases of the same kind and slot share a pot,
-// and so do all forks in an epoch.
+// PotID returns the ID of the reporter's reward for an offense of several operators. All such offenses of the same kind
+// and slot share one reward, and so do all forks in an epoch.
 func PotID(kind uint8, slot types.Slot) types.Hash {
 	if kind == KindFork {
 		slot = types.Slot{Epoch: slot.Epoch}
@@ -113,7 +115,7 @@ func PotID(kind uint8, slot types.Slot) types.Hash {
 }
 
 // SignaturesHash returns the keccak256 hash of two signatures, for use in a Commitment. They must be in the order of
-// the evidence: by ascending digest for E1 and E2, and with the vote first for E3.
+// the evidence: by ascending digest for two votes or two proposals, and with the vote first for a vote and a timeout.
 func SignaturesHash(a, b bindings.G1Point) types.Hash {
 	var words [4 * 32]byte
 	a.X.FillBytes(words[:32])
@@ -123,9 +125,9 @@ func SignaturesHash(a, b bindings.G1Point) types.Hash {
 	return types.Keccak(words[:])
 }
 
-// Commitment returns the argument of EquivocationSlasher.commit, which is keccak256(abi.encode(chain ID, slasher,
-// evidence or pot ID, signatures, reporter, salt)). The salt must be secret and random, because it hides what is being
-// reported.
+// Commitment returns the argument of EquivocationSlasher.commit, with which a reporter reserves the reward before it
+// reveals evidence. It is keccak256(abi.encode(chain ID, slasher, EvidenceID or PotID, signatures, reporter, salt)).
+// The salt must be secret and random, because it hides what is being reported.
 func Commitment(chainID uint64, slasher common.Address, id, signatures types.Hash, reporter common.Address,
 	salt types.Hash) types.Hash {
 	var words [6 * 32]byte
