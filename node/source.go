@@ -51,7 +51,7 @@ func newSource(url string, log zerolog.Logger) (*source, error) {
 	s := &source{url: url, log: log.With().Str("source", url).Logger(), retry: backoff.New(firstBackoff, maxBackoff)}
 	var err error
 	s.nodes, err = client.New([]string{url}, client.WithNotice(func(err error) {
-		s.log.Info().Err(err).Msg("header stream status changed")
+		s.log.Info().Err(err).Msg("the connection that streams headers from a source was lost or restored")
 	}))
 	return s, err
 }

@@ -86,7 +86,7 @@ func (r *accountReader) run(ctx context.Context) error {
 		}
 		pollInterval := minPollInterval
 		if err := r.read(ctx); err != nil {
-			r.log.Debug().Err(err).Msg("failed to read delays and rewards; retrying on a later request")
+			r.log.Debug().Err(err).Msg("failed to read this operator's withdrawal delays and rewards for the web page")
 			pollInterval = time.Minute
 		}
 		if err := clock.Sleep(ctx, pollInterval); err != nil {

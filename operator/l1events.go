@@ -149,7 +149,7 @@ func (r *l1EventReader) readNewest(ctx context.Context, source l1EventSource, he
 		}
 		if err == nil && cause != nil {
 			r.log.Warn().Err(cause).Uint64("from", first).Uint64("to", from-1).
-				Msg("the web page omits the checkpoints and slashes in these L1 blocks")
+				Msg("cannot read the logs of these L1 blocks, so the web page omits their checkpoints and slashes")
 		}
 		return found, err
 	}

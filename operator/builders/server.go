@@ -181,6 +181,6 @@ func (s *Server) writeError(w http.ResponseWriter, status int, reason, detail st
 func (s *Server) writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Cache-Control", "no-store")
 	if err := httpjson.Write(w, status, v); err != nil {
-		s.log.Error().Err(err).Msg("failed to encode builder response")
+		s.log.Error().Err(err).Msg("failed to encode the builder's HTTP response")
 	}
 }

@@ -42,7 +42,8 @@ func (r *Recovery) Run(ctx context.Context) (types.Rank, error) {
 		}
 		if m, ok := t.Max(r.Table); ok {
 			r.Log.Info().Stringer("highest", m).Int("answers",
-				len(t.answers)).Msg("a quorum of peers has bounded the lost safety record")
+				len(t.answers)).Msg("a quorum of peers has reported how far this key can have signed before its " +
+				"record was lost")
 			return m, nil
 		}
 		r.Log.Warn().Int("answers",

@@ -135,14 +135,14 @@ func TestRequestLargerThanWindowReturnsErrBusy(t *testing.T) {
 	p.Rate, p.MaxRequest = 1, 4<<20
 	a := w.asking(t, w.serving(t, p, func(context.Context, p2p.Caller, []byte) ([]byte, error) { return nil, nil }))
 	// Wait for two ErrBusy rejections in a row. The first closes the reused stream, so the second happens on a new one.
-	for size, invalidGossip := 1, 0; invalidGossip < 2; size = p.MaxRequest {
+	for size, rejected := 1, 0; rejected < 2; size = p.MaxRequest {
 		switch _, err := a.Request(t.Context(), operatorAddress(1), p, make([]byte, size)); {
 		case errors.Is(err, p2p.ErrBusy):
-			invalidGossip++
+			rejected++
 		case err != nil:
 			t.Fatal(err)
 		default:
-			invalidGossip = 0
+			rejected = 0
 		}
 	}
 }
