@@ -279,7 +279,7 @@ func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) 
 		log.Debug().Msg("checkpoint superseded by a later one")
 	case poster.Queued, poster.Sent, poster.Mined:
 	default: // The transaction manager has no record of the job, so the next decision uses the state on L1.
-		log.Debug().Msg("the transaction journal has no entry for a checkpoint that was being posted")
+		log.Debug().Msg("the journal has no entry for a pending checkpoint; reading its status from L1")
 	}
 	return false
 }

@@ -51,7 +51,7 @@ func newSource(url string, log zerolog.Logger) (*source, error) {
 	s := &source{url: url, log: log.With().Str("source", url).Logger(), retry: backoff.New(firstBackoff, maxBackoff)}
 	var err error
 	s.nodes, err = client.New([]string{url}, client.WithNotice(func(err error) {
-		s.log.Info().Err(err).Msg("the connection that streams headers from a source was lost or restored")
+		s.log.Info().Err(err).Msg("the connection that streams headers from an upstream node was lost or restored")
 	}))
 	return s, err
 }
@@ -80,7 +80,7 @@ func (s *source) watch(ctx context.Context, domain types.Domain, notify func()) 
 	for retry := backoff.New(firstBackoff, maxBackoff); err != nil; tip, err = s.handshake(ctx, domain) {
 		s.setError(err)
 		delay := retry.Next()
-		s.log.Warn().Err(err).Stringer("pause", delay).Msg("failed to connect to source; retrying")
+		s.log.Warn().Err(err).Stringer("pause", delay).Msg("failed to connect to an upstream node; retrying")
 		if clock.Sleep(ctx, delay) != nil {
 			return
 		}
@@ -92,7 +92,7 @@ func (s *source) watch(ctx context.Context, domain types.Domain, notify func()) 
 		return nil
 	})
 	if ctx.Err() == nil {
-		s.log.Error().Err(err).Msg("stopped watching source")
+		s.log.Error().Err(err).Msg("stopped following an upstream node")
 	}
 }
 
@@ -114,7 +114,8 @@ func (s *source) checkRollback(ctx context.Context, err error) bool {
 		return false
 	}
 	s.count.Store(uint64(tip) + 1)
-	s.log.Warn().Uint64("height", uint64(tip)).Uint64("before", had-1).Msg("source has fewer blocks than before")
+	s.log.Warn().Uint64("height", uint64(tip)).Uint64("before", had-1).Msg(
+		"an upstream node reports fewer blocks than before")
 	return true
 }
 
@@ -132,7 +133,7 @@ func (s *source) failed(err error, now time.Time) {
 	s.failing.Store(true)
 	s.delay = s.retry.Next()
 	s.until = now.Add(s.delay)
-	s.log.Warn().Err(err).Stringer("rest", s.delay).Msg("request to source failed; backing off")
+	s.log.Warn().Err(err).Stringer("rest", s.delay).Msg("request to an upstream node failed; backing off")
 }
 
 // served clears the source's error and backoff after a successful request.

@@ -30,7 +30,7 @@ type bridgeAction func(c *cli.Context, s *bridge.Session) error
 // that it is linked to (its partners).
 func bridgeCommands() []*cli.Command {
 	amount := func(required bool) cli.Flag {
-		return &cli.StringFlag{Name: "amount", Required: required, Usage: "Amount in ETH, e.g. 0.5"}
+		return &cli.StringFlag{Name: "amount", Required: required, Usage: "Amount in `ETH`, such as 0.5"}
 	}
 	to := &cli.StringFlag{Name: "to", Usage: "`ADDRESS` of the recipient (default: your account)"}
 	command := func(name, usage, description string, act bridgeAction, flags ...cli.Flag) *cli.Command {
@@ -53,7 +53,8 @@ func bridgeCommands() []*cli.Command {
 			"Checks that the bridge can pay, burns the ETH on the rollup, waits for an accepted state root and its "+
 				"exit delay, and claims the ETH on Ethereum. If the command is interrupted, run it again, or use "+
 				"--id from any machine.", withdrawFromRollup, amount(false), to,
-			&cli.StringFlag{Name: "id", Usage: "`ID` of a withdrawal, or of a move to a partner, to be paid out"}),
+			&cli.StringFlag{Name: "id", Usage: "Finish the withdrawal with this `ID`, or settle an earlier 'rollup " +
+				"move' on Ethereum"}),
 		command("move", "Move ETH to a partner rollup", "The ETH arrives in the partner's block of the same number.",
 			moveToPartner, amount(true), to,
 			&cli.Uint64Flag{Name: "to-chain", Required: true, Usage: "Chain id of the partner"}),

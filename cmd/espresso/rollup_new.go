@@ -56,7 +56,8 @@ func rollupNewCommand() *cli.Command {
 				Usage: "Only accept batches signed by this `ADDRESS` (default: anyone can submit)"},
 			&cli.StringSliceFlag{Name: "fund",
 				Usage: "Initial balance, as `ADDRESS=ETH`; the deploying account pays it into the bridge"},
-			&cli.StringSliceFlag{Name: "partner", Usage: "Also create a partner rollup, as `CHAIN-ID[:NAMESPACE]`"},
+			&cli.StringSliceFlag{Name: "partner", Usage: "Also create a partner: a rollup that can exchange ETH with " +
+				"this one within one block, as CHAIN-ID[:NAMESPACE]"},
 			&cli.Uint64Flag{Name: "gas-limit", Value: rollup.DefaultGasLimit, Usage: "`GAS` limit of a rollup block"},
 			delay("deadline", "`DURATION` after which an inbox entry must be executed"),
 			delay("outage", "`DURATION` without a checkpoint after which the rollup continues from its inbox"),

@@ -132,7 +132,7 @@ func (s *Slasher) findForks(ctx context.Context) error {
 			return err
 		} else if err != nil {
 			s.d.Log.Debug().Err(err).Stringer("one", one.from).Stringer("other", other.from).
-				Msg("fork check failed")
+				Msg("could not compare two operators' chains to check for a fork")
 		}
 	}
 	return nil
