@@ -87,7 +87,8 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 		w.start.Sockets = append(w.start.Sockets, socket)
 	}
 	w.members = members
-	w.start.Domain = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}
+	// All clusters have the same keys. A different chain id keeps them apart if a node dials another cluster's port.
+	w.start.Domain = types.Domain{ChainID: 31337 + rand.Uint64N(1<<31), AVS: types.Address{0xe5}}
 	w.setGenesis(types.DefaultParams(), n)
 	for i := range n {
 		if err := vault.Init(filepath.Join(w.dirs[i], "vault"), w.keys[i], w.start.Domain); err != nil {
