@@ -118,7 +118,7 @@ type caseStep struct {
 // postStep submits one transaction for an offense of several operators, or records its progress if it is already
 // submitted.
 func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) error {
-	job, o, known, err := s.currentJob(ctx, jobID(next.name, types.Keccak(c.ID[:], next.data)))
+	job, o, known, err := s.currentJob(ctx, jobID(next.name, s.d.Contracts.scoped(types.Keccak(c.ID[:], next.data))))
 	switch {
 	case err != nil:
 		return err
@@ -265,6 +265,9 @@ func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (le
 func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) error {
 	at, err := s.finalSinceResolved(ctx, c.ID)
 	if err != nil || at == nil {
+		return err
+	}
+	if err := s.requireInCharge(ctx, at); err != nil {
 		return err
 	}
 	if next, err := s.nextStep(ctx, t, at); err != nil || next != nil {

@@ -67,7 +67,7 @@ type Slasher struct {
 	woken           chan struct{}         // Signals that new evidence was stored.
 	waitReasons     map[types.Hash]string // The last logged reason why each offense is not slashed yet.
 	commitmentSince map[types.Hash]uint64 // The L1 block since which each reward reservation is pending.
-	rewardCheckAt   map[types.Hash]uint64 // The L1 block at which each reward is next checked.
+	rewardCheckAt   map[rewardKey]uint64  // The L1 block at which each reward is next checked.
 	forks           map[forkKey]bool
 	nextComparison  int                   // Rotates the operator that findForks compares with the others.
 	resolvedSince   map[types.Hash]uint64 // The L1 head at which each offense first seemed slashed or unslashable.
@@ -92,7 +92,7 @@ func New(set Settings, d Deps) (*Slasher, error) {
 	return &Slasher{
 		set: set, d: d, contract: c, tables: tables, woken: make(chan struct{}, 1),
 		waitReasons: map[types.Hash]string{}, commitmentSince: map[types.Hash]uint64{},
-		rewardCheckAt: map[types.Hash]uint64{},
+		rewardCheckAt: map[rewardKey]uint64{},
 		forks:         map[forkKey]bool{}, resolvedSince: map[types.Hash]uint64{},
 	}, nil
 }
