@@ -4,7 +4,7 @@ FUZZTIME ?= 10s
 BENCH ?= .
 ROUNDS ?= 3
 
-.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus contracts devnet launch-test rollup-test reasons offered
+.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan contracts devnet launch-test rollup-test reasons offered
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -67,6 +67,13 @@ bench-consensus: ## benchmark operator nodes against CometBFT, alternating ROUND
 	  run operator Throughput 40x && run cometbft 'Throughput/n=4$$' 20x && \
 	  run operator FullBlocks 150x || exit 1; \
 	done
+
+# The scenarios of `make bench-wan`, separated by spaces. docs/performance.md explains the settings.
+WAN_LOAD := for=3,kB=1000;for=5,kB=1000;for=5,kB=8000,tx=16384;for=8,kB=8000,tx=16384
+WAN ?= $(foreach n,16 32 64,$(foreach entry,1 4,n=$(n),entry=$(entry);$(WAN_LOAD)))
+
+bench-wan: ## benchmark real nodes on simulated wide-area links; select scenarios with WAN='n=16;for=10,kB=1000'
+	WAN='$(WAN)' go test -v -count 1 -timeout 0 -run '^TestWideAreaBenchmark$$' ./operator
 
 contracts: ## compile and test the contracts, and regenerate artifacts and bindings (needs npm)
 	contracts/build.sh

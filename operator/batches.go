@@ -39,7 +39,7 @@ const backlogBlocks = 3
 // newBatches creates the batch exchange, which has a quorum store pending transactions in groups called batches.
 func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 	x, err := batches.New(batches.Config{
-		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: verify.BLS{}, Signer: n.signer,
+		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: n.deps.crypto(), Signer: n.signer,
 		Pool: p, Filled: p.Aged(), Chain: decidedIndex{n.disk},
 		Network: batches.Link{Network: n.network, Operator: n.tables.Operator},
 		Blame: func(a batch.Author, err error) {

@@ -49,7 +49,7 @@ func (n *Node) openTables() (err error) {
 	start := &n.deps.Start
 	n.tables = epochs.NewTables(n.self, start.Params, start.Tables...)
 	n.verifier = verify.New(verify.Config{Domain: start.Domain, Genesis: start.Genesis.Hash(), Committees: n.tables,
-		Crypto: verify.BLS{}, Params: start.Params, Mascarpone: n.tables.Mascarpone})
+		Crypto: n.deps.crypto(), Params: start.Params, Mascarpone: n.tables.Mascarpone})
 	n.progress = progress.New(n.deps.Now)
 	n.progress.Traces = traces.New(traces.Config{Settings: n.cfg.Traces, Self: n.self, Version: n.deps.Version,
 		Checkpoints: func() []schema.L1Checkpoint { return n.l1Events.latest().Checkpoints }, Now: n.deps.Now,
@@ -72,9 +72,9 @@ func (n *Node) openNetwork() error {
 	n.admitted = p2p.NewCommittees(n.deps.Start.Domain, n.self)
 	n.network, err = p2p.New(p2p.Config{
 		Listen: n.cfg.P2P.Listen, Identity: identity, Domain: n.deps.Start.Domain, Operator: n.self, Name: n.cfg.Name,
-		Signer: n.signer, Members: n.admitted, Handler: n.receive,
+		Signer: n.signer, Members: n.deps.peerCheck(n.admitted), Handler: n.receive,
 		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 4096, Validate: n.receiveEvidence}},
-		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry,
+		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.network,
 	})
 	return err
 }
@@ -141,8 +141,9 @@ func (n *Node) openEpochs() (err error) {
 // openSoundness creates the collector of signatures which attest that a payload is available and correctly encoded.
 func (n *Node) openSoundness() (err error) {
 	n.soundness, err = soundness.New(soundness.Config{
-		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: verify.BLS{}, Signer: durableSigner{n},
-		Store: n.disk, Network: soundnessNetwork{n.network, n.links()}, Log: n.deps.Log, Report: n.countRefusal,
+		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: n.deps.crypto(),
+		Signer: durableSigner{n}, Store: n.disk, Network: soundnessNetwork{n.network, n.links()}, Log: n.deps.Log,
+		Report: n.countRefusal,
 	})
 	if err != nil {
 		return err
@@ -202,7 +203,7 @@ func (n *Node) openConsensus() (err error) {
 	checkRecord := n.deps.wrapRecordCheck(n.checkRecord, n.doppelganger)
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
-			Protocol: n.deps.Start.protocol(), Committees: n.tables, Crypto: verify.BLS{},
+			Protocol: n.deps.Start.protocol(), Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
 			TreeFrom: n.deps.TreeFrom},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,

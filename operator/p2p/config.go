@@ -73,6 +73,8 @@ type Config struct {
 	Now     func() time.Time      // The clock for the expiry of handshake proofs. The default is time.Now.
 	Log     zerolog.Logger        // Logs connections at debug level, and forced disconnects as warnings.
 	Metrics prometheus.Registerer // May be nil.
+
+	Simulation Simulation // Replaces TCP in tests and benchmarks. It is nil in a real node.
 }
 
 // Limits bounds the resources that a peer can make this node use. Zero selects the default. The arrays are indexed by

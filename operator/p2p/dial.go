@@ -159,7 +159,7 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 	id := t.socket.ID
 	if id == "" {
 		var err error
-		if id, err = learnID(ctx, n.cfg.Identity, t.socket.Addr); err != nil {
+		if id, err = learnID(ctx, &n.cfg, t.socket.Addr); err != nil {
 			return &unreachableError{t.socket, err}
 		}
 	}

@@ -102,7 +102,7 @@ func (n *Network) checkRegistered(ctx context.Context, text string) string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
-	id, err := learnID(ctx, n.cfg.Identity, socket.Addr)
+	id, err := learnID(ctx, &n.cfg, socket.Addr)
 	family := ipFamilyProblem(socket.Addr, n.host.Network().ListenAddresses())
 	switch {
 	case err != nil && family != "":

@@ -1,0 +1,30 @@
+package operator
+
+import (
+	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/p2p"
+)
+
+// simulation holds the parts that the wide-area benchmark replaces, so that it can run many nodes in one process. It
+// is zero in a real node, and cannot be set outside this package.
+type simulation struct {
+	network p2p.Simulation
+	crypto  verify.Crypto
+	members func(p2p.Members) p2p.Members // Wraps the check of the peers' keys.
+}
+
+// crypto returns the signature scheme.
+func (d *Dependencies) crypto() verify.Crypto {
+	if d.simulation.crypto == nil {
+		return verify.BLS{}
+	}
+	return d.simulation.crypto
+}
+
+// peerCheck returns the component that decides which operators may connect.
+func (d *Dependencies) peerCheck(admitted p2p.Members) p2p.Members {
+	if d.simulation.members == nil {
+		return admitted
+	}
+	return d.simulation.members(admitted)
+}
