@@ -118,6 +118,14 @@ storage:
   retention_l1_blocks: 0
   # Whether to retain all data permanently instead of pruning it.
   archive: false
+  # Whether to delete whole payloads after recent_payloads, and keep only this node's erasure-coded shares of them. The
+  # API then fetches older payloads from peers. The node still keeps the payloads of the epochs in which it is on the DA
+  # committee. An archive ignores this setting. It is false if the key is missing.
+  shares_only: true
+  # With shares_only, how long whole payloads are kept.
+  recent_payloads: 10m
+  # With shares_only, the most that API requests can make the node fetch from its peers, in MiB per second.
+  fetch_mb_per_second: 8
 
 # The log level: trace, debug, info, warn or error. Each SIGUSR1 switches a running node to debug, then to trace, and
 # then back to this level.

@@ -37,6 +37,7 @@ type apiView struct {
 	dir             string // The data directory.
 	retain          store.Retention
 	data            *availability.Layer
+	readPayload     func(context.Context, *types.Block) (*availability.Data, error)
 	soundness       *soundness.Collector
 	pool            *proposer.Pool
 	batches         *batches.Exchange
@@ -67,8 +68,8 @@ func (n *Node) newAPIView() *apiView {
 		soundness: n.soundness, pool: n.pool, batches: n.batches, evidence: n.evidence, progress: n.progress,
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account,
-		operatorMetrics: n.operatorMetrics,
-		peers:           n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
+		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload,
+		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		socket:     n.network.SocketProblem,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
@@ -142,7 +143,7 @@ func (v *apiView) Payload(ctx context.Context, h types.Height) ([]byte, error) {
 	if err := v.checkRetention(b); err != nil {
 		return nil, err
 	}
-	data, err := v.data.Retrieve(ctx, b)
+	data, err := v.readPayload(ctx, b)
 	if err != nil {
 		return nil, apiError(err)
 	}
@@ -172,7 +173,11 @@ func (v *apiView) Prove(ctx context.Context, h types.Height, ns types.NamespaceI
 	if err := v.checkRetention(b); err != nil {
 		return nil, err
 	}
-	proof, _, err := v.data.Namespace(ctx, b, ns)
+	data, err := v.readPayload(ctx, b)
+	if err != nil {
+		return nil, apiError(err)
+	}
+	proof, _, err := v.data.Prove(b, data, ns)
 	return proof, apiError(err)
 }
 

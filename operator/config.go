@@ -104,7 +104,16 @@ type Storage struct {
 	CacheMB   int    `yaml:"cache_mb"`
 	Retention uint64 `yaml:"retention_l1_blocks"` // Older data is pruned. 0 means the slashable window.
 	Archive   bool   `yaml:"archive"`             // Disables pruning.
+	// SharesOnly deletes whole payloads after RecentPayloads, and keeps only this node's shares of them. It does not
+	// apply to an archive, or to the epochs in which the node is on the DA committee.
+	SharesOnly     bool          `yaml:"shares_only"`
+	RecentPayloads time.Duration `yaml:"recent_payloads"`
+	// FetchMBPerSec limits how fast the API fetches deleted payloads from peers, in MiB per second.
+	FetchMBPerSec int `yaml:"fetch_mb_per_second"`
 }
+
+// sharesOnly reports whether the node deletes whole payloads before the end of the retention period.
+func (s Storage) sharesOnly() bool { return s.SharesOnly && !s.Archive }
 
 // DefaultConfig returns the default settings.
 func DefaultConfig() Config {
@@ -120,7 +129,7 @@ func DefaultConfig() Config {
 			L1Delay: 30 * time.Second},
 		Payload: Payload{MaxBytes: 4 << 20, MempoolBytes: 256 << 20, NamespaceBytes: 64 << 20, MaxTransaction: 1 << 20,
 			RememberDecided: 1 << 13},
-		Storage:  Storage{CacheMB: 32},
+		Storage:  Storage{CacheMB: 32, RecentPayloads: 10 * time.Minute, FetchMBPerSec: 8},
 		LogLevel: "info",
 		Traces:   traces.DefaultSettings(),
 	}
@@ -183,10 +192,19 @@ func (c *Config) Validate() error {
 		c.Payload.RememberDecided > 0,
 		"payload: mempool_bytes must be at least namespace_bytes, and namespace_bytes and remember_decided must be "+
 			"positive")
-	check(c.Storage.CacheMB > 0, "storage.cache_mb: must be positive")
+	c.Storage.validate(&errs)
 	errs.LogLevel(c.LogLevel)
 	if fault := c.Traces.Fault(); fault != "" {
 		check(false, "traces.%s", fault)
 	}
 	return errs.Err()
+}
+
+func (s Storage) validate(errs *configfile.Faults) {
+	errs.Check(s.CacheMB > 0, "storage.cache_mb: must be positive")
+	if s.SharesOnly {
+		errs.Check(s.RecentPayloads >= time.Second, "storage.recent_payloads: must be at least 1s")
+		errs.Check(s.FetchMBPerSec > 0 && s.FetchMBPerSec <= 1<<20,
+			"storage.fetch_mb_per_second: must be between 1 and 1048576")
+	}
 }

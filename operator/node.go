@@ -52,7 +52,9 @@ type Node struct {
 	batches  *batches.Exchange
 	relays   *client.Client // Nil if no relay is configured.
 	data     *availability.Layer
-	epochs   *epochs.Epochs
+	// readPayload returns the payload of a decided block for the API.
+	readPayload func(context.Context, *types.Block) (*availability.Data, error)
+	epochs      *epochs.Epochs
 
 	soundness       *soundness.Collector
 	doppelganger    *doppelganger.Detector
@@ -93,7 +95,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.indexer.run,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
 		n.account.run,
-		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore,
+		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

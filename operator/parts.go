@@ -73,7 +73,7 @@ func (n *Node) openNetwork() error {
 	n.network, err = p2p.New(p2p.Config{
 		Listen: n.cfg.P2P.Listen, Identity: identity, Domain: n.deps.Start.Domain, Operator: n.self, Name: n.cfg.Name,
 		Signer: n.signer, Members: n.deps.peerCheck(n.admitted), Handler: n.receive,
-		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 4096, Validate: n.receiveEvidence}},
+		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 5120, Validate: n.receiveEvidence}},
 		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.network,
 	})
 	return err
@@ -108,10 +108,8 @@ func (n *Node) openData() (err error) {
 		relay = n.relays
 	}
 	n.data, err = availability.New(availability.Config{Relay: relay, MaxPayload: n.deps.Start.Params.MaxPayload,
-		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: func(e types.Epoch) bool {
-			_, open := n.tables.TableOrStored(e)
-			return open
-		}},
+		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: n.reopenEpoch, DACommittee: n.daCommittee,
+		SharesOnly: n.cfg.Storage.sharesOnly()},
 		store.Unsynced{Store: n.disk}, dataFetcher{n.links()})
 	if err != nil {
 		return err
@@ -119,7 +117,10 @@ func (n *Node) openData() (err error) {
 	n.network.Handle(protoData, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.data.Serve(ctx, b)
 	})
-	return nil
+	n.network.Handle(protoRanges, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
+		return n.data.ServeRange(ctx, b)
+	})
+	return n.openPayloadReader()
 }
 
 func (n *Node) countRefusal(_ types.Epoch, _ types.OperatorIndex, r *availability.Refusal) {
@@ -143,7 +144,7 @@ func (n *Node) openSoundness() (err error) {
 	n.soundness, err = soundness.New(soundness.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: n.deps.crypto(),
 		Signer: durableSigner{n}, Store: n.disk, Network: soundnessNetwork{n.network, n.links()}, Log: n.deps.Log,
-		Report: n.countRefusal,
+		Report: n.countRefusal, Reopen: n.reopenEpoch,
 	})
 	if err != nil {
 		return err
@@ -179,7 +180,7 @@ func (n *Node) openIndexer() (err error) {
 		retention(n.cfg.Storage, n.deps.Start.Window), n.deps.Log); err != nil {
 		return err
 	}
-	n.indexer.refetchBlock = n.blocks.Refetch
+	n.indexer.refetchBlock, n.indexer.isPastRecent = n.blocks.Refetch, n.isPastRecent
 	at := n.indexer.position
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, at.height, at.transactions, at.bytes)
 	return nil
