@@ -68,6 +68,16 @@ contract InvariantsTest is World {
         require(bytes(handler.broken()).length == 0, handler.broken());
     }
 
+    /// @dev A case that is proven in the last block of the slashable window has expired one block later. The reporter's
+    /// commitment takes that one block, so the model must not expect a slash.
+    function testACaseCanExpireBetweenItsProofAndItsExecution() public {
+        (, uint64 l1Block,) = light.epochAge(0);
+        vm.roll(l1Block + slasher.window());
+        handler.convict(2 ** 64 + 2 ** 32 + 1);
+        require(bytes(handler.broken()).length == 0, handler.broken());
+        eq(handler.taken(), 0, "value slashed after the window");
+    }
+
     /// @dev Stake that is slashed in operator set 1 funds the reporter's reward. EigenLayer transfers it to the
     /// treasury after the redistribution delay.
     function testRedistributedStakePaysTheReporter() public {

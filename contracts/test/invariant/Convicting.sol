@@ -82,6 +82,8 @@ abstract contract Convicting is Accusing, Posting {
         private
         returns (bool[N] memory hit, bool any)
     {
+        // The slashable window can end after the case was proven, while the reporter's commitment is mined.
+        if (!young(c.slot.epoch)) return (hit, false);
         for (uint256 row = 0; row < b.n; ++row) {
             (uint256 i, uint64 epoch) = (b.who[row], c.slot.epoch);
             bool free = paused & SLASHING != 0 || punished[i][epoch][c.kind] || epoch < joinedIn[i] || !punishable(i);
