@@ -28,6 +28,8 @@ func projectContracts() map[string]*bind.MetaData {
 		"LightClientView":             bindings.LightClientViewMetaData,
 		"EquivocationSlasher":         bindings.EquivocationSlasherMetaData,
 		"BountyTreasury":              bindings.BountyTreasuryMetaData,
+		"CertificateVerifier":         bindings.CertificateVerifierMetaData,
+		"SuccessorEscrow":             bindings.SuccessorEscrowMetaData,
 		"BuilderEscrow":               bindings.BuilderEscrowMetaData,
 		"SequencingMarket":            bindings.SequencingMarketMetaData,
 		"Rollup":                      bindings.RollupMetaData,

@@ -155,7 +155,7 @@ func TestProposeRejectsHarmfulChanges(t *testing.T) {
 	n := newNetwork(t)
 	d, stranger := n.Deployment, n.L1.Account(2).Address
 	for want, c := range map[string]timelock.Changes{
-		"CapacityReached":            {Capacity: new(uint32(10_001))},
+		"CapacityReached":            {Capacity: new(uint32(16_385))},
 		"longer than the slashable":  {Delay: window * time.Second},
 		"cannot remove itself":       {RemoveProposer: n.proposer.From},
 		"not this release's":         {Implementation: d.LightClient},
