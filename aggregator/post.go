@@ -39,6 +39,9 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 	if l1.expired != nil {
 		return l1.expired
 	}
+	if a.state.Large != nil {
+		return a.continueLarge(ctx, l1)
+	}
 	if root := a.roots[l1.nextRootEpoch]; l1.rootTableExpired && (root == nil || len(root.Path) == 0) {
 		return fmt.Errorf(
 			"the stake table of epoch %d has expired on L1; its root will be posted as an ancestor of the first "+
@@ -103,6 +106,15 @@ func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, decision Decision
 	if err != nil {
 		return err
 	}
+	if len(job.Data) > poster.MaxData {
+		return a.startLarge(ctx, l1, a.proofsToPost(l1, roots)[0], len(roots) > 0)
+	}
+	return a.submit(ctx, l1, job, top, len(roots), decision.Why)
+}
+
+// submit passes a checkpoint to the transaction manager. top is the highest block that the job finalizes.
+func (a *Aggregator) submit(ctx context.Context, l1 *l1State, job poster.Job, top *types.Words, roots int,
+	why string) error {
 	// If this job was confirmed but the light client does not have its checkpoint, a deep reorg removed the
 	// transaction. The job then needs a new ID, because the transaction manager ignores a job that it has already
 	// confirmed.
@@ -121,7 +133,7 @@ func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, decision Decision
 		return fmt.Errorf("submit the checkpoint for height %d to the transaction manager: %w", top.Height, err)
 	}
 	a.d.Log.Info().Uint64("height", uint64(top.Height)).Stringer("rank", top.Slot.Rank()).Int("epoch_roots",
-		len(roots)).Str("why", decision.Why).Msg("posting checkpoint")
+		roots).Str("why", why).Msg("posting checkpoint")
 	return nil
 }
 
@@ -143,9 +155,13 @@ func (a *Aggregator) buildJob(ctx context.Context, l1 *l1State,
 		return poster.Job{}, nil, err
 	}
 	budgets := len(list) + (rootBudgetFactor-1)*min(len(list), len(roots))
+	return a.checkpointJob(data, uint64(budgets)), &list[len(list)-1].Checkpoint.Parent, nil
+}
+
+// checkpointJob returns the job for a call to the light client. budgets multiplies its fee budget.
+func (a *Aggregator) checkpointJob(data []byte, budgets uint64) poster.Job {
 	id := types.Keccak([]byte("espresso/aggregator/checkpoint/v2"), a.d.LightClient[:], data)
-	job = poster.Job{ID: common.Hash(id), Lane: checkpointJobs, To: a.d.LightClient, Data: data, Deeds: uint64(budgets)}
-	return job, &list[len(list)-1].Checkpoint.Parent, nil
+	return poster.Job{ID: common.Hash(id), Lane: checkpointJobs, To: a.d.LightClient, Data: data, Deeds: budgets}
 }
 
 // proofsToPost returns the proofs of the epoch roots (blocks that fix a future stake table), followed by the highest

@@ -31,9 +31,10 @@ var params = types.Params{EpochBlocks: epochBlocks}
 // testChain is a sequencer chain that the test's operators certify, on top of a real L1.
 type testChain struct {
 	*avstest.Fixture
-	blocks []types.Words // Indexed by height, starting at genesis.
-	next   types.Hash    // The commitment to the stake table of future epochs.
-	l1     types.L1Ref   // The L1 block that headers refer to.
+	blocks []types.Words        // Indexed by height, starting at genesis.
+	next   types.Hash           // The commitment to the stake table of future epochs.
+	later  *committee.Committee // That stake table, if it is not the first one.
+	l1     types.L1Ref          // The L1 block that headers refer to.
 }
 
 func newTestChain(t *testing.T) *testChain {
@@ -163,6 +164,9 @@ func (o *honestOperator) Path(_ context.Context, h, anchor types.Height) ([]type
 
 // Table returns the same members for every epoch.
 func (o *honestOperator) Table(_ context.Context, e types.Epoch) (*committee.Committee, error) {
+	if o.w.later != nil {
+		return o.w.later.WithEpoch(e, types.Hash{}), nil
+	}
 	c, err := o.w.Start.Committee(0)
 	if err != nil {
 		return nil, err

@@ -20,7 +20,7 @@ import (
 )
 
 // maxChunk is the highest number of operators in one call to a contract.
-const maxChunk = 64
+const maxChunk = 128
 
 var errNoMembers = errors.New("operator set 0 has no members yet: register operators first")
 

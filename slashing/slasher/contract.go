@@ -131,11 +131,12 @@ func simulate(ctx context.Context, l1 L1, at Contracts, from common.Address, dat
 }
 
 // permanentReverts are the contract errors that waiting cannot fix. Any other revert is retried, for example if
-// EigenLayer is paused or the operator has nothing allocated yet.
+// EigenLayer is paused or the operator has nothing allocated yet. NoLie is also retried, because for
+// verified evidence it means that the contract is too old, and its replacement may accept the evidence.
 var permanentReverts = map[string]bool{
 	"AlreadyPunished": true, "EpochCapReached": true, "WrongKey": true, "BeforeJoining": true, "EvidenceTooOld": true,
 	"NotSlashable": true, "InvalidSignatures": true, "NotCanonical": true, "NotConflicting": true, "InvalidPoint": true,
-	"NoLie": true, "NoFork": true,
+	"NoFork": true,
 }
 
 func isPermanentRevert(err error) bool { return permanentReverts[contractError(err)] }

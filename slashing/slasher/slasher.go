@@ -71,8 +71,10 @@ type Slasher struct {
 	forks           map[forkKey]bool
 	nextComparison  int                   // Rotates the operator that findForks compares with the others.
 	resolvedSince   map[types.Hash]uint64 // The L1 head at which each offense first seemed slashed or unslashable.
-	finalized       uint64                // The finalized L1 block, cached for one pass over the offenses, or 0.
-	unreachable     atomic.Pointer[error] // Set while no operator responds.
+	// nextOffender is, for each offense of several operators, the first stake table row that may still be slashed.
+	nextOffender map[types.Hash]types.OperatorIndex
+	finalized    uint64                // The finalized L1 block, cached for one pass over the offenses, or 0.
+	unreachable  atomic.Pointer[error] // Set while no operator responds.
 }
 
 // New returns a Slasher. It makes no network requests.
@@ -94,6 +96,7 @@ func New(set Settings, d Deps) (*Slasher, error) {
 		waitReasons: map[types.Hash]string{}, commitmentSince: map[types.Hash]uint64{},
 		rewardCheckAt: map[rewardKey]uint64{},
 		forks:         map[forkKey]bool{}, resolvedSince: map[types.Hash]uint64{},
+		nextOffender: map[types.Hash]types.OperatorIndex{},
 	}, nil
 }
 
@@ -312,6 +315,7 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 	delete(s.waitReasons, id)
 	if m.State.Ended() {
 		delete(s.resolvedSince, id)
+		delete(s.nextOffender, id)
 	}
 	s.d.Log.Warn().Stringer("case", id).Stringer("operator", before.Operator).Stringer("state", m.State).Stringer("tx",
 		m.Tx).
