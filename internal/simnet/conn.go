@@ -107,13 +107,14 @@ type conn struct {
 	delay              time.Duration
 	readable, writable event
 
-	incoming bytes.Buffer // The data that the peer has written and this end has not read.
-	arrived  int          // How much of incoming may be read.
-	ended    bool         // Set once the peer's close has arrived.
-	unsent   int          // The written bytes that wait for the uplink.
-	overhead int          // The bytes that TLS would have added to them.
-	queued   bool
-	closed   bool
+	incoming  bytes.Buffer // The data that the peer has written and this end has not read.
+	arrived   int          // How much of incoming may be read.
+	ended     bool         // Set once the peer's close has arrived.
+	unsent    int          // The written bytes that wait for the uplink.
+	overhead  int          // The bytes that TLS would have added to them.
+	queued    bool
+	closed    bool
+	closeSent bool
 }
 
 // event is a condition variable with a deadline.

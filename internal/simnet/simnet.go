@@ -96,7 +96,7 @@ type Host struct {
 
 	bytesPerStep float64
 	freeAt       float64 // The time at which the uplink has sent its current data, in steps.
-	fresh, busy  []*conn // The connections with unsent data, without and with a previous turn.
+	fresh, busy  []*conn // The connections that wait for their first turn, and for a later one.
 	port         uint16
 	plaintext    bool
 	traffic      Traffic
@@ -159,12 +159,16 @@ func (h *Host) sendTurn() {
 	} else {
 		c, h.busy = h.busy[0], h.busy[1:]
 	}
+	// A connection only counts as idle after a turn without data. Otherwise many small writes could starve the others.
+	if c.unsent == 0 && c.closed == c.closeSent {
+		c.queued = false
+		return
+	}
+	h.busy = append(h.busy, c)
 	s := segment{to: c.peer, bytes: min(c.unsent, turnBytes)}
 	c.unsent -= s.bytes
-	if c.queued = c.unsent > 0; c.queued {
-		h.busy = append(h.busy, c)
-	}
-	s.last = c.closed && !c.queued
+	s.last = c.closed && c.unsent == 0
+	c.closeSent = s.last
 	size := s.bytes + c.overhead
 	size += packetHeaders * max(1, (size+packetPayload-1)/packetPayload)
 	c.overhead = 0

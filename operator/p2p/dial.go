@@ -77,7 +77,7 @@ func (n *Network) keepConnected(ctx context.Context, t *target) {
 			return
 		}
 		err := n.connect(ctx, t)
-		if errors.As(err, new(*unreachableError)) && !n.isConnected(t.operator) {
+		if errors.As(err, new(*unreachableError)) && !n.IsConnected(t.operator) {
 			err = errors.Join(err, n.connectThrough(ctx, t))
 		}
 		n.mu.Lock()
@@ -117,12 +117,6 @@ func (t *target) awaitLoss(ctx context.Context, circuit bool) bool {
 		return false
 	}
 	return true
-}
-
-func (n *Network) isConnected(operator types.Address) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.operators[operator] != nil
 }
 
 // unreachableError means that no connection could be made to the operator's socket.

@@ -28,9 +28,11 @@ func openResources(t *testing.T) network.ResourceManager {
 }
 
 func TestResourcesDoNotLimitAdmittedPeersByAddress(t *testing.T) {
+	const peers = 1500
 	r := openResources(t)
+	expectPeers(r, peers)
 	for _, dir := range []network.Direction{network.DirInbound, network.DirOutbound} {
-		for i := range maxPeers {
+		for i := range peers {
 			scope, err := r.OpenConnection(dir, true, oneAddress)
 			if err != nil {
 				t.Fatalf("connection %d, %s: %v", i+1, dir, err)

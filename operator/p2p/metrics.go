@@ -17,7 +17,7 @@ type metrics struct {
 	requests  *prometheus.CounterVec // Labels: side, protocol, status.
 	dials     prometheus.Counter
 	refused   prometheus.Counter
-	in, out   [classes]flow // The frame and byte counters, cached because every frame updates them.
+	in, out   [allClasses]flow // The frame and byte counters, cached because every frame updates them.
 }
 
 // flow holds the counters of one class in one direction.
@@ -46,7 +46,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		refused: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
 			Name: "refused_gossip_total", Help: "Gossip messages that failed validation."}),
 	}
-	for c := range Class(classes) {
+	for c := range Class(allClasses) {
 		m.in[c] = flow{m.frames.WithLabelValues("in", c.String()), m.bytes.WithLabelValues("in", c.String())}
 		m.out[c] = flow{m.frames.WithLabelValues("out", c.String()), m.bytes.WithLabelValues("out", c.String())}
 	}
@@ -70,6 +70,19 @@ func registerClock(r prometheus.Registerer, offset func() time.Duration) error {
 	if err := r.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_p2p_clock_offset_seconds",
 		Help: "Median offset of this node's clock from its peers' clocks. Positive if it is ahead."},
 		func() float64 { return offset().Seconds() })); err != nil {
+		return fmt.Errorf("register network metrics: %w", err)
+	}
+	return nil
+}
+
+// registerUplink registers the gauge for the speed of the node's uplink.
+func registerUplink(r prometheus.Registerer, speed func() int) error {
+	if r == nil {
+		return nil
+	}
+	if err := r.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_p2p_uplink_bytes_per_second",
+		Help: "Configured or estimated upload speed, to which bulk data is limited. 0 if no limit has been found."},
+		func() float64 { return float64(speed()) })); err != nil {
 		return fmt.Errorf("register network metrics: %w", err)
 	}
 	return nil
