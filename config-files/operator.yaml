@@ -52,6 +52,9 @@ p2p:
     - /ip4/0.0.0.0/tcp/9470
   # The interval at which the node checks Ethereum for operators that have joined, left or changed their socket.
   refresh: 30s
+  # The upload speed in Mbit/s that the node may use. The node sends bulk data at 95% of it, so that votes and proposals
+  # do not wait. With 0, the node estimates the speed. Set it to leave bandwidth for other programs (docs/operator.md).
+  uplink_mbit: 0
 
 # The URLs of Cocoa relays, in order of preference (docs/cocoa.md). They save upload bandwidth when this node is the
 # leader, and are not trusted. If there are none or they fail, operators send the data to each other directly.

@@ -49,6 +49,8 @@ type KeyFiles struct {
 type P2P struct {
 	Listen  []string      `yaml:"listen"`  // The multiaddrs to listen on.
 	Refresh time.Duration `yaml:"refresh"` // How often L1 is polled for operators that joined or changed their socket.
+	// UplinkMbit is the upload speed in Mbit/s that the node may use. If it is 0, the node estimates the speed.
+	UplinkMbit float64 `yaml:"uplink_mbit,omitempty"`
 }
 
 // Builders lists the block builders that this node requests payloads from when it leads (docs/market.md). Without
@@ -171,6 +173,8 @@ func (c *Config) Validate() error {
 	check(c.Key.Doppelganger >= 0, "key.doppelganger: must not be negative")
 	check(len(c.P2P.Listen) > 0, "p2p.listen: give at least one multiaddr such as /ip4/0.0.0.0/tcp/9470")
 	check(c.P2P.Refresh >= 100*time.Millisecond, "p2p.refresh: must be at least 100ms")
+	check(c.P2P.UplinkMbit == 0 || c.P2P.UplinkMbit >= 1 && c.P2P.UplinkMbit <= 1e6,
+		"p2p.uplink_mbit: give the upload speed in Mbit/s, from 1 to 1000000, or 0 to let the node estimate it")
 	check(len(c.Builders.URLs) == 0 || c.Builders.Patience > 0 && c.Builders.Patience <= c.Consensus.ViewTimeout/8,
 		"builders.patience: must be positive, and at most an eighth of the view timeout")
 	errs.Listen("api.listen", c.API.Listen, "127.0.0.1:8770")
