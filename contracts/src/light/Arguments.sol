@@ -7,6 +7,7 @@ import {BlockWords} from "../lib/Words.sol";
 /// @notice The argument types of `checkpoints`, which all light clients share.
 /// @dev The interface has the name of the contract, because the ABI and the Go bindings name a struct after the place
 /// where it is declared. Import it under another name.
+// solhint-disable-next-line interface-starts-with-i
 interface LightClient {
     /// @dev An epoch root with the proof that it is an ancestor of a final block. The proof is a path in the final
     /// block's block tree or, if `path` is empty, the chain of blocks between the two.
