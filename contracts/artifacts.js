@@ -24,6 +24,8 @@ const contracts = {
   Outbox: "Outbox.sol",
   Multicall3: "Multicall3.sol",
   NamespaceReader: "NamespaceReader.sol",
+  RemoteLightClient: "RemoteLightClient.sol",
+  CheckpointFund: "CheckpointFund.sol",
 };
 // For the EigenLayer interfaces, only the ABI is written. A Go test compares it with the pinned core module.
 const interfaces = {

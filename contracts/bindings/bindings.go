@@ -95,6 +95,15 @@ type CasesFinal struct {
 	Path        [][32]byte
 }
 
+// CheckpointFundTerms is an auto generated low-level Go binding around an user-defined struct.
+type CheckpointFundTerms struct {
+	Interval    uint32
+	ExtraGas    uint32
+	MaxGas      uint32
+	MaxGasPrice uint64
+	MaxTip      uint64
+}
+
 // EquivocationSlasherProof is an auto generated low-level Go binding around an user-defined struct.
 type EquivocationSlasherProof struct {
 	Key    PunishmentKey
@@ -292,6 +301,21 @@ type Rank struct {
 	Epoch uint64
 	Era   uint64
 	View  uint64
+}
+
+// RemoteLightClientAnchor is an auto generated low-level Go binding around an user-defined struct.
+type RemoteLightClientAnchor struct {
+	Height    uint64
+	BlockHash [32]byte
+	Due       uint64
+	Tables    []RemoteLightClientTable
+}
+
+// RemoteLightClientTable is an auto generated low-level Go binding around an user-defined struct.
+type RemoteLightClientTable struct {
+	Commitment [32]byte
+	L1Block    uint64
+	ReadAt     uint64
 }
 
 // RollupBridgeSettings is an auto generated low-level Go binding around an user-defined struct.
@@ -3107,6 +3131,1227 @@ func (_CertificateVerifier *CertificateVerifierFilterer) WatchSegmentRecorded(op
 func (_CertificateVerifier *CertificateVerifierFilterer) ParseSegmentRecorded(log types.Log) (*CertificateVerifierSegmentRecorded, error) {
 	event := new(CertificateVerifierSegmentRecorded)
 	if err := _CertificateVerifier.contract.UnpackLog(event, "SegmentRecorded", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// CheckpointFundMetaData contains all meta data concerning the CheckpointFund contract.
+var CheckpointFundMetaData = &bind.MetaData{
+	ABI: "[{\"inputs\":[{\"internalType\":\"address\",\"name\":\"avs\",\"type\":\"address\"},{\"internalType\":\"address\",\"name\":\"remoteLightClient\",\"type\":\"address\"},{\"components\":[{\"internalType\":\"uint32\",\"name\":\"interval\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"extraGas\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"maxGas\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"maxGasPrice\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"maxTip\",\"type\":\"uint64\"}],\"internalType\":\"structCheckpointFund.Terms\",\"name\":\"terms_\",\"type\":\"tuple\"},{\"internalType\":\"address\",\"name\":\"owner\",\"type\":\"address\"}],\"stateMutability\":\"nonpayable\",\"type\":\"constructor\"},{\"stateMutability\":\"payable\",\"type\":\"receive\"},{\"inputs\":[],\"name\":\"AVS\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"fill\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"lightClient\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"owner\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"bytes\",\"name\":\"data\",\"type\":\"bytes\"}],\"name\":\"post\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"renounceOwnership\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"internalType\":\"uint32\",\"name\":\"interval\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"extraGas\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"maxGas\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"maxGasPrice\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"maxTip\",\"type\":\"uint64\"}],\"internalType\":\"structCheckpointFund.Terms\",\"name\":\"terms_\",\"type\":\"tuple\"}],\"name\":\"setTerms\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"status\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"light\",\"type\":\"address\"},{\"components\":[{\"internalType\":\"uint32\",\"name\":\"interval\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"extraGas\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"maxGas\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"maxGasPrice\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"maxTip\",\"type\":\"uint64\"}],\"internalType\":\"structCheckpointFund.Terms\",\"name\":\"current\",\"type\":\"tuple\"},{\"internalType\":\"uint256\",\"name\":\"balance\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"due\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"newOwner\",\"type\":\"address\"}],\"name\":\"transferOwnership\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"addresspayable\",\"name\":\"to\",\"type\":\"address\"},{\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"withdraw\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"from\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Funded\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"previousOwner\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"newOwner\",\"type\":\"address\"}],\"name\":\"OwnershipTransferred\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"aggregator\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"roots\",\"type\":\"uint256\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"gas\",\"type\":\"uint256\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Reimbursed\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"components\":[{\"internalType\":\"uint32\",\"name\":\"interval\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"extraGas\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"maxGas\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"maxGasPrice\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"maxTip\",\"type\":\"uint64\"}],\"indexed\":false,\"internalType\":\"structCheckpointFund.Terms\",\"name\":\"terms\",\"type\":\"tuple\"}],\"name\":\"TermsSet\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"to\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Withdrawn\",\"type\":\"event\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"target\",\"type\":\"address\"}],\"name\":\"AddressEmptyCode\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"FailedCall\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"balance\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"needed\",\"type\":\"uint256\"}],\"name\":\"InsufficientBalance\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidFundTarget\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidFundTerms\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"owner\",\"type\":\"address\"}],\"name\":\"OwnableInvalidOwner\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"}],\"name\":\"OwnableUnauthorizedAccount\",\"type\":\"error\"}]",
+	Bin: "0x60c0806040523461031b5780610fb3803803809161001d8285610359565b8339810103610100811261031b576100348261037c565b60a06100426020850161037c565b92603f19011261031b576040519260a084016001600160401b038111858210176103455760405261007560408201610390565b845261008360608201610390565b916020850192835261009760808301610390565b93604086019485526100ab60a084016103a1565b91606087019283526100bf60c085016103a1565b60808801908152936001600160a01b03906100dc9060e00161037c565b16918215610332575f80546001600160a01b031981168517825560405194916001600160a01b03909116907f8be0079c531659141344cd1fd0a4f28419497f9722a3daafe3b4186f6b6457e09080a36001600160a01b0382811692831592909181161583146102b45760a052608052156102c357505060a0516001600160a01b03165b3b156102b45763ffffffff85511615158061029d575b8061028a575b1561027b579351600180548451865188518651600160a01b600160e01b0360a091821b1673ffffffffffffffff000000000000000000000000606093841b166bffffffff0000000000000000604095861b1667ffffffff00000000602097881b1663ffffffff9a8b166001600160e01b03199099168917171717179095558151938452965185169183019190915295519092169482019490945293516001600160401b0390811692850192909252511660808301527f8dec520c418d60722477a0a383bbdff78a11de3d347eb6208f97e97ffc5d4dc491a1604051610bfd90816103b682396080518181816101b701526105f7015260a051816106270152f35b63e169f45b60e01b5f5260045ffd5b5080516001600160401b0316151561017b565b5063ffffffff83511663ffffffff85511611610175565b635837966960e11b5f5260045ffd5b81600481602093627309d760e91b82525afa908115610327575f916102e9575b5061015f565b90506020813d60201161031f575b8161030460209383610359565b8101031261031b576103159061037c565b5f6102e3565b5f80fd5b3d91506102f7565b6040513d5f823e3d90fd5b631e4fbdf760e01b5f525f60045260245ffd5b634e487b7160e01b5f52604160045260245ffd5b601f909101601f19168101906001600160401b0382119082101761034557604052565b51906001600160a01b038216820361031b57565b519063ffffffff8216820361031b57565b51906001600160401b038216820361031b5756fe6080806040526004361015610024575b50361561001a575f80fd5b610022610a98565b005b5f3560e01c908163200d2ed21461048b57508063715018a61461043457806377c693161461029d5780638da5cb5b14610276578063b5700e681461024a578063baf9b369146101e6578063d74a8b61146101a2578063d9c55ce11461018f578063f2fde38b146101065763f3fef3a31461009e575f61000f565b34610102576040366003190112610102576004356001600160a01b0381168082036101025761002291602435916100d3610af1565b7f7084f5476618d8e60b11ef0d7d3f06914655adb8793e28ff7f018d4c76d505d56020604051858152a2610b2a565b5f80fd5b34610102576020366003190112610102576004356001600160a01b0381169081900361010257610134610af1565b801561017c575f80546001600160a01b03198116831782556001600160a01b0316907f8be0079c531659141344cd1fd0a4f28419497f9722a3daafe3b4186f6b6457e09080a3005b631e4fbdf760e01b5f525f60045260245ffd5b5f36600319011261010257610022610a98565b34610102575f366003190112610102576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b34610102576020366003190112610102576004356001600160401b0381116101025736602382011215610102578060040135906001600160401b0382116101025736602483830101116101025760209160246102429201610741565b604051908152f35b34610102575f3660031901126101025760206102646105f5565b6040516001600160a01b039091168152f35b34610102575f366003190112610102575f546040516001600160a01b039091168152602090f35b346101025760a0366003190112610102576102b6610af1565b6040516102c28161054f565b60043563ffffffff8116908181036101025782526024359163ffffffff83169283810361010257602082019081526044359263ffffffff8416948585036101025760408401948552606435956001600160401b038716908188036101025760608601978852608435936001600160401b038516850361010257608087019485521515928361042a575b505081610420575b5015610411577f8dec520c418d60722477a0a383bbdff78a11de3d347eb6208f97e97ffc5d4dc49460a09463ffffffff855116906bffffffff000000000000000067ffffffff00000000600154965160201b16915160401b16926001600160401b0360601b905160601b16936001600160401b03881b9051881b16946001600160401b03881b19926001600160401b0360601b19916bffffffffffffffffffffffff19161716171617171760015561040e6040518092610505565ba1005b63e169f45b60e01b5f5260045ffd5b9050151586610353565b109150878061034b565b34610102575f3660031901126101025761044c610af1565b5f80546001600160a01b0319811682556001600160a01b03167f8be0079c531659141344cd1fd0a4f28419497f9722a3daafe3b4186f6b6457e08280a3005b34610102575f366003190112610102576080816104a85f9361054f565b82815282602082015282604082015282606082015201526101006104ca6105f5565b476104d3610ad3565b906104f96104df61059f565b6040516001600160a01b0390951685526020850190610505565b60c083015260e0820152f35b6001600160401b036080809263ffffffff815116855263ffffffff602082015116602086015263ffffffff6040820151166040860152826060820151166060860152015116910152565b60a081019081106001600160401b0382111761056a57604052565b634e487b7160e01b5f52604160045260245ffd5b90601f801991011681019081106001600160401b0382111761056a57604052565b604051906105ac8261054f565b8160806001600160401b0360015463ffffffff8116845263ffffffff8160201c16602085015263ffffffff8160401c166040850152818160601c16606085015260a01c16910152565b7f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168061064957507f000000000000000000000000000000000000000000000000000000000000000090565b602060049160405192838092627309d760e91b82525afa9081156106b0575f91610671575090565b90506020813d6020116106a8575b8161068c6020938361057e565b8101031261010257516001600160a01b03811681036101025790565b3d915061067f565b6040513d5f823e3d90fd5b51906001600160401b038216820361010257565b9190826080910312610102576106e4826106bb565b9160208101519161070360606106fc604085016106bb565b93016106bb565b90565b91908260409103126101025761070360206106fc846106bb565b9190820391821161072d57565b634e487b7160e01b5f52601160045260245ffd5b6001600160a01b036107516105f5565b60405163b3f05b9760e01b8152911691608082600481865afa9182156106b0575f92610a74575b5060408051630a7c597160e21b8152949085600481875afa9485156106b0575f95610a52575b506001600160401b03811161056a57604051906107c5601f8201601f19166020018361057e565b8082523681840111610102576020815f926107f59583860137830101526107ed5a9185610b90565b505a90610720565b9260405163b3f05b9760e01b8152608081600481875afa9081156106b0576001600160401b039182915f91610a20575b50169216821115610a185760408051630a7c597160e21b815293849060049082905afa9283156106b0575f936109e6575b506001600160401b036002549181808460401c1691168180821191180218931690838211805f146109df5761088b8584610720565b6008808210911802600818945b8515806109cf575b6109c4576fffffffffffffffffffffffffffffffff19909216928218021860401b6fffffffffffffffff00000000000000001617426001600160401b03161760025561096c6108ed61059f565b9361092d61091b6001861160018718026001189261091563ffffffff60208a01511685610b17565b90610ac6565b9163ffffffff60408801511690610b17565b908180821091180218936001600160401b0360606109518260808501511648610ac6565b92015116908180821091180218803a10813a18021884610b17565b90479182808210911802928383189460405191825260208201528460408201527f884a741a0dec621a78dea3758d0b72f18c2230284904129c2ca392bf1ac1e91260603392a3036109ba5790565b6107038133610b2a565b505050505050505f90565b506109d8610ad3565b42106108a0565b5f94610898565b610a0991935060403d604011610a11575b610a01818361057e565b810190610706565b50915f610856565b503d6109f7565b505050505f90565b610a42915060803d608011610a4b575b610a3a818361057e565b8101906106cf565b5050505f610825565b503d610a30565b610a6c91955060403d604011610a1157610a01818361057e565b50935f61079e565b610a8e91925060803d608011610a4b57610a3a818361057e565b505050905f610778565b6040513481527f5af8184bef8e4b45eb9f6ed7734d04da38ced226495548f46e0c8ff8d7d9a52460203392a2565b9190820180921161072d57565b6107036001600160401b036002541663ffffffff6001541690610ac6565b5f546001600160a01b03163303610b0457565b63118cdaa760e01b5f523360045260245ffd5b8181029291811591840414171561072d57565b814710610b79575f808093819382604051610b4660208261057e565b526001600160a01b03165af115610b5957565b3d15610b6a576040513d5f823e3d90fd5b63d6bda27560e01b5f5260045ffd5b504763cf47918160e01b5f5260045260245260445ffd5b905f809160208151910182855af18080610bea575b15610bc55750506040513d81523d5f602083013e60203d82010160405290565b15610b5957639996b31560e01b5f9081526001600160a01b0391909116600452602490fd5b503d151580610ba55750813b1515610ba556",
+}
+
+// CheckpointFundABI is the input ABI used to generate the binding from.
+// Deprecated: Use CheckpointFundMetaData.ABI instead.
+var CheckpointFundABI = CheckpointFundMetaData.ABI
+
+// CheckpointFundBin is the compiled bytecode used for deploying new contracts.
+// Deprecated: Use CheckpointFundMetaData.Bin instead.
+var CheckpointFundBin = CheckpointFundMetaData.Bin
+
+// DeployCheckpointFund deploys a new Ethereum contract, binding an instance of CheckpointFund to it.
+func DeployCheckpointFund(auth *bind.TransactOpts, backend bind.ContractBackend, avs common.Address, remoteLightClient common.Address, terms_ CheckpointFundTerms, owner common.Address) (common.Address, *types.Transaction, *CheckpointFund, error) {
+	parsed, err := CheckpointFundMetaData.GetAbi()
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	if parsed == nil {
+		return common.Address{}, nil, nil, errors.New("GetABI returned nil")
+	}
+
+	address, tx, contract, err := bind.DeployContract(auth, *parsed, common.FromHex(CheckpointFundBin), backend, avs, remoteLightClient, terms_, owner)
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	return address, tx, &CheckpointFund{CheckpointFundCaller: CheckpointFundCaller{contract: contract}, CheckpointFundTransactor: CheckpointFundTransactor{contract: contract}, CheckpointFundFilterer: CheckpointFundFilterer{contract: contract}}, nil
+}
+
+// CheckpointFund is an auto generated Go binding around an Ethereum contract.
+type CheckpointFund struct {
+	CheckpointFundCaller     // Read-only binding to the contract
+	CheckpointFundTransactor // Write-only binding to the contract
+	CheckpointFundFilterer   // Log filterer for contract events
+}
+
+// CheckpointFundCaller is an auto generated read-only Go binding around an Ethereum contract.
+type CheckpointFundCaller struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// CheckpointFundTransactor is an auto generated write-only Go binding around an Ethereum contract.
+type CheckpointFundTransactor struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// CheckpointFundFilterer is an auto generated log filtering Go binding around an Ethereum contract events.
+type CheckpointFundFilterer struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// CheckpointFundSession is an auto generated Go binding around an Ethereum contract,
+// with pre-set call and transact options.
+type CheckpointFundSession struct {
+	Contract     *CheckpointFund   // Generic contract binding to set the session for
+	CallOpts     bind.CallOpts     // Call options to use throughout this session
+	TransactOpts bind.TransactOpts // Transaction auth options to use throughout this session
+}
+
+// CheckpointFundCallerSession is an auto generated read-only Go binding around an Ethereum contract,
+// with pre-set call options.
+type CheckpointFundCallerSession struct {
+	Contract *CheckpointFundCaller // Generic contract caller binding to set the session for
+	CallOpts bind.CallOpts         // Call options to use throughout this session
+}
+
+// CheckpointFundTransactorSession is an auto generated write-only Go binding around an Ethereum contract,
+// with pre-set transact options.
+type CheckpointFundTransactorSession struct {
+	Contract     *CheckpointFundTransactor // Generic contract transactor binding to set the session for
+	TransactOpts bind.TransactOpts         // Transaction auth options to use throughout this session
+}
+
+// CheckpointFundRaw is an auto generated low-level Go binding around an Ethereum contract.
+type CheckpointFundRaw struct {
+	Contract *CheckpointFund // Generic contract binding to access the raw methods on
+}
+
+// CheckpointFundCallerRaw is an auto generated low-level read-only Go binding around an Ethereum contract.
+type CheckpointFundCallerRaw struct {
+	Contract *CheckpointFundCaller // Generic read-only contract binding to access the raw methods on
+}
+
+// CheckpointFundTransactorRaw is an auto generated low-level write-only Go binding around an Ethereum contract.
+type CheckpointFundTransactorRaw struct {
+	Contract *CheckpointFundTransactor // Generic write-only contract binding to access the raw methods on
+}
+
+// NewCheckpointFund creates a new instance of CheckpointFund, bound to a specific deployed contract.
+func NewCheckpointFund(address common.Address, backend bind.ContractBackend) (*CheckpointFund, error) {
+	contract, err := bindCheckpointFund(address, backend, backend, backend)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFund{CheckpointFundCaller: CheckpointFundCaller{contract: contract}, CheckpointFundTransactor: CheckpointFundTransactor{contract: contract}, CheckpointFundFilterer: CheckpointFundFilterer{contract: contract}}, nil
+}
+
+// NewCheckpointFundCaller creates a new read-only instance of CheckpointFund, bound to a specific deployed contract.
+func NewCheckpointFundCaller(address common.Address, caller bind.ContractCaller) (*CheckpointFundCaller, error) {
+	contract, err := bindCheckpointFund(address, caller, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundCaller{contract: contract}, nil
+}
+
+// NewCheckpointFundTransactor creates a new write-only instance of CheckpointFund, bound to a specific deployed contract.
+func NewCheckpointFundTransactor(address common.Address, transactor bind.ContractTransactor) (*CheckpointFundTransactor, error) {
+	contract, err := bindCheckpointFund(address, nil, transactor, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundTransactor{contract: contract}, nil
+}
+
+// NewCheckpointFundFilterer creates a new log filterer instance of CheckpointFund, bound to a specific deployed contract.
+func NewCheckpointFundFilterer(address common.Address, filterer bind.ContractFilterer) (*CheckpointFundFilterer, error) {
+	contract, err := bindCheckpointFund(address, nil, nil, filterer)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundFilterer{contract: contract}, nil
+}
+
+// bindCheckpointFund binds a generic wrapper to an already deployed contract.
+func bindCheckpointFund(address common.Address, caller bind.ContractCaller, transactor bind.ContractTransactor, filterer bind.ContractFilterer) (*bind.BoundContract, error) {
+	parsed, err := CheckpointFundMetaData.GetAbi()
+	if err != nil {
+		return nil, err
+	}
+	return bind.NewBoundContract(address, *parsed, caller, transactor, filterer), nil
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_CheckpointFund *CheckpointFundRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _CheckpointFund.Contract.CheckpointFundCaller.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_CheckpointFund *CheckpointFundRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.CheckpointFundTransactor.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_CheckpointFund *CheckpointFundRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.CheckpointFundTransactor.contract.Transact(opts, method, params...)
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_CheckpointFund *CheckpointFundCallerRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _CheckpointFund.Contract.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_CheckpointFund *CheckpointFundTransactorRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_CheckpointFund *CheckpointFundTransactorRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.contract.Transact(opts, method, params...)
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_CheckpointFund *CheckpointFundCaller) AVS(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _CheckpointFund.contract.Call(opts, &out, "AVS")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_CheckpointFund *CheckpointFundSession) AVS() (common.Address, error) {
+	return _CheckpointFund.Contract.AVS(&_CheckpointFund.CallOpts)
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_CheckpointFund *CheckpointFundCallerSession) AVS() (common.Address, error) {
+	return _CheckpointFund.Contract.AVS(&_CheckpointFund.CallOpts)
+}
+
+// LightClient is a free data retrieval call binding the contract method 0xb5700e68.
+//
+// Solidity: function lightClient() view returns(address)
+func (_CheckpointFund *CheckpointFundCaller) LightClient(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _CheckpointFund.contract.Call(opts, &out, "lightClient")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// LightClient is a free data retrieval call binding the contract method 0xb5700e68.
+//
+// Solidity: function lightClient() view returns(address)
+func (_CheckpointFund *CheckpointFundSession) LightClient() (common.Address, error) {
+	return _CheckpointFund.Contract.LightClient(&_CheckpointFund.CallOpts)
+}
+
+// LightClient is a free data retrieval call binding the contract method 0xb5700e68.
+//
+// Solidity: function lightClient() view returns(address)
+func (_CheckpointFund *CheckpointFundCallerSession) LightClient() (common.Address, error) {
+	return _CheckpointFund.Contract.LightClient(&_CheckpointFund.CallOpts)
+}
+
+// Owner is a free data retrieval call binding the contract method 0x8da5cb5b.
+//
+// Solidity: function owner() view returns(address)
+func (_CheckpointFund *CheckpointFundCaller) Owner(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _CheckpointFund.contract.Call(opts, &out, "owner")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// Owner is a free data retrieval call binding the contract method 0x8da5cb5b.
+//
+// Solidity: function owner() view returns(address)
+func (_CheckpointFund *CheckpointFundSession) Owner() (common.Address, error) {
+	return _CheckpointFund.Contract.Owner(&_CheckpointFund.CallOpts)
+}
+
+// Owner is a free data retrieval call binding the contract method 0x8da5cb5b.
+//
+// Solidity: function owner() view returns(address)
+func (_CheckpointFund *CheckpointFundCallerSession) Owner() (common.Address, error) {
+	return _CheckpointFund.Contract.Owner(&_CheckpointFund.CallOpts)
+}
+
+// Status is a free data retrieval call binding the contract method 0x200d2ed2.
+//
+// Solidity: function status() view returns(address light, (uint32,uint32,uint32,uint64,uint64) current, uint256 balance, uint256 due)
+func (_CheckpointFund *CheckpointFundCaller) Status(opts *bind.CallOpts) (struct {
+	Light   common.Address
+	Current CheckpointFundTerms
+	Balance *big.Int
+	Due     *big.Int
+}, error) {
+	var out []interface{}
+	err := _CheckpointFund.contract.Call(opts, &out, "status")
+
+	outstruct := new(struct {
+		Light   common.Address
+		Current CheckpointFundTerms
+		Balance *big.Int
+		Due     *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Light = *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+	outstruct.Current = *abi.ConvertType(out[1], new(CheckpointFundTerms)).(*CheckpointFundTerms)
+	outstruct.Balance = *abi.ConvertType(out[2], new(*big.Int)).(**big.Int)
+	outstruct.Due = *abi.ConvertType(out[3], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// Status is a free data retrieval call binding the contract method 0x200d2ed2.
+//
+// Solidity: function status() view returns(address light, (uint32,uint32,uint32,uint64,uint64) current, uint256 balance, uint256 due)
+func (_CheckpointFund *CheckpointFundSession) Status() (struct {
+	Light   common.Address
+	Current CheckpointFundTerms
+	Balance *big.Int
+	Due     *big.Int
+}, error) {
+	return _CheckpointFund.Contract.Status(&_CheckpointFund.CallOpts)
+}
+
+// Status is a free data retrieval call binding the contract method 0x200d2ed2.
+//
+// Solidity: function status() view returns(address light, (uint32,uint32,uint32,uint64,uint64) current, uint256 balance, uint256 due)
+func (_CheckpointFund *CheckpointFundCallerSession) Status() (struct {
+	Light   common.Address
+	Current CheckpointFundTerms
+	Balance *big.Int
+	Due     *big.Int
+}, error) {
+	return _CheckpointFund.Contract.Status(&_CheckpointFund.CallOpts)
+}
+
+// Fill is a paid mutator transaction binding the contract method 0xd9c55ce1.
+//
+// Solidity: function fill() payable returns()
+func (_CheckpointFund *CheckpointFundTransactor) Fill(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _CheckpointFund.contract.Transact(opts, "fill")
+}
+
+// Fill is a paid mutator transaction binding the contract method 0xd9c55ce1.
+//
+// Solidity: function fill() payable returns()
+func (_CheckpointFund *CheckpointFundSession) Fill() (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Fill(&_CheckpointFund.TransactOpts)
+}
+
+// Fill is a paid mutator transaction binding the contract method 0xd9c55ce1.
+//
+// Solidity: function fill() payable returns()
+func (_CheckpointFund *CheckpointFundTransactorSession) Fill() (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Fill(&_CheckpointFund.TransactOpts)
+}
+
+// Post is a paid mutator transaction binding the contract method 0xbaf9b369.
+//
+// Solidity: function post(bytes data) returns(uint256 amount)
+func (_CheckpointFund *CheckpointFundTransactor) Post(opts *bind.TransactOpts, data []byte) (*types.Transaction, error) {
+	return _CheckpointFund.contract.Transact(opts, "post", data)
+}
+
+// Post is a paid mutator transaction binding the contract method 0xbaf9b369.
+//
+// Solidity: function post(bytes data) returns(uint256 amount)
+func (_CheckpointFund *CheckpointFundSession) Post(data []byte) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Post(&_CheckpointFund.TransactOpts, data)
+}
+
+// Post is a paid mutator transaction binding the contract method 0xbaf9b369.
+//
+// Solidity: function post(bytes data) returns(uint256 amount)
+func (_CheckpointFund *CheckpointFundTransactorSession) Post(data []byte) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Post(&_CheckpointFund.TransactOpts, data)
+}
+
+// RenounceOwnership is a paid mutator transaction binding the contract method 0x715018a6.
+//
+// Solidity: function renounceOwnership() returns()
+func (_CheckpointFund *CheckpointFundTransactor) RenounceOwnership(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _CheckpointFund.contract.Transact(opts, "renounceOwnership")
+}
+
+// RenounceOwnership is a paid mutator transaction binding the contract method 0x715018a6.
+//
+// Solidity: function renounceOwnership() returns()
+func (_CheckpointFund *CheckpointFundSession) RenounceOwnership() (*types.Transaction, error) {
+	return _CheckpointFund.Contract.RenounceOwnership(&_CheckpointFund.TransactOpts)
+}
+
+// RenounceOwnership is a paid mutator transaction binding the contract method 0x715018a6.
+//
+// Solidity: function renounceOwnership() returns()
+func (_CheckpointFund *CheckpointFundTransactorSession) RenounceOwnership() (*types.Transaction, error) {
+	return _CheckpointFund.Contract.RenounceOwnership(&_CheckpointFund.TransactOpts)
+}
+
+// SetTerms is a paid mutator transaction binding the contract method 0x77c69316.
+//
+// Solidity: function setTerms((uint32,uint32,uint32,uint64,uint64) terms_) returns()
+func (_CheckpointFund *CheckpointFundTransactor) SetTerms(opts *bind.TransactOpts, terms_ CheckpointFundTerms) (*types.Transaction, error) {
+	return _CheckpointFund.contract.Transact(opts, "setTerms", terms_)
+}
+
+// SetTerms is a paid mutator transaction binding the contract method 0x77c69316.
+//
+// Solidity: function setTerms((uint32,uint32,uint32,uint64,uint64) terms_) returns()
+func (_CheckpointFund *CheckpointFundSession) SetTerms(terms_ CheckpointFundTerms) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.SetTerms(&_CheckpointFund.TransactOpts, terms_)
+}
+
+// SetTerms is a paid mutator transaction binding the contract method 0x77c69316.
+//
+// Solidity: function setTerms((uint32,uint32,uint32,uint64,uint64) terms_) returns()
+func (_CheckpointFund *CheckpointFundTransactorSession) SetTerms(terms_ CheckpointFundTerms) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.SetTerms(&_CheckpointFund.TransactOpts, terms_)
+}
+
+// TransferOwnership is a paid mutator transaction binding the contract method 0xf2fde38b.
+//
+// Solidity: function transferOwnership(address newOwner) returns()
+func (_CheckpointFund *CheckpointFundTransactor) TransferOwnership(opts *bind.TransactOpts, newOwner common.Address) (*types.Transaction, error) {
+	return _CheckpointFund.contract.Transact(opts, "transferOwnership", newOwner)
+}
+
+// TransferOwnership is a paid mutator transaction binding the contract method 0xf2fde38b.
+//
+// Solidity: function transferOwnership(address newOwner) returns()
+func (_CheckpointFund *CheckpointFundSession) TransferOwnership(newOwner common.Address) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.TransferOwnership(&_CheckpointFund.TransactOpts, newOwner)
+}
+
+// TransferOwnership is a paid mutator transaction binding the contract method 0xf2fde38b.
+//
+// Solidity: function transferOwnership(address newOwner) returns()
+func (_CheckpointFund *CheckpointFundTransactorSession) TransferOwnership(newOwner common.Address) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.TransferOwnership(&_CheckpointFund.TransactOpts, newOwner)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0xf3fef3a3.
+//
+// Solidity: function withdraw(address to, uint256 amount) returns()
+func (_CheckpointFund *CheckpointFundTransactor) Withdraw(opts *bind.TransactOpts, to common.Address, amount *big.Int) (*types.Transaction, error) {
+	return _CheckpointFund.contract.Transact(opts, "withdraw", to, amount)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0xf3fef3a3.
+//
+// Solidity: function withdraw(address to, uint256 amount) returns()
+func (_CheckpointFund *CheckpointFundSession) Withdraw(to common.Address, amount *big.Int) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Withdraw(&_CheckpointFund.TransactOpts, to, amount)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0xf3fef3a3.
+//
+// Solidity: function withdraw(address to, uint256 amount) returns()
+func (_CheckpointFund *CheckpointFundTransactorSession) Withdraw(to common.Address, amount *big.Int) (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Withdraw(&_CheckpointFund.TransactOpts, to, amount)
+}
+
+// Receive is a paid mutator transaction binding the contract receive function.
+//
+// Solidity: receive() payable returns()
+func (_CheckpointFund *CheckpointFundTransactor) Receive(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _CheckpointFund.contract.RawTransact(opts, nil) // calldata is disallowed for receive function
+}
+
+// Receive is a paid mutator transaction binding the contract receive function.
+//
+// Solidity: receive() payable returns()
+func (_CheckpointFund *CheckpointFundSession) Receive() (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Receive(&_CheckpointFund.TransactOpts)
+}
+
+// Receive is a paid mutator transaction binding the contract receive function.
+//
+// Solidity: receive() payable returns()
+func (_CheckpointFund *CheckpointFundTransactorSession) Receive() (*types.Transaction, error) {
+	return _CheckpointFund.Contract.Receive(&_CheckpointFund.TransactOpts)
+}
+
+// CheckpointFundFundedIterator is returned from FilterFunded and is used to iterate over the raw logs and unpacked data for Funded events raised by the CheckpointFund contract.
+type CheckpointFundFundedIterator struct {
+	Event *CheckpointFundFunded // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *CheckpointFundFundedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(CheckpointFundFunded)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(CheckpointFundFunded)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *CheckpointFundFundedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *CheckpointFundFundedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// CheckpointFundFunded represents a Funded event raised by the CheckpointFund contract.
+type CheckpointFundFunded struct {
+	From   common.Address
+	Amount *big.Int
+	Raw    types.Log // Blockchain specific contextual infos
+}
+
+// FilterFunded is a free log retrieval operation binding the contract event 0x5af8184bef8e4b45eb9f6ed7734d04da38ced226495548f46e0c8ff8d7d9a524.
+//
+// Solidity: event Funded(address indexed from, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) FilterFunded(opts *bind.FilterOpts, from []common.Address) (*CheckpointFundFundedIterator, error) {
+
+	var fromRule []interface{}
+	for _, fromItem := range from {
+		fromRule = append(fromRule, fromItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.FilterLogs(opts, "Funded", fromRule)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundFundedIterator{contract: _CheckpointFund.contract, event: "Funded", logs: logs, sub: sub}, nil
+}
+
+// WatchFunded is a free log subscription operation binding the contract event 0x5af8184bef8e4b45eb9f6ed7734d04da38ced226495548f46e0c8ff8d7d9a524.
+//
+// Solidity: event Funded(address indexed from, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) WatchFunded(opts *bind.WatchOpts, sink chan<- *CheckpointFundFunded, from []common.Address) (event.Subscription, error) {
+
+	var fromRule []interface{}
+	for _, fromItem := range from {
+		fromRule = append(fromRule, fromItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.WatchLogs(opts, "Funded", fromRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(CheckpointFundFunded)
+				if err := _CheckpointFund.contract.UnpackLog(event, "Funded", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseFunded is a log parse operation binding the contract event 0x5af8184bef8e4b45eb9f6ed7734d04da38ced226495548f46e0c8ff8d7d9a524.
+//
+// Solidity: event Funded(address indexed from, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) ParseFunded(log types.Log) (*CheckpointFundFunded, error) {
+	event := new(CheckpointFundFunded)
+	if err := _CheckpointFund.contract.UnpackLog(event, "Funded", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// CheckpointFundOwnershipTransferredIterator is returned from FilterOwnershipTransferred and is used to iterate over the raw logs and unpacked data for OwnershipTransferred events raised by the CheckpointFund contract.
+type CheckpointFundOwnershipTransferredIterator struct {
+	Event *CheckpointFundOwnershipTransferred // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *CheckpointFundOwnershipTransferredIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(CheckpointFundOwnershipTransferred)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(CheckpointFundOwnershipTransferred)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *CheckpointFundOwnershipTransferredIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *CheckpointFundOwnershipTransferredIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// CheckpointFundOwnershipTransferred represents a OwnershipTransferred event raised by the CheckpointFund contract.
+type CheckpointFundOwnershipTransferred struct {
+	PreviousOwner common.Address
+	NewOwner      common.Address
+	Raw           types.Log // Blockchain specific contextual infos
+}
+
+// FilterOwnershipTransferred is a free log retrieval operation binding the contract event 0x8be0079c531659141344cd1fd0a4f28419497f9722a3daafe3b4186f6b6457e0.
+//
+// Solidity: event OwnershipTransferred(address indexed previousOwner, address indexed newOwner)
+func (_CheckpointFund *CheckpointFundFilterer) FilterOwnershipTransferred(opts *bind.FilterOpts, previousOwner []common.Address, newOwner []common.Address) (*CheckpointFundOwnershipTransferredIterator, error) {
+
+	var previousOwnerRule []interface{}
+	for _, previousOwnerItem := range previousOwner {
+		previousOwnerRule = append(previousOwnerRule, previousOwnerItem)
+	}
+	var newOwnerRule []interface{}
+	for _, newOwnerItem := range newOwner {
+		newOwnerRule = append(newOwnerRule, newOwnerItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.FilterLogs(opts, "OwnershipTransferred", previousOwnerRule, newOwnerRule)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundOwnershipTransferredIterator{contract: _CheckpointFund.contract, event: "OwnershipTransferred", logs: logs, sub: sub}, nil
+}
+
+// WatchOwnershipTransferred is a free log subscription operation binding the contract event 0x8be0079c531659141344cd1fd0a4f28419497f9722a3daafe3b4186f6b6457e0.
+//
+// Solidity: event OwnershipTransferred(address indexed previousOwner, address indexed newOwner)
+func (_CheckpointFund *CheckpointFundFilterer) WatchOwnershipTransferred(opts *bind.WatchOpts, sink chan<- *CheckpointFundOwnershipTransferred, previousOwner []common.Address, newOwner []common.Address) (event.Subscription, error) {
+
+	var previousOwnerRule []interface{}
+	for _, previousOwnerItem := range previousOwner {
+		previousOwnerRule = append(previousOwnerRule, previousOwnerItem)
+	}
+	var newOwnerRule []interface{}
+	for _, newOwnerItem := range newOwner {
+		newOwnerRule = append(newOwnerRule, newOwnerItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.WatchLogs(opts, "OwnershipTransferred", previousOwnerRule, newOwnerRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(CheckpointFundOwnershipTransferred)
+				if err := _CheckpointFund.contract.UnpackLog(event, "OwnershipTransferred", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseOwnershipTransferred is a log parse operation binding the contract event 0x8be0079c531659141344cd1fd0a4f28419497f9722a3daafe3b4186f6b6457e0.
+//
+// Solidity: event OwnershipTransferred(address indexed previousOwner, address indexed newOwner)
+func (_CheckpointFund *CheckpointFundFilterer) ParseOwnershipTransferred(log types.Log) (*CheckpointFundOwnershipTransferred, error) {
+	event := new(CheckpointFundOwnershipTransferred)
+	if err := _CheckpointFund.contract.UnpackLog(event, "OwnershipTransferred", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// CheckpointFundReimbursedIterator is returned from FilterReimbursed and is used to iterate over the raw logs and unpacked data for Reimbursed events raised by the CheckpointFund contract.
+type CheckpointFundReimbursedIterator struct {
+	Event *CheckpointFundReimbursed // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *CheckpointFundReimbursedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(CheckpointFundReimbursed)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(CheckpointFundReimbursed)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *CheckpointFundReimbursedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *CheckpointFundReimbursedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// CheckpointFundReimbursed represents a Reimbursed event raised by the CheckpointFund contract.
+type CheckpointFundReimbursed struct {
+	Aggregator common.Address
+	Height     uint64
+	Roots      *big.Int
+	Gas        *big.Int
+	Amount     *big.Int
+	Raw        types.Log // Blockchain specific contextual infos
+}
+
+// FilterReimbursed is a free log retrieval operation binding the contract event 0x884a741a0dec621a78dea3758d0b72f18c2230284904129c2ca392bf1ac1e912.
+//
+// Solidity: event Reimbursed(address indexed aggregator, uint64 indexed height, uint256 roots, uint256 gas, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) FilterReimbursed(opts *bind.FilterOpts, aggregator []common.Address, height []uint64) (*CheckpointFundReimbursedIterator, error) {
+
+	var aggregatorRule []interface{}
+	for _, aggregatorItem := range aggregator {
+		aggregatorRule = append(aggregatorRule, aggregatorItem)
+	}
+	var heightRule []interface{}
+	for _, heightItem := range height {
+		heightRule = append(heightRule, heightItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.FilterLogs(opts, "Reimbursed", aggregatorRule, heightRule)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundReimbursedIterator{contract: _CheckpointFund.contract, event: "Reimbursed", logs: logs, sub: sub}, nil
+}
+
+// WatchReimbursed is a free log subscription operation binding the contract event 0x884a741a0dec621a78dea3758d0b72f18c2230284904129c2ca392bf1ac1e912.
+//
+// Solidity: event Reimbursed(address indexed aggregator, uint64 indexed height, uint256 roots, uint256 gas, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) WatchReimbursed(opts *bind.WatchOpts, sink chan<- *CheckpointFundReimbursed, aggregator []common.Address, height []uint64) (event.Subscription, error) {
+
+	var aggregatorRule []interface{}
+	for _, aggregatorItem := range aggregator {
+		aggregatorRule = append(aggregatorRule, aggregatorItem)
+	}
+	var heightRule []interface{}
+	for _, heightItem := range height {
+		heightRule = append(heightRule, heightItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.WatchLogs(opts, "Reimbursed", aggregatorRule, heightRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(CheckpointFundReimbursed)
+				if err := _CheckpointFund.contract.UnpackLog(event, "Reimbursed", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseReimbursed is a log parse operation binding the contract event 0x884a741a0dec621a78dea3758d0b72f18c2230284904129c2ca392bf1ac1e912.
+//
+// Solidity: event Reimbursed(address indexed aggregator, uint64 indexed height, uint256 roots, uint256 gas, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) ParseReimbursed(log types.Log) (*CheckpointFundReimbursed, error) {
+	event := new(CheckpointFundReimbursed)
+	if err := _CheckpointFund.contract.UnpackLog(event, "Reimbursed", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// CheckpointFundTermsSetIterator is returned from FilterTermsSet and is used to iterate over the raw logs and unpacked data for TermsSet events raised by the CheckpointFund contract.
+type CheckpointFundTermsSetIterator struct {
+	Event *CheckpointFundTermsSet // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *CheckpointFundTermsSetIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(CheckpointFundTermsSet)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(CheckpointFundTermsSet)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *CheckpointFundTermsSetIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *CheckpointFundTermsSetIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// CheckpointFundTermsSet represents a TermsSet event raised by the CheckpointFund contract.
+type CheckpointFundTermsSet struct {
+	Terms CheckpointFundTerms
+	Raw   types.Log // Blockchain specific contextual infos
+}
+
+// FilterTermsSet is a free log retrieval operation binding the contract event 0x8dec520c418d60722477a0a383bbdff78a11de3d347eb6208f97e97ffc5d4dc4.
+//
+// Solidity: event TermsSet((uint32,uint32,uint32,uint64,uint64) terms)
+func (_CheckpointFund *CheckpointFundFilterer) FilterTermsSet(opts *bind.FilterOpts) (*CheckpointFundTermsSetIterator, error) {
+
+	logs, sub, err := _CheckpointFund.contract.FilterLogs(opts, "TermsSet")
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundTermsSetIterator{contract: _CheckpointFund.contract, event: "TermsSet", logs: logs, sub: sub}, nil
+}
+
+// WatchTermsSet is a free log subscription operation binding the contract event 0x8dec520c418d60722477a0a383bbdff78a11de3d347eb6208f97e97ffc5d4dc4.
+//
+// Solidity: event TermsSet((uint32,uint32,uint32,uint64,uint64) terms)
+func (_CheckpointFund *CheckpointFundFilterer) WatchTermsSet(opts *bind.WatchOpts, sink chan<- *CheckpointFundTermsSet) (event.Subscription, error) {
+
+	logs, sub, err := _CheckpointFund.contract.WatchLogs(opts, "TermsSet")
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(CheckpointFundTermsSet)
+				if err := _CheckpointFund.contract.UnpackLog(event, "TermsSet", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseTermsSet is a log parse operation binding the contract event 0x8dec520c418d60722477a0a383bbdff78a11de3d347eb6208f97e97ffc5d4dc4.
+//
+// Solidity: event TermsSet((uint32,uint32,uint32,uint64,uint64) terms)
+func (_CheckpointFund *CheckpointFundFilterer) ParseTermsSet(log types.Log) (*CheckpointFundTermsSet, error) {
+	event := new(CheckpointFundTermsSet)
+	if err := _CheckpointFund.contract.UnpackLog(event, "TermsSet", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// CheckpointFundWithdrawnIterator is returned from FilterWithdrawn and is used to iterate over the raw logs and unpacked data for Withdrawn events raised by the CheckpointFund contract.
+type CheckpointFundWithdrawnIterator struct {
+	Event *CheckpointFundWithdrawn // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *CheckpointFundWithdrawnIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(CheckpointFundWithdrawn)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(CheckpointFundWithdrawn)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *CheckpointFundWithdrawnIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *CheckpointFundWithdrawnIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// CheckpointFundWithdrawn represents a Withdrawn event raised by the CheckpointFund contract.
+type CheckpointFundWithdrawn struct {
+	To     common.Address
+	Amount *big.Int
+	Raw    types.Log // Blockchain specific contextual infos
+}
+
+// FilterWithdrawn is a free log retrieval operation binding the contract event 0x7084f5476618d8e60b11ef0d7d3f06914655adb8793e28ff7f018d4c76d505d5.
+//
+// Solidity: event Withdrawn(address indexed to, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) FilterWithdrawn(opts *bind.FilterOpts, to []common.Address) (*CheckpointFundWithdrawnIterator, error) {
+
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.FilterLogs(opts, "Withdrawn", toRule)
+	if err != nil {
+		return nil, err
+	}
+	return &CheckpointFundWithdrawnIterator{contract: _CheckpointFund.contract, event: "Withdrawn", logs: logs, sub: sub}, nil
+}
+
+// WatchWithdrawn is a free log subscription operation binding the contract event 0x7084f5476618d8e60b11ef0d7d3f06914655adb8793e28ff7f018d4c76d505d5.
+//
+// Solidity: event Withdrawn(address indexed to, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) WatchWithdrawn(opts *bind.WatchOpts, sink chan<- *CheckpointFundWithdrawn, to []common.Address) (event.Subscription, error) {
+
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _CheckpointFund.contract.WatchLogs(opts, "Withdrawn", toRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(CheckpointFundWithdrawn)
+				if err := _CheckpointFund.contract.UnpackLog(event, "Withdrawn", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseWithdrawn is a log parse operation binding the contract event 0x7084f5476618d8e60b11ef0d7d3f06914655adb8793e28ff7f018d4c76d505d5.
+//
+// Solidity: event Withdrawn(address indexed to, uint256 amount)
+func (_CheckpointFund *CheckpointFundFilterer) ParseWithdrawn(log types.Log) (*CheckpointFundWithdrawn, error) {
+	event := new(CheckpointFundWithdrawn)
+	if err := _CheckpointFund.contract.UnpackLog(event, "Withdrawn", log); err != nil {
 		return nil, err
 	}
 	event.Raw = log
@@ -15181,6 +16426,1292 @@ func (_ProxyAdmin *ProxyAdminFilterer) WatchOwnershipTransferred(opts *bind.Watc
 func (_ProxyAdmin *ProxyAdminFilterer) ParseOwnershipTransferred(log types.Log) (*ProxyAdminOwnershipTransferred, error) {
 	event := new(ProxyAdminOwnershipTransferred)
 	if err := _ProxyAdmin.contract.UnpackLog(event, "OwnershipTransferred", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RemoteLightClientMetaData contains all meta data concerning the RemoteLightClient contract.
+var RemoteLightClientMetaData = &bind.MetaData{
+	ABI: "[{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"domain\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epochBlocks\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"rootLag\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"beaconSteps\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"minWeight\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"maxPayload\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"daDraws\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"daPercent\",\"type\":\"uint32\"}],\"internalType\":\"structILightClient.ChainParameters\",\"name\":\"p\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"window_\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"lifetime\",\"type\":\"uint64\"},{\"internalType\":\"address\",\"name\":\"owner\",\"type\":\"address\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"due\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"commitment\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Block\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"readAt\",\"type\":\"uint64\"}],\"internalType\":\"structRemoteLightClient.Table[]\",\"name\":\"tables\",\"type\":\"tuple[]\"}],\"internalType\":\"structRemoteLightClient.Anchor\",\"name\":\"anchor\",\"type\":\"tuple\"}],\"stateMutability\":\"nonpayable\",\"type\":\"constructor\"},{\"inputs\":[],\"name\":\"DOMAIN\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"HISTORY\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"LIFETIME\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"OWNER\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"READER\",\"outputs\":[{\"internalType\":\"contractRemoteNamespaceReader\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"VERIFIER\",\"outputs\":[{\"internalType\":\"contractCertificateVerifier\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"child\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"parent\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"root\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"total\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Table\",\"name\":\"table\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"member\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Row[]\",\"name\":\"nonSigners\",\"type\":\"tuple[]\"},{\"internalType\":\"bytes32[]\",\"name\":\"proof\",\"type\":\"bytes32[]\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"sigma\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256[2]\",\"name\":\"X\",\"type\":\"uint256[2]\"},{\"internalType\":\"uint256[2]\",\"name\":\"Y\",\"type\":\"uint256[2]\"}],\"internalType\":\"structG2Point\",\"name\":\"key\",\"type\":\"tuple\"},{\"internalType\":\"uint256[]\",\"name\":\"roots\",\"type\":\"uint256[]\"}],\"internalType\":\"structQuorum.Certificate\",\"name\":\"certificate\",\"type\":\"tuple\"}],\"name\":\"checkpoint\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"child\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"parent\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"root\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"total\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Table\",\"name\":\"table\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"member\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Row[]\",\"name\":\"nonSigners\",\"type\":\"tuple[]\"},{\"internalType\":\"bytes32[]\",\"name\":\"proof\",\"type\":\"bytes32[]\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"sigma\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256[2]\",\"name\":\"X\",\"type\":\"uint256[2]\"},{\"internalType\":\"uint256[2]\",\"name\":\"Y\",\"type\":\"uint256[2]\"}],\"internalType\":\"structG2Point\",\"name\":\"key\",\"type\":\"tuple\"},{\"internalType\":\"uint256[]\",\"name\":\"roots\",\"type\":\"uint256[]\"}],\"internalType\":\"structQuorum.Certificate\",\"name\":\"certificate\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"words\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords[]\",\"name\":\"between\",\"type\":\"tuple[]\"}],\"internalType\":\"structLightClient.Ancestor[]\",\"name\":\"roots\",\"type\":\"tuple[]\"}],\"internalType\":\"structLightClient.Commit[]\",\"name\":\"list\",\"type\":\"tuple[]\"}],\"name\":\"checkpoints\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"currentEpoch\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"}],\"name\":\"epochAge\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"known\",\"type\":\"bool\"},{\"internalType\":\"uint64\",\"name\":\"l1Block\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"expires\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"finalized\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"l1Block\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"}],\"name\":\"historyEntry\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"l1Blocks\",\"type\":\"uint256\"}],\"name\":\"isLagging\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"nextRoot\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"parameters\",\"outputs\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epochBlocks\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"rootLag\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"beaconSteps\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"minWeight\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"maxPayload\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"daDraws\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"daPercent\",\"type\":\"uint32\"}],\"internalType\":\"structILightClient.ChainParameters\",\"name\":\"\",\"type\":\"tuple\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"due\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"commitment\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Block\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"readAt\",\"type\":\"uint64\"}],\"internalType\":\"structRemoteLightClient.Table[]\",\"name\":\"tables\",\"type\":\"tuple[]\"}],\"internalType\":\"structRemoteLightClient.Anchor\",\"name\":\"anchor\",\"type\":\"tuple\"}],\"name\":\"reanchor\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"}],\"name\":\"tableExpiry\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"}],\"name\":\"tableOf\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"anchor\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structILightClient.BlockProof\",\"name\":\"proof\",\"type\":\"tuple\"}],\"name\":\"verifyBlock\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"window\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"}],\"name\":\"Anchored\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"}],\"name\":\"Checkpoint\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"bytes32\",\"name\":\"table\",\"type\":\"bytes32\"},{\"indexed\":false,\"internalType\":\"uint64\",\"name\":\"l1Block\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"uint64\",\"name\":\"expires\",\"type\":\"uint64\"}],\"name\":\"EpochKnown\",\"type\":\"event\"},{\"inputs\":[],\"name\":\"ClosingParent\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"EpochMismatch\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"}],\"name\":\"HeightOutsideEpoch\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidHint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidMultiproof\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidParameters\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidPoint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidSignature\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidTrustedCheckpoint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"JustifyMismatch\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"}],\"name\":\"NotAnAncestor\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"finalizedHeight\",\"type\":\"uint64\"}],\"name\":\"NotNewer\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"caller\",\"type\":\"address\"}],\"name\":\"NotRemoteOwner\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotStarted\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotSteady\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"rootHeight\",\"type\":\"uint64\"}],\"name\":\"NotTheRoot\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NothingToPost\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"ParentMismatch\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"signed\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"quorum\",\"type\":\"uint256\"}],\"name\":\"QuorumMissing\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"expires\",\"type\":\"uint64\"}],\"name\":\"RemoteNotExpired\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"rootHeight\",\"type\":\"uint64\"}],\"name\":\"RootSkipped\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"expires\",\"type\":\"uint64\"}],\"name\":\"TableExpired\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"expires\",\"type\":\"uint64\"}],\"name\":\"TrustedCheckpointExpired\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"}],\"name\":\"UnknownEpoch\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"ViewNotConsecutive\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"commitment\",\"type\":\"bytes32\"}],\"name\":\"WrongTable\",\"type\":\"error\"}]",
+	Bin: "0x610220604052346109a257616f9c803803908161001b816109c5565b918239808281010361018081126109a25760e0825191601f1901126109a25760405160e081016001600160401b0381118282101761075a57604052610062602084016109ea565b8152610070604084016109ea565b6020820152610081606084016109ea565b6040820152610092608084016109ea565b60608201526100a360a084016109ea565b60808201526100b460c084016109fe565b60a08201526100c560e084016109fe565b60c08201526100d761010084016109ea565b906100e561012085016109ea565b61014085015190916001600160a01b03821682036109a2576101608601516001600160401b0381116109a257608081880189890103126109a25760405196608088016001600160401b0381118982101761075a576040526101478282016109ea565b88526020828201015160208901526101636040838301016109ea565b604089015280820160600151986001600160401b038a116109a257808201601f8b858501010112156109a2578183018a0151916001600160401b03831161075a576101b360208460051b016109c5565b9a60208c858152019483830160206060870284848701010101116109a257828101820160200195915b60206060870282848701010101871061095557505050505050506060860196875260018060401b0381511660108110159081610948575b5080610932575b80610914575b156108695760408101516001600160401b03168015159081610903575b50806108ed575b806108cc575b156108695760808101516001600160401b031680151590816108bd575b50156108695763ffffffff60a08201511680151590816108b0575b508061089c575b80610887575b156108695760808590526040516112808082016001600160401b0381118382101761075a578291615d1c833903905ff0801561085e5760a09081528151602083015160408401516001600160401b039081166101005290811660e05290811660c09081526060840151608085015193850151919094015163ffffffff908116610180521661016052908116610140529081166101205282168015159081610878575b5015610869576101c0526101a0526102005260405190611f938083016001600160401b0381118482101761075a576040928492613d89843930825260208201520301905ff0801561085e576101e052805160c05161039b916001600160401b039182169116610a40565b9060208101511515806107c6575b80610780575b1561050d575f90815b845180519091906001600160401b038516101561051c5750600583901b6020600160451b0316016020015180519092901561050d5760408301516101a05161041a916001600160401b0391821691429181168281189083110290911816610a27565b927f7ec1899b5d1e5c94a2e991ebf7f675a3ffd1b4feb464e433f814f32b653f42f160606104488488610a27565b83516020909401516001600160401b031693906104636109a6565b82815260208082018781526001600160401b038b811660408086018281529683165f81815260418752829020965187559351600196909601805497516001600160801b0319909816969093169590951795851b6fffffffffffffffff000000000000000016959095179055825194855290840196909652820152a26001600160401b039081169081146104f957600101916103b8565b634e487b7160e01b5f52601160045260245ffd5b635625b07960e01b5f5260045ffd5b6001600160401b0316905042811061076e575060018060401b0381511660208201515f5b604081101561055457600101818155610540565b505060c05161056c906001600160401b031682610a40565b6001600160401b038181165f818152604160205260409081902060010154905190949260a08201919082118183101761075a57604091825283815260208082019390935285821c6001600160401b03908116828401524365ffffffffffff811660608401525f6080939093018390528884015160c09190911b65ffffffffffff60c01b1695821697841b600160801b600160c01b0316979097179490941795821b6fffffffffffffffff000000000000000016959095178555855195909101519051949093911691507f4ac5b9bdb01817da80ec1c33e76c5bef927ab969dd8e8ba4ce21da0d7996e56f9080a36132ff9081610a8a8239608051818181610b4e015281816118a80152612148015260a0518181816110a401528181611f9d0152612341015260c0518181816102a901528181610754015281816109a90152818161131a0152818161149e01528181611745015281816117b001528181611b5301528181611d0901528181611d4601526122b9015260e0518161134e0152610100518161137f015261012051816113a9015261014051816113d4015261016051816114010152610180518161142801526101a0518181816102e90152818161068e0152612f1001526101c05181818161012f015261230001526101e051816114e90152610200518161218a0152f35b634e487b7160e01b5f52604160045260245ffd5b63d27e655360e01b5f5260045260245ffd5b5082515160408201516001600160401b03848116918116919091039081116104f9576001600160401b039081166002019081116104f9576001600160401b0316146103af565b5060408101516001600160401b0383811691169081149081156107ea575b506103a9565b90506001600160401b036107fd84610a0f565b16148061080b575b5f6107e4565b50805160c0516001600160401b03918216919081169061082a85610a0f565b160260018060401b0381169081036104f957600419016001600160401b0381116104f9576001600160401b03161115610805565b6040513d5f823e3d90fd5b630e52390960e41b5f5260045ffd5b63ffffffff915011155f610331565b50606463ffffffff60c083015116111561028f565b50603263ffffffff60c08301511611610289565b610400915011155f610282565b6340000000915011155f610267565b5060608101516740000000000000006001600160401b03909116111561024a565b5060608101516001600160401b03161515610244565b65010000000000915011155f61023d565b5060208101516401000000006001600160401b039091161115610220565b5060208101516001600160401b0316151561021a565b614000915011155f610213565b60608786860103126109a257606080602080956109706109a6565b8b51815261097f838d016109ea565b8382015261098f60408d016109ea565b60408201528152019801979350506101dc565b5f80fd5b60405190606082016001600160401b0381118382101761075a57604052565b6040519190601f01601f191682016001600160401b0381118382101761075a57604052565b51906001600160401b03821682036109a257565b519063ffffffff821682036109a257565b6001600160401b03908116600101919082116104f957565b6001600160401b0391821690821601919082116104f957565b906001600160401b038216610a555750505f90565b6001600160401b0316908115610a75575f19016001600160401b03160490565b634e487b7160e01b5f52601260045260245ffdfe60a0806040526004361015610012575f80fd5b5f3560e01c90816308c84e701461232f57508063117803e3146122eb57806329f165c41461228d5780632bf7f692146122615780632cac90ed146121f55780632f45a5e9146121ae578063461645bf1461216b57806352a9674b146121315780635e9ec5b014611518578063698eec44146114d4578063766718081461147c57806389035730146112bb5780638a69fdfc1461127e5780639cd5b55d14610816578063adf54cce146107fb578063b26f8fb6146107a4578063b3f05b97146106ea578063bf244bd6146106b2578063d3c576d81461066f5763fab61df2146100f8575f80fd5b346105d65760203660031901126105d6576004356001600160401b0381116105d6578060040190608060031982360301126105d6577f00000000000000000000000000000000000000000000000000000000000000006001600160a01b0316330361065c5761016561253c565b6001600160401b0361017c81602084015116612596565b165f5260416020526001600160401b03600160405f20015460401c168042111561064a57506001600160401b036101b28461248c565b8183511691829116119081156105ee575b506101e2916001600160401b036101d98661248c565b915116916125f2565b6040519160808301908382106001600160401b038311176105da5761020991604052612386565b825260208201916024820135835261022360448301612386565b91604082019283526064810135906001600160401b0382116105d6570190366023830112156105d657600482013561025a8161261d565b92610268604051948561245e565b818452602060046060828701940283010101903682116105d657602401915b81831061058c57505050606081019182526001600160401b03815116906102cf7f00000000000000000000000000000000000000000000000000000000000000008093612879565b94805115158061051f575b806104f7575b156103915792937f0000000000000000000000000000000000000000000000000000000000000000935f939091845b87518051916001600160401b038816928310156103a05750906103319161272a565b5180511561039157856103868a8361036f6103678c6001600160401b0380604061038b9a015116428110904218024218166125d2565b9a8b936125d2565b906001600160401b036020825192015116916129f1565b61270d565b9461030f565b635625b07960e01b5f5260045ffd5b8692506001600160401b039150168042116104e557506001600160401b03815116918451925f5b60408110156103db576001018481556103c7565b506001600160401b03935061046b846103f5889784612879565b16805f52604160205285600160405f200154935f608060405161041781612428565b838152856020820152848860401c16604082015265ffffffffffff4316606082015201521686195f5416175f5567ffffffffffffffff60401b5f549160401b169067ffffffffffffffff60401b1916175f55565b67ffffffffffffffff60401b5f54925160401b16916001600160801b0367ffffffffffffffff60401b19928660801b9082199060401b16169116171665ffffffffffff60c01b4360c01b1617175f5551169051907f4ac5b9bdb01817da80ec1c33e76c5bef927ab969dd8e8ba4ce21da0d7996e56f5f80a3005b63d27e655360e01b5f5260045260245ffd5b508351516001600160401b0361051861051389838a51166126ed565b6125b4565b16146102e0565b506001600160401b038551166001600160401b0387168114908115610545575b506102da565b90506001600160401b0361055888612596565b161480610566575b5f61053f565b506001600160401b038251166001600160401b03610584858961273e565b161115610560565b6060833603126105d65760206060916040516105a78161240d565b853581526105b6838701612386565b838201526105c660408701612386565b6040820152815201920191610287565b5f80fd5b634e487b7160e01b5f52604160045260245ffd5b90506001600160401b036106018561248c565b161480610611575b6101e26101c3565b5061ffff60808201511690604082101561063657600190910154602483013514610609565b634e487b7160e01b5f52603260045260245ffd5b632ddce1d560e11b5f5260045260245ffd5b632701bcc360e01b5f523360045260245ffd5b346105d6575f3660031901126105d65760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b346105d65760203660031901126105d6576001600160401b036106d3612370565b165f526041602052602060405f2054604051908152f35b346105d6575f3660031901126105d65761070261253c565b606081019065ffffffffffff82511615610795576001600160401b038151169061ffff60808201511660408110156106365760809365ffffffffffff6107796001600160401b038094600101549551167f000000000000000000000000000000000000000000000000000000000000000090612879565b9151169260405194855260208501521660408301526060820152f35b636f312cbd60e01b5f5260045ffd5b346105d65760603660031901126105d6576107bd612370565b6044356001600160401b0381116105d65761038060031982360301126105d6576020916107f19160040190602435906124a0565b6040519015158152f35b346105d6575f3660031901126105d657602060405160408152f35b346105d65736600319016106a081126105d657610340136105d657610340366103431901126105d657610684356001600160401b0381116105d65780600401906101c060031982360301126105d65761034060405181610344823720918260a4350361126f5761034435916103a435610384356103643560c435861460e43582141661010435831461012435851416161561126057600435926001600160401b038416938481036105d65750602435916001600160401b0383168084036105d6576001600160401b03891695868a036105d657869003611251576001600160401b038216918281036105d65750149182611245575b5081611218575b5015611209576044356001600160401b038116908181036105d657506001600160401b038216918281036105d657506001820180921161100657036111fa57610484356001600160401b03811681036105d6576001166111eb576103c435936001600160401b038516948581141591826105d6575061098f61253c565b946109a76001600160401b0387511683818a116125f2565b7f000000000000000000000000000000000000000000000000000000000000000094846001600160401b036109dc8886612879565b16036111d457845f52604160205260405f20549081156111c157856001600160401b03610a0c89828c5116612879565b160361119b575b60408801956001600160401b0387511690816001600160401b0342161161118657505060a0610a40612798565b6020815191012060405190815260806004602083013720610340604051816004823720906080610a6e6127f1565b602081519101206040519081526060610344602083013720610a8e6127f1565b6020610b0c610a9b612798565b604a60405193849281808501977f566f746528536c6f7420736c6f742c6279746573333220626c6f636b2c52616e8952696b206a7573746966792960b01b60408701528051918291018587015e8401908382015f8152815193849201905e01015f815203601f19810183528261245e565b51902092604051926020840194855260408401526060830152608082015260808152610b3960a08261245e565b519020604051602081019161190160f01b83527f00000000000000000000000000000000000000000000000000000000000000006022830152604282015260428152610b8660628261245e565b5190209160a06040518186823720818103611174575060a482019060c48301905f91604051610bb481612443565b5f81525f602082015293600482358701013560048235880101351761101a575b50505060448301610be48161248c565b6801fffffffffffffffe6001600160401b0382169160011b16908082046002149015171561100657600390049160018301809311611006576001600160401b03610c30610c369361248c565b1661247f565b610c433660648601612ddc565b928051906020810191825117610f9d575b5050818110610f88575050610c6c3660e48401612ddc565b93610c768561305a565b15610f7957610c97610c90610124926101a48601906123bd565b90866130c0565b920193815160208301511715610f79576020946040610d2a608093610d1e61018097610d247f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a0830137200691610d1e838851610d0e81612443565b600181528f6002908201526132aa565b90613025565b976132aa565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f5181169015610f795715610f6a57600191610e0760208701956001600160401b0387511694610f65575b8461273e565b906105d6576001600160401b031690868203610f2e57505080610e3e610e356001600160401b03939261270d565b91610344612e6b565b168252838352606083019065ffffffffffff431682526080840190603f600161ffff8451160116948583526040861015610636576001600160401b036020958180610ede948c7faaa86d3275f572a12b0fa54f5ffc903b5462a33f791555538aa61b782349b42e9b6001015551161682195f5416175f55511667ffffffffffffffff60401b5f549160401b169067ffffffffffffffff60401b1916175f55565b51905f549265ffffffffffff60c01b905160c01b169051926001600160801b0361ffff60f01b8560f01b16936001600160401b0360801b9060801b1691161717175f5561ffff60405191168152a3005b5080861015610f4657506001600160401b0390610e3e565b6001600160401b03826344e2e7ff60e11b5f521660045260245260445ffd5b610e01565b638baa579f60e01b5f5260045ffd5b63b8fedf8760e01b5f5260045ffd5b63864a905560e01b5f5260045260245260445ffd5b610fa894929461283e565b5051905180610fd95750610fd1915f5b60405192610fc584612443565b83526020830152613025565b918d80610c54565b5f5160206132df5f395f51905f5203915f5160206132df5f395f51905f52831161100657610fd192610fb8565b634e487b7160e01b5f52601160045260245ffd5b90925061102991935086612ab0565b90501580611160575b156111505763ffffffff61105261104b6024860161277a565b92876123bd565b604051635bf3498b60e01b8152600481019590955291909216602484015260606044840152606483018190526001600160fb1b0381116105d657608483606093819360051b80918484013781010301817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa908115611145575f905f926110ea575b50905b908c8080610bd4565b9150508060603d60601161113e575b611103818361245e565b810103606081126105d6576040825191601f1901126105d657604080519261112a84612443565b60208101518452015160208301528c6110de565b503d6110f9565b6040513d5f823e3d90fd5b505061115b83612ae5565b6110e1565b5061116b81866123bd565b90501515611032565b630ade576360e41b5f5260045260245ffd5b6345558fe360e11b5f5260045260245260445ffd5b855f5260416020526001600160401b03600160405f20015460401c166040890152610a13565b85632938879b60e21b5f5260045260245ffd5b848863ba19de4f60e01b5f5260045260245260445ffd5b6316b6e2b960e21b5f5260045ffd5b63c95183ad60e01b5f5260045ffd5b63193af95b60e31b5f5260045ffd5b606435915063ffffffff821682036105d65763ffffffff811681036105d6571763ffffffff161587610912565b6001161591508861090b565b630af2cbcf60e41b5f5260045ffd5b63147f10ed60e01b5f5260045ffd5b6372c7182360e01b5f5260045ffd5b346105d65760203660031901126105d65765ffffffffffff5f5460c01c168015610795576020906112b2600435914361247f565b11604051908152f35b346105d6575f3660031901126105d6575f60c06040516112da816123f2565b8281528260208201528260408201528260608201528260808201528260a0820152015260e060405161130b816123f2565b63ffffffff6001600160401b037f000000000000000000000000000000000000000000000000000000000000000016918281528160208201916001600160401b037f00000000000000000000000000000000000000000000000000000000000000001683526001600160401b0360408201817f00000000000000000000000000000000000000000000000000000000000000001681528160608401817f0000000000000000000000000000000000000000000000000000000000000000168152816080860193817f00000000000000000000000000000000000000000000000000000000000000001685528160c060a08901988a7f0000000000000000000000000000000000000000000000000000000000000000168a520199897f0000000000000000000000000000000000000000000000000000000000000000168b526040519c8d52511660208c0152511660408a01525116606088015251166080860152511660a0840152511660c0820152f35b346105d6575f3660031901126105d65760206114c36001600160401b035f54167f000000000000000000000000000000000000000000000000000000000000000090612879565b6001600160401b0360405191168152f35b346105d6575f3660031901126105d6576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b346105d65760203660031901126105d6576004356001600160401b0381116105d657366023820112156105d6576001600160401b038160040135116105d657366024826004013560051b830101116105d657806004013515612122575f5b8160040135811061158357005b6115958183600401356024850161239a565b906115a88184600401356024860161239a565b6115ba8285600401356024870161239a565b92610680840135916101be19853603018312156105d6576115f16115e685886004013560248a0161239a565b6106a08101906123bd565b919061034060405181808501823720948560a08601350361126f57610380830161036084016103a0850161034086013560c089013514823560e08a0135141683356101008a01351482356101208b013514161615611260576116528861248c565b9161165f60208a0161248c565b926001600160401b03806116766103408b0161248c565b169116036112515761168f6001600160401b039161248c565b166001600160401b038316149182612116575b50816120f1575b5015611209576001600160401b036116cc6116c66040890161248c565b9261248c565b169060018201809211611006576001600160401b0316036111fa5760016116f6610480850161248c565b166111eb576117086103c0840161248c565b97611716610340850161248c565b9061171f61253c565b966117406001600160401b038951168c816001600160401b038216116125f2565b61176a7f00000000000000000000000000000000000000000000000000000000000000008c612879565b6001600160401b038085169116036120cf576001600160401b0383165f52604160205260405f20549283156120b3576001600160401b0381166001600160401b036117d87f0000000000000000000000000000000000000000000000000000000000000000828d5116612879565b1603612084575b6001600160401b0360408a01511690816001600160401b0342161161206557505061034060a061180d612798565b602081519101206040519081526080846020830137209181604051918237209060806118376127f1565b6020815191012060405190815260606103408a016020830137206118596127f1565b6020611866610a9b612798565b5190209260405192602084019485526040840152606083015260808201526080815261189360a08261245e565b519020604051602081019161190160f01b83527f000000000000000000000000000000000000000000000000000000000000000060228301526042820152604281526118e060628261245e565b5190209160a060405181868501823720818103611174575060a0848301019060c085840101905f9160405161191481612443565b5f81525f602082015293813588870101358135898801013517611f0d575b5050506040858401016119448161248c565b6801fffffffffffffffe6001600160401b0382169160011b16908082046002149015171561100657600390049160018301809311611006576001600160401b03610c306119909361248c565b61199f36606088870101612ddc565b928051906020810191825117611eb1575b5050818110610f885750506119ca3660e086850101612ddc565b936119d48561305a565b15610f7957610120906119f86119f18583016101a08101906123bd565b90876130c0565b93010193815160208301511715610f79576020946040611a70608093610d1e61018097610d247f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a0830137200691610d1e838851610d0e81612443565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f5181169015610f795715610f6a576001600160401b03602085015116925f5b818110611ce2575050506001600160401b03611b787f00000000000000000000000000000000000000000000000000000000000000008461273e565b81611b866103c0850161248c565b911691168103611cb65750611bb182610340611baa6001600160401b03959261270d565b9301612e6b565b1660208201526001600160401b0384168152606081019065ffffffffffff431682526080810190603f600161ffff8451160116908183526040821015610636576001967faaa86d3275f572a12b0fa54f5ffc903b5462a33f791555538aa61b782349b42e9360406001600160401b0393886020968c015584808251161685195f5416175f55611c6685878301511667ffffffffffffffff60401b5f549160401b169067ffffffffffffffff60401b1916175f55565b0151905f549665ffffffffffff60c01b905160c01b169051966001600160801b0361ffff60f01b8960f01b16938660801b9060801b1691161717175f5561ffff604051951685521692a301611576565b6001600160401b03611ccc6103c083940161248c565b161015610f4657506001600160401b0390611bb1565b611ced818385612856565b9460808601611cfb8161248c565b6001600160401b0380611d2e7f00000000000000000000000000000000000000000000000000000000000000008661273e565b1691161480611e88575b611d418261248c565b611d6b7f00000000000000000000000000000000000000000000000000000000000000008561273e565b9115611e665750506103406040518189823720611d97611d8c858789612856565b6103408101906123bd565b15159050611e3b57611daa848688612856565b61036081013590601e19813603018212156105d65701908135916001600160401b0383116105d657602001906103408302360382136105d657611dfb92611df5926103408b01612e15565b9161248c565b9015611e1f575090611e1982611e136001949161270d565b97612e6b565b01611b3c565b6001600160401b03906303c14abd60e51b5f521660045260245ffd5b611df5611dfb91611e4b8461248c565b611e59611d8c888a8c612856565b9290916103408c016126c3565b906001600160401b0380926348e1dfa760e01b5f52166004521660245260445ffd5b50611e928161248c565b6001600160401b0380611ea86103c08a0161248c565b16911610611d38565b611ebc94929461283e565b5051905180611ee05750611ed8915f60405192610fc584612443565b918e806119b0565b5f5160206132df5f395f51905f5203915f5160206132df5f395f51905f52831161100657611ed892610fb8565b909250611f1e919350868501612ab0565b9050158061204f575b1561203d5763ffffffff611f4b611f4260208887010161277a565b928786016123bd565b604051635bf3498b60e01b8152600481019590955291909216602484015260606044840152606483018190526001600160fb1b0381116105d657608483606093819360051b80918484013781010301817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa908115611145575f905f92611fe3575b50905b908d8080611932565b9150508060603d8111612036575b611ffb818361245e565b810103606081126105d6576040825191601f1901126105d657604080519261202284612443565b60208101518452015160208301528d611fd7565b503d611ff1565b505061204a838201612ae5565b611fda565b5061205c818685016123bd565b90501515611f27565b6001600160401b03906345558fe360e11b5f521660045260245260445ffd5b6001600160401b0381165f5260416020526001600160401b03600160405f20015460401c1660408a01526117df565b6001600160401b0390632938879b60e21b5f521660045260245ffd5b6001600160401b0383818d63ba19de4f60e01b5f52166004521660245260445ffd5b63ffffffff915061210d61210760608a0161277a565b9161277a565b1716158b6116a9565b6001161591508c6116a2565b6301fcee5760e41b5f5260045ffd5b346105d6575f3660031901126105d65760206040517f00000000000000000000000000000000000000000000000000000000000000008152f35b346105d6575f3660031901126105d65760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b346105d65760203660031901126105d6576001600160401b036121cf612370565b165f52604160205260206001600160401b03600160405f20015460401c16604051908152f35b346105d65760203660031901126105d65760606001600160401b0361222061221b612370565b612634565b9081839493612243575b5082906040519415158552166020840152166040820152f35b9091508216421161225a57818043165b919061222a565b815f612253565b346105d65760203660031901126105d65760043560408110156106365760209060010154604051908152f35b346105d6575f3660031901126105d65760406001600160401b035f54821c166001600160401b036122de7f00000000000000000000000000000000000000000000000000000000000000008361273e565b8351928352166020820152f35b346105d6575f3660031901126105d6576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b346105d6575f3660031901126105d6577f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b600435906001600160401b03821682036105d657565b35906001600160401b03821682036105d657565b91908110156106365760051b810135906106be19813603018212156105d6570190565b903590601e19813603018212156105d657018035906001600160401b0382116105d657602001918160051b360383136105d657565b60e081019081106001600160401b038211176105da57604052565b606081019081106001600160401b038211176105da57604052565b60a081019081106001600160401b038211176105da57604052565b604081019081106001600160401b038211176105da57604052565b90601f801991011681019081106001600160401b038211176105da57604052565b9190820391821161100657565b356001600160401b03811681036105d65790565b90602083019061034060405181848237208435604081109081159161252a575b50612521576001600160401b036124d960a0870161248c565b166001600160401b038516149081612517575b5061250e576125038461036061250b9601906123bd565b9390926126c3565b90565b50505050600190565b905081145f6124ec565b50505050505f90565b9061063657600101548114155f6124c0565b6040519061254982612428565b8160805f546001600160401b03811683526001600160401b038160401c1660208401526001600160401b0381831c16604084015265ffffffffffff8160c01c16606084015260f01c910152565b6001600160401b036001911601906001600160401b03821161100657565b6001600160401b036002911601906001600160401b03821161100657565b906001600160401b03809116911601906001600160401b03821161100657565b156125fb575050565b906001600160401b0380926328c377d360e21b5f52166004521660245260445ffd5b6001600160401b0381116105da5760051b60200190565b6001600160401b0316805f52604160205260405f2080546126a757505f549065ffffffffffff8260c01c1615918215612685575b50501561267f576001600160401b035b5f915f9190565b5f612678565b6001600160401b038092935061269e9160401c16612596565b16105f80612668565b6001915001546001916001600160401b038083169260401c1690565b61250b949392916102206001600160401b03806126e26080860161248c565b1692169201356128d2565b906001600160401b03809116911603906001600160401b03821161100657565b6001600160401b03166001600160401b0381146110065760010190565b80518210156106365760209160051b010190565b6001600160401b036127508192612596565b169116026001600160401b03811690810361100657600419016001600160401b0381116110065790565b3563ffffffff811681036105d65790565b9190820180921161100657565b604051906127a760608361245e565b603582527474363420766965772c75696e743332206c616e652960581b6040837f536c6f742875696e7436342065706f63682c75696e743634206572612c75696e60208201520152565b6040519061280060608361245e565b602982526874363420766965772960b81b6040837f52616e6b2875696e7436342065706f63682c75696e743634206572612c75696e60208201520152565b6040519061284b82612443565b5f6020838281520152565b91908110156106365760051b8101359061037e19813603018212156105d6570190565b906001600160401b03821661288e5750505f90565b6001600160401b03169081156128ae575f19016001600160401b03160490565b634e487b7160e01b5f52601260045260245ffd5b91908110156106365760051b0190565b939091828110156129e757915f198101908111611006579190919260405160208101915f835260218201526021815261290c60418261245e565b519020945f925b818410612930575050505015918261292a57505090565b14919050565b909296939586959295156129db5760018087161480156129d2575b156129ac57612969906129638986859a99979a6128c2565b3561300c565b925b6001811615806129a3575b156129885760011c9460011c9461296b565b6001909794979691929593965b811c93811c94019291612913565b50801515612976565b6129cc6001916129c58a8786979a9b98969c999c6128c2565b359061300c565b96612995565b5086861461294b565b50505050925050505f90565b5050505050505f90565b906060917f7ec1899b5d1e5c94a2e991ebf7f675a3ffd1b4feb464e433f814f32b653f42f1939460405195612a258761240d565b8387526001600160401b03602088019116918282526001600160401b036001818060408c0194169687855216998a5f52604160205260405f2090518155019251166001600160401b03198354161782555167ffffffffffffffff60401b8083549260401b16169067ffffffffffffffff60401b191617905560405192835260208301526040820152a2565b903590601e19813603018212156105d657018035906001600160401b0382116105d6576020019160608202360383136105d657565b5f91604051612af381612443565b5f81525f6020820152809260a08101612b0c8183612ab0565b91905063ffffffff612b206020850161277a565b16938215612dd1575090612b338161261d565b612b40604051918261245e565b818152612b4c8261261d565b602082019390601f1901368537612b628361261d565b92612b70604051948561245e565b808452612b7c8161261d565b601f19013660208601375f5f925b828410612d2457505050505f945b806001871b10612d125750612bb060c08501856123bd565b92909580835197604051608052600160805153809560051b0193600196818503925b612c0357505050506020600191015195149114161615612bf4573503612bf457565b6301f4104960e41b5f5260045ffd5b959698869c94959b939c9a929a989198976020889260051b8b01019a5b898c8b1015612cec57918c98979593918f8f948560208f9b99978c519c01519f019c60018c165f14612c8f5750505091602093929184928210169c8135600160805101526021608051015201965b60011c81528d60416080512090820152019596989591939594909294612c20565b90939e600160809e9493969c9e51015260018d01835114908310165f14612ccc575050816020604092819594010151602160805101520198612c6e565b6020949350849250899d919b9910169b8035602160805101520196612c6e565b50985096939b95949c995099919997909781601f1991030160051c985f19019283612bd2565b945f1981146110065760010194612b98565b9091929a612d328289612ab0565b8d10156106365760608d02018035908160e01c9485101580612dc8575b15612bf45760018501908186116110065760808f918f9260409498612d74828d61272a565b52612d8f606186515f8153606085600183013720918d61272a565b528360208151928286855e018183013760065afa15610f79576001916001600160401b03612dbe92169061278b565b9b01929190612b8a565b508a8510612d4f565b5f9750955050505050565b91908260409103126105d657604051612df481612443565b6020808294803584520135910152565b919081101561063657610340020190565b60a00135915f915b818310612e2b575050501490565b909192610340612e3c858585612e04565b816040519182372003612e6357600160a0612e58858585612e04565b013593019190612e1d565b505050505f90565b906102a0820135908115612f9c57612e82816125b4565b916101c08401936001600160401b03612ea3612e9d8761248c565b94612596565b165f5260416020526001600160401b0360405f20956001612ec38261248c565b970154968288169216821015612f7e576103e86001600160401b03612f0361020082612efb612f3f97612ef6839861248c565b6126ed565b16960161248c565b1604166001600160401b037f0000000000000000000000000000000000000000000000000000000000000000169042811090421802421861278b565b60188202918083046018149015171561100657612f6c6001600160401b039283612f7c9860401c1661278b565b90818082109118021816926129f1565b565b5050612f3f6001600160401b036103e881612f03610200825f612efb565b9050612f7c91506001600160401b03612fb482612596565b165f52604160205260405f2090600160405192612fd08461240d565b805484520154906001600160401b0380612ffe6020860193828616855282604088019660401c1686526125b4565b9451925116925116926129f1565b6041916040519160018353600183015260218201522090565b604090929192608082519161303983612443565b5f83525f602084015283839681805193845e8183015e60065afa15610f7957565b5f5160206132df5f395f51905f528151108015906130a5575b6130a0575f5160206132df5f395f51905f5280600381602085015194818151915191800909089180091490565b505f90565b505f5160206132df5f395f51905f5260208201511015613073565b5f5160206132df5f395f51905f52906040516130db81612443565b5f81525f602082015250069180156131d6575f198101818111611006575f91825b828110613185575090816131148261311b94876128c2565b35946128c2565b35906128ae575f5160206132df5f395f51905f5291095f5160206132df5f395f51905f52600381848181800909085f5160206132df5f395f51905f5282800903613176576040519161316c83612443565b8252602082015290565b6356f61ca160e11b5f5260045ffd5b94926131928683876128c2565b35906128ae575f5160206132df5f395f51905f5290818060038188818180090908918009086131765760015f5160206132df5f395f51905f52815f950895016130fc565b505061250b906040516131e881612443565b5f81525f6020820152505f5b5f5160206132df5f395f51905f526003818481818009090860205f60c060405183815283808201528360408201528460608201527f0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f5260808201525f5160206132df5f395f51905f5260a082015260055afa505f51916128ae575f5160206132df5f395f51905f528280091461329d57505f5160206132df5f395f51905f5260015f9208906131f4565b6040519161316c83612443565b60409092919260608251916132be83612443565b5f83525f6020840152829584805192835e8482015260075afa15610f795756fe30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd4760c03461008f57601f611f9338819003918201601f19168301916001600160401b0383118484101761009357808492604094855283398101031261008f578051906001600160a01b038216820361008f576020015160a052608052604051611eeb90816100a88239608051818181605e0152818161011001526101d4015260a0518181816102f60152610f2f0152f35b5f80fd5b634e487b7160e01b5f52604160045260245ffdfe610140806040526004361015610013575f80fd5b5f3560e01c90816352a9674b14610f1a575080635c17f6c41461013657806368a2aa34146100915763e613ae0014610049575f80fd5b3461008d575f36600319011261008d576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b5f80fd5b3461008d5736600319016103a0811261008d576103401361008d57610344356001600160401b03811161008d57610380600319823603011261008d5761036435906001600160401b03821161008d5760a0600319833603011261008d5761038435906001600160401b038216820361008d5761013492600401906004017f000000000000000000000000000000000000000000000000000000000000000061107d565b005b3461008d5736600319016103c0811261008d576103401361008d57610344356001600160401b03811161008d5780360361038060031982011261008d57610364356001600160401b03811161008d5780600401906101c0600319823603011261008d576001600160401b03610384351161008d5760e0610384353603600319011261008d576103a435926001600160401b0384169485850361008d577f00000000000000000000000000000000000000000000000000000000000000009161034060405181600482372091610144356001600160401b038116810361008d57600116159182610c9b575b505015610c8957506001600160a01b03169061023a610fa2565b6001600160401b0360405191632cac90ed60e01b8352166004820152606081602481865afa8015610c05575f90610c2f575b6001600160401b0391501661027f610fa2565b814311610c10575050610290610fa2565b6040516001600160401b0360208201927f99f04ff5852762fd1ffdd892f72588a9b03fe318c5c8d46ad8bfbaa8e87684a38452166040820152610164356060820152606081526102e1608082610f81565b519020604051602081019161190160f01b83527f0000000000000000000000000000000000000000000000000000000000000000602283015260428201526042815261032e606282610f81565b5190209160206001600160401b036024610346610fa2565b6040519485938492635f9225eb60e11b84521660048301525afa908115610c05575f91610bd3575b506044820160016001600160401b0360038161038985610fb8565b160416016001600160401b038111610a8a576001600160401b03169160a06040518188823720908103610bc15750906103de6103d8926001600160401b036103d088611704565b959092610fb8565b166114d7565b6103eb3660648601611a07565b928051906020810191825117610b58575b5050818110610b435750506104143660e48401611a07565b9361041e85611a96565b15610b345761043f610438610124926101a48601906116cf565b9086611b0c565b920193815160208301511715610b345760209460406104d26080936104c6610180976104cc7f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a08301372006916104c68388516104b681610f66565b600181528f600290820152611e6f565b90611a61565b97611e6f565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f5181169015610b345715610b25576001600160401b03610184351680610184350361008d575f9060646103843501936105be856103843560040161100c565b610384356084013591600483901b91906001600160fc1b0384168403610a8a5760018401808511610a8a576001600160fc1b0381168103610a8a5761060892849160041b92611065565b9290938360081161008d57610624908890863560c01c14611a2f565b610aa9575b50600c1161008d576008013560e01c9261064590848410611a2f565b610665602461038435019163ffffffff61065e84610ffb565b1690611058565b5f198101908111610a8a576106899063ffffffff61068284610ffb565b16906114e4565b90603f8201809211610a8a578160061c80603f1984160460401490151715610a8a576106c36106bd61038435600401610fed565b91610ffb565b916106e36106d660446103843501610ffb565b966103843560040161100c565b90916106f3603f198216876114e4565b92875f19810111610a8a5761070f603f1983165f198a016114e4565b93603f198316610400810191908210610a8a57603f1984166103ff01918211610a8a5761073c81876114d7565b60018101809111610a8a5761075090611668565b61075e603f1986168b611502565b600a1c928b5f985f9585925b828411156108fd5750505050506107b2929163ffffffff9161079160446103843501610ffb565b916107a860c46103843501610384356004016116cf565b9490931691611c30565b6107cb60c46103849793973501610384356004016116cf565b9190501490816108da575b50156108cb576108479861083c9661080b6103ff9661081b96610811956108419a61016435966101643596610184359261150c565b1461103e565b603f191685611502565b169261083360a461038435016103843560040161100c565b93909585611058565b6114d7565b92611065565b906001600160401b0382116108b75760405161086d601f8401601f191660200182610f81565b8281526020810192368184011161008d576020815f926040958737830101528151928391602083525180918160208501528484015e5f828201840152601f01601f19168101030190f35b634e487b7160e01b5f52604160045260245ffd5b6349552d5960e11b5f5260045ffd5b90506108f260a461038435016103843560040161100c565b91905010158a6107d6565b93969293919291848403610a9e575f19810111610a8a576109268f603f198b16905f1901611502565b600a1c60018101809111610a8a57905b61094861094382846114d7565b611668565b9181905b8082106109a75750509061097e929161097160c46103843501610384356004016116cf565b9290918a600a1c91611c30565b959061099361098d87866114d7565b866116bb565b5261099e5f93611a53565b9190928e61076a565b909c600a8e901b6001600160f61b038f168f9003610a8a576104006109d0828f603f19166114d7565b1015610a80576109e490603f198e166114d7565b905b60205f6109ff60a461038435016103843560040161100c565b84818110158414610a72575050815b858111610a6b575b808560405193858553016001840137808603906001369184010137600185019060025afa1561008d576001918f91610a6392610a5d610a57885f51936114d7565b896116bb565b52611058565b9d019061094c565b5084610a16565b610a7b916114d7565b610a0e565b50610400906109e6565b634e487b7160e01b5f52601160045260245ffd5b5086600a1c90610936565b909350610abc866103843560040161100c565b909190600719820190828211610a8a576003198301928311610a8a57610ae193611065565b6001600160e01b031991359182169160048210610b05575b505060e01c9286610629565b6001600160e01b031960049290920360031b82901b161690508680610af9565b638baa579f60e01b5f5260045ffd5b63b8fedf8760e01b5f5260045ffd5b63864a905560e01b5f5260045260245260445ffd5b610b63949294611604565b5051905180610b945750610b8c915f5b60405192610b8084610f66565b83526020830152611a61565b9188806103fc565b5f516020611ecb5f395f51905f5203915f516020611ecb5f395f51905f528311610a8a57610b8c92610b73565b630ade576360e41b5f5260045260245ffd5b90506020813d602011610bfd575b81610bee60209383610f81565b8101031261008d57518661036e565b3d9150610be1565b6040513d5f823e3d90fd5b6001600160401b03906345558fe360e11b5f521660045260245260445ffd5b506060813d606011610c81575b81610c4960609383610f81565b8101031261008d57610c7c604082610c686001600160401b0394610fcc565b50610c7560208201610fd9565b5001610fd9565b61026c565b3d9150610c3c565b63c82dbb6760e01b5f5260045260245ffd5b909150608435916001600160401b0383169283810361008d575060405192635937c7db60e11b845260048401528360248401526060604484015280600401356064840152610cef6084840160248301611477565b6001600160401b03610d0360a48301610f52565b1661010484015260c4810135610124840152610d26610144840160e48301611477565b6001600160401b03610d3b6101648301610f52565b166101c48401526101848101356101e48401526001600160401b03610d636101a48301610f52565b166102048401526101c48101356102248401526001600160401b03610d8b6101e48301610f52565b166102448401526102048101356102648401526001600160401b03610db36102248301610f52565b166102848401526102448101356102a484015263ffffffff610dd86102648301611466565b166102c48401526102848101356001600160a01b0381169081900361008d576102e48401526001600160401b03610e126102a48301610f52565b166103048401526102c48101356103248401526102e48101356103448401526103048101356103648401526103248101356103848401526103448101356103a4840152610364810135916022190182121561008d57016004810135906024016001600160401b03821161008d578160051b91823603821361008d576103806103c48501526103e484018190526001600160fb1b031061008d57610404838360209482948484013781010301816001600160a01b0387165afa908115610c05575f91610ee0575b508780610220565b90506020813d602011610f12575b81610efb60209383610f81565b8101031261008d57610f0c90610fcc565b87610ed8565b3d9150610eee565b3461008d575f36600319011261008d576020907f00000000000000000000000000000000000000000000000000000000000000008152f35b35906001600160401b038216820361008d57565b604081019081106001600160401b038211176108b757604052565b90601f801991011681019081106001600160401b038211176108b757604052565b6004356001600160401b038116810361008d5790565b356001600160401b038116810361008d5790565b5190811515820361008d57565b51906001600160401b038216820361008d57565b3560ff8116810361008d5790565b3563ffffffff8116810361008d5790565b903590601e198136030182121561008d57018035906001600160401b03821161008d5760200191813603831361008d57565b156110465750565b6327f8a83d60e11b5f5260045260245ffd5b91908201809211610a8a57565b9093929384831161008d57841161008d578101920390565b93929361034060405181600482372091610144356001600160401b038116810361008d576001161591826111e5575b505015610c89575061018435906001600160401b03821680830361008d57156111df576111236111176110e183969596610fed565b6110ed60208501610ffb565b6110f960408601610ffb565b906060860196611109888861100c565b93909260808901359561150c565b6101643580911461103e565b6001600160401b035f9316925b61113a838361100c565b90508110156111d95761114d838361100c565b60088301808411610a8a5783611164928894611065565b6001600160c01b0319913591821691600882106111b9575b505060c01c146111a657601081018091111561113057634e487b7160e01b5f52601160045260245ffd5b83630e9a6b7160e21b5f5260045260245ffd5b6001600160c01b031960089290920360031b82901b161690505f8061117c565b50505050565b50509050565b6084359250906001600160401b038316830361008d576001600160401b0360405193635937c7db60e11b8552166004840152836024840152606060448401528035606484015261123b6084840160208301611477565b6001600160401b0361124f60a08301610f52565b1661010484015260c0810135610124840152611272610144840160e08301611477565b6001600160401b036112876101608301610f52565b166101c48401526101808101356101e48401526001600160401b036112af6101a08301610f52565b166102048401526101c08101356102248401526001600160401b036112d76101e08301610f52565b166102448401526102008101356102648401526001600160401b036112ff6102208301610f52565b166102848401526102408101356102a484015263ffffffff6113246102608301611466565b166102c48401526102808101356001600160a01b0381169081900361008d576102e48401526001600160401b0361135e6102a08301610f52565b166103048401526102c08101356103248401526102e08101356103448401526103008101356103648401526103208101356103848401526103408101356103a4840152610360810135601e198236030181121561008d5701602081359101916001600160401b03821161008d578160051b91823603841361008d576103806103c48601526103e485018190526001600160fb1b031061008d5783610404818481956020978484013781010301916001600160a01b03165afa908115610c05575f9161142c575b505f806110ac565b90506020813d60201161145e575b8161144760209383610f81565b8101031261008d5761145890610fcc565b5f611424565b3d915061143a565b359063ffffffff8216820361008d57565b63ffffffff6114d1606080936001600160401b0361149482610f52565b1686526001600160401b036114ab60208301610f52565b1660208701526001600160401b036114c560408301610f52565b16604087015201611466565b16910152565b91908203918211610a8a57565b81156114ee570490565b634e487b7160e01b5f52601260045260245ffd5b81156114ee570690565b935f906020929496979397611547602160405183819488830196600360f81b885284840137810186838201520301601f198101835282610f81565b604051918291518091835e8101838152039060025afa15610c05576020945f948551916040519488860196600160f91b8852600160f81b602188015260ff60f81b9060f81b16602287015263ffffffff60e01b9060e01b16602386015263ffffffff60e01b9060e01b1660278501526001600160401b0360c01b9060c01b16602b84015260338301526053820152605381526115e4607382610f81565b604051918291518091835e8101838152039060025afa15610c05575f5190565b6040519061161182610f66565b5f6020838281520152565b903590601e198136030182121561008d57018035906001600160401b03821161008d5760200191606082023603831361008d57565b6001600160401b0381116108b75760051b60200190565b9061167282611651565b61167f6040519182610f81565b8281528092611690601f1991611651565b0190602036910137565b8051156116a75760200190565b634e487b7160e01b5f52603260045260245ffd5b80518210156116a75760209160051b010190565b903590601e198136030182121561008d57018035906001600160401b03821161008d57602001918160051b3603831361008d57565b5f9160405161171281610f66565b5f81525f6020820152809260a081019161172c838361161c565b905063ffffffff61173f60208501610ffb565b169181156119fc57509261176361175585611651565b60405160c05260c051610f81565b8360c0515261177184611651565b60c0516020019490601f190136863761178981611668565b60e0525f5f925b82841061194c57505050505f905b806001831b1061193c57506117b660c08301836116cf565b6101005260c0515160a05260405161012052600161012051538181946001935b611812575050602060e051015193600160a05114916101005160051b011416161561180357350361180357565b6301f4104960e41b5f5260045ffd5b93949296849891989692969285945b8499602060a05160051b60c0510101861015611916578551608052602060c05160e0510387015196019a6001608051165f146118a2575060209182916101005160051b8c018210169681356001610120510152602161012051015201955b60805160011c81526041610120512060c05160e051038201520194989398611821565b91969a90956001610120510152600160805101815114602060a05160051b60c05101018210165f146118ef575060406020918260c05160e05103820101516021610120510152019961187f565b9995946020915081906101005160051b8b018710169580356021610120510152019561187f565b60c051909603601f190160051c60a0529299919850969195949192505f190190816117d6565b9061194690611a53565b9061179e565b9091929861195a828761161c565b8b10156116a75760608b02018035908160e01c94851015806119f3575b15611803576001850190818611610a8a5760808c918e6040949861199d8260c0516116bb565b526119ba606186515f81536060856001830137209160e0516116bb565b528360208151928286855e018183013760065afa15610b34576001916001600160401b036119e9921690611058565b9901929190611790565b50868510611977565b5f9750955050505050565b919082604091031261008d57604051611a1f81610f66565b6020808294803584520135910152565b15611a375750565b6001600160401b0390631a3d158560e11b5f521660045260245ffd5b5f198114610a8a5760010190565b6040909291926080825191611a7583610f66565b5f83525f602084015283839681805193845e8183015e60065afa15610b3457565b5f516020611ecb5f395f51905f52815110801590611ae1575b611adc575f516020611ecb5f395f51905f5280600381602085015194818151915191800909089180091490565b505f90565b505f516020611ecb5f395f51905f5260208201511015611aaf565b91908110156116a75760051b0190565b5f516020611ecb5f395f51905f5290604051611b2781610f66565b5f81525f60208201525006918015611c22575f198101818111610a8a575f91825b828110611bd157509081611b6082611b679487611afc565b3594611afc565b35906114ee575f516020611ecb5f395f51905f5291095f516020611ecb5f395f51905f52600381848181800909085f516020611ecb5f395f51905f5282800903611bc25760405191611bb883610f66565b8252602082015290565b6356f61ca160e11b5f5260045ffd5b9492611bde868387611afc565b35906114ee575f516020611ecb5f395f51905f529081806003818881818009090891800908611bc25760015f516020611ecb5f395f51905f52815f95089501611b48565b5050611c2d90611da1565b90565b9495938551935b60018411611c5357505050505090611c4e9061169a565b519190565b5f955f90600180861614611d6a575b905b60018101808211610a8a5787811015611ccb57611c9790611c90611c88848d6116bb565b51918c6116bb565b5190611ea3565b611caa611ca38a611a53565b998b6116bb565b526002810180911115611c6457634e487b7160e01b5f52601160045260245ffd5b50909796929391958110611cfb575b5060011c909260018101809111610a8a5760011c9293959495919091611c37565b611d058183611058565b60018101809111610a8a57851115611d5a57611d24611d4091886116bb565b51611d39611d318b611a53565b9a8689611afc565b3590611ea3565b611d53611d4c84611a53565b93886116bb565b525f611cda565b611d6490876116bb565b51611d40565b965050611d8e611d84611d7c8a611a53565b998484611afc565b35611c908961169a565b611d978861169a565b5260018096611c62565b604051611dad81610f66565b5f81525f6020820152505f5b5f516020611ecb5f395f51905f526003818481818009090860205f60c060405183815283808201528360408201528460608201527f0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f5260808201525f516020611ecb5f395f51905f5260a082015260055afa505f51916114ee575f516020611ecb5f395f51905f5282800914611e6257505f516020611ecb5f395f51905f5260015f920890611db9565b60405191611bb883610f66565b6040909291926060825191611e8383610f66565b5f83525f6020840152829584805192835e8482015260075afa15610b3457565b60415f9160209360405191600183536001830152602182015260025afa1561008d575f519056fe30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd4760808060405234601557611266908161001a8239f35b5f80fdfe60806040526004361015610011575f80fd5b5f3560e01c8063065977ad146105a25780630cd426fc146105865780635bf3498b1461052b5780636e906966146100885763d639979014610050575f80fd5b34610084576020366003190112610084576004355f525f602052602060ff600260405f20015460801c166040519015158152f35b5f80fd5b34610084576080366003190112610084576004356001600160401b03811161008457806004016101c0600319833603011261008457602435906044359060643560a0604051818482372084810361051957506100e660248601610b72565b9360a48601936100f68585610c15565b9050159283610500575b63ffffffff8716928385156104ee576101289161012060c48c0189610b83565b929091610994565b92905b60448a0135906001600160401b03821680920361008457810390811161043e576101583660648c01610e16565b938051906020810191825117610485575b50508181106104705750506101813660e48a01610e16565b9161018b83610fa5565b15610461576101a86101a16101a48b0188610b83565b908461100b565b906101248a019381516020830151171561046157602094604061023f608093610233610180976102397f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a083013720069161023383885161022381610904565b600181528f600290820152611211565b90610cb4565b97611211565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f518116901561046157156104525760ff810180911161043e576103119060081c610bcf565b925f5b84518110156103585760019083156103515761033d8161033760c48b0188610b83565b90610984565b35195b61034a8288610c01565b5201610314565b5f19610340565b5090508360ff811680610406575b50505f5b6103748284610c15565b90508110156103c1578061039460019261038e8587610c15565b906108b1565b356103ba8360ff8360e01c9360e81c93161b196103b18389610c01565b51169187610c01565b520161036a565b836040518091602082016020835281518091526020604084019201905f5b8181106103ed575050500390f35b82518452859450602093840193909201916001016103df565b6001901b905f19820191821161043e5762ffffff6104369160081c169161042d8387610c01565b51169185610c01565b528380610366565b634e487b7160e01b5f52601160045260245ffd5b638baa579f60e01b5f5260045ffd5b63b8fedf8760e01b5f5260045ffd5b63864a905560e01b5f5260045260245260445ffd5b610490959295610940565b50519051806104c157506104b9915f5b604051926104ad84610904565b83526020830152610cb4565b928a80610169565b5f5160206112465f395f51905f5203915f5160206112465f395f51905f52831161043e576104b9926104a0565b50506104f985610ce9565b929061012b565b925061050f60c4880185610b83565b9050151592610100565b630ade576360e41b5f5260045260245ffd5b34610084576060366003190112610084576044356001600160401b03811161008457602061056e6105626060933690600401610881565b90602435600435610994565b60409291925192835280518284015201516040820152f35b34610084575f3660031901126100845760206040516104008152f35b3461008457366003190160e081126100845760a0136100845760a4356001600160401b0381116100845736602382011215610084578060040135906001600160401b03821161008457602481019060243691606085020101116100845760c4356001600160401b0381116100845761061e903690600401610881565b60243563ffffffff8116949290858103610084575061063c83610bcf565b9461064684610bcf565b905f5f5b86811061081b5750509061066361066995969792610e53565b91610e74565b6004350361080c5760a0604051816004823720905f925b81841061068957005b6106948483836108b1565b3560ea1c60806040516106a7828261091f565b81368237604051916106b883610904565b5f83525f60208401525f915b868910610781575b927fd29b412b1909f15dba1d6a45f0bdb84665822d313771e4396756089358effe2a926020926106fe8a968888610c66565b926040519061070c826108d5565b81526001600160801b03858201931683526001600160801b036002604083019260018452865f525f88528760405f2091518051835501516001820155019351169083549260ff60801b91511515901b169170ffffffffffffffffffffffffffffffffff191617179055604051908152a3610680565b929590939794916107938683856108b1565b8035908160e01c8b8360ea1c036107fd576107ee926107e760206001969460ff6107df8c6107d66001600160401b03988c60038a60e81c16958692161b92610958565b5117918d610958565b52018c610c4a565b1690610969565b950197939095929491946106c4565b505050919497939095926106cc565b6301f4104960e41b5f5260045ffd5b61082681888a6108b1565b3560e01c9182101580610878575b1561080c57600182019081831161043e5760019192610853828c610c01565b52610867610862828a8c6108b1565b610e3e565b6108718287610c01565b520161064a565b50828210610834565b9181601f84011215610084578235916001600160401b038311610084576020808501948460051b01011161008457565b91908110156108c1576060020190565b634e487b7160e01b5f52603260045260245ffd5b606081019081106001600160401b038211176108f057604052565b634e487b7160e01b5f52604160045260245ffd5b604081019081106001600160401b038211176108f057604052565b90601f801991011681019081106001600160401b038211176108f057604052565b6040519061094d82610904565b5f6020838281520152565b9060048110156108c15760051b0190565b9190820180921161043e57565b5f19811461043e5760010190565b91908110156108c15760051b0190565b929190915f946040516109a681610904565b5f81525f60208201529360ff810180911161043e5760081c8203610b63579260045f5b81810292818404831482151715610b505784841015610b47576040519860806109f2818c61091f565b80368c375f805b86821080610b28575b15610a6557858804871486151715610a5257610a4c90610a44838f610a338e8e610a2d8f8690610969565b91610984565b35610a3e8383610958565b52610958565b511791610976565b906109f9565b601187634e487b7160e01b5f525260245ffd5b919b9293949996505015610b1b57610a7e90888a610c66565b5f525f60205260405f209860ff60026040519b610a9a8d6108d5565b604051610aa681610904565b81548152600182015460208201528d52015460208c01926001600160801b03821684521c1615801560408c0152610b095791610af3610afb926001600160801b03610b0195511690610969565b995190610cb4565b95610976565b9491946109c9565b878463195cdce760e11b5f525260245ffd5b50975094610b0190610976565b50858804871486151715610a525788610b41838a610969565b10610a02565b96505050505050565b601183634e487b7160e01b5f525260245ffd5b6362d08b5b60e11b5f5260045ffd5b3563ffffffff811681036100845790565b903590601e198136030182121561008457018035906001600160401b03821161008457602001918160051b3603831361008457565b6001600160401b0381116108f05760051b60200190565b90610bd982610bb8565b610be6604051918261091f565b8281528092610bf7601f1991610bb8565b0190602036910137565b80518210156108c15760209160051b010190565b903590601e198136030182121561008457018035906001600160401b0382116100845760200191606082023603831361008457565b6080604092838051918185845e8183013760065afa1561046157565b9160405191602083019384526040830152606082015f905b60048210610c9e5750505060c08152610c9860e08261091f565b51902090565b6020806001928551815201930191019091610c7e565b6040909291926080825191610cc883610904565b5f83525f602084015283839681805193845e8183015e60065afa1561046157565b5f9060405192610cf884610904565b5f84525f6020850152839160a0810194610d128683610c15565b91905063ffffffff610d2660208501610b72565b16908215610e095750610d3a829792610bcf565b90610d4488610bcf565b925f985f915b818310610d8457505050610d7b939495969750610d6690610e53565b610d7360c0860186610b83565b939092610e74565b90350361080c57565b909198610d958a61038e848a610c15565b8035908160e01c9c8d101580610e00575b1561080c5760018d01808e1161043e579c610dc18d89610c01565b52610dcb81610e3e565b610dd58d8a610c01565b52602001610de3908b610c4a565b6001600160401b0316610df591610969565b986001019190610d4a565b50858d10610da6565b96505050509150505f9190565b919082604091031261008457604051610e2e81610904565b6020808294803584520135910152565b6061906060604051915f835360018301372090565b905f915b806001841b10610e645750565b91610e6e90610976565b91610e57565b929391908351946040519060018253809460051b01928060019660208101818603925b610eb5575050505050602060019101519414911416161561080c5790565b9399849995929891969399956020869160051b890101985b87938a891015610f82578b9392918e918a51966020878d01519c0196600189165f14610f26575050916020828195948b60419510169c81356001850152602184015201965b60011c8352208c8201520190919692610ecd565b919b600185999892949901528d60018801825114908210165f14610f60575091604082602080969560419501015160218401520195610f12565b95969a6041925060209493915084908a8d10169b803560218401520196610f12565b9a959893509850909a9492955081601f1991030160051c985f1901929183610e97565b5f5160206112465f395f51905f52815110801590610ff0575b610feb575f5160206112465f395f51905f5280600381602085015194818151915191800909089180091490565b505f90565b505f5160206112465f395f51905f5260208201511015610fbe565b5f5160206112465f395f51905f529060405161102681610904565b5f81525f60208201525006918015611135575f19810181811161043e575f91825b8281106110e45750908161105f826110669487610984565b3594610984565b35906110d0575f5160206112465f395f51905f5291095f5160206112465f395f51905f52600381848181800909085f5160206112465f395f51905f52828009036110c157604051916110b783610904565b8252602082015290565b6356f61ca160e11b5f5260045ffd5b634e487b7160e01b5f52601260045260245ffd5b94926110f1868387610984565b35906110d0575f5160206112465f395f51905f5290818060038188818180090908918009086110c15760015f5160206112465f395f51905f52815f95089501611047565b505061114090611143565b90565b60405161114f81610904565b5f81525f6020820152505f5b5f5160206112465f395f51905f526003818481818009090860205f60c060405183815283808201528360408201528460608201527f0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f5260808201525f5160206112465f395f51905f5260a082015260055afa505f51916110d0575f5160206112465f395f51905f528280091461120457505f5160206112465f395f51905f5260015f92089061115b565b604051916110b783610904565b604090929192606082519161122583610904565b5f83525f6020840152829584805192835e8482015260075afa156104615756fe30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd47",
+}
+
+// RemoteLightClientABI is the input ABI used to generate the binding from.
+// Deprecated: Use RemoteLightClientMetaData.ABI instead.
+var RemoteLightClientABI = RemoteLightClientMetaData.ABI
+
+// RemoteLightClientBin is the compiled bytecode used for deploying new contracts.
+// Deprecated: Use RemoteLightClientMetaData.Bin instead.
+var RemoteLightClientBin = RemoteLightClientMetaData.Bin
+
+// DeployRemoteLightClient deploys a new Ethereum contract, binding an instance of RemoteLightClient to it.
+func DeployRemoteLightClient(auth *bind.TransactOpts, backend bind.ContractBackend, domain [32]byte, p ILightClientChainParameters, window_ uint64, lifetime uint64, owner common.Address, anchor RemoteLightClientAnchor) (common.Address, *types.Transaction, *RemoteLightClient, error) {
+	parsed, err := RemoteLightClientMetaData.GetAbi()
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	if parsed == nil {
+		return common.Address{}, nil, nil, errors.New("GetABI returned nil")
+	}
+
+	address, tx, contract, err := bind.DeployContract(auth, *parsed, common.FromHex(RemoteLightClientBin), backend, domain, p, window_, lifetime, owner, anchor)
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	return address, tx, &RemoteLightClient{RemoteLightClientCaller: RemoteLightClientCaller{contract: contract}, RemoteLightClientTransactor: RemoteLightClientTransactor{contract: contract}, RemoteLightClientFilterer: RemoteLightClientFilterer{contract: contract}}, nil
+}
+
+// RemoteLightClient is an auto generated Go binding around an Ethereum contract.
+type RemoteLightClient struct {
+	RemoteLightClientCaller     // Read-only binding to the contract
+	RemoteLightClientTransactor // Write-only binding to the contract
+	RemoteLightClientFilterer   // Log filterer for contract events
+}
+
+// RemoteLightClientCaller is an auto generated read-only Go binding around an Ethereum contract.
+type RemoteLightClientCaller struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// RemoteLightClientTransactor is an auto generated write-only Go binding around an Ethereum contract.
+type RemoteLightClientTransactor struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// RemoteLightClientFilterer is an auto generated log filtering Go binding around an Ethereum contract events.
+type RemoteLightClientFilterer struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// RemoteLightClientSession is an auto generated Go binding around an Ethereum contract,
+// with pre-set call and transact options.
+type RemoteLightClientSession struct {
+	Contract     *RemoteLightClient // Generic contract binding to set the session for
+	CallOpts     bind.CallOpts      // Call options to use throughout this session
+	TransactOpts bind.TransactOpts  // Transaction auth options to use throughout this session
+}
+
+// RemoteLightClientCallerSession is an auto generated read-only Go binding around an Ethereum contract,
+// with pre-set call options.
+type RemoteLightClientCallerSession struct {
+	Contract *RemoteLightClientCaller // Generic contract caller binding to set the session for
+	CallOpts bind.CallOpts            // Call options to use throughout this session
+}
+
+// RemoteLightClientTransactorSession is an auto generated write-only Go binding around an Ethereum contract,
+// with pre-set transact options.
+type RemoteLightClientTransactorSession struct {
+	Contract     *RemoteLightClientTransactor // Generic contract transactor binding to set the session for
+	TransactOpts bind.TransactOpts            // Transaction auth options to use throughout this session
+}
+
+// RemoteLightClientRaw is an auto generated low-level Go binding around an Ethereum contract.
+type RemoteLightClientRaw struct {
+	Contract *RemoteLightClient // Generic contract binding to access the raw methods on
+}
+
+// RemoteLightClientCallerRaw is an auto generated low-level read-only Go binding around an Ethereum contract.
+type RemoteLightClientCallerRaw struct {
+	Contract *RemoteLightClientCaller // Generic read-only contract binding to access the raw methods on
+}
+
+// RemoteLightClientTransactorRaw is an auto generated low-level write-only Go binding around an Ethereum contract.
+type RemoteLightClientTransactorRaw struct {
+	Contract *RemoteLightClientTransactor // Generic write-only contract binding to access the raw methods on
+}
+
+// NewRemoteLightClient creates a new instance of RemoteLightClient, bound to a specific deployed contract.
+func NewRemoteLightClient(address common.Address, backend bind.ContractBackend) (*RemoteLightClient, error) {
+	contract, err := bindRemoteLightClient(address, backend, backend, backend)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClient{RemoteLightClientCaller: RemoteLightClientCaller{contract: contract}, RemoteLightClientTransactor: RemoteLightClientTransactor{contract: contract}, RemoteLightClientFilterer: RemoteLightClientFilterer{contract: contract}}, nil
+}
+
+// NewRemoteLightClientCaller creates a new read-only instance of RemoteLightClient, bound to a specific deployed contract.
+func NewRemoteLightClientCaller(address common.Address, caller bind.ContractCaller) (*RemoteLightClientCaller, error) {
+	contract, err := bindRemoteLightClient(address, caller, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClientCaller{contract: contract}, nil
+}
+
+// NewRemoteLightClientTransactor creates a new write-only instance of RemoteLightClient, bound to a specific deployed contract.
+func NewRemoteLightClientTransactor(address common.Address, transactor bind.ContractTransactor) (*RemoteLightClientTransactor, error) {
+	contract, err := bindRemoteLightClient(address, nil, transactor, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClientTransactor{contract: contract}, nil
+}
+
+// NewRemoteLightClientFilterer creates a new log filterer instance of RemoteLightClient, bound to a specific deployed contract.
+func NewRemoteLightClientFilterer(address common.Address, filterer bind.ContractFilterer) (*RemoteLightClientFilterer, error) {
+	contract, err := bindRemoteLightClient(address, nil, nil, filterer)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClientFilterer{contract: contract}, nil
+}
+
+// bindRemoteLightClient binds a generic wrapper to an already deployed contract.
+func bindRemoteLightClient(address common.Address, caller bind.ContractCaller, transactor bind.ContractTransactor, filterer bind.ContractFilterer) (*bind.BoundContract, error) {
+	parsed, err := RemoteLightClientMetaData.GetAbi()
+	if err != nil {
+		return nil, err
+	}
+	return bind.NewBoundContract(address, *parsed, caller, transactor, filterer), nil
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_RemoteLightClient *RemoteLightClientRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _RemoteLightClient.Contract.RemoteLightClientCaller.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_RemoteLightClient *RemoteLightClientRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.RemoteLightClientTransactor.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_RemoteLightClient *RemoteLightClientRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.RemoteLightClientTransactor.contract.Transact(opts, method, params...)
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_RemoteLightClient *RemoteLightClientCallerRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _RemoteLightClient.Contract.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_RemoteLightClient *RemoteLightClientTransactorRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_RemoteLightClient *RemoteLightClientTransactorRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.contract.Transact(opts, method, params...)
+}
+
+// DOMAIN is a free data retrieval call binding the contract method 0x52a9674b.
+//
+// Solidity: function DOMAIN() view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientCaller) DOMAIN(opts *bind.CallOpts) ([32]byte, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "DOMAIN")
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// DOMAIN is a free data retrieval call binding the contract method 0x52a9674b.
+//
+// Solidity: function DOMAIN() view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientSession) DOMAIN() ([32]byte, error) {
+	return _RemoteLightClient.Contract.DOMAIN(&_RemoteLightClient.CallOpts)
+}
+
+// DOMAIN is a free data retrieval call binding the contract method 0x52a9674b.
+//
+// Solidity: function DOMAIN() view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientCallerSession) DOMAIN() ([32]byte, error) {
+	return _RemoteLightClient.Contract.DOMAIN(&_RemoteLightClient.CallOpts)
+}
+
+// HISTORY is a free data retrieval call binding the contract method 0xadf54cce.
+//
+// Solidity: function HISTORY() view returns(uint256)
+func (_RemoteLightClient *RemoteLightClientCaller) HISTORY(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "HISTORY")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// HISTORY is a free data retrieval call binding the contract method 0xadf54cce.
+//
+// Solidity: function HISTORY() view returns(uint256)
+func (_RemoteLightClient *RemoteLightClientSession) HISTORY() (*big.Int, error) {
+	return _RemoteLightClient.Contract.HISTORY(&_RemoteLightClient.CallOpts)
+}
+
+// HISTORY is a free data retrieval call binding the contract method 0xadf54cce.
+//
+// Solidity: function HISTORY() view returns(uint256)
+func (_RemoteLightClient *RemoteLightClientCallerSession) HISTORY() (*big.Int, error) {
+	return _RemoteLightClient.Contract.HISTORY(&_RemoteLightClient.CallOpts)
+}
+
+// LIFETIME is a free data retrieval call binding the contract method 0xd3c576d8.
+//
+// Solidity: function LIFETIME() view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientCaller) LIFETIME(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "LIFETIME")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// LIFETIME is a free data retrieval call binding the contract method 0xd3c576d8.
+//
+// Solidity: function LIFETIME() view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientSession) LIFETIME() (uint64, error) {
+	return _RemoteLightClient.Contract.LIFETIME(&_RemoteLightClient.CallOpts)
+}
+
+// LIFETIME is a free data retrieval call binding the contract method 0xd3c576d8.
+//
+// Solidity: function LIFETIME() view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientCallerSession) LIFETIME() (uint64, error) {
+	return _RemoteLightClient.Contract.LIFETIME(&_RemoteLightClient.CallOpts)
+}
+
+// OWNER is a free data retrieval call binding the contract method 0x117803e3.
+//
+// Solidity: function OWNER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientCaller) OWNER(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "OWNER")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// OWNER is a free data retrieval call binding the contract method 0x117803e3.
+//
+// Solidity: function OWNER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientSession) OWNER() (common.Address, error) {
+	return _RemoteLightClient.Contract.OWNER(&_RemoteLightClient.CallOpts)
+}
+
+// OWNER is a free data retrieval call binding the contract method 0x117803e3.
+//
+// Solidity: function OWNER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientCallerSession) OWNER() (common.Address, error) {
+	return _RemoteLightClient.Contract.OWNER(&_RemoteLightClient.CallOpts)
+}
+
+// READER is a free data retrieval call binding the contract method 0x698eec44.
+//
+// Solidity: function READER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientCaller) READER(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "READER")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// READER is a free data retrieval call binding the contract method 0x698eec44.
+//
+// Solidity: function READER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientSession) READER() (common.Address, error) {
+	return _RemoteLightClient.Contract.READER(&_RemoteLightClient.CallOpts)
+}
+
+// READER is a free data retrieval call binding the contract method 0x698eec44.
+//
+// Solidity: function READER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientCallerSession) READER() (common.Address, error) {
+	return _RemoteLightClient.Contract.READER(&_RemoteLightClient.CallOpts)
+}
+
+// VERIFIER is a free data retrieval call binding the contract method 0x08c84e70.
+//
+// Solidity: function VERIFIER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientCaller) VERIFIER(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "VERIFIER")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// VERIFIER is a free data retrieval call binding the contract method 0x08c84e70.
+//
+// Solidity: function VERIFIER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientSession) VERIFIER() (common.Address, error) {
+	return _RemoteLightClient.Contract.VERIFIER(&_RemoteLightClient.CallOpts)
+}
+
+// VERIFIER is a free data retrieval call binding the contract method 0x08c84e70.
+//
+// Solidity: function VERIFIER() view returns(address)
+func (_RemoteLightClient *RemoteLightClientCallerSession) VERIFIER() (common.Address, error) {
+	return _RemoteLightClient.Contract.VERIFIER(&_RemoteLightClient.CallOpts)
+}
+
+// CurrentEpoch is a free data retrieval call binding the contract method 0x76671808.
+//
+// Solidity: function currentEpoch() view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientCaller) CurrentEpoch(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "currentEpoch")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// CurrentEpoch is a free data retrieval call binding the contract method 0x76671808.
+//
+// Solidity: function currentEpoch() view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientSession) CurrentEpoch() (uint64, error) {
+	return _RemoteLightClient.Contract.CurrentEpoch(&_RemoteLightClient.CallOpts)
+}
+
+// CurrentEpoch is a free data retrieval call binding the contract method 0x76671808.
+//
+// Solidity: function currentEpoch() view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientCallerSession) CurrentEpoch() (uint64, error) {
+	return _RemoteLightClient.Contract.CurrentEpoch(&_RemoteLightClient.CallOpts)
+}
+
+// EpochAge is a free data retrieval call binding the contract method 0x2cac90ed.
+//
+// Solidity: function epochAge(uint64 epoch) view returns(bool known, uint64 l1Block, uint64 expires)
+func (_RemoteLightClient *RemoteLightClientCaller) EpochAge(opts *bind.CallOpts, epoch uint64) (struct {
+	Known   bool
+	L1Block uint64
+	Expires uint64
+}, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "epochAge", epoch)
+
+	outstruct := new(struct {
+		Known   bool
+		L1Block uint64
+		Expires uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Known = *abi.ConvertType(out[0], new(bool)).(*bool)
+	outstruct.L1Block = *abi.ConvertType(out[1], new(uint64)).(*uint64)
+	outstruct.Expires = *abi.ConvertType(out[2], new(uint64)).(*uint64)
+
+	return *outstruct, err
+
+}
+
+// EpochAge is a free data retrieval call binding the contract method 0x2cac90ed.
+//
+// Solidity: function epochAge(uint64 epoch) view returns(bool known, uint64 l1Block, uint64 expires)
+func (_RemoteLightClient *RemoteLightClientSession) EpochAge(epoch uint64) (struct {
+	Known   bool
+	L1Block uint64
+	Expires uint64
+}, error) {
+	return _RemoteLightClient.Contract.EpochAge(&_RemoteLightClient.CallOpts, epoch)
+}
+
+// EpochAge is a free data retrieval call binding the contract method 0x2cac90ed.
+//
+// Solidity: function epochAge(uint64 epoch) view returns(bool known, uint64 l1Block, uint64 expires)
+func (_RemoteLightClient *RemoteLightClientCallerSession) EpochAge(epoch uint64) (struct {
+	Known   bool
+	L1Block uint64
+	Expires uint64
+}, error) {
+	return _RemoteLightClient.Contract.EpochAge(&_RemoteLightClient.CallOpts, epoch)
+}
+
+// Finalized is a free data retrieval call binding the contract method 0xb3f05b97.
+//
+// Solidity: function finalized() view returns(uint64 height, bytes32 blockHash, uint64 epoch, uint64 l1Block)
+func (_RemoteLightClient *RemoteLightClientCaller) Finalized(opts *bind.CallOpts) (struct {
+	Height    uint64
+	BlockHash [32]byte
+	Epoch     uint64
+	L1Block   uint64
+}, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "finalized")
+
+	outstruct := new(struct {
+		Height    uint64
+		BlockHash [32]byte
+		Epoch     uint64
+		L1Block   uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Height = *abi.ConvertType(out[0], new(uint64)).(*uint64)
+	outstruct.BlockHash = *abi.ConvertType(out[1], new([32]byte)).(*[32]byte)
+	outstruct.Epoch = *abi.ConvertType(out[2], new(uint64)).(*uint64)
+	outstruct.L1Block = *abi.ConvertType(out[3], new(uint64)).(*uint64)
+
+	return *outstruct, err
+
+}
+
+// Finalized is a free data retrieval call binding the contract method 0xb3f05b97.
+//
+// Solidity: function finalized() view returns(uint64 height, bytes32 blockHash, uint64 epoch, uint64 l1Block)
+func (_RemoteLightClient *RemoteLightClientSession) Finalized() (struct {
+	Height    uint64
+	BlockHash [32]byte
+	Epoch     uint64
+	L1Block   uint64
+}, error) {
+	return _RemoteLightClient.Contract.Finalized(&_RemoteLightClient.CallOpts)
+}
+
+// Finalized is a free data retrieval call binding the contract method 0xb3f05b97.
+//
+// Solidity: function finalized() view returns(uint64 height, bytes32 blockHash, uint64 epoch, uint64 l1Block)
+func (_RemoteLightClient *RemoteLightClientCallerSession) Finalized() (struct {
+	Height    uint64
+	BlockHash [32]byte
+	Epoch     uint64
+	L1Block   uint64
+}, error) {
+	return _RemoteLightClient.Contract.Finalized(&_RemoteLightClient.CallOpts)
+}
+
+// HistoryEntry is a free data retrieval call binding the contract method 0x2bf7f692.
+//
+// Solidity: function historyEntry(uint256 entry) view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientCaller) HistoryEntry(opts *bind.CallOpts, entry *big.Int) ([32]byte, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "historyEntry", entry)
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// HistoryEntry is a free data retrieval call binding the contract method 0x2bf7f692.
+//
+// Solidity: function historyEntry(uint256 entry) view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientSession) HistoryEntry(entry *big.Int) ([32]byte, error) {
+	return _RemoteLightClient.Contract.HistoryEntry(&_RemoteLightClient.CallOpts, entry)
+}
+
+// HistoryEntry is a free data retrieval call binding the contract method 0x2bf7f692.
+//
+// Solidity: function historyEntry(uint256 entry) view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientCallerSession) HistoryEntry(entry *big.Int) ([32]byte, error) {
+	return _RemoteLightClient.Contract.HistoryEntry(&_RemoteLightClient.CallOpts, entry)
+}
+
+// IsLagging is a free data retrieval call binding the contract method 0x8a69fdfc.
+//
+// Solidity: function isLagging(uint256 l1Blocks) view returns(bool)
+func (_RemoteLightClient *RemoteLightClientCaller) IsLagging(opts *bind.CallOpts, l1Blocks *big.Int) (bool, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "isLagging", l1Blocks)
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// IsLagging is a free data retrieval call binding the contract method 0x8a69fdfc.
+//
+// Solidity: function isLagging(uint256 l1Blocks) view returns(bool)
+func (_RemoteLightClient *RemoteLightClientSession) IsLagging(l1Blocks *big.Int) (bool, error) {
+	return _RemoteLightClient.Contract.IsLagging(&_RemoteLightClient.CallOpts, l1Blocks)
+}
+
+// IsLagging is a free data retrieval call binding the contract method 0x8a69fdfc.
+//
+// Solidity: function isLagging(uint256 l1Blocks) view returns(bool)
+func (_RemoteLightClient *RemoteLightClientCallerSession) IsLagging(l1Blocks *big.Int) (bool, error) {
+	return _RemoteLightClient.Contract.IsLagging(&_RemoteLightClient.CallOpts, l1Blocks)
+}
+
+// NextRoot is a free data retrieval call binding the contract method 0x29f165c4.
+//
+// Solidity: function nextRoot() view returns(uint64 epoch, uint64 height)
+func (_RemoteLightClient *RemoteLightClientCaller) NextRoot(opts *bind.CallOpts) (struct {
+	Epoch  uint64
+	Height uint64
+}, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "nextRoot")
+
+	outstruct := new(struct {
+		Epoch  uint64
+		Height uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Epoch = *abi.ConvertType(out[0], new(uint64)).(*uint64)
+	outstruct.Height = *abi.ConvertType(out[1], new(uint64)).(*uint64)
+
+	return *outstruct, err
+
+}
+
+// NextRoot is a free data retrieval call binding the contract method 0x29f165c4.
+//
+// Solidity: function nextRoot() view returns(uint64 epoch, uint64 height)
+func (_RemoteLightClient *RemoteLightClientSession) NextRoot() (struct {
+	Epoch  uint64
+	Height uint64
+}, error) {
+	return _RemoteLightClient.Contract.NextRoot(&_RemoteLightClient.CallOpts)
+}
+
+// NextRoot is a free data retrieval call binding the contract method 0x29f165c4.
+//
+// Solidity: function nextRoot() view returns(uint64 epoch, uint64 height)
+func (_RemoteLightClient *RemoteLightClientCallerSession) NextRoot() (struct {
+	Epoch  uint64
+	Height uint64
+}, error) {
+	return _RemoteLightClient.Contract.NextRoot(&_RemoteLightClient.CallOpts)
+}
+
+// Parameters is a free data retrieval call binding the contract method 0x89035730.
+//
+// Solidity: function parameters() view returns((uint64,uint64,uint64,uint64,uint64,uint32,uint32))
+func (_RemoteLightClient *RemoteLightClientCaller) Parameters(opts *bind.CallOpts) (ILightClientChainParameters, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "parameters")
+
+	if err != nil {
+		return *new(ILightClientChainParameters), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(ILightClientChainParameters)).(*ILightClientChainParameters)
+
+	return out0, err
+
+}
+
+// Parameters is a free data retrieval call binding the contract method 0x89035730.
+//
+// Solidity: function parameters() view returns((uint64,uint64,uint64,uint64,uint64,uint32,uint32))
+func (_RemoteLightClient *RemoteLightClientSession) Parameters() (ILightClientChainParameters, error) {
+	return _RemoteLightClient.Contract.Parameters(&_RemoteLightClient.CallOpts)
+}
+
+// Parameters is a free data retrieval call binding the contract method 0x89035730.
+//
+// Solidity: function parameters() view returns((uint64,uint64,uint64,uint64,uint64,uint32,uint32))
+func (_RemoteLightClient *RemoteLightClientCallerSession) Parameters() (ILightClientChainParameters, error) {
+	return _RemoteLightClient.Contract.Parameters(&_RemoteLightClient.CallOpts)
+}
+
+// TableExpiry is a free data retrieval call binding the contract method 0x2f45a5e9.
+//
+// Solidity: function tableExpiry(uint64 epoch) view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientCaller) TableExpiry(opts *bind.CallOpts, epoch uint64) (uint64, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "tableExpiry", epoch)
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// TableExpiry is a free data retrieval call binding the contract method 0x2f45a5e9.
+//
+// Solidity: function tableExpiry(uint64 epoch) view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientSession) TableExpiry(epoch uint64) (uint64, error) {
+	return _RemoteLightClient.Contract.TableExpiry(&_RemoteLightClient.CallOpts, epoch)
+}
+
+// TableExpiry is a free data retrieval call binding the contract method 0x2f45a5e9.
+//
+// Solidity: function tableExpiry(uint64 epoch) view returns(uint64)
+func (_RemoteLightClient *RemoteLightClientCallerSession) TableExpiry(epoch uint64) (uint64, error) {
+	return _RemoteLightClient.Contract.TableExpiry(&_RemoteLightClient.CallOpts, epoch)
+}
+
+// TableOf is a free data retrieval call binding the contract method 0xbf244bd6.
+//
+// Solidity: function tableOf(uint64 epoch) view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientCaller) TableOf(opts *bind.CallOpts, epoch uint64) ([32]byte, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "tableOf", epoch)
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// TableOf is a free data retrieval call binding the contract method 0xbf244bd6.
+//
+// Solidity: function tableOf(uint64 epoch) view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientSession) TableOf(epoch uint64) ([32]byte, error) {
+	return _RemoteLightClient.Contract.TableOf(&_RemoteLightClient.CallOpts, epoch)
+}
+
+// TableOf is a free data retrieval call binding the contract method 0xbf244bd6.
+//
+// Solidity: function tableOf(uint64 epoch) view returns(bytes32)
+func (_RemoteLightClient *RemoteLightClientCallerSession) TableOf(epoch uint64) ([32]byte, error) {
+	return _RemoteLightClient.Contract.TableOf(&_RemoteLightClient.CallOpts, epoch)
+}
+
+// VerifyBlock is a free data retrieval call binding the contract method 0xb26f8fb6.
+//
+// Solidity: function verifyBlock(uint64 height, bytes32 blockHash, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) proof) view returns(bool)
+func (_RemoteLightClient *RemoteLightClientCaller) VerifyBlock(opts *bind.CallOpts, height uint64, blockHash [32]byte, proof ILightClientBlockProof) (bool, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "verifyBlock", height, blockHash, proof)
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// VerifyBlock is a free data retrieval call binding the contract method 0xb26f8fb6.
+//
+// Solidity: function verifyBlock(uint64 height, bytes32 blockHash, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) proof) view returns(bool)
+func (_RemoteLightClient *RemoteLightClientSession) VerifyBlock(height uint64, blockHash [32]byte, proof ILightClientBlockProof) (bool, error) {
+	return _RemoteLightClient.Contract.VerifyBlock(&_RemoteLightClient.CallOpts, height, blockHash, proof)
+}
+
+// VerifyBlock is a free data retrieval call binding the contract method 0xb26f8fb6.
+//
+// Solidity: function verifyBlock(uint64 height, bytes32 blockHash, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) proof) view returns(bool)
+func (_RemoteLightClient *RemoteLightClientCallerSession) VerifyBlock(height uint64, blockHash [32]byte, proof ILightClientBlockProof) (bool, error) {
+	return _RemoteLightClient.Contract.VerifyBlock(&_RemoteLightClient.CallOpts, height, blockHash, proof)
+}
+
+// Window is a free data retrieval call binding the contract method 0x461645bf.
+//
+// Solidity: function window() view returns(uint256)
+func (_RemoteLightClient *RemoteLightClientCaller) Window(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RemoteLightClient.contract.Call(opts, &out, "window")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// Window is a free data retrieval call binding the contract method 0x461645bf.
+//
+// Solidity: function window() view returns(uint256)
+func (_RemoteLightClient *RemoteLightClientSession) Window() (*big.Int, error) {
+	return _RemoteLightClient.Contract.Window(&_RemoteLightClient.CallOpts)
+}
+
+// Window is a free data retrieval call binding the contract method 0x461645bf.
+//
+// Solidity: function window() view returns(uint256)
+func (_RemoteLightClient *RemoteLightClientCallerSession) Window() (*big.Int, error) {
+	return _RemoteLightClient.Contract.Window(&_RemoteLightClient.CallOpts)
+}
+
+// Checkpoint is a paid mutator transaction binding the contract method 0x9cd5b55d.
+//
+// Solidity: function checkpoint(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) child, ((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) parent, ((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]) certificate) returns()
+func (_RemoteLightClient *RemoteLightClientTransactor) Checkpoint(opts *bind.TransactOpts, child BlockWords, parent BlockWords, certificate QuorumCertificate) (*types.Transaction, error) {
+	return _RemoteLightClient.contract.Transact(opts, "checkpoint", child, parent, certificate)
+}
+
+// Checkpoint is a paid mutator transaction binding the contract method 0x9cd5b55d.
+//
+// Solidity: function checkpoint(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) child, ((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) parent, ((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]) certificate) returns()
+func (_RemoteLightClient *RemoteLightClientSession) Checkpoint(child BlockWords, parent BlockWords, certificate QuorumCertificate) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.Checkpoint(&_RemoteLightClient.TransactOpts, child, parent, certificate)
+}
+
+// Checkpoint is a paid mutator transaction binding the contract method 0x9cd5b55d.
+//
+// Solidity: function checkpoint(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) child, ((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) parent, ((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]) certificate) returns()
+func (_RemoteLightClient *RemoteLightClientTransactorSession) Checkpoint(child BlockWords, parent BlockWords, certificate QuorumCertificate) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.Checkpoint(&_RemoteLightClient.TransactOpts, child, parent, certificate)
+}
+
+// Checkpoints is a paid mutator transaction binding the contract method 0x5e9ec5b0.
+//
+// Solidity: function checkpoints((((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]),(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[],((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32)[])[])[] list) returns()
+func (_RemoteLightClient *RemoteLightClientTransactor) Checkpoints(opts *bind.TransactOpts, list []LightClientCommit) (*types.Transaction, error) {
+	return _RemoteLightClient.contract.Transact(opts, "checkpoints", list)
+}
+
+// Checkpoints is a paid mutator transaction binding the contract method 0x5e9ec5b0.
+//
+// Solidity: function checkpoints((((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]),(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[],((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32)[])[])[] list) returns()
+func (_RemoteLightClient *RemoteLightClientSession) Checkpoints(list []LightClientCommit) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.Checkpoints(&_RemoteLightClient.TransactOpts, list)
+}
+
+// Checkpoints is a paid mutator transaction binding the contract method 0x5e9ec5b0.
+//
+// Solidity: function checkpoints((((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]),(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[],((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32)[])[])[] list) returns()
+func (_RemoteLightClient *RemoteLightClientTransactorSession) Checkpoints(list []LightClientCommit) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.Checkpoints(&_RemoteLightClient.TransactOpts, list)
+}
+
+// Reanchor is a paid mutator transaction binding the contract method 0xfab61df2.
+//
+// Solidity: function reanchor((uint64,bytes32,uint64,(bytes32,uint64,uint64)[]) anchor) returns()
+func (_RemoteLightClient *RemoteLightClientTransactor) Reanchor(opts *bind.TransactOpts, anchor RemoteLightClientAnchor) (*types.Transaction, error) {
+	return _RemoteLightClient.contract.Transact(opts, "reanchor", anchor)
+}
+
+// Reanchor is a paid mutator transaction binding the contract method 0xfab61df2.
+//
+// Solidity: function reanchor((uint64,bytes32,uint64,(bytes32,uint64,uint64)[]) anchor) returns()
+func (_RemoteLightClient *RemoteLightClientSession) Reanchor(anchor RemoteLightClientAnchor) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.Reanchor(&_RemoteLightClient.TransactOpts, anchor)
+}
+
+// Reanchor is a paid mutator transaction binding the contract method 0xfab61df2.
+//
+// Solidity: function reanchor((uint64,bytes32,uint64,(bytes32,uint64,uint64)[]) anchor) returns()
+func (_RemoteLightClient *RemoteLightClientTransactorSession) Reanchor(anchor RemoteLightClientAnchor) (*types.Transaction, error) {
+	return _RemoteLightClient.Contract.Reanchor(&_RemoteLightClient.TransactOpts, anchor)
+}
+
+// RemoteLightClientAnchoredIterator is returned from FilterAnchored and is used to iterate over the raw logs and unpacked data for Anchored events raised by the RemoteLightClient contract.
+type RemoteLightClientAnchoredIterator struct {
+	Event *RemoteLightClientAnchored // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RemoteLightClientAnchoredIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RemoteLightClientAnchored)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RemoteLightClientAnchored)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RemoteLightClientAnchoredIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RemoteLightClientAnchoredIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RemoteLightClientAnchored represents a Anchored event raised by the RemoteLightClient contract.
+type RemoteLightClientAnchored struct {
+	Height    uint64
+	BlockHash [32]byte
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterAnchored is a free log retrieval operation binding the contract event 0x4ac5b9bdb01817da80ec1c33e76c5bef927ab969dd8e8ba4ce21da0d7996e56f.
+//
+// Solidity: event Anchored(uint64 indexed height, bytes32 indexed blockHash)
+func (_RemoteLightClient *RemoteLightClientFilterer) FilterAnchored(opts *bind.FilterOpts, height []uint64, blockHash [][32]byte) (*RemoteLightClientAnchoredIterator, error) {
+
+	var heightRule []interface{}
+	for _, heightItem := range height {
+		heightRule = append(heightRule, heightItem)
+	}
+	var blockHashRule []interface{}
+	for _, blockHashItem := range blockHash {
+		blockHashRule = append(blockHashRule, blockHashItem)
+	}
+
+	logs, sub, err := _RemoteLightClient.contract.FilterLogs(opts, "Anchored", heightRule, blockHashRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClientAnchoredIterator{contract: _RemoteLightClient.contract, event: "Anchored", logs: logs, sub: sub}, nil
+}
+
+// WatchAnchored is a free log subscription operation binding the contract event 0x4ac5b9bdb01817da80ec1c33e76c5bef927ab969dd8e8ba4ce21da0d7996e56f.
+//
+// Solidity: event Anchored(uint64 indexed height, bytes32 indexed blockHash)
+func (_RemoteLightClient *RemoteLightClientFilterer) WatchAnchored(opts *bind.WatchOpts, sink chan<- *RemoteLightClientAnchored, height []uint64, blockHash [][32]byte) (event.Subscription, error) {
+
+	var heightRule []interface{}
+	for _, heightItem := range height {
+		heightRule = append(heightRule, heightItem)
+	}
+	var blockHashRule []interface{}
+	for _, blockHashItem := range blockHash {
+		blockHashRule = append(blockHashRule, blockHashItem)
+	}
+
+	logs, sub, err := _RemoteLightClient.contract.WatchLogs(opts, "Anchored", heightRule, blockHashRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RemoteLightClientAnchored)
+				if err := _RemoteLightClient.contract.UnpackLog(event, "Anchored", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseAnchored is a log parse operation binding the contract event 0x4ac5b9bdb01817da80ec1c33e76c5bef927ab969dd8e8ba4ce21da0d7996e56f.
+//
+// Solidity: event Anchored(uint64 indexed height, bytes32 indexed blockHash)
+func (_RemoteLightClient *RemoteLightClientFilterer) ParseAnchored(log types.Log) (*RemoteLightClientAnchored, error) {
+	event := new(RemoteLightClientAnchored)
+	if err := _RemoteLightClient.contract.UnpackLog(event, "Anchored", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RemoteLightClientCheckpointIterator is returned from FilterCheckpoint and is used to iterate over the raw logs and unpacked data for Checkpoint events raised by the RemoteLightClient contract.
+type RemoteLightClientCheckpointIterator struct {
+	Event *RemoteLightClientCheckpoint // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RemoteLightClientCheckpointIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RemoteLightClientCheckpoint)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RemoteLightClientCheckpoint)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RemoteLightClientCheckpointIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RemoteLightClientCheckpointIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RemoteLightClientCheckpoint represents a Checkpoint event raised by the RemoteLightClient contract.
+type RemoteLightClientCheckpoint struct {
+	Height    uint64
+	BlockHash [32]byte
+	Entry     *big.Int
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterCheckpoint is a free log retrieval operation binding the contract event 0xaaa86d3275f572a12b0fa54f5ffc903b5462a33f791555538aa61b782349b42e.
+//
+// Solidity: event Checkpoint(uint64 indexed height, bytes32 indexed blockHash, uint256 entry)
+func (_RemoteLightClient *RemoteLightClientFilterer) FilterCheckpoint(opts *bind.FilterOpts, height []uint64, blockHash [][32]byte) (*RemoteLightClientCheckpointIterator, error) {
+
+	var heightRule []interface{}
+	for _, heightItem := range height {
+		heightRule = append(heightRule, heightItem)
+	}
+	var blockHashRule []interface{}
+	for _, blockHashItem := range blockHash {
+		blockHashRule = append(blockHashRule, blockHashItem)
+	}
+
+	logs, sub, err := _RemoteLightClient.contract.FilterLogs(opts, "Checkpoint", heightRule, blockHashRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClientCheckpointIterator{contract: _RemoteLightClient.contract, event: "Checkpoint", logs: logs, sub: sub}, nil
+}
+
+// WatchCheckpoint is a free log subscription operation binding the contract event 0xaaa86d3275f572a12b0fa54f5ffc903b5462a33f791555538aa61b782349b42e.
+//
+// Solidity: event Checkpoint(uint64 indexed height, bytes32 indexed blockHash, uint256 entry)
+func (_RemoteLightClient *RemoteLightClientFilterer) WatchCheckpoint(opts *bind.WatchOpts, sink chan<- *RemoteLightClientCheckpoint, height []uint64, blockHash [][32]byte) (event.Subscription, error) {
+
+	var heightRule []interface{}
+	for _, heightItem := range height {
+		heightRule = append(heightRule, heightItem)
+	}
+	var blockHashRule []interface{}
+	for _, blockHashItem := range blockHash {
+		blockHashRule = append(blockHashRule, blockHashItem)
+	}
+
+	logs, sub, err := _RemoteLightClient.contract.WatchLogs(opts, "Checkpoint", heightRule, blockHashRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RemoteLightClientCheckpoint)
+				if err := _RemoteLightClient.contract.UnpackLog(event, "Checkpoint", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseCheckpoint is a log parse operation binding the contract event 0xaaa86d3275f572a12b0fa54f5ffc903b5462a33f791555538aa61b782349b42e.
+//
+// Solidity: event Checkpoint(uint64 indexed height, bytes32 indexed blockHash, uint256 entry)
+func (_RemoteLightClient *RemoteLightClientFilterer) ParseCheckpoint(log types.Log) (*RemoteLightClientCheckpoint, error) {
+	event := new(RemoteLightClientCheckpoint)
+	if err := _RemoteLightClient.contract.UnpackLog(event, "Checkpoint", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RemoteLightClientEpochKnownIterator is returned from FilterEpochKnown and is used to iterate over the raw logs and unpacked data for EpochKnown events raised by the RemoteLightClient contract.
+type RemoteLightClientEpochKnownIterator struct {
+	Event *RemoteLightClientEpochKnown // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RemoteLightClientEpochKnownIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RemoteLightClientEpochKnown)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RemoteLightClientEpochKnown)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RemoteLightClientEpochKnownIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RemoteLightClientEpochKnownIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RemoteLightClientEpochKnown represents a EpochKnown event raised by the RemoteLightClient contract.
+type RemoteLightClientEpochKnown struct {
+	Epoch   uint64
+	Table   [32]byte
+	L1Block uint64
+	Expires uint64
+	Raw     types.Log // Blockchain specific contextual infos
+}
+
+// FilterEpochKnown is a free log retrieval operation binding the contract event 0x7ec1899b5d1e5c94a2e991ebf7f675a3ffd1b4feb464e433f814f32b653f42f1.
+//
+// Solidity: event EpochKnown(uint64 indexed epoch, bytes32 table, uint64 l1Block, uint64 expires)
+func (_RemoteLightClient *RemoteLightClientFilterer) FilterEpochKnown(opts *bind.FilterOpts, epoch []uint64) (*RemoteLightClientEpochKnownIterator, error) {
+
+	var epochRule []interface{}
+	for _, epochItem := range epoch {
+		epochRule = append(epochRule, epochItem)
+	}
+
+	logs, sub, err := _RemoteLightClient.contract.FilterLogs(opts, "EpochKnown", epochRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RemoteLightClientEpochKnownIterator{contract: _RemoteLightClient.contract, event: "EpochKnown", logs: logs, sub: sub}, nil
+}
+
+// WatchEpochKnown is a free log subscription operation binding the contract event 0x7ec1899b5d1e5c94a2e991ebf7f675a3ffd1b4feb464e433f814f32b653f42f1.
+//
+// Solidity: event EpochKnown(uint64 indexed epoch, bytes32 table, uint64 l1Block, uint64 expires)
+func (_RemoteLightClient *RemoteLightClientFilterer) WatchEpochKnown(opts *bind.WatchOpts, sink chan<- *RemoteLightClientEpochKnown, epoch []uint64) (event.Subscription, error) {
+
+	var epochRule []interface{}
+	for _, epochItem := range epoch {
+		epochRule = append(epochRule, epochItem)
+	}
+
+	logs, sub, err := _RemoteLightClient.contract.WatchLogs(opts, "EpochKnown", epochRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RemoteLightClientEpochKnown)
+				if err := _RemoteLightClient.contract.UnpackLog(event, "EpochKnown", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseEpochKnown is a log parse operation binding the contract event 0x7ec1899b5d1e5c94a2e991ebf7f675a3ffd1b4feb464e433f814f32b653f42f1.
+//
+// Solidity: event EpochKnown(uint64 indexed epoch, bytes32 table, uint64 l1Block, uint64 expires)
+func (_RemoteLightClient *RemoteLightClientFilterer) ParseEpochKnown(log types.Log) (*RemoteLightClientEpochKnown, error) {
+	event := new(RemoteLightClientEpochKnown)
+	if err := _RemoteLightClient.contract.UnpackLog(event, "EpochKnown", log); err != nil {
 		return nil, err
 	}
 	event.Raw = log
