@@ -49,7 +49,7 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 			l1.nextRootEpoch, l1.nextRootEpoch+1)
 	}
 	s := a.situation(l1)
-	decision := Decide(a.set.Policy, s)
+	decision := a.decide(s, l1)
 	switch {
 	case a.round.height != l1.height, !decision.Due:
 		a.round = round{height: l1.height}
@@ -57,7 +57,7 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 	if decision.Due && a.round.since.IsZero() {
 		a.round.since = l1.now
 		s.Due = l1.now
-		decision = Decide(a.set.Policy, s)
+		decision = a.decide(s, l1)
 	}
 	if !decision.Post {
 		a.d.Log.Debug().Str("why", decision.Why).Uint64("on_chain", uint64(l1.height)).Msg(
@@ -115,6 +115,10 @@ func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, decision Decision
 // submit passes a checkpoint to the transaction manager. top is the highest block that the job finalizes.
 func (a *Aggregator) submit(ctx context.Context, l1 *l1State, job poster.Job, top *types.Words, roots int,
 	why string) error {
+	job, err := a.routeThroughFund(job, l1)
+	if err != nil {
+		return err
+	}
 	// If this job was confirmed but the light client does not have its checkpoint, a deep reorg removed the
 	// transaction. The job then needs a new ID, because the transaction manager ignores a job that it has already
 	// confirmed.
@@ -169,6 +173,9 @@ func (a *Aggregator) checkpointJob(data []byte, budgets uint64) poster.Job {
 func (a *Aggregator) proofsToPost(l1 *l1State, roots []*Proof) []*Proof {
 	list, top := slices.Clone(roots), l1.height
 	if n := len(roots); n > 0 {
+		if a.waitsForFund(l1) {
+			return list // The fund would not pay for the calldata of another checkpoint.
+		}
 		top = max(top, roots[n-1].Checkpoint.Parent.Height)
 	}
 	next := l1.nextRoot + types.Height(len(roots))*l1.epochBlocks

@@ -35,6 +35,12 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 		return err
 	}
 	defer eth.Close()
+	light, remote := eth.Deployment.LightClient, cfg.Remote.LightClient != ""
+	if remote {
+		if light, err = eth.useSecondChain(ctx, cfg); err != nil {
+			return err
+		}
+	}
 	p, err := eth.OpenPoster(ctx, &cfg.Account, signer, cfg.Journal(), 0)
 	if err != nil {
 		return err
@@ -42,12 +48,12 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 	a, err := aggregator.New(cfg.Settings(), aggregator.Deps{
 		Domain: eth.Start.Domain, Genesis: eth.Start.Committee, Tables: TableSources(cfg.Nodes()),
 		Sources: cfg.Sources(), L1: eth.Client,
-		LightClient: eth.Deployment.LightClient, Poster: p, Log: log, Metrics: aggregator.NewMetrics(),
+		LightClient: light, Remote: remote, Poster: p, Log: log, Metrics: aggregator.NewMetrics(),
 	})
 	if err != nil {
 		return err
 	}
-	log.Info().Stringer("account", p.Address()).Stringer("light_client", eth.Deployment.LightClient).Strs("operators",
+	log.Info().Stringer("account", p.Address()).Stringer("light_client", light).Strs("operators",
 		cfg.Operators).Msg("aggregator started")
 	ready(a.Handler())
 	return a.Run(ctx)
