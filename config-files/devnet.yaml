@@ -62,6 +62,10 @@ partner: false
 # Make all operators censor one rollup account, and force its transaction through Ethereum. Requires rollup.
 censor: false
 
+# Start a second EVM chain with a light client, a checkpoint fund and an aggregator, and verify a namespace proof on it.
+# Without load, this shortens an epoch to 16 blocks.
+second_chain: false
+
 # Keep each operator's key in a separate signer process. Requires processes.
 signers: false
 # Kill and restart a random node or signer at this interval. 0s kills nothing. Requires processes and for.

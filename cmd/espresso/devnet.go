@@ -84,6 +84,8 @@ func scenarioFlags() []cli.Flag {
 			Usage: "Run two partner rollups, and move ETH between them within one block"},
 		&cli.BoolFlag{Name: "censor",
 			Usage: "Run a rollup, make all operators censor an account, and force its transaction through Ethereum"},
+		&cli.BoolFlag{Name: "second-chain",
+			Usage: "Post checkpoints to a second EVM chain through a checkpoint fund, and verify a namespace there"},
 		&cli.BoolFlag{Name: "signers",
 			Usage: "Keep each operator's key in a separate `espresso signer` process. Requires --processes"},
 		&cli.DurationFlag{Name: "kill-every",
@@ -166,6 +168,7 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	set("halt", func() { cfg.Halt, cfg.Rollup = c.Bool("halt"), cfg.Rollup || c.Bool("halt") })
 	set("partner", func() { cfg.Partner, cfg.Rollup = c.Bool("partner"), cfg.Rollup || c.Bool("partner") })
 	set("censor", func() { cfg.Censor, cfg.Rollup = c.Bool("censor"), cfg.Rollup || c.Bool("censor") })
+	set("second-chain", func() { cfg.SecondChain = c.Bool("second-chain") })
 	set("signers", func() { cfg.Signers = c.Bool("signers") })
 	set("kill-every", func() { cfg.KillEvery = c.Duration("kill-every") })
 	set("double-sign", func() { cfg.DoubleSign = c.Bool("double-sign") })

@@ -45,6 +45,8 @@ type Config struct {
 	// window.
 	Retention uint64 `yaml:"retention_l1_blocks"`
 	JSON      bool   `yaml:"json"`
+	// SecondChain also posts checkpoints to a second EVM chain.
+	SecondChain bool `yaml:"second_chain"`
 	// UpgradeFrom is the path of an older release's binary.
 	UpgradeFrom string        `yaml:"upgrade_from"`
 	LogLevel    string        `yaml:"log_level"`
@@ -122,6 +124,8 @@ func (c *Config) Validate() error {
 		c.KillEvery == 0 && c.Kill == "",
 		"upgrade-from: cannot be combined with --churn, --double-sign, --fork, --bribed-leaders, --market, --cocoa, "+
 			"--kill or --kill-every")
+	check(!c.SecondChain || !c.Fork && c.UpgradeFrom == "",
+		"second-chain: cannot be combined with --fork or --upgrade-from")
 	params := c.params()
 	if err := params.Validate(); err != nil {
 		errs = append(errs, fmt.Errorf("epoch-blocks: %w", err))
@@ -170,6 +174,8 @@ func (c *Config) params() types.Params {
 		p.EpochBlocks = churnLoadedEpoch
 	case c.Churn:
 		p.EpochBlocks = churnIdleEpoch
+	case c.SecondChain && c.Load == 0:
+		p.EpochBlocks = secondChainEpoch
 	case c.Load == 0 && !c.Fork:
 		p.EpochBlocks = idleEpoch
 	}

@@ -66,6 +66,7 @@ func (d *Network) runLoad(ctx context.Context, group *errgroup.Group, from chain
 		scenarioStep{d.cfg.Market, d.runMarket},
 		scenarioStep{d.cfg.Rollup, func(ctx context.Context) error { return d.runRollup(ctx, group) }},
 		scenarioStep{d.cfg.Partner, func(ctx context.Context) error { return d.runPartner(ctx, group) }},
+		scenarioStep{d.cfg.SecondChain, func(ctx context.Context) error { return d.runSecondChain(ctx, group) }},
 		scenarioStep{d.cfg.Censor, d.runCensor},
 		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.runHalt(ctx, group) }},
 		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.runAggregatorOutage(ctx, group) }},
