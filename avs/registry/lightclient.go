@@ -45,7 +45,7 @@ func lightClient(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at t
 	if err != nil {
 		return Finality{}, err
 	}
-	if !age.Known {
+	if !age.Known && r.lightAddress == d.LightClient { // A successor need not know the first epoch.
 		return Finality{}, ErrNotStarted
 	}
 	f, err := r.light.Finalized(options(ctx))
