@@ -36,6 +36,8 @@ type Config struct {
 		PostUnpaid bool   `yaml:"post_unpaid"`
 	} `yaml:"fund,omitempty"`
 	Listen string `yaml:"listen"`
+	// LightClient is the address of a replaced light client to post to. If it is empty, the current one is used.
+	LightClient string `yaml:"light_client,omitempty"`
 }
 
 // LoadConfig reads and validates a configuration file.
@@ -64,6 +66,10 @@ func (c *Config) Validate() error {
 		"remote.light_client: %q is not a valid Ethereum address", c.Remote.LightClient)
 	f.Check(c.Fund.Address == "" || common.IsHexAddress(c.Fund.Address),
 		"fund.address: %q is not a valid Ethereum address", c.Fund.Address)
+	f.Check(c.LightClient == "" || common.IsHexAddress(c.LightClient),
+		"light_client: %q is not a valid Ethereum address", c.LightClient)
+	f.Check(c.LightClient == "" || c.Remote.LightClient == "" && c.Fund.Address == "",
+		"light_client: cannot be combined with remote or fund, which post to a different light client")
 	return f.Err()
 }
 

@@ -94,6 +94,10 @@ poll: 2s
 # The timeout for each request.
 timeout: 5s
 
+# The address of a light client that the network has replaced, to keep it current for the contracts that still read it
+# (docs/replacing.md). Leave it empty to post to the network's current light client and to follow a replacement.
+light_client: ""
+
 # The address of /healthz, /stats and /metrics. Leave it empty to disable them.
 listen: 127.0.0.1:8780
 
