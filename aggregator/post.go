@@ -32,6 +32,8 @@ const rootBudgetFactor = 10
 type round struct {
 	height types.Height // The light client's finalized height at the start of the round.
 	since  time.Time    // When the next checkpoint became due.
+	// fullSince is when this aggregator started to wait for a certificate with more signers, by its own clock.
+	fullSince time.Time
 }
 
 // postIfDue posts a checkpoint if one is due and it is this aggregator's turn.
@@ -64,7 +66,7 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 			"not posting a checkpoint yet")
 		return nil
 	}
-	return a.postDue(ctx, l1, decision)
+	return a.postFull(ctx, l1, decision)
 }
 
 func (a *Aggregator) situation(l1 *l1State) Situation {
