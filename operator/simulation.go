@@ -2,7 +2,9 @@ package operator
 
 import (
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
 // simulation holds the parts that the wide-area benchmark replaces, so that it can run many nodes in one process. It
@@ -10,7 +12,9 @@ import (
 type simulation struct {
 	network p2p.Simulation
 	crypto  verify.Crypto
-	members func(p2p.Members) p2p.Members // Wraps the check of the peers' keys.
+	members func(p2p.Members) p2p.Members     // Wraps the check of the peers' keys.
+	peers   func(batches.Peers) batches.Peers // Wraps the transport of the pieces of batches.
+	buyer   proposer.Buyer                    // Replaces the client for block builders.
 }
 
 // crypto returns the signature scheme.
@@ -27,4 +31,12 @@ func (d *Dependencies) peerCheck(admitted p2p.Members) p2p.Members {
 		return admitted
 	}
 	return d.simulation.members(admitted)
+}
+
+// batchPeers returns the component that sends the pieces of batches and measures the links.
+func (d *Dependencies) batchPeers(network *p2p.Network) batches.Peers {
+	if d.simulation.peers == nil {
+		return network
+	}
+	return d.simulation.peers(network)
 }

@@ -42,12 +42,20 @@ type wan struct {
 	hosts   []*simnet.Host
 	views   []*apiView
 	load    wanLoad
+	change  func(w *wan, i int, deps *Dependencies) // Changes a node before it starts. It may be nil.
 }
 
 // runWAN starts a simulated network with the given settings, and calls test once all nodes have indexed a block. A test
 // can only call it once. The test runs again in a new process, because libraries keep timers and channels in global
 // pools, which virtual and real time cannot share.
 func runWAN(t *testing.T, settings string, test func(t *testing.T, w *wan)) {
+	t.Helper()
+	runWANWith(t, settings, nil, test)
+}
+
+// runWANWith is like runWAN, but lets the caller change the dependencies of each node.
+func runWANWith(t *testing.T, settings string, change func(w *wan, i int, deps *Dependencies),
+	test func(t *testing.T, w *wan)) {
 	t.Helper()
 	if os.Getenv(wanDirVariable) == "" {
 		runInNewProcess(t)
@@ -65,7 +73,7 @@ func runWAN(t *testing.T, settings string, test func(t *testing.T, w *wan)) {
 			exit <- map[bool]int{true: 1}[t.Failed()]
 			<-exit
 		}()
-		test(t, newWAN(t, settings))
+		test(t, newWAN(t, settings, change))
 	})
 }
 
@@ -102,14 +110,14 @@ func exitAfterProfile(t *testing.T, exit <-chan int) {
 	os.Exit(code)
 }
 
-func newWAN(t *testing.T, text string) *wan {
+func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependencies)) *wan {
 	setup, err := defaultWANSettings().with(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := setup.operators
-	w := &wan{setup: setup, views: make([]*apiView, n), cluster: &cluster{t: t, nodes: make([]*Node, n),
-		stops: make([]context.CancelFunc, n), done: make([]chan error, n)}}
+	w := &wan{setup: setup, change: change, views: make([]*apiView, n), cluster: &cluster{t: t,
+		nodes: make([]*Node, n), stops: make([]context.CancelFunc, n), done: make([]chan error, n)}}
 	w.start.Domain = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}
 	network := simnet.New(wanDelay)
 	go network.Run(t.Context())
@@ -119,7 +127,10 @@ func newWAN(t *testing.T, text string) *wan {
 	p := types.DefaultParams()
 	p.EpochBlocks, p.BeaconSteps = uint64(setup.epochBlocks), 1_000
 	w.setGenesis(p, n)
-	w.followLatest()
+	w.start.Protocol = types.Protocol(setup.protocol)
+	for i, c := range w.start.Tables {
+		w.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: w.start.Protocol})
+	}
 	w.passEpochs()
 	w.apply(setup)
 	began := time.Now()
@@ -191,6 +202,9 @@ func (w *wan) run(i int) {
 		deps.simulation.members = func(m p2p.Members) p2p.Members { return anyPeer{m} }
 	}
 	w.injectFaults(i, &deps)
+	if w.change != nil {
+		w.change(w, i, &deps)
+	}
 	node, err := New(cfg, deps)
 	w.must(err)
 	w.must(node.listener.Close()) // Virtual time would stop while a goroutine waits on a real socket.

@@ -216,6 +216,10 @@ func wanCounterName(metric string, label map[string]string) string {
 		return "dropped/" + label["reason"]
 	case metric == "espresso_p2p_cuts_total":
 		return "disconnected/" + label["reason"]
+	case metric == "espresso_batch_rounds_total":
+		return "batch round/" + label["round"]
+	case metric == "espresso_batch_invalid_pieces_total":
+		return "invalid pieces"
 	case strings.HasSuffix(metric, "eras_given_up_total"):
 		return "era timeout/" + label["reason"]
 	}

@@ -19,6 +19,7 @@ type wanSettings struct {
 	operators   int
 	stakeSkew   float64 // Operator i has a stake that is proportional to (i+1)^-stakeSkew.
 	epochBlocks int
+	protocol    int // The protocol version at genesis.
 	treeFrom    int // See Dependencies.TreeFrom.
 	tls         int // If it is 0, the bytes of TLS are counted but nothing is encrypted.
 	pairings    int // If it is 0, signatures are created and aggregated but not verified.
@@ -40,8 +41,8 @@ type wanSettings struct {
 }
 
 func defaultWANSettings() wanSettings {
-	return wanSettings{operators: 16, epochBlocks: 16_384, seconds: 5, txBytes: 4096, entryNodes: 4, mbit: 50,
-		slowMbit: 10, config: map[string]string{}}
+	return wanSettings{operators: 16, epochBlocks: 16_384, protocol: int(types.ProtocolLatest), seconds: 5,
+		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, config: map[string]string{}}
 }
 
 // with returns the settings after the changes in text. A key with a dot, such as "payload.max_bytes", is a setting of
@@ -51,7 +52,7 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"n": &s.operators, "skew": &s.stakeSkew, "epoch": &s.epochBlocks, "tree": &s.treeFrom, "tls": &s.tls,
 		"pairings": &s.pairings, "logs": &s.logs, "for": &s.seconds, "kB": &s.offeredKB, "tx": &s.txBytes,
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
-		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed,
+		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")

@@ -43,6 +43,10 @@ type ingress struct {
 func (in *ingress) receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
 	var err error
 	switch {
+	case class == p2p.ClassPiece || class == p2p.ClassBatch:
+		if err = in.batches.Receive(from, body); err != nil {
+			err = &verify.Error{Reason: verify.Malformed, Detail: err}
+		}
 	case class == p2p.ClassBulk && isSignedFrame(body):
 		err = in.receiveSignedFrame(ctx, from, body)
 	case class == p2p.ClassBulk:
@@ -201,6 +205,7 @@ func (in *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) e
 			in.batches.NoteBlock(hash, note.Tags)
 		}
 		own.refs = note.Refs
+		in.batches.NoteReferences(hash, note.Refs)
 	}
 	in.shares.put(hash, own)
 	return nil
