@@ -93,7 +93,7 @@ func (c *compromisedKey) connect(table *committee.Committee) (*p2p.Network, erro
 		Operator: c.operator, Signer: c,
 		Members: members, Handler: func(context.Context, types.Address, p2p.Class, []byte) error { return nil },
 		Log: zerolog.Nop(),
-		Topics: []p2p.Topic{{Name: "evidence", MaxSize: 4096,
+		Topics: []p2p.Topic{{Name: "evidence", MaxSize: 5120,
 			Validate: func(context.Context, types.Address, []byte) error { return nil }}}})
 	if err != nil {
 		return nil, err
