@@ -183,11 +183,11 @@ contract EquivocationSlasher is Cases {
         uint32[] memory sets = checkAccused(operator, slot.epoch, proof.key);
         require(signedBoth(digestA, digestB, proof), InvalidSignatures());
 
-        checkPredecessorReplaced();
         marks[operator][slot.epoch][kind] = id;
         emit Convicted(id, operator, msg.sender, kind, slot, digestA, digestB);
         Sentence memory sentence = slash(id, operator, sets, SHARE, false);
         require(sentence.taken, NothingSlashed(operator));
+        checkPredecessorReplaced(); // EigenLayer has only checked the sets in which this operator was slashed.
         fill(id, Reward.due(sentence.value, sentence.own));
     }
 

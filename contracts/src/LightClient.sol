@@ -397,9 +397,9 @@ contract LightClient is Checkpoints, Ownable {
     }
 
     /// @inheritdoc ILightClient
-    function tableOf(uint64 epoch) public view override returns (bytes32 table) {
-        table = super.tableOf(epoch);
-        if (table == 0 && epoch < succession.trustedEpochs) return succession.predecessor.tableOf(epoch);
+    function tableOf(uint64 epoch) public view override returns (bytes32) {
+        bytes32 table = super.tableOf(epoch);
+        return table == 0 && epoch < succession.trustedEpochs ? succession.predecessor.tableOf(epoch) : table;
     }
 
     /// @inheritdoc ILightClient
