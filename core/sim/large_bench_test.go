@@ -15,24 +15,22 @@ import (
 // simulated. The results are in virtual time, and do not depend on the machine. See docs/performance.md.
 func BenchmarkThousandOperators(b *testing.B) {
 	const n, blocks, far = 1000, 30, 1
-	for _, protocol := range []types.Protocol{types.ProtocolSuspension, types.ProtocolLatest} {
-		for _, offline := range []int{2, 10} {
-			b.Run(fmt.Sprintf("protocol=%d/offline=%d%%", protocol, offline), func(b *testing.B) {
-				cfg := calmNetwork(b, n)
-				cfg.Protocol, cfg.Blocks, cfg.Busy, cfg.TauMs = protocol, blocks, true, 2000
-				cfg.UplinkKB, cfg.DelayMs, cfg.Costs = 6250, 10, &sim.Measured
-				cfg.SlowOf = func(i types.OperatorIndex) uint64 {
-					if i == far {
-						return 20 + 40
-					}
-					return uint64(i) * 17 % 41
+	for _, offline := range []int{2, 10} {
+		b.Run(fmt.Sprintf("offline=%d%%", offline), func(b *testing.B) {
+			cfg := calmNetwork(b, n)
+			cfg.Protocol, cfg.Blocks, cfg.Busy, cfg.TauMs = types.ProtocolLatest, blocks, true, 2000
+			cfg.UplinkKB, cfg.DelayMs, cfg.Costs = 6250, 10, &sim.Measured
+			cfg.SlowOf = func(i types.OperatorIndex) uint64 {
+				if i == far {
+					return 20 + 40
 				}
-				for i := 0; i < n; i += 100 / offline {
-					cfg.Down = append(cfg.Down, types.OperatorIndex(i))
-				}
-				reportLargeRun(b, cfg, far)
-			})
-		}
+				return uint64(i) * 17 % 41
+			}
+			for i := 0; i < n; i += 100 / offline {
+				cfg.Down = append(cfg.Down, types.OperatorIndex(i))
+			}
+			reportLargeRun(b, cfg, far)
+		})
 	}
 }
 
