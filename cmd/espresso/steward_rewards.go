@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/restaking"
+	simulation "github.com/espresso-avs/espresso/avs/simulate"
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -97,6 +98,10 @@ func rewards(c *cli.Context) error {
 		if balance.Cmp(payout.Due) < 0 {
 			return nil, fmt.Errorf("the rewards require %s tokens, but %s has only %s",
 				enroll.FormatUnits(payout.Due, decimals), s.wallet.Address, enroll.FormatUnits(balance, decimals))
+		}
+		// If the Ethereum node cannot simulate transactions, runAdminCommand decides whether that is an error.
+		if err := payout.Simulate(c.Context, s.client, s.wallet.Address); !errors.Is(err, simulation.ErrUnavailable) {
+			return payout.Steps, err
 		}
 		return payout.Steps, nil
 	})
