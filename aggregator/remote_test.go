@@ -5,11 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ethereum/go-ethereum/common"
+
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
+	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/remote"
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // secondChain is a chain with a RemoteLightClient, and the aggregator that posts to it.
@@ -126,5 +130,36 @@ func TestAggregatorKeepsASecondChainCurrent(t *testing.T) {
 	w.growNow(t, w.height()+2)
 	if status := s.settle(); status.Height != uint64(w.height()) || s.aggregator.Stats().Error != "" {
 		t.Fatalf("after the restart: %+v, %+v", status, s.aggregator.Stats())
+	}
+}
+
+// A certificate with 1,300 non-signers needs two parts, which go to the second chain's own verifier.
+func TestAggregatorPostsALargeCheckpointToASecondChainThroughAFund(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("this test needs a large committee; set TEST_SIZE=full")
+	}
+	w := newTestChain(t)
+	w.later = w.Crowd(t, 2, 1300)
+	w.next = w.later.Commitment()
+	s := w.startSecondChain(t)
+	steps, err := deploy.Standalone(t.Context(), s.chain.Client(), s.chain.Account(0).Address, "CheckpointFund",
+		bindings.CheckpointFundMetaData, common.Address{}, s.light.Address, fundTerms, s.address())
+	must(t, err)
+	must(t, s.sendSteps(steps))
+	s.kill()
+	s.set.Fund.Address = *steps[0].At
+	s.start()
+	w.growNow(t, params.Root(1))
+	s.settle()
+
+	sent := s.wire.sent
+	w.growNow(t, params.First(2)+1)
+	must(t, s.chain.Mine(int(fundTerms.Interval)))
+	s.settle()
+	status := s.settle()
+	last, _, err := s.chain.Client().TransactionByHash(t.Context(), s.aggregator.Stats().LastTx)
+	must(t, err)
+	if status.Height != uint64(w.height()) || s.wire.sent-sent < 3 || *last.To() != s.set.Fund.Address {
+		t.Fatalf("%d transactions, the last to %s: %+v, %+v", s.wire.sent-sent, last.To(), status, s.aggregator.Stats())
 	}
 }

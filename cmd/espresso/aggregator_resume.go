@@ -46,6 +46,10 @@ func resumeLightClient(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	if cfg.Remote.LightClient != "" {
+		return errors.New("this aggregator posts to a second chain, whose light client cannot be resumed; its owner " +
+			"can restart it with `espresso remote anchor`")
+	}
 	signer, err := daemon.OpenAccount(c.Context, &cfg.Account)
 	if err != nil {
 		return err
