@@ -28,6 +28,9 @@ tx_bytes: 256
 # Stop after this time and verify the run. 0s runs until Ctrl-C.
 for: 0s
 
+# Stop as soon as this file exists, and verify the run. It lets a script choose the moment, instead of for.
+until_file: ""
+
 # Directory for all files, relative to this file. The next start resumes the network in it. If it is empty, the devnet
 # uses a temporary directory and deletes it at the end.
 data_dir: ""

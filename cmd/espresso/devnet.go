@@ -58,6 +58,7 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.Float64Flag{Name: "load", Usage: "Submit `N` transactions per second"},
 		&cli.IntFlag{Name: "tx-bytes", Value: d.TxBytes, Usage: "Size of each submitted transaction, in bytes"},
 		&cli.DurationFlag{Name: "for", Usage: "Stop after this time and verify the run; 0 runs until Ctrl-C"},
+		&cli.PathFlag{Name: "until-file", Usage: "Stop as soon as `FILE` exists, and verify the run"},
 		&cli.StringFlag{Name: "data-dir", Usage: "Store all files in `DIR`, and resume the network in it"},
 		&cli.BoolFlag{Name: "processes", Usage: "Run each service in a separate process"},
 		&cli.BoolFlag{Name: "cocoa", Usage: "Run a Cocoa relay, which distributes large payloads"},
@@ -157,6 +158,7 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	set("load", func() { cfg.Load = c.Float64("load") })
 	set("tx-bytes", func() { cfg.TxBytes = c.Int("tx-bytes") })
 	set("for", func() { cfg.For = c.Duration("for") })
+	set("until-file", func() { cfg.UntilFile = c.Path("until-file") })
 	set("data-dir", func() { cfg.DataDir = c.String("data-dir") })
 	set("processes", func() { cfg.Processes = c.Bool("processes") })
 	set("cocoa", func() { cfg.Cocoa = c.Bool("cocoa") })

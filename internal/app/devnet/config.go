@@ -54,6 +54,8 @@ type Config struct {
 	Interval    time.Duration `yaml:"min_block_interval"`
 	EveryN      uint64        `yaml:"checkpoint_blocks"`
 	EveryT      time.Duration `yaml:"checkpoint_time"`
+	// UntilFile is the path of a file whose creation stops the devnet, just as the end of the For duration does.
+	UntilFile string `yaml:"until_file"`
 	// End stops the devnet when it receives a value, just as the end of the For duration does. It lets a test choose
 	// the moment.
 	End <-chan time.Time `yaml:"-"`
@@ -73,7 +75,7 @@ func DefaultConfig() Config {
 // LoadConfig reads a configuration file over the defaults. Unknown keys are errors.
 func LoadConfig(path string) (Config, error) {
 	cfg := DefaultConfig()
-	err := configfile.Load(path, "config-files/devnet.yaml", &cfg, cfg.Validate, &cfg.DataDir)
+	err := configfile.Load(path, "config-files/devnet.yaml", &cfg, cfg.Validate, &cfg.DataDir, &cfg.UntilFile)
 	return cfg, err
 }
 
@@ -90,6 +92,7 @@ func (c *Config) Validate() error {
 	check(c.Finality >= 1 && c.Finality <= 128, "l1-finality: must be between 1 and 128 blocks")
 	check(c.Load >= 0 && c.Load <= 1e6, "load: must be between 0 and 1,000,000 transactions per second")
 	check(c.TxBytes >= 16 && c.TxBytes <= 1<<20, "tx-bytes: must be between 16 and 1,048,576")
+	check(c.UntilFile == "" || c.For == 0 && !c.Fork, "until-file: cannot be combined with --for or --fork")
 	check(c.For >= 0, "for: must not be negative")
 	check(!c.DoubleSign || c.Operators >= 4,
 		"double-sign: requires at least 4 operators, so that the chain continues without the slashed one")
