@@ -10,6 +10,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core"
+	"github.com/ethereum/go-ethereum/core/rawdb"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/eth"
@@ -266,6 +267,11 @@ func (b *blockProducer) finalize(head uint64) error {
 	}
 	chain.SetFinalized(final)
 	chain.SetSafe(final)
+	if !b.durable {
+		// Geth archives the blocks below the finalized block that its database names. With an in-memory database, that
+		// saves nothing and scans all keys once per block. JSON-RPC takes the finalized block from memory instead.
+		rawdb.WriteFinalizedBlockHash(b.eth.ChainDb(), common.Hash{})
+	}
 	return nil
 }
 

@@ -166,10 +166,14 @@ const (
 	idleEpoch = 128
 )
 
+// beaconSteps is the length of the verifiable delay function for leader election. It is short, because a devnet's
+// epochs last only seconds and all of its operators share one machine.
+const beaconSteps = 20_000
+
 // params returns the parameters for a new chain. A resumed chain keeps the ones it was deployed with.
 func (c *Config) params() types.Params {
 	p := types.DefaultParams()
-	p.DADraws = uint32(max(c.Draws, 0))
+	p.DADraws, p.BeaconSteps = uint32(max(c.Draws, 0)), beaconSteps
 	switch {
 	case c.Epoch > 0:
 		p.EpochBlocks = c.Epoch
