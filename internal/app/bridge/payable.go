@@ -88,8 +88,16 @@ func (s *Session) afterQueuedWithdrawals(ctx context.Context, balance *big.Int) 
 	return remaining, nil
 }
 
-// checkRecipient simulates the contract's payment, because a recipient that rejects ETH can never be paid.
+// checkRecipient simulates the contract's payment, because a recipient that rejects ETH can never be paid. It also
+// rejects recipients that would accept the ETH without anyone being able to spend it.
 func (s *Session) checkRecipient(ctx context.Context, to common.Address, wei *big.Int) error {
+	if to == (common.Address{}) {
+		return errors.New("the recipient is the zero address, so the ETH would be lost. Nothing was burned")
+	}
+	if _, err := OpenContract(ctx, s.Contract.l1, to); err == nil {
+		return fmt.Errorf("the recipient %s is a rollup's bridge contract, which would credit the ETH to no "+
+			"account. Nothing was burned", to)
+	}
 	_, err := s.Contract.l1.CallContract(ctx, ethereum.CallMsg{From: s.Contract.address, To: &to, Value: wei}, nil)
 	switch {
 	case poster.Reverts(err):

@@ -82,6 +82,8 @@ func withdrawTooMuch(t *testing.T, w *world) {
 	check(user, 20, "")
 	check(user, 21, "holds 2 ETH")
 	check(w.Deployment.LightClient, 1, "rejects ETH")
+	check(w.contract.address, 1, "bridge contract")
+	check(common.Address{}, 1, "zero address")
 	// Queue two withdrawals. The contract holds too little to pay 5 ETH, so only the second reduces the available
 	// balance.
 	for _, ether := range []int64{5, 1} {
