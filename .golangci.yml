@@ -74,13 +74,13 @@ linters:
             - {pkg: github.com/espresso-avs/espresso/operator, desc: "avs is a lower layer than the services"}
             - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "avs is a lower layer than the services"}
             - {pkg: github.com/espresso-avs/espresso/slashing, desc: "avs is a lower layer than the services"}
-            - {pkg: github.com/espresso-avs/espresso/core/hotshot, desc: "avs must not depend on the consensus state machine"}
+            - {pkg: github.com/espresso-avs/espresso/core/hotshot, desc: "avs must not depend on consensus"}
             - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd may start services"}
             - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd may start services"}
         posting:
           files: ["**/aggregator/**", "**/slashing/slasher/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "the aggregator and slasher must not depend on operator registration"}
+            - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "services do not register operators"}
             - {pkg: github.com/espresso-avs/espresso/operator, desc: "services must not import each other"}
             - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd may start services"}
             - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd may start services"}
@@ -107,8 +107,9 @@ linters:
           files: ["$all"]
           deny:
             - {pkg: github.com/Layr-Labs/eigensdk-go/services, desc: "it can hang; see the comment in .golangci.yml"}
-            - {pkg: github.com/Layr-Labs/eigensdk-go/chainio/txmgr, desc: "it does not manage nonces, and treats reverts as success"}
-            - {pkg: "github.com/Layr-Labs/eigensdk-go/chainio/clients$", desc: "it links testcontainers into the binary"}
+            - pkg: github.com/Layr-Labs/eigensdk-go/chainio/txmgr
+              desc: it does not manage nonces, and treats reverts as success
+            - {pkg: "github.com/Layr-Labs/eigensdk-go/chainio/clients$", desc: "it links testcontainers"}
     forbidigo:
       analyze-types: true
       forbid:

@@ -8,13 +8,9 @@ import (
 	"math/big"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
 
-	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -109,76 +105,6 @@ func membershipCommands() []*cli.Command {
 			Action: withJSONError(deregister),
 		},
 	}
-}
-
-func chainFlags() []cli.Flag {
-	return append([]cli.Flag{
-		&cli.StringSliceFlag{Name: "rpc", Required: true,
-			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
-		deploymentFlag(true),
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
-		&cli.StringFlag{Name: "strategy", Usage: "`ADDRESS` of the EigenLayer strategy (default: the first in the " +
-			"deployment file)"},
-		jsonFlag(),
-	}, signerFlags()...)
-}
-
-func setFlag() cli.Flag {
-	return &cli.UintFlag{Name: "set",
-		Usage: "Operator `SET`: 0, which every operator joins, or the optional set 1, whose slashed stake funds " +
-			"bounties"}
-}
-
-func dryRunFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "dry-run", Usage: "Only show what would be done; this is the default, and overrides " +
-		"--broadcast"}
-}
-
-func broadcastFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "broadcast", Usage: "Send the transactions; without this flag, the command is a dry run"}
-}
-
-func broadcast(c *cli.Context) bool { return c.Bool("broadcast") && !c.Bool("dry-run") }
-
-// operatorSession holds what the operator commands share: a connection to the verified deployment, and the
-// configuration that has been read from the flags so far.
-type operatorSession struct {
-	client *ethclient.Client
-	cfg    enroll.Config
-}
-
-func openEnrolment(c *cli.Context) (*operatorSession, error) {
-	d, err := deploy.Load(c.Path("deployment"))
-	if err != nil {
-		return nil, err
-	}
-	notePrivateCore(c, d)
-	// Only operator sets 0 and 1 exist. A larger --set becomes 2, which package enroll rejects, so that the conversion
-	// to uint32 cannot wrap around to a valid set.
-	e := &operatorSession{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
-	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
-		return nil, err
-	}
-	if text := c.String("strategy"); text != "" {
-		if !common.IsHexAddress(text) {
-			return nil, fmt.Errorf("--strategy %q is not a valid address", text)
-		}
-		e.cfg.Strategy = common.HexToAddress(text)
-	}
-	client, warnings, err := enroll.Dial(c.Context, c.StringSlice("rpc"), d.ChainID)
-	if err != nil {
-		return nil, err
-	}
-	for _, w := range warnings {
-		note(c, "skipping an endpoint: %v\n", w)
-	}
-	if err := d.Verify(c.Context, client); err != nil {
-		client.Close()
-		return nil, err
-	}
-	e.client = client
-	return e, nil
 }
 
 func register(c *cli.Context) error {
@@ -314,125 +240,6 @@ func deregister(c *cli.Context) error {
 
 func contest(c *cli.Context) error {
 	return runOperatorAction(c, (*enroll.Operator).Contest, "nothing to contest: no ejection is pending")
-}
-
-// runOperatorAction runs an action that is sent from the operator's Ethereum account, and prints its transactions. If
-// there are none, it prints the text in the parameter nothing. The prepare functions complete the configuration first.
-func runOperatorAction(c *cli.Context,
-	action func(*enroll.Operator, context.Context, bool) ([]enroll.Step, error), nothing string,
-	prepare ...func(*operatorSession) error) error {
-	e, err := openEnrolment(c)
-	if err != nil {
-		return err
-	}
-	defer e.client.Close()
-	if err := e.openOperator(c); err != nil {
-		return err
-	}
-	for _, p := range prepare {
-		if err := p(e); err != nil {
-			return err
-		}
-	}
-	op, err := enroll.New(e.client, e.cfg)
-	if err != nil {
-		return err
-	}
-	steps, err := action(op, c.Context, broadcast(c))
-	if err != nil {
-		return err
-	}
-	return e.report(c, steps, nothing)
-}
-
-// note prints progress or a warning to standard error. It ignores write errors.
-func note(c *cli.Context, text string, a ...any) { _, _ = fmt.Fprintf(c.App.ErrWriter, text, a...) }
-
-// observer returns a function that prints the progress of each transaction to standard error.
-func observer(c *cli.Context) func(enroll.Event) {
-	return func(e enroll.Event) {
-		switch e.State {
-		case enroll.Sending:
-			note(c, "%-16s %s …\n", e.Step.Kind, e.Step.Text)
-		case enroll.Waiting:
-			if e.Remaining > 0 {
-				note(c, "%-16s %d blocks remain%s, %s\n", e.Step.Kind, e.Remaining,
-					aboutSeconds(uint64(e.Left/time.Second)), e.Step.Text)
-			} else {
-				note(c, "%-16s %s\n", e.Step.Kind, e.Step.Text)
-			}
-		case enroll.Done:
-			if e.Step.Tx != nil {
-				note(c, "%-16s done in block %d with %d gas, %s\n", e.Step.Kind, e.Step.Block, e.Step.GasUsed,
-					e.Step.Tx)
-			}
-		}
-	}
-}
-
-// operatorReport is the JSON output of the operator commands that send transactions.
-type operatorReport struct {
-	Sent  bool          `json:"sent"`
-	Steps []enroll.Step `json:"steps"`
-}
-
-func (e *operatorSession) report(c *cli.Context, steps []enroll.Step, nothing string) error {
-	if printsCalldata(c) {
-		return e.calldata(steps).report(c, nothing)
-	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, operatorReport{Sent: broadcast(c), Steps: append([]enroll.Step{}, steps...)})
-	}
-	text := nothing + "\n"
-	switch {
-	case len(steps) > 0 && broadcast(c):
-		text = fmt.Sprintf("done: %d steps\n", len(steps))
-	case len(steps) > 0:
-		text = planText(c.Context, e.client, steps) + "\nNothing was sent. Add --broadcast to do it.\n"
-	}
-	_, err := io.WriteString(c.App.Writer, text)
-	return err
-}
-
-// notSimulatedWarning is printed after a plan in which some transactions were not simulated, because they follow a
-// waiting period or the Ethereum node cannot simulate.
-const notSimulatedWarning = "Steps marked \"about\" were not simulated, so they may fail. Their gas is typical for " +
-	"the Osaka rules, and is about three times as high under Amsterdam.\n"
-
-func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step) string {
-	b, total, warning := new(strings.Builder), uint64(0), ""
-	for i, s := range steps {
-		fmt.Fprintf(b, "%d. %s\n", i+1, s.Text)
-		switch {
-		case s.Kind == enroll.Wait && s.Until > 0:
-			fmt.Fprintf(b, "   wait: %d blocks, until block %d%s\n", s.Blocks, s.Until, aboutSeconds(s.Seconds))
-		case s.Kind == enroll.Wait:
-			fmt.Fprintf(b, "   wait: %d blocks after that%s\n", s.Blocks, aboutSeconds(s.Seconds))
-		case s.Simulated:
-			fmt.Fprintf(b, "   gas: %d (simulated)  to: %s\n", s.Gas, s.To)
-		default:
-			fmt.Fprintf(b, "   gas: about %d  to: %s\n", s.Gas, s.To)
-			warning = notSimulatedWarning
-		}
-		total += s.Gas
-	}
-	fmt.Fprintf(b, "\ntotal gas: %d", total)
-	if price, err := client.SuggestGasPrice(ctx); err == nil {
-		fmt.Fprintf(b, ", or %s ETH at the current gas price", enroll.FormatUnits(new(big.Int).Mul(price,
-			new(big.Int).SetUint64(total)), 18))
-	}
-	return b.String() + "\n" + warning
-}
-
-// unitOf returns the symbol and decimals of a strategy's token.
-func (e *operatorSession) unitOf(c *cli.Context, strategy common.Address) (enroll.Unit, error) {
-	cfg := e.cfg
-	cfg.Strategy = strategy
-	op, err := enroll.New(e.client, cfg)
-	if err != nil {
-		return enroll.Unit{}, err
-	}
-	return op.Unit(c.Context)
 }
 
 func status(c *cli.Context) error {
