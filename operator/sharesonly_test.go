@@ -1,7 +1,9 @@
 package operator
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -48,6 +50,31 @@ func (cl *cluster) awaitResponse(i int, path string) string {
 	}
 }
 
+// wantStreamed checks that node i streams the one transaction of each block, in namespace 7.
+func (cl *cluster) wantStreamed(i int, blocks []*types.Block) {
+	cl.t.Helper()
+	ctx, cancel := context.WithTimeout(cl.t.Context(), 2*time.Minute)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprint("http://", cl.nodes[i].API(),
+		"/v0/availability/stream/transactions/", blocks[0].Height, "/namespace/7"), nil)
+	if err != nil {
+		cl.t.Fatal(err)
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		cl.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	lines := json.NewDecoder(response.Body)
+	for _, b := range blocks {
+		var line json.RawMessage
+		if err := lines.Decode(&line); err != nil || uint64(len(line)) < b.Header.PayloadSize ||
+			!bytes.Contains(line, fmt.Appendf(nil, `"block_height":%d`, b.Height)) {
+			cl.t.Fatalf("height %d was streamed as %.300s: %v", b.Height, line, err)
+		}
+	}
+}
+
 // The DA committee is one operator. The others delete their payloads. After that operator has gone offline, their APIs
 // give the same responses as it did, and a late node catches up from their shares.
 func TestSharesOnlyNodesServeAndCatchUpWithoutCommittee(t *testing.T) {
@@ -76,9 +103,10 @@ func TestSharesOnlyNodesServeAndCatchUpWithoutCommittee(t *testing.T) {
 		h := w.awaitTransaction(member, tx)
 		w.await(member, h)
 		blocks = append(blocks, w.nodes[member].retainedBlock(h))
-		for _, path := range []string{fmt.Sprint("payload/", h), fmt.Sprint("block/", h, "/", h+1),
-			"transaction/hash/" + schema.TxHash(tx).String() + "/noproof"} {
-			responses[path] = w.awaitResponse(member, "/v0/availability/"+path)
+		for _, path := range []string{fmt.Sprint("availability/payload/", h), fmt.Sprint("explorer/contents/", h),
+			fmt.Sprint("availability/block/", h, "/", h+1),
+			"availability/transaction/hash/" + schema.TxHash(tx).String() + "/noproof"} {
+			responses[path] = w.awaitResponse(member, "/v0/"+path)
 		}
 	}
 	for _, b := range blocks {
@@ -93,9 +121,10 @@ func TestSharesOnlyNodesServeAndCatchUpWithoutCommittee(t *testing.T) {
 	w.stop(member)
 	w.run(late)
 	w.await(late, blocks[len(blocks)-1].Height)
+	w.wantStreamed(others[0], blocks)
 	for _, i := range others {
 		for path, want := range responses {
-			if got := w.awaitResponse(i, "/v0/availability/"+path); got != want {
+			if got := w.awaitResponse(i, "/v0/"+path); got != want {
 				t.Errorf("node %d gives a different response for %s", i, path)
 			}
 		}

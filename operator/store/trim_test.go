@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"math/rand/v2"
+	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -13,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/released"
 )
 
 // trimFixture is a chain whose payloads are stored in the database, in bulk files and in linked files in turn.
@@ -128,6 +132,33 @@ func TestTrimHandlesUndecidedAndEarlyPayloads(t *testing.T) {
 		if must(t, err1, err2); undecided != nil || (decided != nil) != (h < 3) {
 			t.Errorf("trimmed up to height %d: undecided payload %v, payload of height 3 %v", h, undecided, decided)
 		}
+	}
+}
+
+// Enabling the mode converts the store of an earlier release. Its rows keep a format that the release can read.
+func TestTrimConvertsStoresOfEveryRelease(t *testing.T) {
+	for _, r := range released.All {
+		t.Run(r.Release, func(t *testing.T) {
+			s, err := Open(filepath.Join(r.Unpack(t, "operator-3/data"), "store"), SmallOptions())
+			must(t, err)
+			defer closeStore(t, s)
+			before, _ := storedTransactions(t, s)
+			must(t, s.Trim(t.Context(), TrimPolicy{Height: s.Tip().Height, TimestampMs: math.MaxUint64,
+				Reduce: func(context.Context, types.Epoch, types.Hash) (Keep, error) { return KeepPayload, nil }}))
+			if after, _ := storedTransactions(t, s); !slices.Equal(before, after) {
+				t.Errorf("%d transactions before, and %d after", len(before), len(after))
+			}
+			must(t, s.scan([]byte{kindPayload}, after([]byte{kindPayload}), func(key, row []byte) (bool, error) {
+				r := types.NewReader(key[1:])
+				undecided, err := s.usedFrom(types.Epoch(r.U64()), r.Hash(), s.Tip().Height+1)
+				at, notBulk := decodePosition(row)
+				if !undecided && (isLinked(row) || notBulk == nil && at.file < keptFile) {
+					t.Errorf("payload %x was not moved", key[1:])
+				}
+				return true, err
+			}))
+			must(t, s.scan(nil, nil, func(key, value []byte) (bool, error) { return true, sameBytes(s, key, value) }))
+		})
 	}
 }
 
