@@ -15,13 +15,16 @@ const (
 	lifetime = 10 * time.Second
 	// earlyLifetime is how long a piece waits for its header.
 	earlyLifetime = 3 * time.Second
+	// minLifetime is how long a finished assembly is kept even if its author needs the place. Together with
+	// maxAssemblies, it limits an author to about 100 batches per second.
+	minLifetime = 2500 * time.Millisecond
 	// maxAssemblies limits the assemblies of one author, and maxEarly the pieces without a header from one sender.
 	maxAssemblies = 256
 	maxEarly      = 256
 )
 
-// ErrAuthorFull means that an author has too many unfinished batches.
-var ErrAuthorFull = errors.New("the author has too many batches whose pieces are still being collected")
+// ErrAuthorFull means that an author has too many unfinished or recent batches.
+var ErrAuthorFull = errors.New("the author has too many unfinished or recent batches")
 
 // Buffers holds the batches whose pieces are being collected. Each author and each forwarder has its own limit, so no
 // operator can displace the data of another. It is safe for concurrent use.
@@ -66,7 +69,7 @@ func (b *Buffers) Open(h Header, now time.Time) (*Assembly, []Piece, error) {
 			size += a.Header.Size
 		}
 	}
-	oldest := slices.IndexFunc(list, func(a *Assembly) bool { return a.finished })
+	oldest := slices.IndexFunc(list, func(a *Assembly) bool { return a.finished && now.Sub(a.opened) >= minLifetime })
 	if size > b.authorBytes || len(list) == maxAssemblies && oldest < 0 {
 		return nil, nil, ErrAuthorFull
 	}

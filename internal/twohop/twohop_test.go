@@ -175,13 +175,19 @@ func TestBuffersLimitEachAuthor(t *testing.T) {
 		t.Fatalf("beyond the count limit: %v", err)
 	}
 	b.Finish(first, nil)
-	for serial := range 2 * maxAssemblies {
+	for serial := range maxAssemblies - 1 {
 		b.Finish(open(t, b, header(1, 1000+serial, 1000)), nil)
+	}
+	if _, _, err := b.Open(header(1, 3, 1), start); !errors.Is(err, ErrAuthorFull) {
+		t.Fatalf("beyond the rate limit: %v", err)
+	}
+	if _, _, err := b.Open(header(1, 3, 1), start.Add(minLifetime)); err != nil {
+		t.Fatalf("a finished batch keeps its place: %v", err)
 	}
 	if len(b.byID) != 2*maxAssemblies || b.Authors(start.Add(-1)) != 2 {
 		t.Fatalf("%d assemblies are kept", len(b.byID))
 	}
-	if b.Expire(start.Add(lifetime)); len(b.byID)+len(b.byAuthor)+len(b.open) > 0 {
+	if b.Expire(start.Add(2 * lifetime)); len(b.byID)+len(b.byAuthor)+len(b.open) > 0 {
 		t.Fatal("expired assemblies are kept")
 	}
 }
@@ -243,6 +249,17 @@ func TestWindowFollowsNetworkCapacity(t *testing.T) {
 		for _, size := range sent {
 			w.Done(size, start, start.Add(target), target, false)
 		}
+	}
+}
+
+// Under congestion, certificates keep arriving for earlier batches. Only their absence may start the retry round.
+func TestWindowRestartsWaitWhileEarlierBatchesAreCertified(t *testing.T) {
+	w, at := NewWindow(1<<20), func(second int64) time.Time { return time.Unix(second, 0) }
+	w.Done(0, at(1), at(5), time.Second, false)
+	w.Done(0, at(2), at(6), time.Second, true)
+	if queued, overtaken := w.WaitingSince(at(3)), w.WaitingSince(at(0)); !queued.Equal(at(5)) ||
+		!overtaken.Equal(at(0)) {
+		t.Errorf("a later batch waits since %v, and an earlier one since %v", queued, overtaken)
 	}
 }
 

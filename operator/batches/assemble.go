@@ -221,6 +221,11 @@ func (ex *Exchange) receiveAnnouncement(from types.Address, encoded []byte) erro
 			return nil
 		}
 	}
+	// A certificate for an unknown batch would cost a pairing and a fetch. The batch is usually final already. If it is
+	// not, the author repeats the announcement as a request, for which the network has a low rate limit.
+	if !ex.isPending(cert.Payload) {
+		return nil
+	}
 	if err := ex.receiveCertificate(from, encoded); errors.Is(err, ErrOffence) {
 		return err
 	} else if err != nil {

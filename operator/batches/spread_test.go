@@ -180,6 +180,17 @@ func TestTwoHopsReachOperatorThatMissedMessages(t *testing.T) {
 	}
 }
 
+func TestTwoHopsIgnoreCertificateOfUnknownBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newSlowCluster(t, 1, equalStakes(4), nil)
+		cert := &types.AvailabilityCert{Epoch: 1, Payload: types.Hash{1}, Signers: types.NewBitmap(0, 1, 2, 3)}
+		m := twohop.Message{Kind: twohop.KindCertificate, Certificate: batch.EncodeCertificate(cert)}
+		if err := w.nodes[1].x.Receive(address(0), m.Encode()); err != nil || w.nodes[1].checks > 0 {
+			t.Errorf("%d signatures were verified: %v", w.nodes[1].checks, err)
+		}
+	})
+}
+
 func TestTwoHopsWaitForNextEpoch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newSlowCluster(t, 0, equalStakes(4), nil)
