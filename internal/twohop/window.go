@@ -8,7 +8,7 @@ import (
 const (
 	// minWindow and firstWindow are the smallest and the initial size of a Window, in bytes.
 	minWindow   = 128 << 10
-	firstWindow = 512 << 10
+	firstWindow = 256 << 10
 	// windowStep is added for each batch that is certified in time. It makes the windows of several authors converge.
 	windowStep = 2 << 10
 
@@ -21,6 +21,10 @@ const (
 	busyAuthors = 8
 	// minPatience is the shortest time that an author waits for signatures before the retry round.
 	minPatience = 500 * time.Millisecond
+	// assumedUplink, in bytes per second, is used until the uplink has been measured. It adds at most maxAssumedWait to
+	// the time before the retry round.
+	assumedUplink  = 500_000
+	maxAssumedWait = 2 * time.Second
 )
 
 // Interval returns the time between two batches of one author, if the given number of authors is active in a committee
@@ -84,9 +88,11 @@ func (w *Window) Done(size int, sent, now time.Time, target time.Duration, retri
 		w.size = min(w.size+change+windowStep, w.limit)
 	}
 	w.inFlight -= size
-	if !retried { // Otherwise, operators that withhold pieces could make each retry start later than the last.
+	if !retried {
 		w.latency += (took - w.latency) / 4
 		w.lastSent, w.lastDone = sent, now
+	} else { // The cause may have been congestion, so wait longer next time, but only up to a limit.
+		w.latency = max(w.latency, min(took, target))
 	}
 }
 
@@ -108,7 +114,9 @@ func (w *Window) Patience(n, size, uplink int, roundTrip time.Duration) time.Dur
 	defer w.mu.Unlock()
 	wait := max(minPatience, 3*roundTrip+2*Interval(n, 1), 2*w.latency)
 	if uplink > 0 { // Each of the two hops uploads 1.5 times the batch.
-		wait += 3 * time.Duration(size) * time.Second / time.Duration(uplink)
+		return wait + 3*time.Duration(size)*time.Second/time.Duration(uplink)
 	}
-	return wait
+	// The uplink is only measured after it has been congested. Until then, queues are not visible to this node, so a
+	// sudden load would look like withheld pieces.
+	return wait + min(time.Duration(w.inFlight)*time.Second/assumedUplink, maxAssumedWait)
 }

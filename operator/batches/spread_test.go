@@ -144,8 +144,8 @@ func TestTwoHopsCertifyDespiteFaultyForwarders(t *testing.T) {
 	}{
 		"a third withholds":           {equalStakes(10), 3, withhold, [3]int{1, 0, 0}, 300 * time.Millisecond},
 		"a third corrupts":            {equalStakes(10), 3, corrupt, [3]int{1, 0, 0}, 300 * time.Millisecond},
-		"small operators withhold":    {unequal, 6, withhold, [3]int{1, 1, 0}, 800 * time.Millisecond},
-		"small operators corrupt":     {unequal, 6, corrupt, [3]int{1, 1, 0}, 800 * time.Millisecond},
+		"small operators withhold":    {unequal, 6, withhold, [3]int{1, 1, 0}, time.Second},
+		"small operators corrupt":     {unequal, 6, corrupt, [3]int{1, 1, 0}, time.Second},
 		"no operator forwards at all": {equalStakes(10), 10, withhold, [3]int{1, 1, 1}, 6 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
