@@ -112,6 +112,10 @@ payload:
   # looked up on disk. A value that exceeds the CPU cache slows down a busy node.
   remember_decided: 8192
 
+# Where a node with an empty store starts (docs/syncing.md): checkpoint for the latest finalized checkpoint on Ethereum,
+# which is the default, or genesis for the whole history. An archive always starts at genesis.
+# start_from: checkpoint
+
 # The block store.
 storage:
   # The size of the database cache, in MiB.
@@ -121,6 +125,8 @@ storage:
   retention_l1_blocks: 0
   # Whether to retain all data permanently instead of pruning it.
   archive: false
+  # Whether to also delete the blocks that are past the retention period, and not only their shares and payloads.
+  prune_blocks: false
   # Whether to delete whole payloads after recent_payloads, and keep only this node's erasure-coded shares of them. The
   # API then fetches older payloads from peers. The node still keeps the payloads of the epochs in which it is on the DA
   # committee. An archive ignores this setting. It is false if the key is missing.

@@ -110,7 +110,7 @@ func (v *apiView) Block(_ context.Context, h types.Height) (*types.Block, error)
 		return nil, api.ErrNotFound
 	}
 	b, err := v.disk.BlockAt(h)
-	return b, apiError(err)
+	return b, v.explainMissing(h, err)
 }
 
 // HeightOf implements api.Node.
@@ -206,7 +206,7 @@ func (v *apiView) Committee(_ context.Context, e types.Epoch) (*committee.Commit
 	if c, ok := v.tables.TableOrStored(e); ok {
 		return c, nil
 	}
-	return nil, api.ErrNotFound
+	return nil, v.explainMissing(v.params.Last(min(e, v.progress.Epoch())), store.ErrNotFound)
 }
 
 // Resumption implements api.Node.
@@ -258,7 +258,7 @@ func (v *apiView) Status() api.Status {
 	s.Services = append(v.progress.Health.Services(v.conditions(epoch, s.Upgrade.Outdated)),
 		reachServices(v.clockOffset(), v.socket())...)
 	markProtocolAdvisory(s.Services, versions)
-	s.Services = append(s.Services, v.progress.ChainService(v.stallAfter), progress.StorageService(v.disk.Problem()))
+	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)

@@ -31,6 +31,8 @@ type Config struct {
 	Payload   Payload  `yaml:"payload"`
 	Storage   Storage  `yaml:"storage"`
 	LogLevel  string   `yaml:"log_level"`
+	// StartFrom is where a node with an empty store starts: FromCheckpoint, which is the default, or FromGenesis.
+	StartFrom string `yaml:"start_from,omitempty"`
 	// Traces exports traces of transactions and views to an OpenTelemetry collector.
 	Traces traces.Settings `yaml:"traces"`
 }
@@ -106,6 +108,8 @@ type Storage struct {
 	CacheMB   int    `yaml:"cache_mb"`
 	Retention uint64 `yaml:"retention_l1_blocks"` // Older data is pruned. 0 means the slashable window.
 	Archive   bool   `yaml:"archive"`             // Disables pruning.
+	// PruneBlocks deletes the blocks that are past the retention period, and not only their payloads and shares.
+	PruneBlocks bool `yaml:"prune_blocks,omitempty"`
 	// SharesOnly deletes whole payloads after RecentPayloads, and keeps only this node's shares of them. It does not
 	// apply to an archive, or to the epochs in which the node is on the DA committee.
 	SharesOnly     bool          `yaml:"shares_only"`
@@ -198,6 +202,8 @@ func (c *Config) Validate() error {
 			"positive")
 	c.Storage.validate(&errs)
 	errs.LogLevel(c.LogLevel)
+	errs.Check(c.StartFrom == "" || c.StartFrom == FromCheckpoint || c.StartFrom == FromGenesis,
+		"start_from: %q is not valid; use checkpoint or genesis", c.StartFrom)
 	if fault := c.Traces.Fault(); fault != "" {
 		check(false, "traces.%s", fault)
 	}
@@ -205,6 +211,7 @@ func (c *Config) Validate() error {
 }
 
 func (s Storage) validate(errs *configfile.Faults) {
+	errs.Check(!s.PruneBlocks || !s.Archive, "storage.prune_blocks: cannot be combined with storage.archive")
 	errs.Check(s.CacheMB > 0, "storage.cache_mb: must be positive")
 	if s.SharesOnly {
 		errs.Check(s.RecentPayloads >= time.Second, "storage.recent_payloads: must be at least 1s")

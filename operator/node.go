@@ -92,9 +92,9 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 func (n *Node) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for _, run := range []func(context.Context) error{
-		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.indexer.run,
+		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
-		n.account.run,
+		n.account.run, n.pruneBlocks, n.checkStartCheckpoint,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads,
 	} {
 		group.Go(func() error { return run(ctx) })

@@ -83,10 +83,16 @@ func (n *Node) openNetwork() error {
 // receive forwards a network message to consensus. The indirection is needed because consensus is created after the
 // network.
 func (n *Node) receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
+	if n.consensus == nil {
+		return nil // The node is still fetching the state at a checkpoint.
+	}
 	return n.consensus.Receive(ctx, from, class, body)
 }
 
 func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []byte) error {
+	if n.consensus == nil {
+		return p2p.ErrIgnore
+	}
 	return n.consensus.ReceiveEvidence(ctx, from, body)
 }
 

@@ -15,6 +15,7 @@ type metrics struct {
 	drops     *prometheus.CounterVec // Labels: class, reason.
 	cuts      *prometheus.CounterVec // Label: reason.
 	requests  *prometheus.CounterVec // Labels: side, protocol, status.
+	responses *prometheus.CounterVec // Label: protocol.
 	dials     prometheus.Counter
 	refused   prometheus.Counter
 	in, out   [allClasses]flow // The frame and byte counters, cached because every frame updates them.
@@ -36,11 +37,12 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
 		connected: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "espresso", Subsystem: "p2p",
 			Name: "connected_operators", Help: "Number of connected and authenticated operators."}),
-		frames:   counter("frames_total", "Frames on direct streams.", "direction", "class"),
-		bytes:    counter("bytes_total", "Bytes on direct streams.", "direction", "class"),
-		drops:    counter("dropped_frames_total", "Frames that were not sent.", "class", "reason"),
-		cuts:     counter("cuts_total", "Peers that were disconnected or rejected, by reason.", "reason"),
-		requests: counter("requests_total", "Requests sent to and served for peers.", "side", "protocol", "status"),
+		frames:    counter("frames_total", "Frames on direct streams.", "direction", "class"),
+		bytes:     counter("bytes_total", "Bytes on direct streams.", "direction", "class"),
+		drops:     counter("dropped_frames_total", "Frames that were not sent.", "class", "reason"),
+		cuts:      counter("cuts_total", "Peers that were disconnected or rejected, by reason.", "reason"),
+		requests:  counter("requests_total", "Requests sent to and served for peers.", "side", "protocol", "status"),
+		responses: counter("served_bytes_total", "Bytes in the responses to peers' requests.", "protocol"),
 		dials: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
 			Name: "failed_dials_total", Help: "Dial attempts that did not result in an authenticated connection."}),
 		refused: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
@@ -54,7 +56,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{m.connected, m.frames, m.bytes, m.drops, m.cuts, m.requests, m.dials,
-		m.refused} {
+		m.refused, m.responses} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register network metrics: %w", err)
 		}
@@ -100,6 +102,10 @@ func (m *metrics) gossipRefused() { m.refused.Inc() }
 
 func (m *metrics) served(protocol, status string) {
 	m.requests.WithLabelValues("served", protocol, status).Inc()
+}
+
+func (m *metrics) responded(protocol string, bytes int) {
+	m.responses.WithLabelValues(protocol).Add(float64(bytes))
 }
 
 func (m *metrics) asked(protocol string, err error) {

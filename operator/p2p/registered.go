@@ -68,7 +68,7 @@ func (n *Network) watchRegistered(ctx context.Context) {
 		n.registered.mu.Lock()
 		n.registered.problem = problem
 		n.registered.mu.Unlock()
-		if problem != "" && problem != before {
+		if problem != "" && problem != before && ctx.Err() == nil {
 			n.cfg.Log.Warn().Str("registered", text).Str("listens", n.Socket()).Msg(problem)
 		}
 	}

@@ -158,6 +158,7 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slot
 		return "refused", writeResponse(s, statusRefused, []byte(text[:min(len(text), maxText)]))
 	}
 	w := n.requestWriter(ctx, n.linkOf(s.Conn().RemotePeer()), s, len(response))
+	n.metrics.responded(p.Name, len(response))
 	if from.Operator == (types.Address{}) {
 		return "ok", writeResponse(w, statusOK, response)
 	}
