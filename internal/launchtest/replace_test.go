@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
@@ -134,8 +135,9 @@ func (r *replacement) checkContracts() {
 	}
 	manager, err := AllocationManager.NewAllocationManagerCaller(r.d.AllocationManager, r.l1)
 	must(t, err)
-	if left, err := manager.GetMaxMagnitude(nil, after.Operator, r.d.Strategies[0]); err != nil || left != 81e16 {
-		t.Errorf("the operator has %d of its magnitude left, want 81%% after two slashes of 10%%: %v", left, err)
+	left, err := manager.GetMaxMagnitudes0(nil, after.Operator, r.d.Strategies)
+	if must(t, err); slices.Min(left) != 81e16 { // The operator has stake in only one of the strategies.
+		t.Errorf("the operator has the magnitudes %d left, want 81%% after two slashes of 10%%", left)
 	}
 }
 
