@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/simnet"
 	"github.com/espresso-avs/espresso/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -140,7 +141,7 @@ func (p *crowdPeer) transmit(to *crowdPeer, size int, piece bool) time.Duration 
 	if !piece {
 		wait = queue(0)
 	}
-	return wait + wanDelay(int(p.index), int(to.index))
+	return wait + simnet.WideArea(int(p.index), int(to.index))
 }
 
 func (p *crowdPeer) step(from hotshot.Peer, event hotshot.Event) {

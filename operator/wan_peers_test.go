@@ -68,7 +68,7 @@ func (c *crowd) join(w *wan, _ int, deps *Dependencies) {
 	c.w, c.peers, c.sig = w, make([]*crowdPeer, c.n), w.keys[0].Sign(types.Hash{1})
 	c.events, c.blocks, c.frames = map[int64][]func(){}, map[types.Hash]*types.Block{}, map[types.Hash][]byte{}
 	c.payloads, c.batches = map[types.Hash]*crowdPayload{}, map[types.Hash]*twohop.Header{}
-	c.links = simnet.New(wanDelay) // The node moves to these links. As their first host, it keeps its address.
+	c.links = simnet.New(simnet.WideArea) // The node moves to these links. As their first host, it keeps its address.
 	go c.links.Run(w.t.Context())
 	w.hosts[0] = c.links.AddHost(w.setup.mbit)
 	w.hosts[0].SkipTLS()

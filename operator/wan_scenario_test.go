@@ -5,7 +5,6 @@ import (
 	"math"
 	"strconv"
 	"strings"
-	"time"
 
 	"gopkg.in/yaml.v3"
 
@@ -119,14 +118,8 @@ func (s *wanSettings) limitKB(maxPayload int) float64 {
 		pieceFraction   = 0.93 // The fraction of the bulk traffic that is not headers or proofs.
 		redundancy      = 1.5  // The bytes that a node uploads for each byte of a batch.
 		votesKB         = 4    // The traffic for votes and certificates, in kB/s for each operator.
-		blocksPerSecond = 7.5  // The block rate that the delays of wanDelay allow.
+		blocksPerSecond = 7.5  // The block rate that the simulated delays allow.
 	)
 	return min(pieceFraction*(pacing*s.mbit*125-votesKB*float64(s.operators))/redundancy,
 		blocksPerSecond*float64(maxPayload)/1000)
-}
-
-// wanDelay returns a one-way delay between 10 and 90 ms, with a mean of 50 ms. It places the hosts around a circle.
-func wanDelay(a, b int) time.Duration {
-	_, apart := math.Modf(math.Abs(float64(a-b)) * math.Phi)
-	return 10*time.Millisecond + time.Duration(min(apart, 1-apart)*float64(160*time.Millisecond))
 }

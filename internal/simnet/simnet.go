@@ -51,6 +51,12 @@ func New(delay func(from, to int) time.Duration) *Network {
 		arrivals: map[int64][]segment{}}
 }
 
+// WideArea returns a one-way delay between 10 and 90 ms, with a mean of 50 ms. It places the hosts around a circle.
+func WideArea(from, to int) time.Duration {
+	_, apart := math.Modf(math.Abs(float64(from-to)) * math.Phi)
+	return 10*time.Millisecond + time.Duration(min(apart, 1-apart)*float64(160*time.Millisecond))
+}
+
 // Run transfers data until ctx ends.
 func (n *Network) Run(ctx context.Context) {
 	ticker := time.NewTicker(step)

@@ -43,6 +43,10 @@ func TestResourcesDoNotLimitAdmittedPeersByAddress(t *testing.T) {
 			if c, ok := scope.(*inboundConn); ok {
 				c.admitted()
 			}
+			// The muxer reserves 256 KiB for each stream, and every class has one stream in each direction.
+			if err := scope.ReserveMemory(allClasses*256<<10, network.ReservationPriorityAlways); err != nil {
+				t.Fatalf("streams of peer %d, %s: %v", i+1, dir, err)
+			}
 		}
 	}
 }
