@@ -5,6 +5,9 @@ import "time"
 const (
 	// congestedDelay is the queueing delay from which the uplink counts as congested.
 	congestedDelay = 20 * time.Millisecond
+	// certainDelay is the queueing delay that jitter is unlikely to cause. A shorter delay only corrects an estimate
+	// that has grown too high. If the uplink is really slower than that, the queue soon grows to certainDelay.
+	certainDelay = 100 * time.Millisecond
 	// minEvidence is the least data from which a speed is calculated. Less cannot have caused the delay.
 	minEvidence = 48 << 10
 	// minProbeDistance is the shortest time between two probes from which a speed is calculated.
@@ -13,8 +16,11 @@ const (
 	// second.
 	minUplink = 2e6 / 8
 	maxUplink = 1e9 / 8
-	// drainFraction replaces pacedFraction during congestion, so that the queue empties.
-	drainFraction = 0.85
+	// drainFraction replaces pacedFraction during congestion, so that the queue empties. For a long queue, the fraction
+	// is lowered to empty it within drainTime, but not below minDrainFraction.
+	drainFraction    = 0.85
+	drainTime        = 2 * time.Second
+	minDrainFraction = 0.3
 	// While the pacer limits the upload and there is no congestion, the estimate grows by a fraction per round. The
 	// fraction starts at firstGain, and is multiplied by gainGrowth in every round, up to maxGain.
 	firstGain  = 0.002
@@ -27,7 +33,9 @@ const (
 type uplinkEstimate struct {
 	speed        float64 // In bytes per second, or 0 if it is unknown.
 	congested    bool
-	unconfirmed  float64 // The speed that the previous round measured, or 0.
+	delay        time.Duration // The queueing delay of the previous round.
+	certain      float64       // The speed that was last measured with certainDelay, or 0.
+	unconfirmed  float64       // The speed that the previous round measured with certainDelay, or 0.
 	gain         float64
 	previous     sentBefore // The time of the previous round.
 	previousLeft time.Time  // When the probes of the previous round left the queue.
@@ -50,14 +58,16 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 		measured = max(measured, float64(now.bytes-e.previous.bytes)/between.Seconds())
 	}
 	e.previousLeft = left
-	e.previous, e.unconfirmed, e.congested = now, measured, measured > 0
+	e.previous, e.delay, e.unconfirmed, e.congested = now, delay, 0, false
+	if delay >= certainDelay {
+		e.unconfirmed = measured
+	}
 	switch {
-	case e.congested && earlier > 0:
-		e.speed, e.gain = max(measured, earlier, minUplink), 0
-	case e.congested && e.speed > 0 && measured >= 0.75*e.speed:
-		e.speed, e.gain = max(min(e.speed, measured), minUplink), 0
-	case e.congested:
-		e.congested = false // A large decrease needs a second round, because a pause of the process looks the same.
+	case e.unconfirmed > 0 && earlier > 0: // One round is not enough, because a pause of the process looks the same.
+		e.certain = max(measured, earlier, minUplink)
+		e.speed, e.gain, e.congested = e.certain, 0, true
+	case e.speed > 0 && measured >= max(0.95*e.certain, 0.75*e.speed):
+		e.speed, e.gain, e.congested = min(e.speed, measured), 0, true
 	case limited && delay >= congestedDelay/2:
 		e.speed *= 1 + firstGain // A queue may be forming.
 	case limited:
@@ -75,7 +85,7 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 // pace returns the rate for the pacer, in bytes per second. It is 0 if the speed is unknown.
 func (e *uplinkEstimate) pace() float64 {
 	if e.congested {
-		return drainFraction * e.speed
+		return max(minDrainFraction, min(drainFraction, 1-e.delay.Seconds()/drainTime.Seconds())) * e.speed
 	}
 	return pacedFraction * e.speed
 }

@@ -30,6 +30,30 @@ func TestUplinkEstimateIgnoresDelaysThatItsDataDoesNotExplain(t *testing.T) {
 	}
 }
 
+// Probes are delayed by up to 90 ms, although the node never sends faster than its uplink carries the data.
+func TestUplinkEstimateDoesNotCollapseUnderJitter(t *testing.T) {
+	const speed, round = 5e6, 200 * time.Millisecond
+	history := []sentBefore{{time.Unix(1, 0), 0}}
+	var e uplinkEstimate
+	send := func(rate float64, delay time.Duration) {
+		last := history[len(history)-1]
+		history = append(history[max(0, len(history)-20):], sentBefore{last.at.Add(round),
+			last.bytes + int64(rate*round.Seconds())})
+		e.update(history, delay)
+	}
+	for i := range 100 {
+		if send(1e6, time.Duration(i%10)*10*time.Millisecond); e.speed != 0 {
+			t.Fatalf("jitter alone caused an estimate of %v", e.speed)
+		}
+	}
+	e.speed, e.certain = speed, speed
+	for i := range 300 {
+		if send(min(e.pace(), speed), time.Duration(i%10)*10*time.Millisecond); e.speed < 0.9*speed {
+			t.Fatalf("the estimate fell to %v in round %d", e.speed, i)
+		}
+	}
+}
+
 func TestPacerSkipsOnlyPeersOnTheSameMachine(t *testing.T) {
 	link := func(loopback bool, roundTrip time.Duration) *link {
 		l := &link{loopback: loopback}
