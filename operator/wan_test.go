@@ -52,8 +52,8 @@ func TestWideAreaNetworkOrdersItsLoad(t *testing.T) {
 	runWAN(t, "n=7,mbit=10,entry=2,kB=100", func(t *testing.T, w *wan) {
 		w.play("for=2")
 		r := w.play("for=4")
-		if r.Throughput < 50 || r.Latency > 2.5 || r.BlocksPerSecond < 3 {
-			t.Errorf("want at least 50 kB/s and 3 blocks/s, and a latency of at most 2.5 s")
+		if r.Throughput < 70 || r.Latency > 1.5 || r.BlocksPerSecond < 3 {
+			t.Errorf("want at least 70 kB/s and 3 blocks/s, and a latency of at most 1.5 s")
 		}
 		for i, node := range r.Nodes {
 			if node.Upload > 1250 || node.Download < 0.5*r.Throughput {
