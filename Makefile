@@ -4,7 +4,7 @@ FUZZTIME ?= 10s
 BENCH ?= .
 ROUNDS ?= 3
 
-.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp plot contracts devnet launch-test rollup-test reasons offered
+.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp plot contracts devnet launch-test rollup-test replace-test reasons offered
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -101,6 +101,10 @@ launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs
 
 rollup-test: ## run docs/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/launchtest
+
+replace-test: ## replace the light client and the slasher of a devnet that the binary OLD creates
+	@test -x "$(OLD)" || { echo "set OLD to the binary of an older release" >&2; exit 1; }
+	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/launchtest
 
 reasons: ## regenerate docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
