@@ -9,7 +9,6 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/fullcert"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/availability/soundness"
 	"github.com/espresso-avs/espresso/operator/batches"
@@ -33,32 +32,23 @@ type ingress struct {
 	doppelganger *doppelganger.Detector
 	future       *futureFrames
 	metrics      *progress.Metrics
-	full         *fullcert.Collector
-	signed       signedFrames
-	isSignedBy   func(operator types.Address, body, sig []byte) bool // Checks a signature by a network key.
 }
 
 // receive handles a frame from a peer. An error means that no honest operator would have sent it, and makes the network
 // disconnect the peer.
 func (in *ingress) receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
 	var err error
-	switch {
-	case class == p2p.ClassPiece || class == p2p.ClassBatch:
-		if err = in.batches.Receive(from, body); err != nil {
-			err = &verify.Error{Reason: verify.Malformed, Detail: err}
-		}
-	case class == p2p.ClassBulk && isSignedFrame(body):
-		err = in.receiveSignedFrame(ctx, from, body)
-	case class == p2p.ClassBulk:
+	switch class {
+	case p2p.ClassBulk:
 		err = in.receiveProposal(ctx, from, body)
-	case class != p2p.ClassConsensus:
-		err = fmt.Errorf("frame class %d", class)
-	case fullcert.IsFrame(body):
-		err = in.full.Receive(from, body)
-	case isAvailability(body):
-		err = in.receiveAvailability(from, body)
-	default:
+	case p2p.ClassConsensus:
+		if isAvailability(body) {
+			err = in.receiveAvailability(from, body)
+			break
+		}
 		err = in.receiveMessage(ctx, from, body)
+	default:
+		err = fmt.Errorf("frame class %d", class)
 	}
 	if err == nil || ctx.Err() != nil {
 		return ctx.Err()
@@ -170,7 +160,12 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 	if e, ok := event.(hotshot.Received); ok {
 		switch m := e.Message.Value().(type) {
 		case *types.ProposalMsg:
-			if err := in.noteProposal(m.Block, from, p); err != nil {
+			// Only note the proposal if it comes from the expected leader. For any other sender, the state machine
+			// decides who leads, because it knows the parent block.
+			if in.proposer.Leads(m.Block.Slot, from) {
+				in.proposer.NoteProposal(m.Block.Slot)
+			}
+			if err := in.keepShare(m.Block, p); err != nil {
 				return err
 			}
 		case *types.HandOverMsg: // The proposal's epoch is not known yet.
@@ -180,16 +175,6 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 		}
 	}
 	return in.deliver(ctx, from, event)
-}
-
-// noteProposal records a verified proposal, and buffers the payload data that its proposer sent with it.
-func (in *ingress) noteProposal(b *types.Block, proposer types.Address, p availability.ProposalWithShare) error {
-	// Only note the proposal if it comes from the expected leader. For any other proposer, the state machine decides
-	// who leads, because it knows the parent block.
-	if in.proposer.Leads(b.Slot, proposer) {
-		in.proposer.NoteProposal(b.Slot)
-	}
-	return in.keepShare(b, p)
 }
 
 // keepShare buffers the payload data that came with a proposal: this node's erasure-coded share, or references to
@@ -205,7 +190,6 @@ func (in *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) e
 			in.batches.NoteBlock(hash, note.Tags)
 		}
 		own.refs = note.Refs
-		in.batches.NoteReferences(hash, note.Refs)
 	}
 	in.shares.put(hash, own)
 	return nil

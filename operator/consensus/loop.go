@@ -51,7 +51,6 @@ type effectHandler interface {
 	storeBlocks([]hotshot.Store) error
 	send(to []types.OperatorIndex, m types.Message)
 	broadcast(m types.Message) (job, error) // Returns a nil job if the message has already been sent.
-	relay(hotshot.Relay) job
 	buildPayload(hotshot.BuildPayload)
 	preparePayload(hotshot.PreparePayload)
 	obtainShare(hotshot.ObtainShares) job
@@ -69,7 +68,7 @@ type effectHandler interface {
 	fetchDealing(hotshot.FetchDealing)
 	entered(hotshot.EnteredView) job
 	eraTimedOut(hotshot.GaveUpEra)
-	signed(hotshot.Signed)
+	signed([]types.Statement)
 }
 
 func newLoop(in inbox, m *hotshot.Machine, s persistingSigner, sh effectHandler, now func() time.Time) *loop {
@@ -159,10 +158,8 @@ func (l *loop) step(in hotshot.Input) error {
 			if err != nil {
 				return err
 			}
-			for _, result := range results {
-				if s, ok := result.Event.(hotshot.Signed); ok {
-					l.executor.signed(s)
-				}
+			if len(signatures) > 0 {
+				l.executor.signed(signatures)
 			}
 			queue, effects = append(queue, results...), effects[len(signatures):]
 			if len(effects) == 0 {
@@ -211,7 +208,13 @@ func (l *loop) sign(statements []types.Statement) ([]hotshot.Input, error) {
 func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	switch e := effect.(type) {
 	case hotshot.Store:
-		return l.store(e)
+		// Blocks are normally stored along with the voting state. A node that does not sign never writes that state,
+		// but must still store its blocks.
+		if l.pendingBlocks = append(l.pendingBlocks, e); len(l.pendingBlocks) >= maxPendingBlocks {
+			err := l.executor.storeBlocks(l.pendingBlocks)
+			l.pendingBlocks = l.pendingBlocks[:0]
+			return err
+		}
 	case hotshot.Persist:
 		return l.persist(e, statementsToSign(rest))
 	case hotshot.Send:
@@ -220,8 +223,6 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 		j, err := l.executor.broadcast(e.Message)
 		l.quick.add(j)
 		return err
-	case hotshot.Relay:
-		l.quick.add(l.executor.relay(e))
 	case hotshot.SetTimer:
 		l.timers.set(e.Timer, l.now().Add(time.Duration(e.AfterMs)*time.Millisecond))
 	case hotshot.BuildPayload:
@@ -260,17 +261,6 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 		l.executor.fetchDealing(e)
 	}
 	return nil
-}
-
-// store queues a block. Blocks are normally stored along with the voting state. A node that does not sign never writes
-// that state, so a full queue is stored immediately.
-func (l *loop) store(s hotshot.Store) error {
-	if l.pendingBlocks = append(l.pendingBlocks, s); len(l.pendingBlocks) < maxPendingBlocks {
-		return nil
-	}
-	err := l.executor.storeBlocks(l.pendingBlocks)
-	l.pendingBlocks = l.pendingBlocks[:0]
-	return err
 }
 
 // persist concurrently syncs two things: the data that a vote attests to (shares, payload and blocks), and the safety

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/slashing/evidence"
@@ -152,12 +151,10 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 	low, high := types.Height(0), top // Binary search: the blocks match at low and differ at high.
 	for high-low > 1 {
 		middle := low + (high-low)/2
-		same, err = sameBlock(ctx, a.from, b.from, middle)
-		pruned := errors.Is(err, operatorapi.ErrPruned) // Only the blocks that both still have can be evidence.
-		if err != nil && !pruned {
+		if same, err = sameBlock(ctx, a.from, b.from, middle); err != nil {
 			return err
 		}
-		if same || pruned {
+		if same {
 			low = middle
 		} else {
 			high = middle

@@ -77,7 +77,6 @@ type Network struct {
 	host           Host
 	events         *eventWriter
 	l1             *devl1.L1
-	secondChain    *devl1.L1 // only set with --second-chain
 	chain          *chain.Chain
 	deployment     *deploy.Deployment
 	operators      []*Operator
@@ -147,9 +146,6 @@ func (d *Network) close() error {
 	var errs []error
 	if d.chain != nil {
 		d.chain.Close()
-	}
-	if d.secondChain != nil {
-		errs = append(errs, d.secondChain.Close())
 	}
 	if d.l1 != nil {
 		errs = append(errs, d.l1.Close())

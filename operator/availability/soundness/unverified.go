@@ -29,13 +29,12 @@ func (c *Collector) holdCertificate(o *unverifiedCert) {
 	}
 }
 
-// dueCertificates returns all unverified certificates if one has waited for Config.Hold, or if there are many. It
-// does not wait while past epochs are being reopened, because those are soon closed again.
+// dueCertificates returns all unverified certificates if one has waited for Config.Hold, or if there are many.
 func (c *Collector) dueCertificates() (all []*unverifiedCert) {
 	due := time.Now().Add(-c.cfg.Hold)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	old := c.reopened.After(due)
+	old := false
 	for _, t := range c.open {
 		if t.unverified != nil {
 			all = append(all, t.unverified)
