@@ -276,10 +276,10 @@ func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) 
 			Msg("checkpoint reverted; a later one will be posted")
 		return true
 	case poster.Superseded:
-		log.Debug().Msg("checkpoint superseded by a later one")
+		log.Debug().Msg("a checkpoint was not posted, because a later one replaced it")
 	case poster.Queued, poster.Sent, poster.Mined:
 	default: // The transaction manager has no record of the job, so the next decision uses the state on L1.
-		log.Debug().Msg("the journal has no entry for a pending checkpoint; reading its status from L1")
+		log.Debug().Msg("no local record of a pending checkpoint transaction; reading its status from Ethereum")
 	}
 	return false
 }

@@ -218,6 +218,6 @@ func (r *Recovery) postCall(ctx context.Context, budgets int, method string, arg
 		return fmt.Errorf("%s was %s: %s", method, o.State, o.Reason)
 	}
 	r.Log.Info().Str("call", method).Stringer("tx", o.Tx).Uint64("l1_block", o.Block).Uint64("gas", o.GasUsed).
-		Msg("light client recovery step confirmed")
+		Msg("Ethereum confirmed a transaction that helps to restart the expired light client")
 	return nil
 }

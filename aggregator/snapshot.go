@@ -68,7 +68,8 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 			if err := r.postCall(ctx, len(chunk), "snapshot", chunk); err != nil {
 				// Another transaction has already added one of these operators to the snapshot, or one of them has left
 				// the operator set.
-				r.Log.Warn().Err(err).Msg("snapshot chunk failed; retrying")
+				r.Log.Warn().Err(err).Msg("failed to record some operators' stake in the light client for its " +
+					"recovery; retrying")
 				break
 			}
 		}

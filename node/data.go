@@ -138,7 +138,8 @@ func (f *follower) noteMissing(missing, entries []archive.Entry) error {
 	}
 	if i := slices.IndexFunc(entries, func(e archive.Entry) bool { return e.Data != nil }); f.gap && i >= 0 {
 		f.gap = false
-		f.log.Info().Uint64("height", uint64(entries[i].Block.Height)).Msg("retaining payloads starting at this height")
+		f.log.Info().Uint64("height", uint64(entries[i].Block.Height)).Msg(
+			"this node stores block payloads from this height onward")
 	}
 	return nil
 }

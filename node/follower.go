@@ -228,7 +228,7 @@ func (f *follower) addLate(ctx context.Context, s *source) {
 	from := f.late[0].Height
 	got, err := s.nodes.Blocks(ctx, f.verifier, from, min(f.late[len(f.late)-1].Height+1, from+batchBlocks))
 	if err != nil {
-		f.log.Debug().Err(err).Msg("failed to fetch soundness certificates")
+		f.log.Debug().Err(err).Msg("failed to fetch the certificates that show that payloads are correctly encoded")
 		return
 	}
 	var certs []*types.AvailabilityCert
@@ -241,7 +241,7 @@ func (f *follower) addLate(ctx context.Context, s *source) {
 		return true
 	})
 	if err := f.archive.AddSoundness(ctx, certs); err != nil {
-		f.log.Warn().Err(err).Msg("failed to store soundness certificates")
+		f.log.Warn().Err(err).Msg("failed to store the certificates that show that payloads are correctly encoded")
 	}
 }
 

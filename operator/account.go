@@ -134,7 +134,7 @@ func (r *accountReader) extendHistory(ctx context.Context) {
 	defer cancel()
 	if err := r.history.Extend(ctx); err != nil {
 		r.extendAt = r.now().Add(historyRetryInterval)
-		r.log.Debug().Err(err).Msg("failed to read older rewards")
+		r.log.Debug().Err(err).Msg("failed to read this operator's older rewards from Ethereum for the web page")
 	}
 }
 

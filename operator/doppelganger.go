@@ -178,7 +178,8 @@ func (n *Node) recoverRecord(ctx context.Context) error {
 		return err
 	}
 	if err := n.signer.Return(highest); err != nil {
-		n.deps.Log.Error().Err(err).Msg("the signer rejected recovery; this node continues to observe")
+		n.deps.Log.Error().Err(err).Msg(
+			"the signer refused to recover its slashing protection, so this node still does not vote")
 		return nil
 	}
 	n.doppelganger.Settle(false)

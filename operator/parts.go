@@ -38,7 +38,7 @@ func (n *Node) findOperator() (err error) {
 	}
 	if n.signer.Observing() {
 		n.deps.Log.Error().Stringer("operator", n.self).
-			Msg("no safety record; observing without signing votes, proposals or timeouts")
+			Msg("no slashing protection record; following the chain without signing votes or proposals")
 	}
 	return nil
 }

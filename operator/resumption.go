@@ -90,7 +90,7 @@ func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error)
 		out.Signatures[r.self] = own
 	} else { // A node that cannot sign can still collect the other operators' signatures.
 		r.log.Warn().Err(err).Uint64("epoch", uint64(s.Epoch)).
-			Msg("failed to sign the light client's Resume statement")
+			Msg("failed to sign the statement that restarts the expired light client on Ethereum")
 	}
 	w := types.Writer{}
 	w.U64(uint64(s.Epoch))
@@ -101,7 +101,7 @@ func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error)
 			answer, err := r.requester.Request(ctx, to, protoResume, w.Bytes())
 			if err != nil || len(answer) != len(types.Signature{}) {
 				r.log.Debug().Err(err).Stringer("operator", to).Msg(
-					"peer did not sign the light client's Resume statement")
+					"peer did not sign the statement that restarts the expired light client on Ethereum")
 				return
 			}
 			mu.Lock()

@@ -190,7 +190,8 @@ func (d *deriver) extend(ctx context.Context, next []*derive.Attributes) error {
 	if time.Since(d.logged) > progressLogInterval {
 		d.logged = time.Now()
 		d.log.Info().Uint64("block", number(head)).Uint64("height", uint64(next[0].Cursor.Height)).
-			Stringer("behind", time.Since(time.Unix(int64(head.Time), 0)).Truncate(time.Second)).Msg("derived a block")
+			Stringer("behind", time.Since(time.Unix(int64(head.Time), 0)).Truncate(time.Second)).Msg(
+			"computed the next rollup block from the sequencer's chain and Ethereum")
 	}
 	// Only a sequencer outage rolls blocks back. If the genesis disables outage handling, the inputs of this block are
 	// therefore no longer needed.

@@ -22,7 +22,8 @@ func (n *Node) follow(ctx context.Context) error {
 		updated := n.l1.Updated()
 		progressed, err := n.step(ctx)
 		if errors.Is(err, errL1Unavailable) && ctx.Err() == nil {
-			n.log.Warn().Err(err).Msg("cannot derive the next block of a sequencer outage; retrying")
+			n.log.Warn().Err(err).Msg("the sequencer is down, and the next block cannot be built from Ethereum " +
+				"alone; retrying")
 			progressed, err = true, clock.Sleep(ctx, time.Second)
 		}
 		if err != nil {

@@ -284,7 +284,8 @@ func (c *Chain) fail(e *endpoint, err error) {
 
 func (c *Chain) dropFor(e *endpoint, reason string, least time.Duration) {
 	if e.drop(reason, c.cfg.Now(), least) {
-		c.cfg.Log.Warn().Str("endpoint", e.Name()).Str("reason", reason).Msg("dropped Ethereum RPC endpoint")
+		c.cfg.Log.Warn().Str("endpoint", e.Name()).Str("reason", reason).Msg(
+			"temporarily stopped using a faulty Ethereum RPC endpoint")
 	}
 }
 

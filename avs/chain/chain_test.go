@@ -171,7 +171,8 @@ func TestFinalizedDropsAndRestoresLaggingEndpoint(t *testing.T) {
 			t.Errorf("endpoint %d did not come back: %s", i, s.Reason)
 		}
 	}
-	for _, want := range []string{"dropped Ethereum RPC endpoint", "Ethereum RPC endpoint recovered"} {
+	for _, want := range []string{"temporarily stopped using a faulty Ethereum RPC endpoint",
+		"Ethereum RPC endpoint recovered"} {
 		if strings.Count(logged.String(), want) != 1 {
 			t.Errorf("%q is not logged once:\n%s", want, logged)
 		}

@@ -51,7 +51,7 @@ func (p *Poster) send(ctx context.Context, v *chainState, s *nonceEntry) error {
 	if s.atLimit = errors.Is(unsigned, errOverBudget); s.atLimit {
 		unsigned = nil
 		p.log.Warn().Uint64("nonce", s.Nonce).Stringer("job", s.Job.ID).Stringer("base_fee", v.head.BaseFee).
-			Msg("fees are above the budget; waiting")
+			Msg("Ethereum's gas price is above the configured limit; waiting before sending")
 	}
 	if len(s.Attempts) == 0 || errors.Is(unsigned, ErrJournal) {
 		return unsigned

@@ -57,7 +57,7 @@ func (p *Poster) restoreReorged(v *chainState) error {
 			return fmt.Errorf("%w: settled transaction of nonce %d: %w", ErrJournal, s.Nonce, err)
 		}
 		p.log.Warn().Uint64("nonce", s.Nonce).Stringer("tx", s.Mined.Tx).Uint64("block", s.Mined.Block).
-			Msg("a deep reorg removed a settled transaction; sending it again")
+			Msg("a deep Ethereum reorg removed a confirmed transaction; sending it again")
 		for _, a := range p.j.Actions {
 			if _, ours := a.Outcomes[s.Mined.Job]; ours {
 				a.Outcomes[s.Mined.Job] = nil

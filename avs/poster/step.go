@@ -226,7 +226,7 @@ func (p *Poster) finishJob(s *nonceEntry) {
 		p.j.Queue = append([]Job{s.Job}, p.j.Queue...)
 	}
 	p.log.Info().Stringer("job", o.ID).Str("state", string(o.State)).Stringer("tx", o.Tx).Uint64("block", o.Block).
-		Uint64("gas", o.GasUsed).Msg("transaction settled")
+		Uint64("gas", o.GasUsed).Msg("an Ethereum transaction has reached its final state")
 }
 
 // tooExpensive holds the jobs that exceeded their budget at a given block. They are not simulated again until the next

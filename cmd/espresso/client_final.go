@@ -32,7 +32,8 @@ func clientFinalCommand() *cli.Command {
 			"every block up to the transaction.\n" + ways.String(),
 		Flags: nodeFlags(append(trustFlags(),
 			&cli.StringFlag{Name: "tx", Usage: "Transaction `HASH`, as TX~… or 0x…", Required: true},
-			&cli.StringFlag{Name: "by", Usage: "Finality `LEVEL`: server, execution, proof or ethereum",
+			&cli.StringFlag{Name: "by", Usage: "`LEVEL` of evidence to wait for: server (the node's word), execution " +
+				"(replaying blocks), proof (a quorum's signatures) or ethereum (a checkpoint)",
 				Value: client.ByProof.Name},
 			&cli.DurationFlag{Name: "wait", Usage: "Maximum time to wait", Value: 30 * time.Minute},
 			&cli.Uint64Flag{Name: "namespace", Usage: "Namespace `ID` of the rollup, for --by execution"},

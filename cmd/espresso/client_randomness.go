@@ -26,9 +26,10 @@ func clientRandomnessCommand() *cli.Command {
 			"available up to two epochs after the given height.\n\nIn a lottery, for example, close the bets first, " +
 			"and then pass the height of the last bet.",
 		Flags: nodeFlags(append(trustFlags(),
-			&cli.Uint64Flag{Name: "after", Usage: "Block `HEIGHT` at which the value must still have been unknown",
+			&cli.Uint64Flag{Name: "after", Usage: "Block `HEIGHT` at which the random value must still have been " +
+				"unpredictable",
 				Required: true},
-			&cli.DurationFlag{Name: "wait", Usage: "Maximum time to wait for a value that is not available yet"},
+			&cli.DurationFlag{Name: "wait", Usage: "Maximum time to wait for a random value that is not available yet"},
 		)...),
 		Action: clientRandomness,
 	}

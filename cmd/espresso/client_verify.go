@@ -104,7 +104,7 @@ func clientTableCommand() *cli.Command {
 			"certified epoch roots.\n\nServices store the genesis table from Ethereum as NAME.genesis.json next to " +
 			"the deployment file NAME.json. With that file, they do not need the old L1 logs that most Ethereum " +
 			"nodes prune.",
-		Flags: nodeFlags(append(trustFlags(), &cli.Uint64Flag{Name: "epoch", Usage: "Print the table of this " +
+		Flags: nodeFlags(append(trustFlags(), &cli.Uint64Flag{Name: "epoch", Usage: "Print the stake table of this " +
 			"`EPOCH`"})...),
 		Action: clientTable,
 	}
@@ -167,7 +167,8 @@ func clientVerifyCommand() *cli.Command {
 			&cli.Uint64Flag{Name: "height", Usage: "`HEIGHT` of the block"},
 			&cli.StringFlag{Name: "tx", Usage: "`HASH` of a transaction that must be in the block, as TX~… or 0x…"},
 			&cli.BoolFlag{Name: "whole",
-				Usage: "Re-encode the entire payload, even if there is an availability certificate"},
+				Usage: "Download the block's entire payload and check its erasure coding, instead of trusting a " +
+					"certificate"},
 			&cli.StringFlag{Name: "proof", Usage: "Verify the proof in this `FILE`, as written by --save, without " +
 				"querying a node"},
 			&cli.StringFlag{Name: "save", Usage: "Write the proof to this `FILE`"},

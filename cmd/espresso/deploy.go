@@ -53,7 +53,8 @@ func deployCommand() *cli.Command {
 			Name:  "start",
 			Usage: "Start the light client with the registered operators",
 			Flags: append([]cli.Flag{&cli.StringFlag{Name: "min-total", Required: true,
-				Usage: "Minimum total stake weight, in `ETH`"}}, account...),
+				Usage: "Start the chain only if the operators' total stake is worth at least this much `ETH`"}},
+				account...),
 			Action: withExitCode(startChain),
 		}, deployViewCommand(account), deployRecordCommand(account)},
 	}

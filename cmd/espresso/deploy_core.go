@@ -46,7 +46,8 @@ func deployCoreCommand(account []cli.Flag) *cli.Command {
 		Usage:       "Deploy a private copy of the EigenLayer core for testing",
 		Description: deployCoreHelp,
 		Flags: append([]cli.Flag{&cli.Uint64Flag{Name: "window", Required: true,
-			Usage: "Slashable window, in L1 `BLOCKS`: at least 200; 7200 is one day; mainnet has 100800"}}, account...),
+			Usage: "Number of L1 `BLOCKS` for which withdrawn stake can still be slashed: at least 200; 7200 is one " +
+				"day; mainnet has 100800"}}, account...),
 		Action: withExitCode(deployCore),
 	}
 }
@@ -58,7 +59,8 @@ func deployMintCommand(account []cli.Flag) *cli.Command {
 		Description: "Raises an account's balance of each test token to --amount. Anyone can run it. If the " +
 			"balance is\nalready high enough, nothing is sent.",
 		Flags: append([]cli.Flag{
-			&cli.StringFlag{Name: "amount", Required: true, Usage: "Balance to reach, in whole `TOKENS`"},
+			&cli.StringFlag{Name: "amount", Required: true, Usage: "Mint until the recipient's balance is this many " +
+				"whole `TOKENS`"},
 			&cli.StringFlag{Name: "to", Usage: "`ADDRESS` that receives the tokens (default: the sending account)"},
 		}, account...),
 		Action: withExitCode(mintTestTokens),

@@ -32,7 +32,7 @@ func deployRecordCommand(account []cli.Flag) *cli.Command {
 		Usage: "Record the latest finalized block in a LightClientView contract",
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "view", Required: true,
-				Usage: "`ADDRESS` of the contract, as printed by 'espresso deploy view'"},
+				Usage: "`ADDRESS` of the LightClientView contract, as printed by 'espresso deploy view'"},
 			&cli.StringFlag{Name: "url", Usage: "`URL` of an operator's API", Value: "http://127.0.0.1:8770"},
 		}, account...),
 		Action: withExitCode(recordFinal),

@@ -62,8 +62,8 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.BoolFlag{Name: "processes", Usage: "Run each service in a separate process"},
 		&cli.BoolFlag{Name: "cocoa", Usage: "Run a Cocoa relay, which distributes large payloads"},
 		&cli.IntFlag{Name: "payload-bytes", Value: d.Payload, Usage: "Maximum payload size of a block, in bytes"},
-		&cli.IntFlag{Name: "da-draws", Value: d.Draws, Usage: "Number of draws for the DA committee, which stores " +
-			"full payloads"},
+		&cli.IntFlag{Name: "da-draws", Value: d.Draws, Usage: "Number of operators that are drawn by stake to store " +
+			"whole payloads (the DA committee); one can be drawn twice"},
 	}
 }
 
@@ -75,7 +75,8 @@ func scenarioFlags() []cli.Flag {
 				"relay) or committee (the DA committee). Requires --processes. A number also requires --load; the " +
 				"other two require --for"},
 		&cli.BoolFlag{Name: "market",
-			Usage: "Run a builder, send it a bundle for two rollups, and settle its fee on L1"},
+			Usage: "Run a block builder, send it transactions for two rollups that must share a block, and pay its " +
+				"fee on L1"},
 		&cli.BoolFlag{Name: "rollup",
 			Usage: "Run an EVM rollup with its attesters, and print its JSON-RPC address"},
 		&cli.BoolFlag{Name: "halt",
@@ -89,7 +90,7 @@ func scenarioFlags() []cli.Flag {
 		&cli.DurationFlag{Name: "kill-every",
 			Usage: "Kill and restart a random node or signer at this interval. Requires --processes and --for"},
 		&cli.BoolFlag{Name: "double-sign",
-			Usage: "Sign two votes for one slot with an operator's key, and show the slash"},
+			Usage: "Sign two conflicting votes with an operator's key, and show that its stake is slashed"},
 		&cli.BoolFlag{Name: "churn",
 			Usage: "Let operators join, add stake, be slashed and leave over several epochs, and verify the stake " +
 				"tables"},

@@ -56,7 +56,7 @@ func protectCommand() *cli.Command {
 				Flags: append(key(), &cli.PathFlag{Name: "from", Required: true, Usage: "`FILE` to import"},
 					&cli.BoolFlag{Name: "nothing-signed-since",
 						Usage: "Confirm that the key has not signed anything on any machine since the file was " +
-							"exported; required if the database has no intact record"},
+							"exported; required if the slashing protection database is lost or damaged"},
 					&cli.BoolFlag{Name: "write",
 						Usage: "Apply the import; without this flag, the command is a dry run"}),
 				Action: withExitCode(importProtection),

@@ -58,8 +58,10 @@ func marketCommand() *cli.Command {
 				&cli.Uint64Flag{Name: "height", Required: true, Usage: "`HEIGHT` of the block"}),
 			command("collect", "Collect the fees that an operator has earned", collectFees),
 			command("sell", "Offer the right to order a namespace, or change the terms", sellRight, ns,
-				&cli.StringFlag{Name: "reserve", Value: "0", Usage: "Minimum price of an auction period, in `ETH`"},
-				&cli.StringFlag{Name: "payee", Usage: "`ADDRESS` that is paid; the zero address ends the sale " +
+				&cli.StringFlag{Name: "reserve", Value: "0", Usage: "Minimum bid for the right to order the rollup's " +
+					"transactions for one period, in `ETH`"},
+				&cli.StringFlag{Name: "payee", Usage: "`ADDRESS` that receives the winning bids; the zero address " +
+					"stops the auctions " +
 					"(default: the sending account)"}),
 			command("bid", "Bid for a future auction period", bidForRight, seller, ns, tenure, amount),
 			command("collect-sale", "Pay the winning bid of a started period to the rollup; anyone can run this",

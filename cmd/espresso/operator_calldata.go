@@ -29,7 +29,8 @@ func calldataFlags() []cli.Flag {
 		&cli.BoolFlag{Name: "calldata",
 			Usage: "Print the target, value and data of each transaction, for a multisig or a hardware wallet"},
 		&cli.PathFlag{Name: "safe-file",
-			Usage: "Also write the transactions, up to the first wait, to a `FILE` for Safe's Transaction Builder. " +
+			Usage: "Also write the transactions that can be sent immediately to a `FILE` for Safe's Transaction " +
+				"Builder. " +
 				"Large batches are split into several files, and the files of an earlier run are removed"},
 	}
 }

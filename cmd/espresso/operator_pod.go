@@ -24,7 +24,8 @@ func podCommand() *cli.Command {
 				Action: withJSONError(podCreate)},
 			{
 				Name: "stake", Usage: "Check and send the deposits in a deposit_data file", Description: podStakeHelp,
-				Flags: podFlags(&cli.PathFlag{Name: "deposit-data", Required: true, Usage: "The deposit tool's `FILE`"},
+				Flags: podFlags(&cli.PathFlag{Name: "deposit-data", Required: true, Usage: "JSON `FILE` of validator " +
+					"deposits, as written by Ethereum's staking deposit tool"},
 					&cli.BoolFlag{Name: "top-up", Usage: "Add the deposits to validators that already exist"},
 					beaconFlag("that checks for earlier deposits; required to send")),
 				Action: withJSONError(podStake),
@@ -61,7 +62,8 @@ func podCommand() *cli.Command {
 			{
 				Name: "submitter", Usage: "Allow another account to send proofs and request exits and consolidations",
 				Flags: podFlags(&cli.StringFlag{Name: "address", Required: true,
-					Usage: "The account's `ADDRESS`, or 0x0000000000000000000000000000000000000000 to revoke"}),
+					Usage: "`ADDRESS` of the account that may submit proofs for the pod, or " +
+						"0x0000000000000000000000000000000000000000 to revoke"}),
 				Action: withJSONError(podSubmitter),
 			},
 			podWatchCommand(),
@@ -88,7 +90,7 @@ func beaconFlag(what string) cli.Flag {
 
 func proofsFlag(file string) cli.Flag {
 	return &cli.PathFlag{Name: "proofs", Value: file,
-		Usage: "`FILE` that stores the proofs; they are reused while they are valid"}
+		Usage: "`FILE` that caches the beacon chain proofs, which are reused while they are valid"}
 }
 
 // podSession holds the connections of one EigenPod command.

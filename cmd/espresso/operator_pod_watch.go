@@ -20,7 +20,7 @@ func podWatchCommand() *cli.Command {
 		Description: podWatchHelp,
 		Flags: podFlags(beaconFlag("to watch (required)"),
 			&cli.StringFlag{Name: "min-loss", Value: "0.01",
-				Usage: "Smallest loss that is worth proving, in `ETH`"},
+				Usage: "Only report a drop in the validators' balance to EigenLayer if it is at least this much `ETH`"},
 			&cli.DurationFlag{Name: "every", Value: 384 * time.Second, Usage: "Polling interval"},
 			&cli.BoolFlag{Name: "once", Usage: "Check once, then exit"}, listenFlag()),
 		Action: untilStopped(withJSONError(podWatch)),

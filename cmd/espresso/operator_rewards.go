@@ -29,7 +29,8 @@ func rewardsCommand() *cli.Command {
 			"activation delay, and cannot be changed again until then. This is a dry run unless --broadcast is given.",
 		Action: withJSONError(setSplit),
 		Flags: append(append(chainFlags(),
-			&cli.StringFlag{Name: "percent", Required: true, Usage: "The operator's `PERCENTAGE`, from 0 to 100"},
+			&cli.StringFlag{Name: "percent", Required: true, Usage: "`PERCENTAGE` of the rewards that the operator " +
+				"keeps, from 0 to 100; delegators get the rest"},
 			&cli.UintFlag{Name: "set", Usage: "Change only this operator `SET`: 0, which all operators join, or the " +
 				"optional set 1", DefaultText: "both"}),
 			sendFlags()...),
@@ -56,7 +57,8 @@ func earnerCommands() []*cli.Command {
 			Description: "The claimer can send the rewards to any address. This is a dry run unless --broadcast " +
 				"is given.",
 			Flags: append(append(chainFlags(),
-				&cli.StringFlag{Name: "claimer", Required: true, Usage: "The new claimer's `ADDRESS`"}),
+				&cli.StringFlag{Name: "claimer", Required: true, Usage: "`ADDRESS` of the account that may claim the " +
+					"rewards from now on"}),
 				sendFlags()...),
 		},
 	}
@@ -67,7 +69,8 @@ func earningsFlags() []cli.Flag {
 		&cli.StringFlag{Name: "sidecar",
 			Usage: "Base `URL` of EigenLayer's sidecar, such as https://sidecar-rpc.eigenlayer.xyz/mainnet"},
 		&cli.PathFlag{Name: "earnings",
-			Usage: "`FILE` with the earnings of all earners, instead of --sidecar; - reads standard input"},
+			Usage: "`FILE` with EigenLayer's list of all reward earnings, instead of downloading it from --sidecar; " +
+				"- reads standard input"},
 	}
 }
 

@@ -40,8 +40,8 @@ func rightsCommands() []*cli.Command {
 	appointee := func(required bool) cli.Flag {
 		return &cli.StringFlag{Name: "appointee", Required: required, Usage: "`ADDRESS` of the appointee"}
 	}
-	right := &cli.StringSliceFlag{Name: "right", Required: true, Usage: "Name of a `RIGHT`, such as socket; can be " +
-		"repeated"}
+	right := &cli.StringSliceFlag{Name: "right", Required: true, Usage: "`RIGHT` that the appointee may use, such " +
+		"as socket (changing the network address of the operator); can be repeated"}
 	return []*cli.Command{
 		{Name: "admin", Usage: "Manage the accounts that have full control of the operator", Description: adminHelp,
 			Subcommands: []*cli.Command{

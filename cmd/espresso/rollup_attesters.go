@@ -20,8 +20,10 @@ func attestersCommand() *cli.Command {
 	contract := &cli.StringFlag{Name: "contract",
 		Usage: "`ADDRESS` of the rollup's contract, if no rollup node is available at --rpc"}
 	set := []cli.Flag{
-		&cli.StringSliceFlag{Name: "attester", Usage: "`ADDRESS` of a member of the new set; repeat for all members"},
-		&cli.StringFlag{Name: "guardian", Usage: "`ADDRESS` of the new guardian (default: the current one)"},
+		&cli.StringSliceFlag{Name: "attester", Usage: "`ADDRESS` of a member of the new set of attesters; repeat for " +
+			"all members"},
+		&cli.StringFlag{Name: "guardian", Usage: "`ADDRESS` of the new guardian, which can propose attesters if the " +
+			"current ones stop (default: the current one)"},
 		attesterFlag(),
 	}
 	command := func(name, usage, description string, act bridgeAction, flags ...cli.Flag) *cli.Command {
@@ -47,7 +49,7 @@ func attestersCommand() *cli.Command {
 			command("replace", "Vote for a new set of attesters",
 				"List the complete new set, in any order. It becomes the pending proposal once attesters with more "+
 					"than two thirds of the weight have voted for it.", voteForAttesters,
-				append(set, &cli.BoolFlag{Name: "retract", Usage: "Retract your vote instead"})...),
+				append(set, &cli.BoolFlag{Name: "retract", Usage: "Retract your vote to replace the attesters"})...),
 			command("recover", "Propose new attesters for a stalled bridge",
 				"This is possible once no state root has settled for the stall delay. Either the guardian runs it, "+
 					"or attesters with more than one third of the weight each run it with the same set.",

@@ -57,7 +57,8 @@ func bridgeCommands() []*cli.Command {
 				"move' on Ethereum"}),
 		command("move", "Move ETH to a partner rollup", "The ETH arrives in the partner's block of the same number.",
 			moveToPartner, amount(true), to,
-			&cli.Uint64Flag{Name: "to-chain", Required: true, Usage: "Chain id of the partner"}),
+			&cli.Uint64Flag{Name: "to-chain", Required: true, Usage: "Chain id of the partner rollup that receives " +
+				"the ETH"}),
 		attestCommand(),
 		attestersCommand(),
 		{

@@ -48,7 +48,8 @@ func rollupNewCommand() *cli.Command {
 			&cli.StringSliceFlag{Name: "attester", Required: true,
 				Usage: "`ADDRESS` of an operator that attests to state roots; repeat it for at least 4"},
 			&cli.StringFlag{Name: "guardian",
-				Usage: "`ADDRESS` that can propose attesters if the bridge stalls; required on mainnet " +
+				Usage: "`ADDRESS` that can propose new attesters, who sign the rollup's state, if the current ones " +
+					"stop; required on mainnet " +
 					"(default: the deploying account)"},
 			&cli.StringFlag{Name: "fee-recipient",
 				Usage: "`ADDRESS` that receives the transaction fees (default: the deploying account)"},
@@ -59,11 +60,14 @@ func rollupNewCommand() *cli.Command {
 			&cli.StringSliceFlag{Name: "partner", Usage: "Also create a partner: a rollup that can exchange ETH with " +
 				"this one within one block, as CHAIN-ID[:NAMESPACE]"},
 			&cli.Uint64Flag{Name: "gas-limit", Value: rollup.DefaultGasLimit, Usage: "`GAS` limit of a rollup block"},
-			delay("deadline", "`DURATION` after which an inbox entry must be executed"),
-			delay("outage", "`DURATION` without a checkpoint after which the rollup continues from its inbox"),
+			delay("deadline", "`DURATION` after which the rollup must execute a deposit or transaction that was sent "+
+				"through Ethereum"),
+			delay("outage",
+				"`DURATION` without a sequencer checkpoint, after which the rollup builds blocks from Ethereum alone"),
 			delay("exit-delay", "`DURATION` from the acceptance of a state root until withdrawals can use it"),
 			delay("stall-delay", "`DURATION` without a new state root after which deposits close"),
-			delay("replacement-delay", "`DURATION` until proposed attesters take over"),
+			delay("replacement-delay",
+				"`DURATION` until a proposed set of attesters, who sign the rollup's state, replaces the current set"),
 			&cli.PathFlag{Name: "dir", Value: "rollup", Usage: "`DIR` for the genesis and the configuration"},
 			&cli.StringFlag{Name: "listen", Value: "127.0.0.1:8645",
 				Usage: "JSON-RPC `HOST:PORT` to write to the node's configuration"},

@@ -45,7 +45,8 @@ func signerCommand() *cli.Command {
 					&cli.PathFlag{Name: "node-cert",
 						Usage: "TLS certificate `FILE` of the only node that may connect"},
 					&cli.BoolFlag{Name: "comeback",
-						Usage: "Recover a lost safety record by trusting the node's report of a quorum of operators; " +
+						Usage: "Recover a lost slashing protection record from the latest views that the node has " +
+							"collected from its peers; " +
 							"remove the flag after the recovery"},
 				},
 				Action: withExitCode(untilStopped(func(c *cli.Context) error {

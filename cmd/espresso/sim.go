@@ -21,7 +21,7 @@ import (
 func simCommand() *cli.Command {
 	scenario := &cli.StringFlag{Name: "scenario", Value: "twins",
 		Usage: "`NAME` of the scenario; see 'espresso sim list'"}
-	seed := &cli.Uint64Flag{Name: "seed", Required: true, Usage: "`SEED` of the schedule"}
+	seed := &cli.Uint64Flag{Name: "seed", Required: true, Usage: "`SEED` of the simulation run to repeat"}
 	asJSON := jsonFlag()
 	return &cli.Command{
 		Name:  "sim",

@@ -60,7 +60,7 @@ func watchAccusations(
 	for {
 		found, err := accusations(c.Context, cfg, eth, accused, &seen)
 		if err != nil {
-			eth.Log.Warn().Err(err).Msg("failed to query some evidence sources")
+			eth.Log.Warn().Err(err).Msg("failed to ask some operators for slashing evidence")
 		}
 		if errors.Is(err, errCannotWatch) {
 			report(err)

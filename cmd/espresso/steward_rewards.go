@@ -37,9 +37,11 @@ func stewardRewardsCommand(account []cli.Flag) *cli.Command {
 			&cli.StringFlag{Name: "from", Required: true, Usage: "First `DATE` of the period in UTC, such as " +
 				"2026-11-30"},
 			&cli.UintFlag{Name: "days", Value: 7, Usage: "Length of the period in days"},
-			&cli.UintFlag{Name: "samples", Value: 1000, Usage: "Number of blocks to sample"},
+			&cli.UintFlag{Name: "samples", Value: 1000, Usage: "Number of blocks whose certificates are sampled to " +
+				"measure each operator's participation"},
 			&cli.BoolFlag{Name: "current-stake",
-				Usage: "Split between the sets by today's stake, if no archive node is available"},
+				Usage: "Divide the amount between the two operator sets by today's stake, if no Ethereum archive " +
+					"node has the past stake"},
 		}, account...),
 	}
 }

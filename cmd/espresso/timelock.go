@@ -43,7 +43,8 @@ func timelockCommand() *cli.Command {
 		dryRunFlag(), broadcastFlag(),
 	})
 	send := slices.Concat(changeFlags(), account, calldataFlags())
-	id := []cli.Flag{&cli.StringFlag{Name: "id", Usage: "`ID` of the operation, instead of the flags of its changes"}}
+	id := []cli.Flag{&cli.StringFlag{Name: "id", Usage: "`ID` of a scheduled timelock operation, instead of " +
+		"repeating the flags that proposed it"}}
 	command := func(name, usage string, flags []cli.Flag, act func(*cli.Context, *timelockSession) error) *cli.Command {
 		return &cli.Command{Name: name, Usage: usage, Flags: flags,
 			Action: withJSONError(func(c *cli.Context) error { return withTimelock(c, act) })}

@@ -21,14 +21,15 @@ func changeFlags() []cli.Flag {
 		text("minimum-stake", "Set the minimum stake weight of an operator, in `ETH`"),
 		&cli.Uint64Flag{Name: "capacity", Usage: "Set the maximum number of operators to `N`"},
 		text("metadata-uri", "Set the `URL` of the AVS's metadata"),
-		&cli.BoolFlag{Name: "repeat", Usage: "Allow --metadata-uri to set a URL that an earlier operation has set"},
+		&cli.BoolFlag{Name: "repeat", Usage: "Allow --metadata-uri to set a URL again that an earlier timelock " +
+			"operation has already set"},
 		text("steward", "Replace the AVS admin (the steward) with `ADDRESS`"),
 		text("add-strategy", "Add the strategy at `ADDRESS` to operator set --set, with --weight"),
 		text("remove-strategy", "Remove the strategy at `ADDRESS` from operator set --set"),
 		text("update-strategy", "Change the weight of the strategy at `ADDRESS` to --weight"),
 		&cli.Uint64Flag{Name: "set", Usage: "Operator `SET` of the strategy: 0, which all operators join, or the " +
 			"optional set 1"},
-		text("weight", "Weight of one whole share of the strategy, in `ETH`"),
+		text("weight", "Voting weight that one whole share of the EigenLayer strategy gives an operator, in `ETH`"),
 		text("slasher", "Replace the slasher of both operator sets with the contract at `ADDRESS`"),
 		text("upgrade", "Upgrade EspressoAVS to the implementation at `ADDRESS`"),
 		text("add-proposer", "Allow `ADDRESS` to propose and cancel operations"),

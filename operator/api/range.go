@@ -55,7 +55,7 @@ func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range)
 	for err = out.write(w, chunk); err == nil && out.next < out.Until; err = out.write(w, chunk) {
 		if chunk, err = out.awaitChunk(r.Context()); err != nil {
 			if _, fault := httpErrorOf(err); fault != nil {
-				s.log.Error().Err(fault).Str("path", r.URL.Path).Msg("api request")
+				s.log.Error().Err(fault).Str("path", r.URL.Path).Msg("api request failed after its response had begun")
 			}
 			break
 		}

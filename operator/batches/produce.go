@@ -214,7 +214,8 @@ func (ex *Exchange) certify(ctx context.Context, com verify.Committee, digest ty
 	if own, err := ex.cfg.Signer.Sign(batch.Statement(com.Epoch(), digest)); err == nil {
 		ex.addSignature(com, digest, t, b.Author.Operator, own, finished)
 	} else { // a remote signer may be offline, and the other signatures may be enough
-		ex.cfg.Log.Warn().Err(err).Stringer("batch", digest).Msg("failed to sign own batch")
+		ex.cfg.Log.Warn().Err(err).Stringer("batch", digest).Msg(
+			"failed to sign the storage receipt for a batch of transactions that this node created")
 	}
 	var requests sync.WaitGroup
 	places := make(chan struct{}, ex.cfg.Asking)
@@ -289,7 +290,8 @@ func (ex *Exchange) addSignature(com verify.Committee, digest types.Hash, t *tal
 	for _, s := range bad {
 		delete(t.shares, s.Signer)
 		t.bad = t.bad.With(s.Signer)
-		ex.cfg.Log.Warn().Uint32("operator", uint32(s.Signer)).Msg("invalid batch signature from peer")
+		ex.cfg.Log.Warn().Uint32("operator", uint32(s.Signer)).Msg(
+			"a peer sent an invalid signature as its receipt for a batch of transactions")
 	}
 	if cert != nil {
 		t.done = true

@@ -116,7 +116,8 @@ func (b *Buyer) Buy(ctx context.Context, slot types.Slot, parent types.Hash, hei
 	ask := Ask{Slot: slotOf(slot), Parent: parent, Height: height, Room: room}
 	for _, best := range b.bids(ctx, ask) {
 		if err := b.checkEscrow(&best); err != nil {
-			b.cfg.Log.Warn().Err(err).Str("builder", best.from).Msg("rejected builder offer")
+			b.cfg.Log.Warn().Err(err).Str("builder", best.from).Msg(
+				"rejected a block builder's offer to supply the next block's transactions")
 			continue
 		}
 		p, err := b.claim(ctx, ask.Slot, best)
@@ -162,7 +163,8 @@ func (b *Buyer) bids(ctx context.Context, ask Ask) []receivedOffer {
 		go func() { // ends with ctx
 			found, err := b.requestOffer(ctx, url, ask)
 			if err != nil {
-				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg("builder made no offer")
+				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg(
+					"a block builder did not offer any transactions for the next block")
 			}
 			answers <- found
 		}()
@@ -265,7 +267,7 @@ func (b *Buyer) Run(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		if err := b.Audit(ctx); err != nil && ctx.Err() == nil {
-			b.cfg.Log.Warn().Err(err).Msg("failed to check which builder fees are settled")
+			b.cfg.Log.Warn().Err(err).Msg("failed to check which builder fees have been paid on Ethereum")
 		}
 		select {
 		case <-ctx.Done():

@@ -94,7 +94,7 @@ func (s *Server) receiveUpload(w http.ResponseWriter, r *http.Request, commitmen
 	s.documents.put(commitment, k)
 	if err := s.files.Put(commitment, acct.operator, weightsOf(com), k.head(), k.raw); err != nil {
 		s.log.Error().Err(err).Stringer("commitment", commitment).
-			Msg("failed to store payload on disk; it was pushed and is served from memory")
+			Msg("failed to store a payload on disk; subscribers have received it, and it is served from memory")
 	}
 	writeJSON(w, http.StatusCreated, map[string]string{"status": "pushed"})
 	return nil

@@ -102,7 +102,8 @@ func (ex *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) erro
 	if errors.Is(err, availability.ErrUnavailable) {
 		// The node crashed after saving the proposal in its safety record but before syncing the payload. The proposal
 		// was never sent, so the view passes without it.
-		ex.log.Warn().Err(err).Stringer("slot", m.Block.Slot).Msg("cannot resend proposal because its payload was lost")
+		ex.log.Warn().Err(err).Stringer("slot", m.Block.Slot).Msg(
+			"cannot resend this node's block proposal, because its payload was lost")
 		return nil
 	}
 	if err != nil {
@@ -153,7 +154,8 @@ func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 			return nil, ctx.Err()
 		case errors.As(err, &refused), errors.Is(err, availability.ErrUnavailable),
 			errors.Is(err, availability.ErrNotMember):
-			ex.log.Debug().Err(err).Stringer("slot", r.Block.Slot).Msg("not voting because the share is unavailable")
+			ex.log.Debug().Err(err).Stringer("slot", r.Block.Slot).Msg(
+				"not voting, because this operator's erasure-coded share of the payload is missing")
 			return nil, nil
 		default:
 			return nil, err // The store has failed. Stop before signing anything that depends on it.
@@ -280,7 +282,7 @@ func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
 	ex.progress.Health.NoteGaveUp(g.Rank)
 	ex.metrics.GiveUpEra(string(g.Cause))
 	ex.log.Warn().Str("reason", string(g.Cause)).Stringer("view", g.Rank).
-		Msg("era timed out; not voting until the next era")
+		Msg("consensus made too little progress, so this node stops voting until all switch modes")
 }
 
 func (ex *executor) entered(e hotshot.EnteredView) job {

@@ -291,7 +291,7 @@ func (d *Dealer) publishCoin(ctx context.Context, r *round, deliver func(context
 		return err
 	}
 	d.cfg.Log.Debug().Uint64("epoch", uint64(r.table.Epoch())).Stringer("coin", r.coin).
-		Msg("dealt the next epoch's coin")
+		Msg("finished generating the next epoch's keys for the fallback mode's shared random value")
 	raw, err := d.cfg.Store.Get(r.coin)
 	if err != nil || raw == nil {
 		return err

@@ -111,7 +111,7 @@ func (d *Dealer) acceptFetched(ctx context.Context, r *round, w wantedCoin, raw 
 	err := d.approve(ctx, r, w.Coin, raw)
 	if errors.Is(err, coin.ErrDealing) {
 		d.cfg.Log.Warn().Err(err).Stringer("coin", w.Coin).Stringer("operator", w.first).
-			Msg("not voting for a proposal that references an invalid coin")
+			Msg("not voting for a proposal with invalid keys for the fallback mode's shared random value")
 		return nil
 	}
 	if err != nil {

@@ -43,7 +43,7 @@ func (c *Check) Run(ctx context.Context) (outdated bool, err error) {
 			return outdated, nil
 		}
 		c.Log.Info().Int("answers", len(t.seen)).
-			Msg("checking with peers that the safety record is current before signing")
+			Msg("before signing, asking peers whether the slashing protection record is up to date")
 		timer.Reset(every)
 		select {
 		case <-ctx.Done():
@@ -83,7 +83,7 @@ func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 	case c.Quorum(all) || late && len(newer) == 0:
 		if len(newer) > 0 {
 			c.Log.Warn().Any("operators",
-				newer).Msg("ignoring unproven claims from a minority of peers that the safety record is outdated")
+				newer).Msg("ignoring a minority's unproven claims that the slashing protection record is outdated")
 		}
 		return false, true
 	}

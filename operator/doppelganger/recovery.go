@@ -47,7 +47,8 @@ func (r *Recovery) Run(ctx context.Context) (types.Rank, error) {
 			return m, nil
 		}
 		r.Log.Warn().Int("answers",
-			len(t.answers)).Msg("the safety record is lost; waiting for a quorum of peers to report their progress")
+			len(t.answers)).Msg("the slashing protection record is lost; waiting until a quorum reports its latest " +
+			"views")
 		timer.Reset(every)
 		select {
 		case <-ctx.Done():

@@ -145,7 +145,8 @@ func (b *beaconEvaluator) run(ctx context.Context, deliver func(context.Context,
 		if result == nil {
 			continue
 		}
-		b.log.Debug().Uint64("epoch", uint64(e.Epoch)).Msg("randomness beacon evaluated")
+		b.log.Debug().Uint64("epoch", uint64(e.Epoch)).Msg(
+			"computed the random value that determines an epoch's leaders")
 		if err := deliver(ctx, hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: result}); err != nil {
 			return err
 		}
@@ -185,7 +186,7 @@ func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon
 		// The VDF result is wrong, so the hardware or the saved progress is faulty. Another operator can provide the
 		// result.
 		b.log.Error().Err(err).Uint64("epoch", uint64(e.Epoch)).Msg(
-			"discarding locally computed randomness beacon that failed verification")
+			"discarding the random value computed for leader election, because it failed verification")
 		return nil, b.removeCheckpoint()
 	}
 	return r.Encode(), b.removeCheckpoint()

@@ -30,7 +30,8 @@ func (e *Epochs) FetchHandOver(f hotshot.FetchHandOver) func(context.Context) (h
 			}
 			m, _, err := e.verifier.Bytes(raw)
 			if err != nil {
-				e.log.Debug().Err(err).Stringer("operator", to).Msg("invalid epoch handover from peer")
+				e.log.Debug().Err(err).Stringer("operator", to).Msg(
+					"a peer sent an invalid proof that the previous epoch has ended")
 				continue
 			}
 			if h, ok := m.Value().(*types.HandOverMsg); ok && h.Into == f.Into {

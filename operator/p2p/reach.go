@@ -35,7 +35,8 @@ func (n *Network) serveReach() func(context.Context, network.Stream) {
 	limiter := rate.NewLimiter(rate.Every(time.Minute/time.Duration(n.cfg.Limits.Visits)), reachBurst)
 	return func(ctx context.Context, s network.Stream) {
 		if err := n.reach(ctx, s, limiter); err != nil {
-			n.cfg.Log.Debug().Err(err).Stringer("peer", s.Conn().RemotePeer()).Msg("reachability check failed")
+			n.cfg.Log.Debug().Err(err).Stringer("peer", s.Conn().RemotePeer()).Msg(
+				"failed to serve a peer's request to test whether its address can be reached")
 			reset(s)
 			return
 		}

@@ -179,7 +179,7 @@ func (c *Coordinator) startCollecting(want types.Ready, com verify.Committee) {
 	sig, err := c.cfg.Signer.Sign(want)
 	if err != nil {
 		c.cfg.Log.Warn().Err(err).
-			Msg("failed to sign upgrade readiness; check whether the remote signer runs an older release")
+			Msg("failed to sign that this node is ready to upgrade; is the remote signer an older release?")
 		return
 	}
 	c.count(want, self, sig)
@@ -227,7 +227,8 @@ func (c *Coordinator) queryPeer(ctx context.Context, to types.Address, want type
 		return
 	}
 	if err := c.cfg.Verifier.Ready(want, types.ReadyCert{Signers: types.NewBitmap(i), Sig: *a.ready}); err != nil {
-		c.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg("invalid upgrade readiness signature from peer")
+		c.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg(
+			"a peer sent an invalid signature to state that it is ready for a protocol upgrade")
 		return
 	}
 	c.count(want, i, *a.ready)

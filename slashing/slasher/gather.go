@@ -46,7 +46,8 @@ func (s *Slasher) followOperator(ctx context.Context, from Source) error {
 		if errors.Is(err, ErrDisk) {
 			return err
 		}
-		s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("evidence stream of operator disconnected")
+		s.d.Log.Debug().Err(err).Stringer("operator", from).Msg(
+			"lost the connection over which an operator sends slashing evidence")
 		select {
 		case <-ctx.Done():
 			return nil
@@ -217,7 +218,7 @@ func (s *Slasher) offerFork(ctx context.Context, part, top types.Height, sources
 		}
 		if err := proveBranchFinal(ctx, t, from, part); err != nil {
 			s.d.Log.Debug().Err(err).Stringer("operator", from).Uint64("height", uint64(part)).
-				Msg("no finality proof yet for the first block of the operator's branch")
+				Msg("cannot prove yet that this operator finalized a block that conflicts with the others' chain")
 		}
 	}
 	for epoch := range epochs {

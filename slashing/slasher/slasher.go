@@ -191,7 +191,7 @@ func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error)
 	if fresh {
 		s.wake()
 		s.d.Log.Warn().Stringer("case", id).Stringer("operator", operator).Stringer("slot", e.Slot()).Str("offence",
-			e.Kind.String()).Msg("new slashing case")
+			e.Kind.String()).Msg("found new evidence to slash an operator")
 		s.notify(id, nil)
 	}
 	if !e.Provable() && e.Kind != evidence.TwoProposals {
@@ -232,7 +232,7 @@ func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, erro
 	}
 	s.wake()
 	s.d.Log.Warn().Stringer("case", id).Int("operators", j.Guilty().Count()).Stringer("slot", j.Slot()).Str("offence",
-		j.Kind().String()).Msg("new slashing case against several operators")
+		j.Kind().String()).Msg("found new evidence to slash several operators")
 	s.notify(id, nil)
 	return true, nil
 }
@@ -315,7 +315,8 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 	}
 	s.d.Log.Warn().Stringer("case", id).Stringer("operator", before.Operator).Stringer("state", m.State).Stringer("tx",
 		m.Tx).
-		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg("slashing case changed its state")
+		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg(
+		"the submission of slashing evidence has reached a new state")
 	s.notify(id, slash)
 	return nil
 }
@@ -324,7 +325,7 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 func (s *Slasher) logWaiting(id types.Hash, why error) {
 	if s.waitReasons[id] != why.Error() {
 		s.waitReasons[id] = why.Error()
-		s.d.Log.Warn().Stringer("case", id).Err(why).Msg("slashing case is waiting")
+		s.d.Log.Warn().Stringer("case", id).Err(why).Msg("cannot submit this slashing evidence to Ethereum yet")
 	}
 }
 

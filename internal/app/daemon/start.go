@@ -48,7 +48,7 @@ func AwaitStart(
 		case errors.Is(err, chain.ErrUnavailable):
 			log.Warn().Err(err).Msg("failed to read from L1; check l1_rpc")
 		case errors.Is(err, registry.ErrNotStarted):
-			log.Info().Msg("the light client has not started; waiting for the genesis table on L1")
+			log.Info().Msg("waiting until the light client contract on Ethereum has its first stake table")
 		case errors.Is(err, chain.ErrNoContract) && deployed(ctx, l1, d):
 			log.Info().Msg("waiting for Ethereum to finalize the deployment of the contracts")
 			interval = finalityRetry

@@ -86,7 +86,7 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 		}
 		c, err := t.source.Committee(ctx, e)
 		if err != nil {
-			t.log.Debug().Err(err).Uint64("epoch", uint64(e)).Msg("stake table not available yet")
+			t.log.Debug().Err(err).Uint64("epoch", uint64(e)).Msg("the stake table is not available from Ethereum yet")
 			continue
 		}
 		t.mu.Lock()

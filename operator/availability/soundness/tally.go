@@ -70,7 +70,8 @@ func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heav
 	}
 	sig, err := c.cfg.Signer.Sign(a)
 	if err != nil { // a remote signer may be offline, so Collector.pull retries the payload later
-		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg("failed to sign availability; will retry")
+		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg(
+			"failed to sign the statement that a payload is correctly encoded; will retry")
 		return nil, heavy
 	}
 	weight, err := com.Weight(types.NewBitmap(self))

@@ -52,7 +52,8 @@ func (r *relay) startBackoff(err error) {
 	delay := backoff.Delay(r.cfg.Rest, r.cfg.RestTo, r.failures)
 	r.failures++
 	r.retryAt, r.failedAt = now.Add(delay), now
-	r.cfg.Log.Debug().Err(err).Str("relay", r.url).Dur("rest", delay).Msg("relay failed; backing off")
+	r.cfg.Log.Debug().Err(err).Str("relay", r.url).Dur("rest", delay).Msg(
+		"the relay that distributes payloads failed; waiting before the next attempt")
 }
 
 // backOffIfAtFault starts the backoff if err is the relay's fault. Canceled requests and missing data are not.

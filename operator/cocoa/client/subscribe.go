@@ -95,7 +95,7 @@ func (c *Client) readFrames(ctx context.Context, r *relay, body io.Reader, sink 
 	if version != wire.Version {
 		return fmt.Errorf("%w: push stream has version %d", ErrMismatch, version)
 	}
-	c.cfg.Log.Debug().Str("relay", r.url).Msg("subscribed to the relay")
+	c.cfg.Log.Debug().Str("relay", r.url).Msg("subscribed to the relay that distributes payloads")
 	frames, bytes := rate.NewLimiter(framesPerSecond, framesPerSecond), rate.NewLimiter(bytesPerSecond, bytesPerSecond)
 	for {
 		kind, b, err := wire.ReadFrame(in, wire.MaxFrame(c.maxShare()))

@@ -146,7 +146,7 @@ func (s *Server) connection(ctx context.Context, raw net.Conn, handshakeDone fun
 	l, err := s.admit(ctx, conn)
 	handshakeDone()
 	if err != nil {
-		s.cfg.Log.Warn().Err(err).Stringer("peer", raw.RemoteAddr()).Msg("connection rejected")
+		s.cfg.Log.Warn().Err(err).Stringer("peer", raw.RemoteAddr()).Msg("the signer rejected a connection")
 		return nil
 	}
 	defer s.release(l)
