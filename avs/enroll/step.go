@@ -76,7 +76,7 @@ type Event struct {
 	State     State
 	Step      Step
 	Remaining uint64 // The number of blocks left, if State is Waiting.
-	// Left is the approximate time for those blocks, or 0 if it is unknown.
+	// Left is the approximate time until the remaining blocks are mined, or 0 if it is unknown.
 	Left time.Duration
 }
 

@@ -53,7 +53,8 @@ func protectCommand() *cli.Command {
 			},
 			{
 				Name: "import", Usage: "Import slashing protection data into a new or existing database",
-				Flags: append(key(), &cli.PathFlag{Name: "from", Required: true, Usage: "`FILE` to import"},
+				Flags: append(key(), &cli.PathFlag{Name: "from", Required: true,
+					Usage: "`FILE` with the signing history to import"},
 					&cli.BoolFlag{Name: "nothing-signed-since",
 						Usage: "Confirm that the key has not signed anything on any machine since the file was " +
 							"exported; required if the slashing protection database is lost or damaged"},
