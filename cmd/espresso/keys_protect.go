@@ -57,7 +57,7 @@ func protectCommand() *cli.Command {
 					Usage: "`FILE` with the signing history to import"},
 					&cli.BoolFlag{Name: "nothing-signed-since",
 						Usage: "Confirm that the key has not signed anything on any machine since the file was " +
-							"exported; required if the slashing protection database is lost or damaged"},
+							"exported; required if the slashing protection database is new or damaged"},
 					&cli.BoolFlag{Name: "write",
 						Usage: "Apply the import; without this flag, the command is a dry run"}),
 				Action: withExitCode(importProtection),

@@ -282,7 +282,7 @@ func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
 	ex.progress.Health.NoteGaveUp(g.Rank)
 	ex.metrics.GiveUpEra(string(g.Cause))
 	ex.log.Warn().Str("reason", string(g.Cause)).Stringer("view", g.Rank).
-		Msg("consensus made too little progress, so this node stops voting until all switch modes")
+		Msg("consensus made too little progress, so this node stops voting until the next era")
 }
 
 func (ex *executor) entered(e hotshot.EnteredView) job {

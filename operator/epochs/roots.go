@@ -22,7 +22,7 @@ func (e *Epochs) ReadTable(r hotshot.ReadTable) func(context.Context) (hotshot.E
 				return e.deriveTable(ctx, r, found, sockets)
 			}
 			e.log.Warn().Err(err).Uint64("l1_block", r.L1.Number).
-				Msg("failed to read the stake table from L1; cannot vote yet for the block that fixes it")
+				Msg("failed to read the stake table from L1; cannot vote yet for the block that names it")
 			if err := clock.Sleep(ctx, requestInterval); err != nil {
 				return nil, err
 			}

@@ -160,7 +160,7 @@ const (
 )
 
 // beaconSteps is the length of the verifiable delay function for leader election. It is short, because a devnet's
-// epochs last only seconds and all of its operators share one machine.
+// epochs are brief and all of its operators share one machine.
 const beaconSteps = 20_000
 
 // params returns the parameters for a new chain. A resumed chain keeps the ones it was deployed with.
