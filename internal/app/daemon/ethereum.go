@@ -30,6 +30,7 @@ type Ethereum struct {
 	Start      *registry.Start
 	Client     *ethclient.Client // Client reads from one endpoint at a time.
 	posting    *poster.Endpoints // posting sends transactions to all endpoints.
+	reader     *chain.Chain      // reader reads Ethereum, and requires a quorum of endpoints to agree.
 	Log        zerolog.Logger
 	// OneShot is set by a command that should fail if it cannot send, where a service would retry forever.
 	OneShot bool
@@ -65,7 +66,7 @@ func (e *Ethereum) open(ctx context.Context, cfg *posting.Config, wait bool) (er
 	if err != nil {
 		return err
 	}
-	e.closers = append(e.closers, reader.Close)
+	e.closers, e.reader = append(e.closers, reader.Close), reader
 	if files := genesisFiles(cfg.DataDir, cfg.Deployment); wait {
 		e.Start, err = AwaitStart(ctx, reader, e.Deployment, e.Log, files...)
 	} else {

@@ -1,0 +1,117 @@
+package tablecheck
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+const (
+	// maxScan is the largest number of L1 blocks in which a table is searched.
+	maxScan = 512
+	// maxHeadAge is less than the time that Ethereum needs to finalize a block. An endpoint with such a recent head
+	// therefore has every block that an operator can have seen as finalized.
+	maxHeadAge = 5 * time.Minute
+)
+
+// comparison is the progress of comparing one table.
+type comparison struct {
+	seenAt time.Time // When this process first saw the table's certificate.
+	// next is the first L1 block that has not been compared.
+	next uint64
+	// last is the latest L1 block at which the table can have been read, or 0 if that is not known yet.
+	last          uint64
+	recentDiffers bool // Whether the table differed from that of a recent finalized block.
+}
+
+// compare continues a comparison. If the result is Unchecked, the error gives the reason.
+func (c *Checker) compare(ctx context.Context, t Table, work *comparison) (Result, error) {
+	final, err := c.cfg.Chain.Finalized(ctx)
+	if err != nil {
+		return Unchecked, err
+	}
+	if t.L1Block > final.Number {
+		return Unchecked, fmt.Errorf("the endpoints have only finalized L1 block %d", final.Number)
+	}
+	result, err := c.scan(ctx, t, work, t.L1Block)
+	if result == False && !t.Exact {
+		result = Unchecked
+		if err = c.findLast(ctx, t, work); err == nil {
+			result, err = c.scan(ctx, t, work, work.last)
+		}
+	}
+	if result == Unchecked && !work.recentDiffers {
+		// The old state may be pruned, but a table that EigenLayer has now is true as well.
+		found, recentErr := c.commitmentAt(ctx, final.Number)
+		if recentErr == nil && found == t.Commitment {
+			return True, nil
+		}
+		work.recentDiffers = recentErr == nil
+	}
+	return result, err
+}
+
+// scan compares the L1 blocks up to last, and returns False if none has the table. It starts with the oldest, whose
+// state is pruned first. A reorg cannot hide an honest table, because that is from a finalized block.
+func (c *Checker) scan(ctx context.Context, t Table, work *comparison, last uint64) (Result, error) {
+	for ; work.next <= last; work.next++ {
+		found, err := c.commitmentAt(ctx, work.next)
+		if err != nil {
+			return Unchecked, err
+		}
+		if found == t.Commitment {
+			return True, nil
+		}
+	}
+	return False, nil
+}
+
+// findLast sets work.last. It returns an error if that block is unknown, or too far from the table's own L1 block.
+func (c *Checker) findLast(ctx context.Context, t Table, work *comparison) error {
+	if work.last == 0 {
+		head, err := c.cfg.Chain.Head(ctx)
+		if err != nil {
+			return err
+		}
+		header, err := c.cfg.Chain.Header(ctx, head.Hash)
+		if err != nil {
+			return err
+		}
+		if work.seenAt.Sub(time.Unix(int64(header.Time), 0)) > maxHeadAge {
+			return errors.New("the table may be from a later L1 block, and the endpoints are behind")
+		}
+		work.last = head.Number
+	}
+	if work.last > t.L1Block+maxScan {
+		return fmt.Errorf("the table may be from any of %d later L1 blocks, but at most %d are searched",
+			work.last-t.L1Block, maxScan)
+	}
+	return nil
+}
+
+// commitmentAt returns the commitment to EigenLayer's table at an L1 block, or zero if there is no valid table. The
+// weights are those that the AVS contract computed at that block, so a later upgrade does not change them.
+func (c *Checker) commitmentAt(ctx context.Context, number uint64) (commitment types.Hash, err error) {
+	select {
+	case c.reading <- struct{}{}:
+		defer func() { <-c.reading }()
+	case <-ctx.Done():
+		return commitment, ctx.Err()
+	}
+	at, err := c.cfg.Chain.Number(ctx, number)
+	if err != nil {
+		return commitment, err
+	}
+	table, err := c.reader.Table(ctx, at)
+	if err != nil {
+		return commitment, err
+	}
+	if valid, err := committee.New(0, types.Hash{}, table.Members); err == nil {
+		commitment = valid.Commitment()
+	}
+	return commitment, nil
+}
