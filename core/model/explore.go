@@ -54,11 +54,12 @@ func Explore(in Instance, stop Law) (Result, error) {
 // the previous layer.
 type explorer struct {
 	*rules
-	res      *Result
-	seed     maphash.Seed
-	seen     map[[2]uint64]struct{} // Canonical states in this layer, each keyed by two independent hashes.
-	verdicts map[[2 * maxSlots]uint8]uint8
-	out      []state
+	res       *Result
+	seed      maphash.Seed
+	seen      map[[2]uint64]struct{} // Canonical states in this layer, each keyed by two independent hashes.
+	verdicts  map[[2 * maxSlots]uint8]uint8
+	out       []state
+	described uint8 // Bit mask of the invariants whose violation has an example.
 }
 
 // next returns the states after the signing step l. Each replica in turn either does nothing or makes one of its
@@ -144,9 +145,12 @@ func (e *explorer) add(s state, l layer) {
 		bits = e.violations(&s)
 		e.verdicts[s.certs] = bits
 	}
-	if bits != 0 {
-		e.res.note(bits, fmt.Sprintf("%s: %s", l.name(e.rules), e.describe(&s)))
+	why := ""
+	if bits&^e.described != 0 {
+		why = fmt.Sprintf("%s: %s", l.name(e.rules), e.describe(&s))
+		e.described |= bits
 	}
+	e.res.note(bits, why)
 }
 
 func (l layer) name(r *rules) string {

@@ -50,7 +50,7 @@ func (r *rules) voteFor(p *replica, at int, b block) {
 		if r.Mutant != NoLaneLock {
 			p.lockedLanes |= 1 << to.lane
 		}
-		if to.lane == elected || r.Mutant == LaneTwoCounts {
+		if to.lane == r.honestLane() || r.Mutant == LaneTwoCounts {
 			p.minLaterTimeout = max(p.minLaterTimeout, rank)
 		}
 		return
@@ -73,9 +73,9 @@ func (r *rules) options(s *state, i int, l layer, out []uint8) []uint8 {
 		}
 		return r.highs(s, s.replicas[i].high, r.ranks[l.timeoutSet], out)
 	case entry:
-		out = r.highs(s, r.merged(&s.replicas[i], elected), r.ranks[l.timeoutSet], out)
+		out = r.highs(s, r.merged(&s.replicas[i], l, elected), r.ranks[l.timeoutSet], out)
 		if r.Mutant == TwoCoins {
-			out = r.highs(s, r.merged(&s.replicas[i], other), r.ranks[l.timeoutSet], out)
+			out = r.highs(s, r.merged(&s.replicas[i], l, other), r.ranks[l.timeoutSet], out)
 		}
 		return out
 	case handOver:
@@ -84,12 +84,12 @@ func (r *rules) options(s *state, i int, l layer, out []uint8) []uint8 {
 }
 
 // merged returns the rank of a replica's high QC after it learns that the common coin elects the given fallback chain
-// (lane) (Rule R11).
-func (r *rules) merged(p *replica, lane int) uint8 {
+// (lane) in the entry step l (Rule R11).
+func (r *rules) merged(p *replica, l layer, lane int) uint8 {
 	if p.lockedLanes&(1<<lane) == 0 || r.Mutant == LaneQCNotMerged {
 		return p.high
 	}
-	return max(p.high, r.laneRank)
+	return max(p.high, r.slots[l.slot].rank)
 }
 
 func (r *rules) blocks(s *state, i int, l layer, out []uint8) []uint8 {

@@ -27,6 +27,10 @@ const (
 	LaneTwoCounts
 	HandOverUncommitted // R12: a single QC proves the end of an epoch.
 	HandOverByPair      // R12: an epoch's opening certificate has the rank of the QCs that prove it.
+	NoLanesNamed        // R14: timeouts name no elected lanes, as before protocol 4.
+	LatestLaneNamed     // R14: a timeout only names the lane that won the latest fallback era.
+	LanesUnchecked      // R14: a TC may include timeouts that name different lanes.
+	WrongLaneNamed      // R14: a replica names a different lane than the one whose QC it has merged.
 )
 
 // Instance holds the size of a model to explore.
@@ -36,6 +40,7 @@ type Instance struct {
 
 	Views    int // Number of views in era 0, before the fallback.
 	Fallback int // Number of views in era 2, which follows the fallback, or 0 for no fallback.
+	Again    int // Number of views in era 4, which follows a second fallback, or 0 for no second fallback.
 	Last     int // Height of the epoch's last block, or 0 if the epoch does not end.
 	Next     int // Number of views in the next epoch.
 
@@ -88,7 +93,7 @@ const (
 // layer is a step in which each replica signs at most one statement. Its conditions only depend on earlier layers.
 type layer struct {
 	kind       kind
-	slot       int // The slot, if votes are signed in this step.
+	slot       int // The slot of this step's votes. For an entry, it is the first slot of the elected lane.
 	timeoutSet int // Identifies the view, if timeouts are signed in this step.
 }
 
@@ -101,9 +106,8 @@ type rules struct {
 	epochs      []int // Epoch of each view that can be timed out.
 	// ranks holds, for each view that can be timed out, the rank below which the signers of its timeouts can know
 	// certificates.
-	ranks    []int
-	laneRank uint8 // Rank of the first block of a fallback chain.
-	opening  int   // Slot of the certificate that opens the next epoch, or 0 if there is none.
+	ranks   []int
+	opening int // Slot of the certificate that opens the next epoch, or 0 if there is none.
 }
 
 // maxSlots and maxTimeoutSets limit the size of an instance.
@@ -117,14 +121,10 @@ func compile(in Instance) *rules {
 	r.slots = []slot{{handOver: true, timeoutSet: -1, before: -1}} // genesis
 	last := r.steadyEra(0, 0, in.Views, -1, 0)
 	if in.Fallback > 0 {
-		rank := r.slots[last].rank
-		r.laneRank = rank + 1
-		end := r.addTimeoutSet(timeouts, 0, int(rank)+1)
-		e1 := r.add(slot{era: 1, view: 1, lane: elected, rank: rank + 1, timeoutSet: end, before: -1})
-		o1 := r.add(slot{era: 1, view: 1, lane: other, rank: rank + 1, timeoutSet: end, before: -1})
-		r.add(slot{era: 1, view: 2, lane: elected, rank: rank + 2, timeoutSet: -1, before: e1})
-		o2 := r.add(slot{era: 1, view: 2, lane: other, rank: rank + 2, timeoutSet: -1, before: o1})
-		r.steadyEra(0, 2, in.Fallback, r.addTimeoutSet(entry, 0, int(rank)+3), o2)
+		last = r.fallbackEra(1, in.Fallback, last)
+		if in.Again > 0 {
+			r.fallbackEra(3, in.Again, last)
+		}
 	}
 	if in.Last > 0 {
 		rank := r.slots[len(r.slots)-1].rank
@@ -136,8 +136,21 @@ func compile(in Instance) *rules {
 	return r
 }
 
+// fallbackEra adds a fallback era after the given slot, and the views of the next steady era. It returns the last slot.
+func (r *rules) fallbackEra(era, views, after int) int {
+	rank := r.slots[after].rank
+	end := r.addTimeoutSet(timeouts, 0, int(rank)+1)
+	e1 := r.add(slot{era: era, view: 1, lane: elected, rank: rank + 1, timeoutSet: end, before: -1})
+	o1 := r.add(slot{era: era, view: 1, lane: other, rank: rank + 1, timeoutSet: end, before: -1})
+	r.add(slot{era: era, view: 2, lane: elected, rank: rank + 2, timeoutSet: -1, before: e1})
+	o2 := r.add(slot{era: era, view: 2, lane: other, rank: rank + 2, timeoutSet: -1, before: o1})
+	set := r.addTimeoutSet(entry, 0, int(rank)+3)
+	r.layers[len(r.layers)-1].slot = e1
+	return r.steadyEra(0, era+1, views, set, o2)
+}
+
 // steadyEra adds the views of an era with leaders, each with one signing step (layer) for votes and one for timeouts.
-// The last view only needs timeouts if a fallback era follows.
+// The last view only has timeouts if the first fallback era follows. No block depends on them.
 func (r *rules) steadyEra(epoch, era, views, set, after int) int {
 	before := -1
 	if r.slots[after].handOver {

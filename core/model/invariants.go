@@ -5,17 +5,18 @@ type Law uint8
 
 // The invariants.
 const (
-	Agreement  Law = iota // Of any two final blocks, one extends the other.
-	Lock                  // A QC that ranks above a final block extends it, except in losing fallback chains.
-	Uniqueness            // There is at most one QC per rank, ignoring losing fallback chains.
-	Framing               // No honest replica commits a slashable offense (E1 or E3).
-	Progress              // The next leader can find a certificate for any rank that a timeout reports.
+	Agreement      Law = iota // Of any two final blocks, one extends the other.
+	Lock                      // A QC that ranks above a final block extends it, except in losing fallback chains.
+	Uniqueness                // There is at most one QC per rank, ignoring losing fallback chains.
+	Framing                   // No honest replica commits a slashable offense (E1 or E3).
+	Progress                  // The next leader can find a certificate for any rank that a timeout reports.
+	Accountability            // If two final blocks conflict, the contract convicts more than one third of the replicas.
 	lawCount
 )
 
 // String returns the name of the invariant.
 func (l Law) String() string {
-	return [...]string{"agreement", "lock", "uniqueness", "no framing", "progress"}[l]
+	return [...]string{"agreement", "lock", "uniqueness", "no framing", "progress", "accountability"}[l]
 }
 
 // violations returns a bit mask of the invariants that the certificates in a state violate.
@@ -47,6 +48,9 @@ func (r *rules) violations(s *state) (bits uint8) {
 				bits |= 1 << Agreement
 			}
 		}
+	}
+	if bits&(1<<Agreement) != 0 && !r.convicts(s, certs) {
+		bits |= 1 << Accountability
 	}
 	return bits
 }

@@ -48,7 +48,7 @@ func plainAct(r *rules, s state, i, k int, choice uint8) state {
 func arrive(r *rules, p *replica, k int) {
 	for j := int(p.at); j < k; j++ {
 		if r.layers[j].kind == entry {
-			p.high = r.merged(p, elected)
+			p.high = r.merged(p, r.layers[j], elected)
 		}
 	}
 }
@@ -76,7 +76,7 @@ func inOrder(r *rules) map[state]struct{} {
 			}
 			for i := range s.replicas[:r.Honest] {
 				if l.kind == entry {
-					s.replicas[i].high = r.merged(&s.replicas[i], elected)
+					s.replicas[i].high = r.merged(&s.replicas[i], l, elected)
 				}
 			}
 			out[s] = struct{}{}

@@ -6,7 +6,7 @@ import "slices"
 const maxHonest = 5
 
 // cert identifies a certified block as slot*2, or slot*2+1 for a second block in the same slot, which only mutants
-// produce. Genesis is 0.
+// and large coalitions produce. Genesis is 0.
 type cert uint8
 
 func (c cert) slot() int { return int(c / 2) }
@@ -84,13 +84,14 @@ func (r *rules) forget(s *state, l layer) {
 		case l.kind == entry:
 			// A replica adopts the QC of the fallback chain that the coin elected when it enters the next era (Rule
 			// R11), even if it signs nothing.
-			p.high = r.merged(p, elected)
+			p.high = r.merged(p, l, elected)
+			p.minTimeout = max(p.minTimeout, p.minLaterTimeout)
 			p.lockedLanes, p.minLaterTimeout = 0, 0
 		case l.kind == votes && r.Mutant == VoteAfterTimeout && r.hasLate(l.slot):
 			continue // Keep the votes, because the step for votes after a timeout still reads them.
 		case l.kind == votes || l.kind == lateVotes:
 			p.votes[l.slot], p.secondVote = 0, 0
-			if set := at.timeoutSet; set >= 0 && (at.era != 1 || at.lane == other) {
+			if set := at.timeoutSet; set >= 0 && at.lane != elected {
 				p.timeouts[set] = 0
 			}
 			if r.Mutant != TwoCoins {

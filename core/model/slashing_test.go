@@ -1,0 +1,77 @@
+package model
+
+import (
+	"os"
+	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
+)
+
+// half returns an instance in which two of four replicas are Byzantine, so a quorum needs one honest replica.
+func half(m Mutant, size Instance) Instance {
+	size.Honest, size.Need, size.Mutant = 2, 1, m
+	return size
+}
+
+func TestSlashingConvictsEveryForkAndNoHonestReplica(t *testing.T) {
+	all := map[string]Instance{
+		"four views": half(None, Instance{Views: 4}),
+		"a fallback": half(None, Instance{Fallback: 2}),
+	}
+	if testsize.Full() {
+		all["views around a fallback"] = half(None, Instance{Views: 1, Fallback: 2})
+		all["two fallbacks"] = half(None, Instance{Fallback: 1, Again: 1})
+		all["a handover"] = half(None, Instance{Views: 1, Fallback: 1, Last: 1, Next: 2})
+		all["three of seven"] = Instance{Honest: 4, Need: 2, Fallback: 2}
+	}
+	if os.Getenv("MODEL_FULL") != "" {
+		all["a commit in each of three eras"] = half(None, Instance{Views: 2, Fallback: 2})
+		all["a commit after two fallbacks"] = half(None, Instance{Fallback: 1, Again: 2})
+	}
+	for name, in := range all {
+		t.Run(name, func(t *testing.T) {
+			res, err := Explore(in, Accountability)
+			if err != nil || res.Broken[Agreement] == 0 {
+				t.Fatalf("no fork in %d states: %v", res.States, err)
+			}
+			for _, law := range []Law{Accountability, Framing} {
+				if res.Broken[law] > 0 {
+					t.Errorf("%s is violated: %s", law, res.Example[law])
+				}
+			}
+			t.Logf("%d states, %d with a fork", res.States, res.Broken[Agreement])
+		})
+	}
+}
+
+// A Byzantine quorum can build any TC. The second replica's votes stand for the QCs that it builds without the first.
+func TestSlashingSparesHonestReplicaAgainstQuorum(t *testing.T) {
+	res, err := Explore(Instance{Honest: 2, Need: 0, Fallback: 2}, Framing)
+	if err != nil || res.Broken[Agreement] == 0 || res.Broken[Framing] > 0 {
+		t.Fatalf("want forks and no framing, got %v: %v", res.Example, err)
+	}
+}
+
+func TestSlashingMutants(t *testing.T) {
+	for name, c := range map[string]struct {
+		in  Instance
+		law Law
+	}{
+		"protocol 3":           {half(NoLanesNamed, Instance{Fallback: 2}), Accountability},
+		"lanes not compared":   {half(LanesUnchecked, Instance{Fallback: 2}), Accountability},
+		"only the latest lane": {half(LatestLaneNamed, Instance{Fallback: 1, Again: 2}), Accountability},
+		"wrong lane named":     {half(WrongLaneNamed, Instance{Fallback: 1}), Framing},
+		"lane QC not merged":   {half(LaneQCNotMerged, Instance{Fallback: 1}), Framing},
+	} {
+		if c.in.Again > 0 && os.Getenv("MODEL_FULL") == "" {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			res, err := Explore(c.in, c.law)
+			if err != nil || res.Broken[c.law] == 0 {
+				t.Fatalf("%s holds in %d states: %v", c.law, res.States, err)
+			}
+			t.Log(res.Example[c.law])
+		})
+	}
+}
