@@ -48,13 +48,17 @@ type TC struct {
 	Groups  []TCGroup
 	Highest QC
 	Coin    *CoinCert // Set if Highest is from a fallback era.
+	Elected Hash      // The Timeout.Elected that all groups signed.
+	// Lanes has the root Elected. With it, a TC proves the winners of all earlier fallback eras of its epoch. It is
+	// empty in a TimeoutPartMsg.
+	Lanes ElectedLanes
 }
 
 // Rank returns the rank of the view that timed out.
 func (t *TC) Rank() Rank { return Rank{t.Epoch, t.Era, t.View} }
 
 // Timeout returns the statement that the signers in g signed.
-func (t *TC) Timeout(g *TCGroup) Timeout { return Timeout{t.Epoch, t.Era, t.View, g.High} }
+func (t *TC) Timeout(g *TCGroup) Timeout { return Timeout{t.Epoch, t.Era, t.View, g.High, t.Elected} }
 
 // High returns the highest QC rank that any signer reported.
 func (t *TC) High() Rank {
@@ -67,6 +71,7 @@ func (t *TC) High() Rank {
 // Equal reports whether t and o are identical, including their signers and signatures.
 func (t *TC) Equal(o *TC) bool {
 	return t == o || t.Rank() == o.Rank() && t.Highest.Equal(&o.Highest) && t.Coin.Equal(o.Coin) &&
+		t.Elected == o.Elected && slices.Equal(t.Lanes, o.Lanes) &&
 		slices.EqualFunc(t.Groups, o.Groups, func(a, b TCGroup) bool {
 			return a.High == b.High && a.Sig == b.Sig && bytes.Equal(a.Signers, b.Signers)
 		})

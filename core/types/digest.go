@@ -39,6 +39,8 @@ var (
 	resumeTypeHash       = Keccak(
 		[]byte("Resume(uint64 epoch,uint64 height,bytes32 block,bytes32 treeRoot,bytes32 table,bytes32 " +
 			"nextTable,uint64 l1Number,bytes32 l1Hash)"))
+	electedTypeHash = Keccak([]byte("Timeout(uint64 epoch,uint64 era,uint64 view,Rank high,bytes32 elected)" +
+		rankType))
 	peerAuthTypeHash = Keccak([]byte("PeerAuth(bytes32 peerIdHash,uint64 epoch,uint64 expiry,bytes32 challenge)"))
 
 	domainName    = Keccak([]byte("Espresso AVS"))
@@ -91,6 +93,8 @@ type Timeout struct {
 	Era   Era
 	View  View
 	High  Rank // Rank of the signer's high QC.
+	// Elected is the root of the ElectedLanes before Era (Rule R14). It is zero in era 0 and before ProtocolElected.
+	Elected Hash
 }
 
 // Availability states that the signer has re-encoded the whole payload and that it matches the commitment.
@@ -159,6 +163,10 @@ func (p Proposal) StructHash() Hash { return hashWords(proposalTypeHash, p.Slot.
 
 // StructHash implements Statement.
 func (t Timeout) StructHash() Hash {
+	if !t.Elected.IsZero() {
+		return hashWords(electedTypeHash, uintWord(uint64(t.Epoch)), uintWord(uint64(t.Era)), uintWord(uint64(t.View)),
+			t.High.StructHash(), t.Elected)
+	}
 	return hashWords(timeoutTypeHash, uintWord(uint64(t.Epoch)), uintWord(uint64(t.Era)), uintWord(uint64(t.View)),
 		t.High.StructHash())
 }

@@ -13,6 +13,9 @@ const (
 	// ProtocolKeptTable makes the block that fixes a future stake table keep the current table if it is proposed in a
 	// fallback era, so that the era can end without Ethereum.
 	ProtocolKeptTable Protocol = 3
+	// ProtocolElected makes timeouts name the winners of the epoch's earlier fallback eras, so that a fork of a
+	// fallback block is slashable (Rule R14).
+	ProtocolElected Protocol = 4
 	// ProtocolLatest is the newest version that this release supports.
 	ProtocolLatest = ProtocolKeptTable
 )

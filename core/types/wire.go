@@ -55,7 +55,7 @@ func (r *Reader) message(k MessageKind) Message {
 	case KindVote:
 		return &VoteMsg{signed(r, r.vote)}
 	case KindTimeout:
-		return &TimeoutMsg{signed(r, r.timeout), r.QC(), option(r, r.TC), option(r, r.coinCert), option(r, r.handOver)}
+		return r.timeoutMsg()
 	case KindTC:
 		return &TCMsg{*r.TC()}
 	case KindQC:
@@ -97,9 +97,17 @@ func (m *TimeoutMsg) encode(w *Writer) {
 	w.timeout(m.Body)
 	w.signer(m.Signer, m.Sig)
 	w.QC(&m.Cert)
+	w.elected(m.Body.Elected)
 	w.optTC(m.LastTC)
 	w.optCoin(m.Coin)
 	w.optHandOver(m.HandOver)
+}
+
+func (r *Reader) timeoutMsg() *TimeoutMsg {
+	m := &TimeoutMsg{Signed: signed(r, r.timeout), Cert: r.QC()}
+	m.Body.Elected = r.elected()
+	m.LastTC, m.Coin, m.HandOver = option(r, r.TC), option(r, r.coinCert), option(r, r.handOver)
+	return m
 }
 
 func (m *TCMsg) encode(w *Writer) { w.TC(&m.TC) }
@@ -260,7 +268,7 @@ func (w *Writer) timeout(t Timeout) {
 
 func (r *Reader) timeout() Timeout {
 	k := r.Rank()
-	return Timeout{k.Epoch, k.Era, k.View, r.Rank()}
+	return Timeout{Epoch: k.Epoch, Era: k.Era, View: k.View, High: r.Rank()}
 }
 
 func (r *Reader) coin() Coin { return Coin{Epoch(r.U64()), Era(r.U64())} }
@@ -320,6 +328,9 @@ func (w *Writer) TC(t *TC) {
 		w.Raw(t.Groups[i].Sig[:])
 	}
 	w.QC(&t.Highest)
+	if w.elected(t.Elected) {
+		w.ElectedLanes(t.Lanes)
+	}
 	w.optCoin(t.Coin)
 }
 
@@ -332,6 +343,9 @@ func (r *Reader) TC() *TC {
 		t.Groups = append(t.Groups, TCGroup{r.Rank(), r.Bitmap(), r.sig()})
 	}
 	t.Highest = r.QC()
+	if t.Elected = r.elected(); !t.Elected.IsZero() {
+		t.Lanes = r.ElectedLanes()
+	}
 	t.Coin = option(r, r.coinCert)
 	return t
 }
