@@ -17,8 +17,9 @@
 // any existing certificate, which covers all reordering and loss.
 //
 // An instance starts with the views of era 0. It can continue with fallback era 1 and the views of era 2. The fallback
-// era has both heights of two lanes: the elected lane, and one that represents all others. It can also include the end
-// of the epoch at a given height, with closing blocks, the handover and the views of the next epoch.
+// era has both heights of two lanes: the elected lane, and one that represents all others. A second fallback era can
+// follow, and so can the end of the epoch at a given height, with closing blocks, the handover and the views
+// of the next epoch.
 //
 // These invariants are checked in every state:
 //
@@ -27,6 +28,13 @@
 //   - There is at most one endorsed certificate per rank.
 //   - No honest replica commits offense E1 or E3.
 //   - The next leader can justify a block with any rank that a timeout in the new epoch reports.
+//
+// # Slashing
+//
+// The tests named TestSlashing explore coalitions that can fork: two of four replicas, and three of seven. They check
+// that no honest replica commits an offense, and that every fork leaves two certificates that the contract accepts
+// against more than one third of the replicas (slashing.go). The second property fails if timeouts name no elected
+// lanes, if they only name the latest one, or if voters do not compare them (Rule R14).
 //
 // # Three exact reductions
 //
@@ -63,7 +71,7 @@
 //
 // # What is not modeled
 //
-// The model omits payloads, clocks, timers, liveness, unequal stake, signatures, restarts, consecutive fallback eras,
+// The model omits payloads, clocks, timers, liveness, unequal stake, signatures, restarts, a third fallback era,
 // committee changes at a handover, and header validity. The coin elects one of two otherwise identical lanes, and can
 // be revealed at any time. Replicas have no current view. They may vote or time out in any view above their last one,
 // which is more permissive than Rule R1.

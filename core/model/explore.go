@@ -68,6 +68,9 @@ func (e *explorer) next(level []state, l layer) []state {
 	e.seen, e.out = make(map[[2]uint64]struct{}, 2*len(level)), nil
 	for i := range level {
 		s := level[i]
+		if e.untilConvicted && e.convicts(&s, e.endorsedCerts(&s, nil)) {
+			continue
+		}
 		if l.kind == handOver {
 			e.handOvers(&s, l.slot)
 			e.add(s, l)

@@ -45,6 +45,10 @@ type Instance struct {
 	Next     int // Number of views in the next epoch.
 
 	Mutant Mutant
+
+	// untilConvicted skips the successors of states in which the coalition can be convicted. That is exact for
+	// Accountability, because evidence never disappears.
+	untilConvicted bool
 }
 
 // Four returns an instance with n = 4 and f = 1, in which a quorum needs two of the three honest replicas.

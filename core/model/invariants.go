@@ -22,12 +22,7 @@ func (l Law) String() string {
 // violations returns a bit mask of the invariants that the certificates in a state violate.
 func (r *rules) violations(s *state) (bits uint8) {
 	var of [2 * maxSlots]cert
-	certs := of[:0]
-	for c := cert(0); int(c) < 2*len(r.slots); c++ {
-		if s.has(c) && r.endorsed(c) {
-			certs = append(certs, c)
-		}
-	}
+	certs := r.endorsedCerts(s, of[:0])
 	for i, c := range certs {
 		if i > 0 && r.rank(certs[i-1]) == r.rank(c) && !r.slots[c.slot()].handOver {
 			bits |= 1 << Uniqueness
@@ -53,6 +48,16 @@ func (r *rules) violations(s *state) (bits uint8) {
 		bits |= 1 << Accountability
 	}
 	return bits
+}
+
+// endorsedCerts appends the endorsed certificates of a state to out, in ascending order.
+func (r *rules) endorsedCerts(s *state, out []cert) []cert {
+	for c := cert(0); int(c) < 2*len(r.slots); c++ {
+		if s.has(c) && r.endorsed(c) {
+			out = append(out, c)
+		}
+	}
+	return out
 }
 
 // final reports whether b is final, which requires a certified child in the next view of the same era and lane (Rule

@@ -19,20 +19,19 @@ func TestSlashingConvictsEveryForkAndNoHonestReplica(t *testing.T) {
 		"a fallback": half(None, Instance{Fallback: 2}),
 	}
 	if testsize.Full() {
-		all["views around a fallback"] = half(None, Instance{Views: 1, Fallback: 2})
-		all["two fallbacks"] = half(None, Instance{Fallback: 1, Again: 1})
-		all["a handover"] = half(None, Instance{Views: 1, Fallback: 1, Last: 1, Next: 2})
-		all["three of seven"] = Instance{Honest: 4, Need: 2, Fallback: 2}
+		all["a commit in each of three eras"] = half(None, Instance{Views: 2, Fallback: 2, untilConvicted: true})
+		all["two fallbacks"] = half(None, Instance{Fallback: 1, Again: 2, untilConvicted: true})
+		all["a handover"] = half(None, Instance{Views: 1, Fallback: 1, Last: 1, Next: 2, untilConvicted: true})
+		all["three of seven"] = Instance{Honest: 4, Need: 2, Fallback: 2, untilConvicted: true}
 	}
 	if os.Getenv("MODEL_FULL") != "" {
-		all["a commit in each of three eras"] = half(None, Instance{Views: 2, Fallback: 2})
-		all["a commit after two fallbacks"] = half(None, Instance{Fallback: 1, Again: 2})
+		all["views around a fallback"] = half(None, Instance{Views: 1, Fallback: 2})
 	}
 	for name, in := range all {
 		t.Run(name, func(t *testing.T) {
 			res, err := Explore(in, Accountability)
-			if err != nil || res.Broken[Agreement] == 0 {
-				t.Fatalf("no fork in %d states: %v", res.States, err)
+			if err != nil || res.Broken[Agreement]+res.Broken[Lock] == 0 {
+				t.Fatalf("no conflict in %d states: %v", res.States, err)
 			}
 			for _, law := range []Law{Accountability, Framing} {
 				if res.Broken[law] > 0 {
@@ -63,10 +62,11 @@ func TestSlashingMutants(t *testing.T) {
 		"wrong lane named":     {half(WrongLaneNamed, Instance{Fallback: 1}), Framing},
 		"lane QC not merged":   {half(LaneQCNotMerged, Instance{Fallback: 1}), Framing},
 	} {
-		if c.in.Again > 0 && os.Getenv("MODEL_FULL") == "" {
+		if c.in.Again > 0 && !testsize.Full() {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
+			c.in.untilConvicted = c.law == Accountability
 			res, err := Explore(c.in, c.law)
 			if err != nil || res.Broken[c.law] == 0 {
 				t.Fatalf("%s holds in %d states: %v", c.law, res.States, err)
