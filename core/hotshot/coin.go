@@ -179,8 +179,14 @@ func (m *Machine) onCoin(from Peer, k *types.CoinCert, best *types.QC) error {
 	if k.Era > m.rec.Era && len(m.rec.LaneQCs) > 0 && !m.rules.skipsCoin {
 		return nil
 	}
+	// Without the earlier lanes, a node could not sign timeouts in the next era (Rule R14). It stays where it is, so
+	// that peers respond to its messages with the coins that it lacks.
+	if _, known := m.rec.Elected.Before(k.Era); !known && m.namesLanes() && m.canSign && k.Era >= m.rec.Era {
+		return nil
+	}
 	if m.coinOf(k.Era) == nil {
 		m.rec.addCoin(k)
+		m.noteCoinLane(k)
 	}
 	if k.Era >= m.rec.Era {
 		if err := m.exitFallback(k, best); err != nil || !m.epochOpen {

@@ -23,6 +23,7 @@
 //	R11  leave a fallback era    coin.go
 //	R12  epoch handover          epochs.go, roots.go, agenda.go
 //	R13  epoch roots             roots.go, laneroot.go
+//	R14  name the elected lanes  elected.go
 //	     leader suspension       leaders.go, reinstate.go
 //	     lost safety record      recovery.go
 //	     slashing evidence       evidence.go
@@ -57,8 +58,8 @@
 //     same write that enters the next era and records the timeout for view 0. From then on, its vote for the second
 //     block of that lane binds its timeouts. Votes for the second blocks of other lanes never do.
 //   - A node that has recorded a lane certificate needs the coin of its own era before it accepts a later coin. Other
-//     nodes accept a later coin immediately. Lost messages do no harm, because every node resends its messages after
-//     each view timeout until it has the coin.
+//     nodes accept a later coin as soon as they know the lanes that their timeouts must name. Lost messages do no harm,
+//     because every node resends its messages after each view timeout until it has the coin.
 //   - A signing node drops certificates of an era whose coin it lacks. Its peers respond to its resent messages with
 //     that coin. An observer follows such certificates immediately.
 //   - Blocks in lanes can carry everything that other blocks can, including epoch roots and closing blocks. Two closing

@@ -139,6 +139,9 @@ type Decide struct {
 	// block. A later Decide then proves a descendant.
 	Child *types.Block
 	Cert  types.QC // certifies Child
+	// Fallback is set instead of Child if the last block is the first block of an elected lane. It only proves finality
+	// together with a TC that names the lane (Rule R14).
+	Fallback *types.Checkpoint
 }
 
 // Decided is a final block with the state that must be stored alongside it.
@@ -159,6 +162,8 @@ type Accuse struct {
 	Epoch   types.Epoch
 	Signers types.Bitmap // operators that signed both messages
 	A, B    types.Message
+	// Lanes lists the elected lanes that this node knows. E3 needs them if the vote is for a lane's second block.
+	Lanes types.ElectedLanes
 }
 
 // Offence is a kind of slashable offense (docs/protocol.md, section 8).

@@ -132,7 +132,11 @@ func (m *Machine) timeOutEra(why Cause) error {
 	if !m.canSign || m.rec.EraTimedOut || !m.rec.Era.Steady() {
 		return nil
 	}
-	body, err := m.rec.recordTimeout(types.ViewEra, m.rules.highQC(&m.rec))
+	elected, known := m.electionOf(m.rec.Era)
+	if !known {
+		return nil
+	}
+	body, err := m.rec.recordTimeout(types.ViewEra, m.rules.highQC(&m.rec), elected.root)
 	if err != nil {
 		return err
 	}
@@ -224,6 +228,9 @@ func senderOf(msg types.Message) (types.OperatorIndex, bool) {
 func (m *Machine) sendCoinToLaggingPeer(from Peer, msg types.Message, era types.Era) {
 	to, known := senderOf(msg)
 	k := m.coinOf(era | 1)
+	if k == nil && m.namesLanes() && m.rec.Era > era|1 {
+		k = m.coinOf(m.rec.Era&^1 - 1) // That coin was skipped or dropped. The peer can use the latest one with a TC.
+	}
 	last, told := m.eraAnsweredMs[to]
 	if !known || k == nil || to == m.self && m.canSign || told && m.nowMs >= last && m.nowMs < last+m.cfg.TauMs {
 		m.reject(from, verify.OtherEra)

@@ -60,12 +60,12 @@ func (w *evidenceWindow) addVote(m *Machine, v *types.VoteMsg) {
 	}
 	for _, o := range mine[s] {
 		if o.Body != v.Body {
-			m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(v.Signer), o, v})
+			m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(v.Signer), o, v, nil})
 		}
 	}
 	mine[s] = append(mine[s], v)
 	if q := w.certs[s]; q != nil && q.Signers.Has(v.Signer) && q.Vote() != v.Body {
-		m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(v.Signer), m.asEvidence(q), v})
+		m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(v.Signer), m.asEvidence(q), v, nil})
 	}
 	for _, t := range w.timeouts[v.Signer] {
 		if m.underReportsHighQC(v.Body, t.Body) {
@@ -92,7 +92,7 @@ func (w *evidenceWindow) addProposal(m *Machine, p *types.ProposalMsg, hash type
 		return false
 	}
 	if len(known) == 1 {
-		m.out.add(Accuse{E2, s.Epoch, types.NewBitmap(p.Block.Header.Proposer), known[0].msg, p})
+		m.out.add(Accuse{E2, s.Epoch, types.NewBitmap(p.Block.Header.Proposer), known[0].msg, p, nil})
 	}
 	w.proposals[s] = append(w.proposals[s], hashedProposal{p, hash})
 	return true
@@ -109,7 +109,7 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 		w.certs[q.Slot] = q
 	case first.Vote() != q.Vote():
 		m.out.add(Accuse{E1, q.Slot.Epoch, first.Signers.And(q.Signers), &types.QCMsg{QC: *first},
-			&types.QCMsg{QC: *q}})
+			&types.QCMsg{QC: *q}, nil})
 		return
 	default:
 		return
@@ -117,7 +117,7 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 	for i := range q.Signers.All() {
 		for _, v := range w.votes[i][q.Slot] {
 			if v.Body != q.Vote() { // the conflicting vote may only be known as part of q
-				m.out.add(Accuse{E1, q.Slot.Epoch, types.NewBitmap(i), m.asEvidence(q), v})
+				m.out.add(Accuse{E1, q.Slot.Epoch, types.NewBitmap(i), m.asEvidence(q), v, nil})
 			}
 		}
 		for _, t := range w.timeouts[i] {
@@ -135,6 +135,9 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 
 // addTimeout compares a verified timeout with its signer's votes.
 func (w *evidenceWindow) addTimeout(m *Machine, t *types.TimeoutMsg) {
+	if !m.namesLanes() && !t.Body.Elected.IsZero() {
+		return // Peers that only support the epoch's protocol could not decode this evidence.
+	}
 	// Ignore timeouts for views far in the future. They would displace the timeouts that can be compared with known
 	// votes.
 	if t.Body.View != types.ViewEra && t.Body.View > m.view+maxViewsAhead || t.Body.Era > m.rec.Era {
@@ -200,7 +203,7 @@ func (m *Machine) underReportsHighQC(v types.Vote, t types.Timeout) bool {
 }
 
 func (m *Machine) accuse(who types.Bitmap, a, b types.Message) {
-	m.out.add(Accuse{E3, a.Epoch(), who, a, b})
+	m.out.add(Accuse{E3, a.Epoch(), who, a, b, m.rec.Elected})
 }
 
 // asEvidence wraps a certificate as evidence. If it is from the chain (lane) that won a fallback era, the common coin
@@ -219,7 +222,7 @@ func bindsTimeouts(m *Machine, s types.Slot, era types.Era) bool {
 	if s.Lane == 0 || s.View == 1 {
 		return true
 	}
-	return era > s.Era && m.isElected(s)
+	return era > s.Era && (m.isElected(s) || m.rec.Elected.Of(s.Era) == s.Lane)
 }
 
 // sweep periodically drops messages of old views.

@@ -120,6 +120,9 @@ var (
 			return true
 		}
 	}
+	AnyLanesNamed = func(r *Rules, _ Config) {
+		r.namesOwnLanes = func(*Machine, types.Era, types.Hash) bool { return true }
+	}
 	HighNotRaised = func(r *Rules, _ Config) { r.raiseHighQC = func(*Record, *types.QC) {} }
 	// SuspensionForgotten drops the suspensions of failed leaders too early.
 	SuspensionForgotten = func(r *Rules, _ Config) {

@@ -148,6 +148,8 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	d := Decide{Blocks: path}
 	if child != nil && b == last && child.block.Slot.Lane == 0 { // clients cannot verify a fallback commit (Rule R6)
 		d.Child, d.Cert = child.block, *q
+	} else if child != nil && b == last {
+		d.Fallback = &types.Checkpoint{Child: child.block.Words, Parent: b.block.Words, Cert: *q}
 	}
 	m.out.add(d)
 	m.noteDecided(path)

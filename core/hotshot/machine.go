@@ -47,6 +47,7 @@ type Machine struct {
 	alive         map[types.OperatorIndex]signOfLife // latest vote of each suspended operator
 	eraTimeouts   []*types.TimeoutMsg                // requests for the leaderless fallback, by signer
 	lanes         lanes
+	election      election                       // cached result of electionOf
 	eraAnsweredMs map[types.OperatorIndex]uint64 // when each lagging operator was last sent a common coin
 
 	forks           forks
@@ -196,6 +197,10 @@ func (m *Machine) onMessage(from Peer, in Received) error {
 	}
 	if !m.epochOpen || msg.Epoch() != m.rec.Epoch {
 		return m.onOtherEpoch(from, msg)
+	}
+	if !m.adoptLanes(carriedTC(msg)) {
+		m.reject(from, verify.OtherLanes)
+		return nil
 	}
 	switch msg := msg.(type) {
 	case *types.ProposalMsg:

@@ -157,7 +157,11 @@ func (m *Machine) timeOutView() error {
 	if !m.canSign || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.rec.hasTimedOut(m.view) {
 		return nil
 	}
-	body, err := m.rec.recordTimeout(m.view, m.rules.highQC(&m.rec))
+	elected, known := m.electionOf(m.rec.Era)
+	if !known {
+		return nil // The node entered the era as an observer. Its peers' timeouts will bring the lanes.
+	}
+	body, err := m.rec.recordTimeout(m.view, m.rules.highQC(&m.rec), elected.root)
 	if err != nil {
 		return err
 	}
@@ -192,6 +196,9 @@ func (m *Machine) resendTimeout() { m.out.add(Broadcast{m.timeoutMessage()}) }
 func (m *Machine) timeoutMessage() *types.TimeoutMsg {
 	again := *m.ownTimeout
 	again.LastTC, again.HandOver, again.Coin = m.rec.HighTC, m.openingHandOver(), m.coinFor(&again.Cert)
+	if again.LastTC == nil {
+		again.LastTC = m.rec.ElectedTC // Together with the coin, it proves the lanes that the timeout names.
+	}
 	if k := m.coinOf(m.rec.Era - 1); k != nil && m.rec.HighQC.Slot.Era < m.rec.Era {
 		if again.Coin == nil {
 			again.Coin = k
@@ -219,13 +226,17 @@ func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 	if err := m.onQC(from, &t.Cert); err != nil || !m.epochOpen {
 		return err
 	}
-	if t.LastTC != nil {
+	if t.LastTC != nil && (t.LastTC.Era >= t.Body.Era || !m.namesLanes()) { // An older one only proves lanes.
 		if err := m.onTC(from, t.LastTC); err != nil || !m.epochOpen {
 			return err
 		}
 	}
 	if !m.isCurrent(t.Body.Epoch, t.Body.Era) {
 		m.reject(from, verify.OtherEra)
+		return nil
+	}
+	if !m.rules.namesOwnLanes(m, t.Body.Era, t.Body.Elected) {
+		m.reject(from, verify.OtherLanes)
 		return nil
 	}
 	m.addComplaint(t)
@@ -303,5 +314,8 @@ func (m *Machine) certifyTimeouts(all *timeoutSum, v types.View) error {
 	if err != nil || tc == nil || m.weightOf(tc) < m.committee.Quorum() {
 		return err
 	}
+	elected, _ := m.electionOf(tc.Era)
+	tc.Lanes = elected.lanes
+	m.adoptLanes(tc)
 	return m.onTC("", tc)
 }

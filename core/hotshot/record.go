@@ -35,6 +35,11 @@ type Record struct {
 	LaneQCs   []types.QC   // QCs of the fallback blocks whose child the key voted for (Rule R9)
 	Coins     []types.CoinCert
 	HandOver  *types.HandOverMsg // proof that the previous epoch has ended, or nil in epoch 0
+	// Elected lists the known winners of this epoch's fallback eras (Rule R14). It is empty before protocol 4.
+	Elected types.ElectedLanes
+	// ElectedTC is a TC from the latest era for which this node has seen one that names lanes. It proves those lanes to
+	// lagging peers, even after their coins have been dropped.
+	ElectedTC *types.TC
 }
 
 // SignedTimeout is a timeout with the certificate that it reports, so that it can be resent unchanged after a restart.
@@ -83,8 +88,12 @@ func isProposalOf(b *types.Block, s types.Proposal) bool {
 	return b != nil && b.Slot == s.Slot && b.Hash() == s.Block
 }
 
-// recordVersion is the first byte of an encoded record.
-const recordVersion = 2
+// The first byte of an encoded record is its version. The older version is written whenever it can represent the
+// record, so that an operator can downgrade until protocol 4 is active.
+const (
+	recordVersion = 2
+	recordElected = 3 // adds Elected, ElectedTC and the root in the timeout
+)
 
 // MaxRecord is the maximum size of an encoded record in bytes. It allows for three blocks, the certificates and the
 // votes of a fallback era.
@@ -98,7 +107,13 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 func EncodeRecord(r *Record) []byte {
 	w := types.Writer{}
 	w.Grow(512)
-	w.U8(recordVersion)
+	elected := len(r.Elected) > 0
+	if elected {
+		w.U8(recordElected)
+		w.ElectedLanes(r.Elected)
+	} else {
+		w.U8(recordVersion)
+	}
 	w.Rank(types.Rank{Epoch: r.Epoch, Era: r.Era, View: r.Voted})
 	w.U64(uint64(r.TimedOut))
 	w.Option(r.EraTimedOut)
@@ -122,6 +137,9 @@ func EncodeRecord(r *Record) []byte {
 		}
 	}
 	writeLanes(&w, r)
+	if elected {
+		writeElected(&w, r)
+	}
 	sum := crc32.Checksum(w.Bytes(), castagnoli)
 	w.U32(sum)
 	return w.Bytes()
@@ -155,14 +173,56 @@ func DecodeRecord(b []byte) (*Record, error) {
 		return nil, fmt.Errorf("%w: checksum mismatch", ErrRecord)
 	}
 	rd := types.NewReader(body)
-	if v := rd.U8(); v != recordVersion {
-		return nil, fmt.Errorf("%w: version %d, want %d", ErrRecord, v, recordVersion)
+	var r *Record
+	switch v := rd.U8(); v {
+	case recordVersion:
+		r = readRecord(rd)
+	case recordElected:
+		r = readElectedRecord(rd)
+	default:
+		return nil, fmt.Errorf("%w: version %d, want %d or %d", ErrRecord, v, recordVersion, recordElected)
 	}
-	r := readRecord(rd)
 	if err := rd.Finish(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRecord, err)
 	}
 	return r, nil
+}
+
+// RecordedLanes returns the epoch of an encoded record, and the lanes that timeouts name in the record's era. It only
+// reads the start of b, and returns no lanes if they are not all there.
+func RecordedLanes(b []byte) (types.Epoch, types.ElectedLanes) {
+	rd := types.NewReader(b)
+	if rd.U8() != recordElected {
+		return 0, nil
+	}
+	all, at := rd.ElectedLanes(), rd.Rank()
+	lanes, _ := all.Before(at.Era)
+	return at.Epoch, lanes
+}
+
+func writeElected(w *types.Writer, r *Record) {
+	if r.Timeout != nil {
+		w.Raw(r.Timeout.Body.Elected[:])
+	}
+	if w.Option(r.ElectedTC != nil) {
+		w.TC(r.ElectedTC)
+	}
+}
+
+func readElectedRecord(rd *types.Reader) *Record {
+	lanes := rd.ElectedLanes()
+	if len(lanes) == 0 {
+		rd.Fail("version %d without elected lanes", recordElected)
+	}
+	r := readRecord(rd)
+	r.Elected = lanes
+	if r.Timeout != nil {
+		r.Timeout.Body.Elected = rd.Hash()
+	}
+	if rd.Option() {
+		r.ElectedTC = rd.TC()
+	}
+	return r
 }
 
 func readRecord(rd *types.Reader) *Record {

@@ -107,6 +107,10 @@ func (m *Machine) onTimeoutPart(from Peer, part *types.TC) error {
 	if err := m.onQC(from, &part.Highest); err != nil || !m.isCurrent(part.Epoch, part.Era) || part.View != m.view {
 		return err
 	}
+	if !m.rules.namesOwnLanes(m, part.Era, part.Elected) {
+		m.reject(from, verify.OtherLanes)
+		return nil
+	}
 	var all timeoutSum
 	all.addPart(part)
 	tree := m.timeoutTree(m.view)

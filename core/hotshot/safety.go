@@ -35,8 +35,9 @@ import (
 // last block of this one (openingQC).
 //
 // A fork therefore requires more than one third of the stake to break one of two rules: vote twice in a slot (offense
-// E1), or under-report the high QC in a timeout (offense E3). Both can be proven to the slashing contract, except for
-// E3 with a vote or a justify from a fallback era. core/model checks the argument exhaustively for small committees.
+// E1), or under-report the high QC in a timeout (offense E3). Both can be proven to the slashing contract. For a vote
+// for the second block of a lane, that needs timeouts that name the elected lanes (namesOwnLanes). core/model checks
+// the argument exhaustively for small committees.
 type ruleset struct {
 	justify       func(r *Record, s types.Slot) (cert types.QC, tc *types.TC, ok bool)
 	mayVote       func(r *Record, current types.View, s types.Slot) bool
@@ -52,6 +53,7 @@ type ruleset struct {
 	isEndorsed    func(m *Machine, q *types.QC) bool
 	bindsTimeouts func(m *Machine, s types.Slot, era types.Era) bool
 	mergeLaneQC   func(r *Record, era types.Era, lane types.Lane)
+	namesOwnLanes func(m *Machine, era types.Era, root types.Hash) bool
 	// skipsCoin is set by tests. It lets a node leave a fallback era without that era's common coin, even if it has
 	// recorded certificates of chains that the coin might elect.
 	skipsCoin  bool
@@ -82,6 +84,7 @@ var defaultRules = ruleset{
 	isEndorsed:    isEndorsed,
 	bindsTimeouts: bindsTimeouts,
 	mergeLaneQC:   mergeLaneQC,
+	namesOwnLanes: namesOwnLanes,
 	coin:          protocolCoin{},
 	openingQC:     openingQC,
 	persisted:     persisted,
@@ -192,8 +195,8 @@ func (r *Record) recordVote(rules *ruleset, b *types.Block, hash types.Hash) typ
 
 // recordTimeout updates the safety record for a timeout, and returns the timeout (Rule R4). It fails if cert is below
 // the QC extended by a block that the key has voted for, because signing that would be the slashable offense E3.
-func (r *Record) recordTimeout(v types.View, cert types.QC) (types.Timeout, error) {
-	t := types.Timeout{Epoch: r.Epoch, Era: r.Era, View: v, High: cert.Rank()}
+func (r *Record) recordTimeout(v types.View, cert types.QC, elected types.Hash) (types.Timeout, error) {
+	t := types.Timeout{Epoch: r.Epoch, Era: r.Era, View: v, High: cert.Rank(), Elected: elected}
 	if t.High.Less(r.HighestJustify) {
 		return t, fmt.Errorf("%w: the timeout for view %d would report rank %s, but this node has voted on top of "+
 			"rank %s", ErrState, v, t.High,

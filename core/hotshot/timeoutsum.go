@@ -62,7 +62,8 @@ func (s *timeoutSum) addPart(part *types.TC) {
 // group. It is nil if there is no such group or certificate.
 func (m *Machine) aggregateTimeouts(s *timeoutSum, v types.View) (*types.TC, error) {
 	ranks := slices.SortedFunc(maps.Keys(s.groups), types.Rank.Compare)
-	tc := &types.TC{Epoch: m.rec.Epoch, Era: m.rec.Era, View: v}
+	elected, _ := m.electionOf(m.rec.Era) // No timeout is counted while the lanes are unknown.
+	tc := &types.TC{Epoch: m.rec.Epoch, Era: m.rec.Era, View: v, Elected: elected.root}
 	var highest *types.QC
 	for _, high := range ranks[max(0, len(ranks)-maxGroups):] {
 		g := s.groups[high]

@@ -82,14 +82,35 @@ func (c *check) tc(t *types.TC) error {
 		return rejectf(BadHigh, "the certificate has rank %s, but the highest group reports %s", t.Highest.Rank(),
 			t.High())
 	}
+	if !t.Elected.IsZero() || len(t.Lanes) > 0 {
+		c.afterSignatures = append(c.afterSignatures, func() error { return electedLanes(com, t) })
+	}
 	c.newlyVerified = append(c.newlyVerified, id)
 	return c.qc(&t.Highest)
+}
+
+// electedLanes checks that a TC lists one lane for each earlier fallback era, and that its signers signed that list
+// (Rule R14). Package hotshot compares the list with the coins.
+func electedLanes(com Committee, t *types.TC) error {
+	if uint64(len(t.Lanes)) != uint64(t.Era/2) || t.Lanes.Root() != t.Elected {
+		return rejectf(BadCoin, "the %d elected lanes are not those that the timeouts of %s name", len(t.Lanes),
+			t.Rank())
+	}
+	for _, lane := range t.Lanes {
+		if lane == 0 || uint64(lane) > uint64(com.N()) {
+			return rejectf(BadCoin, "elected lane %d in a committee of %d", lane, com.N())
+		}
+	}
+	return nil
 }
 
 // timeoutPart checks timeouts that an inner node of the tree has aggregated. The rules are those of a timeout
 // certificate, except that one signer is enough. The result is not cached, because the cache would then accept the same
 // bytes as a certificate.
 func (c *check) timeoutPart(t *types.TC) error {
+	if len(t.Lanes) > 0 {
+		return rejectf(Malformed, "an aggregate of timeouts lists elected lanes")
+	}
 	if err := c.timeoutRank(t.Rank()); err != nil {
 		return err
 	}

@@ -33,6 +33,7 @@ const (
 	NotAsked      Reason = "not_asked"
 	ForgedVote    Reason = "forged_vote"
 	OtherSubtree  Reason = "other_subtree"
+	OtherLanes    Reason = "other_lanes"
 	HeaderParent  Reason = "header_parent"
 	HeaderTime    Reason = "header_time"
 	HeaderTree    Reason = "header_tree"
@@ -78,6 +79,7 @@ var explained = []Explained{
 	{NotAsked, "This node did not request the block."},
 	{ForgedVote, "The peer sent a vote or an aggregate with an invalid signature."},
 	{OtherSubtree, "The peer sent an aggregate with votes from outside its subtree."},
+	{OtherLanes, "A timeout or its certificate names other winners of fallback eras than this node knows."},
 	{HeaderParent, "The block's height or slot does not follow its parent's, or the height is outside its epoch."},
 	{HeaderTime, "The block's timestamp is before its parent's, or more than 12 s ahead of this node's clock."},
 	{HeaderTree, "The block tree root does not match the preceding blocks."},
