@@ -78,7 +78,7 @@ func (r *replica) timeoutLow(e *epoch, like types.Timeout) {
 		}
 		low, opening = types.HandOverQC(like.Epoch, h.HandOver.Last.Hash()), &h.HandOver
 	}
-	t := types.Timeout{Epoch: like.Epoch, Era: like.Era, View: like.View, High: low.Rank()}
+	t := types.Timeout{Epoch: like.Epoch, Era: like.Era, View: like.View, High: low.Rank(), Elected: like.Elected}
 	w.broadcast(r, &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: t, Signer: e.indexOf[r.op],
 		Sig: r.signUnguarded(t)}, Cert: low, HandOver: opening})
 }

@@ -91,6 +91,11 @@ type Config struct {
 	// creates. This is what a slasher would receive.
 	Heard func(types.Message)
 	Final func(*types.Checkpoint)
+	// Committed is like Final, but includes the commits of fallback eras, and is called for every honest replica. chain
+	// holds that replica's block hashes by height, up to and including the checkpoint's parent.
+	Committed func(chain []types.Hash, c *types.Checkpoint)
+	// AfterForkMs is the longest time for which the run continues after the first fork.
+	AfterForkMs uint64
 
 	// Story, if it is not nil, is called with each line of the human-readable trace.
 	Story func(StoryLine)

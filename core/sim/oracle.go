@@ -26,8 +26,8 @@ type oracle struct {
 	received     statementLog // Statements that honest replicas received.
 	signedLog    statementLog // Statements that honest operators signed.
 	verdicts     map[types.Message]error
-	fork         bool
-	tooManyTwins bool // Twins hold more than one third of the stake.
+	fork         string // Description of the first fork, if there is one.
+	tooManyTwins bool   // Twins hold more than one third of the stake.
 	last         *types.Words
 	lead         committee.Leaders // Suspended leaders after the last finalized block.
 }
@@ -97,6 +97,7 @@ func (o *oracle) onDecided(r *replica, e hotshot.Decide) {
 	for _, d := range e.Blocks {
 		o.checkDecided(r, &d)
 	}
+	r.reportCommitted(e)
 	if !o.marked && w.cfg.ChaosMs == 0 {
 		o.noteGST()
 	}
@@ -203,7 +204,14 @@ func (o *oracle) onEraEntered(at types.Rank) {
 }
 
 func (o *oracle) onFork(why string) {
-	o.fork = true
+	if o.fork != "" {
+		return
+	}
+	o.fork = why
+	if ms := o.w.cfg.AfterForkMs; ms > 0 {
+		o.w.after(ms, func() { o.w.violate("%s", why) })
+		return
+	}
 	o.w.violate("%s", why)
 }
 
@@ -267,7 +275,8 @@ func (o *oracle) highest() types.Height { return types.Height(len(o.chain) - 1) 
 // the height at GST.
 func (o *oracle) satisfied(blocks int) bool {
 	goal := o.goal + types.Height(blocks)
-	if !o.marked || o.highest() < goal || o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs || o.w.nowMs <= o.l1BackMs {
+	if o.fork != "" || !o.marked || o.highest() < goal ||
+		o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs || o.w.nowMs <= o.l1BackMs {
 		return false
 	}
 	now := o.w.epochs[o.w.res.Epoch]

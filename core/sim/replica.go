@@ -22,6 +22,7 @@ type replica struct {
 	timers        map[hotshot.TimerKind]uint64
 	disk          disk
 	inbox         []hotshot.Input // Inputs from the replica's own components, which are processed first.
+	chain         []types.Hash    // Finalized blocks starting at height 1, if Config.Committed is set.
 	seenL1        uint64
 	provider      provider
 	signedFalsely map[types.Statement]bool
@@ -219,6 +220,24 @@ func (r *replica) reportPersisted(e hotshot.Effect, rest []hotshot.Effect) {
 		}
 	}
 	r.w.cfg.Persisted(r.op, p.Record, about)
+}
+
+// reportCommitted calls Config.Committed with the certificate behind a decision, if it has one.
+func (r *replica) reportCommitted(e hotshot.Decide) {
+	if r.w.cfg.Committed == nil {
+		return
+	}
+	for i := range e.Blocks {
+		d := &e.Blocks[i]
+		r.chain = append(r.chain[:min(len(r.chain), int(d.Block.Height)-1)], d.Hash)
+	}
+	proof := e.Fallback
+	if e.Child != nil {
+		proof = &types.Checkpoint{Child: e.Child.Words, Parent: e.Blocks[len(e.Blocks)-1].Block.Words, Cert: e.Cert}
+	}
+	if proof != nil {
+		r.w.cfg.Committed(append([]types.Hash{r.w.genesis.Hash()}, r.chain...), proof)
+	}
 }
 
 // planned counts the effects at which a crash can be scheduled, and reports whether the scheduled crash is due.

@@ -67,7 +67,9 @@ func Run(cfg Config, seed uint64) (Result, error) {
 	w.runEvents()
 	w.res.VirtualMs = w.nowMs - startMs
 	w.res.Trace = uint64(w.trace)
-	w.res.Fork = w.oracle.fork
+	if w.res.Fork = w.oracle.fork != ""; w.res.Fork {
+		w.violate("%s", w.oracle.fork) // The run may have ended before Config.AfterForkMs had passed.
+	}
 	w.res.Decided = w.oracle.highest()
 	if len(cfg.Twins) > 0 && w.res.Fork {
 		w.res.Convicted = w.oracle.received.offenders()
