@@ -11,12 +11,21 @@ import (
 // release.
 const journalVersion = 2
 
+// journalElected is the format of a journal with elected lanes. It is only written under protocol 4, which no release
+// without this format supports.
+const journalElected = 3
+
 // readers holds a decoder for every format of the signing history that any release has written. Entries are never
 // removed. Opening a vault rewrites an older format in the current one.
-var readers = map[uint8]func(*types.Reader) journal{journalVersion: readJournal}
+var readers = map[uint8]func(*types.Reader) journal{journalVersion: readJournal, journalElected: readElectedJournal}
 
 func (j journal) encode(w *types.Writer) {
-	w.U8(journalVersion)
+	if len(j.elected) > 0 {
+		w.U8(journalElected)
+		w.ElectedLanes(j.elected)
+	} else {
+		w.U8(journalVersion)
+	}
 	w.U64(uint64(j.epoch))
 	w.U64(uint64(j.era))
 	for _, list := range [][]mark{j.votes, j.proposals, j.timeouts} {
@@ -53,10 +62,20 @@ func decodeJournal(r *types.Reader) (journal, error) {
 	}
 	read, known := readers[v]
 	if !known {
-		return journal{}, fmt.Errorf("%w (the journal has version %d, this release writes version %d)", ErrVersion, v,
-			journalVersion)
+		return journal{}, fmt.Errorf("%w (the journal has version %d, this release reads up to %d)", ErrVersion, v,
+			journalElected)
 	}
 	return read(r), r.Err()
+}
+
+func readElectedJournal(r *types.Reader) journal {
+	lanes := r.ElectedLanes()
+	if len(lanes) == 0 {
+		r.Fail("journal version %d without elected lanes", journalElected)
+	}
+	j := readJournal(r)
+	j.elected = lanes
+	return j
 }
 
 func readJournal(r *types.Reader) (j journal) {

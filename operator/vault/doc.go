@@ -34,7 +34,8 @@
 // vote. Signing a reserved statement again is safe, because BLS signatures are deterministic.
 //
 // The journal and the safety record are stored in one atomic write, so they always describe the same moment. The vault
-// only interprets the safety record during an import, to check that it matches the journal (see keyhistory.go).
+// reads the elected lanes from the safety record, without trusting them (see elected.go). It only interprets the rest
+// during an import, to check that it matches the journal (see keyhistory.go).
 //
 // # Failures
 //

@@ -28,6 +28,7 @@ import (
 //	    "signed_proposals": […],
 //	    "signed_timeouts": […],           view 18446744073709551615 denotes an era timeout
 //	    "highest_justify": {"epoch": "3", "era": "0", "view": "16"},
+//	    "elected_lanes": ["3", "1"],      the winners of the epoch's fallback eras, starting with protocol 4
 //	    "last_resume": {"epoch", "height", "l1_number", "block", "tree_root", "digest"},
 //	    "record_lost_at": {"epoch", "era", "view"},
 //	    "record": "…"                     the state machine's safety record, in base64
@@ -89,6 +90,7 @@ type interchangeEntry struct {
 	Proposals []interchangeMark  `json:"signed_proposals"`
 	Timeouts  []interchangeMark  `json:"signed_timeouts"`
 	Justify   *interchangeRank   `json:"highest_justify,omitempty"`
+	Elected   []number           `json:"elected_lanes,omitempty"`
 	Resume    *interchangeResume `json:"last_resume,omitempty"`
 	Lost      *interchangeRank   `json:"record_lost_at,omitempty"`
 	Record    string             `json:"record,omitempty"` // Encoded in base64.
@@ -153,6 +155,9 @@ func EncodeInterchange(p Portable, domain types.Domain) ([]byte, error) {
 	}
 	if r := j.resumed; r != (resumed{}) {
 		e.Resume = &interchangeResume{number(r.epoch), number(r.height), number(r.l1), r.block, r.treeRoot, r.digest}
+	}
+	for _, lane := range j.elected {
+		e.Elected = append(e.Elected, number(lane))
 	}
 	if j.justify == (types.Rank{}) {
 		e.Justify = nil
@@ -298,6 +303,9 @@ func strip0x(s string) string {
 // the signed statements does not matter.
 func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 	j.epoch, j.era = types.Epoch(e.Epoch), types.Era(e.Era)
+	if j.elected, err = importLanes(e.Elected); err != nil {
+		return j, nil, err
+	}
 	lists := []*[]mark{&j.votes, &j.proposals, &j.timeouts}
 	for i, in := range [][]interchangeMark{e.Votes, e.Proposals, e.Timeouts} {
 		if len(in) > 2*maxMarks {
@@ -337,6 +345,19 @@ func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 		return j, nil, fmt.Errorf("record: invalid base64, or larger than %d bytes", MaxRecord)
 	}
 	return j, record, nil
+}
+
+func importLanes(list []number) (out types.ElectedLanes, err error) {
+	if len(list) > types.MaxMessage/4 {
+		return nil, fmt.Errorf("%d elected lanes, limit %d", len(list), types.MaxMessage/4)
+	}
+	for _, lane := range list {
+		if lane > types.MaxOperators {
+			return nil, fmt.Errorf("elected lane %d, limit %d", lane, types.MaxOperators)
+		}
+		out = append(out, types.Lane(lane))
+	}
+	return out, nil
 }
 
 // importMarks converts an exported list of signed votes, proposals or timeouts. It returns an error if the position of

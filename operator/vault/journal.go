@@ -27,10 +27,11 @@ type journal struct {
 	proposals []mark // The latest proposal in an era with leaders, or all proposals in a fallback era.
 	timeouts  []mark // The latest timeout in this era, if there is one.
 	// justify is the rank of the highest parent QC among the blocks that this key voted for in this epoch. It leaves
-	// out the second block of a lane, which is one operator's chain in a leaderless fallback era. A timeout that
-	// reports a lower rank would be slashable (offense E3).
+	// out the second block of a lane (one operator's chain in a leaderless fallback era), unless that lane is in
+	// elected. A timeout that reports a lower rank would be slashable (offense E3).
 	justify types.Rank
-	resumed resumed // The latest signed authorization to restart the L1 light client.
+	elected types.ElectedLanes // The lanes that this epoch's timeouts may name (see elected.go).
+	resumed resumed            // The latest signed authorization to restart the L1 light client.
 	// lostAt is set if the signing history was lost. The key may have signed up to approximately this epoch, era and
 	// view (see canSignIn).
 	lostAt  *types.Rank
@@ -119,7 +120,7 @@ func (j journal) enter(epoch types.Epoch, era types.Era) (journal, error) {
 // under-reports it is slashable anywhere in the epoch (offense E3).
 func (j journal) advanceTo(epoch types.Epoch, era types.Era) journal {
 	if epoch != j.epoch {
-		j.justify = types.Rank{}
+		j.justify, j.elected = types.Rank{}, nil
 	}
 	j.epoch, j.era = epoch, era
 	j.votes, j.proposals, j.timeouts = nil, nil, nil
@@ -173,9 +174,9 @@ func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	j.votes = add(j.votes, v.Slot, digest)
 	// Remember the QC that this vote builds on, so that no later timeout reports a lower one (offense E3). In a
 	// fallback era, each operator proposes a chain of two blocks (a lane). A vote for the second block only counts for
-	// the offense if the common coin elects that lane. The journal does not know the coin, so the state machine's
-	// safety record covers that case. Counting those votes here would block legitimate timeouts.
-	if (v.Slot.Lane == 0 || v.Slot.View == 1) && j.justify.Less(v.Justify) {
+	// the offense if that lane is elected, which the journal usually learns later (see elect). Counting all of those
+	// votes would block legitimate timeouts.
+	if (v.Slot.Lane == 0 || v.Slot.View == 1 || v.Slot.Lane == j.elected.Of(v.Slot.Era)) && j.justify.Less(v.Justify) {
 		j.justify = v.Justify
 	}
 	return j, false, nil
@@ -230,6 +231,9 @@ func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, err
 	if t.High.Less(j.justify) {
 		return j, false, refuse(RefusedLowTimeout, "timeout of %s with high rank %s below the voted justify %s", slot,
 			t.High, j.justify)
+	}
+	if err := j.checkElected(t); err != nil {
+		return j, false, err
 	}
 	j.timeouts = []mark{{slot, digest}}
 	return j, false, nil

@@ -62,6 +62,7 @@ func (j journal) markLost() journal {
 // journalOf returns a signing history with every statement that the saved consensus state r shows as signed.
 func journalOf(separator types.Hash, r *hotshot.Record) journal {
 	j := journal{epoch: r.Epoch, era: r.Era, justify: r.HighestJustify}
+	j.elected, _ = r.Elected.Before(r.Era)
 	sign := func(list *[]mark, s types.Slot, of types.Statement) {
 		*list = append(*list, mark{s, types.Digest(separator, of)})
 	}
@@ -104,7 +105,11 @@ func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal
 	// Voting raises the high QC to the QC that the vote builds on. Consensus state with a lower high QC is therefore
 	// older than the signing history.
 	intact = intact && (j.epoch != r.Epoch || !r.HighQC.Rank().Less(j.justify))
-	return j.merge(shown), intact
+	joined := j.merge(shown)
+	if len(shown.elected) > 0 { // The same holds for the votes that the elected lanes make binding.
+		intact = intact && slices.Equal(joined.elected, shown.elected) && !r.HighQC.Rank().Less(joined.justify)
+	}
+	return joined, intact
 }
 
 func (j journal) hasMarks() bool { return len(j.votes)+len(j.proposals)+len(j.timeouts) > 0 }

@@ -14,11 +14,12 @@ import (
 // depend on their order. It rejects every statement that either history rejects as conflicting or too old, so an import
 // can never weaken slashing protection.
 func (j journal) merge(o journal) journal {
+	j, o = shareElected(j, o)
 	at, other := types.Rank{Epoch: j.epoch, Era: j.era}, types.Rank{Epoch: o.epoch, Era: o.era}
 	switch {
 	case at.Less(other):
 		j = j.advanceTo(o.epoch, o.era)
-		j.votes, j.proposals, j.timeouts = o.votes, o.proposals, o.timeouts
+		j.votes, j.proposals, j.timeouts, j.elected = o.votes, o.proposals, o.timeouts, o.elected
 	case at == other:
 		j.votes, j.proposals, j.timeouts = union(j.votes, o.votes), union(j.proposals, o.proposals), union(j.timeouts,
 			o.timeouts)

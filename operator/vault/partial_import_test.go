@@ -56,6 +56,9 @@ func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorInd
 	kept, now := map[types.OperatorIndex][]*snapshot{}, map[types.OperatorIndex]snapshot{}
 	cfg.Persisted = func(op types.OperatorIndex, r *hotshot.Record, statements []types.Statement) {
 		m := now[op]
+		if m.journal, err = m.journal.electRecorded(hotshot.EncodeRecord(r), statements); err != nil {
+			t.Fatalf("%s, seed %d: the vault rejects its own machine's lanes: %v", scenario, seed, err)
+		}
 		for _, s := range statements {
 			next, _, err := m.journal.reserve(s, domain.Digest(s))
 			if err != nil {
@@ -129,7 +132,7 @@ func weakenField(random *rand.Rand, object map[string]any) {
 		case rarely:
 			delete(object, name)
 		case len(v) == 0:
-		case random.IntN(8) == 0:
+		case random.IntN(8) == 0 && name != "elected_lanes":
 			weakenField(random, v[random.IntN(len(v))].(map[string]any))
 		default:
 			from := random.IntN(len(v))

@@ -128,8 +128,9 @@ func (p Protection) Encode() []byte {
 	return w.Bytes()
 }
 
-// MaxProtection is the maximum length of the result of Encode, which lists up to maxMarks votes and as many proposals.
-const MaxProtection = 1024 + 2*maxMarks*(8+4+32)
+// MaxProtection is the maximum length of the result of Encode, which lists up to maxMarks votes, as many proposals,
+// and the elected lanes.
+const MaxProtection = 1024 + 2*maxMarks*(8+4+32) + types.MaxMessage
 
 // DecodeProtection decodes the result of Encode. It returns an error for any other input.
 func DecodeProtection(b []byte) (Protection, error) {
@@ -193,7 +194,15 @@ func Inspect(dir string) (Protection, error) {
 // With returns the state after signing the given statements, or a *Refusal if they must not be signed. The client of a
 // remote signer uses it to track the signer's state.
 func (p Protection) With(statements ...types.Statement) (Protection, error) {
+	return p.WithRecord(nil, statements...)
+}
+
+// WithRecord is like With for statements that are persisted together with a safety record.
+func (p Protection) WithRecord(record []byte, statements ...types.Statement) (Protection, error) {
 	var err error
+	if p.journal, err = p.journal.electRecorded(record, statements); err != nil {
+		return p, err
+	}
 	for _, s := range statements {
 		if p.journal, _, err = p.journal.reserve(s, types.Digest(p.separator, s)); err != nil {
 			return p, err

@@ -229,7 +229,7 @@ func (v *Vault) Persist(record []byte, statements ...types.Statement) error {
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	next, _, err := v.reserve(statements)
+	next, _, err := v.reserve(record, statements)
 	if err == nil && v.journal.retired {
 		err = ErrRetired
 	}
@@ -260,7 +260,7 @@ func (v *Vault) Sign(s types.Statement) (types.Signature, error) {
 func (v *Vault) ensureRecorded(s types.Statement) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	next, known, err := v.reserve([]types.Statement{s})
+	next, known, err := v.reserve(nil, []types.Statement{s})
 	if err != nil || known {
 		return err
 	}
@@ -268,12 +268,16 @@ func (v *Vault) ensureRecorded(s types.Statement) error {
 }
 
 // reserve checks that the statements are safe to sign in order, and returns a signing history that includes all of
-// them. The result known is true if the history on disk already does. The caller must hold mu.
-func (v *Vault) reserve(statements []types.Statement) (next journal, known bool, err error) {
+// them. The result known is true if the history on disk already does. record is the safety record that will be
+// written with them, or nil. The caller must hold mu.
+func (v *Vault) reserve(record []byte, statements []types.Statement) (next journal, known bool, err error) {
 	if v.stopped != nil {
 		return v.journal, false, v.stopped
 	}
-	next, known = v.journal, true
+	if next, err = v.journal.electRecorded(record, statements); err != nil {
+		return v.journal, false, err
+	}
+	known = true
 	for _, s := range statements {
 		was := false
 		if next, was, err = next.reserve(s, types.Digest(v.separator, s)); err != nil {

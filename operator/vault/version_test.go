@@ -37,7 +37,7 @@ func TestOpenLeavesUnknownVersionUnchanged(t *testing.T) {
 	for name, change := range map[string]func([]byte){
 		"a later journal": func(b []byte) {
 			body := encodeBody(journal{}, nil)
-			body[0]++
+			body[0] = journalElected + 1
 			copy(b[headerBytes+minCapacity:], encodeCopy(nil, 1, body))
 		},
 		"a later file": func(b []byte) { b[4]++ },

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -192,7 +193,7 @@ func (c *Client) end() { c.once.Do(func() { close(c.closed) }) }
 func (c *Client) trackState(record []byte, statements ...types.Statement) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	next, err := c.protection.With(statements...)
+	next, err := c.protection.WithRecord(record, statements...)
 	if err != nil {
 		return fmt.Errorf("the signer signed a statement that violates slashing protection: %w", err)
 	}
@@ -357,6 +358,9 @@ func (r *reply) err() error {
 		return ErrFenced
 	case replyBroken:
 		return fmt.Errorf("%w: the signer reported %q", vault.ErrBroken, r.detail)
+	}
+	if strings.Contains(r.detail, unknownKind) {
+		return fmt.Errorf("%w (the signer is an older release, and reported %q)", ErrProtocol, r.detail)
 	}
 	return fmt.Errorf("the signer rejected the request: %q", r.detail)
 }

@@ -45,6 +45,11 @@ const (
 	kindReady        = 10
 	kindReceived     = 11
 	kindComplete     = 12
+	// kindElectedTimeout is a timeout that names elected lanes (protocol 4).
+	kindElectedTimeout = 13
+	// kindElectedReady is like kindReady, for protocol 4 and later. A signer that lacks kindElectedTimeout rejects it,
+	// so its node does not report readiness for a protocol in which it could not sign.
+	kindElectedReady = 14
 )
 
 const (
@@ -54,6 +59,9 @@ const (
 	minStatement  = 1 + 16
 	maxDetail     = 1024
 )
+
+// unknownKind is part of the response of every release to a statement type that it does not support.
+const unknownKind = "unknown kind of statement"
 
 // ErrProtocol means that the node and the signer use different protocol versions. Retrying does not help.
 var ErrProtocol = errors.New("the node and the signer use incompatible protocol versions: run the same release on both")
@@ -167,9 +175,7 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 		w.Slot(s.Slot)
 		w.Raw(s.Block[:])
 	case types.Timeout:
-		w.U8(kindTimeout)
-		w.Rank(types.Rank{Epoch: s.Epoch, Era: s.Era, View: s.View})
-		w.Rank(s.High)
+		writeTimeout(w, s)
 	case types.Availability:
 		w.U8(kindAvailability)
 		w.U64(uint64(s.Epoch))
@@ -187,7 +193,7 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 		w.U64(uint64(s.Epoch))
 		w.Raw(s.Secret[:])
 	case types.Ready:
-		w.U8(kindReady)
+		w.U8(readyKind(s))
 		w.U64(uint64(s.Epoch))
 		w.U64(uint64(s.Protocol))
 	case types.Resume:
@@ -208,6 +214,24 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 		return writeFairStatement(w, s)
 	}
 	return nil
+}
+
+func readyKind(s types.Ready) uint8 {
+	if s.Protocol < types.ProtocolElected {
+		return kindReady
+	}
+	return kindElectedReady
+}
+
+func writeTimeout(w *types.Writer, t types.Timeout) {
+	if t.Elected.IsZero() {
+		w.U8(kindTimeout)
+	} else {
+		w.U8(kindElectedTimeout)
+		w.Raw(t.Elected[:])
+	}
+	w.Rank(types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View})
+	w.Rank(t.High)
 }
 
 // writeFairStatement writes a statement of fair ordering, and rejects any other.
@@ -240,6 +264,12 @@ func readStatement(r *types.Reader) types.Statement {
 	case kindTimeout:
 		k, high := r.Rank(), r.Rank()
 		return types.Timeout{Epoch: k.Epoch, Era: k.Era, View: k.View, High: high}
+	case kindElectedTimeout:
+		elected, k, high := r.Hash(), r.Rank(), r.Rank()
+		if elected.IsZero() {
+			r.Fail("the root of the elected lanes is zero")
+		}
+		return types.Timeout{Epoch: k.Epoch, Era: k.Era, View: k.View, High: high, Elected: elected}
 	case kindAvailability:
 		return types.Availability{Epoch: types.Epoch(r.U64()), Payload: r.Hash()}
 	case kindCoin:
@@ -248,8 +278,12 @@ func readStatement(r *types.Reader) types.Statement {
 		return types.Toss{Epoch: types.Epoch(r.U64()), Era: types.Era(r.U64())}
 	case kindDealing:
 		return types.Dealing{Epoch: types.Epoch(r.U64()), Secret: r.Hash()}
-	case kindReady:
-		return types.Ready{Epoch: types.Epoch(r.U64()), Protocol: types.Protocol(min(r.U64(), 1<<16-1))}
+	case kindReady, kindElectedReady:
+		s := types.Ready{Epoch: types.Epoch(r.U64()), Protocol: types.Protocol(min(r.U64(), 1<<16-1))}
+		if k != readyKind(s) {
+			r.Fail("statement type %d for protocol %d", k, s.Protocol)
+		}
+		return s
 	case kindResume:
 		s := types.Resume{Epoch: types.Epoch(r.U64()), Height: types.Height(r.U64()), Block: r.Hash(),
 			TreeRoot: r.Hash(), Table: r.Hash(), NextTable: r.Hash()}
@@ -265,7 +299,7 @@ func readStatement(r *types.Reader) types.Statement {
 		return fair.Complete{Epoch: types.Epoch(r.U64()), Namespace: types.NamespaceID(r.U64()), TimeMs: r.U64(),
 			WindowMs: r.U64()}
 	default:
-		r.Fail("unknown kind of statement %d", k)
+		r.Fail("%s %d", unknownKind, k)
 		return nil
 	}
 }
