@@ -7,9 +7,11 @@ const [out, dir, combined] = process.argv.slice(2);
 const contracts = {
   EspressoAVS: "EspressoAVS.sol",
   LightClient: "LightClient.sol",
+  StrictLightClient: "StrictLightClient.sol",
   LightClientView: "LightClientView.sol",
   EquivocationSlasher: "EquivocationSlasher.sol",
   CertificateVerifier: "CertificateVerifier.sol",
+  TableAuditor: "TableAuditor.sol",
   BountyTreasury: "BountyTreasury.sol",
   DevToken: "DevToken.sol",
   TransparentUpgradeableProxy: "TransparentUpgradeableProxy.sol",
@@ -28,6 +30,7 @@ const contracts = {
   Multicall3: "Multicall3.sol",
   NamespaceReader: "NamespaceReader.sol",
   RemoteLightClient: "RemoteLightClient.sol",
+  StrictRemoteLightClient: "StrictRemoteLightClient.sol",
   CheckpointFund: "CheckpointFund.sol",
 };
 // For the EigenLayer interfaces, only the ABI is written. A Go test compares it with the pinned core module.
@@ -53,6 +56,7 @@ const all = {};
 for (const [name, file] of Object.entries(contracts)) {
   const { abi, bytecode, deployedBytecode } = read(name, file);
   if (deployedBytecode.object.length > 2 + 2 * 24576) throw new Error(name + " is larger than EIP-170 allows");
+  if (bytecode.object.length > 2 + 2 * 48000) throw new Error(name + " is too close to the limit of EIP-3860");
   write(name, { contract: name, abi, bytecode: bytecode.object });
   all[`contracts/src/${file}:${name}`] = { abi, bin: bytecode.object.slice(2) };
 }

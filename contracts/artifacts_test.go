@@ -45,6 +45,8 @@ func TestBindingsMatchArtifacts(t *testing.T) {
 	for name, meta := range map[string]*bind.MetaData{
 		"EspressoAVS": bindings.EspressoAVSMetaData, "LightClient": bindings.LightClientMetaData,
 		"EquivocationSlasher":         bindings.EquivocationSlasherMetaData,
+		"StrictLightClient":           bindings.StrictLightClientMetaData,
+		"TableAuditor":                bindings.TableAuditorMetaData,
 		"DevToken":                    bindings.DevTokenMetaData,
 		"TransparentUpgradeableProxy": bindings.TransparentUpgradeableProxyMetaData,
 		"ProxyAdmin":                  bindings.ProxyAdminMetaData,

@@ -109,6 +109,16 @@ var espressoMessages = map[string]string{
 		"is at height {1}",
 	"NotAnAncestor(uint64)": "the block at height {0} is not proven to be an ancestor of the final " +
 		"block: the Merkle path or the intermediate headers do not match",
+	"ConsistencyProofRequired()": "this light client requires proof that each checkpoint extends the previous one: " +
+		"upgrade the aggregator",
+	"WrongPreviousBlock(uint64)": "the proof does not start at the light client's latest block, which has height " +
+		"{0}: another checkpoint was probably posted first",
+	"NotAnExtension(uint64,uint64)": "the block at height {0} does not extend the final block at height {1}: the " +
+		"proof is wrong, or the chain has forked",
+	"TableChanged(uint64)": "the light client already has a different stake table for epoch {0}: resume in a later " +
+		"epoch",
+	"OlderL1Block(uint64,uint64)": "the stake table was read at L1 block {0}, but an earlier epoch's table was read " +
+		"at block {1}: a table must not be older than the one before it",
 	"NothingToPost()": "the list of checkpoints is empty",
 	"InvalidParameters()": "a chain parameter is out of range: check each parameter against the " +
 		"documentation",
@@ -168,6 +178,14 @@ var espressoMessages = map[string]string{
 		"event",
 	"UnknownTable(uint64)": "the light client does not have the stake table of epoch {0}, so " +
 		"certificates from that epoch cannot be verified",
+	"TableNotAudited(bytes32)": "stake table {0} has not passed its audit, so its certificates convict no " +
+		"operator: `espresso slasher` performs the audit",
+	"NotASegment()": "the rows are not one complete segment of the stake table",
+	"KeyNotProven(uint32)": "the key in row {0} was never registered in EigenLayer, so the stake table is false " +
+		"and its certificates convict no operator",
+	"NotAFinalRoot(uint64)": "the block at height {0} is not an epoch root, or the proof does not show that it is " +
+		"final",
+	"LaneNotElected()": "the timeout certificate does not show that a quorum named the block's lane as elected",
 	"NoFork()": "the two blocks are not a fork: they are identical, or have different " +
 		"heights or epochs",
 	"TooManyOperators(uint256)": "invalid number of operators or keys ({0}): a transaction takes at most 25 " +

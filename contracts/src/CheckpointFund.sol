@@ -4,6 +4,9 @@ pragma solidity ^0.8.30;
 import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
+import {LightClient as Arguments} from "./light/Arguments.sol";
+import {Checkpoints} from "./light/Checkpoints.sol";
+import {BlockWords, Words} from "./lib/Words.sol";
 
 /// @dev The views of a light client that show whether a call was useful.
 interface ILightClientProgress {
@@ -18,8 +21,9 @@ interface ILightClientSource {
 }
 
 /// @title CheckpointFund
-/// @notice Reimburses aggregators for useful checkpoints. A checkpoint is useful if it is the first after an interval,
-/// or if it carries an epoch root. Anyone can fill the fund by sending ETH to it, and anyone can post through it.
+/// @notice Reimburses aggregators for useful checkpoints. A checkpoint is useful if it carries an epoch root, or if it
+/// is the first of a recent block after an interval. Anyone can fill the fund by sending ETH to it, and anyone can post
+/// through it.
 /// @dev Whatever is posted, the fund pays at most `maxGas * maxGasPrice` for each interval and for each epoch root. It
 /// has no rights in the light client. The owner can change the terms and withdraw the ETH.
 contract CheckpointFund is Ownable {
@@ -42,12 +46,16 @@ contract CheckpointFund is Ownable {
     /// @dev The most epoch roots that are paid in one call, which is the most that an aggregator posts at once.
     uint256 private constant MAX_ROOTS = 8;
 
+    /// @notice The age in seconds up to which a block is recent. If older blocks counted, an account could take every
+    /// payment while it keeps the light client behind.
+    uint256 public constant MAX_AGE = 300;
+
     /// @notice The EspressoAVS whose current light client the fund serves, or zero on a second chain.
     address public immutable AVS;
     address private immutable REMOTE_LIGHT_CLIENT;
 
     Terms private terms;
-    uint64 private paidAt; // The time of the latest useful checkpoint.
+    uint64 private paidAt; // The time of the latest useful checkpoint of a recent block.
     // Roots of earlier epochs are not paid, because a successor of the light client may need them a second time.
     uint64 private firstUnpaidRoot;
 
@@ -80,15 +88,40 @@ contract CheckpointFund is Ownable {
         uint256 gas = gasleft();
         Address.functionCall(address(light), input);
         gas -= gasleft();
-        (uint64 height,,,) = light.finalized();
+        (uint64 height, bytes32 blockHash,,) = light.finalized();
         if (height <= heightBefore) return 0;
 
         (uint64 root,) = light.nextRoot();
         uint256 first = Math.max(rootBefore, firstUnpaidRoot);
         uint256 roots = root > first ? Math.min(root - first, MAX_ROOTS) : 0;
-        if (roots == 0 && block.timestamp < dueAt()) return 0;
-        (paidAt, firstUnpaidRoot) = (uint64(block.timestamp), uint64(Math.max(root, first)));
+        bool recent = isRecent(data, blockHash);
+        if (roots == 0 && (!recent || block.timestamp < dueAt())) return 0;
+        if (recent) paidAt = uint64(block.timestamp);
+        firstUnpaidRoot = uint64(Math.max(root, first));
         return reimburse(height, roots, gas);
+    }
+
+    /// @dev Returns whether a call that the light client accepted has finalized a recent block. The light client only
+    /// stores the block's hash, so the header is read from the call and compared with that hash.
+    function isRecent(bytes calldata data, bytes32 blockHash) private view returns (bool) {
+        BlockWords calldata words;
+        bytes4 selector = bytes4(data);
+        if (selector == Checkpoints.checkpoints.selector || selector == Checkpoints.extend.selector) {
+            Arguments.Commit[] calldata list; // This is the first argument of both functions.
+            assembly ("memory-safe") {
+                let arguments := add(data.offset, 4)
+                let start := add(arguments, calldataload(arguments))
+                list.offset := add(start, 0x20)
+                list.length := calldataload(start)
+            }
+            words = list[list.length - 1].parent;
+        } else {
+            // In `checkpoint`, the block follows the selector and the 26 words of its child.
+            assembly ("memory-safe") {
+                words := add(data.offset, 0x344)
+            }
+        }
+        return Words.hash(words) == blockHash && words.timestampMs / 1000 + MAX_AGE >= block.timestamp;
     }
 
     function reimburse(uint64 height, uint256 roots, uint256 measured) private returns (uint256 amount) {

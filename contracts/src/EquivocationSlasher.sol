@@ -78,8 +78,22 @@ contract EquivocationSlasher is Cases {
         Offences.TimeoutBody calldata timeout,
         Proof calldata proof
     ) external nonReentrant {
-        (bytes32 digestA, bytes32 digestB) = lie(slot, vote, timeout);
-        punish(Offences.LYING_TIMEOUT, operator, slotOf(timeout), digestA, digestB, proof);
+        (bytes32 digestA, bytes32 digestB) = lie(slot, vote, timeout, 0, false);
+        punish(Offences.LYING_TIMEOUT, operator, Offences.slotOf(timeout), digestA, digestB, proof);
+    }
+
+    /// @notice Is like `proveLie`, for a timeout that names the elected lanes of earlier fallback eras.
+    function proveLieAfterFallback(
+        address operator,
+        Slot calldata slot,
+        Offences.VoteBody calldata vote,
+        Offences.TimeoutBody calldata timeout,
+        Offences.Election calldata election,
+        Proof calldata proof
+    ) external nonReentrant {
+        (bytes32 digestA, bytes32 digestB) =
+            lie(slot, vote, timeout, election.root, Offences.elects(election, timeout.era, slot));
+        punish(Offences.LYING_TIMEOUT, operator, Offences.slotOf(timeout), digestA, digestB, proof);
     }
 
     // ---- Reward claims ----
@@ -123,10 +137,33 @@ contract EquivocationSlasher is Cases {
         address reporter,
         bytes32 salt
     ) external nonReentrant {
-        (bytes32 digestA, bytes32 digestB) = lie(slot, vote, timeout);
+        (bytes32 digestA, bytes32 digestB) = lie(slot, vote, timeout, 0, false);
         claim(
-            idOf(Offences.LYING_TIMEOUT, operator, slotOf(timeout)), operator, digestA, digestB, proof, reporter, salt
+            idOf(Offences.LYING_TIMEOUT, operator, Offences.slotOf(timeout)),
+            operator,
+            digestA,
+            digestB,
+            proof,
+            reporter,
+            salt
         );
+    }
+
+    /// @notice Is like `claimLie`, for the evidence of `proveLieAfterFallback`.
+    function claimLieAfterFallback(
+        address operator,
+        Slot calldata slot,
+        Offences.VoteBody calldata vote,
+        Offences.TimeoutBody calldata timeout,
+        Offences.Election calldata election,
+        Proof calldata proof,
+        address reporter,
+        bytes32 salt
+    ) external nonReentrant {
+        (bytes32 digestA, bytes32 digestB) =
+            lie(slot, vote, timeout, election.root, Offences.elects(election, timeout.era, slot));
+        bytes32 id = idOf(Offences.LYING_TIMEOUT, operator, Offences.slotOf(timeout));
+        claim(id, operator, digestA, digestB, proof, reporter, salt);
     }
 
     /// @notice Returns the ID of an offense, keccak256(abi.encode(kind, operator, slot)), which does not depend on the
@@ -157,13 +194,15 @@ contract EquivocationSlasher is Cases {
         Offences.checkConflict(digestA, digestB);
     }
 
-    function lie(Slot calldata slot, Offences.VoteBody calldata vote, Offences.TimeoutBody calldata timeout)
-        private
-        view
-        returns (bytes32 digestA, bytes32 digestB)
-    {
-        Offences.checkLie(slot, vote.justify, timeout);
-        return (Offences.voteDigest(DOMAIN, slot, vote), Offences.timeoutDigest(DOMAIN, timeout));
+    function lie(
+        Slot calldata slot,
+        Offences.VoteBody calldata vote,
+        Offences.TimeoutBody calldata timeout,
+        bytes32 lanes,
+        bool elected
+    ) private view returns (bytes32 digestA, bytes32 digestB) {
+        Offences.checkLie(slot, vote.justify, timeout, elected);
+        return (Offences.voteDigest(DOMAIN, slot, vote), Offences.timeoutDigest(DOMAIN, timeout, lanes));
     }
 
     // ---- Slashing ----

@@ -618,9 +618,9 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         return weigh(one)[0];
     }
 
-    /// @dev Returns each operator's weight in gwei. It is the sum of slashable stake times multiplier over all
-    /// strategies of both sets, rounded down at the end. The weight is zero unless the operator is slashable in set 0,
-    /// because that is the set in which its key is registered.
+    /// @dev Returns each operator's weight in gwei. It is the sum of stake times multiplier over all strategies of both
+    /// sets, rounded down at the end. The weight is zero unless the operator is a member of set 0, because that is the
+    /// set in which its key is registered.
     function weigh(address[] memory operators) private view returns (uint64[] memory out) {
         uint256[] memory sum = new uint256[](operators.length);
         addWeights(setOf(0), operators, sum);
@@ -629,18 +629,23 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         for (uint256 i = 0; i < operators.length; ++i) {
             uint256 weight = sum[i] / (uint256(ONE) * 1 gwei);
             require(weight <= type(uint64).max, WeightOverflow(operators[i]));
-            if (ALLOCATION_MANAGER.isOperatorSlashable(operators[i], setOf(0))) out[i] = uint64(weight);
+            if (ALLOCATION_MANAGER.isMemberOfOperatorSet(operators[i], setOf(0))) out[i] = uint64(weight);
         }
     }
 
+    /// @dev Adds the stake that stays slashable in a set for a whole window, whatever its owners do next. That excludes
+    /// stake with a queued deallocation, and the stake of operators that have left the set. EigenLayer has already
+    /// subtracted queued withdrawals.
     function addWeights(OperatorSet memory set, address[] memory operators, uint256[] memory sum) private view {
         address[] memory strategies = ALLOCATION_MANAGER.getStrategiesInOperatorSet(set);
         if (strategies.length == 0) return;
         uint256[][] memory stake =
-            ALLOCATION_MANAGER.getMinimumSlashableStake(set, operators, strategies, uint32(block.number));
+            ALLOCATION_MANAGER.getMinimumSlashableStake(set, operators, strategies, type(uint32).max);
         for (uint256 j = 0; j < strategies.length; ++j) {
             uint256 factor = state().multipliers[strategies[j]];
             for (uint256 i = 0; i < operators.length; ++i) {
+                if (stake[i][j] == 0) continue;
+                if (set.id != 0 && !ALLOCATION_MANAGER.isMemberOfOperatorSet(operators[i], set)) continue;
                 sum[i] += stake[i][j] * factor;
             }
         }

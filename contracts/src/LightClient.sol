@@ -13,6 +13,7 @@ import {
 import {IEspressoAVS} from "./interfaces/IEspressoAVS.sol";
 import {ILightClient} from "./interfaces/ILightClient.sol";
 import {BN254} from "./lib/BN254.sol";
+import {Finality} from "./lib/Finality.sol";
 import {L1History} from "./lib/L1History.sol";
 import {Quorum} from "./lib/Quorum.sol";
 import {StakeTable} from "./lib/StakeTable.sol";
@@ -41,6 +42,8 @@ contract LightClient is Checkpoints, Ownable {
     error NotExpired(uint64 epoch, uint64 expires);
     error WrongPredecessor(address predecessor);
     error InvalidAnchor();
+    error TableChanged(uint64 epoch);
+    error OlderL1Block(uint64 number, uint64 previous);
 
     /// @notice Emitted for each row of a snapshot. The events of a sealed snapshot make up its stake table.
     event MemberRead(
@@ -101,6 +104,12 @@ contract LightClient is Checkpoints, Ownable {
         uint64 l1Block;
     }
 
+    /// @dev A Resume or a takeover, which skips the epochs below `epoch` whose stake tables are unknown.
+    struct Skip {
+        uint64 epoch;
+        uint64 l1Block;
+    }
+
     /// @dev Identifies the latest sealed snapshot with a given stake table.
     struct Seal {
         uint64 id;
@@ -121,9 +130,6 @@ contract LightClient is Checkpoints, Ownable {
     /// @notice A snapshot must be sealed and used within this number of L1 blocks.
     uint256 public constant SNAPSHOT_BLOCKS = 256;
 
-    /// @dev The consensus protocol version with which this contract starts a chain (core/types/protocol.go).
-    uint16 private constant FIRST_PROTOCOL = 3;
-
     address public immutable AVS;
     IAllocationManager public immutable ALLOCATION_MANAGER;
     IDelegationManager public immutable DELEGATION_MANAGER;
@@ -138,6 +144,7 @@ contract LightClient is Checkpoints, Ownable {
     uint64 private minimumTotal; // The minimum total weight of a snapshot for a start or a Resume.
     mapping(bytes32 table => Seal) private seals;
     Succession private succession;
+    Skip[] private skips; // Oldest first.
 
     constructor(
         address avs,
@@ -159,7 +166,7 @@ contract LightClient is Checkpoints, Ownable {
     /// The first batch opens the snapshot, and it is sealed once every member has been processed. Members without
     /// weight are counted, but get no row in the stake table. Anyone can call it.
     /// @dev Every operator that was a member at the opening or has joined since must be processed. This includes
-    /// operators that have left in the meantime, whose stake remains slashable for longer than a table is valid.
+    /// operators that have left in the meantime, which have no weight.
     /// Operators that were already processed are skipped. An attacker therefore cannot stall a snapshot by leaving or
     /// by front-running a batch with one of its members, and cannot seal a snapshot that omits a member.
     function snapshot(address[] calldata operators) external {
@@ -235,8 +242,10 @@ contract LightClient is Checkpoints, Ownable {
         require(table.total >= minTotal, StakeTooLow(table.total, minTotal));
         minimumTotal = minTotal;
         bytes32 commitment = StakeTable.commitment(table);
-        know(0, commitment, candidateBlock);
-        know(1, commitment, candidateBlock);
+        // The first epoch root may name the genesis block's L1 block, so these tables must not be newer than that.
+        uint64 readAt = candidateBlock < block.number ? candidateBlock : candidateBlock - 1;
+        know(0, commitment, readAt);
+        know(1, commitment, readAt);
         begin(0, blockZero(commitment));
     }
 
@@ -309,12 +318,25 @@ contract LightClient is Checkpoints, Ownable {
             protocol = known;
         } catch {} // solhint-disable-line no-empty-blocks
         succession = Succession(from, trustedEpochs, protocol, height, uint64(block.number));
+        skipTo(epochOf(height));
         minimumTotal = minTotal < MIN_WEIGHT ? MIN_WEIGHT : minTotal;
     }
 
     // ---- Epochs ----
 
+    function skipTo(uint64 epoch) private {
+        skips.push(Skip(epoch, uint64(block.number)));
+    }
+
+    /// @dev Reverts if an L1 block is older than that of an epoch's stake table. The deadline for evidence counts from
+    /// a table's L1 block, so a quorum could otherwise pardon the offenses of an epoch by naming an old one.
+    function checkNotOlder(uint64 l1Block, uint64 epoch) private view {
+        require(l1Block >= epochs[epoch].l1Block, OlderL1Block(l1Block, epochs[epoch].l1Block));
+    }
+
+    /// @dev Stores an epoch's stake table. A known table never changes, because evidence is verified against it.
     function know(uint64 epoch, bytes32 table, uint64 l1Block) private {
+        require(epochs[epoch].table == 0 || epochs[epoch].table == table, TableChanged(epoch));
         setEpoch(epoch, table, l1Block, l1Block + uint64(window() / 2));
     }
 
@@ -322,8 +344,9 @@ contract LightClient is Checkpoints, Ownable {
         return uint64(block.number);
     }
 
-    function expiryOf(BlockWords calldata root, uint64) internal view override returns (uint64) {
+    function expiryOf(BlockWords calldata root, uint64 epoch) internal view override returns (uint64) {
         L1History.check(root.l1Number, root.l1Hash);
+        checkNotOlder(root.l1Number, epoch + 1);
         return root.l1Number + uint64(window() / 2);
     }
 
@@ -340,10 +363,38 @@ contract LightClient is Checkpoints, Ownable {
     /// the block to continue from, and the stake tables of its epoch and the next. Those tables must have been read at
     /// an L1 block whose hash is still available on L1. Anyone can call it.
     function resume(Resumption calldata r, Quorum.Certificate calldata certificate) external {
+        require(!STRICT(), ConsistencyProofRequired());
+        restart(r, certificate);
+    }
+
+    /// @notice Is like `resume`, and also verifies that the block is the latest final block or extends it.
+    /// @param previous The latest final block.
+    /// @param resumed The block that `r` names.
+    /// @param path The Merkle path of `previous` in the block tree of `resumed`.
+    function resumeFrom(
+        Resumption calldata r,
+        Quorum.Certificate calldata certificate,
+        BlockWords calldata previous,
+        BlockWords calldata resumed,
+        bytes32[] calldata path
+    ) external {
+        checkLatest(previous);
+        restart(r, certificate);
+        require(
+            Words.hash(resumed) == r.blockHash && resumed.height == r.height,
+            Finality.NotAnExtension(r.height, previous.height)
+        );
+        if (Words.hash(previous) != r.blockHash) Finality.checkExtends(resumed, previous, path);
+    }
+
+    function restart(Resumption calldata r, Quorum.Certificate calldata certificate) private {
         Head memory h = head;
         require(h.l1Block != 0, NotStarted());
-        uint64 newest = h.due + 1;
-        require(block.number > epochs[newest].expires, NotExpired(newest, epochs[newest].expires));
+        for (uint64 e = h.due + 2; e > epochOf(h.height);) {
+            --e;
+            require(block.number > epochs[e].expires, NotExpired(e, epochs[e].expires));
+            checkNotOlder(r.l1Number, e);
+        }
         require(
             r.height > h.height || (r.height == h.height && r.blockHash == history[h.entry]),
             NotNewer(r.height, h.height)
@@ -355,7 +406,10 @@ contract LightClient is Checkpoints, Ownable {
 
         know(r.epoch, r.table, r.l1Number);
         know(r.epoch + 1, r.nextTable, r.l1Number);
-        (h.height, h.due, h.expires) = (r.height, r.epoch, epochs[r.epoch].expires);
+        if (r.epoch > h.due + 2) skipTo(r.epoch);
+        // A root that was already posted is not due again, because it could then name a different table.
+        if (r.epoch > h.due) h.due = r.epoch;
+        (h.height, h.expires) = (r.height, epochs[r.epoch].expires);
         append(h, r.blockHash);
         emit Resumed(r.epoch, r.height, r.blockHash, id, h.entry);
     }
@@ -393,7 +447,13 @@ contract LightClient is Checkpoints, Ownable {
     /// epochs.
     function PROTOCOL() external view returns (uint16) {
         // solhint-disable-previous-line func-name-mixedcase
-        return succession.protocol == 0 ? FIRST_PROTOCOL : succession.protocol;
+        return succession.protocol == 0 ? firstProtocol() : succession.protocol;
+    }
+
+    /// @dev Returns the protocol version with which this contract starts a chain (core/types/protocol.go). The nodes
+    /// of release 0.3.0 support it.
+    function firstProtocol() internal pure virtual returns (uint16) {
+        return 3;
     }
 
     /// @inheritdoc ILightClient
@@ -405,9 +465,15 @@ contract LightClient is Checkpoints, Ownable {
     /// @inheritdoc ILightClient
     function epochAge(uint64 epoch) public view override returns (bool known, uint64 l1Block, uint64 expires) {
         (known, l1Block, expires) = super.epochAge(epoch);
-        if (known || epoch >= succession.trustedEpochs) return (known, l1Block, expires);
-        (known, l1Block, expires) = succession.predecessor.epochAge(epoch);
-        if (!known) return (false, 0, 0); // This epoch is in the past, even if the predecessor never reached it.
+        if (known || expires != 0) return (known, l1Block, expires);
+        if (epoch < succession.trustedEpochs) {
+            (known, l1Block, expires) = succession.predecessor.epochAge(epoch);
+            if (known || l1Block != 0) return (known, l1Block, expires);
+        }
+        for (uint256 i = skips.length; i != 0 && epoch < skips[i - 1].epoch; --i) {
+            l1Block = skips[i - 1].l1Block;
+        }
+        return (false, l1Block, 0);
     }
 
     /// @notice Returns the most recently sealed snapshot: its ID, the L1 block in which it was opened, and its table.

@@ -98,6 +98,7 @@ interface IKeyRegistrar {
 
     function configureOperatorSet(OperatorSet calldata operatorSet, CurveType curveType) external;
     function isRegistered(OperatorSet calldata operatorSet, address operator) external view returns (bool);
+    function isKeyGloballyRegistered(bytes32 keyHash) external view returns (bool);
     function getBN254Key(OperatorSet calldata operatorSet, address operator)
         external
         view

@@ -39,8 +39,9 @@ interface ILightClient {
     function currentEpoch() external view returns (uint64);
 
     /// @notice Returns the L1 block at which an epoch's stake table was read, and the last L1 block in which it is
-    /// valid. `known` is false if the light client does not have the table. `expires` is then zero for an epoch that a
-    /// Resume skipped, and the maximum uint64 for a future epoch.
+    /// valid. `known` is false if the light client does not have the table. `expires` is then the maximum uint64 for a
+    /// future epoch. For a skipped epoch, `expires` is zero, and `l1Block` is the block of the Resume or takeover that
+    /// skipped it, or zero if the light client does not record that.
     function epochAge(uint64 epoch) external view returns (bool known, uint64 l1Block, uint64 expires);
 
     /// @notice Returns the commitment to an epoch's stake table, or zero if it is unknown.

@@ -17,6 +17,7 @@ library Finality {
     error JustifyMismatch();
     error ParentMismatch();
     error ClosingParent();
+    error NotAnExtension(uint64 height, uint64 previousHeight);
 
     /// @notice Reverts unless a certificate for `child` commits `parent`. The blocks must be in consecutive views of
     /// the same epoch and the same steady (even) era, in lane 0. The child must name `parent` as both its parent and
@@ -29,6 +30,31 @@ library Finality {
         require(era == parent.slot.era && era & 1 == 0 && child.slot.lane | parent.slot.lane == 0, NotSteady());
         require(child.slot.view_ == uint256(parent.slot.view_) + 1, ViewNotConsecutive());
         require(!parent.closing(), ClosingParent());
+    }
+
+    /// @notice Is like checkCommit for the two blocks of a lane in a fallback era. The caller must also check that the
+    /// lane was elected.
+    function checkLane(BlockWords calldata child, BlockWords calldata parent) internal pure {
+        require(child.parent == parent.hash(), ParentMismatch());
+        require(parent.slot.equals(child.justify), JustifyMismatch());
+        (Slot calldata first, Slot calldata second) = (parent.slot, child.slot);
+        require(first.epoch == second.epoch, EpochMismatch());
+        require(
+            first.era == second.era && first.lane == second.lane && first.view_ == 1 && second.view_ == 2,
+            ViewNotConsecutive()
+        );
+        require(!parent.closing(), ClosingParent());
+    }
+
+    /// @notice Reverts unless the block tree of `top` begins with the block tree of `previous`, followed by `previous`
+    /// itself. `path` is the Merkle path of `previous` in the tree of `top`.
+    function checkExtends(BlockWords calldata top, BlockWords calldata previous, bytes32[] calldata path)
+        internal
+        pure
+    {
+        (bool included, bytes32 prefix) =
+            BlockTree.open(top.treeRoot, top.height, previous.height, previous.hash(), path);
+        require(included && prefix == previous.treeRoot, NotAnExtension(top.height, previous.height));
     }
 
     /// @notice Returns whether a block is in the tree of all blocks before `top` (RFC 9162).

@@ -19,6 +19,8 @@ library Statements {
     bytes32 private constant PROPOSAL_TYPE = keccak256(bytes.concat("Proposal(Slot slot,bytes32 block)", SLOT));
     bytes32 private constant TIMEOUT_TYPE =
         keccak256(bytes.concat("Timeout(uint64 epoch,uint64 era,uint64 view,Rank high)", RANK));
+    bytes32 private constant ELECTED_TIMEOUT_TYPE =
+        keccak256(bytes.concat("Timeout(uint64 epoch,uint64 era,uint64 view,Rank high,bytes32 elected)", RANK));
     bytes32 private constant RESUME_TYPE = keccak256(
         "Resume(uint64 epoch,uint64 height,bytes32 block,bytes32 treeRoot,bytes32 table,bytes32 nextTable,uint64 l1Number,bytes32 l1Hash)"
     );
@@ -46,6 +48,17 @@ library Statements {
         returns (bytes32)
     {
         return digest(domain, keccak256(abi.encode(TIMEOUT_TYPE, epoch, era, view_, high)));
+    }
+
+    /// @dev Returns the digest of a timeout that names the lanes that the epoch's earlier fallback eras elected. If
+    /// `elected` is zero, the timeout has the type without that field.
+    function timeout(bytes32 domain, uint64 epoch, uint64 era, uint64 view_, bytes32 high, bytes32 elected)
+        internal
+        pure
+        returns (bytes32)
+    {
+        if (elected == 0) return timeout(domain, epoch, era, view_, high);
+        return digest(domain, keccak256(abi.encode(ELECTED_TIMEOUT_TYPE, epoch, era, view_, high, elected)));
     }
 
     /// @dev Returns the digest of a Resume. `words` holds its eight ABI-encoded fields, in the order of the type.

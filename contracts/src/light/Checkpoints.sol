@@ -27,6 +27,8 @@ abstract contract Checkpoints is ILightClient, Arguments {
     error NotAnAncestor(uint64 height);
     error NothingToPost();
     error InvalidParameters();
+    error ConsistencyProofRequired();
+    error WrongPreviousBlock(uint64 finalizedHeight);
 
     /// @notice Emitted when a block becomes final on L1. `entry` is its index in the history.
     event Checkpoint(uint64 indexed height, bytes32 indexed blockHash, uint256 entry);
@@ -91,12 +93,40 @@ abstract contract Checkpoints is ILightClient, Arguments {
 
     // ---- Checkpoints ----
 
+    /// @notice Returns whether every checkpoint must prove that it extends the previous one. If so, only `extend` posts
+    /// checkpoints. If not, a quorum can make the contract report two different blocks as final at one height.
+    function STRICT() public pure virtual returns (bool) {
+        // solhint-disable-previous-line func-name-mixedcase
+        return false;
+    }
+
+    /// @notice Is like `checkpoints`, and also verifies that each checkpoint extends the one before it.
+    /// @param previous The latest final block.
+    /// @param paths For each checkpoint, the Merkle path of the final block before it, in the tree of its `parent`.
+    function extend(Commit[] calldata list, BlockWords calldata previous, bytes32[][] calldata paths) external {
+        require(list.length != 0, NothingToPost());
+        require(paths.length == list.length, ConsistencyProofRequired());
+        checkLatest(previous);
+        for (uint256 i = 0; i < list.length; ++i) {
+            Commit calldata c = list[i];
+            advance(c.child, c.parent, c.certificate, c.roots);
+            Finality.checkExtends(c.parent, previous, paths[i]);
+            previous = c.parent;
+        }
+    }
+
+    /// @dev Reverts unless this is the latest final block.
+    function checkLatest(BlockWords calldata previous) internal view {
+        require(previous.hash() == history[head.entry], WrongPreviousBlock(head.height));
+    }
+
     /// @notice Finalizes `parent`. The certificate must show that a quorum of the epoch's stake table voted for
     /// `child`, which is justified by `parent` and follows it in the next view of the same steady era (the
     /// one-certificate form of Rule R6). It reverts if this would skip an epoch root. Use `checkpoints` in that case.
     function checkpoint(BlockWords calldata child, BlockWords calldata parent, Quorum.Certificate calldata certificate)
         external
     {
+        require(!STRICT(), ConsistencyProofRequired());
         Ancestor[] calldata none;
         assembly ("memory-safe") {
             none.offset := 0
@@ -108,9 +138,11 @@ abstract contract Checkpoints is ILightClient, Arguments {
     /// @notice Posts several checkpoints in ascending order, each with the epoch roots before it that have not been
     /// posted yet. If the child of an epoch root skipped a view, this finalizes the root through a later block.
     function checkpoints(Commit[] calldata list) external {
+        require(!STRICT(), ConsistencyProofRequired());
         require(list.length != 0, NothingToPost());
         for (uint256 i = 0; i < list.length; ++i) {
-            advance(list[i].child, list[i].parent, list[i].certificate, list[i].roots);
+            Commit calldata c = list[i];
+            advance(c.child, c.parent, c.certificate, c.roots);
         }
     }
 

@@ -68,7 +68,10 @@ contract RemoteLightClient is Checkpoints {
     function reanchor(Anchor calldata anchor) external {
         require(msg.sender == OWNER, NotRemoteOwner(msg.sender));
         Head memory h = head;
-        uint64 expires = epochs[h.due + 1].expires;
+        uint64 expires = 0;
+        for (uint64 e = epochOf(h.height); e <= h.due + 1; ++e) {
+            expires = uint64(Math.max(expires, epochs[e].expires));
+        }
         require(block.timestamp > expires, RemoteNotExpired(expires));
         require(
             anchor.height > h.height || (anchor.height == h.height && anchor.blockHash == history[h.entry]),

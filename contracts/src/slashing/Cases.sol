@@ -3,34 +3,43 @@ pragma solidity ^0.8.30;
 
 import {CertificateVerifier} from "../CertificateVerifier.sol";
 import {G2Point} from "../interfaces/EigenLayer.sol";
-import {Finality} from "../lib/Finality.sol";
+import {IEspressoAVS} from "../interfaces/IEspressoAVS.sol";
 import {Quorum} from "../lib/Quorum.sol";
 import {Reward} from "../lib/Reward.sol";
 import {StakeTable} from "../lib/StakeTable.sol";
-import {Statements} from "../lib/Statements.sol";
-import {BlockWords, Slot, Words} from "../lib/Words.sol";
+import {BlockWords, Rank, Slot} from "../lib/Words.sol";
 import {Bounties} from "./Bounties.sol";
+import {CaseVerifier} from "./CaseVerifier.sol";
 import {Offences} from "./Offences.sol";
 import {Records} from "./Records.sol";
+import {TableAuditor} from "./TableAuditor.sol";
 
 /// @title Cases
 /// @notice Slashes all operators that signed both of two conflicting certificates. The certificates are verified once
-/// and the hash of the resulting case is stored. The offenders are then slashed in batches.
+/// and the hash of the resulting case is stored. Once the stake table has passed its audit, the offenders are slashed
+/// in batches.
 /// @dev Two different final blocks at the same height escalate a case to a fork, which costs the entire allocation. A
 /// fork is a separate kind of offense with its own per-epoch cap, so an operator cannot avoid the penalty by first
 /// reporting a lesser offense of its own.
 abstract contract Cases is Records, Bounties {
-    using Words for BlockWords;
-
     error AlreadyProven(bytes32 caseId);
     error NotProven(bytes32 caseId);
-    error UnknownTable(uint64 epoch);
-    error NoFork();
+    error TableNotAudited(bytes32 table);
     error TooManyOperators(uint256 count);
     error NotGuilty(uint32 index);
-    /// @dev VERIFIER reverts with these errors. They are declared here so that callers can decode them.
+    /// @dev The verifiers revert with these errors. They are declared here so that callers can decode them.
     error QuorumMissing(uint256 signed, uint256 quorum);
     error InvalidSignature();
+    error UnknownTable(uint64 epoch);
+    error NoFork();
+    error LaneNotElected();
+    error NobodyGuilty();
+    error EpochMismatch();
+    error NotSteady();
+    error ViewNotConsecutive();
+    error JustifyMismatch();
+    error ParentMismatch();
+    error ClosingParent();
 
     /// @notice Emitted when an operator is slashed, with the digests of the two messages that it signed.
     event Convicted(
@@ -68,6 +77,21 @@ abstract contract Cases is Records, Bounties {
         bytes32[] path; // The Merkle path, starting at the leaf.
     }
 
+    /// @dev A timeout certificate that names the lane of a Final as elected. It is empty for a Final of a steady era.
+    struct Endorsement {
+        uint64 era;
+        uint64 view_;
+        Offences.Election election;
+        Group[] groups;
+    }
+
+    /// @dev The signers of a timeout certificate that report the same high QC, with their total weight.
+    struct Group {
+        Rank high;
+        uint64 weight;
+        Quorum.Certificate certificate;
+    }
+
     /// @notice The maximum number of operators in one call of `execute`.
     uint256 public constant CHUNK = 25;
 
@@ -80,6 +104,11 @@ abstract contract Cases is Records, Bounties {
     /// client's, unless the light client is too old to have one.
     CertificateVerifier public immutable VERIFIER;
 
+    /// @notice The contract that audits stake tables, and recovers those of skipped epochs.
+    TableAuditor public immutable AUDITOR;
+
+    CaseVerifier private immutable CASE_VERIFIER;
+
     /// @notice Whether the case with this hash has been verified.
     mapping(bytes32 caseId => bool) public proven;
 
@@ -87,25 +116,26 @@ abstract contract Cases is Records, Bounties {
         // solhint-disable-next-line avoid-low-level-calls
         (bool ok, bytes memory out) = address(LIGHT_CLIENT).staticcall(abi.encodeWithSignature("VERIFIER()"));
         VERIFIER = ok && out.length == 32 ? abi.decode(out, (CertificateVerifier)) : new CertificateVerifier();
+        AUDITOR = new TableAuditor(IEspressoAVS(AVS));
+        CASE_VERIFIER = new CaseVerifier(DOMAIN, VERIFIER, AUDITOR);
     }
 
     // ---- Proof ----
 
-    /// @notice Proves an E1 case from two quorum certificates for one slot. The digest of `a` must be less than that of
-    /// `b`.
+    // CaseVerifier reads the arguments of these functions. Listing them keeps the compiler from reporting them as
+    // unused.
+
+    /// @notice Proves an E1 case from a quorum certificate for `a`, and the votes of any group for `b` in the same
+    /// slot.
     function proveCertificates(
         Slot calldata slot,
         Offences.VoteBody calldata a,
         Offences.VoteBody calldata b,
         Quorum.Certificate calldata certificateA,
         Quorum.Certificate calldata certificateB
-    ) external nonReentrant {
-        (bytes32 digestA, bytes32 digestB) = (
-            Offences.voteDigest(DOMAIN, slot, a), Offences.voteDigest(DOMAIN, slot, b)
-        );
-        Offences.checkConflict(digestA, digestB);
-        uint256 quorum = Quorum.threshold(certificateB.table.total);
-        prove(Offences.TWO_VOTES, slot, digestA, digestB, certificateA, certificateB, quorum);
+    ) external {
+        (a, b, certificateA, certificateB);
+        prove(slot.epoch);
     }
 
     /// @notice Proves an E3 case from a quorum certificate, and one signer group of a timeout certificate that
@@ -116,76 +146,56 @@ abstract contract Cases is Records, Bounties {
         Offences.TimeoutBody calldata timeout,
         Quorum.Certificate calldata certificate,
         Quorum.Certificate calldata group
-    ) external nonReentrant {
-        Offences.checkLie(slot, vote.justify, timeout);
-        (bytes32 digestA, bytes32 digestB) =
-            (Offences.voteDigest(DOMAIN, slot, vote), Offences.timeoutDigest(DOMAIN, timeout));
-        prove(Offences.LYING_TIMEOUT, slotOf(timeout), digestA, digestB, certificate, group, 1);
+    ) external {
+        (vote, timeout, certificate, group);
+        prove(slot.epoch);
     }
 
-    function prove(
-        uint8 kind,
-        Slot memory slot,
-        bytes32 digestA,
-        bytes32 digestB,
-        Quorum.Certificate calldata a,
-        Quorum.Certificate calldata b,
-        uint256 minimumB
-    ) private {
-        checkAge(slot.epoch);
-        bytes32 table = tableOf(slot.epoch);
-        uint256[] memory guilty = signersOf(a, table, Quorum.threshold(a.table.total), digestA);
-        guilty = Offences.common(guilty, signersOf(b, table, minimumB, digestB));
-        store(
-            Case({
-                kind: kind,
-                slot: slot,
-                digestA: digestA,
-                digestB: digestB,
-                table: table,
-                signatures: Offences.signatures(a.sigma, b.sigma),
-                guilty: guilty
-            })
-        );
+    /// @notice Is like `proveLyingCertificates`, for a timeout that names the elected lanes of earlier fallback eras.
+    function proveLyingCertificatesAfterFallback(
+        Slot calldata slot,
+        Offences.VoteBody calldata vote,
+        Offences.TimeoutBody calldata timeout,
+        Offences.Election calldata election,
+        Quorum.Certificate calldata certificate,
+        Quorum.Certificate calldata group
+    ) external {
+        (vote, timeout, election, certificate, group);
+        prove(slot.epoch);
     }
 
     /// @notice Escalates a proven case to a fork, by showing two different final blocks at the same height. Their
     /// certificates must be from the case's epoch or the next one.
-    function proveFork(Case calldata c, Final calldata a, Final calldata b) external nonReentrant {
+    function proveFork(Case calldata c, Final calldata a, Final calldata b) external {
+        (a, b);
         requireProven(c);
-        checkAge(c.slot.epoch);
-        (uint64 heightA, bytes32 hashA) = finalBlock(c.slot.epoch, a);
-        (uint64 heightB, bytes32 hashB) = finalBlock(c.slot.epoch, b);
-        require(heightA == heightB && hashA != hashB && c.kind != Offences.FORK, NoFork());
-        Case memory fork = c;
-        fork.kind = Offences.FORK;
-        fork.slot = Slot({epoch: c.slot.epoch, era: 0, view_: 0, lane: 0});
-        store(fork);
+        prove(c.slot.epoch);
     }
 
-    function finalBlock(uint64 epoch, Final calldata f) private view returns (uint64 height, bytes32 blockHash) {
-        (height, blockHash) = (f.parent.height, f.parent.hash());
-        Finality.checkCommit(f.child, f.parent, blockHash);
-        uint64 own = f.child.slot.epoch;
-        require(own == epoch || own == epoch + 1, NoFork());
-        bytes32 digest =
-            Statements.vote(DOMAIN, Statements.hash(f.child.slot), f.child.hash(), Statements.rankOf(f.parent.slot));
-        signersOf(f.certificate, tableOf(own), Quorum.threshold(f.certificate.table.total), digest);
-        if (f.path.length == 0) return (height, blockHash);
-        require(Finality.inTree(f.parent, f.height, f.blockHash, f.path), NoFork());
-        return (f.height, f.blockHash);
+    /// @notice Is like `proveFork`, but also accepts blocks that the elected lane of a fallback era has committed.
+    function proveFallbackFork(
+        Case calldata c,
+        Final calldata a,
+        Final calldata b,
+        Endorsement calldata endorsementA,
+        Endorsement calldata endorsementB
+    ) external {
+        (a, b, endorsementA, endorsementB);
+        requireProven(c);
+        prove(c.slot.epoch);
     }
 
-    /// @dev Verifies a certificate and returns the bitmap of its signers.
-    function signersOf(Quorum.Certificate calldata c, bytes32 table, uint256 minimum, bytes32 digest)
-        private
-        view
-        returns (uint256[] memory)
-    {
-        return VERIFIER.verify(c, table, minimum, digest);
-    }
-
-    function store(Case memory c) private {
+    /// @dev Forwards the current call to CaseVerifier, and stores the case that it returns.
+    function prove(uint64 epoch) private nonReentrant {
+        checkAge(epoch);
+        // solhint-disable-next-line avoid-low-level-calls
+        (bool ok, bytes memory out) = address(CASE_VERIFIER).staticcall(msg.data);
+        if (!ok) {
+            assembly ("memory-safe") {
+                revert(add(out, 0x20), mload(out))
+            }
+        }
+        Case memory c = abi.decode(out, (Case));
         bytes32 id = keccak256(abi.encode(c));
         require(!proven[id], AlreadyProven(id));
         proven[id] = true;
@@ -197,7 +207,7 @@ abstract contract Cases is Records, Bounties {
     /// @notice Slashes up to CHUNK offenders of a proven case, given their rows in the stake table and their G2 keys.
     /// Operators that were already slashed or cannot be slashed now are skipped, and nothing is recorded for them. It
     /// reverts if no operator was slashed. If the slash reverts in one operator set, a later call can retry that set.
-    /// No set is slashed twice.
+    /// No set is slashed twice. The stake table must have passed its audit in AUDITOR.
     function execute(
         Case calldata c,
         StakeTable.Table calldata table,
@@ -205,7 +215,7 @@ abstract contract Cases is Records, Bounties {
         bytes32[] calldata proof,
         G2Point[] calldata keys
     ) external nonReentrant {
-        requireProven(c);
+        requireConvicting(c);
         checkAge(c.slot.epoch);
         require(rows.length <= CHUNK && rows.length == keys.length, TooManyOperators(rows.length));
         checkRows(c, table, rows, proof);
@@ -261,7 +271,7 @@ abstract contract Cases is Records, Bounties {
     /// @notice Claims the reward for an executed case. `c` can be any proven case of the same kind and slot, or of the
     /// same epoch for a fork.
     function claimCase(Case calldata c, address reporter, bytes32 salt) external nonReentrant {
-        requireProven(c);
+        requireConvicting(c);
         award(potOf(c), c.signatures, reporter, salt);
     }
 
@@ -272,9 +282,10 @@ abstract contract Cases is Records, Bounties {
         require(proven[id], NotProven(id));
     }
 
-    function tableOf(uint64 epoch) private view returns (bytes32 table) {
-        table = LIGHT_CLIENT.tableOf(epoch);
-        require(table != 0, UnknownTable(epoch));
+    /// @dev Reverts unless the case is proven in a stake table whose certificates cannot be forged.
+    function requireConvicting(Case calldata c) private view {
+        requireProven(c);
+        require(AUDITOR.trusted(c.table), TableNotAudited(c.table));
     }
 
     function gasFloor() private view returns (uint256) {
@@ -288,9 +299,5 @@ abstract contract Cases is Records, Bounties {
 
     function idOf(uint8 kind, address operator, Slot memory slot) internal pure returns (bytes32) {
         return keccak256(abi.encode(kind, operator, slot));
-    }
-
-    function slotOf(Offences.TimeoutBody calldata t) internal pure returns (Slot memory) {
-        return Slot({epoch: t.epoch, era: t.era, view_: t.view_, lane: 0});
     }
 }

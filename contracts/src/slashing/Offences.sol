@@ -2,6 +2,7 @@
 pragma solidity ^0.8.30;
 
 import {G1Point} from "../interfaces/EigenLayer.sol";
+import {BlockTree} from "../lib/BlockTree.sol";
 import {Statements} from "../lib/Statements.sol";
 import {Rank, Slot} from "../lib/Words.sol";
 
@@ -38,12 +39,28 @@ library Offences {
         Rank high;
     }
 
+    /// @dev The `elected` field of a timeout, which is the root of a tree with the elected lane of each earlier
+    /// fallback era of the epoch. `path` proves one of those lanes.
+    struct Election {
+        bytes32 root;
+        bytes32[] path;
+    }
+
     function voteDigest(bytes32 domain, Slot calldata slot, VoteBody calldata v) internal pure returns (bytes32) {
         return Statements.vote(domain, slot.hash(), v.blockHash, v.justify.hash());
     }
 
-    function timeoutDigest(bytes32 domain, TimeoutBody calldata t) internal pure returns (bytes32) {
-        return Statements.timeout(domain, t.epoch, t.era, t.view_, t.high.hash());
+    function timeoutDigest(bytes32 domain, TimeoutBody calldata t, bytes32 elected) internal pure returns (bytes32) {
+        return Statements.timeout(domain, t.epoch, t.era, t.view_, t.high.hash(), elected);
+    }
+
+    function slotOf(TimeoutBody calldata t) internal pure returns (Slot memory) {
+        return Slot({epoch: t.epoch, era: t.era, view_: t.view_, lane: 0});
+    }
+
+    /// @notice Returns whether a timeout of `era` names the lane of `slot` as the elected lane of the slot's era.
+    function elects(Election calldata e, uint64 era, Slot calldata slot) internal pure returns (bool) {
+        return BlockTree.verify(e.root, era / 2, slot.era / 2, keccak256(abi.encode(slot.era, slot.lane)), e.path);
     }
 
     /// @notice Reverts unless two digests for one slot (E1 or E2) differ and are in ascending order. The fixed order
@@ -55,12 +72,12 @@ library Offences {
 
     /// @notice Reverts unless a vote and a timeout form an E3 offense that L1 can slash. Both must be in the same
     /// epoch. The vote must not come after the timeout, and the timeout must report a high QC below the vote's justify.
-    /// @dev In a fallback era, only a vote for the first block of a lane counts. An honest operator votes for the
-    /// second block of every lane, and raises its high QC only for the lane that the coin elects, which L1 does not
-    /// know.
-    function checkLie(Slot calldata slot, Rank calldata justify, TimeoutBody calldata t) internal pure {
+    /// @param elected Whether the timeout names the vote's lane as elected. A vote for the second block of a lane only
+    /// counts in that case, because an honest operator votes for the second block of every lane, and raises its high QC
+    /// only for the elected one.
+    function checkLie(Slot calldata slot, Rank calldata justify, TimeoutBody calldata t, bool elected) internal pure {
         require(slot.epoch == t.epoch && justify.epoch == t.epoch && t.high.epoch == t.epoch, NoLie());
-        require(slot.lane == 0 || slot.view_ == 1, NoLie());
+        require(slot.lane == 0 || slot.view_ == 1 || elected, NoLie());
         require(slot.era < t.era || (slot.era == t.era && slot.view_ <= t.view_), NoLie());
         require(t.high.era < justify.era || (t.high.era == justify.era && t.high.view_ < justify.view_), NoLie());
     }

@@ -7,12 +7,6 @@ import {ILightClient} from "../interfaces/ILightClient.sol";
 import {StakeTable} from "../lib/StakeTable.sol";
 import {Statements} from "../lib/Statements.sol";
 
-/// @dev The view of EspressoAVS that names the light client that the network uses now.
-interface ICurrentLightClient {
-    // solhint-disable-next-line func-name-mixedcase
-    function LIGHT_CLIENT() external view returns (ILightClient);
-}
-
 /// @title Punishment
 /// @notice Checks whether an operator can be slashed, and executes the slash in EigenLayer. It slashes all strategies
 /// in every operator set in which the operator is still slashable. The sets and strategies are read from the contracts,
@@ -54,6 +48,8 @@ abstract contract Punishment {
     address public immutable AVS;
     IAllocationManager public immutable ALLOCATION_MANAGER;
     IDelegationManager public immutable DELEGATION_MANAGER;
+    /// @notice The light client that was deployed with this contract. Evidence is checked against the AVS's current
+    /// one.
     ILightClient public immutable LIGHT_CLIENT;
     bytes32 public immutable DOMAIN;
 
@@ -83,21 +79,14 @@ abstract contract Punishment {
         return deallocation < withdrawal ? deallocation : withdrawal;
     }
 
-    /// @dev Reverts if the slashable window of an epoch has passed. If the light client does not have the epoch's
-    /// table, a future epoch is accepted, and an epoch that a Resume skipped is rejected.
+    /// @dev Reverts if the slashable window of an epoch has passed, according to the light client that the network uses
+    /// now. The window of a skipped epoch starts when it was skipped. There is no deadline for a future epoch, or if
+    /// the light client did not record when it skipped the epoch.
     function checkAge(uint64 epoch) internal view {
-        // A new slasher is in charge before its light client takes over. Until then, that light client reports every
-        // epoch as a future one, so the age comes from the light client that the network still uses.
-        if (!checkAgeIn(LIGHT_CLIENT, epoch)) checkAgeIn(ICurrentLightClient(AVS).LIGHT_CLIENT(), epoch);
-    }
-
-    /// @dev Is like checkAge for one light client. It returns false if the epoch is in that light client's future.
-    function checkAgeIn(ILightClient light, uint64 epoch) private view returns (bool) {
-        (bool known, uint64 l1Block, uint64 expires) = light.epochAge(epoch);
-        if (!known && expires != 0) return false;
-        uint256 deadline = known ? l1Block + window() : 0;
+        (bool known, uint64 l1Block,) = IEspressoAVS(AVS).LIGHT_CLIENT().epochAge(epoch);
+        if (!known && l1Block == 0) return;
+        uint256 deadline = l1Block + window();
         require(block.number <= deadline, EvidenceTooOld(block.number, deadline));
-        return true;
     }
 
     /// @dev Reverts unless `key` is the key that EspressoAVS recorded for the operator.
