@@ -73,6 +73,10 @@ type AVSConfig struct {
 	Begun         *Unfinished                           // A deployment to resume, or nil to start a new one.
 	Marketplace   *MarketplaceConfig                    // If it is nil, the marketplace is not deployed.
 
+	// StrictCheckpoints selects the light client that requires each checkpoint to extend the previous one. Programs of
+	// version 0.3.0 and earlier cannot run such a network.
+	StrictCheckpoints bool
+
 	// Tenure is used if AuctionPeriod is 0.
 	//
 	// Deprecated: Use AuctionPeriod.
@@ -283,8 +287,12 @@ func avsCreations(d *Deployment, c AVSConfig, starter common.Address) []creation
 			MetadataURI: c.MetadataURI,
 		}
 	})
+	name, light := "LightClient", bindings.LightClientMetaData
+	if c.StrictCheckpoints {
+		name, light = "StrictLightClient", bindings.StrictLightClientMetaData
+	}
 	return []creation{
-		{&d.LightClient, "LightClient", bindings.LightClientMetaData,
+		{&d.LightClient, name, light,
 			args{&d.EspressoAVS, core.AllocationManager, core.DelegationManager, core.KeyRegistrar, *c.Parameters,
 				starter}},
 		{&d.Slasher, "EquivocationSlasher", bindings.EquivocationSlasherMetaData,

@@ -145,6 +145,29 @@ func PreviousSlasher(opts *bind.CallOpts, caller bind.ContractCaller, slasher co
 	return previous, nil
 }
 
+// IsStrict reports whether a light client, on Ethereum or on a second chain, requires each checkpoint to extend the
+// previous one.
+func IsStrict(opts *bind.CallOpts, caller bind.ContractCaller, light common.Address) (bool, error) {
+	if has, err := hasFunction(opts, caller, light, "STRICT()"); err != nil || !has {
+		return false, err
+	}
+	contract, err := bindings.NewLightClientCaller(light, caller)
+	if err != nil {
+		return false, err
+	}
+	strict, err := contract.STRICT(opts)
+	if err != nil {
+		return false, fmt.Errorf("read whether the light client %s is strict: %w", light, err)
+	}
+	return strict, nil
+}
+
+// HasAuditor reports whether a slasher contract audits stake tables, and accepts the timeouts of protocol 4 as
+// evidence. The contracts of version 0.3.0 and earlier do neither.
+func HasAuditor(opts *bind.CallOpts, caller bind.ContractCaller, slasher common.Address) (bool, error) {
+	return hasFunction(opts, caller, slasher, "AUDITOR()")
+}
+
 // hasFunction reports whether a contract's code has the selector of a function. Contracts from earlier releases lack
 // some functions, and Ethereum nodes differ in how they report the revert of such a call.
 func hasFunction(opts *bind.CallOpts, caller bind.ContractCaller, contract common.Address,

@@ -20,6 +20,8 @@ type DevConfig struct {
 	Delays Delays         // If Withdrawal is 0, ShortDelays is used.
 	Native bool           // Whether operator set 0 accepts native ETH, and EigenPods accept proofs.
 	Owner  common.Address // The owner of EspressoAVS, for tests. If it is zero, a timelock is deployed.
+
+	StrictCheckpoints bool // See AVSConfig.StrictCheckpoints.
 }
 
 // Dev deploys everything that a development chain needs: EigenLayer, the AVS as on a public chain, and a token with a
@@ -56,7 +58,8 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 		strategies = append(strategies, NativeETH)
 	}
 	d, err := AVS(ctx, backend, signer, AVSConfig{Core: core, Strategies: strategies,
-		Redistributing: []common.Address{second}, Parameters: &p, Owner: cfg.Owner})
+		Redistributing: []common.Address{second}, Parameters: &p, Owner: cfg.Owner,
+		StrictCheckpoints: cfg.StrictCheckpoints})
 	if err != nil {
 		return nil, err
 	}

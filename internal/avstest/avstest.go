@@ -52,6 +52,8 @@ type Options struct {
 	Window uint32
 	// Amsterdam runs the chain under the Amsterdam rules instead of Osaka.
 	Amsterdam bool
+	// StrictCheckpoints deploys the light client that requires each checkpoint to extend the previous one.
+	StrictCheckpoints bool
 }
 
 // New starts a chain, deploys the contracts, registers the operators and starts the light client. It fails the test on
@@ -120,7 +122,8 @@ func (f *Fixture) deploy(t *testing.T, owner *bind.TransactOpts, o Options) {
 		chain.EpochBlocks = o.EpochBlocks
 	}
 	if f.Deployment, err = deploy.AVS(t.Context(), f.L1.Client(), owner, deploy.AVSConfig{Core: core,
-		Strategies: []common.Address{strategy}, Parameters: &chain}); err != nil {
+		Strategies: []common.Address{strategy}, Parameters: &chain,
+		StrictCheckpoints: o.StrictCheckpoints}); err != nil {
 		t.Fatal(err)
 	}
 	f.Deployment.Token = token

@@ -85,12 +85,24 @@ func (t *Trusted) MaxLifetime() time.Duration { return time.Duration(t.Window/2)
 // Deploy plans the creation of a RemoteLightClient by the account from. The owner may be zero.
 func (t *Trusted) Deploy(ctx context.Context, chain deploy.Backend, from, owner common.Address,
 	lifetime time.Duration) ([]deploy.Step, error) {
+	return t.create(ctx, chain, from, owner, lifetime, "RemoteLightClient", bindings.RemoteLightClientMetaData)
+}
+
+// DeployStrict is like Deploy, for the light client that requires each checkpoint to extend the previous one.
+func (t *Trusted) DeployStrict(ctx context.Context, chain deploy.Backend, from, owner common.Address,
+	lifetime time.Duration) ([]deploy.Step, error) {
+	return t.create(ctx, chain, from, owner, lifetime, "StrictRemoteLightClient",
+		bindings.StrictRemoteLightClientMetaData)
+}
+
+func (t *Trusted) create(ctx context.Context, chain deploy.Backend, from, owner common.Address,
+	lifetime time.Duration, name string, meta *bind.MetaData) ([]deploy.Step, error) {
 	if lifetime < time.Second || lifetime > t.MaxLifetime() {
 		return nil, fmt.Errorf("the lifetime %v is out of range: it must be between 1s and %v, which is half the "+
 			"time for which stake stays slashable", lifetime, t.MaxLifetime())
 	}
-	return deploy.Standalone(ctx, chain, from, "RemoteLightClient", bindings.RemoteLightClientMetaData, t.Domain,
-		t.Parameters, t.Window, uint64(lifetime/time.Second), owner, t.Anchor)
+	return deploy.Standalone(ctx, chain, from, name, meta, t.Domain, t.Parameters, t.Window,
+		uint64(lifetime/time.Second), owner, t.Anchor)
 }
 
 // Reanchor plans the owner's transaction that restarts an expired RemoteLightClient at this checkpoint.
