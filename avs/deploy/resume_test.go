@@ -1,6 +1,7 @@
 package deploy_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"math/big"
@@ -12,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
@@ -55,6 +57,10 @@ func TestResumeFailsIfANonceWasLost(t *testing.T) {
 		},
 		"a transfer": func([]byte) types.DynamicFeeTx {
 			return types.DynamicFeeTx{To: &common.Address{7}, Gas: 21_000}
+		},
+		"a different version of the contract": func(planned []byte) types.DynamicFeeTx {
+			selector := crypto.Keccak256([]byte("unpauser()"))[:4]
+			return types.DynamicFeeTx{Data: bytes.ReplaceAll(planned, selector, []byte{1, 2, 3, 4}), Gas: 2_000_000}
 		},
 		// This creates a contract whose code is a Keccak hash, so it matches none of the planned contracts.
 		"a different contract": func([]byte) types.DynamicFeeTx {

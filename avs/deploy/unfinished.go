@@ -121,14 +121,33 @@ func (u *Unfinished) missing(ctx context.Context, backend Backend, creations []S
 		if len(code) == 0 {
 			return creations[i:], u.checkUnused(ctx, backend, block, nonce, step)
 		}
-		// Check that the deployed code is the planned contract's. Runtime code ends with the compiler's metadata, which
-		// the creation code contains unchanged.
-		if !bytes.Contains(step.Data, code[max(0, len(code)-common.HashLength):]) {
-			return nil, fmt.Errorf("%w: nonce %d of account %s was reserved for %q, but created a different contract",
+		if !containsRuntime(step.Data, code) {
+			return nil, fmt.Errorf("%w: nonce %d of account %s was reserved for %q, but created a different contract. "+
+				"If another release began the deployment, you can finish it with that release",
 				ErrCannotResume, nonce, u.From, step.Name)
 		}
 	}
 	return nil, nil
+}
+
+// containsRuntime reports whether creation code contains a contract's runtime code, apart from the values of its
+// immutable variables. It compares all of the code, because two releases of a contract can begin and end alike.
+func containsRuntime(creation, runtime []byte) bool {
+	const push32 = 0x7f
+	placeholder := [1 + common.HashLength]byte{push32} // The constructor replaces these zeros with an immutable.
+	for ; len(creation) >= len(runtime); creation = creation[1:] {
+		i := 0
+		for i < len(runtime) && runtime[i] == creation[i] {
+			if bytes.HasPrefix(creation[i:], placeholder[:]) {
+				i += common.HashLength
+			}
+			i++
+		}
+		if i == len(runtime) {
+			return true
+		}
+	}
+	return false
 }
 
 // checkUnused checks that nonce is the account's next one at a block.
