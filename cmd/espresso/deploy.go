@@ -112,6 +112,10 @@ func deployAVS(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	if !cfg.StrictCheckpoints {
+		warnNotStrict(c, "Set strict_checkpoints: true in the configuration")
+		note(c, oldSlasherWarning)
+	}
 	job := deploymentJob{
 		record:  c.Path("deployment"),
 		chainID: core.ChainID,

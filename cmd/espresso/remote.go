@@ -29,7 +29,7 @@ starts from it, together with a contract that verifies namespace proofs. The sec
 that checkpoint, so use an Ethereum RPC that you trust. This is a dry run unless --broadcast is given.
 
   espresso remote deploy --rpc https://… --deployment deployments/mainnet.json \
-      --remote-rpc https://… --ecdsa-keystore keys/deployer.json`
+      --remote-rpc https://… --strict-checkpoints --ecdsa-keystore keys/deployer.json`
 
 func remoteCommand() *cli.Command {
 	second := &cli.StringSliceFlag{Name: "remote-rpc", Required: true,
@@ -48,6 +48,7 @@ func remoteCommand() *cli.Command {
 					Usage: "`ADDRESS` that may restart the light client after it has expired (default: nobody)"},
 				&cli.DurationFlag{Name: "lifetime",
 					Usage: "Time for which a stake table is trusted; 0 uses half the slashable window"},
+				strictFlag(),
 			}, chains, payingFlags()),
 			Action: withExitCode(deployRemote),
 		}, {
@@ -189,6 +190,10 @@ func deployRemote(c *cli.Context) error {
 			if lifetime == 0 {
 				lifetime = trusted.MaxLifetime()
 			}
+			if c.Bool("strict-checkpoints") {
+				return trusted.DeployStrict(c.Context, t.second, from, owner, lifetime)
+			}
+			warnNotStrict(c, "Add --strict-checkpoints")
 			return trusted.Deploy(c.Context, t.second, from, owner, lifetime)
 		})
 		if err != nil {
@@ -268,6 +273,7 @@ func formatRemoteStatus(s *remote.Status) string {
 	return formatTable("", []string{
 		"namespace reader\t" + s.Reader.Hex(),
 		"owner\t" + owner,
+		fmt.Sprintf("strict\t%t", s.Strict),
 		fmt.Sprintf("height\t%d in epoch %d (%d on Ethereum)", s.Height, s.Epoch, s.EthereumHeight),
 		"block\t" + common.Hash(s.BlockHash).Hex(),
 		fmt.Sprintf("lifetime\t%v", time.Duration(s.Lifetime)*time.Second),

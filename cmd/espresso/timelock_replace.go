@@ -19,7 +19,8 @@ import (
 
 const replacementHelp = `Deploys this release's version of a contract, with the settings of the one that it
 replaces, and prints the next step. A new light client also needs a new EspressoAVS implementation
-and a new slasher, and a new treasury needs a new slasher, so the command deploys those too.
+and a new slasher, and a new treasury needs a new slasher, so the command deploys those too. The
+successor of a strict light client is strict even without --strict-checkpoints.
 
 Deploying changes nothing on the network, and any account can do it. If the account has deployed the
 contracts within its last 64 transactions, the command only prints their addresses again.
@@ -40,7 +41,7 @@ func replacementCommands(chain, account []cli.Flag) []*cli.Command {
 		Usage:       "Deploy the contracts that replace the light client, the slasher or another contract",
 		Description: replacementHelp,
 		Flags: append([]cli.Flag{&cli.StringFlag{Name: "contract", Required: true,
-			Usage: "`NAME` of the contract: " + strings.Join(timelock.Replaceable, ", ")}}, account...),
+			Usage: "`NAME` of the contract: " + strings.Join(timelock.Replaceable, ", ")}, strictFlag()}, account...),
 		Action: run(deployReplacement),
 	}, {
 		Name:        "anchor",
@@ -98,9 +99,15 @@ type replacementResult struct {
 
 func deployReplacement(c *cli.Context, s *timelockSession) error {
 	name := strings.ReplaceAll(strings.ToLower(strings.TrimSpace(c.String("contract"))), "_", "-")
-	r, steps, err := s.lock.Replace(c.Context, s.wallet.Address, name)
+	r, steps, err := s.lock.Replace(c.Context, s.wallet.Address, name, c.Bool("strict-checkpoints"))
 	if err != nil {
 		return err
+	}
+	if r.LightClient != (common.Address{}) && !r.Strict {
+		warnNotStrict(c, "Add --strict-checkpoints")
+	}
+	if r.Slasher != (common.Address{}) {
+		note(c, oldSlasherWarning)
 	}
 	sent, err := s.send(c, steps)
 	if err != nil {

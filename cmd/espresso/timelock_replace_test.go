@@ -11,6 +11,8 @@ func TestTimelockReplacesTheLightClientAtAnAnchor(t *testing.T) {
 	by := on + " --ecdsa-password-file @password --ecdsa-keystore @proposer.json"
 	deploy, nonce := "timelock deploy-replacement --contract light-client"+by, w.Nonce(t, 0)
 	s.refused("timelock deploy-replacement --contract bridge"+by, "choose one of light-client, slasher")
+	s.refused("timelock deploy-replacement --contract slasher --strict-checkpoints"+by, "requires --contract light")
+	s.prints(deploy+" --strict-checkpoints", "create StrictLightClient")
 	s.prints(deploy, "create LightClient", "create EquivocationSlasher", "Nothing was sent")
 	r := decode[replacementResult](t, s.must(deploy+" --broadcast --json"))
 	s.prints(deploy+" --broadcast", "--light-client "+r.LightClient.Hex(), "Nothing to do")

@@ -43,6 +43,8 @@ type Config struct {
 		ViewTimeout time.Duration `yaml:"view_timeout"`
 		L1Delay     time.Duration `yaml:"l1_delay"`
 	} `yaml:"chain"`
+
+	StrictCheckpoints bool `yaml:"strict_checkpoints" json:",omitempty"` // Omitted like Marketplace.
 }
 
 // StrategyWeight is an EigenLayer strategy and the stake weight of one of its shares, in ETH.
@@ -83,7 +85,7 @@ func (c *Config) AVS(core *deploy.Deployment) (deploy.AVSConfig, error) {
 	}
 	out := deploy.AVSConfig{
 		Core: core.CoreAddresses, Timelock: deploy.TimelockConfig{Proposer: c.Proposer, Delay: c.Delay},
-		Steward: c.Steward, Capacity: c.Capacity,
+		Steward: c.Steward, Capacity: c.Capacity, StrictCheckpoints: c.StrictCheckpoints,
 		EjectionDelay: c.EjectionDelay, MetadataURI: c.MetadataURI, Share: units("share", c.Share, 18),
 	}
 	if c.Marketplace {

@@ -69,6 +69,8 @@ type Status struct {
 	Lifetime       uint64         `json:"lifetime_seconds"`
 	Expires        time.Time      `json:"expires"` // when the newest stake table expires
 	Expired        bool           `json:"expired"`
+	// Strict is set if each checkpoint must extend the previous one.
+	Strict bool `json:"strict_checkpoints"`
 	// Confirmed is set if the light client's block is known to be on the same chain as Ethereum's. See Confirm.
 	Confirmed bool `json:"confirmed"`
 	// TablesCompared counts the stake tables that both light clients know, starting at the earlier of their epochs.
@@ -90,7 +92,8 @@ func (l *LightClient) Status(ctx context.Context, l1 deploy.Backend, d *deploy.D
 	owner, ownerErr := l.contract.OWNER(at)
 	reader, readerErr := l.contract.READER(at)
 	lifetime, lifetimeErr := l.contract.LIFETIME(at)
-	if err := errors.Join(finalErr, rootErr, expiresErr, ownerErr, readerErr, lifetimeErr); err != nil {
+	strict, strictErr := deploy.IsStrict(at, l.chain, l.Address)
+	if err := errors.Join(finalErr, rootErr, expiresErr, ownerErr, readerErr, lifetimeErr, strictErr); err != nil {
 		return nil, fmt.Errorf("read the light client on the second chain: %w", err)
 	}
 	s := &Status{
@@ -103,6 +106,7 @@ func (l *LightClient) Status(ctx context.Context, l1 deploy.Backend, d *deploy.D
 		Lifetime:    lifetime,
 		Expires:     time.Unix(int64(expires), 0).UTC(),
 		Expired:     head.Time > expires,
+		Strict:      strict,
 	}
 	ethereum, err := d.LightClientCaller(l1)
 	if err != nil {

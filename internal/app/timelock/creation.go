@@ -17,6 +17,9 @@ import (
 // recentNonces is how many of an account's latest transactions are searched for a contract that it deployed.
 const recentNonces = 64
 
+// maxChildren is the most contracts that one constructor creates. The slasher creates an auditor and two verifiers.
+const maxChildren = 3
+
 // contract is one of this binary's contracts, with the arguments of its constructor.
 type contract struct {
 	name string
@@ -49,8 +52,8 @@ func (t *Timelock) runtimeCode(ctx context.Context, c *contract) ([]byte, error)
 	return code, nil
 }
 
-// hasCode reports whether an address holds the code want. If the constructor has created a second contract, the code
-// contains that contract's address, which differs in every deployment and is not compared.
+// hasCode reports whether an address holds the code want. If the constructor has created other contracts, the code
+// contains their addresses, which differ in every deployment and are not compared.
 func (t *Timelock) hasCode(ctx context.Context, address common.Address, want []byte) (bool, error) {
 	code, err := t.client.CodeAt(ctx, address, nil)
 	if err != nil {
@@ -59,14 +62,15 @@ func (t *Timelock) hasCode(ctx context.Context, address common.Address, want []b
 	if len(code) != len(want) {
 		return false, nil
 	}
-	child, offset := crypto.CreateAddress(address, 1), 0
-	for _, part := range bytes.Split(code, child[:]) {
-		if !bytes.HasPrefix(want[offset:], part) {
-			return false, nil
+	for nonce := range uint64(maxChildren) {
+		child := crypto.CreateAddress(address, 1+nonce)
+		for i := range code {
+			if bytes.HasPrefix(code[i:], child[:]) {
+				copy(code[i:i+len(child)], want[i:])
+			}
 		}
-		offset += len(part) + len(child)
 	}
-	return true, nil
+	return bytes.Equal(code, want), nil
 }
 
 // isDeployedAt reports whether an address holds exactly this contract.

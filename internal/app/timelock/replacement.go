@@ -24,22 +24,32 @@ type Replacement struct {
 	Treasury       common.Address `json:"treasury,omitzero"`
 	Escrow         common.Address `json:"builder_escrow,omitzero"`
 	Market         common.Address `json:"sequencing_market,omitzero"`
+	// Strict is set if LightClient requires each checkpoint to extend the previous one.
+	Strict bool `json:"strict_checkpoints,omitzero"`
 }
 
 // Replace returns the addresses of this binary's replacement for a contract, and the steps that deploy what is still
-// missing. The new contracts keep the settings of the ones that they replace.
+// missing. The new contracts keep the settings of the ones that they replace. A new light client is strict if strict
+// is set, or if the current one is strict.
 //
 // A new light client also needs a new EspressoAVS implementation and a new slasher, and a new treasury needs a new
 // slasher, because these store the address in their code.
-func (t *Timelock) Replace(ctx context.Context, from common.Address, name string) (Replacement, []deploy.Step, error) {
+func (t *Timelock) Replace(ctx context.Context, from common.Address, name string,
+	strict bool) (Replacement, []deploy.Step, error) {
 	var r Replacement
+	if strict && name != "light-client" {
+		return r, nil, errors.New("--strict-checkpoints requires --contract light-client")
+	}
 	plan, err := t.newCreations(ctx, from)
 	if err != nil {
 		return r, nil, err
 	}
 	switch name {
 	case "light-client":
-		if r.LightClient, err = t.addLightClient(ctx, plan); err == nil {
+		if r.Strict, err = t.successorIsStrict(ctx, strict); err == nil {
+			r.LightClient, err = t.addLightClient(ctx, plan, r.Strict)
+		}
+		if err == nil {
 			r.Implementation, err = t.addImplementation(ctx, plan, r.LightClient)
 		}
 		if err == nil {
@@ -65,8 +75,17 @@ func (t *Timelock) currentLightClient(ctx context.Context) (common.Address, erro
 	return t.deployment.CurrentLightClient(&bind.CallOpts{Context: ctx}, t.client)
 }
 
+// successorIsStrict reports whether the next light client is strict, either by request or because the current one is.
+func (t *Timelock) successorIsStrict(ctx context.Context, requested bool) (bool, error) {
+	current, err := t.currentLightClient(ctx)
+	if err != nil || requested {
+		return requested, err
+	}
+	return deploy.IsStrict(&bind.CallOpts{Context: ctx}, t.client, current)
+}
+
 // successor returns the light client that can take over from the current one.
-func (t *Timelock) successor(ctx context.Context) (*contract, error) {
+func (t *Timelock) successor(ctx context.Context, strict bool) (*contract, error) {
 	d := t.deployment
 	current, err := d.LightClientCaller(t.client)
 	if err != nil {
@@ -76,16 +95,20 @@ func (t *Timelock) successor(ctx context.Context) (*contract, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the chain parameters from the light client: %w", err)
 	}
+	name, meta := "LightClient", bindings.LightClientMetaData
+	if strict {
+		name, meta = "StrictLightClient", bindings.StrictLightClientMetaData
+	}
 	return &contract{
-		name:   "LightClient",
-		meta:   bindings.LightClientMetaData,
+		name:   name,
+		meta:   meta,
 		args:   []any{d.EspressoAVS, d.AllocationManager, d.DelegationManager, d.KeyRegistrar, parameters, d.Timelock},
 		usable: func(address common.Address) (bool, error) { return t.awaitsTakeover(ctx, address) },
 	}, nil
 }
 
-func (t *Timelock) addLightClient(ctx context.Context, plan *creations) (common.Address, error) {
-	c, err := t.successor(ctx)
+func (t *Timelock) addLightClient(ctx context.Context, plan *creations, strict bool) (common.Address, error) {
+	c, err := t.successor(ctx, strict)
 	if err != nil {
 		return none, err
 	}

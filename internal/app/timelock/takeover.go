@@ -64,7 +64,14 @@ func (t *Timelock) checkTakeover(ctx context.Context, c Changes) error {
 		return errors.New("--light-client requires --upgrade, because all programs read the light client's address " +
 			"from EspressoAVS")
 	}
-	successor, err := t.successor(ctx)
+	strict, err := deploy.IsStrict(&bind.CallOpts{Context: ctx}, t.client, c.LightClient)
+	if err == nil {
+		strict, err = t.successorIsStrict(ctx, strict)
+	}
+	if err != nil {
+		return err
+	}
+	successor, err := t.successor(ctx, strict)
 	if err != nil {
 		return err
 	}
@@ -180,6 +187,9 @@ func (t *Timelock) checkSlasherSucceeds(ctx context.Context, address common.Addr
 		return fmt.Errorf("the slasher %s does not inherit the record of the current slasher %s, so it could slash an "+
 			"offense again; deploy a new one with `espresso timelock deploy-replacement`", address, current)
 	}
+	if err := t.checkSlasherAudits(opts, current, address); err != nil {
+		return err
+	}
 	slasher, err := bindings.NewEquivocationSlasherCaller(address, t.client)
 	if err != nil {
 		return err
@@ -196,4 +206,15 @@ func (t *Timelock) checkSlasherSucceeds(ctx context.Context, address common.Addr
 	}
 	return fmt.Errorf("the slasher %s reads the light client %s, which is neither in use nor able to take over; "+
 		"deploy a new slasher with `espresso timelock deploy-replacement`", address, light)
+}
+
+// checkSlasherAudits rejects a return from a slasher that audits stake tables to one that does not.
+func (t *Timelock) checkSlasherAudits(opts *bind.CallOpts, current, next common.Address) error {
+	before, beforeErr := deploy.HasAuditor(opts, t.client, current)
+	after, afterErr := deploy.HasAuditor(opts, t.client, next)
+	if err := errors.Join(beforeErr, afterErr); err != nil || after || !before {
+		return err
+	}
+	return fmt.Errorf("the slasher %s is from an older release and does not audit stake tables, so it could slash "+
+		"honest operators; deploy a new one with `espresso timelock deploy-replacement`", next)
 }

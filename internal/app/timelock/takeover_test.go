@@ -42,14 +42,14 @@ func newOldNetwork(t *testing.T, window uint32) *network {
 // replace deploys the replacement of a contract, and checks that a second run finds it instead of deploying another.
 func (n *network) replace(name string) timelock.Replacement {
 	n.t.Helper()
-	r, steps, err := n.lock.Replace(n.t.Context(), n.proposer.From, name)
+	r, steps, err := n.lock.Replace(n.t.Context(), n.proposer.From, name, false)
 	n.must(err)
 	if len(steps) == 0 {
 		n.t.Fatalf("nothing is deployed to replace the %s", name)
 	}
 	n.send(steps[:1], nil) // The run is interrupted after its first transaction.
 	for _, left := range []int{len(steps) - 1, 0} {
-		again, steps, err := n.lock.Replace(n.t.Context(), n.proposer.From, name)
+		again, steps, err := n.lock.Replace(n.t.Context(), n.proposer.From, name, false)
 		if err != nil || again != r || len(steps) != left {
 			n.t.Fatalf("the next run plans %d steps for %+v, want %d for %+v: %v", len(steps), again, left, r, err)
 		}
@@ -236,6 +236,25 @@ func TestTakeoverRejectsChangesThatWouldMissOrRepeatASlash(t *testing.T) {
 			t.Errorf("executing %+v: %v, want %q", c, err, want)
 		}
 	}
+}
+
+func TestSuccessorOfAStrictLightClientIsStrict(t *testing.T) {
+	n := newNetwork(t)
+	plain := n.replace("light-client")
+	strict, steps, err := n.lock.Replace(t.Context(), n.proposer.From, "light-client", true)
+	n.send(steps, err)
+	n.apply(takeover(strict))
+	n.Mine(t, 2) // EigenLayer delays the new slasher.
+	next := n.replace("light-client")
+	for r, want := range map[timelock.Replacement]bool{plain: false, strict: true, next: true} {
+		got, err := deploy.IsStrict(&bind.CallOpts{Context: t.Context()}, n.L1.Client(), r.LightClient)
+		if err != nil || got != want || r.Strict != want {
+			t.Errorf("%+v is strict: %t, want %t: %v", r, got, want, err)
+		}
+	}
+	plain.Slasher = common.Address{}
+	n.refuse(takeover(plain), "is not an unused light client")
+	n.propose(takeover(next))
 }
 
 func TestReplaceKeepsTheSettingsOfOtherContracts(t *testing.T) {
