@@ -49,11 +49,15 @@ func printCase(c *cli.Context, v *offense.Case) error {
 }
 
 // withVerifiedFile reads and verifies the evidence file of the command's argument, and passes the result to then.
-func withVerifiedFile(c *cli.Context,
+// If submit is set, it converts the evidence to the form that the contract verifies.
+func withVerifiedFile(c *cli.Context, submit bool,
 	then func(*slasher.Config, *daemon.Ethereum, offense.Proof, *offense.Case) error) error {
 	p, err := readEvidence(c)
 	if err != nil {
 		return err
+	}
+	if submit {
+		p = p.ForContract()
 	}
 	cfg, eth, err := openSlasher(c)
 	if err != nil {
@@ -68,14 +72,14 @@ func withVerifiedFile(c *cli.Context,
 }
 
 func verifyEvidence(c *cli.Context) error {
-	return withVerifiedFile(c, func(_ *slasher.Config, _ *daemon.Ethereum, _ offense.Proof,
+	return withVerifiedFile(c, false, func(_ *slasher.Config, _ *daemon.Ethereum, _ offense.Proof,
 		j *offense.Case) error {
 		return printCase(c, j)
 	})
 }
 
 func submitEvidence(c *cli.Context) error {
-	return withVerifiedFile(c, func(cfg *slasher.Config, eth *daemon.Ethereum, p offense.Proof,
+	return withVerifiedFile(c, true, func(cfg *slasher.Config, eth *daemon.Ethereum, p offense.Proof,
 		j *offense.Case) error {
 		if c.Bool("broadcast") {
 			if err := offense.Submit(c.Context, cfg, eth, p, j); err != nil {

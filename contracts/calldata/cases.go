@@ -34,11 +34,14 @@ type CertificatesCall struct {
 	CertificateA, CertificateB bindings.QuorumCertificate
 }
 
-// TwoCertificates prepares EquivocationSlasher.proveCertificates from two conflicting quorum certificates for one slot,
-// in either order. Operators that signed both have voted twice (offense E1).
+// TwoCertificates prepares EquivocationSlasher.proveCertificates from two conflicting certificates for one slot, in
+// either order. Only one must be a quorum. Operators that signed both have voted twice (offense E1).
 func TwoCertificates(d types.Domain, table *committee.Committee, a, b *types.QC) (CertificatesCall, error) {
 	if d.Digest(a.Vote()).Compare(d.Digest(b.Vote())) > 0 {
 		a, b = b, a
+	}
+	if w, err := table.Weight(a.Signers); err == nil && w < table.Quorum() {
+		a, b = b, a // The quorum must be first.
 	}
 	certA, err := Certificate(table, a.Signers, a.Sig, d.Digest(a.Vote()))
 	if err != nil {

@@ -116,3 +116,16 @@ func TestStoreCountsFallbackEvidenceSeparately(t *testing.T) {
 		t.Error("evidence from a steady era was not stored")
 	}
 }
+
+// A timeout certificate can have more groups than MaxJoint, and each group is a separate case.
+func TestStoreAcceptsEveryCaseThatAccusesAFurtherOperator(t *testing.T) {
+	d := openStore(t, filepath.Join(t.TempDir(), "docket"))
+	defer closeStore(t, d)
+	for i := range types.OperatorIndex(cases.MaxJoint + 2) {
+		j := evidence.Joint{A: evidence.SignedStatement{Statement: types.Vote{}, Signers: types.NewBitmap(i)},
+			B: evidence.SignedStatement{Statement: types.Timeout{}, Signers: types.NewBitmap(i)}}
+		if fresh, err := d.Add(types.Hash{byte(i)}, types.Address{}, j.Encode()); err != nil || !fresh {
+			t.Fatalf("the case of operator %d: fresh %v, %v", i, fresh, err)
+		}
+	}
+}

@@ -23,10 +23,13 @@ import (
 //
 // MaxPerOffender is the limit for one operator, epoch and kind of offense. Cases that the contract cannot verify are
 // counted separately, so that they never displace one that it can.
+//
+// MaxJoint is the limit for multi-operator evidence of one epoch and kind. It does not apply to evidence that accuses a
+// further operator, so that one offender cannot shield the others.
 const (
 	MaxCases       = 65_536
 	MaxPerOffender = 4
-	MaxJoint       = 64 // Limit on multi-operator evidence per epoch and kind. It covers a few timeout certificates.
+	MaxJoint       = 64
 )
 
 // offenceKey identifies the stored offenses that have the same operator, epoch and kind, and so count toward the same
@@ -49,13 +52,23 @@ func readOffence(operator types.Address, canonical []byte) (offenceKey, error) {
 		if err != nil {
 			return offenceKey{}, err
 		}
-		return offenceKey{types.Address{}, j.Epoch(), j.Kind(), j.Provable(), j.InvolvesFallback(), MaxJoint}, nil
+		singleVote := j.Offence() == evidence.TwoVotes && min(j.A.Signers.Count(), j.B.Signers.Count()) == 1
+		newer := singleVote || j.InvolvesFallback()
+		return offenceKey{types.Address{}, j.Epoch(), j.Kind(), j.Provable(), newer, MaxJoint}, nil
 	}
 	e, err := evidence.Decode(canonical)
 	if err != nil {
 		return offenceKey{}, err
 	}
 	return offenceKey{operator, e.Epoch(), e.Kind, e.Provable(), e.InvolvesFallback(), MaxPerOffender}, nil
+}
+
+// accusedBy returns the operators that multi-operator evidence accuses, and nil for other evidence.
+func accusedBy(canonical []byte) types.Bitmap {
+	if j, err := evidence.DecodeJoint(canonical); err == nil {
+		return j.Guilty()
+	}
+	return nil
 }
 
 // State is how far a stored offense has progressed toward being slashed.
@@ -130,8 +143,9 @@ type Store struct {
 	order    []types.Hash
 	maxCases int
 	counts   map[offenceKey]int
-	updates  []types.Hash  // IDs of offenses in the order in which they were added or became provable on L1.
-	more     chan struct{} // Closed and replaced whenever updates grows.
+	accused  map[offenceKey]types.Bitmap // The operators that stored multi-operator evidence accuses.
+	updates  []types.Hash                // IDs of offenses in the order in which they were added or became provable on L1.
+	more     chan struct{}               // Closed and replaced whenever updates grows.
 }
 
 // Open locks and loads the store at path, and drops an incomplete record at its end. It creates the file and its
@@ -160,7 +174,7 @@ func openWith(path string, limit int) (*Store, error) {
 
 func newStore(f *os.File, limit int) *Store {
 	return &Store{file: f, byID: map[types.Hash]*Case{}, maxCases: limit, counts: map[offenceKey]int{},
-		more: make(chan struct{})}
+		accused: map[offenceKey]types.Bitmap{}, more: make(chan struct{})}
 }
 
 // Read returns the cases in a store without locking it, so it works while another process has the store open. It
@@ -252,6 +266,9 @@ func (s *Store) apply(rec *record) error {
 			s.dropCase(s.oldestCase())
 		}
 		s.counts[c]++
+		for i := range accusedBy(rec.add.Evidence).All() {
+			s.accused[c] = s.accused[c].With(i)
+		}
 		rec.add.Epoch = c.epoch
 		s.byID[rec.id] = rec.add
 		s.order = append(s.order, rec.id)
@@ -321,7 +338,7 @@ func (s *Store) Add(id types.Hash, operator types.Address, canonical []byte) (bo
 	if known := s.byID[id]; known != nil {
 		return s.replaceUnprovable(known, of, canonical)
 	}
-	if s.counts[of] >= of.limit {
+	if who := accusedBy(canonical); s.counts[of] >= of.limit && s.accused[of].And(who).Count() == who.Count() {
 		return false, nil
 	}
 	if len(s.byID) >= s.maxCases && of.epoch <= s.byID[s.oldestCase()].Epoch {

@@ -173,12 +173,12 @@ func (t *Transcript) votesOfOperators(epoch types.Epoch, single bool) map[types.
 // forks. The result does not depend on the order in which messages were added.
 func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 	var all []*Joint
-	slots := map[types.Slot][]types.QC{}
 	for _, a := range t.qcs[epoch] {
-		for _, b := range slots[a.Slot] {
-			all = append(all, NewJoint(t.domain, certificate(&a)[0], certificate(&b)[0]))
+		for _, b := range t.bySlot[signingSlot{TwoVotes, a.Slot}] {
+			if b.Statement != a.Vote() {
+				all = append(all, NewJoint(t.domain, certificate(&a)[0], b))
+			}
 		}
-		slots[a.Slot] = append(slots[a.Slot], a)
 		for _, o := range t.timeouts[epoch] {
 			if o.Statement.(types.Timeout).High.Less(a.Justify) {
 				all = append(all, NewJoint(t.domain, certificate(&a)[0], o))
@@ -193,7 +193,9 @@ func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 	}
 	all = slices.DeleteFunc(all, func(j *Joint) bool { return j.Conflict(t.domain) != nil })
 	slices.SortFunc(all, func(a, b *Joint) int {
-		return cmp.Or(b.Guilty().Count()-a.Guilty().Count(), bytes.Compare(a.Encode(), b.Encode()))
+		return cmp.Or(b.Guilty().Count()-a.Guilty().Count(),
+			b.A.Signers.Count()+b.B.Signers.Count()-a.A.Signers.Count()-a.B.Signers.Count(), // Non-signers cost gas.
+			bytes.Compare(a.Encode(), b.Encode()))
 	})
 	var named types.Bitmap
 	var out []*Joint

@@ -10,7 +10,7 @@ import (
 )
 
 // Joint is multi-operator evidence. It accuses every operator that signed both of two conflicting certificates. Those
-// are either two quorum certificates for the same slot (E1), or a quorum certificate and a group of a timeout
+// are a quorum certificate, and either different votes of any weight for the same slot (E1), or a group of a timeout
 // certificate that under-reports it (E3). The contract verifies the evidence once and then slashes the operators in
 // batches.
 //
@@ -18,7 +18,7 @@ import (
 // entire allocation is slashed. Two certificates at the same height but for different slots are not an offense, because
 // an honest view change can produce them.
 type Joint struct {
-	A, B     SignedStatement // Two QCs in ascending order of digest, or a QC and then the timeouts that contradict it.
+	A, B     SignedStatement // Votes in ascending order of digest, or a QC and then the timeouts that contradict it.
 	Branches *[2]Branch
 }
 
@@ -35,6 +35,9 @@ func NewJoint(d types.Domain, a, b SignedStatement) *Joint {
 	}
 	return &Joint{A: a, B: b}
 }
+
+// Joint returns the evidence against all operators that signed both statements. It does not verify it.
+func (e *Evidence) Joint() *Joint { return &Joint{A: e.A, B: e.B} }
 
 // WithBranches returns a copy of j that proves a fork with two final blocks at the same height.
 func (j *Joint) WithBranches(a, b Branch) *Joint {
@@ -165,16 +168,15 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 	if err != nil {
 		return &verify.Error{Reason: OtherEpoch, Detail: err}
 	}
-	least := c.Quorum()
-	if err := checkWeight(d, c, j.A, least); err != nil {
+	// Only one certificate for a vote must be a quorum. The other side can be as small as one operator's signature.
+	quorum, other := j.A, j.B
+	if w, err := c.Weight(j.A.Signers); err == nil && w < c.Quorum() && j.Offence() == TwoVotes {
+		quorum, other = other, quorum
+	}
+	if err := checkWeight(d, c, quorum, c.Quorum()); err != nil {
 		return err
 	}
-	if j.Offence() == LyingTimeout {
-		// The second certificate only has those signers of a timeout certificate that reported the same highest QC, so
-		// it does not have to be a quorum.
-		least = 1
-	}
-	if err := checkWeight(d, c, j.B, least); err != nil || j.Branches == nil {
+	if err := checkWeight(d, c, other, 1); err != nil || j.Branches == nil {
 		return err
 	}
 	for i := range j.Branches {

@@ -185,7 +185,7 @@ func TestJointVerifyRejectsInvalidEvidence(t *testing.T) {
 			at(9, 2, 6, 1, 2, 3)),
 		"the same certificate twice":                  evidence.NewJoint(domain, one, one),
 		"the same vote by other signers":              evidence.NewJoint(domain, one, at(8, 1, 7, 1, 2, 3)),
-		"less than a quorum":                          evidence.NewJoint(domain, one, at(8, 2, 7, 2, 3)),
+		"no quorum on either side":                    evidence.NewJoint(domain, at(8, 1, 7, 1, 2), at(8, 2, 7, 2, 3)),
 		"a group that knew":                           evidence.NewJoint(domain, one, group(9, 7)),
 		"a group of an earlier view":                  evidence.NewJoint(domain, one, group(7, 3)),
 		"two groups":                                  {A: group(9, 3), B: group(9, 4)},
@@ -204,6 +204,8 @@ func TestJointVerifyRejectsInvalidEvidence(t *testing.T) {
 		}
 	}
 	for name, j := range map[string]*evidence.Joint{"two certificates": good,
+		"a certificate and a vote":  evidence.NewJoint(domain, one, at(8, 2, 7, 2)),
+		"a vote and a certificate":  evidence.NewJoint(domain, at(8, 1, 7, 2), other),
 		"a certificate and a group": evidence.NewJoint(domain, group(9, 3), at(8, 1, 7, 0, 2, 3))} {
 		if err := j.Verify(domain, tables(c)); err != nil {
 			t.Errorf("%s, which must convict: %v", name, err)

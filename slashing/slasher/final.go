@@ -60,7 +60,7 @@ func (s *Slasher) finalSinceResolved(ctx context.Context, id types.Hash) (at *bi
 }
 
 // abandon gives up on an offense whose proof reverts for a permanent reason, but only once the call also reverts at a
-// finalized block.
+// finalized block, and only if no replacement of a contract could lift the revert.
 func (s *Slasher) abandon(ctx context.Context, c cases.Case, why error, again func(at *big.Int) error) error {
 	at, err := s.finalSinceResolved(ctx, c.ID)
 	if err != nil {
@@ -73,6 +73,9 @@ func (s *Slasher) abandon(ctx context.Context, c cases.Case, why error, again fu
 	if why = again(at); !isPermanentRevert(why) {
 		delete(s.resolvedSince, c.ID) // A reorg removed the cause of the revert.
 		return nil
+	}
+	if err := s.checkLasting(ctx, why); err != nil {
+		return err
 	}
 	return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: why.Error()}, nil)
 }

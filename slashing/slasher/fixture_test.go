@@ -91,6 +91,13 @@ func (f *slasherFixture) open(set slasher.Settings, sources ...slasher.Source) {
 	}
 }
 
+func (f *slasherFixture) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
 // kill discards all state that was only in memory.
 func (f *slasherFixture) kill() {
 	f.t.Helper()

@@ -84,17 +84,19 @@ func (s *Slasher) pollOperators(ctx context.Context) error {
 			failures = append(failures, err)
 			continue
 		}
-		rejected := 0
+		// Certificates are counted separately, because a false stake table on Ethereum makes all of them fail.
+		rejected := map[bool]int{}
 		for _, e := range slices.Backward(cases) { // Process the newest cases first.
-			good, err := s.receiveEvidence(ctx, from, e, rejected)
+			own := e.Provable()
+			if rejected[own] == freeRejections {
+				continue
+			}
+			good, err := s.receiveEvidence(ctx, from, e, rejected[own])
 			if err != nil {
 				return err
 			}
 			if !good {
-				rejected++
-			}
-			if rejected == freeRejections {
-				break
+				rejected[own]++
 			}
 		}
 	}

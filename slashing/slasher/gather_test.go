@@ -45,7 +45,7 @@ func TestSlasherLimitsRequestsForFabricatedEvidence(t *testing.T) {
 		return types.Hash{}, errors.New("too many requests")
 	})
 	s := &Slasher{set: Settings{Timeout: time.Minute}, d: Deps{Log: zerolog.Nop(), Sources: []Source{b}},
-		tables: tables}
+		tables: &StakeTables{Tables: tables}}
 	if err := s.pollOperators(t.Context()); err != nil {
 		t.Fatal(err)
 	}

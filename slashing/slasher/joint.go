@@ -9,6 +9,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -39,6 +40,14 @@ func (j *jointCase) executedCase() bindings.CasesCase {
 		c.Kind, c.Slot = calldata.KindFork, calldata.Slot(types.Slot{Epoch: j.j.Epoch()})
 	}
 	return c
+}
+
+// needsAuditor reports whether only a contract with an auditor accepts the evidence. Earlier ones need two quorums for
+// a double vote.
+func (j *jointCase) needsAuditor() bool {
+	a, _ := j.table.Weight(j.j.A.Signers) // Verify has already checked the signers.
+	b, _ := j.table.Weight(j.j.B.Signers)
+	return j.j.Offence() == evidence.TwoVotes && min(a, b) < j.table.Quorum()
 }
 
 // caseID returns the key under which the contract stores its record of an offense, which is keccak256(abi.encode(c)).
@@ -88,6 +97,11 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	if err != nil {
 		return err
 	}
+	if t.needsAuditor() {
+		if err := s.requireAuditor(ctx); err != nil {
+			return err
+		}
+	}
 	next, err := s.nextStep(ctx, t, nil)
 	switch {
 	case isPermanentRevert(err):
@@ -120,6 +134,8 @@ type caseStep struct {
 	operators int // The number of operators that it covers, which multiplies its fee budget.
 	// parts must be recorded before the transaction can succeed. After nextStep, it is empty if they all are.
 	parts []certparts.Part
+	// auditorJob is the job ID of a transaction to the table auditor, and zero for one to the slasher contract.
+	auditorJob common.Hash
 }
 
 // postStep submits one transaction for an offense of several operators, or records its progress if it is already
@@ -128,13 +144,26 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 	if len(next.parts) > 0 {
 		return s.postParts(ctx, next.parts)
 	}
-	job, o, known, err := s.currentJob(ctx, jobID(next.name, s.d.Contracts.scoped(types.Keccak(c.ID[:], next.data))))
+	job := poster.Job{
+		ID:      jobID(next.name, s.d.Contracts.scoped(types.Keccak(c.ID[:], next.data))),
+		To:      s.d.Contracts.Slasher,
+		Data:    next.data,
+		Private: true,
+		Deeds:   uint64(min(next.operators, maxBudgets)),
+	}
+	if next.auditorJob != (common.Hash{}) { // It reveals no evidence.
+		job.ID, job.To, job.Private = next.auditorJob, s.auditor.address, false
+	}
+	id, o, known, err := s.currentJob(ctx, job.ID)
 	switch {
 	case err != nil:
 		return err
 	case !known || o.State == poster.Refused || o.State == poster.Reverted:
-		return s.d.Poster.Submit(ctx, poster.Job{ID: job, To: s.d.Contracts.Slasher, Data: next.data, Private: true,
-			Deeds: uint64(min(next.operators, maxBudgets))})
+		job.ID = id
+		return s.d.Poster.Submit(ctx, job)
+	case !job.Private:
+		s.logWaiting(c.ID, fmt.Errorf("waiting for the %s", next.name))
+		return nil
 	case o.State == poster.Sent:
 		return s.mark(c.ID, cases.Mark{State: cases.Revealed, Tx: types.Hash(o.Tx), Detail: next.name}, nil)
 	case o.State == poster.Mined:
@@ -145,9 +174,53 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 	}
 }
 
-// nextStep returns the next transaction for an offense of several operators, as of an L1 block (nil for the latest),
-// together with the result of simulating it. It returns nil if none remains.
+// nextStep returns the next transaction for an offense of several operators, as of an L1 block (nil for the latest). It
+// returns nil if none remains, and an error if the offense cannot be slashed. The stake table is recovered and audited
+// before the proof, but only if nothing else makes the proof revert.
 func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
+	next, why := s.simulatedStep(ctx, t, at)
+	skipped := contractError(why) == "UnknownTable"
+	if (why != nil || next == nil) && !skipped && contractError(why) != "TableNotAudited" {
+		return nil, why
+	}
+	auditor, err := s.openAuditor(ctx)
+	if errors.Is(err, errNoAuditor) {
+		return next, why
+	} else if err != nil {
+		return nil, err
+	}
+	steps, err := s.auditSteps(ctx, auditor, t.table, at)
+	if err != nil {
+		return nil, err
+	}
+	if len(steps) == 0 && !skipped {
+		return next, why
+	}
+	if done, err := s.allPunished(ctx, t, at); err != nil || done {
+		return nil, err
+	}
+	if skipped {
+		epoch, _ := revertArg[uint64](why, 0)
+		return s.recoveryStep(ctx, auditor, types.Epoch(epoch))
+	}
+	return steps[0], nil
+}
+
+// allPunished reports whether other evidence has already got every offender slashed for this kind of offense.
+func (s *Slasher) allPunished(ctx context.Context, t *jointCase, at *big.Int) (bool, error) {
+	for i := range t.j.Guilty().All() {
+		request, cancel := context.WithTimeout(ctx, s.set.Timeout)
+		done, err := s.contract.isPunished(request, t.j, t.table.Member(i).Operator, at)
+		cancel()
+		if err != nil || !done {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// simulatedStep returns the next transaction to the slasher contract, together with the result of simulating it.
+func (s *Slasher) simulatedStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
 	next, err := s.dueStep(ctx, t, at)
 	if err != nil || next == nil {
 		return nil, err
@@ -168,7 +241,7 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 	}
 	if !proven {
 		data, parts, err := s.proofCall(ctx, t)
-		return &caseStep{"proof of the certificates", data, guilty, parts}, err
+		return &caseStep{name: "proof of the certificates", data: data, operators: guilty, parts: parts}, err
 	}
 	final := t.executedCase()
 	if t.j.Branches != nil {
@@ -177,7 +250,7 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 		}
 		if !proven {
 			data, parts, err := s.forkCall(ctx, t)
-			return &caseStep{"proof of the fork", data, guilty, parts}, err
+			return &caseStep{name: "proof of the fork", data: data, operators: guilty, parts: parts}, err
 		}
 	}
 	left, err := s.unpunished(ctx, t, at)
@@ -188,7 +261,7 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 	// transaction.
 	call := calldata.Execute(final, t.table, left)
 	data, err := t.abi.Pack("execute", call.Case, call.Table, call.Rows, call.Proof, call.Keys)
-	return &caseStep{"slash of a chunk", data, len(left), nil}, err
+	return &caseStep{name: "slash of a chunk", data: data, operators: len(left)}, err
 }
 
 func (s *Slasher) isCaseStored(ctx context.Context, t *jointCase, c bindings.CasesCase, at *big.Int) (bool, error) {

@@ -2,24 +2,33 @@ package slasher_test
 
 import (
 	"context"
+	"math/big"
 	"testing"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/KeyRegistrar"
+	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// fixedTable serves one stake table.
+// fixedTable serves one stake table for every epoch, or none if it is nil.
 type fixedTable struct{ table *committee.Committee }
 
-func (f fixedTable) Table(context.Context, types.Epoch) (*committee.Committee, error) {
-	return f.table, nil
+func (f fixedTable) Table(_ context.Context, e types.Epoch) (*committee.Committee, error) {
+	if f.table == nil {
+		return nil, operatorapi.ErrNothing
+	}
+	return f.table.WithEpoch(e, types.Hash{}), nil
 }
 
 // final returns the finality proof of a made-up block, which the given operators have certified.
@@ -33,36 +42,68 @@ func (f *slasherFixture) final(parent types.Words, signers ...types.OperatorInde
 // announce posts the root of epoch 0, which makes table the stake table of epoch 2.
 func (f *slasherFixture) announce(table *committee.Committee) {
 	f.t.Helper()
-	check := func(err error) {
-		f.t.Helper()
-		if err != nil {
-			f.t.Fatal(err)
-		}
-	}
 	root := f.final(types.Words{Slot: types.Slot{View: 20}, Height: f.Start.Params.Root(0),
 		Header: types.Header{L1: f.Start.Genesis.L1, NextTable: table.Commitment()}}, 0, 1, 2, 3)
 	first, err := f.Start.Committee(0)
-	check(err)
+	f.must(err)
 	call, err := calldata.Checkpoint(f.Start.Domain, first, &root)
-	check(err)
+	f.must(err)
 	light, err := bindings.NewLightClientTransactor(f.Deployment.LightClient, f.L1.Client())
-	check(err)
+	f.must(err)
 	owner, err := f.L1.Signer(0)
-	check(err)
-	check(f.L1.Fast(true))
+	f.must(err)
+	f.must(f.L1.Fast(true))
 	tx, err := light.Checkpoint(owner, call.Child, call.Parent, call.Certificate)
-	check(err)
+	f.must(err)
 	devl1test.Mined(f.t, f.L1, tx)
-	check(f.L1.Fast(false))
+	f.must(f.L1.Fast(false))
 }
 
-// The two certificates of this fork have 700 non-signers each, so they do not fit into one transaction. The slasher is
-// restarted after every block, and still sends each transaction once.
+// registerCrowd registers the keys from to to of avstest's Crowd in EigenLayer. One account registers each key in a
+// different operator set of its own.
+func (f *slasherFixture) registerCrowd(from, to int) {
+	f.t.Helper()
+	const bn254 = 2
+	registrar, err := KeyRegistrar.NewKeyRegistrar(f.Deployment.KeyRegistrar, f.L1.Client())
+	f.must(err)
+	account, err := f.L1.Signer(f.Payer())
+	f.must(err)
+	account.GasLimit, account.GasPrice = 600_000, big.NewInt(50e9)
+	for i := from; i <= to; i++ {
+		key, err := bls.SecretKeyFromBytes(common.BigToHash(big.NewInt(int64(i))).Bytes())
+		f.must(err)
+		g1, g2 := key.Public().G1(), key.Public().G2()
+		set, data := KeyRegistrar.OperatorSet{Avs: account.From, Id: uint32(i)}, append(g1[:], g2[:]...)
+		digest, err := registrar.GetBN254KeyRegistrationMessageHash(nil, account.From, set, data)
+		f.must(err)
+		account.Nonce = big.NewInt(int64(2 * (i - from)))
+		_, err = registrar.ConfigureOperatorSet(account, set, bn254)
+		f.must(err)
+		account.Nonce = big.NewInt(int64(2*(i-from) + 1))
+		sig := key.Sign(digest)
+		tx, err := registrar.RegisterKey(account, account.From, set, data, sig[:])
+		f.must(err)
+		if i%30 == 0 || i == to {
+			f.must(f.L1.Fast(true))
+			devl1test.Mined(f.t, f.L1, tx)
+			f.must(f.L1.Fast(false))
+		}
+	}
+}
+
+// The two certificates of this fork do not fit into one transaction, and the audit of their table has two segments. The
+// slasher sends nothing while the last key is not registered. After that, it is restarted after every block, and still
+// sends each transaction once.
 func TestSlasherProvesLargeForkInParts(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("registers over 1,000 keys; set TEST_SIZE=full")
+	}
+	const crowd = calldata.SegmentRows
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, EpochBlocks: 16, Window: 200}))
-	table := w.Crowd(t, 2, 700)
+	table := w.Crowd(t, 2, crowd)
 	w.tables = []operatorapi.TableSource{fixedTable{table}}
 	w.announce(table)
+	w.registerCrowd(1, crowd-1)
 	var branches [2]evidence.Branch
 	var certificates [2]evidence.SignedStatement
 	for i, signers := range [][]types.OperatorIndex{{0, 1, 2}, {1, 2, 3}} {
@@ -78,6 +119,12 @@ func TestSlasherProvesLargeForkInParts(t *testing.T) {
 	if fresh, err := w.s.OfferJoint(t.Context(), fork); err != nil || !fresh {
 		t.Fatalf("new evidence: fresh %v, %v", fresh, err)
 	}
+	w.steps(2)
+	w.wantBlocked(fork.ID(w.Start.Domain), "KeyNotProven(1027)")
+	if sent := w.Nonce(t, w.payer); sent != 0 {
+		t.Fatalf("%d transactions for a table whose second segment fails the audit", sent)
+	}
+	w.registerCrowd(crowd, crowd)
 	for i := 0; i < 12 && w.magnitude(1) > 0; i++ {
 		w.steps(1)
 		w.kill()
@@ -89,7 +136,7 @@ func TestSlasherProvesLargeForkInParts(t *testing.T) {
 			t.Errorf("operator %d has %d left", i, left)
 		}
 	}
-	if sent := w.Nonce(t, w.payer); sent != 5 {
-		t.Errorf("%d transactions, want two parts, the certificates, the fork and the slash", sent)
+	if sent := w.Nonce(t, w.payer); sent != 8 {
+		t.Errorf("%d transactions, want two audits, three parts, the certificates, the fork and the slash", sent)
 	}
 }

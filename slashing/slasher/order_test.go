@@ -34,10 +34,14 @@ type tooOld struct{}
 
 func (tooOld) Error() string { return "execution reverted" }
 func (tooOld) ErrorData() any {
-	return hexutil.Encode(append(crypto.Keccak256([]byte("EvidenceTooOld(uint256,uint256)"))[:4], make([]byte, 64)...))
+	blocks := append(make([]byte, 63), 1) // The current block and the deadline.
+	return hexutil.Encode(append(crypto.Keccak256([]byte("EvidenceTooOld(uint256,uint256)"))[:4], blocks...))
 }
 
 func (e *expiredEthereum) CallContract(_ context.Context, call ethereum.CallMsg, _ *big.Int) ([]byte, error) {
+	if call.From == (common.Address{}) {
+		return make([]byte, 64), nil // No replacement is pending.
+	}
 	// The arguments are proveVotes(operator, slot, …).
 	e.asked = append(e.asked, new(big.Int).SetBytes(call.Data[36:68]).Uint64())
 	return nil, tooOld{}

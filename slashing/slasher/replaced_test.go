@@ -1,9 +1,11 @@
 package slasher_test
 
 import (
+	"math/big"
 	"testing"
 	"time"
 
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
@@ -16,8 +18,9 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// replaceContract replaces the slasher contract through the timelock, and returns the addresses after the change.
-func (f *slasherFixture) replaceContract() slasher.Contracts {
+// replaceContract deploys the replacement of a contract, and puts the new slasher in charge through the timelock. It
+// returns the addresses after the change.
+func (f *slasherFixture) replaceContract(name string) slasher.Contracts {
 	f.t.Helper()
 	ctx, d := f.t.Context(), f.Deployment
 	must := func(err error) {
@@ -36,7 +39,7 @@ func (f *slasherFixture) replaceContract() slasher.Contracts {
 	must(f.L1.Fast(true))
 	lock, err := timelock.Open(ctx, f.L1.Client(), d)
 	must(err)
-	r, steps, err := lock.Replace(ctx, owner.From, "slasher")
+	r, steps, err := lock.Replace(ctx, owner.From, name)
 	send(steps, err)
 	changes := timelock.Changes{Slasher: r.Slasher}
 	op, err := lock.Find(ctx, changes)
@@ -68,7 +71,7 @@ func TestSlasherFinishesOpenCasesAfterTheContractIsReplaced(t *testing.T) {
 	w.until(4, func() bool { return w.state(single) == cases.Revealed })
 
 	// The old contract still slashes operator 0 and accepts the certificates, but has no time to slash for them.
-	contracts := w.replaceContract()
+	contracts := w.replaceContract("slasher")
 	if w.magnitude(0) != full-full/10 || w.magnitude(1) != full {
 		t.Fatalf("allocations %d and %d of %d before the replacement", w.magnitude(0), w.magnitude(1), full)
 	}
@@ -101,4 +104,41 @@ func TestSlasherFinishesOpenCasesAfterTheContractIsReplaced(t *testing.T) {
 			t.Errorf("operator %d has an allocation of %d, want %d", i, got, want)
 		}
 	}
+}
+
+func TestSlasherKeepsCertificatesWhileEigenLayerIsPaused(t *testing.T) {
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
+	w.open(withoutReward)
+	defer w.kill()
+	manager, err := AllocationManager.NewAllocationManager(w.Deployment.AllocationManager, w.L1.Client())
+	w.must(err)
+	owner, err := w.L1.Signer(0)
+	w.must(err)
+	_, err = manager.Pause(owner, big.NewInt(1<<1))
+	w.must(err)
+	full := w.magnitude(0)
+	id := w.offerVotes(types.Slot{View: 5}, group{0, 1, 2}, group{1, 2, 3})
+	w.steps(int(w.L1.Finality()) + 4)
+	w.wantLeft(full, 100, 100, 100, 100)
+	_, err = manager.Unpause(owner, new(big.Int))
+	w.must(err)
+	w.finish(id)
+	w.wantLeft(full, 100, 90, 90, 100)
+}
+
+func TestSlasherKeepsExpiredCaseWhileReplacementIsPending(t *testing.T) {
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 40}))
+	w.Mine(t, 40)
+	w.open(withoutReward)
+	defer w.kill()
+	expired := w.offer(w.twoVotes(0, 5))
+	w.until(6, func() bool { return w.state(expired) == cases.Refused })
+
+	// A new light client can give the epoch a different age. It takes over after its slasher is in charge.
+	w.Deployment.Slasher = w.replaceContract("light-client").Slasher
+	w.kill()
+	w.open(withoutReward)
+	id := w.offer(w.twoVotes(1, 5))
+	w.steps(int(w.L1.Finality()) + 2)
+	w.wantBlocked(id, "replacement is pending")
 }

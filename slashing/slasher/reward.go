@@ -250,7 +250,7 @@ func (s *Slasher) claimOf(ctx context.Context, contract common.Address, c cases.
 	if err != nil {
 		return nil, err
 	}
-	table, err := s.tables.Committee(ctx, e.Epoch())
+	table, err := s.tables.ofCase(ctx, s.d.Domain, e, c.Operator)
 	if err != nil {
 		return nil, err
 	}

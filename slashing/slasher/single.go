@@ -3,8 +3,8 @@ package slasher
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/big"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 
@@ -65,7 +65,7 @@ func (s *Slasher) postProof(ctx context.Context, c cases.Case, job common.Hash) 
 	if err != nil {
 		return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: err.Error()}, nil)
 	}
-	data, err := s.Simulate(ctx, e)
+	data, err := s.simulateCase(ctx, e, c.Operator)
 	switch {
 	case isPermanentRevert(err) && !c.Tx.IsZero() && c.State != cases.Committed &&
 		s.closeCase(ctx, c.ID, common.Hash(c.Tx)) == nil:
@@ -95,12 +95,26 @@ func signaturesOf(a, b *evidence.SignedStatement) types.Hash {
 // Simulate executes the proof of verified evidence at the head without sending it. It returns the calldata and any
 // revert.
 func (s *Slasher) Simulate(ctx context.Context, e *evidence.Evidence) ([]byte, error) {
+	_, offender, err := s.Judge(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+	return s.simulateCase(ctx, e, offender)
+}
+
+func (s *Slasher) simulateCase(ctx context.Context, e *evidence.Evidence, offender types.Address) ([]byte, error) {
+	if !e.Provable() {
+		return nil, evidence.ErrOffChain
+	}
+	// Each request to an operator has its own timeout, so that a slow operator cannot hide the others' tables.
+	lookup, stop := context.WithTimeout(ctx, s.set.Timeout*time.Duration(1+2*len(s.d.Tables)))
+	defer stop()
+	table, err := s.tables.ofCase(lookup, s.d.Domain, e, offender)
+	if err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
-	table, err := s.tables.Committee(ctx, e.Epoch())
-	if err != nil {
-		return nil, fmt.Errorf("find the stake table of epoch %d: %w", e.Epoch(), err)
-	}
 	data, err := Calldata(s.d.Domain, table, e)
 	if err != nil {
 		return nil, err

@@ -1,23 +1,21 @@
 package slasher
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/slashing/cases"
@@ -56,6 +54,9 @@ type Deps struct {
 	// Notify is optional. It is called whenever an offense is stored or changes state, and slash is set when its
 	// slashing becomes final. It is called from several goroutines and must not block.
 	Notify func(c cases.Case, slash *Slash)
+	// Blocked is optional. It is called whenever a case stays open because the current contracts cannot slash it. The
+	// case's Detail has the reason. It must not block.
+	Blocked func(c cases.Case)
 }
 
 // Slasher collects evidence of offenses, stores it, and submits it to Ethereum.
@@ -63,7 +64,7 @@ type Slasher struct {
 	set             Settings
 	d               Deps
 	contract        *slasherContract
-	tables          *operatorapi.Tables
+	tables          *StakeTables
 	woken           chan struct{}         // Signals that new evidence was stored.
 	waitReasons     map[types.Hash]string // The last logged reason why each offense is not slashed yet.
 	commitmentSince map[types.Hash]uint64 // The L1 block since which each reward reservation is pending.
@@ -75,6 +76,12 @@ type Slasher struct {
 	nextOffender map[types.Hash]types.OperatorIndex
 	finalized    uint64                // The finalized L1 block, cached for one pass over the offenses, or 0.
 	unreachable  atomic.Pointer[error] // Set while no operator responds.
+	auditor      *tableAuditor         // Set by openAuditor.
+	lastEntry    uint64                // The previous result of historyEntry.
+
+	mu sync.Mutex // Guards verified.
+	// verified has the hashes of evidence that Offer has accepted, because operators report it repeatedly.
+	verified map[types.Hash]bool
 }
 
 // New returns a Slasher. It makes no network requests.
@@ -87,7 +94,7 @@ func New(set Settings, d Deps) (*Slasher, error) {
 	if err != nil {
 		return nil, err
 	}
-	tables, err := Tables(d.L1, d.Contracts.LightClient, d.Genesis, d.Tables)
+	tables, err := NewStakeTables(d)
 	if err != nil {
 		return nil, err
 	}
@@ -96,22 +103,8 @@ func New(set Settings, d Deps) (*Slasher, error) {
 		waitReasons: map[types.Hash]string{}, commitmentSince: map[types.Hash]uint64{},
 		rewardCheckAt: map[rewardKey]uint64{},
 		forks:         map[forkKey]bool{}, resolvedSince: map[types.Hash]uint64{},
-		nextOffender: map[types.Hash]types.OperatorIndex{},
+		nextOffender: map[types.Hash]types.OperatorIndex{}, verified: map[types.Hash]bool{},
 	}, nil
-}
-
-// Tables returns a source of stake tables that verifies each table against the light client's commitment.
-func Tables(l1 L1, lightClient common.Address,
-	genesis func(types.Epoch) (*committee.Committee, error), sources []operatorapi.TableSource) (*operatorapi.Tables,
-	error) {
-	light, err := bindings.NewLightClientCaller(lightClient, l1)
-	if err != nil {
-		return nil, fmt.Errorf("bind light client: %w", err)
-	}
-	held := func(ctx context.Context, e types.Epoch) (types.Hash, error) {
-		return light.TableOf(&bind.CallOpts{Context: ctx}, uint64(e))
-	}
-	return operatorapi.NewTables(genesis, held, sources...), nil
 }
 
 // Run runs the slasher and its transaction manager until the context ends. It returns an error only if the evidence
@@ -164,13 +157,10 @@ func (s *Slasher) loop(ctx context.Context) error {
 	}
 }
 
-// Judge verifies evidence against the stake table of its epoch, and returns its ID and the accused operator.
+// Judge verifies evidence, and returns its ID and the accused operator.
 func (s *Slasher) Judge(ctx context.Context, e *evidence.Evidence) (types.Hash, types.Address, error) {
-	c, err := s.tables.Committee(ctx, e.Epoch())
+	c, err := s.tables.Verify(ctx, s.d.Domain, e)
 	if err != nil {
-		return types.Hash{}, types.Address{}, fmt.Errorf("find the stake table of epoch %d: %w", e.Epoch(), err)
-	}
-	if err := e.Verify(s.d.Domain, c); err != nil {
 		return types.Hash{}, types.Address{}, err
 	}
 	operator := c.Member(e.Operator).Operator
@@ -180,7 +170,8 @@ func (s *Slasher) Judge(ctx context.Context, e *evidence.Evidence) (types.Hash, 
 // Offer verifies and stores evidence from any source. It returns true if the case is new, once it is on disk. Evidence
 // that consists of certificates is also stored as multi-operator evidence, which the contract can verify.
 func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error) {
-	if s.isKnown(ctx, e) {
+	hash := types.Keccak(e.Encode())
+	if s.isVerified(hash) {
 		return false, nil
 	}
 	id, operator, err := s.Judge(ctx, e)
@@ -198,22 +189,30 @@ func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error)
 		s.notify(id, nil)
 	}
 	if !e.Provable() && e.Kind != evidence.TwoProposals {
-		if _, err := s.OfferJoint(ctx, evidence.NewJoint(s.d.Domain, e.A, e.B)); err != nil && errors.Is(err, ErrDisk) {
+		if _, err := s.OfferJoint(ctx, e.Joint()); errors.Is(err, ErrDisk) {
 			return fresh, err
+		} else if err != nil {
+			s.d.Log.Debug().Err(err).Stringer("case", id).Msg("the certificates cannot be submitted as evidence")
+			return fresh, nil
 		}
 	}
+	s.setVerified(hash)
 	return fresh, nil
 }
 
-// isKnown reports whether the store already has exactly this evidence, in a form that the contract can verify. It
-// avoids verifying signatures again, because operators report the same offenses repeatedly.
-func (s *Slasher) isKnown(ctx context.Context, e *evidence.Evidence) bool {
-	table, err := s.tables.Committee(ctx, e.Epoch())
-	if err != nil || !table.Has(e.Operator) || !e.Provable() {
-		return false
+func (s *Slasher) isVerified(hash types.Hash) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.verified[hash]
+}
+
+func (s *Slasher) setVerified(hash types.Hash) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.verified) >= cases.MaxCases {
+		clear(s.verified)
 	}
-	known, ok := s.d.Docket.Case(e.ID(table.Member(e.Operator).Operator))
-	return ok && bytes.Equal(known.Evidence, e.Encode())
+	s.verified[hash] = true
 }
 
 func (s *Slasher) wake() {
@@ -277,7 +276,11 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 		if evidence.IsJoint(c.Evidence) {
 			move = s.advanceJoint
 		}
-		if err := move(ctx, c); err != nil {
+		err := move(ctx, c)
+		if errors.Is(err, errBlocked) {
+			err = s.postpone(ctx, c, err)
+		}
+		if err != nil {
 			if isDiskError(err) {
 				return err
 			}

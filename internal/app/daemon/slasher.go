@@ -53,15 +53,20 @@ func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handle
 	return follower.run(ctx, eth.Contracts())
 }
 
-// NewSlasher returns a slasher that polls sources for evidence. It always fetches the stake tables of later epochs from
-// the configured operators. Closing eth also closes the slasher's stores.
-func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer poster.Signer, sources []slasher.Source,
-	notify func(cases.Case, *slasher.Slash)) (*slasher.Slasher, error) {
+// NewSlasher returns a slasher that collects no evidence by itself, and calls done for each case that ends or that the
+// contracts cannot slash. It fetches stake tables from the configured operators. Closing eth also closes its stores.
+func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer poster.Signer,
+	done func(cases.Case)) (*slasher.Slasher, error) {
 	deps, err := openSlasherDeps(ctx, cfg, eth, signer)
 	if err != nil {
 		return nil, err
 	}
-	deps.Sources, deps.Notify = sources, notify
+	deps.Blocked = done
+	deps.Notify = func(c cases.Case, _ *slasher.Slash) {
+		if c.State.Ended() {
+			done(c)
+		}
+	}
 	return slasher.New(cfg.Settings(), deps)
 }
 

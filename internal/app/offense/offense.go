@@ -3,6 +3,7 @@ package offense
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
@@ -37,6 +39,15 @@ func Decode(text []byte) (p Proof, err error) {
 	return p, err
 }
 
+// ForContract returns the evidence in the form that the contract verifies. Nodes list a certificate as evidence against
+// each of its signers, but it is submitted against all of them together.
+func (p Proof) ForContract() Proof {
+	if p.Single == nil || p.Single.Provable() {
+		return p
+	}
+	return Proof{Joint: p.Single.Joint()}
+}
+
 // Case describes verified evidence and, after Submit, the result of submitting it.
 type Case struct {
 	ID        types.Hash      `json:"id"`
@@ -50,10 +61,10 @@ type Case struct {
 	Tx        *common.Hash    `json:"tx,omitempty"`
 }
 
-// Verify verifies p against the stake tables that L1 confirms, and identifies the offenders.
+// Verify verifies p, and identifies the offenders.
 func Verify(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Proof) (*Case, error) {
-	tables, err := slasher.Tables(eth.Client, eth.Contracts().LightClient, eth.Start.Committee,
-		daemon.TableSources(cfg.Nodes()))
+	tables, err := slasher.NewStakeTables(slasher.Deps{Domain: eth.Start.Domain, Genesis: eth.Start.Committee,
+		Tables: daemon.TableSources(cfg.Nodes()), Contracts: eth.Contracts(), L1: eth.Client})
 	if err != nil {
 		return nil, err
 	}
@@ -74,11 +85,11 @@ func Verify(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 		return out, nil
 	}
 	e := p.Single
-	table, err := tables.Committee(ctx, e.Epoch())
+	table, err := tables.Verify(ctx, d, e)
 	if err != nil {
-		return nil, err
-	}
-	if err := e.Verify(d, table); err != nil {
+		if rejected := (*verify.Error)(nil); !errors.As(err, &rejected) {
+			return nil, err
+		}
 		return nil, fmt.Errorf("invalid evidence: %w", err)
 	}
 	operator := table.Member(e.Operator).Operator
@@ -100,8 +111,8 @@ func Submit(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 	if err != nil {
 		return err
 	}
-	s, err := daemon.NewSlasher(ctx, cfg, eth, signer, nil, func(k cases.Case, _ *slasher.Slash) {
-		if k.ID == j.ID && k.State.Ended() {
+	s, err := daemon.NewSlasher(ctx, cfg, eth, signer, func(k cases.Case) {
+		if k.ID == j.ID {
 			done()
 		}
 	})

@@ -1,0 +1,144 @@
+package slasher
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/slashing/evidence"
+)
+
+// StakeTables finds the stake table with which a piece of evidence is verified. It is safe for concurrent use.
+//
+// Certificates need the table that Ethereum confirms, which the embedded Tables returns. An operator's own signatures
+// only need its registered key, so a table on Ethereum that is false or missing must not affect them.
+type StakeTables struct {
+	*operatorapi.Tables
+	light   *bindings.LightClientCaller
+	avs     *bindings.EspressoAVSCaller
+	sources []operatorapi.TableSource
+	chains  []Source // The operators that provide the epoch roots of skipped epochs.
+}
+
+// NewStakeTables returns the stake tables of a network. It only uses the fields Domain, Genesis, Tables, Sources,
+// Contracts and L1 of d, and makes no requests.
+func NewStakeTables(d Deps) (*StakeTables, error) {
+	light, err := bindings.NewLightClientCaller(d.Contracts.LightClient, d.L1)
+	if err != nil {
+		return nil, fmt.Errorf("bind light client: %w", err)
+	}
+	avs, err := bindings.NewEspressoAVSCaller(common.Address(d.Domain.AVS), d.L1)
+	if err != nil {
+		return nil, fmt.Errorf("bind the AVS: %w", err)
+	}
+	t := &StakeTables{light: light, avs: avs, sources: d.Tables, chains: d.Sources}
+	for _, source := range d.Tables {
+		if n, ok := source.(*operatorapi.Node); ok && len(d.Sources) == 0 {
+			t.chains = append(t.chains, Node{n})
+		}
+	}
+	t.Tables = operatorapi.NewTables(d.Genesis, t.commitment, d.Tables...)
+	return t, nil
+}
+
+// Tables returns a source of stake tables that verifies each table against the light client.
+func Tables(l1 L1, lightClient common.Address,
+	genesis func(types.Epoch) (*committee.Committee, error), sources []operatorapi.TableSource) (*operatorapi.Tables,
+	error) {
+	t, err := NewStakeTables(Deps{L1: l1, Contracts: Contracts{LightClient: lightClient}, Genesis: genesis,
+		Tables: sources})
+	if err != nil {
+		return nil, err
+	}
+	return t.Tables, nil
+}
+
+// Verify verifies evidence against one operator, and returns a table that has the offender in row e.Operator. If the
+// evidence consists of the offender's own signatures, the other rows are not verified.
+func (t *StakeTables) Verify(ctx context.Context, d types.Domain, e *evidence.Evidence) (*committee.Committee, error) {
+	return t.find(ctx, e, func(c *committee.Committee) error {
+		// The light client has built the table of the first two epochs from the registered keys.
+		if err := e.Verify(d, c); err != nil || e.Epoch() <= 1 || !e.Provable() {
+			return err
+		}
+		return t.checkKey(ctx, c.Member(e.Operator))
+	})
+}
+
+// ofCase is like Verify for stored evidence, whose offender is known. It leaves the check of the key to the contract.
+func (t *StakeTables) ofCase(ctx context.Context, d types.Domain, e *evidence.Evidence,
+	offender types.Address) (*committee.Committee, error) {
+	return t.find(ctx, e, func(c *committee.Committee) error {
+		if c.Has(e.Operator) && c.Member(e.Operator).Operator != offender {
+			return fmt.Errorf("row %d of the stake table is not operator %s", e.Operator, offender)
+		}
+		return e.Verify(d, c)
+	})
+}
+
+// find returns a table of the evidence's epoch that passes check. For an operator's own signatures, it also tries the
+// tables that operators serve.
+func (t *StakeTables) find(ctx context.Context, e *evidence.Evidence,
+	check func(*committee.Committee) error) (*committee.Committee, error) {
+	c, err := t.Committee(ctx, e.Epoch())
+	if err != nil {
+		err = fmt.Errorf("find the stake table of epoch %d: %w", e.Epoch(), err)
+	} else if err = check(c); err == nil {
+		return c, nil
+	}
+	if e.Epoch() <= 1 || !e.Provable() {
+		return nil, err
+	}
+	var found *committee.Committee
+	tried, served := map[types.Hash]bool{}, 0
+	for _, source := range t.sources {
+		c, err := source.Table(ctx, e.Epoch())
+		if err != nil {
+			continue
+		}
+		if found == nil && !tried[c.Commitment()] && check(c) == nil {
+			found = c
+		}
+		tried[c.Commitment()] = true
+		// The epoch must exist. Otherwise, an offender could make the slasher pay for any number of invented epochs.
+		if served++; found != nil && (3*served > len(t.sources) || t.isReached(ctx, e.Epoch())) {
+			return found, nil
+		}
+	}
+	return nil, err
+}
+
+// isReached reports whether the light client is known to have an epoch's table, or to have skipped the epoch.
+func (t *StakeTables) isReached(ctx context.Context, epoch types.Epoch) bool {
+	age, err := t.light.EpochAge(&bind.CallOpts{Context: ctx}, uint64(epoch))
+	return err == nil && (age.Known || age.Expires == 0)
+}
+
+// checkKey returns an error unless a row has its operator's registered key. Evidence with a different key would take
+// the case ID of the real evidence, and the contract would reject it.
+func (t *StakeTables) checkKey(ctx context.Context, m committee.Member) error {
+	registered, err := t.avs.CurrentKey(&bind.CallOpts{Context: ctx}, common.Address(m.Operator))
+	if err != nil {
+		return fmt.Errorf("read the key of operator %s: %w", m.Operator, err)
+	}
+	k := calldata.Key(m.Key)
+	var encoded []byte
+	for _, word := range []*big.Int{k.G1.X, k.G1.Y, k.G2.X[0], k.G2.X[1], k.G2.Y[0], k.G2.Y[1]} {
+		encoded = append(encoded, common.BigToHash(word).Bytes()...)
+	}
+	if types.Keccak(encoded) != registered {
+		return fmt.Errorf("%w %s", errOtherKey, m.Operator)
+	}
+	return nil
+}
+
+var errOtherKey = errors.New("the signatures are not from the registered key of operator")
