@@ -383,6 +383,15 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Evidence'}}}}}
         '429': {$ref: '#/components/responses/Error'}
+  /v0/evidence/fallback:
+    get:
+      tags: [finality]
+      summary: Get this operator's latest commit in a fallback era, which slashers need to prove a fork of that block
+      operationId: evidence_fallback
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/FallbackCommit'}}}}
+        '404': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
   /v0/evidence/stream:
     get:
       tags: [streams]
@@ -2642,6 +2651,13 @@ components:
         operator: {$ref: '#/components/schemas/Address'}
         slot: {$ref: '#/components/schemas/Slot'}
         bytes: {$ref: '#/components/schemas/Hex', description: The canonical encoding}
+    FallbackCommit:
+      type: object
+      required: [commit]
+      properties:
+        commit: {$ref: '#/components/schemas/Hex', description: 'The two headers of the lane and the QC of the second, encoded like a checkpoint'}
+        qc: {$ref: '#/components/schemas/Hex', description: A message with the QC of the first block}
+        tc: {$ref: '#/components/schemas/Hex', description: A message with a timeout certificate that names the lane as elected}
     Checks:
       type: object
       required: [status, reasons]

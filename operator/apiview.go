@@ -2,10 +2,13 @@ package operator
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -48,6 +51,7 @@ type apiView struct {
 	dealing         func(types.Hash) ([]byte, error)
 	fairOrder       *fairorder.Service
 	evidence        *cases.Store
+	fallbackFile    string
 	progress        *progress.Progress
 	admission       *admission
 	resumptions     *resumptionSigner
@@ -75,7 +79,7 @@ func (n *Node) newAPIView() *apiView {
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
-		decryption: n.decryption, dealing: n.epochs.Dealing,
+		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		socket:     n.network.SocketProblem,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
@@ -249,6 +253,18 @@ func (v *apiView) NewEvidence(ctx context.Context, n int) ([]api.Evidence, error
 		case <-more:
 		}
 	}
+}
+
+// FallbackCommit implements api.FallbackReader.
+func (v *apiView) FallbackCommit() (commit schema.FallbackCommit, err error) {
+	content, err := os.ReadFile(v.fallbackFile)
+	if errors.Is(err, os.ErrNotExist) {
+		return commit, fmt.Errorf("%w: this node has committed no block in a fallback era", api.ErrNotFound)
+	}
+	if err == nil {
+		err = json.Unmarshal(content, &commit)
+	}
+	return commit, err
 }
 
 func evidenceList(cases []cases.Case) ([]api.Evidence, error) {

@@ -17,6 +17,9 @@ func (c *Config) evidence() string {
 	return filepath.Join(c.DataDir, "evidence")
 }
 
+// fallbackFile returns the path of the file with the latest commit of a fallback era.
+func (c *Config) fallbackFile() string { return c.evidence() + ".fallback" }
+
 // resolvePaths sets the default path of the slashing protection database. It returns an error if the configuration
 // names a new location while the saved voting state or the slashing evidence is still at the default one. A node that
 // starts without its voting state cannot sign for up to two epochs.

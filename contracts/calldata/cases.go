@@ -130,3 +130,14 @@ func Guilty(c bindings.CasesCase) (out []types.OperatorIndex) {
 	}
 	return out
 }
+
+// Group converts one group of a timeout certificate for an endorsement in EquivocationSlasher.proveFallbackFork.
+func Group(d types.Domain, table *committee.Committee, t types.Timeout, signers types.Bitmap,
+	sig types.Signature) (bindings.CasesGroup, error) {
+	weight, err := table.Weight(signers)
+	if err != nil {
+		return bindings.CasesGroup{}, fmt.Errorf("add the signers' weights: %w", err)
+	}
+	cert, err := Certificate(table, signers, sig, d.Digest(t))
+	return bindings.CasesGroup{High: Rank(t.High), Weight: uint64(weight), Certificate: cert}, err
+}

@@ -40,7 +40,7 @@ func newEvidencePool(d types.Domain, t *epochs.Tables, k *cases.Store, log zerol
 // an error if the store fails.
 func (p *evidencePool) addEvidence(e *evidence.Evidence) error {
 	com, ok := p.tables.Table(e.Epoch())
-	if !ok {
+	if !ok || isPremature(e, com) {
 		return nil
 	}
 	if err := e.Verify(p.domain, com); err != nil {
@@ -56,6 +56,12 @@ func (p *evidencePool) addEvidence(e *evidence.Evidence) error {
 	default:
 	}
 	return nil
+}
+
+// isPremature reports whether evidence names elected lanes in an epoch whose protocol does not. Operators of such an
+// epoch may run a release that cannot decode it, and that disconnects the peer that relays it.
+func isPremature(e *evidence.Evidence, com *committee.Committee) bool {
+	return e.NamesLanes() && com.Protocol() < types.ProtocolElected
 }
 
 // storeEvidence durably stores verified evidence, and reports whether it was new.
@@ -86,7 +92,7 @@ func (p *evidencePool) validateAnnouncement(_ context.Context, _ types.Address, 
 		return err
 	}
 	com, ok := p.tables.TableOrStored(e.Epoch()) // A node that was offline can receive evidence from old epochs.
-	if !ok {
+	if !ok || isPremature(e, com) {
 		return p2p.ErrIgnore
 	}
 	if err := e.Verify(p.domain, com); err != nil {

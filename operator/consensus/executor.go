@@ -37,6 +37,7 @@ type executor struct {
 	batches      *batches.Exchange
 	decided      func()
 	evidencePool *evidencePool
+	fallback     fallbackFile
 	blockFetcher *BlockFetcher
 	epochs       *epochs.Epochs
 	relaySender  *relaySender // Nil if no relay is configured.
@@ -211,6 +212,13 @@ func (ex *executor) decide(d hotshot.Decide) error {
 		ex.epochs.NoteDecided(b.Block.Beacon)
 		ex.proposer.NoteDecided(&b.Block.Words)
 	}
+	if c := d.Fallback; c != nil {
+		if com, ok := ex.tables.Table(c.Cert.Slot.Epoch); ok && com.Protocol() >= types.ProtocolElected {
+			if err := ex.fallback.noteCommit(c); err != nil {
+				return err
+			}
+		}
+	}
 	if err := ex.disk.Decide(blocks, d.Child, d.Cert); err != nil {
 		return err
 	}
@@ -219,6 +227,8 @@ func (ex *executor) decide(d hotshot.Decide) error {
 	ex.decided()
 	return nil
 }
+
+func (ex *executor) persisted(r *hotshot.Record) error { return ex.fallback.noteTC(r.ElectedTC) }
 
 func (ex *executor) signed(s hotshot.Signed) {
 	ex.metrics.Votes.Signed(s.Statement)
@@ -240,7 +250,7 @@ func (ex *executor) countVotes(final []hotshot.Decided) {
 
 func (ex *executor) accuse(a hotshot.Accuse) job {
 	return func(context.Context) (hotshot.Event, error) {
-		found, err := evidence.FromMessages(ex.domain, a.A, a.B)
+		found, err := evidence.FromMessagesWithLanes(ex.domain, a.A, a.B, a.Lanes)
 		if err != nil {
 			ex.log.Debug().Err(err).Msg("conflicting messages yield no slashable evidence")
 			return nil, nil

@@ -58,6 +58,7 @@ type effectHandler interface {
 	certify(hotshot.Certify) job
 	fetchBlock(hotshot.FetchBlock) job
 	decide(hotshot.Decide) error
+	persisted(*hotshot.Record) error
 	accuse(hotshot.Accuse) job
 	reject(hotshot.Reject)
 	readTable(hotshot.ReadTable) job
@@ -213,7 +214,7 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.Store:
 		return l.store(e)
 	case hotshot.Persist:
-		return l.persist(e, statementsToSign(rest))
+		return errors.Join(l.persist(e, statementsToSign(rest)), l.executor.persisted(e.Record))
 	case hotshot.Send:
 		l.executor.send(e.To, e.Message)
 	case hotshot.Broadcast:

@@ -2,7 +2,9 @@ package cases_test
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -127,5 +129,28 @@ func TestStoreAcceptsEveryCaseThatAccusesAFurtherOperator(t *testing.T) {
 		if fresh, err := d.Add(types.Hash{byte(i)}, types.Address{}, j.Encode()); err != nil || !fresh {
 			t.Fatalf("the case of operator %d: fresh %v, %v", i, fresh, err)
 		}
+	}
+}
+
+func TestStoreTellsLongRecordFromDamagedLength(t *testing.T) {
+	group := evidence.SignedStatement{Statement: types.Timeout{}, Signers: types.NewBitmap(types.MaxOperators - 1)}
+	groups := slices.Repeat([]evidence.SignedStatement{group}, 20)
+	long := evidence.Joint{A: evidence.SignedStatement{Statement: types.Vote{}}, B: group,
+		Branches: &[2]evidence.Branch{{Endorsement: &evidence.Endorsement{Groups: groups}}}}
+	path := filepath.Join(t.TempDir(), "docket")
+	d := openStore(t, path)
+	_, addErr := d.Add(types.Hash{1}, types.Address{}, long.Encode())
+	closeStore(t, d)
+	stored, readErr := cases.Read(path)
+	content, err := os.ReadFile(path)
+	if err := errors.Join(addErr, readErr, err); err != nil || len(stored) != 1 {
+		t.Fatalf("%d cases: %v", len(stored), err)
+	}
+	content[1] ^= 1 // The record now seems to end after the file.
+	if err := os.WriteFile(path, content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := cases.Read(path); !errors.Is(err, cases.ErrDamaged) {
+		t.Errorf("got %v, want %v", err, cases.ErrDamaged)
 	}
 }

@@ -16,6 +16,8 @@ const (
 	MaxDetail   = 1024
 	frame       = 8 // Bytes for the length and the checksum.
 	maxRecord   = 1 + 1 + 32 + 20 + 1 + 4 + MaxEvidence + 32 + 8 + 4 + MaxDetail
+	// longRecord is the size that only a case with the endorsements of a large committee exceeds.
+	longRecord = 22 << 10
 )
 
 // recordVersion is the first byte of every record's body. The length and checksum that precede it have the same format
@@ -132,7 +134,7 @@ func split(b []byte) (*record, int, error) {
 	if n == 0 && allZero(b) { // The file system allocated these blocks, but never wrote them.
 		return nil, 0, errTorn
 	}
-	if n == 0 || n > maxRecord {
+	if n == 0 || n > maxRecord || n > longRecord && !startsCase(b[frame:], n) {
 		return nil, 0, fmt.Errorf("%w: record of %d bytes", ErrDamaged, n)
 	}
 	if len(b) < frame+n {
@@ -153,6 +155,13 @@ func split(b []byte) (*record, int, error) {
 		return nil, 0, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return rec, frame + n, nil
+}
+
+// startsCase reports whether body can be the start of a record of n bytes that adds a case. Without this check, a
+// damaged length that points beyond the end of the file would pass as a torn record.
+func startsCase(body []byte, n int) bool {
+	const header = 1 + 1 + 32 + 20 + 4
+	return len(body) < header || allZero(body[header-4:]) || int(binary.BigEndian.Uint32(body[header-4:])) == n-header
 }
 
 // newer reports whether an intact record has a version or kind that only a later release writes.

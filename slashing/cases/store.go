@@ -53,14 +53,15 @@ func readOffence(operator types.Address, canonical []byte) (offenceKey, error) {
 			return offenceKey{}, err
 		}
 		singleVote := j.Offence() == evidence.TwoVotes && min(j.A.Signers.Count(), j.B.Signers.Count()) == 1
-		newer := singleVote || j.InvolvesFallback()
+		newer := singleVote || j.InvolvesFallback() || j.NamesLanes()
 		return offenceKey{types.Address{}, j.Epoch(), j.Kind(), j.Provable(), newer, MaxJoint}, nil
 	}
 	e, err := evidence.Decode(canonical)
 	if err != nil {
 		return offenceKey{}, err
 	}
-	return offenceKey{operator, e.Epoch(), e.Kind, e.Provable(), e.InvolvesFallback(), MaxPerOffender}, nil
+	return offenceKey{operator, e.Epoch(), e.Kind, e.Provable(), e.InvolvesFallback() || e.NamesLanes(),
+		MaxPerOffender}, nil
 }
 
 // accusedBy returns the operators that multi-operator evidence accuses, and nil for other evidence.

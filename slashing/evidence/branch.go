@@ -12,6 +12,8 @@ type Branch struct {
 	Height types.Height
 	Block  types.Hash
 	Path   []types.Hash // Merkle proof of ancestry (see types.VerifyTree). Empty for the checkpoint's parent.
+	// Endorsement is set if the checkpoint consists of the two blocks of a lane in a fallback era.
+	Endorsement *Endorsement
 }
 
 // maxPath is the depth of a Merkle tree of blocks that covers every possible height.
@@ -23,7 +25,7 @@ func DirectBranch(c types.Checkpoint) Branch {
 }
 
 // checkLinks verifies that the checkpoint finalizes the block. It does not verify the checkpoint itself, which
-// verify.Finality does.
+// verifyCommit does.
 func (b *Branch) checkLinks() error {
 	if len(b.Path) == 0 {
 		if b.Height != b.Parent.Height || b.Block != b.Parent.Hash() {

@@ -18,7 +18,7 @@ func (t *Transcript) Cases(epoch types.Epoch) ([]*Evidence, error) {
 		return nil, err
 	}
 	found := map[types.Hash]*Evidence{}
-	for _, e := range append(t.findDoubleSigners(epoch), t.findUnderReports(epoch)...) {
+	for _, e := range slices.Concat(t.findDoubleSigners(epoch), t.findUnderReports(epoch), t.findHiddenLanes(epoch)) {
 		id := e.ID(table.Member(e.Operator).Operator)
 		if old := found[id]; old == nil || e.hasSingleSigners() && !old.hasSingleSigners() {
 			found[id] = e
@@ -119,7 +119,7 @@ func (t *Transcript) findUnderReports(epoch types.Epoch) (out []*Evidence) {
 					continue
 				}
 				vote, ok := l.bestUpTo(rank)
-				if !ok || checkUnderReport(vote.Statement.(types.Vote), timeout) != nil {
+				if !ok || checkUnderReport(vote.Statement.(types.Vote), timeout, nil) != nil {
 					continue
 				}
 				if e, err := New(t.domain, LyingTimeout, operator, vote.SignedStatement, o); err == nil {
@@ -129,6 +129,26 @@ func (t *Transcript) findUnderReports(epoch types.Epoch) (out []*Evidence) {
 			}
 		}
 	}
+	return out
+}
+
+// findHiddenLanes is like findUnderReports, for votes for the second block of a lane that the timeout names as elected.
+func (t *Transcript) findHiddenLanes(epoch types.Epoch) (out []*Evidence) {
+	for p, votes := range t.bySlot {
+		if p.kind != TwoVotes || p.slot.Epoch != epoch || !needsCoin(types.Vote{Slot: p.slot}) {
+			continue
+		}
+		for _, o := range t.timeouts[epoch] {
+			timeout := o.Statement.(types.Timeout)
+			for _, v := range votes {
+				if timeout.Era > p.slot.Era && timeout.High.Less(v.Statement.(types.Vote).Justify) {
+					found, _ := accuseCommonSigners(t.domain, v, o, t.lanes[timeout.Elected]) // Most are no offense.
+					out = append(out, found...)
+				}
+			}
+		}
+	}
+	slices.SortFunc(out, func(a, b *Evidence) int { return bytes.Compare(a.Encode(), b.Encode()) })
 	return out
 }
 
@@ -172,7 +192,7 @@ func (t *Transcript) votesOfOperators(epoch types.Epoch, single bool) map[types.
 // element adds at least one operator. If two different blocks at one height are final in the epoch, the elements are
 // forks. The result does not depend on the order in which messages were added.
 func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
-	var all []*Joint
+	all := slices.Clone(t.joints[epoch])
 	for _, a := range t.qcs[epoch] {
 		for _, b := range t.bySlot[signingSlot{TwoVotes, a.Slot}] {
 			if b.Statement != a.Vote() {
@@ -181,7 +201,8 @@ func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 		}
 		for _, o := range t.timeouts[epoch] {
 			if o.Statement.(types.Timeout).High.Less(a.Justify) {
-				all = append(all, NewJoint(t.domain, certificate(&a)[0], o))
+				path := electionPath(a.Vote(), o.Statement, t.lanes[electedBy(o.Statement)])
+				all = append(all, &Joint{A: certificate(&a)[0], B: o, ElectionPath: path})
 			}
 		}
 	}
@@ -216,11 +237,23 @@ func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 func (t *Transcript) branches(epoch types.Epoch) *[2]Branch {
 	list := slices.Clone(t.finals[epoch])
 	slices.SortFunc(list, func(a, b Branch) int {
-		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Block.Compare(b.Block))
+		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Block.Compare(b.Block),
+			cmp.Compare(a.Cert.Slot.Lane, b.Cert.Slot.Lane), a.Cert.Block.Compare(b.Cert.Block)) // Steady ones first.
 	})
-	for i := 1; i < len(list); i++ {
-		if list[i].Height == list[i-1].Height { // The list has no duplicates, so the two blocks differ.
-			return &[2]Branch{list[i-1], list[i]}
+	isFinal := func(b *Branch) bool {
+		if b.Endorsement = nil; b.Cert.Slot.Lane != 0 {
+			b.Endorsement = t.endorse(b.Cert.Slot)
+		}
+		return b.Cert.Slot.Lane == 0 || b.Endorsement != nil
+	}
+	for i, a := range list {
+		for _, b := range list[i+1:] {
+			if b.Height != a.Height {
+				break
+			}
+			if a.Block != b.Block && isFinal(&a) && isFinal(&b) {
+				return &[2]Branch{a, b}
+			}
 		}
 	}
 	return nil

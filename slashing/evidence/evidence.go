@@ -48,6 +48,9 @@ type Evidence struct {
 	Kind     Kind
 	Operator types.OperatorIndex // The index in the committee of the offense's epoch.
 	A, B     SignedStatement
+	// ElectionPath is only used if A is a vote for the second block of a lane. It proves that the timeout B names that
+	// lane as elected (see types.Timeout.Names).
+	ElectionPath []types.Hash
 }
 
 // New returns evidence with the two statements in canonical order. It only checks that they match the kind and list the

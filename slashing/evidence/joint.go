@@ -20,6 +20,8 @@ import (
 type Joint struct {
 	A, B     SignedStatement // Votes in ascending order of digest, or a QC and then the timeouts that contradict it.
 	Branches *[2]Branch
+	// ElectionPath is as in Evidence.
+	ElectionPath []types.Hash
 }
 
 // NewJoint returns evidence with the two certificates in canonical order. It does not verify them.
@@ -37,14 +39,14 @@ func NewJoint(d types.Domain, a, b SignedStatement) *Joint {
 }
 
 // Joint returns the evidence against all operators that signed both statements. It does not verify it.
-func (e *Evidence) Joint() *Joint { return &Joint{A: e.A, B: e.B} }
+func (e *Evidence) Joint() *Joint { return &Joint{A: e.A, B: e.B, ElectionPath: e.ElectionPath} }
 
 // WithBranches returns a copy of j that proves a fork with two final blocks at the same height.
 func (j *Joint) WithBranches(a, b Branch) *Joint {
 	if a.Block.Compare(b.Block) > 0 {
 		a, b = b, a
 	}
-	return &Joint{A: j.A, B: j.B, Branches: &[2]Branch{a, b}}
+	return &Joint{A: j.A, B: j.B, Branches: &[2]Branch{a, b}, ElectionPath: j.ElectionPath}
 }
 
 // Offence returns the offense that the two certificates prove on their own, ignoring any proof of a fork. It is
@@ -112,7 +114,7 @@ func (j *Joint) Conflict(d types.Domain) error {
 	}
 	switch b := j.B.Statement.(type) {
 	case types.Timeout:
-		if err := checkUnderReport(a, b); err != nil {
+		if err := checkUnderReport(a, b, j.ElectionPath); err != nil {
 			return err
 		}
 	case types.Vote:
@@ -184,7 +186,7 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 		if err != nil {
 			return &verify.Error{Reason: OtherEpoch, Detail: err}
 		}
-		if err := verify.Finality(d, table, &j.Branches[i].Checkpoint); err != nil {
+		if err := j.Branches[i].verify(d, table); err != nil {
 			return fmt.Errorf("branch %d: %w", i, err)
 		}
 	}
@@ -204,21 +206,28 @@ func checkWeight(d types.Domain, c *committee.Committee, t SignedStatement, leas
 }
 
 // MaxJointBytes is the maximum size of an encoded Joint. It fits the certificates of the largest committee and two
-// finality proofs with Merkle paths.
-const MaxJointBytes = 20 << 10
+// finality proofs with Merkle paths, which take 20 KiB, and two endorsements with the most groups.
+const MaxJointBytes = 1152 << 10
 
 // Encode returns the canonical encoding. Its second byte is always the number of Fork, which distinguishes it from
 // single-operator evidence.
 func (j *Joint) Encode() []byte {
 	w := types.Writer{}
-	w.U8(version)
+	writeVersion(&w, j.NamesLanes())
 	w.U8(uint8(Fork))
 	w.U8(uint8(j.Offence()))
 	writeStatement(&w, &j.A)
 	writeStatement(&w, &j.B)
+	if j.NamesLanes() {
+		writeElected(&w, &j.B)
+		writePath(&w, j.ElectionPath)
+	}
 	if w.Option(j.Branches != nil) {
 		for i := range j.Branches {
 			j.Branches[i].encode(&w)
+			if e := j.Branches[i].Endorsement; j.NamesLanes() && w.Option(e != nil) {
+				w.Raw(e.encode())
+			}
 		}
 	}
 	return w.Bytes()
@@ -231,7 +240,7 @@ func DecodeJoint(b []byte) (*Joint, error) {
 		return nil, reject(Malformed, "%d bytes, limit %d", len(b), MaxJointBytes)
 	}
 	r := types.NewReader(b)
-	readVersion(r)
+	namesLanes := readVersion(r)
 	if k := Kind(r.U8()); k != Fork {
 		return nil, reject(Malformed, "kind %d is not multi-operator evidence", k)
 	}
@@ -240,14 +249,21 @@ func DecodeJoint(b []byte) (*Joint, error) {
 		r.Fail("proposals have no certificates")
 	}
 	j := &Joint{A: readStatement(r, kind, false), B: readStatement(r, kind, true)}
+	if namesLanes {
+		readElected(r, &j.B)
+		j.ElectionPath = readPath(r)
+	}
 	if r.Option() {
 		j.Branches = new([2]Branch)
 		for i := range j.Branches {
 			j.Branches[i] = readBranch(r)
+			if namesLanes && r.Option() {
+				j.Branches[i].Endorsement = readEndorsement(r)
+			}
 		}
 	}
-	if err := r.Finish(); err != nil {
-		return nil, &verify.Error{Reason: Malformed, Detail: err}
+	if err := finish(r, namesLanes == j.NamesLanes()); err != nil {
+		return nil, err
 	}
 	return j, nil
 }

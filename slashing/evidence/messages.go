@@ -6,6 +6,17 @@ import "github.com/espresso-avs/espresso/core/types"
 // certificates (E1), two proposals (E2), or a vote or certificate and a timeout or timeout certificate (E3). It returns
 // an error if an honest operator could have signed both. It does not verify the signatures.
 func FromMessages(d types.Domain, a, b types.Message) ([]*Evidence, error) {
+	return FromMessagesWithLanes(d, a, b, nil)
+}
+
+// FromMessagesWithLanes is like FromMessages, given the lanes that won the epoch's fallback eras. They are needed to
+// compare a vote for the second block of a lane with a single timeout. A timeout certificate has its own.
+func FromMessagesWithLanes(d types.Domain, a, b types.Message, lanes types.ElectedLanes) ([]*Evidence, error) {
+	for _, m := range []types.Message{a, b} {
+		if c, ok := m.(*types.TCMsg); ok && len(c.Lanes) > 0 {
+			lanes = c.Lanes
+		}
+	}
 	as, err := signedStatements(a)
 	if err != nil {
 		return nil, err
@@ -18,7 +29,7 @@ func FromMessages(d types.Domain, a, b types.Message) ([]*Evidence, error) {
 	rejection := reject(NoOffence, "one of the messages has no signers")
 	for _, ta := range as {
 		for _, tb := range bs {
-			found, err := accuseCommonSigners(d, ta, tb)
+			found, err := accuseCommonSigners(d, ta, tb, lanes)
 			if err != nil {
 				rejection = err
 			}
@@ -33,7 +44,7 @@ func FromMessages(d types.Domain, a, b types.Message) ([]*Evidence, error) {
 
 // accuseCommonSigners returns evidence against each operator that signed both statements, or an error if doing so is
 // not an offense.
-func accuseCommonSigners(d types.Domain, a, b SignedStatement) ([]*Evidence, error) {
+func accuseCommonSigners(d types.Domain, a, b SignedStatement, lanes types.ElectedLanes) ([]*Evidence, error) {
 	kind, err := offence(a.Statement, b.Statement)
 	if err != nil {
 		return nil, err
@@ -46,6 +57,7 @@ func accuseCommonSigners(d types.Domain, a, b SignedStatement) ([]*Evidence, err
 	for i := range both.All() {
 		e, err := New(d, kind, i, a, b)
 		if err == nil {
+			e.ElectionPath = electionPath(e.A.Statement, e.B.Statement, lanes)
 			err = e.offence(d.Digest(e.A.Statement), d.Digest(e.B.Statement))
 		}
 		if err != nil {

@@ -7,8 +7,8 @@ import (
 )
 
 // ErrOffChain means that the evidence is valid, but the contract cannot verify it in this form.
-var ErrOffChain = errors.New("the contract cannot verify this evidence: it requires two individual signatures or two " +
-	"certificates, and no coin for a timeout offense")
+var ErrOffChain = errors.New("the contract cannot verify this evidence: it requires two individual signatures or a " +
+	"quorum certificate, and the elected lane for a timeout offense")
 
 // Votes returns the two votes to pass to EquivocationSlasher.proveVotes. It returns ErrOffChain unless the offense is a
 // double vote and both signatures are individual.
@@ -37,15 +37,22 @@ func (e *Evidence) Proposals() (a, b types.Proposal, err error) {
 func (e *Evidence) Lie() (v types.Vote, t types.Timeout, err error) {
 	v, okA := e.A.Statement.(types.Vote)
 	t, okB := e.B.Statement.(types.Timeout)
-	if e.Kind != LyingTimeout || !okA || !okB || !e.hasSingleSigners() || needsCoin(v) {
+	if e.Kind != LyingTimeout || !okA || !okB || !e.Provable() {
 		return v, t, ErrOffChain
 	}
 	return v, t, nil
 }
 
 // needsCoin reports whether a vote is for the second block of a lane in a fallback era. Such a vote only counts for a
-// false timeout (offense E3) if the common coin elects the lane, which the contract cannot verify.
+// false timeout (offense E3) if the common coin elects the lane.
 func needsCoin(v types.Vote) bool { return v.Slot.Lane != 0 && v.Slot.View != 1 }
+
+// lacksElection reports whether a is a vote that needs the coin, and b is a timeout that does not name its lane.
+func lacksElection(a, b types.Statement, path []types.Hash) bool {
+	v, _ := a.(types.Vote)
+	t, ok := b.(types.Timeout)
+	return ok && needsCoin(v) && !t.Names(v.Slot.Era, v.Slot.Lane, path)
+}
 
 // involvesFallback reports whether a statement is a vote in a fallback era, or on top of a certificate from one.
 func involvesFallback(s types.Statement) bool {
@@ -66,16 +73,13 @@ func (j *Joint) InvolvesFallback() bool {
 
 // Provable reports whether the contract can verify the evidence in its current form.
 func (e *Evidence) Provable() bool {
-	if v, ok := e.A.Statement.(types.Vote); ok && e.Kind == LyingTimeout && needsCoin(v) {
-		return false
-	}
-	return e.hasSingleSigners()
+	return e.hasSingleSigners() && !lacksElection(e.A.Statement, e.B.Statement, e.ElectionPath)
 }
 
 // Provable reports whether the contract can verify the evidence in its current form.
 func (j *Joint) Provable() bool {
-	v, ok := j.A.Statement.(types.Vote)
-	return ok && (j.Offence() != LyingTimeout || !needsCoin(v))
+	_, ok := j.A.Statement.(types.Vote)
+	return ok && !lacksElection(j.A.Statement, j.B.Statement, j.ElectionPath)
 }
 
 func (e *Evidence) hasSingleSigners() bool {

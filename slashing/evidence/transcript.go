@@ -27,7 +27,10 @@ type Transcript struct {
 	bySlot   map[signingSlot][]SignedStatement // Votes and proposals.
 	timeouts map[types.Epoch][]SignedStatement
 	qcs      map[types.Epoch][]types.QC
-	finals   map[types.Epoch][]Branch
+	finals   map[types.Epoch][]Branch // A commit of a lane is stored even if the lane is not known to be elected.
+	joints   map[types.Epoch][]*Joint
+	tcs      map[types.Hash]*types.TC          // The certificates that name elected lanes, by the hash of their groups.
+	lanes    map[types.Hash]types.ElectedLanes // The lanes of those certificates, by their root.
 }
 
 // signingSlot is a kind of statement (vote or proposal) and a consensus position, for which a key may sign only one
@@ -43,6 +46,8 @@ func NewTranscript(d types.Domain, tables func(types.Epoch) (*committee.Committe
 		domain: d, tables: tables, seen: map[types.Hash]bool{}, bySlot: map[signingSlot][]SignedStatement{},
 		timeouts: map[types.Epoch][]SignedStatement{},
 		qcs:      map[types.Epoch][]types.QC{}, finals: map[types.Epoch][]Branch{},
+		tcs: map[types.Hash]*types.TC{}, lanes: map[types.Hash]types.ElectedLanes{},
+		joints: map[types.Epoch][]*Joint{},
 	}
 }
 
@@ -85,22 +90,28 @@ func (t *Transcript) AddBlock(b *types.Block) error {
 	return errors.Join(t.qc(&b.Cert), t.tc(b.TC))
 }
 
+// AddJoint adds evidence that was found elsewhere, so that Joints can escalate it to a fork. Joints verifies it.
+func (t *Transcript) AddJoint(j *Joint) { t.joints[j.Epoch()] = append(t.joints[j.Epoch()], j) }
+
 // AddCheckpoint adds the proof that the checkpoint's parent is final.
 func (t *Transcript) AddCheckpoint(c *types.Checkpoint) error {
 	return t.AddFinal(c.Parent.Slot.Epoch, DirectBranch(*c))
 }
 
 // AddFinal adds the proof that a block in an epoch is final. If two different blocks at one height are added, Joints
-// reports that epoch's offenses as a fork.
+// reports that epoch's offenses as a fork. The commit of a lane only counts once a timeout certificate in the
+// transcript names that lane.
 func (t *Transcript) AddFinal(epoch types.Epoch, b Branch) error {
 	table, err := t.tables(b.Child.Slot.Epoch)
 	if err != nil {
 		return &verify.Error{Reason: OtherEpoch, Detail: err}
 	}
-	if err := errors.Join(verify.Finality(t.domain, table, &b.Checkpoint), b.checkLinks()); err != nil {
+	if err := errors.Join(b.verifyCommit(t.domain, table), b.checkLinks()); err != nil {
 		return err
 	}
-	known := slices.ContainsFunc(t.finals[epoch], func(o Branch) bool { return o.Block == b.Block })
+	known := slices.ContainsFunc(t.finals[epoch], func(o Branch) bool {
+		return o.Block == b.Block && (o.Cert.Slot.Lane == 0 || o.Cert.Slot == b.Cert.Slot)
+	})
 	if !known && !b.Parent.Closing() && len(t.finals[epoch]) < MaxStatements {
 		t.finals[epoch] = append(t.finals[epoch], b)
 	}
@@ -130,11 +141,16 @@ func (t *Transcript) tc(c *types.TC) error {
 	if c == nil {
 		return nil
 	}
-	errs := []error{t.qc(&c.Highest)}
-	for _, g := range groups(c) {
+	var errs []error
+	signed := Endorsement{Groups: groups(c)}
+	for _, g := range signed.Groups {
 		errs = append(errs, t.addStatement(g))
 	}
-	return errors.Join(errs...)
+	err := errors.Join(errs...)
+	if err == nil && len(c.Lanes) > 0 && c.Lanes.Root() == c.Elected && len(t.tcs) < MaxStatements {
+		t.tcs[types.Keccak(signed.encode())], t.lanes[c.Elected] = c, c.Lanes
+	}
+	return errors.Join(err, t.qc(&c.Highest))
 }
 
 func (t *Transcript) addStatement(signed SignedStatement) error {

@@ -41,8 +41,8 @@ func Reasons() []verify.Explained {
 		{Reason: NotCanonical, Sentence: "The two statements are not in ascending order of their digests."},
 		{Reason: BadSignature, Sentence: "A signature is invalid or is not a point on the curve."},
 		{Reason: NeedsCoin,
-			Sentence: "The vote only counts if the era's common coin elects its lane, and the evidence does not " +
-				"include the coin."},
+			Sentence: "The vote only counts if its lane was elected, and no timeout in the evidence names that " +
+				"lane."},
 		{Reason: NoQuorum, Sentence: "The signers of a certificate in the evidence are not a quorum of the epoch's " +
 			"stake table."},
 	}
@@ -126,7 +126,7 @@ func (e *Evidence) checkShape() error {
 // offence returns nil if the two statements, whose digests are a and b, constitute an offense in canonical order.
 func (e *Evidence) offence(a, b types.Hash) error {
 	if e.Kind == LyingTimeout {
-		return checkUnderReport(e.A.Statement.(types.Vote), e.B.Statement.(types.Timeout))
+		return checkUnderReport(e.A.Statement.(types.Vote), e.B.Statement.(types.Timeout), e.ElectionPath)
 	}
 	if a == b {
 		return reject(NoOffence, "both statements are the same")
@@ -144,10 +144,9 @@ func (e *Evidence) offence(a, b types.Hash) error {
 // not after the timeout's, and the timeout's high QC is below the vote's justify. An honest operator cannot do this,
 // because its high QC never decreases.
 //
-// A vote in the second view of a fallback lane only counts if the common coin elects that lane, which this version of
-// the evidence cannot prove. A rank from a different epoch makes a statement malformed, but is not an offense (Rule
-// R12).
-func checkUnderReport(v types.Vote, t types.Timeout) error {
+// A vote in the second view of a fallback lane only counts if path proves that the timeout names that lane as elected.
+// A rank from a different epoch makes a statement malformed, but is not an offense (Rule R12).
+func checkUnderReport(v types.Vote, t types.Timeout, path []types.Hash) error {
 	rank := types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	switch {
 	case v.Slot.Epoch != t.Epoch || v.Justify.Epoch != t.Epoch || t.High.Epoch != t.Epoch:
@@ -157,7 +156,9 @@ func checkUnderReport(v types.Vote, t types.Timeout) error {
 	case !t.High.Less(v.Justify):
 		return reject(NoOffence, "the timeout reports rank %s, which is not below the vote's justify %s", t.High,
 			v.Justify)
-	case v.Slot.Lane != 0 && v.Slot.View != 1:
+	case !needsCoin(v) && len(path) > 0:
+		return reject(Malformed, "the vote at %s needs no election path", v.Slot)
+	case lacksElection(v, t, path):
 		return reject(NeedsCoin, "vote at %s", v.Slot)
 	default:
 		return nil

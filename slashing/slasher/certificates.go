@@ -5,71 +5,139 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/certparts"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// proofCall returns the call that proves the two conflicting certificates, and the parts that it needs if they are too
-// large for one transaction.
-func (s *Slasher) proofCall(ctx context.Context, t *jointCase) ([]byte, []certparts.Part, error) {
-	certificate := func(x *evidence.SignedStatement) types.QC {
-		v, _ := x.Statement.(types.Vote) // Verify has already checked the type.
-		return types.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: x.Signers, Sig: x.Sig}
+type tableFunc = func(types.Epoch) (*committee.Committee, error)
+
+// certifiedCall is a contract call with certificates, in the form that certparts.Fit takes.
+type certifiedCall struct {
+	encode       func() ([]byte, error)
+	certificates []certparts.Certificate
+}
+
+func (c *certifiedCall) add(table *committee.Committee, values ...*bindings.QuorumCertificate) *certifiedCall {
+	for _, v := range values {
+		c.certificates = append(c.certificates, certparts.Certificate{Table: table, Value: v})
 	}
-	in := func(c *bindings.QuorumCertificate) certparts.Certificate {
-		return certparts.Certificate{Table: t.table, Value: c}
+	return c
+}
+
+// JointCalldata returns the contract calls that prove verified evidence against several operators: one for its
+// certificates, and a second one if it is a fork. It does not split large certificates into parts.
+func JointCalldata(d types.Domain, tables func(types.Epoch) (*committee.Committee, error),
+	j *evidence.Joint) ([][]byte, error) {
+	t, err := newJointCase(d, tables, j)
+	if err != nil {
+		return nil, err
 	}
-	a := certificate(&t.j.A)
-	if timeout, ok := t.j.B.Statement.(types.Timeout); ok {
-		call, err := calldata.LyingCertificates(s.d.Domain, t.table, &a, timeout, t.j.B.Signers, t.j.B.Sig)
+	builders := []func() (*certifiedCall, error){t.proofCall}
+	if j.Branches != nil {
+		builders = append(builders, t.forkCall)
+	}
+	out := make([][]byte, len(builders))
+	for i, build := range builders {
+		call, err := build()
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		return s.fit(ctx, func() ([]byte, error) {
-			return t.abi.Pack("proveLyingCertificates", call.Slot, call.Vote, call.Timeout, call.Certificate,
-				call.Group)
-		}, in(&call.Certificate), in(&call.Group))
+		if out[i], err = call.encode(); err != nil {
+			return nil, err
+		}
 	}
-	b := certificate(&t.j.B)
-	call, err := calldata.TwoCertificates(s.d.Domain, t.table, &a, &b)
+	return out, nil
+}
+
+// proofCall returns the call that proves the two conflicting certificates.
+func (j *jointCase) proofCall() (*certifiedCall, error) {
+	certificate := func(x *evidence.SignedStatement) *types.QC {
+		v, _ := x.Statement.(types.Vote) // Verify has already checked the type.
+		return &types.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: x.Signers, Sig: x.Sig}
+	}
+	out := &certifiedCall{}
+	if timeout, ok := j.j.B.Statement.(types.Timeout); ok {
+		c, err := calldata.LyingCertificates(j.domain, j.table, certificate(&j.j.A), timeout, j.j.B.Signers, j.j.B.Sig)
+		out.encode = func() ([]byte, error) {
+			if timeout.Elected.IsZero() {
+				return j.abi.Pack("proveLyingCertificates", c.Slot, c.Vote, c.Timeout, c.Certificate, c.Group)
+			}
+			return j.abi.Pack("proveLyingCertificatesAfterFallback", c.Slot, c.Vote, c.Timeout,
+				calldata.Election(timeout, j.j.ElectionPath), c.Certificate, c.Group)
+		}
+		return out.add(j.table, &c.Certificate, &c.Group), err
+	}
+	c, err := calldata.TwoCertificates(j.domain, j.table, certificate(&j.j.A), certificate(&j.j.B))
+	out.encode = func() ([]byte, error) {
+		return j.abi.Pack("proveCertificates", c.Slot, c.A, c.B, c.CertificateA, c.CertificateB)
+	}
+	return out.add(j.table, &c.CertificateA, &c.CertificateB), err
+}
+
+// forkCall returns the call that proves the two conflicting final blocks.
+func (j *jointCase) forkCall() (*certifiedCall, error) {
+	var sides [2]bindings.CasesFinal
+	var endorsements [2]bindings.CasesEndorsement
+	out := &certifiedCall{encode: func() ([]byte, error) {
+		if j.j.HasFallbackCommit() {
+			return j.abi.Pack("proveFallbackFork", j.proof, sides[0], sides[1], endorsements[0], endorsements[1])
+		}
+		return j.abi.Pack("proveFork", j.proof, sides[0], sides[1])
+	}}
+	for i := range j.j.Branches {
+		b := &j.j.Branches[i]
+		table, err := j.tables(b.Child.Slot.Epoch)
+		if err != nil {
+			return nil, err
+		}
+		if len(b.Path) == 0 {
+			sides[i], err = calldata.Final(j.domain, table, &b.Checkpoint)
+		} else {
+			sides[i], err = calldata.FinalBelow(j.domain, table, &b.Checkpoint, b.Height, b.Block, b.Path)
+		}
+		if err != nil {
+			return nil, err
+		}
+		out.add(table, &sides[i].Certificate)
+		if endorsements[i], err = endorsementOf(j.domain, table, b.Endorsement); err != nil {
+			return nil, err
+		}
+		for g := range endorsements[i].Groups {
+			out.add(table, &endorsements[i].Groups[g].Certificate)
+		}
+	}
+	return out, nil
+}
+
+// endorsementOf converts a verified endorsement to its contract type, which is empty if e is nil.
+func endorsementOf(d types.Domain, table *committee.Committee,
+	e *evidence.Endorsement) (out bindings.CasesEndorsement, err error) {
+	if e == nil {
+		return out, nil
+	}
+	for _, g := range e.Groups {
+		t, _ := g.Statement.(types.Timeout)
+		group, err := calldata.Group(d, table, t, g.Signers, g.Sig)
+		if err != nil {
+			return out, err
+		}
+		out.Era, out.View, out.Election = uint64(t.Era), uint64(t.View), calldata.Election(t, e.Path)
+		out.Groups = append(out.Groups, group)
+	}
+	return out, nil
+}
+
+// fit returns the calldata of a call, and the parts that it needs if it is too large for one transaction.
+func (s *Slasher) fit(ctx context.Context, build func() (*certifiedCall, error)) ([]byte, []certparts.Part, error) {
+	call, err := build()
 	if err != nil {
 		return nil, nil, err
 	}
-	return s.fit(ctx, func() ([]byte, error) {
-		return t.abi.Pack("proveCertificates", call.Slot, call.A, call.B, call.CertificateA, call.CertificateB)
-	}, in(&call.CertificateA), in(&call.CertificateB))
-}
-
-// forkCall is like proofCall, for the call that proves the two conflicting final blocks.
-func (s *Slasher) forkCall(ctx context.Context, t *jointCase) ([]byte, []certparts.Part, error) {
-	var sides [2]bindings.CasesFinal
-	var certificates []certparts.Certificate
-	for i := range t.j.Branches {
-		b := &t.j.Branches[i]
-		table, err := s.tables.Committee(ctx, b.Child.Slot.Epoch)
-		if err != nil {
-			return nil, nil, err
-		}
-		if len(b.Path) == 0 {
-			sides[i], err = calldata.Final(s.d.Domain, table, &b.Checkpoint)
-		} else {
-			sides[i], err = calldata.FinalBelow(s.d.Domain, table, &b.Checkpoint, b.Height, b.Block, b.Path)
-		}
-		if err != nil {
-			return nil, nil, err
-		}
-		certificates = append(certificates, certparts.Certificate{Table: table, Value: &sides[i].Certificate})
-	}
-	return s.fit(ctx, func() ([]byte, error) { return t.abi.Pack("proveFork", t.proof, sides[0], sides[1]) },
-		certificates...)
-}
-
-func (s *Slasher) fit(ctx context.Context, encode func() ([]byte, error),
-	certificates ...certparts.Certificate) ([]byte, []certparts.Part, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
-	return certparts.Fit(ctx, s.d.L1, s.d.Contracts.Slasher, encode, certificates...)
+	return certparts.Fit(ctx, s.d.L1, s.d.Contracts.Slasher, call.encode, call.certificates...)
 }
 
 // postParts submits the parts of large certificates that are not on L1 yet. They go to the public pool, because they

@@ -102,6 +102,10 @@ func callOf(d etypes.Domain, c *committee.Committee, e *evidence.Evidence, verb 
 			return nil, err
 		}
 		call := calldata.Lie(d, m.Operator, m.Key, v, t, e.A.Sig, e.B.Sig)
+		if e.NamesLanes() {
+			return contract.Pack(verb+"LieAfterFallback", append([]any{call.Operator, call.Slot, call.Vote,
+				call.Timeout, calldata.Election(t, e.ElectionPath), call.Proof}, more...)...)
+		}
 		return contract.Pack(verb+"Lie", append([]any{call.Operator, call.Slot, call.Vote, call.Timeout, call.Proof},
 			more...)...)
 	default:

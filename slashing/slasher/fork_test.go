@@ -79,13 +79,18 @@ func (b *branchSource) hashes() (out []types.Hash) {
 // extend appends a block for a view, certified by these signers.
 func (f *slasherFixture) extend(b *branchSource, view types.View, mark uint64, signers ...types.OperatorIndex) {
 	f.t.Helper()
+	f.extendAt(b, types.Slot{View: view}, mark, signers...)
+}
+
+func (f *slasherFixture) extendAt(b *branchSource, slot types.Slot, mark uint64, signers ...types.OperatorIndex) {
+	f.t.Helper()
 	parent := b.blocks[len(b.blocks)-1]
 	tree := types.EmptyTree()
 	for _, h := range b.hashes() {
 		tree = tree.Append(h)
 	}
 	x := &types.Block{Words: types.Words{
-		Slot: types.Slot{View: view}, Height: parent.Height + 1, Parent: parent.Hash(), Justify: parent.Slot,
+		Slot: slot, Height: parent.Height + 1, Parent: parent.Hash(), Justify: parent.Slot,
 		Header: types.Header{TimestampMs: parent.Header.TimestampMs + mark, Payload: types.Hash{1},
 			L1: parent.Header.L1, TreeRoot: tree.Root()},
 	}, Cert: b.tip}

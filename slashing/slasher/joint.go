@@ -26,10 +26,12 @@ import (
 // conflicting certificates, then the two final blocks if the offense is a fork, and finally slashes the offenders in
 // batches.
 type jointCase struct {
-	j     *evidence.Joint
-	table *committee.Committee
-	abi   *abi.ABI
-	proof bindings.CasesCase // The record of the offense that the contract stores once the certificates are proven.
+	j      *evidence.Joint
+	domain types.Domain
+	tables tableFunc
+	table  *committee.Committee
+	abi    *abi.ABI
+	proof  bindings.CasesCase // The record of the offense that the contract stores once the certificates are proven.
 }
 
 // executedCase returns the contract's record of the offense to slash for. That is the fork if the evidence includes two
@@ -43,11 +45,11 @@ func (j *jointCase) executedCase() bindings.CasesCase {
 }
 
 // needsAuditor reports whether only a contract with an auditor accepts the evidence. Earlier ones need two quorums for
-// a double vote.
+// a double vote, and do not know elected lanes.
 func (j *jointCase) needsAuditor() bool {
 	a, _ := j.table.Weight(j.j.A.Signers) // Verify has already checked the signers.
 	b, _ := j.table.Weight(j.j.B.Signers)
-	return j.j.Offence() == evidence.TwoVotes && min(a, b) < j.table.Quorum()
+	return j.j.NamesLanes() || j.j.Offence() == evidence.TwoVotes && min(a, b) < j.table.Quorum()
 }
 
 // caseID returns the key under which the contract stores its record of an offense, which is keccak256(abi.encode(c)).
@@ -59,12 +61,12 @@ func (j *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
 	return types.Hash(crypto.Keccak256Hash(packed)), nil
 }
 
-func (s *Slasher) newJointCase(ctx context.Context, j *evidence.Joint) (*jointCase, error) {
+func newJointCase(d types.Domain, tables tableFunc, j *evidence.Joint) (*jointCase, error) {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
 		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
 	}
-	table, err := s.tables.Committee(ctx, j.Epoch())
+	table, err := tables(j.Epoch())
 	if err != nil {
 		return nil, fmt.Errorf("find the stake table of epoch %d: %w", j.Epoch(), err)
 	}
@@ -76,9 +78,9 @@ func (s *Slasher) newJointCase(ctx context.Context, j *evidence.Joint) (*jointCa
 		words[i/256].SetBit(words[i/256], int(i%256), 1)
 	}
 	single := evidence.Joint{A: j.A, B: j.B}
-	return &jointCase{j: j, table: table, abi: contract, proof: bindings.CasesCase{
-		Kind: uint8(j.Offence()), Slot: calldata.Slot(single.Slot()), DigestA: s.d.Domain.Digest(j.A.Statement),
-		DigestB: s.d.Domain.Digest(j.B.Statement),
+	return &jointCase{j: j, domain: d, tables: tables, table: table, abi: contract, proof: bindings.CasesCase{
+		Kind: uint8(j.Offence()), Slot: calldata.Slot(single.Slot()), DigestA: d.Digest(j.A.Statement),
+		DigestB: d.Digest(j.B.Statement),
 		Table:   table.Commitment(), Signatures: signaturesOf(&j.A, &j.B), Guilty: words,
 	}}, nil
 }
@@ -93,7 +95,7 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	if !j.Provable() {
 		return evidence.ErrOffChain
 	}
-	t, err := s.newJointCase(ctx, j)
+	t, err := newJointCase(s.d.Domain, s.tables.At(ctx), j)
 	if err != nil {
 		return err
 	}
@@ -240,7 +242,7 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 		return nil, err
 	}
 	if !proven {
-		data, parts, err := s.proofCall(ctx, t)
+		data, parts, err := s.fit(ctx, t.proofCall)
 		return &caseStep{name: "proof of the certificates", data: data, operators: guilty, parts: parts}, err
 	}
 	final := t.executedCase()
@@ -249,7 +251,7 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 			return nil, err
 		}
 		if !proven {
-			data, parts, err := s.forkCall(ctx, t)
+			data, parts, err := s.fit(ctx, t.forkCall)
 			return &caseStep{name: "proof of the fork", data: data, operators: guilty, parts: parts}, err
 		}
 	}

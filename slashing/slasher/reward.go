@@ -239,7 +239,7 @@ func (s *Slasher) claimOf(ctx context.Context, contract common.Address, c cases.
 		if err != nil {
 			return nil, err
 		}
-		trial, err := s.newJointCase(ctx, j)
+		trial, err := newJointCase(s.d.Domain, s.tables.At(ctx), j)
 		if err != nil {
 			return nil, err
 		}

@@ -65,6 +65,11 @@ func (s *Slasher) postProof(ctx context.Context, c cases.Case, job common.Hash) 
 	if err != nil {
 		return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: err.Error()}, nil)
 	}
+	if e.NamesLanes() {
+		if err := s.requireAuditor(ctx); err != nil {
+			return err
+		}
+	}
 	data, err := s.simulateCase(ctx, e, c.Operator)
 	switch {
 	case isPermanentRevert(err) && !c.Tx.IsZero() && c.State != cases.Committed &&

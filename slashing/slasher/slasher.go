@@ -69,7 +69,7 @@ type Slasher struct {
 	waitReasons     map[types.Hash]string // The last logged reason why each offense is not slashed yet.
 	commitmentSince map[types.Hash]uint64 // The L1 block since which each reward reservation is pending.
 	rewardCheckAt   map[rewardKey]uint64  // The L1 block at which each reward is next checked.
-	forks           map[forkKey]bool
+	forks           map[forkKey]int       // The value of nextComparison at which each fork was last read.
 	nextComparison  int                   // Rotates the operator that findForks compares with the others.
 	resolvedSince   map[types.Hash]uint64 // The L1 head at which each offense first seemed slashed or unslashable.
 	// nextOffender is, for each offense of several operators, the first stake table row that may still be slashed.
@@ -102,7 +102,7 @@ func New(set Settings, d Deps) (*Slasher, error) {
 		set: set, d: d, contract: c, tables: tables, woken: make(chan struct{}, 1),
 		waitReasons: map[types.Hash]string{}, commitmentSince: map[types.Hash]uint64{},
 		rewardCheckAt: map[rewardKey]uint64{},
-		forks:         map[forkKey]bool{}, resolvedSince: map[types.Hash]uint64{},
+		forks:         map[forkKey]int{}, resolvedSince: map[types.Hash]uint64{},
 		nextOffender: map[types.Hash]types.OperatorIndex{}, verified: map[types.Hash]bool{},
 	}, nil
 }

@@ -32,6 +32,12 @@ type Source interface {
 	String() string
 }
 
+// FallbackSource is a Source that also provides the commits of fallback eras, which are not checkpoints.
+type FallbackSource interface {
+	// FallbackCommit returns the operator's latest commit of an elected lane, with related certificates.
+	FallbackCommit(ctx context.Context) (*types.Checkpoint, []types.Message, error)
+}
+
 // Limits of one response from an operator.
 const (
 	maxResponseBytes = 8 << 20
@@ -93,6 +99,19 @@ func (n Node) checkpoint(ctx context.Context, path string) (*types.Checkpoint, e
 		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	return f.Checkpoint.Decode()
+}
+
+// FallbackCommit requests GET /v0/evidence/fallback.
+func (n Node) FallbackCommit(ctx context.Context) (*types.Checkpoint, []types.Message, error) {
+	body, err := n.Get(ctx, "/v0/evidence/fallback", maxResponseBytes)
+	if err != nil {
+		return nil, nil, err
+	}
+	var commit schema.FallbackCommit
+	if err := json.Unmarshal(body, &commit); err != nil {
+		return nil, nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+	}
+	return commit.Decode()
 }
 
 // Block requests GET /v0/availability/leaf/{height}.
