@@ -73,7 +73,7 @@ poll: 2s
 timeout: 5s
 
 # Address of /healthz and /metrics. /healthz returns 503 with the reason if the account cannot pay, Ethereum is
-# unreachable, or no operator responds. Leave it empty to serve neither.
+# unreachable, no operator responds, or a false stake table was certified. Leave it empty to serve neither.
 listen: 127.0.0.1:8783
 
 # The log level: debug, info, warn or error.

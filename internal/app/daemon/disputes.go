@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/marketplace"
-	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/client/l1"
-	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/dispute"
 	"github.com/espresso-avs/espresso/slashing/slasher"
@@ -22,8 +19,8 @@ import (
 // runWithDisputes runs a slasher, and also a watcher of the marketplace if the network has one. They share an account.
 // The slasher does not wait for the watcher, which needs a finalized checkpoint to start.
 func runWithDisputes(ctx context.Context, cfg *slasher.Config, eth *Ethereum, s *slasher.Slasher, p slasher.Poster,
-	ready func(http.Handler)) error {
-	ready(s.Handler())
+	ready func(check func() error, metrics ...prometheus.Collector)) error {
+	ready(s.Health)
 	if eth.Deployment.Marketplace == (common.Address{}) || len(cfg.Operators) == 0 {
 		return s.Run(ctx)
 	}
@@ -33,7 +30,7 @@ func runWithDisputes(ctx context.Context, cfg *slasher.Config, eth *Ethereum, s 
 		prover, err := openProver(ctx, cfg, eth)
 		for ; err != nil; prover, err = openProver(ctx, cfg, eth) {
 			cause := fmt.Errorf("cannot start to watch the marketplace: %w", err)
-			ready(posting.Probe(nil, p, func() error { return errors.Join(s.Health(), cause) }))
+			ready(func() error { return errors.Join(s.Health(), cause) })
 			eth.Log.Warn().Err(err).Msg("cannot start to watch the marketplace")
 			if clock.Sleep(ctx, startRetry) != nil {
 				return nil
@@ -49,9 +46,7 @@ func runWithDisputes(ctx context.Context, cfg *slasher.Config, eth *Ethereum, s 
 		if err != nil {
 			return err
 		}
-		metrics := prometheus.NewRegistry()
-		metrics.MustRegister(append(w.Metrics(), build.Metric())...)
-		ready(posting.Probe(metrics, p, func() error { return errors.Join(s.Health(), w.Health()) }))
+		ready(func() error { return errors.Join(s.Health(), w.Health()) }, w.Metrics()...)
 		eth.Log.Info().Stringer("marketplace", prover.Contract.Address).Msg("watching the marketplace")
 		return w.Run(ctx)
 	})

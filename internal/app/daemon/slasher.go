@@ -2,10 +2,16 @@ package daemon
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"os"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/posting"
+	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -38,6 +44,16 @@ func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handle
 		return err
 	}
 	deps.Sources = cfg.Sources()
+	checker, err := eth.OpenTableChecker(&cfg.Config)
+	if err != nil {
+		return err
+	}
+	var checking errgroup.Group
+	ctx, stop := context.WithCancel(ctx)
+	checking.Go(func() error {
+		checker.Run(ctx)
+		return nil
+	})
 	service := func(ctx context.Context, contracts slasher.Contracts) error {
 		deps.Contracts = contracts
 		s, err := slasher.New(cfg.Settings(), deps)
@@ -46,11 +62,17 @@ func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handle
 		}
 		eth.Log.Info().Bool("broadcast", cfg.Broadcast).Stringer("slasher", contracts.Slasher).
 			Strs("operators", cfg.Operators).Msg("slasher started")
-		return runWithDisputes(ctx, cfg, eth, s, deps.Poster, ready)
+		return runWithDisputes(ctx, cfg, eth, s, deps.Poster, func(check func() error, more ...prometheus.Collector) {
+			metrics := prometheus.NewRegistry()
+			metrics.MustRegister(append(more, checker, build.Metric())...)
+			ready(posting.Probe(metrics, deps.Poster, func() error { return errors.Join(checker.Health(), check()) }))
+		})
 	}
 	interval := PollsPerAddressCheck * cfg.Poll
 	follower := contractFollower[slasher.Contracts]{interval, eth.readContracts, service, eth.Log}
-	return follower.run(ctx, eth.Contracts())
+	err = follower.run(ctx, eth.Contracts())
+	stop()
+	return errors.Join(err, checking.Wait())
 }
 
 // NewSlasher returns a slasher that collects no evidence by itself, and calls done for each case that ends or that the
