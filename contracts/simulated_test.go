@@ -4,7 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/accounts/abi"
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
@@ -17,59 +18,84 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// This tests the slashing of forks from end to end. More than f operators fork the real consensus protocol in
-// the simulator, using the keys that they registered on L1. From the merged messages that honest operators received,
-// the contract must slash all offenders and no other operator.
+// This tests the slashing of forks from end to end. Half of the operators fork the real consensus protocol in the
+// simulator, using the keys that they registered on L1. From the merged messages that honest operators received, the
+// contract must slash all offenders and no other operator.
 func TestSlasherSlashesSimulatedForks(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
-	cfg := sim.Config{Operators: c.simOperators(), Domain: w.domain, Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000,
-		Blocks: 3,
-		// Without a leader, consensus picks a proposal with a common coin, whose value normally depends on the
-		// operators' keys. The test uses a coin that does not, so that it can find a schedule with placeholder
-		// signatures and replay it with real ones.
-		UndealtCoins: true}
-	guilty := avs.NewBitmap(cfg.Twins...) // The simulator uses the stake table's indexes.
-	want := 10
-	if !testsize.Full() {
-		want = 2
+	random := sim.Config{Operators: c.simOperators(), Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000, Blocks: 3,
+		Protocol: avs.ProtocolElected}
+	leaderless := random
+	leaderless.Drop = func(d sim.Delivery) bool {
+		p, ok := d.Message.(*avs.ProposalMsg)
+		return ok && p.Block.Slot.Era.Steady()
 	}
-	forks, seed := 0, uint64(0)
-	var last bindings.CasesCase
-	for ; forks < want && seed < 2000; seed++ {
+	s := &forkSlasher{chain: c, guilty: avs.NewBitmap(random.Twins...), proven: map[avs.Hash]bindings.CasesCase{}}
+	s.slashForks("random", random)
+	s.slashForks("leaderless", leaderless)
+	s.hidden = nil
+	s.slashForks("scripted", sim.FallbackFork(random.Operators))
+	if len(s.hidden) == 0 {
+		t.Fatal("no fork of a fallback block was proven with timeouts that hide the elected lane")
+	}
+	for _, verdict := range s.hidden {
+		for _, i := range calldata.Guilty(verdict) {
+			if w.magnitudes(c.operator(i))[0] > 0 {
+				tx, err := w.execute(c, verdict, i)
+				w.sent("execution", tx, err)
+			}
+		}
+	}
+	for i := range avs.OperatorIndex(c.table.N()) {
+		if left := w.magnitudes(c.operator(i))[0]; s.guilty.Has(i) && left != 0 || !s.guilty.Has(i) && left != 5e17 {
+			t.Errorf("operator %d has %d left", i, left)
+		}
+	}
+}
+
+// forkSlasher proves simulated forks to the contract. It only simulates the slashes, so that the offenders still have
+// stake for the next fork.
+type forkSlasher struct {
+	*chain
+	guilty avs.Bitmap                      // The simulator uses the stake table's indexes.
+	proven map[avs.Hash]bindings.CasesCase // By the hash of the calldata, because two runs can give the same proof.
+	hidden []bindings.CasesCase            // The forks of a fallback block whose offense is to hide the elected lane.
+}
+
+// slashForks runs schedules until enough of them have forked, and checks every fork. SIM_FORKS sets their number.
+func (s *forkSlasher) slashForks(name string, cfg sim.Config) {
+	t := s.w.t
+	// A dealt coin depends on the operators' keys. Without one, the test can find a schedule with placeholder
+	// signatures and replay it with real ones.
+	cfg.Domain, cfg.UndealtCoins, cfg.AfterForkMs = s.w.domain, true, 500
+	want := testsize.Of(t, "SIM_FORKS", 10, 1)
+	var forks, escalated, seed uint64
+	for ; forks < want && seed < 500*want; seed++ {
 		found, err := sim.Run(cfg, seed)
 		must(t, err)
 		if !found.Fork {
 			continue
 		}
 		forks++
-		merged := c.replay(cfg, found)
-		convicted := c.slashIndividually(merged, guilty)
-		verdicts := c.proveCases(merged, guilty)
-		for _, v := range verdicts {
-			for _, i := range calldata.Guilty(v) {
-				convicted = convicted.With(i)
-			}
+		merged := s.replay(cfg, found)
+		individually := s.slashIndividually(merged, s.guilty)
+		convicted, forked := s.proveCases(merged)
+		if forked {
+			escalated++
+		} else { // A replica stopped before it finalized the second block, or no quorum has named the lane yet.
+			convicted = convicted.Or(individually)
 		}
-		if !slices.Equal(convicted, guilty) {
-			t.Fatalf("seed %d: slashed %v of %v", seed, convicted, guilty)
-		}
-		if len(verdicts) > 0 {
-			last = verdicts[0]
+		if !slices.Equal(convicted, s.guilty) {
+			t.Fatalf("%s, seed %d: slashed %v of %v", name, seed, convicted, s.guilty)
 		}
 	}
 	if forks < want {
-		t.Fatalf("%d forks in %d schedules", forks, seed)
+		t.Fatalf("%s: %d forks in %d schedules", name, forks, seed)
 	}
-	t.Logf("%d forks in %d schedules", forks, seed)
-	tx, err := w.execute(c, last, calldata.Guilty(last)...)
-	w.sent("execution", tx, err)
-	named := avs.NewBitmap(calldata.Guilty(last)...)
-	for i := range avs.OperatorIndex(c.table.N()) {
-		if slashed := w.magnitudes(c.operator(i))[0] < 5e17; slashed != named.Has(i) {
-			t.Errorf("operator %d slashed: %t", i, slashed)
-		}
-	}
+	t.Logf("%s: %d forks in %d schedules, of which %d cost the entire allocation", name, forks, seed, escalated)
 }
+
+func (c *chain) tableOf(e avs.Epoch) (*committee.Committee, error) { return c.of(e), nil }
 
 // simOperators returns the chain's operators for the simulator, in the order of the stake table.
 func (c *chain) simOperators() *sim.Operators {
@@ -89,16 +115,23 @@ func (c *chain) simOperators() *sim.Operators {
 func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	t := c.w.t
 	t.Helper()
-	merged := evidence.NewTranscript(c.w.domain, func(e avs.Epoch) (*committee.Committee, error) {
-		return c.of(e), nil
-	})
+	merged := evidence.NewTranscript(c.w.domain, c.tableOf)
 	cfg.RealKeys = true
 	cfg.Heard = func(m avs.Message) {
 		if m.Kind() != avs.KindCoinShare { // All shares of one common coin sign the same message, so none conflict.
 			must(t, merged.Add(m))
 		}
 	}
-	cfg.Final = func(f *avs.Checkpoint) { must(t, merged.AddCheckpoint(f)) }
+	steady := map[avs.Hash]bool{} // The blocks whose proof of finality needs no elected lane.
+	cfg.Committed = func(hashes []avs.Hash, f *avs.Checkpoint) {
+		must(t, merged.AddCheckpoint(f))
+		top := f.Parent.Height
+		steady[hashes[top]] = steady[hashes[top]] || f.Cert.Slot.Lane == 0
+		for h := top - 1; h > 0 && !steady[hashes[h]]; h-- {
+			must(t, merged.AddFinal(0, evidence.Branch{Checkpoint: *f, Height: h, Block: hashes[h],
+				Path: avs.TreeProof(hashes[:top], uint64(h))}))
+		}
+	}
 	again, err := sim.Run(cfg, found.Seed)
 	must(t, err)
 	if again.Trace != found.Trace || again.Violation != found.Violation {
@@ -133,51 +166,45 @@ func (c *chain) slashIndividually(merged *evidence.Transcript, guilty avs.Bitmap
 	return convicted
 }
 
-// proveCases submits and returns the offenses that certificates prove against several operators at once, escalating
-// them to forks if both branches have a finality proof. It checks that the offenders of each can be slashed.
-func (c *chain) proveCases(merged *evidence.Transcript, guilty avs.Bitmap) (verdicts []bindings.CasesCase) {
-	t := c.w.t
+// proveCases submits the offenses that certificates prove, and returns the operators that the contract would slash for
+// them. forked is true if the contract has accepted them as a fork.
+func (s *forkSlasher) proveCases(merged *evidence.Transcript) (convicted avs.Bitmap, forked bool) {
+	t := s.w.t
 	t.Helper()
 	joints, err := merged.Joints(0)
 	must(t, err)
 	for _, j := range joints {
-		if !j.Provable() {
-			continue // L1 does not slash this offense while consensus runs without a leader.
-		}
-		tx, err := c.proveJoint(j)
-		verdict := c.w.proven(c.w.sent("certificates", tx, err))
-		if j.Branches != nil {
-			a, b := c.w.finals(c, &j.Branches[0].Checkpoint, &j.Branches[1].Checkpoint)
-			tx, err = c.w.slasher.ProveFork(c.w.owner, verdict, a, b)
-			verdict = c.w.proven(c.w.sent("fork", tx, err))
+		verdict := s.prove(j)
+		forked = verdict.Kind == calldata.KindFork
+		if j.HasFallbackCommit() && j.Offence() == evidence.LyingTimeout {
+			s.hidden = append(s.hidden, verdict)
 		}
 		for _, i := range calldata.Guilty(verdict) {
-			if !guilty.Has(i) {
-				t.Fatalf("the honest operator %d is in a case of %s", i, j.Kind())
+			call := calldata.Execute(verdict, s.table, []avs.OperatorIndex{i})
+			dry := *s.w.owner
+			dry.NoSend = true // Gas estimation is enough to execute the call.
+			if _, err := s.w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys); err != nil {
+				t.Fatalf("execute %s: %s", j.Kind(), revertName(err))
 			}
+			convicted = convicted.With(i)
 		}
-		call := calldata.Execute(verdict, c.table, calldata.Guilty(verdict))
-		dry := *c.w.owner
-		dry.NoSend = true // Gas estimation is enough to execute the call.
-		if _, err := c.w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys); err != nil {
-			t.Fatalf("execute %s: %s", j.Kind(), revertName(err))
-		}
-		verdicts = append(verdicts, verdict)
 	}
-	return verdicts
+	return convicted, forked
 }
 
-func (c *chain) proveJoint(j *evidence.Joint) (*types.Transaction, error) {
-	qc := func(x evidence.SignedStatement) avs.QC {
-		v := x.Statement.(avs.Vote)
-		return avs.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: x.Signers, Sig: x.Sig}
+// prove sends the calls that the slasher service would send for the evidence after storing it.
+func (s *forkSlasher) prove(j *evidence.Joint) (verdict bindings.CasesCase) {
+	stored, err := evidence.DecodeJoint(j.Encode())
+	must(s.w.t, err)
+	calls, err := slasher.JointCalldata(s.w.domain, s.tableOf, stored)
+	must(s.w.t, err)
+	contract := bind.NewBoundContract(s.w.slasherAt, abi.ABI{}, s.w.client, s.w.client, s.w.client)
+	for _, data := range calls {
+		if _, known := s.proven[avs.Keccak(data)]; !known {
+			tx, err := contract.RawTransact(s.w.owner, data)
+			s.proven[avs.Keccak(data)] = s.w.proven(s.w.sent(j.Kind().String(), tx, err))
+		}
+		verdict = s.proven[avs.Keccak(data)]
 	}
-	a := qc(j.A)
-	if timeout, ok := j.B.Statement.(avs.Timeout); ok {
-		call, err := calldata.LyingCertificates(c.w.domain, c.table, &a, timeout, j.B.Signers, j.B.Sig)
-		must(c.w.t, err)
-		return c.w.slasher.ProveLyingCertificates(c.w.owner, call.Slot, call.Vote, call.Timeout, call.Certificate,
-			call.Group)
-	}
-	return c.w.proveCertificates(c, a, qc(j.B))
+	return verdict
 }
