@@ -55,6 +55,7 @@ func (n *Node) followL1(ctx context.Context) error {
 	noteFinalized := func(ref types.L1Ref) {
 		n.epochs.NoteFinalized(ref)
 		n.releases.noteFinalized(ref)
+		n.electedGate.finalized.Store(&ref)
 		n.l1Events.noteFinalized(ref)
 		n.operatorMetrics.noteFinalized(ref)
 		n.progress.Health.NoteFinalizedL1(ref.Number)

@@ -69,6 +69,7 @@ type Node struct {
 	fairOrder       *fairorder.Service
 	upgrade         *upgrade.Coordinator
 	releases        *releaseWatcher
+	electedGate     *electedGate
 	l1Events        *l1EventReader
 	account         *accountReader
 	operatorMetrics *operatorMetrics

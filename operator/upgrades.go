@@ -22,10 +22,12 @@ var protoUpgrade = p2p.Protocol{Name: "upgrade", MaxRequest: upgrade.RequestByte
 
 // joinUpgrades creates the components that take part in protocol upgrades.
 func (n *Node) joinUpgrades() {
+	n.electedGate = &electedGate{l1: n.deps.L1, signer: n.signer, log: n.deps.Log}
 	n.upgrade = upgrade.New(upgrade.Config{
 		Self: n.self, Version: n.deps.Version, Latest: types.ProtocolLatest, Signer: n.signer,
-		Agenda:     func() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(n.disk.Tip().Agenda) },
-		Committees: n.tables, Verifier: n.verifier, Peers: n.connectedPeers,
+		CheckElected: n.electedGate.check,
+		Agenda:       func() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(n.disk.Tip().Agenda) },
+		Committees:   n.tables, Verifier: n.verifier, Peers: n.connectedPeers,
 		Ask: func(ctx context.Context, to types.Address, request []byte) ([]byte, error) {
 			return n.network.Request(ctx, to, protoUpgrade, request)
 		},

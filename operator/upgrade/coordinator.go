@@ -29,6 +29,9 @@ type Config struct {
 	Version string         // The version of this release.
 	Latest  types.Protocol // The highest protocol version that this release supports.
 	Signer  Signer
+	// CheckElected returns an error while protocol 4 must not activate yet. It is called in every round in which that
+	// protocol or a later one is due. If it is nil, there is no such condition.
+	CheckElected func(context.Context) error
 	// Agenda returns the epoch schedule of the newest decided block.
 	Agenda     func() (hotshot.Agenda, error)
 	Committees verify.Committees
@@ -59,6 +62,7 @@ type Coordinator struct {
 	collecting   types.Ready // The statement that the collected signatures sign.
 	signed       map[types.OperatorIndex]types.Signature
 	warned       types.Protocol // The last unsupported protocol version that was logged.
+	mayElect     bool           // The last call of Config.CheckElected succeeded.
 	outdated     *hotshot.UnsupportedProtocol
 }
 
@@ -110,8 +114,29 @@ func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 }
 
 // wanted returns the statement of readiness for a protocol upgrade that this node signs and collects signatures for. It
-// only returns true if the announced protocol is supported, its deadline has passed, and no header has proposed it yet.
+// is for protocol 3 at most, until Config.CheckElected succeeds.
 func (c *Coordinator) wanted() (types.Ready, bool) {
+	c.mu.Lock()
+	mayElect := c.mayElect || c.cfg.CheckElected == nil
+	c.mu.Unlock()
+	if mayElect {
+		return c.dueUpTo(c.cfg.Latest)
+	}
+	return c.dueUpTo(types.ProtocolKeptTable)
+}
+
+// checkElected calls Config.CheckElected if an upgrade depends on it.
+func (c *Coordinator) checkElected(ctx context.Context) {
+	due, _ := c.dueUpTo(c.cfg.Latest)
+	ok := due.Protocol >= types.ProtocolElected && c.cfg.CheckElected != nil && c.cfg.CheckElected(ctx) == nil
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.mayElect = ok
+}
+
+// dueUpTo returns the statement of readiness for the announced protocol, or for limit if that is lower. It only returns
+// true if the announced protocol is supported, its deadline has passed, and no header has proposed the result yet.
+func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 	c.mu.Lock()
 	r := c.announcement
 	c.mu.Unlock()
@@ -119,10 +144,10 @@ func (c *Coordinator) wanted() (types.Ready, bool) {
 		return types.Ready{}, false
 	}
 	agenda, err := c.cfg.Agenda()
-	if err != nil || r.Protocol <= agenda.After.Protocol {
+	if err != nil || min(r.Protocol, limit) <= agenda.After.Protocol {
 		return types.Ready{}, false
 	}
-	return types.Ready{Epoch: agenda.Now.Epoch, Protocol: r.Protocol}, true
+	return types.Ready{Epoch: agenda.Now.Epoch, Protocol: min(r.Protocol, limit)}, true
 }
 
 // Run queries the other operators until ctx ends. It notifies the state machine once enough of them are ready.
@@ -130,6 +155,7 @@ func (c *Coordinator) Run(ctx context.Context, deliver func(context.Context, hot
 	ticker := time.NewTicker(c.cfg.Every)
 	defer ticker.Stop()
 	for {
+		c.checkElected(ctx)
 		want, wanted := c.wanted()
 		c.warn()
 		c.round(ctx, want, wanted)

@@ -89,6 +89,7 @@ func (cl *cluster) queryPeer(_ context.Context, to types.Address, request []byte
 func (cl *cluster) round(t *testing.T, i int) (hotshot.ProtocolReady, bool) {
 	t.Helper()
 	cl.now = cl.now.Add(time.Second)
+	cl.nodes[i].checkElected(t.Context())
 	want, _ := cl.nodes[i].wanted()
 	cl.nodes[i].round(t.Context(), want, want != types.Ready{})
 	return cl.nodes[i].certificate(want)
@@ -157,5 +158,28 @@ func TestResponseVersionIsTruncatedAndSanitized(t *testing.T) {
 	got, err := decodeResponse(evil.encode())
 	if err != nil || got.version != "v1[2J<b>" {
 		t.Fatalf("%q, %v", got.version, err)
+	}
+}
+
+func TestCoordinatorHoldsBackProtocol4UntilItsCheckPasses(t *testing.T) {
+	n := newCluster(t, 4, 4)
+	blocked := errors.New("outdated slasher")
+	n.nodes[1].cfg.CheckElected = func(context.Context) error { return blocked }
+	n.announce(4, n.now)
+	for i := range n.nodes {
+		if ready, ok := n.round(t, i); ok {
+			t.Fatalf("node %d certified %+v", i, ready)
+		}
+	}
+	if want, _ := n.nodes[1].wanted(); want.Protocol != 3 {
+		t.Fatalf("the blocked node is ready for protocol %d, want 3", want.Protocol)
+	}
+	n.agenda.After.Protocol = 3
+	if want, ok := n.nodes[1].wanted(); ok {
+		t.Fatalf("the blocked node is ready for %+v", want)
+	}
+	blocked = nil
+	if ready, ok := n.round(t, 1); !ok || ready.Protocol != 4 {
+		t.Fatalf("after the check has passed: %+v, %v", ready, ok)
 	}
 }
