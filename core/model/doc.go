@@ -31,7 +31,7 @@
 //
 // # Slashing
 //
-// The tests named TestSlashing explore coalitions that can fork: two of four replicas, and three of seven. They check
+// The slashing tests explore coalitions that can fork: two of four replicas, and three of seven. They check
 // that no honest replica commits an offense, and that every fork leaves two certificates that the contract accepts
 // against more than one third of the replicas (slashing.go). The second property fails if timeouts name no elected
 // lanes, if they only name the latest one, or if voters do not compare them (Rule R14).

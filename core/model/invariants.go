@@ -10,7 +10,7 @@ const (
 	Uniqueness                // There is at most one QC per rank, ignoring losing fallback chains.
 	Framing                   // No honest replica commits a slashable offense (E1 or E3).
 	Progress                  // The next leader can find a certificate for any rank that a timeout reports.
-	Accountability            // If two final blocks conflict, the contract convicts more than one third of the replicas.
+	Accountability            // After a fork, the contract convicts more than one third of the replicas.
 	lawCount
 )
 

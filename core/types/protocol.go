@@ -17,7 +17,7 @@ const (
 	// fallback block is slashable (Rule R14).
 	ProtocolElected Protocol = 4
 	// ProtocolLatest is the newest version that this release supports.
-	ProtocolLatest = ProtocolKeptTable
+	ProtocolLatest = ProtocolElected
 )
 
 // Bits of Header.Flags.
