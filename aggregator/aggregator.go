@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // checkpointJobs is the replacement key (poster.Job.Lane) that lets a newer checkpoint take the nonce of a pending one.
@@ -58,6 +59,8 @@ type Deps struct {
 	Poster  Poster
 	Log     zerolog.Logger
 	Metrics *Metrics // Optional.
+	// TableCheck compares stake tables with EigenLayer before they are posted. It is optional, and Run runs it.
+	TableCheck *tablecheck.Checker
 }
 
 // Stats is a snapshot of the aggregator's progress. It is served at /stats and shown in the devnet's summary.
@@ -93,6 +96,11 @@ type Aggregator struct {
 	seen    *l1State // The result of the last L1 poll.
 	blocks  ethrpc.Blocks
 
+	onChain   *types.Words  // The header of the light client's latest block, once it has been fetched.
+	lag       time.Duration // The result of lagIfBehind in the current step.
+	lastLarge *largePost    // The last checkpoint whose parts were all recorded.
+	conflict  error         // The first ErrConflict. It is reported until a restart, because it proves a fork.
+
 	mu    sync.Mutex // Guards stats.
 	stats Stats
 }
@@ -122,6 +130,10 @@ func (a *Aggregator) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return a.d.Poster.Run(ctx) })
 	group.Go(func() error { return a.loop(ctx) })
+	group.Go(func() error {
+		a.d.TableCheck.Run(ctx)
+		return nil
+	})
 	return group.Wait()
 }
 
@@ -154,6 +166,7 @@ func (a *Aggregator) Step(ctx context.Context) error {
 		errs = append(errs, a.postIfDue(ctx, l1))
 	}
 	failure := errors.Join(errs...)
+	a.recordConflict(failure, l1)
 	again := a.updateStats(failure, l1)
 	if errors.Is(failure, ErrDisk) || errors.Is(failure, poster.ErrJournal) {
 		return failure
@@ -179,6 +192,12 @@ func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
 	defer a.mu.Unlock()
 	again = a.stats.Error != ""
 	a.stats.Error = ""
+	if !errors.Is(failure, ErrConflict) {
+		failure = errors.Join(a.conflict, failure)
+	}
+	if !errors.Is(failure, tablecheck.ErrFalse) {
+		failure = errors.Join(a.d.TableCheck.Health(), failure)
+	}
 	if failure != nil {
 		a.stats.Error = failure.Error()
 	}
@@ -190,6 +209,7 @@ func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
 	}
 	a.stats.InFlight = a.inFlightHeight()
 	a.d.Metrics.heights(a.stats)
+	a.d.Metrics.observeConflict(a.conflict != nil)
 	return again
 }
 

@@ -14,8 +14,9 @@ import (
 )
 
 // The subtests share one chain. Each continues where the previous one ended, with a new aggregator.
-func TestAggregator(t *testing.T) {
-	w := newTestChain(t)
+func TestAggregator(t *testing.T) { onBothLightClients(t, 0, runScenarios) }
+
+func runScenarios(t *testing.T, w *testChain) {
 	for _, scenario := range []struct {
 		name string
 		test func(*testing.T, *testChain)

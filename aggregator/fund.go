@@ -11,13 +11,15 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/types"
 )
 
 // Fund selects a CheckpointFund contract, which reimburses the first checkpoint after an interval and every block that
 // fixes a future stake table (epoch root). The zero value posts directly to the light client.
 type Fund struct {
 	Address common.Address
-	// PostUnpaid posts as often as the Policy requires. Otherwise, a checkpoint waits until the fund reimburses it.
+	// PostUnpaid posts as often as the Policy requires. Otherwise, a checkpoint waits until the fund reimburses it,
+	// or until the light client is several intervals behind.
 	PostUnpaid bool
 }
 
@@ -53,20 +55,45 @@ func (a *Aggregator) readFund(at *bind.CallOpts, l *l1State) error {
 	}
 	l.fund = &status
 	a.d.Metrics.observeFund(a.set.Fund.Address, l)
+	if a.seen != nil {
+		l.fundMaxAge = a.seen.fundMaxAge
+		return nil
+	}
+	fund, err := bindings.NewCheckpointFundCaller(a.set.Fund.Address, a.d.L1)
+	if err != nil {
+		return err
+	}
+	if seconds, err := fund.MAXAGE(at); err == nil {
+		l.fundMaxAge = time.Duration(seconds.Int64()) * time.Second
+	} else if !poster.Reverts(err) { // A fund of version 0.3.0 lacks the function.
+		return fmt.Errorf("read the checkpoint fund %s: %w", a.set.Fund.Address, err)
+	}
 	return nil
+}
+
+// inclusionTime is the time that is allowed for a transaction to be mined.
+const inclusionTime = time.Minute
+
+// isTooOldForFund reports whether the aggregator holds a block back, because the fund only pays for newer ones.
+func (a *Aggregator) isTooOldForFund(b *types.Words, l1 *l1State) bool {
+	return a.waitsForFund(l1) && a.lag == 0 && l1.fundMaxAge > 0 &&
+		l1.now.Sub(blockTime(b)) > l1.fundMaxAge-inclusionTime
 }
 
 // waitsForFund reports whether the aggregator only posts checkpoints that a fund reimburses.
 func (a *Aggregator) waitsForFund(l1 *l1State) bool { return l1.fund != nil && !a.set.Fund.PostUnpaid }
 
-// decide is like Decide, but also holds back checkpoints that the fund would not reimburse.
+// decide is like Decide, but also holds back checkpoints that the fund would not reimburse, unless the light
+// client is several intervals behind.
 func (a *Aggregator) decide(s Situation, l1 *l1State) Decision {
 	decision := Decide(a.set.Policy, s)
 	switch {
 	case !decision.Due || !a.waitsForFund(l1):
 		return decision
-	case s.Roots == 0 && l1.now.Before(l1.fund.Due):
+	case s.Roots == 0 && a.lag == 0 && l1.now.Before(l1.fund.Due):
 		return Decision{Why: "the fund's interval has not passed yet"}
+	case s.Roots == 0 && a.isTooOldForFund(s.Best, l1):
+		return Decision{Why: "the latest block is too old for the fund"}
 	case s.InFlight > s.OnChain:
 		// The pending transaction may be mined before it is replaced, and the fund would only pay for one of the two.
 		return Decision{Due: true, Why: "a checkpoint is already pending"}

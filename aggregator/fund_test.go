@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
@@ -12,7 +13,6 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/contracts/calldata"
 )
 
 // fundTerms are the defaults of `espresso fund deploy`, with an interval of 20 L1 blocks.
@@ -58,6 +58,7 @@ func (tc *testChain) runAgainstFund(t *testing.T, fund aggregator.Fund) (*proces
 	p.set.Policy.Blocks, p.set.Fund = 1, fund
 	p.start()
 	t.Cleanup(p.kill)
+	tc.growNow(t, 0)
 	before := tc.balance(t, p.address())
 	for range epochBlocks {
 		tc.grow(t, 1)
@@ -125,20 +126,59 @@ func TestFund(t *testing.T) {
 	})
 }
 
+// An account posts the oldest possible block just before each checkpoint would become due.
+func TestAggregatorCatchesUpWhenOldBlocksUseUpTheInterval(t *testing.T) {
+	w := newTestChain(t)
+	for _, withFund := range []bool{false, true} {
+		p, first := w.newProcess(t), w.height()+1
+		w.growNow(t, first+1)
+		target := w.Deployment.LightClient
+		data := w.extendCall(t, first)
+		if withFund {
+			target = w.deployFund(t, 1e18)
+			p.set.Fund.Address = target
+			contract, err := bindings.CheckpointFundMetaData.GetAbi()
+			must(t, err)
+			data, err = contract.Pack("post", data)
+			must(t, err)
+		}
+		w.call(t, target, data)
+		p.start()
+		p.steps(2)
+		w.wantFinal(t, first)
+
+		// Only the sequencer's clock advances, so the fund has paid for a block that is now 5 minutes behind.
+		w.clockMs = w.blocks[first].Header.TimestampMs + 300_000
+		w.grow(t, 2)
+		p.steps(2)
+		w.wantFinal(t, w.height())
+		p.kill()
+	}
+}
+
+func TestAggregatorHoldsBackABlockThatIsTooOldForTheFund(t *testing.T) {
+	w := newTestChain(t)
+	p := w.newProcess(t)
+	p.set.Fund.Address = w.deployFund(t, 1e18)
+	w.growNow(t, 2)
+	must(t, w.L1.Skip(5*time.Minute))
+	w.postAsRival(t, 1)
+	p.start()
+	defer p.kill()
+	p.passInterval()
+	p.steps(2)
+	w.wantFinal(t, 1)
+	must(t, w.L1.Skip(3*time.Duration(fundTerms.Interval)*time.Second))
+	p.steps(2)
+	w.wantFinal(t, 2)
+}
+
 func fundPaysNothingForPadding(t *testing.T, w *testChain) {
 	fund := w.deployFund(t, 1e18)
-	w.growTo(t, params.First(2)+1)
-	checkpoint, _ := w.checkpoint(t, w.height())
-	table, err := w.Start.Committee(0)
-	must(t, err)
-	call, err := calldata.Checkpoint(w.Start.Domain, table, checkpoint)
-	must(t, err)
-	light, err := bindings.LightClientMetaData.GetAbi()
-	must(t, err)
+	w.growNow(t, params.First(2)+1)
 	contract, err := bindings.CheckpointFundMetaData.GetAbi()
 	must(t, err)
-	data, err := light.Pack("checkpoint", call.Child, call.Parent, call.Certificate)
-	must(t, err)
+	data := w.extendCall(t, w.height())
 	payment := func(padding int, price int64) int64 {
 		input, err := contract.Pack("post", append(data, make([]byte, padding)...))
 		must(t, err)

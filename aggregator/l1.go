@@ -11,6 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -38,10 +39,12 @@ type l1State struct {
 	rootTableExpired bool         // Whether nextRootEpoch's stake table has expired, but not the next one.
 	expired          error        // Set if every checkpoint would revert because the tables have expired.
 
-	hash       common.Hash // The hash of the L1 head.
-	postedAt   uint64      // The L1 block of the last checkpoint.
-	validUntil [2]uint64   // When the tables of nextRootEpoch and the next epoch expire (see tableExpiry).
-	fund       *FundStatus // Nil unless a fund is configured.
+	hash       common.Hash   // The hash of the L1 head.
+	postedAt   uint64        // The L1 block of the last checkpoint.
+	validUntil [2]uint64     // When the tables of nextRootEpoch and the next epoch expire (see tableExpiry).
+	fund       *FundStatus   // Nil unless a fund is configured.
+	fundMaxAge time.Duration // The age of the oldest block that the fund pays for, or 0 if it has no limit.
+	strict     bool          // Whether a checkpoint must prove that it extends block.
 }
 
 // readL1 returns the current L1 state. To save requests, it returns the cached state until a new L1 block is expected,
@@ -85,6 +88,7 @@ func (a *Aggregator) readLightClient(ctx context.Context, head *gethtypes.Header
 	if old := a.seen; old != nil && old.block == l.block && old.postedAt == l.postedAt {
 		l.updatedAt, l.nextRootEpoch, l.nextRoot, l.epochBlocks, l.validUntil = old.updatedAt, old.nextRootEpoch,
 			old.nextRoot, old.epochBlocks, old.validUntil
+		l.strict = old.strict
 	} else if err := a.readCheckpointState(at, l); err != nil {
 		return nil, err
 	}
@@ -113,7 +117,8 @@ func (a *Aggregator) readCheckpointState(at *bind.CallOpts, l *l1State) error {
 			return err
 		}
 	}
-	return nil
+	l.strict, err = deploy.IsStrict(at, a.d.L1, a.d.LightClient)
+	return err
 }
 
 // ErrExpired means that the light client rejects all certificates, because the stake tables of its current epoch and of

@@ -2,12 +2,14 @@ package aggregator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/certparts"
 )
 
@@ -18,7 +20,8 @@ type largePost struct {
 	Proof *Proof `json:"proof"`
 	Root  bool   `json:"root"` // Whether Proof.Block is an epoch root.
 
-	data    []byte // The call that follows the parts, or nil until it has been built.
+	data    []byte     // The call that follows the parts, or nil until it has been built.
+	extends types.Hash // The light client's latest block when data was built.
 	parts   []certparts.Part
 	checked common.Hash // The L1 head at which the parts were last checked.
 }
@@ -26,7 +29,7 @@ type largePost struct {
 // startLarge begins to post a checkpoint in parts.
 func (a *Aggregator) startLarge(ctx context.Context, l1 *l1State, p *Proof, root bool) error {
 	large := &largePost{Proof: p, Root: root}
-	if err := a.buildLarge(ctx, large); err != nil {
+	if err := a.buildLarge(ctx, l1, large); err != nil {
 		return err
 	}
 	a.state.Large = large
@@ -39,12 +42,12 @@ func (a *Aggregator) startLarge(ctx context.Context, l1 *l1State, p *Proof, root
 	return a.continueLarge(ctx, l1)
 }
 
-func (a *Aggregator) buildLarge(ctx context.Context, large *largePost) error {
-	contract, err := bindings.LightClientMetaData.GetAbi()
-	if err != nil {
-		return fmt.Errorf("read the light client's ABI: %w", err)
-	}
+func (a *Aggregator) buildLarge(ctx context.Context, l1 *l1State, large *largePost) error {
 	p := large.Proof
+	links, err := a.fetchLinks(ctx, l1, []*Proof{p})
+	if err != nil {
+		return err
+	}
 	table, err := a.tables.Committee(ctx, p.Checkpoint.Child.Slot.Epoch)
 	if err != nil {
 		return fmt.Errorf("find the stake table of epoch %d: %w", p.Checkpoint.Child.Slot.Epoch, err)
@@ -58,10 +61,11 @@ func (a *Aggregator) buildLarge(ctx context.Context, large *largePost) error {
 		below = append(below, ancestor(p))
 	}
 	encode := func() ([]byte, error) {
-		return contract.Pack("checkpoints", []bindings.LightClientCommit{call.Commit(below...)})
+		return packCommits([]bindings.LightClientCommit{call.Commit(below...)}, links)
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
+	large.extends = l1.block
 	large.data, large.parts, err = certparts.Fit(ctx, a.d.L1, a.d.LightClient, encode,
 		certparts.Certificate{Table: table, Value: &call.Certificate})
 	return err
@@ -92,8 +96,12 @@ func (a *Aggregator) continueLarge(ctx context.Context, l1 *l1State) error {
 	if large.checked == l1.hash {
 		return nil
 	}
-	if large.data == nil {
-		if err := a.buildLarge(ctx, large); err != nil {
+	if _, err := a.beforeFalseTable(ctx, large.Proof); err != nil {
+		a.state.Large = nil
+		return errors.Join(err, a.saveState())
+	}
+	if large.data == nil || large.extends != l1.block {
+		if err := a.buildLarge(ctx, l1, large); err != nil {
 			return err
 		}
 	}
@@ -111,7 +119,7 @@ func (a *Aggregator) continueLarge(ctx context.Context, l1 *l1State) error {
 		large.checked = l1.hash
 		return nil
 	}
-	a.state.Large = nil // submit saves the state.
+	a.state.Large, a.lastLarge = nil, large // submit saves the state.
 	// Reading the parts adds less gas than a checkpoint costs, so twice its budget is enough.
 	job := a.checkpointJob(large.data, 2*budgets)
 	return a.submit(ctx, l1, job, &large.Proof.Checkpoint.Parent, roots, "all parts of the certificate are recorded")

@@ -19,6 +19,7 @@ type Metrics struct {
 	best, chain prometheus.Gauge
 	ok, bad     prometheus.Counter
 	gas, cost   prometheus.Gauge
+	conflict    prometheus.Gauge
 	fund        fundMetrics
 }
 
@@ -41,8 +42,10 @@ func NewMetrics() *Metrics {
 		bad:   counter("checkpoints_failed_total", "Checkpoints that reverted, in simulation or on L1."),
 		gas:   gauge("checkpoint_gas", "Gas used by the last confirmed checkpoint."),
 		cost:  gauge("checkpoint_cost_gwei", "Cost of the last confirmed checkpoint, in gwei."),
+		conflict: prometheus.NewGauge(prometheus.GaugeOpts{Name: "espresso_aggregator_conflict",
+			Help: "1 if the nodes have certified a block that does not extend the light client's, and 0 otherwise."}),
 	}
-	m.registry.MustRegister(m.best, m.chain, m.ok, m.bad, m.gas, m.cost, build.Metric())
+	m.registry.MustRegister(m.best, m.chain, m.ok, m.bad, m.gas, m.cost, m.conflict, build.Metric())
 	m.fund = newFundMetrics(m.registry)
 	return m
 }
@@ -70,11 +73,25 @@ func (m *Metrics) heights(s Stats) {
 	}
 }
 
+func (m *Metrics) observeConflict(found bool) {
+	switch {
+	case m == nil:
+	case found:
+		m.conflict.Set(1)
+	default:
+		m.conflict.Set(0)
+	}
+}
+
 // Handler serves /healthz, /stats and /metrics. /healthz returns 503 with the reason while Stats has an error.
 func (a *Aggregator) Handler() http.Handler {
 	var own prometheus.Gatherer
 	if a.d.Metrics != nil {
-		own = a.d.Metrics.registry
+		tables := prometheus.NewRegistry()
+		if a.d.TableCheck != nil {
+			tables.MustRegister(a.d.TableCheck)
+		}
+		own = prometheus.Gatherers{a.d.Metrics.registry, tables}
 	}
 	mux := posting.Probe(own, a.d.Poster, func() error {
 		if reason := a.Stats().Error; reason != "" {

@@ -11,16 +11,18 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // Approximate gas costs, from contracts/testdata/gas.json. They are used to compare a checkpoint's cost with
 // Policy.Value, and to decide how many checkpoints fit in a transaction. The transaction manager estimates the actual
 // gas.
 const (
-	checkpointGas = 260_000 // Includes storing a new stake table commitment.
+	checkpointGas = 260_000 // Includes storing a new stake table commitment, or proving an extension.
 	nonSignerGas  = 10_000  // Additional gas for each operator that did not sign.
 )
 
@@ -41,6 +43,12 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 	if l1.expired != nil {
 		return l1.expired
 	}
+	if large := a.lastLarge; a.state.Large == nil && large != nil && large.extends != l1.block {
+		// If only the proof of extension is stale, post the same certificate again, because its parts are paid for.
+		if a.lastLarge = nil; a.lostRace(l1) && !a.isObsolete(large, l1) {
+			a.state.Large = large
+		}
+	}
 	if a.state.Large != nil {
 		return a.continueLarge(ctx, l1)
 	}
@@ -50,6 +58,7 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 				"block of epoch %d",
 			l1.nextRootEpoch, l1.nextRootEpoch+1)
 	}
+	a.lag = a.lagIfBehind(ctx, l1)
 	s := a.situation(l1)
 	decision := a.decide(s, l1)
 	switch {
@@ -76,13 +85,19 @@ func (a *Aggregator) situation(l1 *l1State) Situation {
 		Place: TurnPosition(l1.block, a.d.Poster.Address(), a.set.Peers), Cost: new(big.Int).Mul(l1.gasPrice,
 			big.NewInt(checkpointGas)),
 	}
+	if a.lag > 0 {
+		s.Last = l1.now.Add(-a.lag)
+	}
+	if a.lostRace(l1) {
+		s.Last, s.Place = time.Time{}, 0 // The checkpoint is still due, and it is still this aggregator's turn.
+	}
 	if l1.height == 0 {
 		s.Last = time.Time{} // The light client only has the genesis block.
 	}
 	if a.round.height == l1.height {
 		s.Due = a.round.since
 	}
-	if l1.now.Sub(a.state.RefusedAt) < a.set.Policy.Time {
+	if l1.now.Sub(a.state.RefusedAt) < a.set.Policy.Time && !a.state.lastRefused().isStale(l1) {
 		s.Refused = a.state.Refused
 	}
 	if a.best != nil {
@@ -130,8 +145,11 @@ func (a *Aggregator) submit(ctx context.Context, l1 *l1State, job poster.Job, to
 	}
 	// Record the job in the state file before submitting it. After a crash, settlePosts can detect a job that was
 	// recorded but never submitted, but not one that was submitted but never recorded.
-	a.state.InFlight = append(a.state.InFlight, pendingPost{Height: top.Height, Block: top.Hash(), Job: job.ID,
-		Sent: l1.now})
+	pending := pendingPost{Height: top.Height, Block: top.Hash(), Job: job.ID, Sent: l1.now}
+	if l1.strict {
+		pending.Extends = l1.block
+	}
+	a.state.InFlight = append(a.state.InFlight, pending)
 	if err := a.saveState(); err != nil {
 		return err
 	}
@@ -143,25 +161,44 @@ func (a *Aggregator) submit(ctx context.Context, l1 *l1State, job poster.Job, to
 	return nil
 }
 
-// buildJob builds a call to LightClient.checkpoint, or to LightClient.checkpoints if there are several proofs or an
-// ancestor. The job's ID is a hash of its content. top is the highest block that the call finalizes.
+// buildJob builds the call that posts the roots and the highest checkpoint, but stops before a false stake table.
+// The job's ID is a hash of its content. top is the highest block that the call finalizes.
 func (a *Aggregator) buildJob(ctx context.Context, l1 *l1State,
 	roots []*Proof) (job poster.Job, top *types.Words, err error) {
 	list := a.proofsToPost(l1, roots)
 	if len(list) == 0 {
 		return poster.Job{}, nil, errors.New("there is nothing to post")
 	}
-	data, gas, err := a.encodeCalldata(ctx, list, len(roots))
+	if list, err = a.beforeFalseTable(ctx, list...); len(list) == 0 {
+		return poster.Job{}, nil, err
+	}
+	links, err := a.fetchLinks(ctx, l1, list)
+	if err != nil {
+		return poster.Job{}, nil, err
+	}
+	data, gas, err := a.encodeCalldata(ctx, list, links, len(roots))
 	// Proofs that do not fit are posted in the next transaction.
 	for err == nil && len(list) > 1 && (len(data) > poster.MaxData || gas > poster.MaxGas/3*2) {
 		list = list[:len(list)-1]
-		data, gas, err = a.encodeCalldata(ctx, list, len(roots))
+		data, gas, err = a.encodeCalldata(ctx, list, links, len(roots))
 	}
 	if err != nil {
 		return poster.Job{}, nil, err
 	}
 	budgets := len(list) + (rootBudgetFactor-1)*min(len(list), len(roots))
 	return a.checkpointJob(data, uint64(budgets)), &list[len(list)-1].Checkpoint.Parent, nil
+}
+
+// beforeFalseTable returns the proofs before the first one that would give the light client a false stake table. If
+// there is such a proof, it also returns an error.
+func (a *Aggregator) beforeFalseTable(ctx context.Context, list ...*Proof) ([]*Proof, error) {
+	for i, p := range list {
+		err := a.d.TableCheck.Reject(ctx, tablecheck.OfRoot(&p.Block), tablecheck.OfRoot(&p.Checkpoint.Parent))
+		if err != nil {
+			return list[:i], err
+		}
+	}
+	return list, nil
 }
 
 // checkpointJob returns the job for a call to the light client. budgets multiplies its fee budget.
@@ -189,11 +226,8 @@ func (a *Aggregator) proofsToPost(l1 *l1State, roots []*Proof) []*Proof {
 
 // encodeCalldata returns the calldata that posts the finality proofs in list, and its approximate gas. The first roots
 // elements of list are for epoch roots, the blocks that fix future stake tables.
-func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots int) (data []byte, gas int, err error) {
-	contract, err := bindings.LightClientMetaData.GetAbi()
-	if err != nil {
-		return nil, 0, fmt.Errorf("read the light client's ABI: %w", err)
-	}
+func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, links []link,
+	roots int) (data []byte, gas int, err error) {
 	var commits []bindings.LightClientCommit
 	for i, p := range list {
 		table, err := a.tables.Committee(ctx, p.Checkpoint.Child.Slot.Epoch)
@@ -205,8 +239,8 @@ func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots in
 			return nil, 0, err
 		}
 		gas += checkpointGas + nonSignerGas*(table.N()-p.Checkpoint.Cert.Signers.Count())
-		if len(list) == 1 && p.Block.Height == p.Checkpoint.Parent.Height {
-			data, err = contract.Pack("checkpoint", call.Child, call.Parent, call.Certificate)
+		if len(links) == 0 && len(list) == 1 && p.Block.Height == p.Checkpoint.Parent.Height {
+			data, err = packCall("checkpoint", call.Child, call.Parent, call.Certificate)
 			return data, gas, err
 		}
 		var below []bindings.LightClientAncestor
@@ -215,7 +249,7 @@ func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots in
 		}
 		commits = append(commits, call.Commit(below...))
 	}
-	data, err = contract.Pack("checkpoints", commits)
+	data, err = packCommits(commits, links)
 	return data, gas, err
 }
 
@@ -233,9 +267,12 @@ func ancestor(p *Proof) bindings.LightClientAncestor {
 	return calldata.RootByHeaders(&p.Block, between...)
 }
 
+// inFlightHeight returns the highest block in a pending transaction that can still succeed, or 0.
 func (a *Aggregator) inFlightHeight() (h types.Height) {
 	for _, p := range a.state.InFlight {
-		h = max(h, p.Height)
+		if !p.isStale(a.seen) {
+			h = max(h, p.Height)
+		}
 	}
 	return h
 }
@@ -250,22 +287,22 @@ func (a *Aggregator) saveState() error {
 // settlePosts removes the pending checkpoints whose transactions have ended, and records their outcomes.
 func (a *Aggregator) settlePosts(ctx context.Context) error {
 	var open []pendingPost
-	var refused types.Height
+	var refused pendingPost
 	for _, p := range a.state.InFlight {
 		o, known := a.d.Poster.Outcome(p.Job)
 		if known && !o.State.Final() {
 			open = append(open, p)
 			continue
 		}
-		if a.settlePost(p, o) {
-			refused = max(refused, p.Height)
+		if a.settlePost(p, o) && p.Height >= refused.Height {
+			refused = p
 		}
 	}
 	if len(open) == len(a.state.InFlight) {
 		return nil
 	}
-	if refused > 0 {
-		a.state.Refused, a.state.RefusedAt = refused, a.l1Time(ctx)
+	if refused.Height > 0 {
+		a.state.Refused, a.state.RefusedExtends, a.state.RefusedAt = refused.Height, refused.Extends, a.l1Time(ctx)
 	}
 	a.state.InFlight = open
 	return a.saveState()
@@ -295,6 +332,11 @@ func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) 
 		a.d.Metrics.accepted(o)
 		log.Info().Uint64("l1_block", o.Block).Uint64("gas", o.GasUsed).Msg("checkpoint is final on L1")
 	case poster.Reverted, poster.Refused:
+		if o.State == poster.Refused && revert.Decode(o.Revert).Name == "WrongPreviousBlock" {
+			// This cost nothing. It also happens if a pending checkpoint is mined just before its replacement.
+			log.Info().Msg("checkpoint was not sent, because another one reached the light client first")
+			return true
+		}
 		a.stats.Failed++
 		a.d.Metrics.failed()
 		log.Warn().Str("state", string(o.State)).Str("reason", o.Reason).

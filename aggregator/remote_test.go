@@ -43,7 +43,7 @@ func (tc *testChain) startSecondChain(t *testing.T) *secondChain {
 	if _, err := trusted.Deploy(t.Context(), s.chain.Client(), owner, owner, 2*trusted.MaxLifetime()); err == nil {
 		t.Fatal("a lifetime of the whole slashable window was accepted")
 	}
-	steps, err := trusted.Deploy(t.Context(), s.chain.Client(), owner, owner, remoteLifetime*time.Second)
+	steps, err := trusted.DeployStrict(t.Context(), s.chain.Client(), owner, owner, remoteLifetime*time.Second)
 	must(t, err)
 	must(t, s.sendSteps(steps))
 	s.light, err = remote.Open(t.Context(), s.chain.Client(), *steps[0].At)

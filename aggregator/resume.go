@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // Recovery resumes a light client whose stake tables have all expired, which happens if no checkpoint is posted for
@@ -34,6 +35,8 @@ type Recovery struct {
 	// Returns the operators' current keys and stake from L1.
 	Now func(context.Context) (*committee.Committee, error)
 	Log zerolog.Logger
+	// TableCheck compares the statement's stake tables with EigenLayer. It is optional.
+	TableCheck *tablecheck.Checker
 }
 
 // RecoveryL1 is the part of an Ethereum client that a Recovery needs. *ethclient.Client implements it.
@@ -67,6 +70,8 @@ type Endorsed struct {
 	Weight    types.Weight
 	Total     types.Weight
 	sigs      []types.Signature
+	resumed   *types.Words // The header of the statement's block, or nil if the light client is not strict.
+	link      link         // The proof that resumed extends the light client's latest block.
 }
 
 // Look checks that the light client's stake tables have expired, and returns the statement of where to resume that a
@@ -79,7 +84,7 @@ func (r *Recovery) Look(ctx context.Context) (*Endorsed, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the current stake table: %w", err)
 	}
-	return r.collectSignatures(ctx, now)
+	return r.prepare(ctx, now)
 }
 
 // Run resumes the light client. It takes a snapshot of the operators' stake on L1, collects signatures from a quorum of
@@ -92,7 +97,7 @@ func (r *Recovery) Run(ctx context.Context) (*Endorsed, error) {
 	if err != nil {
 		return nil, err
 	}
-	e, err := r.collectSignatures(ctx, snapshot)
+	e, err := r.prepare(ctx, snapshot)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +109,47 @@ func (r *Recovery) Run(ctx context.Context) (*Endorsed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return e, r.postResume(ctx, snapshot, call)
+	return e, r.postResume(ctx, snapshot, call, e)
+}
+
+// prepare returns the statement that a quorum of table has signed, with the proof that a strict light client requires.
+// It returns an error if the statement has a false stake table, or does not extend that light client's latest block.
+func (r *Recovery) prepare(ctx context.Context, table *committee.Committee) (*Endorsed, error) {
+	e, err := r.collectSignatures(ctx, table)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.TableCheck.Reject(ctx, tablecheck.OfResume(e.Statement)...); err != nil {
+		return nil, err
+	}
+	if err := r.proveExtension(ctx, e); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+func (r *Recovery) proveExtension(ctx context.Context, e *Endorsed) error {
+	light, err := r.lightClient()
+	if err != nil {
+		return err
+	}
+	at, from := &bind.CallOpts{Context: ctx}, historyOf(r.Sources)
+	if strict, err := deploy.IsStrict(at, r.L1, r.Deployment.LightClient); err != nil || !strict {
+		return err
+	}
+	final, err := light.Finalized(at)
+	if err != nil {
+		return fmt.Errorf("read the light client's finalized block: %w", err)
+	}
+	if e.resumed, err = fetchHeader(ctx, from, e.Statement.Height, e.Statement.Block); err != nil {
+		return fmt.Errorf("get the header of block %d: %w", e.Statement.Height, err)
+	}
+	if e.Statement.Block == final.BlockHash {
+		e.link = link{previous: e.resumed}
+		return nil
+	}
+	e.link, err = fetchLink(ctx, from, types.Height(final.Height), final.BlockHash, e.resumed)
+	return err
 }
 
 func (r *Recovery) lightClient() (*bindings.LightClientCaller, error) {
@@ -134,17 +179,25 @@ func (r *Recovery) checkExpired(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the light client's next epoch root: %w", err)
 	}
-	newest, err := light.EpochAge(at, next.Epoch+1)
+	current, err := light.CurrentEpoch(at)
 	if err != nil {
-		return fmt.Errorf("read the age of epoch %d from the light client: %w", next.Epoch+1, err)
+		return fmt.Errorf("read the light client's epoch: %w", err)
 	}
 	head, err := r.l1Head(ctx)
-	if err == nil && head <= newest.Expires {
-		err = fmt.Errorf("%w: the stake table of epoch %d is valid until L1 block %d, and the current block is %d",
-			ErrNotExpired,
-			next.Epoch+1, newest.Expires, head)
+	if err != nil {
+		return err
 	}
-	return err
+	for _, epoch := range []uint64{next.Epoch + 1, next.Epoch, current} {
+		age, err := light.EpochAge(at, epoch)
+		if err != nil {
+			return fmt.Errorf("read the age of epoch %d from the light client: %w", epoch, err)
+		}
+		if head <= age.Expires {
+			return fmt.Errorf("%w: the stake table of epoch %d is valid until L1 block %d, and the current block is %d",
+				ErrNotExpired, epoch, age.Expires, head)
+		}
+	}
+	return nil
 }
 
 // collectSignatures asks every operator where the light client should resume, and returns the statement whose signers
@@ -192,14 +245,17 @@ func (e *Endorsed) addSignatures(digest types.Hash, table *committee.Committee,
 
 // postResume sends the resume call. If the certificate is too large for it, the parts that are not on L1 yet are sent
 // first.
-func (r *Recovery) postResume(ctx context.Context, snapshot *committee.Committee, call calldata.ResumeCall) error {
-	contract, err := bindings.LightClientMetaData.GetAbi()
-	if err != nil {
-		return fmt.Errorf("read the light client's ABI: %w", err)
+func (r *Recovery) postResume(ctx context.Context, snapshot *committee.Committee, call calldata.ResumeCall,
+	e *Endorsed) error {
+	encode := func() ([]byte, error) {
+		if e.resumed == nil {
+			return packCall("resume", call.Resumption, call.Certificate)
+		}
+		return packCall("resumeFrom", call.Resumption, call.Certificate, calldata.Words(e.link.previous),
+			calldata.Words(e.resumed), e.link.path)
 	}
 	budgets := uint64(1 + len(call.Certificate.NonSigners)*nonSignerGas/checkpointGas)
-	data, parts, err := certparts.Fit(ctx, r.L1, r.Deployment.LightClient,
-		func() ([]byte, error) { return contract.Pack("resume", call.Resumption, call.Certificate) },
+	data, parts, err := certparts.Fit(ctx, r.L1, r.Deployment.LightClient, encode,
 		certparts.Certificate{Table: snapshot, Value: &call.Certificate})
 	if err != nil {
 		return fmt.Errorf("encode resume: %w", err)

@@ -70,7 +70,7 @@ func TestRecoveryRecordsALargeCertificateOnce(t *testing.T) {
 	for run := range 2 {
 		call, err := calldata.Resume(w.Start.Domain, table, statement, types.NewBitmap(0), sig)
 		check(t, err)
-		if err := r.postResume(ctx, table, call); !errors.Is(err, errHeldBack) || posts.parts != 2 ||
+		if err := r.postResume(ctx, table, call, &Endorsed{}); !errors.Is(err, errHeldBack) || posts.parts != 2 ||
 			len(posts.resume) > poster.MaxData {
 			t.Fatalf("run %d: %d parts so far, a resume call of %d bytes, %v", run, posts.parts, len(posts.resume), err)
 		}

@@ -37,8 +37,12 @@ func (o *honestOperator) Resumption(context.Context) (types.Resume, map[types.Ad
 // After half of the slashable window without checkpoints, every stake table on L1 has expired. A quorum of the current
 // stake resumes the light client, and the same aggregator continues.
 func TestRecoveryResumesExpiredLightClient(t *testing.T) {
-	const window = 400
-	w := newTestChainWith(t, window)
+	onBothLightClients(t, resumeWindow, resumeExpiredLightClient)
+}
+
+const resumeWindow = 400
+
+func resumeExpiredLightClient(t *testing.T, w *testChain) {
 	p := w.newProcess(t)
 	p.start()
 	defer p.kill()
@@ -55,7 +59,7 @@ func TestRecoveryResumesExpiredLightClient(t *testing.T) {
 		t.Fatalf("before anything has expired: %v", err)
 	}
 
-	w.Mine(t, window/2)
+	w.Mine(t, resumeWindow/2)
 	w.growTo(t, params.First(4)+2) // The sequencer continued while nothing was posted.
 	paid := p.nonce()
 	p.step()
@@ -68,6 +72,7 @@ func TestRecoveryResumesExpiredLightClient(t *testing.T) {
 		p.nonce() != paid {
 		t.Fatalf("half of the stake signs: %v, %d transactions", err, p.nonce()-paid)
 	}
+	w.recoverWithAFalseTable(t, p, recovery())
 	w.recoverWithoutTheLastLog(t, p, recovery(3))
 	e := w.recover(t, p, recovery(3))
 	if e.Statement.Epoch != 4 || e.Signers.Count() != 3 {

@@ -21,6 +21,8 @@ type pendingPost struct {
 	Block  types.Hash   `json:"block"`
 	Job    common.Hash  `json:"job"`
 	Sent   time.Time    `json:"sent"`
+	// Extends is the block that the checkpoint is proven to extend, or zero if the light client is not strict.
+	Extends types.Hash `json:"extends,omitzero"`
 }
 
 // state is what the aggregator stores across restarts. The transaction journal holds the transactions, and this records
@@ -30,6 +32,12 @@ type state struct {
 	Refused   types.Height  `json:"refused"`
 	RefusedAt time.Time     `json:"refused_at"`
 	Large     *largePost    `json:"large,omitempty"` // The checkpoint that is being posted in parts, if any.
+	// RefusedExtends is the block that the checkpoint of height Refused was proven to extend, or zero.
+	RefusedExtends types.Hash `json:"refused_extends,omitzero"`
+}
+
+func (s *state) lastRefused() *pendingPost {
+	return &pendingPost{Height: s.Refused, Extends: s.RefusedExtends}
 }
 
 // stateVersion must be increased if an older binary, which ignores unknown fields, would misread the file. Version 1

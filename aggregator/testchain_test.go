@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // epochBlocks is the minimum epoch length, so that a test can cover several epochs.
@@ -47,7 +48,22 @@ func newTestChain(t *testing.T) *testChain {
 // newTestChainWith sets the slashable window, in L1 blocks. A stake table is valid for half of it.
 func newTestChainWith(t *testing.T, window uint32) *testChain {
 	t.Helper()
-	w := &testChain{Fixture: avstest.New(t, avstest.Options{Operators: 4, EpochBlocks: epochBlocks, Window: window})}
+	return newTestChainOf(t, avstest.Options{Window: window, StrictCheckpoints: true})
+}
+
+// onBothLightClients runs a test with the strict light client, and with the one that takes the released calls.
+func onBothLightClients(t *testing.T, window uint32, test func(*testing.T, *testChain)) {
+	for _, name := range []string{"Strict", "Plain"} {
+		t.Run(name, func(t *testing.T) {
+			test(t, newTestChainOf(t, avstest.Options{Window: window, StrictCheckpoints: name == "Strict"}))
+		})
+	}
+}
+
+func newTestChainOf(t *testing.T, o avstest.Options) *testChain {
+	t.Helper()
+	o.Operators, o.EpochBlocks = 4, epochBlocks
+	w := &testChain{Fixture: avstest.New(t, o)}
 	w.blocks = []types.Words{w.Start.Block.Words}
 	first, err := w.Start.Committee(0)
 	if err != nil {
@@ -161,6 +177,13 @@ func (o *honestOperator) Final(_ context.Context, h types.Height) (*aggregator.P
 	return nil, aggregator.ErrNotFound
 }
 
+func (o *honestOperator) Header(_ context.Context, h types.Height) (*types.Words, error) {
+	if int(h) >= len(o.w.blocks) {
+		return nil, aggregator.ErrNotFound
+	}
+	return &o.w.blocks[h], nil
+}
+
 func (o *honestOperator) Path(_ context.Context, h, anchor types.Height) ([]types.Hash, error) {
 	return types.TreeProof(o.w.hashes(anchor), uint64(h)), nil
 }
@@ -213,6 +236,7 @@ type process struct {
 	remote     common.Address // The light client on a second chain, or zero.
 	poster     *poster.Poster
 	posts      func(aggregator.Poster) aggregator.Poster // Optionally wraps the transaction manager.
+	checker    *tablecheck.Checker                       // Optional.
 	aggregator *aggregator.Aggregator
 }
 
@@ -252,7 +276,7 @@ func (p *process) start() {
 		Tables: []operatorapi.TableSource{&honestOperator{t: p.t, w: p.w}}, Sources: p.sources,
 		L1: p.wire, LightClient: cmp.Or(p.remote, p.w.Deployment.LightClient), Remote: p.remote != common.Address{},
 		Poster: posts, Log: zerolog.Nop(),
-		Metrics: aggregator.NewMetrics(),
+		Metrics: aggregator.NewMetrics(), TableCheck: p.checker,
 	})
 	if err != nil {
 		p.t.Fatal(err)

@@ -5,6 +5,7 @@
 # Stopping an aggregator does not affect safety. The chain continues, and anyone else can post its checkpoints.
 
 # The directory of the transaction journal. Do not delete it, because a pending transaction could then be paid twice.
+# It also holds the results of comparing stake tables with EigenLayer.
 data_dir: data/aggregator
 
 # The deployment file with the network's contract addresses. See deployments/.
@@ -77,7 +78,7 @@ fund:
   # The fund's address, on the chain that this aggregator posts to. Leave it empty to post directly.
   address: ""
   # Whether to post as often as the every section requires. If false, a checkpoint also waits for the fund's interval,
-  # so that the fund reimburses each one.
+  # so that the fund reimburses each one. It does not wait if the light client is three intervals behind.
   post_unpaid: false
 
 # These keys make the aggregator post to a light client on a second chain instead of Ethereum. The account then pays on

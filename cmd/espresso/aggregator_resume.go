@@ -71,6 +71,9 @@ func resumeLightClient(c *cli.Context) error {
 	}
 	r := &aggregator.Recovery{Deployment: &target, L1: eth.Client, Sources: cfg.Endorsers(), Log: log,
 		Now: func(ctx context.Context) (*committee.Committee, error) { return currentTable(ctx, l1, eth.Deployment) }}
+	if r.TableCheck, err = eth.OpenTableChecker(&cfg.Config); err != nil {
+		return err
+	}
 	if !c.Bool("broadcast") {
 		e, err := r.Look(ctx)
 		if err != nil {

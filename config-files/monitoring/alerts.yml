@@ -212,6 +212,32 @@ groups:
           summary: "The checkpoint fund {{ $labels.fund }} can pay for fewer than 200 more checkpoints"
           description: >-
             Fill it with `espresso fund fill`. Once it is empty, the aggregator pays for its checkpoints itself.
+      - alert: EspressoLightClientConflict
+        expr: espresso_aggregator_conflict > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The nodes of {{ $labels.instance }} and the light client have conflicting final blocks"
+          description: >-
+            The chain has forked. Notify the AVS admin, keep the nodes' data, and run a slasher with nodes of both
+            branches.
+  - name: espresso-stake-tables
+    rules:
+      - alert: EspressoFalseStakeTable
+        expr: espresso_stake_tables_false > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found a certified stake table that differs from EigenLayer"
+          description: >-
+            The service's /healthz names the epoch. Stop relying on new blocks, and notify the AVS admin, who must
+            replace the light client if it has accepted the table.
+      - alert: EspressoStakeTableUnchecked
+        expr: espresso_stake_tables_unchecked > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} could not compare a certified stake table with EigenLayer"
+          description: >-
+            The log has the reason. If the state was pruned, restart the service with archive endpoints in l1_rpc.
   - name: espresso-slasher
     rules:
       - alert: EspressoChallengeUnanswered

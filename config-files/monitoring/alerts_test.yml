@@ -277,6 +277,39 @@ tests:
       - expr: count(ALERTS{alertname="EspressoCheckpointFundLow", alertstate="firing"})
         eval_time: 55m
         exp_samples: [{value: 1}]
+  - name: the light client is on a different chain
+    interval: 1m
+    input_series:
+      - {series: 'espresso_aggregator_conflict{instance="a"}', values: '0x4 1x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoLightClientConflict", alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoLightClientConflict", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{value: 1}]
+  - name: a stake table is false
+    interval: 1m
+    input_series:
+      - {series: 'espresso_stake_tables_false{instance="a"}', values: '0x4 1x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoFalseStakeTable", alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoFalseStakeTable", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{value: 1}]
+  - name: a stake table stays unchecked
+    interval: 1m
+    input_series:
+      - {series: 'espresso_stake_tables_unchecked{instance="a"}', values: '0x4 1x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoStakeTableUnchecked", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoStakeTableUnchecked", alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{value: 1}]
   - name: checkpoints stop
     interval: 1m
     input_series:

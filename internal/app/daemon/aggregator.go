@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // Aggregator runs an aggregator with the configuration file at path config, until ctx ends or an error occurs.
@@ -52,12 +53,21 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 	if err != nil {
 		return err
 	}
+	check := eth.tableCheckConfig(&cfg.Config)
+	if remote {
+		check.SecondChain = eth.Client
+	}
 	metrics := aggregator.NewMetrics()
 	service := func(ctx context.Context, light common.Address) error {
+		check.LightClient = light
+		checker, err := tablecheck.New(check)
+		if err != nil {
+			return err
+		}
 		a, err := aggregator.New(cfg.Settings(), aggregator.Deps{
 			Domain: eth.Start.Domain, Genesis: eth.Start.Committee, Tables: TableSources(cfg.Nodes()),
 			Sources: cfg.Sources(), L1: eth.Client,
-			LightClient: light, Remote: remote, Poster: p, Log: log, Metrics: metrics,
+			LightClient: light, Remote: remote, Poster: p, Log: log, Metrics: metrics, TableCheck: checker,
 		})
 		if err != nil {
 			return err

@@ -15,7 +15,7 @@ import (
 )
 
 // useSecondChain makes e read from and send to the second chain in cfg instead of Ethereum, which is only needed for
-// the network's genesis. It waits until that chain responds, and returns the address of its light client.
+// the network's genesis and stake. It waits until that chain responds, and returns the address of its light client.
 func (e *Ethereum) useSecondChain(ctx context.Context, cfg *aggregator.Config) (common.Address, error) {
 	address := common.HexToAddress(cfg.Remote.LightClient)
 	if err := e.dial(cfg.Remote.RPC); err != nil {
