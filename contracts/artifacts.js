@@ -11,6 +11,8 @@ const contracts = {
   LightClientView: "LightClientView.sol",
   EquivocationSlasher: "EquivocationSlasher.sol",
   CertificateVerifier: "CertificateVerifier.sol",
+  LinkedSlasher: "LinkedSlasher.sol",
+  CaseVerifier: "CaseVerifier.sol",
   TableAuditor: "TableAuditor.sol",
   BountyTreasury: "BountyTreasury.sol",
   DevToken: "DevToken.sol",

@@ -180,6 +180,8 @@ var espressoMessages = map[string]string{
 		"certificates from that epoch cannot be verified",
 	"TableNotAudited(bytes32)": "stake table {0} has not passed its audit, so its certificates convict no " +
 		"operator: `espresso slasher` performs the audit",
+	"WrongCaseVerifier(address)": "the slasher's case verifier is not at {0}: run the command that deployed the " +
+		"slasher again",
 	"NotASegment()": "the rows are not one complete segment of the stake table",
 	"KeyNotProven(uint32)": "the key in row {0} was never registered in EigenLayer, so the stake table is false " +
 		"and its certificates convict no operator",

@@ -27,6 +27,7 @@ func projectContracts() map[string]*bind.MetaData {
 		"LightClient":                 bindings.LightClientMetaData,
 		"LightClientView":             bindings.LightClientViewMetaData,
 		"EquivocationSlasher":         bindings.EquivocationSlasherMetaData,
+		"LinkedSlasher":               bindings.LinkedSlasherMetaData,
 		"TableAuditor":                bindings.TableAuditorMetaData,
 		"BountyTreasury":              bindings.BountyTreasuryMetaData,
 		"CertificateVerifier":         bindings.CertificateVerifierMetaData,

@@ -439,8 +439,8 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         setMultipliers(strategies, multipliers_);
     }
 
-    /// @notice Removes strategies from an operator set. Stake in them stops being slashable immediately, which is why
-    /// the owner must be a timelock whose delay exceeds the slashable window.
+    /// @notice Removes strategies from an operator set. Stake in them stops being slashable immediately, although
+    /// existing stake tables still count it. Set their multipliers to 1 a slashable window earlier.
     function removeStrategies(uint32 id, address[] calldata strategies) external onlyOwner {
         ALLOCATION_MANAGER.removeStrategiesFromOperatorSet(address(this), id, strategies);
     }
@@ -641,12 +641,10 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         if (strategies.length == 0) return;
         uint256[][] memory stake =
             ALLOCATION_MANAGER.getMinimumSlashableStake(set, operators, strategies, type(uint32).max);
-        for (uint256 j = 0; j < strategies.length; ++j) {
-            uint256 factor = state().multipliers[strategies[j]];
-            for (uint256 i = 0; i < operators.length; ++i) {
-                if (stake[i][j] == 0) continue;
-                if (set.id != 0 && !ALLOCATION_MANAGER.isMemberOfOperatorSet(operators[i], set)) continue;
-                sum[i] += stake[i][j] * factor;
+        for (uint256 i = 0; i < operators.length; ++i) {
+            if (set.id != 0 && !ALLOCATION_MANAGER.isMemberOfOperatorSet(operators[i], set)) continue;
+            for (uint256 j = 0; j < strategies.length; ++j) {
+                sum[i] += stake[i][j] * state().multipliers[strategies[j]];
             }
         }
     }

@@ -22,4 +22,8 @@ contract StrictLightClient is LightClient {
     function STRICT() public pure override returns (bool) {
         return true;
     }
+
+    function firstProtocol() internal pure override returns (uint16) {
+        return 4;
+    }
 }

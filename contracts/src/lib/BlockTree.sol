@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-import {StakeTable} from "./StakeTable.sol";
-
 /// @title BlockTree
 /// @notice Verifies proofs for the append-only Merkle tree of all blocks (RFC 9162, section 2.1, with keccak256). It
 /// matches VerifyTree in core/types.
@@ -25,27 +23,42 @@ library BlockTree {
         returns (bool included, bytes32 prefix)
     {
         if (index >= size) return (false, 0);
-        uint256 fn = index;
-        uint256 sn = size - 1;
         bytes32 hash = keccak256(abi.encodePacked(uint8(0), blockHash));
-        bool empty = true;
-        for (uint256 i = 0; i < path.length; ++i) {
-            if (sn == 0) return (false, 0);
-            bytes32 sibling = path[i];
-            if (fn & 1 == 1 || fn == sn) {
-                hash = StakeTable.node(sibling, hash);
-                prefix = empty ? sibling : StakeTable.node(sibling, prefix);
-                empty = false;
-                while (fn & 1 == 0 && fn != 0) {
-                    fn >>= 1;
-                    sn >>= 1;
+        if (index == 0) prefix = keccak256("");
+        // Every checkpoint pays for this loop, which costs a third as much in assembly. Each iteration goes up one
+        // level, in which `place` is the position of `hash`, and `last` that of the last node. The hash input
+        // 0x01 || left || right is built at the free memory pointer.
+        assembly ("memory-safe") {
+            let free := mload(0x40)
+            mstore8(free, 1)
+            let next := path.offset
+            let started := 0
+            let place := index
+            for { let last := sub(size, 1) } last { last := shr(1, last) } {
+                switch and(place, 1)
+                case 0 {
+                    if lt(place, last) {
+                        mstore(add(free, 0x01), hash)
+                        mstore(add(free, 0x21), calldataload(next))
+                        hash := keccak256(free, 0x41)
+                        next := add(next, 0x20)
+                    }
                 }
-            } else {
-                hash = StakeTable.node(hash, sibling);
+                default {
+                    mstore(add(free, 0x01), calldataload(next))
+                    mstore(add(free, 0x21), hash)
+                    hash := keccak256(free, 0x41)
+                    mstore(add(free, 0x21), prefix)
+                    prefix := keccak256(free, 0x41)
+                    if iszero(started) {
+                        prefix := calldataload(next)
+                        started := 1
+                    }
+                    next := add(next, 0x20)
+                }
+                place := shr(1, place)
             }
-            fn >>= 1;
-            sn >>= 1;
+            included := and(eq(next, add(path.offset, shl(5, path.length))), eq(hash, root))
         }
-        return (sn == 0 && hash == root, empty ? keccak256("") : prefix);
     }
 }

@@ -7,26 +7,30 @@ import {Slot, Rank} from "./Words.sol";
 /// @notice Computes the EIP-712 digests that operators sign (docs/protocol.md, section 2). They must match those of
 /// core/types, and both implementations are tested against testdata/vectors.json.
 library Statements {
-    bytes private constant RANK = "Rank(uint64 epoch,uint64 era,uint64 view)";
-    bytes private constant SLOT = "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)";
-
+    // The types are string literals, so that the compiler hashes them.
     bytes32 private constant DOMAIN_TYPE =
         keccak256("EIP712Domain(string name,string version,uint256 chainId,address verifyingContract)");
-    bytes32 private constant RANK_TYPE = keccak256(RANK);
-    bytes32 private constant SLOT_TYPE = keccak256(SLOT);
-    bytes32 private constant VOTE_TYPE =
-        keccak256(bytes.concat("Vote(Slot slot,bytes32 block,Rank justify)", RANK, SLOT));
-    bytes32 private constant PROPOSAL_TYPE = keccak256(bytes.concat("Proposal(Slot slot,bytes32 block)", SLOT));
+    bytes32 private constant RANK_TYPE = keccak256("Rank(uint64 epoch,uint64 era,uint64 view)");
+    bytes32 private constant SLOT_TYPE = keccak256("Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)");
+    bytes32 private constant VOTE_TYPE = keccak256(
+        "Vote(Slot slot,bytes32 block,Rank justify)" "Rank(uint64 epoch,uint64 era,uint64 view)"
+        "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)"
+    );
+    bytes32 private constant PROPOSAL_TYPE =
+        keccak256("Proposal(Slot slot,bytes32 block)" "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)");
     bytes32 private constant TIMEOUT_TYPE =
-        keccak256(bytes.concat("Timeout(uint64 epoch,uint64 era,uint64 view,Rank high)", RANK));
-    bytes32 private constant ELECTED_TIMEOUT_TYPE =
-        keccak256(bytes.concat("Timeout(uint64 epoch,uint64 era,uint64 view,Rank high,bytes32 elected)", RANK));
+        keccak256("Timeout(uint64 epoch,uint64 era,uint64 view,Rank high)" "Rank(uint64 epoch,uint64 era,uint64 view)");
+    bytes32 private constant ELECTED_TIMEOUT_TYPE = keccak256(
+        "Timeout(uint64 epoch,uint64 era,uint64 view,Rank high,bytes32 elected)"
+        "Rank(uint64 epoch,uint64 era,uint64 view)"
+    );
     bytes32 private constant RESUME_TYPE = keccak256(
         "Resume(uint64 epoch,uint64 height,bytes32 block,bytes32 treeRoot,bytes32 table,bytes32 nextTable,uint64 l1Number,bytes32 l1Hash)"
     );
 
     bytes32 private constant OFFER_TYPE = keccak256(
-        bytes.concat("Offer(Slot slot,bytes32 parent,bytes32 payload,uint64 feeGwei,address proposer)", SLOT)
+        "Offer(Slot slot,bytes32 parent,bytes32 payload,uint64 feeGwei,address proposer)"
+        "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)"
     );
 
     /// @notice Returns the EIP-712 domain separator for an L1 chain and an AVS.

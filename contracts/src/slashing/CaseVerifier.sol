@@ -1,29 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-import {CertificateVerifier} from "../CertificateVerifier.sol";
 import {Finality} from "../lib/Finality.sol";
 import {Quorum} from "../lib/Quorum.sol";
 import {Statements} from "../lib/Statements.sol";
 import {BlockWords, Slot, Words} from "../lib/Words.sol";
 import {Cases} from "./Cases.sol";
 import {Offences} from "./Offences.sol";
-import {TableAuditor} from "./TableAuditor.sol";
 
 /// @title CaseVerifier
-/// @notice Verifies evidence that consists of certificates, and returns the case that it proves. It has no state.
+/// @notice Verifies evidence that consists of certificates, and returns the case that it proves. It has no state, and
+/// reads the network's settings from the slasher that calls it.
 /// @dev This code does not fit into the slasher (EIP-170). Each function has the name and the arguments of a function
 /// of Cases, which documents it and forwards its calldata unchanged.
 contract CaseVerifier {
     using Words for BlockWords;
-
-    bytes32 private immutable DOMAIN;
-    CertificateVerifier private immutable VERIFIER;
-    TableAuditor private immutable AUDITOR;
-
-    constructor(bytes32 domain, CertificateVerifier verifier, TableAuditor auditor) {
-        (DOMAIN, VERIFIER, AUDITOR) = (domain, verifier, auditor);
-    }
 
     // ---- Offenses ----
 
@@ -35,7 +26,7 @@ contract CaseVerifier {
         Quorum.Certificate calldata certificateB
     ) external view returns (Cases.Case memory c) {
         (c.kind, c.slot) = (Offences.TWO_VOTES, slot);
-        (c.digestA, c.digestB) = (Offences.voteDigest(DOMAIN, slot, a), Offences.voteDigest(DOMAIN, slot, b));
+        (c.digestA, c.digestB) = (Offences.voteDigest(domain(), slot, a), Offences.voteDigest(domain(), slot, b));
         require(c.digestA != c.digestB, Offences.NotConflicting());
         findGuilty(c, certificateA, certificateB);
         // Both orders give the same case.
@@ -77,8 +68,8 @@ contract CaseVerifier {
     ) private view returns (Cases.Case memory c) {
         Offences.checkLie(slot, vote.justify, timeout, elected);
         (c.kind, c.slot) = (Offences.LYING_TIMEOUT, Offences.slotOf(timeout));
-        c.digestA = Offences.voteDigest(DOMAIN, slot, vote);
-        c.digestB = Offences.timeoutDigest(DOMAIN, timeout, lanes);
+        c.digestA = Offences.voteDigest(domain(), slot, vote);
+        c.digestB = Offences.timeoutDigest(domain(), timeout, lanes);
     }
 
     /// @dev Completes a case with the operators that are both in a quorum for its first digest and in a group of any
@@ -131,7 +122,7 @@ contract CaseVerifier {
         for (uint256 i = 0; i < e.groups.length; ++i) {
             Cases.Group calldata g = e.groups[i];
             bytes32 digest =
-                Statements.timeout(DOMAIN, slot.epoch, e.era, e.view_, Statements.hash(g.high), e.election.root);
+                Statements.timeout(domain(), slot.epoch, e.era, e.view_, Statements.hash(g.high), e.election.root);
             addDisjoint(counted, signersOf(g.certificate, table, g.weight, digest));
             weight += g.weight;
         }
@@ -163,7 +154,7 @@ contract CaseVerifier {
         uint64 own = f.child.slot.epoch;
         require(own == epoch || own == epoch + 1, Cases.NoFork());
         bytes32 digest =
-            Statements.vote(DOMAIN, Statements.hash(f.child.slot), f.child.hash(), Statements.rankOf(f.parent.slot));
+            Statements.vote(domain(), Statements.hash(f.child.slot), f.child.hash(), Statements.rankOf(f.parent.slot));
         signersOf(f.certificate, tableOf(own), Quorum.threshold(f.certificate.table.total), digest);
         if (f.path.length == 0) return (f.parent.height, f.parent.hash());
         require(Finality.inTree(f.parent, f.height, f.blockHash, f.path), Cases.NoFork());
@@ -172,17 +163,21 @@ contract CaseVerifier {
 
     // ---- Helpers ----
 
+    function domain() private view returns (bytes32) {
+        return Cases(msg.sender).DOMAIN();
+    }
+
     /// @dev Verifies a certificate and returns the bitmap of its signers.
     function signersOf(Quorum.Certificate calldata c, bytes32 table, uint256 minimum, bytes32 digest)
         private
         view
         returns (uint256[] memory)
     {
-        return VERIFIER.verify(c, table, minimum, digest);
+        return Cases(msg.sender).VERIFIER().verify(c, table, minimum, digest);
     }
 
     function tableOf(uint64 epoch) private view returns (bytes32 table) {
-        table = AUDITOR.tableOf(epoch);
+        table = Cases(msg.sender).AUDITOR().tableOf(epoch);
         require(table != 0, Cases.UnknownTable(epoch));
     }
 }

@@ -107,7 +107,7 @@ abstract contract Cases is Records, Bounties {
     /// @notice The contract that audits stake tables, and recovers those of skipped epochs.
     TableAuditor public immutable AUDITOR;
 
-    CaseVerifier private immutable CASE_VERIFIER;
+    address private immutable OWN_CASE_VERIFIER;
 
     /// @notice Whether the case with this hash has been verified.
     mapping(bytes32 caseId => bool) public proven;
@@ -117,7 +117,17 @@ abstract contract Cases is Records, Bounties {
         (bool ok, bytes memory out) = address(LIGHT_CLIENT).staticcall(abi.encodeWithSignature("VERIFIER()"));
         VERIFIER = ok && out.length == 32 ? abi.decode(out, (CertificateVerifier)) : new CertificateVerifier();
         AUDITOR = new TableAuditor(IEspressoAVS(AVS));
-        CASE_VERIFIER = new CaseVerifier(DOMAIN, VERIFIER, AUDITOR);
+        OWN_CASE_VERIFIER = createCaseVerifier();
+    }
+
+    function createCaseVerifier() internal virtual returns (address) {
+        return address(new CaseVerifier());
+    }
+
+    /// @notice Returns the contract that verifies the evidence of cases.
+    function CASE_VERIFIER() public view virtual returns (address) {
+        // solhint-disable-previous-line func-name-mixedcase
+        return OWN_CASE_VERIFIER;
     }
 
     // ---- Proof ----
@@ -189,7 +199,7 @@ abstract contract Cases is Records, Bounties {
     function prove(uint64 epoch) private nonReentrant {
         checkAge(epoch);
         // solhint-disable-next-line avoid-low-level-calls
-        (bool ok, bytes memory out) = address(CASE_VERIFIER).staticcall(msg.data);
+        (bool ok, bytes memory out) = CASE_VERIFIER().staticcall(msg.data);
         if (!ok) {
             assembly ("memory-safe") {
                 revert(add(out, 0x20), mload(out))

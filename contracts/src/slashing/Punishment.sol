@@ -95,6 +95,17 @@ abstract contract Punishment {
         require(known != 0 && known == keccak256(abi.encode(key)), WrongKey(operator));
     }
 
+    /// @dev Returns whether the operator last joined no later than `epoch`, and the epoch that was recorded when it
+    /// did. A quorum can make that record too high with false checkpoints, so an epoch also counts if its stake table
+    /// was
+    /// read after the operator joined.
+    function hadJoined(address operator, uint64 epoch) private view returns (bool, uint64) {
+        (uint64 joinedAt, uint64 joined) = IEspressoAVS(AVS).joinedAt(operator);
+        if (epoch >= joined) return (true, joined);
+        (bool known, uint64 readAt, uint64 expires) = IEspressoAVS(AVS).LIGHT_CLIENT().epochAge(epoch);
+        return (readAt >= joinedAt || (!known && expires != 0), joined);
+    }
+
     /// @dev Returns whether a stake table row has the operator's recorded key, and the operator last joined no later
     /// than `epoch`. A key that has been replaced therefore cannot get the operator slashed.
     function isKeyOf(address operator, uint64 epoch, StakeTable.Row calldata row, G2Point calldata g2)
@@ -102,9 +113,9 @@ abstract contract Punishment {
         view
         returns (bool)
     {
-        (, uint64 joined) = IEspressoAVS(AVS).joinedAt(operator);
+        (bool member,) = hadJoined(operator, epoch);
         bytes32 known = IEspressoAVS(AVS).currentKey(operator);
-        return epoch >= joined && known != 0 && known == keccak256(abi.encode(row.key, g2));
+        return member && known != 0 && known == keccak256(abi.encode(row.key, g2));
     }
 
     /// @dev Returns the operator sets in which to slash. It reverts if the key is not the operator's, if the offense is
@@ -115,8 +126,8 @@ abstract contract Punishment {
         returns (uint32[] memory ids)
     {
         checkKey(operator, key);
-        (, uint64 joined) = IEspressoAVS(AVS).joinedAt(operator);
-        require(epoch >= joined, BeforeJoining(epoch, joined));
+        (bool member, uint64 joined) = hadJoined(operator, epoch);
+        require(member, BeforeJoining(epoch, joined));
         checkAge(epoch);
         ids = slashableSets(operator, type(uint256).max);
         require(ids.length != 0, NotSlashable(operator));
