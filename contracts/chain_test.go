@@ -96,6 +96,13 @@ func (c *chain) nextAt(views avs.View) *avs.Words {
 	return c.add(b)
 }
 
+// nextWith is like next, but changes the block before it appends it.
+func (c *chain) nextWith(change func(*avs.Words)) *avs.Words {
+	b := *c.fork().next()
+	change(&b)
+	return c.add(b)
+}
+
 // to extends the chain up to a height, and returns the block at that height.
 func (c *chain) to(height avs.Height) *avs.Words {
 	for c.blocks[len(c.blocks)-1].Height < height {
@@ -176,6 +183,14 @@ func (w *fixture) run(stakes ...int64) *chain {
 	}
 	table, started := w.start(operators)
 	return newChain(w, table, started, operators)
+}
+
+// operators returns the operators of the first stake table.
+func (c *chain) operators() (all []operator) {
+	for i := range avs.OperatorIndex(c.table.N()) {
+		all = append(all, c.operator(i))
+	}
+	return all
 }
 
 // operator returns the operator in row i of the first stake table.

@@ -362,7 +362,7 @@ func errorName(raw []byte) string {
 		AllocationManager.AllocationManagerMetaData, bindings.TimelockControllerMetaData,
 		bindings.BuilderEscrowMetaData, bindings.SequencingMarketMetaData, bindings.RollupMetaData,
 		bindings.NamespaceReaderMetaData, bindings.LightClientViewMetaData, bindings.RollupBridgeMetaData,
-		bindings.TableAuditorMetaData,
+		bindings.TableAuditorMetaData, bindings.LinkedSlasherMetaData,
 	} {
 		parsed, err := meta.GetAbi()
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,10 +32,12 @@ type forgeFixture struct {
 	Strategies []common.Address `json:"strategies"` // One strategy for each operator set.
 	Token      common.Address   `json:"token"`      // The token of the second strategy.
 	Members    []common.Address `json:"members"`    // In the order of the first stake table.
+	Stakers    []common.Address `json:"stakers"`    // The account that delegates to each member.
 	Secrets    []hexutil.Bytes  `json:"secrets"`
 	G1         []*hexutil.Big   `json:"g1"` // Two words per member.
 	G2         []*hexutil.Big   `json:"g2"` // Four words per member.
 	// Subsets has the aggregate G2 key of every subset of the members, indexed by bitmap. The empty subset has zero.
+	// The list is repeated with 1 to 5 added to the secret, for subsets in which members have rotated their keys.
 	Subsets []*hexutil.Big `json:"subsets"`
 	Weight  uint64         `json:"weight"` // The weight of each member.
 }
@@ -107,11 +110,14 @@ func (w *fixture) forgeFixture(c *chain, block, timestamp uint64) forgeFixture {
 		m := c.table.Member(i)
 		g1, g2 := m.Key.G1(), m.Key.G2()
 		f.Members = append(f.Members, common.Address(m.Operator))
+		f.Stakers = append(f.Stakers, signer(w.t, w.l1, 30+int(i)).From)
 		f.Secrets = append(f.Secrets, c.signer[m.Operator].Bytes())
 		f.G1, f.G2 = append(f.G1, words(g1[:])...), append(f.G2, words(g2[:])...)
 	}
-	for subset := range 1 << c.table.N() {
-		var keys []*bls.PublicKey
+	one, err := bls.SecretKeyFromBytes(common.Hash{31: 1}.Bytes())
+	must(w.t, err)
+	for subset := range (c.table.N() + 1) << c.table.N() {
+		keys := slices.Repeat([]*bls.PublicKey{one.Public()}, subset>>c.table.N())
 		for i := range c.table.N() {
 			if subset>>i&1 == 1 {
 				m := c.table.Member(avs.OperatorIndex(i))

@@ -185,7 +185,7 @@ func TestSlasherRejectsForgedCases(t *testing.T) {
 	a, b := forked(c)
 	qcA, qcB := a.certify(&a.blocks[4]), b.certify(&b.blocks[4])
 	minority := b.certify(&b.blocks[4], 0, 1)
-	tx, err := w.proveCertificates(c, qcA, minority)
+	tx, err := w.proveCertificates(c, a.certify(&a.blocks[4], 0, 1), minority)
 	w.wantRevert("QuorumMissing", tx, err)
 	tx, err = w.proveCertificates(c, qcA, qcA)
 	w.wantRevert("NotConflicting", tx, err)

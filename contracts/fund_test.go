@@ -5,6 +5,7 @@ import (
 	"os"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 
@@ -37,8 +38,12 @@ func (c *chain) postThrough(fund *bindings.CheckpointFund, height avs.Height,
 
 func (w *fixture) postCallThrough(fund *bindings.CheckpointFund, call calldata.CheckpointCall) (used, paid uint64) {
 	w.t.Helper()
-	data := w.change("checkpoint", w.lightClientAt, bindings.LightClientMetaData, call.Child, call.Parent,
-		call.Certificate).data
+	return w.callThrough(fund, "checkpoint", call.Child, call.Parent, call.Certificate)
+}
+
+func (w *fixture) callThrough(fund *bindings.CheckpointFund, method string, args ...any) (used, paid uint64) {
+	w.t.Helper()
+	data := w.change(method, w.lightClientAt, bindings.LightClientMetaData, args...).data
 	sender := *w.owner
 	sender.GasLimit = 5_000_000
 	tx, err := fund.Post(&sender, data)
@@ -48,7 +53,7 @@ func (w *fixture) postCallThrough(fund *bindings.CheckpointFund, call calldata.C
 			paid = event.Gas.Uint64()
 		}
 	}
-	w.t.Logf("gas with %d absent: %d used, %d reimbursed", len(call.Certificate.NonSigners), receipt.GasUsed, paid)
+	w.t.Logf("gas of %s: %d used, %d reimbursed", method, receipt.GasUsed, paid)
 	return receipt.GasUsed, paid
 }
 
@@ -77,7 +82,7 @@ func TestFundServesTheReleasedLightClientAndItsSuccessor(t *testing.T) {
 
 	// The successor starts before the root that the fund has paid for.
 	table := c.table.Commitment()
-	read := w.l1Ref(1).Number
+	read := c.blocks[0].Header.L1.Number
 	previous := w.nextLightClient("")
 	tx, err = w.light.TakeOverAt(w.owner, previous, bindings.LightClientAnchor{Height: 1, BlockHash: c.leaves[1],
 		Table: table, TableL1Block: read, NextTable: table, NextTableL1Block: read}, 1)
@@ -115,6 +120,37 @@ func TestDefaultFundPaysForALargeCommittee(t *testing.T) {
 		// A fund's first payment also fills a storage slot, which the allowance does not have to cover.
 		if used, paid := w.postCallThrough(fund, call); i > 0 && paid < used || paid > used+used/5 {
 			t.Errorf("height %d used %d gas, and the fund paid for %d", height, used, paid)
+		}
+	}
+}
+
+// A checkpoint of an old block earns nothing, and does not use up the payment for a current one. An old epoch root is
+// paid, and does not use it up either.
+func TestFundPaysOnlyForRecentCheckpoints(t *testing.T) {
+	w, c := startedChain(t, 100, 100, 100, 100)
+	_, tx, fund, err := bindings.DeployCheckpointFund(w.owner, w.client, w.avsAt, common.Address{},
+		bindings.CheckpointFundTerms{Interval: 600, ExtraGas: 100_000, MaxGas: 600_000, MaxGasPrice: 20e9,
+			MaxTip: 2e9}, w.owner.From)
+	w.sent("deploy the fund", tx, err)
+	tx, err = fund.Fill(paying(w.owner, big.NewInt(1e18)))
+	w.sent("fill the fund", tx, err)
+	isPaid := func(method string, from, height avs.Height) bool {
+		call, e := c.at(height), c.extension(from, height)
+		_, paid := w.callThrough(fund, method, map[string][]any{"checkpoints": {e.list},
+			"checkpoint": {call.Child, call.Parent, call.Certificate}, "extend": {e.list, e.previous, e.paths}}[method]...)
+		return paid != 0
+	}
+	var latest avs.Height
+	for i, method := range []string{"checkpoint", "checkpoints", "extend", "extend"} {
+		stale := avs.Height(3*i + 2) // The last of these is an epoch root.
+		c.to(stale)
+		must(t, w.l1.Skip(time.Hour))
+		c.nextWith(func(b *avs.Words) { b.Header.TimestampMs = w.latest().Time * 1000 })
+		if paid := isPaid(method, latest, stale); paid != (stale == params.Root(0)) {
+			t.Errorf("%s of block %d, which is one hour old: paid is %t", method, stale, paid)
+		}
+		if latest = stale + 1; !isPaid(method, stale, latest) {
+			t.Errorf("%s of a current block after an old one earned nothing", method)
 		}
 	}
 }

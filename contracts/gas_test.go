@@ -39,7 +39,10 @@ type gasTable struct {
 	Calls      map[string]uint64 `json:"calls"`
 }
 
-const comparedDigests = 2
+const (
+	comparedDigests = 2
+	longestProof    = "consistency proof, height 2^30"
+)
 
 // TestGasTable compares the gas of finality proofs and evidence under each Ethereum fork with the tables in the
 // repository, so that a change of the contracts that affects gas becomes visible. -update-gas writes new tables.
@@ -109,6 +112,9 @@ func checkGoals(t *testing.T, table gasTable) {
 	if each := (by[[2]int{200, 66}] - by[[2]int{200, 10}]) / 56; each > 9_000 {
 		t.Errorf("a non-signer costs %d", each)
 	}
+	if got := table.Calls[longestProof]; got == 0 || got > 40_000 {
+		t.Errorf("a consistency proof costs %d", got)
+	}
 	if table.Signatures.Mean > 140_000 {
 		t.Errorf("two signatures of one key cost %d", table.Signatures.Mean)
 	}
@@ -144,6 +150,11 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 		out.Signatures = signatureGas(w, c, digests)
 	}
 	measureOffenses(w, c, out.Calls)
+	out.Calls["consistency proof, height 2^20"] = consistencyGas(g, 20)
+	out.Calls[longestProof] = consistencyGas(g, 30)
+	p := calldata.Audit(c.table)[0]
+	tx, err := w.auditor().Audit(w.owner, p.Table, p.Rows, p.Proof)
+	out.Calls["audit, 4 operators"] = w.sent("audit", tx, err).GasUsed
 	return out
 }
 
@@ -251,6 +262,50 @@ func (g *gasChain) measure(epoch avs.Epoch, n, absent, digests int) gasRow {
 		must(w.t, err)
 		return w.transactionGas(w.lightClientAt, input)
 	})
+}
+
+// consistencyGas returns how much more a checkpoint costs with its consistency proof, in a block tree with this many
+// levels. It uses heights just below a power of two, because they have the longest paths.
+func consistencyGas(g *gasChain, levels int) uint64 {
+	w := g.w
+	w.t.Helper()
+	height := avs.Height(1<<levels - 15)
+	previous := avs.Words{Slot: avs.Slot{Epoch: params.EpochOf(height), View: 1_000_000}, Height: height,
+		Parent: g.leaves[0], Header: g.blocks[0].Header}
+	path := make([][32]byte, levels)
+	for level := range path { // The left siblings make up the tree before the previous block.
+		path[level] = avs.Keccak([]byte{byte(level)})
+		if level == 0 {
+			previous.Header.TreeRoot = path[0]
+		} else if height>>level&1 == 1 {
+			previous.Header.TreeRoot = avs.NodeHash(path[level], previous.Header.TreeRoot)
+		}
+	}
+	hash := previous.Hash()
+	root := avs.LeafHash(hash[:])
+	for level, sibling := range path {
+		if height>>level&1 == 1 {
+			root = avs.NodeHash(sibling, root)
+		} else {
+			root = avs.NodeHash(root, sibling)
+		}
+	}
+	parent := previous
+	parent.Height, parent.Header.TreeRoot = height+9, root
+	child := parent
+	child.Parent, child.Justify, child.Slot.View = parent.Hash(), parent.Slot, parent.Slot.View+1
+	g.later[parent.Slot.Epoch] = g.table
+	call := g.prepare(&child, &parent)
+
+	from, table, read := w.nextLightClient(""), g.table.Commitment(), w.l1Ref(1).Number
+	tx, err := w.light.TakeOverAt(w.owner, from, bindings.LightClientAnchor{Height: uint64(height), BlockHash: hash,
+		Table: table, TableL1Block: read, NextTable: table, NextTableL1Block: read}, 1)
+	w.sent("take over", tx, err)
+	gas := func(method string, args ...any) uint64 {
+		return w.transactionGas(w.lightClientAt, w.change(method, from, bindings.LightClientMetaData, args...).data)
+	}
+	return gas("extend", []bindings.LightClientCommit{call.Commit()}, calldata.Words(&previous), [][][32]byte{path}) -
+		gas("checkpoint", call.Child, call.Parent, call.Certificate)
 }
 
 func meanOf(n, absent, digests int, gas func(int) uint64) gasRow {

@@ -94,7 +94,7 @@ func third(k int) func(int) bool { return func(row int) bool { return row >= 30 
 // finalWithout returns the finality proof of a made-up block in epoch 2. Its variant changes the block's hash.
 func (l *largeChain) finalWithout(height avs.Height, variant byte, absent func(int) bool) *avs.Checkpoint {
 	parent := avs.Words{Slot: avs.Slot{Epoch: 2, View: avs.View(height)}, Height: height,
-		Parent: avs.Keccak([]byte{variant})}
+		Parent: avs.Keccak([]byte{variant}), Header: avs.Header{TimestampMs: l.w.latest().Time * 1000}}
 	if height == params.Root(2) {
 		parent.Header.L1, parent.Header.NextTable = l.w.l1Ref(1), l.large.Commitment()
 	}
@@ -175,6 +175,11 @@ func (l *largeChain) proveFork() {
 	guilty := calldata.Guilty(verdict)
 	if !slices.Equal(guilty, slices.Collect(a.Cert.Signers.And(b.Cert.Signers).All())) {
 		w.t.Fatalf("the %d offenders are not the signers of both certificates", len(guilty))
+	}
+	w.markRegistered(l.large)
+	for _, p := range calldata.Audit(l.large) {
+		l.call("fork: audit", w.auditorAt(), bindings.TableAuditorMetaData, "audit",
+			func() []any { return []any{p.Table, p.Rows, p.Proof} }, nil)
 	}
 	e := calldata.Execute(verdict, l.large, guilty[:l.table.N()])
 	l.call("fork: one batch of slashes", w.slasherAt, slasher, "execute",

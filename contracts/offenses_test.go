@@ -1,7 +1,6 @@
 package contracts_test
 
 import (
-	"encoding/binary"
 	"math/big"
 	"testing"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
 	avs "github.com/espresso-avs/espresso/core/types"
@@ -264,40 +262,15 @@ func TestSlasherDoesNotRecordEmptySlash(t *testing.T) {
 // Evidence is only accepted for as long as an epoch's stake remains slashable, counted from the L1 block at which its
 // stake table was read.
 func TestSlasherRejectsOldEvidence(t *testing.T) {
-	w := newFixture(t, 1)
-	op := w.enroll(1, 100)
-	head, err := w.client.BlockNumber(t.Context())
+	w, c := startedChain(t, 100, 100)
+	age, err := w.light.EpochAge(w.call(), 0)
 	must(t, err)
-	for name, c := range map[string]struct {
-		readAt uint64
-		want   string
-	}{
-		// The evidence passes the age check. AllocationManager then reverts, because this is not the AVS's slasher.
-		"inside the window":  {head, "InvalidCaller"},
-		"outside the window": {head - delay - 1, "EvidenceTooOld"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			aging := w.deployRaw(t, epochThatExpires(c.readAt))
-			_, tx, slasher, err := bindings.DeployEquivocationSlasher(w.owner, w.client, w.avsAt,
-				w.core.AllocationManager, w.core.DelegationManager, aging, w.treasuryAt, big.NewInt(share))
-			w.sent("deploy another slasher", tx, err)
-			v := w.twoVotes(op, avs.Slot{View: 3})
-			tx, err = slasher.ProveVotes(w.owner, v.Operator, v.Slot, v.A, v.B, v.Proof)
-			w.wantRevert(c.want, tx, err)
-		})
-	}
-}
-
-// epochThatExpires returns the code of a contract that responds to every call with (true, readAt, 2^32). It imitates
-// ILightClient.epochAge for a known epoch.
-func epochThatExpires(readAt uint64) []byte {
-	push := func(v uint64) []byte { return binary.BigEndian.AppendUint64([]byte{0x67}, v) } // PUSH8
-	var code []byte
-	for i, v := range []uint64{1, readAt, 1 << 32} {
-		code = append(code, push(v)...)
-		code = append(code, 0x60, byte(32*i), 0x52) // PUSH1 offset, MSTORE
-	}
-	return append(code, 0x60, 96, 0x5f, 0xf3) // RETURN 96 bytes from 0
+	must(t, w.l1.Mine(int(age.L1Block+delay-w.l1Ref(0).Number)-1))
+	tx, err := w.proveVotes(w.owner, w.twoVotes(c.operator(0), avs.Slot{View: 3}))
+	w.sent("slash in the last block of the window", tx, err)
+	must(t, w.l1.Mine(1)) // Gas estimation runs in the head block.
+	tx, err = w.proveVotes(w.owner, w.twoVotes(c.operator(1), avs.Slot{View: 3}))
+	w.wantRevert("EvidenceTooOld", tx, err)
 }
 
 // The order of the two signatures does not matter, because the contract verifies their sum. TestGasTable measures the

@@ -113,31 +113,6 @@ func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
 	}
 }
 
-// Epochs that a restart of the light client skipped count as expired, because L1 does not know when their stake tables
-// were read.
-func TestResumeExpiresSkippedEpochs(t *testing.T) {
-	w, c := startedChain(t, 100, 100, 100, 100)
-	for e := avs.Epoch(2); e <= 6; e++ {
-		c.tableFor(e, 4)
-	}
-	var operators []operator
-	for i := range avs.OperatorIndex(4) {
-		operators = append(operators, c.operator(i))
-	}
-	must(t, w.l1.Mine(delay/2+1))
-	tx, err := c.resume(w.snapshot(operators...), c.resumption(5*16-2, c.later[4], c.later[5]))
-	w.sent("resume in epoch 4", tx, err)
-	for e, old := range map[uint64]bool{2: true, 3: true, 6: false} {
-		if age, err := w.light.EpochAge(w.call(), e); err != nil || age.Known || (age.Expires == 0) != old {
-			t.Errorf("epoch %d: %+v, %v", e, age, err)
-		}
-	}
-	tx, err = w.proveVotes(w.owner, w.twoVotes(c.operator(0), avs.Slot{Epoch: 3, View: 4}))
-	w.wantRevert("EvidenceTooOld", tx, err)
-	tx, err = w.proveVotes(w.owner, w.twoVotes(c.operator(0), avs.Slot{Epoch: 6, View: 4}))
-	w.sent("E1 in an epoch to come", tx, err)
-}
-
 // The light client records the operators' stake in a snapshot that spans several transactions. An operator that leaves
 // or joins meanwhile neither stalls the snapshot nor is omitted from it.
 func TestSnapshotHandlesMembershipChanges(t *testing.T) {

@@ -37,10 +37,15 @@ func (w *fixture) deployCode(meta *bind.MetaData, released string, args ...any) 
 // the previous one.
 func (w *fixture) nextLightClient(released string) (previous common.Address) {
 	w.t.Helper()
+	return w.nextLightClientOf(bindings.LightClientMetaData, released)
+}
+
+func (w *fixture) nextLightClientOf(meta *bind.MetaData, released string) (previous common.Address) {
+	w.t.Helper()
 	p, err := w.light.Parameters(w.call())
 	must(w.t, err)
 	previous = w.lightClientAt
-	w.lightClientAt = w.deployCode(bindings.LightClientMetaData, released, w.avsAt, w.core.AllocationManager,
+	w.lightClientAt = w.deployCode(meta, released, w.avsAt, w.core.AllocationManager,
 		w.core.DelegationManager, w.core.KeyRegistrar, p, w.owner.From)
 	w.light, err = bindings.NewLightClient(w.lightClientAt, w.client)
 	must(w.t, err)
@@ -196,6 +201,7 @@ func TestLightClientTakesOverAtAnchor(t *testing.T) {
 func TestSlasherReplacementSlashesEachOffenseOnce(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	w.nextLightClient("LightClient")
+	w.announceLightClient()
 	w.nextSlasher("EquivocationSlasher")
 	w.appoint(w.slasherAt, 0, 1)
 	c := w.run(100, 100, 100, 100)
