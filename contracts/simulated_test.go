@@ -77,9 +77,14 @@ func (s *forkSlasher) slashForks(name string, cfg sim.Config) {
 			continue
 		}
 		forks++
-		merged := s.replay(cfg, found)
+		merged, seen := s.replay(cfg, found)
 		individually := s.slashIndividually(merged, s.guilty)
 		convicted, forked := s.proveCases(merged)
+		conflict, provable := seen.conflict()
+		t.Logf("%s, seed %d: two final blocks %t, both provable %t", name, seed, conflict, provable)
+		if provable && !forked {
+			t.Fatalf("%s, seed %d: the offenses were not escalated to a fork", name, seed)
+		}
 		if forked {
 			escalated++
 		} else { // A replica stopped before it finalized the second block, or no quorum has named the lane yet.
@@ -110,14 +115,38 @@ func (c *chain) simOperators() *sim.Operators {
 	return out
 }
 
+// commits records what honest replicas have finalized, independently of package evidence.
+type commits struct {
+	chains [][]avs.Hash
+	slots  []avs.Slot // The slot of the certificate that commits each chain.
+	era    avs.Era    // The latest era of a relayed timeout certificate.
+}
+
+// conflict reports whether two chains differ, and whether both commits are steady or precede a timeout certificate.
+func (c *commits) conflict() (found, provable bool) {
+	named := func(i int) bool { return c.slots[i].Lane == 0 || c.slots[i].Era < c.era }
+	for i, a := range c.chains {
+		for k, b := range c.chains[:i] {
+			if top := min(len(a), len(b)) - 1; a[top] != b[top] {
+				found, provable = true, provable || named(i) && named(k)
+			}
+		}
+	}
+	return found, provable
+}
+
 // replay reruns a simulation that forked with placeholder signatures, this time with real ones. It returns the messages
-// that the honest operators received.
-func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
+// that the honest operators received, and their commits.
+func (c *chain) replay(cfg sim.Config, found sim.Result) (*evidence.Transcript, *commits) {
 	t := c.w.t
 	t.Helper()
 	merged := evidence.NewTranscript(c.w.domain, c.tableOf)
 	cfg.RealKeys = true
+	seen := &commits{}
 	cfg.Heard = func(m avs.Message) {
+		if tc, ok := m.(*avs.TCMsg); ok {
+			seen.era = max(seen.era, tc.Era)
+		}
 		if m.Kind() != avs.KindCoinShare { // All shares of one common coin sign the same message, so none conflict.
 			must(t, merged.Add(m))
 		}
@@ -125,6 +154,7 @@ func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	steady := map[avs.Hash]bool{} // The blocks whose proof of finality needs no elected lane.
 	cfg.Committed = func(hashes []avs.Hash, f *avs.Checkpoint) {
 		must(t, merged.AddCheckpoint(f))
+		seen.chains, seen.slots = append(seen.chains, hashes), append(seen.slots, f.Cert.Slot)
 		top := f.Parent.Height
 		steady[hashes[top]] = steady[hashes[top]] || f.Cert.Slot.Lane == 0
 		for h := top - 1; h > 0 && !steady[hashes[h]]; h-- {
@@ -138,7 +168,7 @@ func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 		t.Fatalf("seed %d goes another way with real signatures: %s, then %s", found.Seed, found.Violation,
 			again.Violation)
 	}
-	return merged
+	return merged, seen
 }
 
 // slashIndividually submits all evidence against single operators, and returns the offenders. It checks that the
@@ -183,7 +213,8 @@ func (s *forkSlasher) proveCases(merged *evidence.Transcript) (convicted avs.Bit
 			call := calldata.Execute(verdict, s.table, []avs.OperatorIndex{i})
 			dry := *s.w.owner
 			dry.NoSend = true // Gas estimation is enough to execute the call.
-			if _, err := s.w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys); err != nil {
+			_, err := s.w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys)
+			if err != nil {
 				t.Fatalf("execute %s: %s", j.Kind(), revertName(err))
 			}
 			convicted = convicted.With(i)
