@@ -273,6 +273,12 @@ export type Evidence = {
   bytes: Hex;
 };
 
+export type FallbackCommit = {
+  commit: Hex;
+  qc?: Hex;
+  tc?: Hex;
+};
+
 export type Checks = {
   status: string;
   reasons: Array<CheckReason>;
