@@ -145,7 +145,7 @@ type Store struct {
 	maxCases int
 	counts   map[offenceKey]int
 	accused  map[offenceKey]types.Bitmap // The operators that stored multi-operator evidence accuses.
-	updates  []types.Hash                // IDs of offenses in the order in which they were added or became provable on L1.
+	updates  []types.Hash                // IDs of offenses in the order in which they were added or became provable.
 	more     chan struct{}               // Closed and replaced whenever updates grows.
 }
 

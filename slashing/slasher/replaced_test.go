@@ -39,7 +39,7 @@ func (f *slasherFixture) replaceContract(name string) slasher.Contracts {
 	must(f.L1.Fast(true))
 	lock, err := timelock.Open(ctx, f.L1.Client(), d)
 	must(err)
-	r, steps, err := lock.Replace(ctx, owner.From, name)
+	r, steps, err := lock.Replace(ctx, owner.From, name, false)
 	send(steps, err)
 	changes := timelock.Changes{Slasher: r.Slasher}
 	op, err := lock.Find(ctx, changes)

@@ -111,7 +111,7 @@ func (s *Slasher) simulateCase(ctx context.Context, e *evidence.Evidence, offend
 	if !e.Provable() {
 		return nil, evidence.ErrOffChain
 	}
-	// Each request to an operator has its own timeout, so that a slow operator cannot hide the others' tables.
+	// Allow for a timeout at every operator, so that a slow one cannot hide the tables of the others.
 	lookup, stop := context.WithTimeout(ctx, s.set.Timeout*time.Duration(1+2*len(s.d.Tables)))
 	defer stop()
 	table, err := s.tables.ofCase(lookup, s.d.Domain, e, offender)
