@@ -11,6 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
@@ -20,9 +21,9 @@ import (
 )
 
 // extendCall returns the calldata that takes the light client from its latest block to height h.
-func (tc *testChain) extendCall(t *testing.T, h types.Height) []byte {
+func (tc *testChain) extendCall(t *testing.T, h types.Height, without ...types.OperatorIndex) []byte {
 	t.Helper()
-	checkpoint, _ := tc.checkpoint(t, h)
+	checkpoint, _ := tc.checkpoint(t, h, without...)
 	table, err := tc.Start.Committee(0)
 	must(t, err)
 	call, err := calldata.Checkpoint(tc.Start.Domain, table, checkpoint)
@@ -37,7 +38,7 @@ func (tc *testChain) extendCall(t *testing.T, h types.Height) []byte {
 }
 
 // call mines a transaction from a new account. Its high tip puts it before any pending one.
-func (tc *testChain) call(t *testing.T, to common.Address, data []byte) {
+func (tc *testChain) call(t *testing.T, to common.Address, data []byte) *gethtypes.Receipt {
 	t.Helper()
 	sender, err := tc.L1.Signer(tc.Payer())
 	must(t, err)
@@ -45,7 +46,7 @@ func (tc *testChain) call(t *testing.T, to common.Address, data []byte) {
 	tx, err := bind.NewBoundContract(to, abi.ABI{}, nil, tc.L1.Client(), nil).RawTransact(sender, data)
 	must(t, err)
 	tc.Mine(t, 1)
-	devl1test.Mined(t, tc.L1, tx)
+	return devl1test.Mined(t, tc.L1, tx)
 }
 
 func (tc *testChain) postAsRival(t *testing.T, h types.Height) {

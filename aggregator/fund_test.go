@@ -1,6 +1,7 @@
 package aggregator_test
 
 import (
+	"bytes"
 	"math/big"
 	"net/http/httptest"
 	"strings"
@@ -13,11 +14,15 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/fundgas"
 )
 
 // fundTerms are the defaults of `espresso fund deploy`, with an interval of 20 L1 blocks.
-var fundTerms = bindings.CheckpointFundTerms{Interval: 20, ExtraGas: 100_000, MaxGas: 600_000, MaxGasPrice: 20e9,
-	MaxTip: 2e9}
+var fundTerms = func() bindings.CheckpointFundTerms {
+	terms := bindings.CheckpointFundTerms{Interval: 20, MaxGasPrice: 20e9, MaxTip: 2e9}
+	terms.ExtraGas, terms.MaxGas = fundgas.For(4)
+	return terms
+}()
 
 // deployFund deploys a fund with this many wei for the light client on Ethereum.
 func (tc *testChain) deployFund(t *testing.T, wei int64) common.Address {
@@ -114,6 +119,7 @@ func TestFund(t *testing.T) {
 		p.steps(3)
 		w.wantFinal(t, w.height())
 	})
+	t.Run("CoversALongProofOfExtension", func(t *testing.T) { fundCoversALongProof(t, w) })
 	t.Run("ReportsAWrongAddress", func(t *testing.T) {
 		p := w.newProcess(t)
 		p.set.Fund.Address = common.Address{1}
@@ -171,6 +177,29 @@ func TestAggregatorHoldsBackABlockThatIsTooOldForTheFund(t *testing.T) {
 	must(t, w.L1.Skip(3*time.Duration(fundTerms.Interval)*time.Second))
 	p.steps(2)
 	w.wantFinal(t, 2)
+}
+
+// The fund does not measure calldata, so padding can represent the longer path on a chain of a billion blocks.
+func fundCoversALongProof(t *testing.T, w *testChain) {
+	fund := w.deployFund(t, 1e18)
+	contract, err := bindings.CheckpointFundMetaData.GetAbi()
+	must(t, err)
+	events, err := bindings.NewCheckpointFundFilterer(fund, nil)
+	must(t, err)
+	var used, paid uint64
+	for range 2 { // The first payment also fills a storage slot.
+		w.Mine(t, int(fundTerms.Interval))
+		w.growNow(t, w.height()+1)
+		data, err := contract.Pack("post", append(w.extendCall(t, w.height(), 3), bytes.Repeat([]byte{1}, 28*32)...))
+		must(t, err)
+		receipt := w.call(t, fund, data)
+		payment, err := events.ParseReimbursed(*receipt.Logs[len(receipt.Logs)-1])
+		must(t, err)
+		used, paid = receipt.GasUsed, payment.Gas.Uint64()
+	}
+	if t.Logf("%d gas used, and %d reimbursed", used, paid); paid < used || paid > used+used/10 {
+		t.Error("the default terms do not match the cost")
+	}
 }
 
 func fundPaysNothingForPadding(t *testing.T, w *testChain) {
