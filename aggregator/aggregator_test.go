@@ -14,7 +14,7 @@ import (
 )
 
 // The subtests share one chain. Each continues where the previous one ended, with a new aggregator.
-func TestAggregator(t *testing.T) { onBothLightClients(t, 0, runScenarios) }
+func TestAggregator(t *testing.T) { onBothLightClients(t, runScenarios) }
 
 func runScenarios(t *testing.T, w *testChain) {
 	for _, scenario := range []struct {

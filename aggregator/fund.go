@@ -1,6 +1,7 @@
 package aggregator
 
 import (
+	"bytes"
 	"fmt"
 	"math/big"
 	"time"
@@ -55,20 +56,26 @@ func (a *Aggregator) readFund(at *bind.CallOpts, l *l1State) error {
 	}
 	l.fund = &status
 	a.d.Metrics.observeFund(a.set.Fund.Address, l)
-	if a.seen != nil {
-		l.fundMaxAge = a.seen.fundMaxAge
-		return nil
+	return nil
+}
+
+// readFundMaxAge returns the fund's MAX_AGE, or 0 for a fund of version 0.3.0. It looks for the function in the code,
+// because Ethereum nodes differ in how they report a call to a missing one.
+func (a *Aggregator) readFundMaxAge(at *bind.CallOpts) (time.Duration, error) {
+	selector := types.Keccak([]byte("MAX_AGE()"))
+	code, err := a.d.L1.CodeAt(at.Context, a.set.Fund.Address, nil)
+	if err != nil || !bytes.Contains(code, selector[:4]) {
+		return 0, err
 	}
 	fund, err := bindings.NewCheckpointFundCaller(a.set.Fund.Address, a.d.L1)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	if seconds, err := fund.MAXAGE(at); err == nil {
-		l.fundMaxAge = time.Duration(seconds.Int64()) * time.Second
-	} else if !poster.Reverts(err) { // A fund of version 0.3.0 lacks the function.
-		return fmt.Errorf("read the checkpoint fund %s: %w", a.set.Fund.Address, err)
+	seconds, err := fund.MAXAGE(at)
+	if err != nil {
+		return 0, err
 	}
-	return nil
+	return time.Duration(seconds.Int64()) * time.Second, nil
 }
 
 // inclusionTime is the time that is allowed for a transaction to be mined.

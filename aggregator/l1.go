@@ -88,12 +88,29 @@ func (a *Aggregator) readLightClient(ctx context.Context, head *gethtypes.Header
 	if old := a.seen; old != nil && old.block == l.block && old.postedAt == l.postedAt {
 		l.updatedAt, l.nextRootEpoch, l.nextRoot, l.epochBlocks, l.validUntil = old.updatedAt, old.nextRootEpoch,
 			old.nextRoot, old.epochBlocks, old.validUntil
-		l.strict = old.strict
 	} else if err := a.readCheckpointState(at, l); err != nil {
 		return nil, err
 	}
 	a.checkExpiry(l)
-	return l, a.readFund(at, l)
+	if err := a.readFund(at, l); err != nil {
+		return nil, err
+	}
+	return l, a.readConstants(at, l)
+}
+
+// readConstants reads the values that never change, unless an earlier poll has.
+func (a *Aggregator) readConstants(at *bind.CallOpts, l *l1State) (err error) {
+	if old := a.seen; old != nil {
+		l.strict, l.fundMaxAge = old.strict, old.fundMaxAge
+		return nil
+	}
+	if l.strict, err = deploy.IsStrict(at, a.d.L1, a.d.LightClient); err != nil || l.fund == nil {
+		return err
+	}
+	if l.fundMaxAge, err = a.readFundMaxAge(at); err != nil {
+		return fmt.Errorf("read the checkpoint fund %s: %w", a.set.Fund.Address, err)
+	}
+	return nil
 }
 
 // readCheckpointState reads the values that only change when a checkpoint is posted.
@@ -117,8 +134,7 @@ func (a *Aggregator) readCheckpointState(at *bind.CallOpts, l *l1State) error {
 			return err
 		}
 	}
-	l.strict, err = deploy.IsStrict(at, a.d.L1, a.d.LightClient)
-	return err
+	return nil
 }
 
 // ErrExpired means that the light client rejects all certificates, because the stake tables of its current epoch and of

@@ -37,12 +37,8 @@ func (o *honestOperator) Resumption(context.Context) (types.Resume, map[types.Ad
 // After half of the slashable window without checkpoints, every stake table on L1 has expired. A quorum of the current
 // stake resumes the light client, and the same aggregator continues.
 func TestRecoveryResumesExpiredLightClient(t *testing.T) {
-	onBothLightClients(t, resumeWindow, resumeExpiredLightClient)
-}
-
-const resumeWindow = 400
-
-func resumeExpiredLightClient(t *testing.T, w *testChain) {
+	const window = 400
+	w := newTestChainWith(t, window)
 	p := w.newProcess(t)
 	p.start()
 	defer p.kill()
@@ -59,7 +55,7 @@ func resumeExpiredLightClient(t *testing.T, w *testChain) {
 		t.Fatalf("before anything has expired: %v", err)
 	}
 
-	w.Mine(t, resumeWindow/2)
+	w.Mine(t, window/2)
 	w.growTo(t, params.First(4)+2) // The sequencer continued while nothing was posted.
 	paid := p.nonce()
 	p.step()
@@ -92,6 +88,21 @@ func resumeExpiredLightClient(t *testing.T, w *testChain) {
 		t.Error("L1 does not know the table of epoch 6")
 	}
 	aRootOutlivesItsTable(t, w, p, 6)
+}
+
+// A light client that is not strict needs no headers, and takes the released call.
+func TestRecoveryResumesAPlainLightClient(t *testing.T) {
+	const window = 60
+	w := newTestChainOf(t, avstest.Options{Window: window})
+	p := w.newProcess(t)
+	p.start()
+	defer p.kill()
+	w.Mine(t, window/2)
+	w.growTo(t, params.First(2)+1)
+	w.recover(t, p, &aggregator.Recovery{Deployment: w.Deployment, L1: w.L1.Client(), Poster: p.poster,
+		Sources: []aggregator.Endorser{struct{ aggregator.Endorser }{&honestOperator{t: t, w: w}}},
+		Now:     func(context.Context) (*committee.Committee, error) { return w.Start.Committee(0) }})
+	w.wantFinal(t, params.First(2))
 }
 
 // truncatedLogs omits the last log of every response.

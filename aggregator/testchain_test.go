@@ -52,10 +52,10 @@ func newTestChainWith(t *testing.T, window uint32) *testChain {
 }
 
 // onBothLightClients runs a test with the strict light client, and with the one that takes the released calls.
-func onBothLightClients(t *testing.T, window uint32, test func(*testing.T, *testChain)) {
+func onBothLightClients(t *testing.T, test func(*testing.T, *testChain)) {
 	for _, name := range []string{"Strict", "Plain"} {
 		t.Run(name, func(t *testing.T) {
-			test(t, newTestChainOf(t, avstest.Options{Window: window, StrictCheckpoints: name == "Strict"}))
+			test(t, newTestChainOf(t, avstest.Options{StrictCheckpoints: name == "Strict"}))
 		})
 	}
 }
