@@ -3,7 +3,6 @@ package enroll
 import (
 	"errors"
 	"fmt"
-	"math"
 	"math/big"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -137,16 +136,17 @@ func predictWeight(v *chainState, c Config) uint64 {
 
 // weightAt returns the voting weight in gwei that the operator would have if it allocated the given magnitude.
 func weightAt(v *chainState, magnitude uint64) uint64 {
-	shares := new(big.Int).Add(v.shares, v.newShares)
-	if v.maximum == 0 {
-		return 0
+	h := holding{multiplier: v.multiplier, maximum: v.maximum}
+	sum := h.value(new(big.Int).Add(v.shares, v.newShares), magnitude)
+	return toGwei(sum.Add(sum, v.othersWei))
+}
+
+// ejectionWarning returns a warning if the operator falls below the minimum when its weight in set 1 is reduced to the
+// given number of gwei. For set 0, checkMinimumStake rejects such a change.
+func ejectionWarning(v *chainState, c Config, remaining uint64) string {
+	if c.Set != 1 || !v.inOtherSet || remaining >= v.minimum || v.setZeroWeight >= v.minimum-remaining {
+		return ""
 	}
-	stake := shares.Mul(shares, new(big.Int).SetUint64(magnitude))
-	stake.Div(stake, new(big.Int).SetUint64(v.maximum))
-	sum := stake.Mul(stake, v.multiplier)
-	sum.Add(sum, v.othersWei).Div(sum, big.NewInt(1e18)).Div(sum, big.NewInt(1e9))
-	if !sum.IsUint64() {
-		return math.MaxUint64
-	}
-	return sum.Uint64()
+	return fmt.Sprintf("; WARNING: the remaining weight of %d gwei is below the minimum of %d, so anyone can start "+
+		"the operator's ejection", v.setZeroWeight+remaining, v.minimum)
 }

@@ -3,6 +3,7 @@ package enroll
 import (
 	"context"
 	"fmt"
+	"math/big"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
@@ -33,11 +34,19 @@ func (o *Operator) Contest(ctx context.Context, broadcast bool) ([]Step, error) 
 	return steps, nil
 }
 
+// depositAdvice explains how to regain weight if the pending change of the allocation is a deallocation.
+func depositAdvice(pending *big.Int) string {
+	if pending == nil || pending.Sign() >= 0 {
+		return ""
+	}
+	return " (the queued deallocation cannot be canceled, so deposit more or allocate another strategy)"
+}
+
 func contestStep(v *chainState, c Config) (Step, error) {
 	if v.ejectForStake && v.weight < v.minimum {
 		return Step{},
 			refused("the operator is being ejected because its stake of %d gwei is below the minimum of %d: raise it "+
-				"with `espresso operator stake` first", v.weight, v.minimum)
+				"with `espresso operator stake` first%s", v.weight, v.minimum, depositAdvice(v.pending))
 	}
 	b := new(stepBuilder)
 	b.call(Contest, c.Deployment.EspressoAVS, bindings.EspressoAVSMetaData, "contestEjection", []any{v.operator},

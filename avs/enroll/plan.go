@@ -237,8 +237,9 @@ func leaveStep(v *chainState, c Config) (Step, error) {
 		"deregisterFromOperatorSets",
 		[]any{AllocationManager.IAllocationManagerTypesDeregisterParams{Operator: v.operator,
 			Avs: c.Deployment.EspressoAVS, OperatorSetIds: setsToLeave(v, c)}},
-		"leave operator sets %v; the stake stays slashable for %d more blocks, so keep the node's safety record",
-		setsToLeave(v, c), v.deallocationDelay)
+		"leave operator sets %v; the stake loses its voting weight immediately, but stays slashable for %d more "+
+			"blocks, so keep the node's safety record%s",
+		setsToLeave(v, c), v.deallocationDelay, ejectionWarning(v, c, 0))
 	if b.err != nil {
 		return Step{}, b.err
 	}

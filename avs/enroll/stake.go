@@ -28,8 +28,8 @@ func (o *Operator) PlanStake(ctx context.Context, t Target) ([]Step, error) {
 }
 
 // Stake increases or decreases a member's stake, or only returns the plan if broadcast is false. An increase takes
-// effect after the operator's allocation delay. A decrease only shows in stake tables after the deallocation delay,
-// because the stake is slashable until then.
+// effect after the operator's allocation delay. A decrease reduces the voting weight immediately, but the stake
+// stays slashable for the deallocation delay.
 func (o *Operator) Stake(ctx context.Context, t Target, broadcast bool) ([]Step, error) {
 	if !broadcast {
 		return o.PlanStake(ctx, t)
@@ -144,6 +144,9 @@ func planShare(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 
 // checkMinimumStake returns an error if a magnitude would leave a member of operator set 0 below the minimum stake.
 func checkMinimumStake(v *chainState, c Config, magnitude uint64) error {
+	if v.multiplier == nil {
+		return nil // The strategy was removed from the set, so its allocation has no weight.
+	}
 	if weight := weightAt(v, magnitude); c.Set == 0 && weight < max(v.minimum, 1) {
 		return refused(
 			"the stake would have a weight of %d gwei, but the AVS requires %d: keep more, or leave with `espresso "+
@@ -154,8 +157,11 @@ func checkMinimumStake(v *chainState, c Config, magnitude uint64) error {
 
 func planDeallocation(b *stepBuilder, v *chainState, c Config, magnitude uint64) {
 	until := "the deallocated stake is available immediately"
-	if v.slashable {
+	if v.slashable && v.multiplier != nil {
 		until = fmt.Sprintf("the deallocated stake can be slashed for %d more blocks", v.deallocationDelay)
+		if v.member {
+			until += ", but loses its voting weight immediately" + ejectionWarning(v, c, weightAt(v, magnitude))
+		}
 	}
 	b.waitFor(v.head, v.effectBlock, "until the allocation's earlier change takes effect")
 	b.call(Deallocate, c.Deployment.AllocationManager, AllocationManager.AllocationManagerMetaData, "modifyAllocations",

@@ -58,8 +58,8 @@ func TestStakeGrowsAndShrinks(t *testing.T) {
 	if again, err := op.Stake(t.Context(), less, true); err != nil || len(again) != 0 {
 		t.Fatalf("shrunk twice: %s, %v", kinds(again), err)
 	}
-	if got := w.weight(t, op); got != 150e9 {
-		t.Fatalf("weight %d before the delay: what can be slashed counts", got)
+	if got := w.weight(t, op); got != 50e9 {
+		t.Fatalf("weight %d while the deallocation is queued", got)
 	}
 	back, err := op.Stake(t.Context(), enroll.Target{Magnitude: enroll.FullMagnitude / 2}, false)
 	if err != nil || kinds(back) != "wait allocate" {

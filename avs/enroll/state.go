@@ -70,6 +70,7 @@ type chainState struct {
 
 	weight            uint64   // The current weight in both sets, in gwei.
 	othersWei         *big.Int // The weight from the set's other strategies, in wei times 1e18.
+	setZeroWeight     uint64   // The weight from set 0, in gwei. It is only read if set 1 is configured.
 	multiplier        *big.Int // The strategy's multiplier, or nil if it is not in the set.
 	minimum           uint64   // The minimum weight, in gwei.
 	members           uint64
@@ -312,26 +313,20 @@ func (o *Operator) readWeights(r *reader, c contracts, v *chainState) {
 	}); len(weights) == 1 {
 		v.weight = weights[0]
 	}
-	strategies := read(r, "AllocationManager.getStrategiesInOperatorSet",
-		func(opts *bind.CallOpts) ([]common.Address, error) {
-			return c.allocation.GetStrategiesInOperatorSet(opts, o.set())
-		})
-	stake := read(r, "AllocationManager.getAllocatedStake", func(opts *bind.CallOpts) ([][]*big.Int, error) {
-		return c.allocation.GetAllocatedStake(opts, o.set(), []common.Address{v.operator}, strategies)
-	})
 	v.othersWei = new(big.Int)
-	for i, s := range strategies {
-		factor := read(r, "EspressoAVS.multiplier", func(opts *bind.CallOpts) (*big.Int, error) {
-			return c.avs.Multiplier(opts, s)
-		})
-		switch {
-		case r.err != nil:
-			return
-		case s == v.strategy:
-			v.multiplier = factor
-		default:
-			v.othersWei.Add(v.othersWei, new(big.Int).Mul(stake[0][i], factor))
+	for _, h := range readHoldings(r, c, v.operator, o.set()) {
+		if h.strategy == v.strategy {
+			v.multiplier = h.multiplier
+		} else {
+			v.othersWei.Add(v.othersWei, h.weight())
 		}
+	}
+	if o.cfg.Set == 1 {
+		sum := new(big.Int)
+		for _, h := range readHoldings(r, c, v.operator, o.setOf(0)) {
+			sum.Add(sum, h.weight())
+		}
+		v.setZeroWeight = toGwei(sum)
 	}
 }
 

@@ -53,6 +53,9 @@ type Status struct {
 	Capacity           uint32 `json:"capacity"`
 	DeallocationBlocks uint32 `json:"deallocation_delay_blocks"`
 	Exact              Exact  `json:"exact"`
+	// SlashableGwei is the value that the AVS can slash in both sets. It includes stake that has no voting weight
+	// because it is being deallocated or withdrawn, or because the operator has left.
+	SlashableGwei uint64 `json:"slashable_gwei"`
 }
 
 // Exact repeats the large numbers of a Status as strings, because many JSON parsers would round them.
@@ -95,8 +98,11 @@ func (o *Operator) Status(ctx context.Context) (*Status, error) {
 		s.Token = v.token.Hex()
 	}
 	s.BlockSeconds = o.blockTime(ctx).Seconds()
+	opts := &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(v.head)}
+	if s.SlashableGwei, err = o.slashableGwei(opts); err != nil {
+		return nil, err
+	}
 	if v.member && o.cfg.Set == 0 {
-		opts := &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(v.head)}
 		if s.FirstVote, err = o.firstVote(opts, v.joined, v.joinedEpoch); err != nil {
 			return nil, err
 		}
@@ -167,11 +173,7 @@ func (s *Status) membership(line func(string, string, ...any)) {
 	default:
 		line("member", "no")
 	}
-	if s.Member || !s.Slashable {
-		line("weight", "%d gwei, the AVS requires %d", s.WeightGwei, s.MinimumWeightGwei)
-	} else {
-		line("weight", "no voting weight, but %d gwei can still be slashed", s.WeightGwei)
-	}
+	s.weight(line)
 	leaving := fmt.Sprintf("leaving takes %d blocks%s", s.DeallocationBlocks, s.time(uint64(s.DeallocationBlocks)))
 	if s.OperatorSet == 0 {
 		line("set 0", "%d of %d operators; %s", s.Members, s.Capacity, leaving)
@@ -179,6 +181,22 @@ func (s *Status) membership(line func(string, string, ...any)) {
 		line("set 1", "%d operators; %s", s.Members, leaving)
 	}
 	s.ejection(line)
+}
+
+// weight prints the voting weight, and the slashable stake if that is larger.
+func (s *Status) weight(line func(string, string, ...any)) {
+	inSetZero := s.Member
+	if s.OperatorSet == 1 {
+		inSetZero = s.OtherSet
+	}
+	if !inSetZero && s.SlashableGwei > 0 {
+		line("weight", "no voting weight, but %d gwei can still be slashed", s.SlashableGwei)
+		return
+	}
+	line("weight", "%d gwei, the AVS requires %d", s.WeightGwei, s.MinimumWeightGwei)
+	if s.SlashableGwei > s.WeightGwei+1 { // The two values are rounded differently.
+		line("slashable", "%d gwei, which includes stake that is leaving and has no voting weight", s.SlashableGwei)
+	}
 }
 
 // Leaving describes how long the stake stays slashable after leaving. If the operator has left, it gives the remaining
@@ -230,7 +248,7 @@ func (s *Status) ejection(line func(string, string, ...any)) {
 	if s.EjectionForStake {
 		line("WARNING",
 			"anyone can eject this operator %s because of too little stake: raise it with `espresso operator stake`, "+
-				"then run `espresso operator contest`", when)
+				"then run `espresso operator contest`%s", when, depositAdvice(s.PendingMagnitude))
 	} else {
 		line("WARNING", "anyone can eject this operator %s: to cancel the ejection, run `espresso operator contest`",
 			when)

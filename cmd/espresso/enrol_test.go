@@ -207,10 +207,10 @@ func TestOperatorCommandsRegisterAndDeregister(t *testing.T) {
 
 	s.prints("operator deregister"+on, "stays slashable for 1000 more blocks")
 	if _, told, err := s.run("operator deregister --broadcast" + on); err != nil ||
-		!strings.Contains(told, "more blocks (until block") {
+		!strings.Contains(told, "more blocks (until block") || !strings.Contains(told, attesterWarning) {
 		t.Fatalf("deregister told %s, %v", told, err)
 	}
-	s.prints("operator status"+on, "left; slashable for")
+	s.prints("operator status"+on, "left; slashable for", "30000000000 gwei can still be slashed")
 	s.prints("operator deregister --broadcast"+on, "nothing to leave")
 }
 

@@ -37,8 +37,9 @@ func changeCommands() []*cli.Command {
 			func(c *cli.Context) error { return allocate(c, true) }, setFlag(),
 			share("Target `FRACTION` of the stake, above 0 and at most 1")),
 		command("deallocate", "Decrease the share of stake allocated to an operator set",
-			"The deallocated stake stays slashable until EigenLayer's deallocation delay has passed, unless the "+
-				"operator left the set at least that long ago.",
+			"The deallocated stake loses its voting weight immediately, and the deallocation cannot be canceled. The "+
+				"stake stays slashable until EigenLayer's deallocation delay has passed, unless the operator left "+
+				"the set at least that long ago.\n\n"+attesterWarning,
 			func(c *cli.Context) error { return allocate(c, false) }, setFlag(),
 			share("`FRACTION` of the stake that stays allocated, at least 0 and below 1")),
 		command("allocation-delay", "Set the delay until new allocations take effect",
@@ -55,7 +56,7 @@ func changeCommands() []*cli.Command {
 			"EigenLayer only removes a key once it can no longer cause a slashing. The command therefore leaves both "+
 				"operator sets, waits for the deallocation delay, permanently removes the old key, and joins set 0 "+
 				"with the new key. If it is interrupted, run it again to resume.\n\nThe new key needs its own "+
-				"slashing protection database. Keep the old database until the delay has passed.",
+				"slashing protection database. Keep the old database until the delay has passed.\n\n"+attesterWarning,
 			rotateKey, blsFlag(), blsPasswordFlag(), &cli.StringFlag{Name: "socket", Required: true,
 				Usage: "`HOST:PORT` or TCP multiaddr at which peers reach the node with the new key"}),
 	}
@@ -71,6 +72,21 @@ func blsFlag() cli.Flag {
 
 func blsPasswordFlag() cli.Flag {
 	return &cli.PathFlag{Name: "bls-password-file", Usage: "`FILE` with the BLS keystore's password (default: prompt)"}
+}
+
+// attesterWarning is for the commands that reduce an operator's weight. They cannot check the bridges themselves,
+// because the AVS has no list of them.
+const attesterWarning = "If the operator attests for a rollup's bridge, its weight there drops immediately, " +
+	"which can stop withdrawals. Have it replaced first (docs/bridge.md)."
+
+// warnAttesters prints attesterWarning if one of the steps reduces the operator's weight.
+func warnAttesters(c *cli.Context, steps []enroll.Step) {
+	for _, step := range steps {
+		if step.Kind == enroll.Deallocate || step.Kind == enroll.Leave {
+			note(c, "%s\n", attesterWarning)
+			return
+		}
+	}
 }
 
 func allocate(c *cli.Context, grow bool) error {

@@ -100,7 +100,7 @@ func membershipCommands() []*cli.Command {
 			Description: "The operator is removed from the next stake table that is read from Ethereum. Its stake " +
 				"stays slashable for EigenLayer's deallocation delay (100,800 blocks on mainnet), so keep the node's " +
 				"slashing protection database until then.\n\nAfter the delay, the BLS key can only be used to rejoin " +
-				"this set. Use \"espresso operator withdrawal\" to withdraw the stake.",
+				"this set. Use \"espresso operator withdrawal\" to withdraw the stake.\n\n" + attesterWarning,
 			Flags:  append(append(chainFlags(), setFlag()), sendFlags()...),
 			Action: withJSONError(deregister),
 		},

@@ -112,6 +112,7 @@ func runOperatorAction(c *cli.Context,
 	if err != nil {
 		return err
 	}
+	warnAttesters(c, steps)
 	return e.report(c, steps, nothing)
 }
 

@@ -19,8 +19,8 @@ again.
 
 To lower the deposit, use "espresso operator withdrawal".
 
-An increased allocation takes effect after the operator's allocation delay. A decrease takes effect
-after EigenLayer's deallocation delay, and the stake is slashable until then. Voting power changes with
+An increased allocation takes effect after the operator's allocation delay. A decrease reduces the
+weight immediately, but the stake stays slashable for EigenLayer's deallocation delay. Voting power changes with
 the next stake table that is read from Ethereum. This is a dry run unless --broadcast is given.
 
   espresso operator stake --rpc https://… --rpc https://… --deployment deployment.json \

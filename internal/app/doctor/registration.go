@@ -61,13 +61,18 @@ func stake(gwei uint64) string { return enroll.FormatUnits(new(big.Int).SetUint6
 
 func (c *checker) reportStatus(check string, s *enroll.Status) {
 	switch {
+	case !s.Member && s.SlashableGwei > 0:
+		c.record(check, Warning, fmt.Sprintf("operator %s has left the operator set, but %s ETH can still be slashed",
+			s.Operator, stake(s.SlashableGwei)), "keep the BLS key secret and the slashing protection database "+
+			"unchanged; `espresso operator status` shows for how long")
 	case !s.Member:
 		c.record(check, Warning, "operator "+s.Operator+" has registered this key, but is not in the operator set",
 			"run `espresso operator register` to join, or to see which delay is pending")
-	case s.WeightGwei < s.MinimumWeightGwei:
+	case s.WeightGwei < max(s.MinimumWeightGwei, 1):
 		c.record(check, Fault, fmt.Sprintf("operator %s has a stake weight of %s ETH, but the AVS requires %s ETH",
-			s.Operator, stake(s.WeightGwei), stake(s.MinimumWeightGwei)),
-			"add stake with `espresso operator stake`, or the operator is excluded from the stake table")
+			s.Operator, stake(s.WeightGwei), stake(max(s.MinimumWeightGwei, 1))),
+			"add stake with `espresso operator stake`, or the operator can be ejected; stake that is being "+
+				"deallocated or withdrawn has no weight")
 	default:
 		c.ok(check, fmt.Sprintf("operator %s is one of %d members, with a stake weight of %s ETH", s.Operator,
 			s.Members,

@@ -1,0 +1,27 @@
+package doctor
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/espresso-avs/espresso/avs/enroll"
+)
+
+func TestReportStatusExplainsLeavingStake(t *testing.T) {
+	for _, tc := range []struct {
+		status enroll.Status
+		grade  Grade
+		text   string
+	}{
+		{enroll.Status{SlashableGwei: 32e9}, Warning, "32 ETH can still be slashed"},
+		{enroll.Status{}, Warning, "is not in the operator set"},
+		{enroll.Status{Member: true, SlashableGwei: 32e9}, Fault, "being deallocated"},
+		{enroll.Status{Member: true, SlashableGwei: 32e9, WeightGwei: 16e9}, OK, "16 ETH"},
+	} {
+		c := &checker{}
+		c.reportStatus("registration", &tc.status)
+		if f := c.report.Findings[0]; f.Grade != tc.grade || !strings.Contains(f.String(), tc.text) {
+			t.Errorf("got %s, want %s with %q", f, tc.grade, tc.text)
+		}
+	}
+}
