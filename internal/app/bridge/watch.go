@@ -76,7 +76,8 @@ func (a *Attester) statusProblem(member bool) error {
 	case slices.ContainsFunc(status.Attesters, func(s AttesterStatus) bool {
 		return s.Address == a.cfg.Operator && s.Weight == 0
 	}):
-		return fmt.Errorf("the operator %s has no stake in the AVS, so its attestations do not count", a.cfg.Operator)
+		return fmt.Errorf("the operator %s has no stake in the AVS, so its attestations do not count; stake that "+
+			"is being deallocated or withdrawn has no weight", a.cfg.Operator)
 	case !status.Quorum:
 		return errNoQuorum
 	case status.Stalled():
