@@ -277,7 +277,7 @@ func plan(ctx context.Context, backend Backend, from common.Address, nonce uint6
 }
 
 func avsCreations(d *Deployment, c AVSConfig, starter common.Address) []creation {
-	core, implementation := &c.Core, new(common.Address)
+	core, implementation, verifier := &c.Core, new(common.Address), new(common.Address)
 	settings := lazy(func() any {
 		return bindings.EspressoAVSSettings{
 			Owner: c.Owner, Slasher: d.Slasher, Strategies: c.Strategies, Multipliers: c.Multipliers,
@@ -295,8 +295,9 @@ func avsCreations(d *Deployment, c AVSConfig, starter common.Address) []creation
 		{&d.LightClient, name, light,
 			args{&d.EspressoAVS, core.AllocationManager, core.DelegationManager, core.KeyRegistrar, *c.Parameters,
 				starter}},
-		{&d.Slasher, "EquivocationSlasher", bindings.EquivocationSlasherMetaData,
-			args{&d.EspressoAVS, core.AllocationManager, core.DelegationManager, &d.LightClient, &d.Treasury, c.Share}},
+		{&d.Slasher, "EquivocationSlasher", bindings.LinkedSlasherMetaData,
+			args{&d.EspressoAVS, core.AllocationManager, core.DelegationManager, &d.LightClient, &d.Treasury, c.Share,
+				verifier}},
 		{&d.Treasury, "BountyTreasury", bindings.BountyTreasuryMetaData, args{&d.EspressoAVS, core.AllocationManager,
 			&d.Slasher}},
 		{implementation, "EspressoAVS implementation", bindings.EspressoAVSMetaData,
@@ -306,5 +307,7 @@ func avsCreations(d *Deployment, c AVSConfig, starter common.Address) []creation
 			settings),
 		{&d.Escrow, "BuilderEscrow", bindings.BuilderEscrowMetaData, args{&d.LightClient, &d.EspressoAVS, c.Notice}},
 		{&d.Market, "SequencingMarket", bindings.SequencingMarketMetaData, args{c.AuctionPeriod}},
+		// Under the Amsterdam rules, the slasher and its verifier are too large for one transaction.
+		{verifier, "CaseVerifier", bindings.CaseVerifierMetaData, nil},
 	}
 }

@@ -85,7 +85,7 @@ func TestAVSResumesInterruptedDeployment(t *testing.T) {
 			t.Fatalf("after %d transactions: %v", sent, err)
 		}
 		after, err := client.PendingNonceAt(t.Context(), signer.From)
-		if err != nil || before != config.Begun.Nonce+uint64(sent) || after != config.Begun.Nonce+9 {
+		if err != nil || before != config.Begun.Nonce+uint64(sent) || after != config.Begun.Nonce+10 {
 			t.Fatalf("nonces %d, %d, %d after %d transactions, %v", config.Begun.Nonce, before, after, sent, err)
 		}
 		if err := config.Begun.Done(file); err != nil {

@@ -17,8 +17,8 @@ import (
 // recentNonces is how many of an account's latest transactions are searched for a contract that it deployed.
 const recentNonces = 64
 
-// maxChildren is the most contracts that one constructor creates. The slasher creates an auditor and two verifiers.
-const maxChildren = 3
+// maxChildren is the most contracts that one constructor creates. The slasher creates an auditor and a verifier.
+const maxChildren = 2
 
 // contract is one of this binary's contracts, with the arguments of its constructor.
 type contract struct {
@@ -103,8 +103,8 @@ func (t *Timelock) newCreations(ctx context.Context, from common.Address) (p *cr
 }
 
 // add returns the address of a contract, and plans its creation unless it is at one of the known addresses or the
-// account has recently deployed it. Each contract must refer to the first one that was added, because it is not
-// searched for if an earlier one is missing.
+// account has recently deployed it. A contract is not searched for if an earlier one is missing, because its
+// constructor may need that one.
 func (p *creations) add(ctx context.Context, c *contract, known ...common.Address) (common.Address, error) {
 	if len(p.steps) == 0 {
 		if found, err := p.find(ctx, c, known); err != nil || found != none {

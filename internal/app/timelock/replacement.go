@@ -44,6 +44,14 @@ func (t *Timelock) Replace(ctx context.Context, from common.Address, name string
 	if err != nil {
 		return r, nil, err
 	}
+	var verifier common.Address
+	if name == "light-client" || name == "slasher" || name == "treasury" {
+		// The slasher's verifier has no state, so an existing one can be shared.
+		c := &contract{name: "CaseVerifier", meta: bindings.CaseVerifierMetaData}
+		if verifier, err = plan.add(ctx, c); err != nil {
+			return r, nil, err
+		}
+	}
 	switch name {
 	case "light-client":
 		if r.Strict, err = t.successorIsStrict(ctx, strict); err == nil {
@@ -53,13 +61,13 @@ func (t *Timelock) Replace(ctx context.Context, from common.Address, name string
 			r.Implementation, err = t.addImplementation(ctx, plan, r.LightClient)
 		}
 		if err == nil {
-			r.Slasher, err = t.addSlasher(ctx, plan, r)
+			r.Slasher, err = t.addSlasher(ctx, plan, r, verifier)
 		}
 	case "slasher":
-		r.Slasher, err = t.addSlasher(ctx, plan, r)
+		r.Slasher, err = t.addSlasher(ctx, plan, r, verifier)
 	case "treasury":
 		if r.Treasury, err = t.addTreasury(ctx, plan); err == nil {
-			r.Slasher, err = t.addSlasher(ctx, plan, r)
+			r.Slasher, err = t.addSlasher(ctx, plan, r, verifier)
 		}
 	case "escrow":
 		r.Escrow, err = t.addEscrow(ctx, plan)
@@ -126,7 +134,8 @@ func (t *Timelock) slasherInCharge(ctx context.Context) (common.Address, *bindin
 }
 
 // addSlasher plans a slasher for the light client and the treasury of r, or for the current ones where r has none.
-func (t *Timelock) addSlasher(ctx context.Context, plan *creations, r Replacement) (common.Address, error) {
+func (t *Timelock) addSlasher(ctx context.Context, plan *creations, r Replacement,
+	verifier common.Address) (common.Address, error) {
 	address, current, err := t.slasherInCharge(ctx)
 	if err != nil {
 		return none, err
@@ -147,8 +156,8 @@ func (t *Timelock) addSlasher(ctx context.Context, plan *creations, r Replacemen
 	if r.Treasury != none {
 		treasury = r.Treasury
 	}
-	return plan.add(ctx, &contract{name: "EquivocationSlasher", meta: bindings.EquivocationSlasherMetaData,
-		args: []any{d.EspressoAVS, d.AllocationManager, d.DelegationManager, light, treasury, share}})
+	return plan.add(ctx, &contract{name: "EquivocationSlasher", meta: bindings.LinkedSlasherMetaData,
+		args: []any{d.EspressoAVS, d.AllocationManager, d.DelegationManager, light, treasury, share, verifier}})
 }
 
 // otherThan accepts any contract but the one that is being replaced, which may have the same code.

@@ -89,9 +89,9 @@ func (t *Timelock) checkTakeover(ctx context.Context, c Changes) error {
 	return t.checkSlasherFollows(ctx, c)
 }
 
-// checkSlasherFollows verifies that a slasher for the new light client is in charge soon enough after the takeover. The
-// old slasher cannot punish a fork in an epoch that only the new light client knows, and evidence is only certain to
-// remain valid for half of the slashable window.
+// checkSlasherFollows verifies that a slasher for the new light client is in charge soon enough after the takeover. A
+// slasher of version 0.3.0 or earlier cannot punish a fork in an epoch that only the new light client knows, and
+// evidence is only certain to remain valid for half of the slashable window.
 func (t *Timelock) checkSlasherFollows(ctx context.Context, c Changes) error {
 	window, lasts, err := deploy.SlashableWindow(ctx, t.client, t.deployment.CoreAddresses)
 	if err != nil {
@@ -111,8 +111,9 @@ func (t *Timelock) checkSlasherFollows(ctx context.Context, c Changes) error {
 	case err != nil:
 		return fmt.Errorf("check that %s is a slasher contract: %w", address, err)
 	case light != c.LightClient:
-		return fmt.Errorf("the slasher %s reads the light client %s, so it could not punish forks after the takeover; "+
-			"replace it with --slasher, in this operation or before it", address, light)
+		return fmt.Errorf("the slasher %s was deployed for the light client %s, and one of version 0.3.0 or earlier "+
+			"could not punish forks after the takeover; replace it with --slasher, in this operation or before it",
+			address, light)
 	case gap > window/2 && c.Slasher != none:
 		return fmt.Errorf("EigenLayer delays a new slasher by %d blocks, and evidence of a fork could expire after "+
 			"%d; propose and execute --slasher alone, and then propose the takeover without it", gap, window/2)
@@ -208,13 +209,25 @@ func (t *Timelock) checkSlasherSucceeds(ctx context.Context, address common.Addr
 		"deploy a new slasher with `espresso timelock deploy-replacement`", address, light)
 }
 
-// checkSlasherAudits rejects a return from a slasher that audits stake tables to one that does not.
+// checkSlasherAudits rejects a return from a slasher that audits stake tables to one that does not, and a slasher whose
+// verifier is missing.
 func (t *Timelock) checkSlasherAudits(opts *bind.CallOpts, current, next common.Address) error {
+	const advice = "deploy a new slasher with `espresso timelock deploy-replacement`"
 	before, beforeErr := deploy.HasAuditor(opts, t.client, current)
 	after, afterErr := deploy.HasAuditor(opts, t.client, next)
-	if err := errors.Join(beforeErr, afterErr); err != nil || after || !before {
+	if err := errors.Join(beforeErr, afterErr); err != nil || !after && !before {
 		return err
 	}
-	return fmt.Errorf("the slasher %s is from an older release and does not audit stake tables, so it could slash "+
-		"honest operators; deploy a new one with `espresso timelock deploy-replacement`", next)
+	if !after {
+		return fmt.Errorf("the slasher %s is from an older release and does not audit stake tables, so it could "+
+			"slash honest operators; %s", next, advice)
+	}
+	slasher, err := bindings.NewEquivocationSlasherCaller(next, t.client)
+	if err != nil {
+		return err
+	}
+	if _, err := slasher.CASEVERIFIER(opts); err != nil {
+		return fmt.Errorf("check the verifier of the slasher %s (if it is missing, %s): %w", next, advice, err)
+	}
+	return nil
 }

@@ -27,7 +27,7 @@ func newOldNetwork(t *testing.T, window uint32) *network {
 	for file, meta := range map[string]*bind.MetaData{
 		"testdata/EspressoAVS-0.2.0.hex":                            bindings.EspressoAVSMetaData,
 		"../../../contracts/testdata/0.2.0/LightClient.hex":         bindings.LightClientMetaData,
-		"../../../contracts/testdata/0.2.0/EquivocationSlasher.hex": bindings.EquivocationSlasherMetaData,
+		"../../../contracts/testdata/0.2.0/EquivocationSlasher.hex": bindings.LinkedSlasherMetaData,
 	} {
 		released, err := os.ReadFile(file)
 		if err != nil {
@@ -255,6 +255,16 @@ func TestSuccessorOfAStrictLightClientIsStrict(t *testing.T) {
 	plain.Slasher = common.Address{}
 	n.refuse(takeover(plain), "is not an unused light client")
 	n.propose(takeover(next))
+}
+
+func TestProposeRejectsASlasherWithoutItsVerifier(t *testing.T) {
+	n := newNetwork(t)
+	d := n.Deployment
+	steps, err := deploy.Standalone(t.Context(), n.L1.Client(), n.proposer.From, "slasher",
+		bindings.LinkedSlasherMetaData, d.EspressoAVS, d.AllocationManager, d.DelegationManager, d.LightClient,
+		d.Treasury, big.NewInt(1e17), d.Market)
+	n.send(steps, err)
+	n.refuse(timelock.Changes{Slasher: *steps[0].At}, "check the verifier")
 }
 
 func TestReplaceKeepsTheSettingsOfOtherContracts(t *testing.T) {
