@@ -63,6 +63,7 @@ func TestSimulateMatchesTheGasThatAmsterdamCharges(t *testing.T) {
 		!strings.Contains(err.Error(), "create EspressoAVS would fail") {
 		t.Errorf("a plan whose sixth step reverts: %v", err)
 	}
+	cfg.Marketplace = new(deploy.MarketplaceConfig)
 	if _, steps, err = deploy.PlanAVS(t.Context(), client, signer.From, cfg); err != nil {
 		t.Fatal(err)
 	}

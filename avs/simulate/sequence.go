@@ -37,11 +37,11 @@ func Sequence(ctx context.Context, chain any, calls []Call) ([]uint64, error) {
 	if !ok {
 		return nil, fmt.Errorf("%w: the client does not support eth_simulateV1", ErrUnavailable)
 	}
-	results, err := simulateAfter(ctx, node, calls, nil)
+	results, err := simulateAfter(ctx, node, calls, nil, false)
 	if errors.Is(err, ErrUnavailable) && len(calls) > 1 {
 		results, err = nil, nil
 		for i := 0; i < len(calls) && err == nil; i++ {
-			results, err = simulateAfter(ctx, node, calls[:i+1], results)
+			results, err = simulateLast(ctx, node, calls[:i+1], results)
 		}
 	}
 	if err != nil {
@@ -54,18 +54,36 @@ func Sequence(ctx context.Context, chain any, calls []Call) ([]uint64, error) {
 	return gas, nil
 }
 
-// simulateAfter simulates the calls in one request to the node. known holds the results of the first calls from earlier
-// requests, and the other results are appended.
-func simulateAfter(ctx context.Context, node simulator, calls []Call,
+// simulateLast appends the result of the last call to those of the others. A repeated constructor still pays for the
+// contracts that it creates, which can leave too little gas for a large creation. That creation is then simulated with
+// only the code of the earlier contracts. A failure on that incomplete state is not reported as a Refusal.
+func simulateLast(ctx context.Context, node simulator, calls []Call,
 	known []ethclient.SimulateCallResult) ([]ethclient.SimulateCallResult, error) {
+	results, err := simulateAfter(ctx, node, calls, known, false)
+	if errors.Is(err, ErrUnavailable) && len(known) > 0 && calls[len(known)].Creates != nil {
+		if results, err := simulateAfter(ctx, node, calls, known, true); err == nil {
+			return results, nil
+		}
+	}
+	return results, err
+}
+
+// simulateAfter simulates the calls in one request to the node. known holds the results of the first calls from earlier
+// requests, and the other results are appended. If codeOnly is set, it does not repeat their constructors.
+func simulateAfter(ctx context.Context, node simulator, calls []Call,
+	known []ethclient.SimulateCallResult, codeOnly bool) ([]ethclient.SimulateCallResult, error) {
 	request := make([]ethclient.SimulateBlock, len(calls))
 	for i, call := range calls {
 		request[i].Calls = []ethereum.CallMsg{call.CallMsg}
 		request[i].StateOverrides = map[common.Address]ethereum.OverrideAccount{}
 	}
 	for i, result := range known {
-		if calls[i].Creates != nil {
-			replay(&request[i], &request[i+1], calls[i], result.ReturnValue)
+		call := calls[i]
+		if codeOnly {
+			call.Data = nil
+		}
+		if call.Creates != nil {
+			replay(&request[i], &request[i+1], call, result.ReturnValue)
 		}
 	}
 	latest := rpc.BlockNumberOrHashWithNumber(rpc.LatestBlockNumber)

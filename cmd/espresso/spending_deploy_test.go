@@ -8,7 +8,7 @@ func init() {
 		ownChain: func(w *spendingWorld) *devl1.L1 { return startSpendingChain(w.group) },
 		rows: []spendingRow{
 			{command: "deploy core", args: "$ON --window 7200", transactions: 30},
-			{command: "deploy", args: "$ON --config @deploy.yaml", transactions: 11,
+			{command: "deploy", args: "$ON --config @deploy.yaml", transactions: 12,
 				before: func(w *spendingWorld) { w.writePrivateConfig() }},
 			{command: "deploy mint", args: "$ON --amount 5", transactions: 2},
 		},
