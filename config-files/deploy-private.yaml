@@ -21,6 +21,10 @@ share: "0.1"
 # 0.1.0 and 0.2.0 then reject the deployment file. `espresso marketplace deploy` can also add it later.
 marketplace: true
 
+# Whether the light client requires each checkpoint to extend the previous one (docs/deploying.md). The chain then
+# starts with protocol 4, so programs of version 0.3.0 and earlier cannot run it. It is false if the key is missing.
+strict_checkpoints: true
+
 # The omitted parameters (epoch_blocks, root_lag and beacon_steps) are chosen to fit the core's window.
 chain:
   # The minimum total weight of a stake table, in gwei. If a new table has less, the previous table stays in use.

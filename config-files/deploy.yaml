@@ -43,6 +43,10 @@ metadata_uri: ""
 # 0.1.0 and 0.2.0 then reject the deployment file. `espresso marketplace deploy` can also add it later.
 marketplace: true
 
+# Whether the light client requires each checkpoint to extend the previous one (docs/deploying.md). The chain then
+# starts with protocol 4, so programs of version 0.3.0 and earlier cannot run it. It is false if the key is missing.
+strict_checkpoints: true
+
 # Consensus parameters, which can never be changed. For the first three, 0 selects a value that fits the chain's
 # slashable window, view_timeout and l1_delay. `espresso deploy` rejects values that cannot work.
 chain:
@@ -53,7 +57,9 @@ chain:
   root_lag: 0
   # The number of steps of the VDF, which prevents anyone from choosing the order of leaders.
   beacon_steps: 0
-  # The minimum total weight of a stake table, in gwei. If a new table has less, the previous table stays in use.
+  # The minimum total weight of a stake table, in gwei. If a new table has less, the previous table stays in use. Set
+  # it to the least stake that you would trust with the chain, because stake loses its weight as soon as its exit is
+  # queued, and the remaining operators then make up the whole table.
   min_weight: 1
   # The maximum size of a block's payload, in bytes.
   max_payload: 16777216

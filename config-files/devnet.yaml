@@ -104,8 +104,8 @@ fork: false
 bribed_leaders: false
 
 # Path of an older release's binary, which creates the network and runs it at first. The devnet then upgrades one
-# service at a time under load, and activates the new protocol. This raises l1_block_time to 2.5s, because version 0.1.0
-# only polls Ethereum every 4 seconds.
+# service at a time under load, and activates the newest protocol that the old contracts allow. This raises
+# l1_block_time to 2.5s, because version 0.1.0 only polls Ethereum every 4 seconds.
 upgrade_from: ""
 
 # Blocks per epoch. 0 uses 128, or 600 with load, or about ten seconds of blocks with churn.

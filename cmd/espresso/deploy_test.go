@@ -47,6 +47,21 @@ func deployExample(t *testing.T, strategy common.Address) string {
 	).Replace(string(example))
 }
 
+// checkStrictSetting checks that the sample selects the strict light client, and that a file without the setting
+// selects the plain one, with a warning.
+func checkStrictSetting(s *shell, sample, account string) {
+	s.t.Helper()
+	for config, strict := range map[string]bool{sample: true,
+		strings.Replace(sample, "strict_checkpoints: true", "", 1): false} {
+		s.write("setting.yaml", config)
+		out, notes, err := s.run("deploy --config @setting.yaml" + account)
+		if err != nil || strings.Contains(out, "create StrictLightClient") != strict ||
+			strings.Contains(notes, "Set strict_checkpoints") == strict {
+			s.t.Errorf("strict is %t: %v\n%s%s", strict, err, notes, out)
+		}
+	}
+}
+
 // Starting from a chain that only has EigenLayer, the commands alone must deploy the AVS and start its light client.
 // The timelock's delay must be longer than the period in which stake can still be slashed.
 func TestDeployLeadsToAStartedLightClient(t *testing.T) {
@@ -75,6 +90,7 @@ func TestDeployLeadsToAStartedLightClient(t *testing.T) {
 		!strings.Contains(out, "Nothing was sent") {
 		t.Fatalf("the plan: %s", out)
 	}
+	checkStrictSetting(s, config, account)
 	if out := s.must("deploy --config @deploy.yaml --broadcast" + account); !strings.Contains(out,
 		"Operators can register now") {
 		t.Fatalf("deploy printed %s", out)

@@ -232,7 +232,7 @@ func (c *Config) chain() deploy.DevConfig {
 		// partition time out.
 		block = 4 * c.Timeout
 	}
-	return deploy.DevConfig{Params: c.params(), Delays: deploy.DelaysFor(c.params(),
+	return deploy.DevConfig{Params: c.params(), StrictCheckpoints: true, Delays: deploy.DelaysFor(c.params(),
 		deploy.ChainTiming{Block: block, L1Block: c.BlockTime, Finality: c.Finality})}
 }
 

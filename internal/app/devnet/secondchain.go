@@ -126,11 +126,11 @@ func (s *secondChain) deployContracts(ctx context.Context) error {
 	}
 	url := s.chain.HTTP()
 	if err := send("remote", "deploy", "--rpc", s.l1.HTTP(), "--deployment", s.path("deployment.json"),
-		"--remote-rpc", url); err != nil {
+		"--remote-rpc", url, "--strict-checkpoints"); err != nil {
 		return err
 	}
 	if err := send("fund", "deploy", "--rpc", url, "--light-client", created.LightClient.Hex(), "--interval", "3s",
-		"--extra-gas", "130000"); err != nil {
+		"--extra-gas", "155000"); err != nil {
 		return err
 	}
 	s.light, s.fund = created.LightClient, created.Fund

@@ -2,6 +2,7 @@ package devnet
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,8 +12,10 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -76,7 +79,7 @@ type downtime struct {
 }
 
 // upgrade replaces the older release's programs with this binary, one at a time and under load. It then announces this
-// release, and waits until the network runs the newest protocol, which the older release may already run.
+// release, and waits until the network runs the newest protocol that its contracts allow.
 func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
 	var before *schema.Status
 	if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
@@ -144,7 +147,20 @@ func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i 
 	return nil
 }
 
-// changeProtocol announces this release as the AVS admin, and waits until every operator runs its protocol.
+// newestProtocol returns the newest protocol that the network can activate without replacing its slasher contract.
+func (d *Network) newestProtocol(ctx context.Context) (types.Protocol, error) {
+	opts := &bind.CallOpts{Context: ctx}
+	slasher, err := d.deployment.CurrentSlasher(opts, d.l1.Client())
+	if err != nil {
+		return 0, err
+	}
+	if current, err := deploy.HasAuditor(opts, d.l1.Client(), slasher); err != nil || current {
+		return types.ProtocolLatest, err
+	}
+	return types.ProtocolElected - 1, nil
+}
+
+// changeProtocol announces this release as the AVS admin, and waits until the announcement has had its effect.
 func (d *Network) changeProtocol(ctx context.Context) error {
 	avs, err := bindings.NewEspressoAVS(d.deployment.EspressoAVS, d.l1.Client())
 	if err != nil {
@@ -165,23 +181,40 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 	}
 	d.events.emit("announced", map[string]any{"release": announced, "tx": tx.Hash()},
 		"the AVS admin announced release %s", announced)
+	return d.awaitProtocol(ctx)
+}
+
+// awaitProtocol waits until every operator runs the newest protocol that the contracts allow. The chain may already run
+// it, so it also waits for a whole epoch after the announcement, in which no newer protocol may be scheduled.
+func (d *Network) awaitProtocol(ctx context.Context) error {
+	want, err := d.newestProtocol(ctx)
+	if err != nil {
+		return err
+	}
 	var last schema.Upgrade
+	var announcedAt uint64 // the height at which a node first reported the announcement
 	for _, node := range d.nodes {
 		if err := waitUntil(ctx, 4*waitTimeout, func() (bool, error) {
 			s, err := node.Status(ctx)
 			if err != nil {
 				return false, nil
 			}
-			last = s.Upgrade
-			return last.Protocol == types.ProtocolLatest, nil
+			if last = s.Upgrade; last.Next > want {
+				return false, fmt.Errorf("the slasher contract only supports protocol %d", want)
+			}
+			if last.Release == nil {
+				return false, nil
+			}
+			announcedAt = cmp.Or(announcedAt, s.Height)
+			return last.Protocol == want && s.Height > announcedAt+d.params.EpochBlocks, nil
 		}); err != nil {
 			return fmt.Errorf("the network still runs protocol %d; protocol %d is scheduled for epoch %d: %w",
 				last.Protocol, last.Next,
 				last.From, err)
 		}
 	}
-	d.events.emit("protocol", map[string]any{"protocol": last.Protocol}, "every operator runs protocol %d",
-		last.Protocol)
+	d.events.emit("protocol", map[string]any{"protocol": last.Protocol},
+		"every operator runs protocol %d, which is the newest that the network's contracts allow", last.Protocol)
 	return nil
 }
 
