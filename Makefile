@@ -6,7 +6,7 @@ ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
-.PHONY: replace-test reasons offered
+.PHONY: replace-test upgrade-test released-test contract-mutants reasons offered
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -100,6 +100,10 @@ contracts: ## compile and test the contracts, and regenerate artifacts and bindi
 	contracts/build.sh
 	contracts/build.sh --check
 
+contract-mutants: ## check that the Foundry invariants find each removed safeguard (needs npm)
+	contracts/build.sh --check
+	contracts/mutants.sh
+
 devnet: ## run four restaked operators on a private L1
 	go run ./cmd/espresso devnet
 
@@ -125,6 +129,20 @@ encryption-test: ## decrypt on a devnet with churn, kills and offline stake, and
 replace-test: ## replace the light client and the slasher of a devnet that the binary OLD creates
 	@test -x "$(OLD)" || { echo "set OLD to the binary of an older release" >&2; exit 1; }
 	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/launchtest
+
+# The sources and the binary of version 0.3.0.
+RELEASED ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/d7212b97
+
+$(RELEASED)/espresso:
+	mkdir -p "$(@D)"
+	git archive d7212b97 | tar x -C "$(@D)"
+	go build -C "$(@D)" -o espresso ./cmd/espresso
+
+upgrade-test: $(RELEASED)/espresso ## run docs/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
+	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/launchtest
+
+released-test: $(RELEASED)/espresso ## run the programs of 0.3.0 on the contracts of this release
+	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/launchtest
 
 reasons: ## regenerate docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update

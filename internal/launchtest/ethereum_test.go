@@ -44,10 +44,16 @@ var faucet = devl1.NewAccount("launch", 0)
 
 // startAmsterdam starts the embedded go-ethereum with the Amsterdam rules.
 func startAmsterdam(t *testing.T) *ethereum {
-	l1 := devl1test.Start(t, devl1.Config{Amsterdam: true, Fast: true, Seed: "launch", Accounts: 1})
+	return startGeth(t, devl1.Config{Amsterdam: true})
+}
+
+// startGeth starts the embedded go-ethereum.
+func startGeth(t *testing.T, cfg devl1.Config) *ethereum {
+	cfg.Fast, cfg.Seed, cfg.Accounts = true, "launch", 1
+	l1 := devl1test.Start(t, cfg)
 	return &ethereum{url: l1.HTTP(), client: l1.Client(), mine: l1.Mine,
 		useWallClock: func() error { return l1.Fast(false) },
-		skip:         func(d time.Duration) error { return l1.Mine(int(d/time.Second) + 1) }}
+		skip:         func(d time.Duration) error { return l1.Skip(d + time.Second) }}
 }
 
 // startAnvil starts Foundry's Ethereum node, which shares no code with this project, with the Osaka rules.

@@ -2,6 +2,7 @@ package launchtest
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -15,11 +16,17 @@ type step struct {
 	notes    []string // the <!-- test: ... --> comments before the commands
 }
 
-var guidePart = regexp.MustCompile("(?ms)^## ([^\n]+)$|^<!-- test: ([^\n]+) -->$|^```(sh|text)\n(.*?)^```$")
+var guidePart = regexp.MustCompile("(?ms)^###? ([^\n]+)$|^<!-- test: ([^\n]+) -->$|^```(sh|text)\n(.*?)^```$")
 
-func readGuide(t *testing.T, name string) (steps []step) {
+func readGuide(t *testing.T, name string) []step {
 	t.Helper()
-	raw, err := os.ReadFile("../../docs/" + name)
+	return readGuideIn(t, "../..", name)
+}
+
+// readGuideIn reads a guide from a checkout of this repository.
+func readGuideIn(t *testing.T, repository, name string) (steps []step) {
+	t.Helper()
+	raw, err := os.ReadFile(filepath.Join(repository, "docs", name))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,23 +46,37 @@ func buildBinary(t *testing.T) string {
 
 // launch is one run of the guide.
 type launch struct {
-	t   *testing.T
-	dir string // the reader's working directory
-	l1  *ethereum
+	t       *testing.T
+	dir     string // the reader's working directory
+	l1      *ethereum
+	sh      *shell
+	apiPort int // Operator N serves its API on this port + N.
 }
 
 func followGuide(t *testing.T, bin string, l1 *ethereum) {
-	l := &launch{t: t, dir: t.TempDir(), l1: l1}
-	defer showLogs(t, l.dir)
 	repository, err := filepath.Abs("../..")
 	must(t, err)
-	port := freePorts(t, 10)
-	sh := startShell(t, l.dir, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"),
-		"HOME=" + t.TempDir(), "XDG_STATE_HOME=", "REPO=" + repository, "RPC=" + l1.url,
-		fmt.Sprint("P2P_PORT=", port), fmt.Sprint("API_PORT=", port+5)})
-	must(t, l1.mine(window)) // EigenLayer cannot slash on a chain that is shorter than its window
-	runSteps(t, sh, readGuide(t, "launch.md"), l.prepare)
+	l := newLaunch(t, bin, repository, l1)
+	runSteps(t, l.sh, readGuide(t, "launch.md"), l.prepare)
 	l.checkContracts()
+}
+
+// newLaunch opens the reader's shell, with the binary in the directory bin and the sample files of a checkout.
+func newLaunch(t *testing.T, bin, repository string, l1 *ethereum) *launch {
+	port := freePorts(t, 10)
+	l := &launch{t: t, dir: t.TempDir(), l1: l1, apiPort: port + 5}
+	l.sh = startShell(t, l.dir, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"),
+		"HOME=" + t.TempDir(), "XDG_STATE_HOME=", "REPO=" + repository, "RPC=" + l1.url,
+		fmt.Sprint("P2P_PORT=", port), fmt.Sprint("API_PORT=", l.apiPort)})
+	t.Cleanup(func() { showLogs(t, l.dir) })
+	must(t, l1.mine(window)) // EigenLayer cannot slash on a chain that is shorter than its window
+	return l
+}
+
+// run executes commands that no guide lists in the reader's shell.
+func (l *launch) run(purpose, format string, args ...any) {
+	l.t.Helper()
+	runSteps(l.t, l.sh, []step{{heading: purpose, commands: fmt.Sprintf(format, args...)}}, nil)
 }
 
 // runSteps runs a guide's commands and compares their output. It calls prepare for each test comment in the guide.

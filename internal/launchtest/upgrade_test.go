@@ -1,0 +1,179 @@
+//go:build unix
+
+package launchtest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// releasedCheckout returns the directory that holds the sources and the binary of version 0.3.0.
+func releasedCheckout(t *testing.T, target string) string {
+	t.Helper()
+	if os.Getenv("RELEASED") == "" {
+		t.Skipf("takes several minutes: run `make %s`", target)
+	}
+	return os.Getenv("RELEASED")
+}
+
+func firstStep(steps []step, heading string) int {
+	return slices.IndexFunc(steps, func(s step) bool { return strings.HasSuffix(s.heading, heading) })
+}
+
+// Version 0.3.0 follows its own launch guide, except that this release deploys the AVS from 0.3.0's configuration file.
+func TestReleasedProgramsUseNewContracts(t *testing.T) {
+	old := releasedCheckout(t, "released-test")
+	steps := readGuideIn(t, old, "launch.md")
+	s := &steps[firstStep(steps, "Deploy the AVS")]
+	s.commands = fmt.Sprintf("(PATH=%q:$PATH\n%s)", buildBinary(t), s.commands)
+	s.output = "warning: … strict_checkpoints…\nwarning: … cannot audit stake tables…\n" + s.output
+	l := newLaunch(t, old, old, startGeth(t, devl1.Config{}))
+	runSteps(t, l.sh, steps, l.prepare)
+	l.checkContracts()
+}
+
+// Version 0.3.0 launches a network, which is upgraded under load as docs/upgrading.md describes. Two of its four
+// operators then fork it.
+func TestUpgradedNetworkSlashesAFork(t *testing.T) {
+	old := releasedCheckout(t, "upgrade-test")
+	u := &upgrade{bin: buildBinary(t)}
+	// Ethereum's clock stays in the past until both delays of the timelock have been skipped.
+	u.launch = newLaunch(t, old, old, startGeth(t, devl1.Config{Age: 2 * time.Hour}))
+	steps := readGuideIn(t, old, "launch.md")
+	runSteps(t, u.sh, steps[:firstStep(steps, "Rehearse a slash")], func(note string) {
+		if note != "Ethereum follows the wall clock" {
+			u.prepare(note)
+		}
+	})
+	services, err := filepath.Abs("testdata/services.sh")
+	must(t, err)
+	u.run("Change the stake", `source %q
+		send_as operator1 deploy mint --amount 2
+		send_as operator1 operator stake --deposit 34`, services)
+	u.load = startLoad(t, u.nodes(1, 2, 3, 4), u.verifier())
+	u.load.moveTo(u.nodes(1))
+	u.run("Choose the guide's values", "MIN_TOTAL=100 RELEASE=v0.4.0 DEADLINE=$(date -u +%%F)")
+	runSteps(t, u.sh, readGuide(t, "upgrading.md"), u.prepareUpgrade)
+	u.checkUpgrade()
+	count := u.load.moveTo(nil)
+	if u.load.stop(); count < loadPerSecond {
+		t.Fatalf("only %d transactions were submitted", count)
+	}
+	t.Logf("each of the %d transactions was submitted once and decided once", count)
+	u.checkForkIsSlashed()
+}
+
+// upgrade is one run of the procedure in docs/upgrading.md.
+type upgrade struct {
+	*launch
+	bin    string // the directory of this release's binary
+	load   *load
+	second *ethereum
+}
+
+func (u *upgrade) opts() *bind.CallOpts { return &bind.CallOpts{Context: u.t.Context()} }
+
+func (u *upgrade) nodes(operators ...int) *client.Client {
+	var urls []string
+	for _, i := range operators {
+		urls = append(urls, fmt.Sprint("http://127.0.0.1:", u.apiPort+i))
+	}
+	nodes, err := client.New(urls)
+	must(u.t, err)
+	return nodes
+}
+
+func (u *upgrade) verifier() *client.Verifier {
+	l1, err := chain.New(chain.Config{URLs: []string{u.l1.url}, ChainID: u.deployment().ChainID})
+	must(u.t, err)
+	defer l1.Close()
+	start, err := registry.Genesis(u.t.Context(), l1, u.deployment())
+	must(u.t, err)
+	table, err := start.Committee(0)
+	must(u.t, err)
+	return client.Trust(start.Domain, start.Params, table)
+}
+
+// prepareUpgrade does what a test comment in the guide asks for.
+func (u *upgrade) prepareUpgrade(note string) {
+	switch note {
+	case "replace the binaries":
+		u.replaceBinaries()
+	case "post through the fund":
+		u.run(note, `sed -i.old "/^fund:/,/address:/s|address:.*|address: \"$FUND\"|" aggregator.yaml
+			stop aggregator; start aggregator`)
+	case "start a second chain":
+		u.second = startGeth(u.t, devl1.Config{ChainID: devl1.DefaultChainID + 1, Age: 30 * time.Minute})
+		u.second.fund(u.t, []common.Address{u.address("deployer")})
+		u.run(note, "REMOTE_RPC=%s", u.second.url)
+	default:
+		u.prepare(note)
+	}
+}
+
+func (u *upgrade) replaceBinaries() {
+	u.run("Install this release", "PATH=%q:$PATH", u.bin)
+	for i := 1; i <= 4; i++ {
+		u.load.moveTo(u.nodes(i%4 + 1))
+		u.run("Restart an operator", "stop operator%[1]d; start operator%[1]d; healthy %[1]d", i)
+	}
+	u.run("Restart the other services", `sed -i.old "s|^  - $API|  [$API, $(api 2), $(api 3), $(api 4)]|" slasher.yaml
+		stop aggregator slasher; start aggregator slasher`)
+}
+
+// printed returns the first address in the output of one of the guide's commands.
+func (u *upgrade) printed(file string) common.Address {
+	text, err := os.ReadFile(filepath.Join(u.dir, file))
+	must(u.t, err)
+	_, rest, _ := strings.Cut(string(text), "0x")
+	return common.HexToAddress(rest[:2*common.AddressLength])
+}
+
+// checkUpgrade reads the results from the chains and the nodes.
+func (u *upgrade) checkUpgrade() {
+	t := u.t
+	address, err := u.deployment().CurrentLightClient(u.opts(), u.l1.client)
+	must(t, err)
+	for on, light := range map[*ethereum]common.Address{u.l1: address, u.second: u.printed("remote.txt")} {
+		if strict, err := deploy.IsStrict(u.opts(), on.client, light); err != nil || !strict {
+			t.Fatalf("the light client %s is not strict: %v", light, err)
+		}
+	}
+	var height uint64
+	for i := 1; i <= 4; i++ {
+		await(t, "protocol 4", func() bool {
+			status, err := u.nodes(i).Status(t.Context())
+			must(t, err)
+			height = status.Height
+			return status.Upgrade.Protocol == types.ProtocolElected
+		})
+	}
+	light, err := bindings.NewLightClientCaller(address, u.l1.client)
+	must(t, err)
+	await(t, "a checkpoint of protocol 4", func() bool {
+		final, err := light.Finalized(u.opts())
+		must(t, err)
+		return final.Height > height
+	})
+	await(t, "a payment from the new fund", func() bool {
+		balance, err := u.l1.client.BalanceAt(t.Context(), u.printed("fund.txt"), nil)
+		must(t, err)
+		return balance.Sign() > 0 && balance.Uint64() < 1e18
+	})
+}
