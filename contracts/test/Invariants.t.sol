@@ -60,7 +60,7 @@ contract InvariantsTest is World {
         vm.roll(block.number + 250); // All stake tables expire, and the ejected operator is no longer slashable.
         handler.comeBack(3);
         eq(handler.returns_(), 1, "returns");
-        handler.recover(64);
+        handler.recover(64 + 15);
         eq(handler.resumptions(), 1, "resumptions");
         handler.convict(2 ** 64 + 2 ** 32 + 1);
         handler.convict(2 ** 32 + 1);
@@ -110,7 +110,7 @@ contract InvariantsTest is World {
         handler.accuse(0);
         eq(handler.convictions(), 1, "convictions");
         OperatorSet memory set = OperatorSet(address(avs), 1);
-        IERC20 token = IERC20(vm.parseJsonAddress(json, ".token"));
+        IERC20 token = IERC20(vm.parseJsonAddress(vm.readFile(WORLD), ".token"));
         vm.roll(block.number + 50_401);
         uint256[] memory ids = manager.getPendingSlashIds(set);
         eq(ids.length, 1, "slashes of set 1");

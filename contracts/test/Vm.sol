@@ -14,9 +14,13 @@ interface Vm {
     function keyExistsJson(string calldata json, string calldata key) external view returns (bool);
     function toString(uint256 value) external pure returns (string memory);
     function expectRevert(bytes4 selector) external;
+    function envOr(string calldata name, string calldata otherwise) external view returns (string memory);
     function assume(bool condition) external pure;
     function expectRevert() external;
     function loadAllocs(string calldata path) external;
+    function snapshotState() external returns (uint256);
+    function revertToStateAndDelete(uint256 id) external returns (bool);
+    function pauseGasMetering() external;
     function roll(uint256 number) external;
     function getBlockNumber() external view returns (uint256);
     function getCode(string calldata artifact) external view returns (bytes memory);

@@ -3,7 +3,6 @@ pragma solidity ^0.8.30;
 
 import {Accusing} from "./Accusing.sol";
 import {Posting} from "./Posting.sol";
-import {G2Point} from "../../src/interfaces/EigenLayer.sol";
 import {Quorum} from "../../src/lib/Quorum.sol";
 import {StakeTable} from "../../src/lib/StakeTable.sol";
 import {BlockWords, Rank, Slot, Words} from "../../src/lib/Words.sol";
@@ -23,9 +22,10 @@ abstract contract Convicting is Accusing, Posting {
         Cases.Case memory c;
         (c.kind, c.slot, c.guilty) = (Offences.TWO_VOTES, Slot(epoch, 0, ++cases, 0), new uint256[](1));
         c.guilty[0] = first & second;
-        bool want = isQuorum(b, first) && isQuorum(b, second) && young(epoch);
+        bool want = isQuorum(b, first) && first & second != 0 && young(epoch);
         law(proveCase(c, b, first, second) == want, "C3, C4: the contract and the rules disagree about a case");
         if (!want) return;
+        audit(b);
         if (seed / 2 ** 64 % 8 == 0) becomeFork(c, b, seed);
         uint256 chosen = seed / 2 ** 72 % 4 == 0 ? c.guilty[0] & seed / 2 ** 76 : c.guilty[0];
         punishAll(c, b, chosen == 0 ? c.guilty[0] : chosen, seed / 2 ** 90 % 2 == 0);
@@ -92,18 +92,6 @@ abstract contract Convicting is Accusing, Posting {
             if ((chosen >> row) & 1 == 0 || free) continue;
             (hit[i], any, punished[i][epoch][c.kind]) = (true, true, true);
         }
-    }
-
-    function execute(Cases.Case memory c, Book memory b, uint256 chosen) private returns (bool got) {
-        StakeTable.Row[] memory list = rows(b, chosen);
-        G2Point[] memory keys = new G2Point[](list.length);
-        for (uint256 k = 0; k < list.length; ++k) {
-            keys[k] = keyOf(b.who[uint256(list[k].member) >> 224]).g2;
-        }
-        (bytes32[] memory proof,) = prove(b, chosen);
-        try slasher.execute(c, tableOf(b), list, proof, keys) {
-            got = true;
-        } catch {}
     }
 
     function consistent(Cases.Case memory c, uint64[2][N] memory before, bool[N] memory hit)

@@ -58,6 +58,6 @@ abstract contract Model is World {
 
     function young(uint64 epoch) internal view returns (bool) {
         (bool known, uint64 l1Block, uint64 expires) = light.epochAge(epoch);
-        return known ? block.number <= l1Block + slasher.window() : expires != 0;
+        return (!known && expires != 0) || block.number <= l1Block + slasher.window();
     }
 }

@@ -132,9 +132,8 @@ abstract contract Posting is Model {
         (r.table, r.nextTable, r.l1Number, r.l1Hash) =
         (StakeTable.commitment(t), StakeTable.commitment(t), last(), blockhash(last()));
         uint256 signers = seed / 64 % 4 != 0 ? 2 ** b.n - 1 : seed / 256 % 2 ** b.n;
-        (,, uint64 expires) = light.epochAge(due + 1);
         Quorum.Certificate memory c = certificate(b, signers, Statements.resume(domain, words(r)));
-        bool want = inParts(c, seed / 2 ** 32 % 6) && block.number > expires && isQuorum(b, signers);
+        bool want = inParts(c, seed / 2 ** 32 % 6) && mayResume(r) && isQuorum(b, signers);
         bool got = true;
         try light.resume(r, c) {}
         catch {
@@ -145,7 +144,18 @@ abstract contract Posting is Model {
         ++resumptions;
         accept(r.height, r.blockHash);
         books.push(b);
-        (due, bookOf[r.epoch], bookOf[r.epoch + 1]) = (r.epoch, books.length - 1, books.length - 1);
+        (due, bookOf[r.epoch], bookOf[r.epoch + 1]) =
+        (r.epoch > due ? r.epoch : due, books.length - 1, books.length - 1);
+    }
+
+    /// @dev Returns whether all stake tables have expired, and the Resume changes none of them.
+    function mayResume(LightClient.Resumption memory r) private view returns (bool) {
+        for (uint64 e = Epochs.epochOf(height, EPOCH_BLOCKS); e <= due + 1; ++e) {
+            (,, uint64 expires) = light.epochAge(e);
+            if (block.number <= expires) return false;
+            if ((e == r.epoch || e == r.epoch + 1) && light.tableOf(e) != r.table) return false;
+        }
+        return true;
     }
 
     function words(LightClient.Resumption memory r) private pure returns (bytes32[8] memory) {

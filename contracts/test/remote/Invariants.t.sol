@@ -152,7 +152,7 @@ contract RemoteHandler is Check {
         b.height = seed % 4 == 3 ? root : height + uint64(seed % 4);
         b.slot = Slot(Epochs.epochOf(b.height, EPOCH_BLOCKS), 0, 5, 0);
         (b.nextTable, b.l1Number) = (SIGNER.commitment(lastWeight + 1), l1Number + uint64(seed >> 8) % 40);
-        b.timestampMs = uint64(1000 * (time() + 200 - (seed >> 16) % 400));
+        b.timestampMs = uint64(1000 * (time() + 200 - (seed >> 16) % 600));
         uint256 flaw = (seed >> 32) % 8;
         bytes memory data = SIGNER.checkpoint(
             b, weightOf[b.slot.epoch] + (flaw == 1 ? 1 : 0), flaw == 2 ? bytes32(0) : SIGNER.DOMAIN(), new uint256[](0)
@@ -162,7 +162,7 @@ contract RemoteHandler is Check {
         yes(accepted == valid, "the light client and the rules disagree about a checkpoint");
         if (!accepted) return;
         height = b.height;
-        checkPayment(paid, height == root && due >= firstUnpaidRoot);
+        checkPayment(paid, height == root && due >= firstUnpaidRoot, b.timestampMs / 1000 + 300 >= time());
         if (height == root) learn(b);
     }
 
@@ -178,12 +178,14 @@ contract RemoteHandler is Check {
     }
 
     /// @dev The fund must pay for a checkpoint if and only if it is useful and the fund is not empty.
-    function checkPayment(uint256 paid, bool newRoot) private {
-        if (!newRoot && time() < paidAt + INTERVAL) return eq(paid, 0, "payment for a needless checkpoint");
+    function checkPayment(uint256 paid, bool newRoot, bool recent) private {
+        if (!newRoot && (!recent || time() < paidAt + INTERVAL)) {
+            return eq(paid, 0, "payment for a needless checkpoint");
+        }
         yes(paid != 0 || address(FUND).balance == 0, "no payment for a useful checkpoint");
         yes(paid <= MAX_PAYMENT, "a payment above the limit");
         (uint64 next,) = current.nextRoot();
-        (paidAt, firstUnpaidRoot) = (time(), uint64(Math.max(next, firstUnpaidRoot)));
+        (paidAt, firstUnpaidRoot) = (recent ? time() : paidAt, uint64(Math.max(next, firstUnpaidRoot)));
         if (newRoot) ++roots;
     }
 
@@ -192,7 +194,7 @@ contract RemoteHandler is Check {
         yes(expires <= time() + LIFETIME, "a table is valid for longer than its lifetime");
         yes(expires <= root.timestampMs / 1000 + LIFETIME, "posting a root late extended its table");
         yes(root.l1Number > l1Number || expires <= expiryOf[due + 1], "the same stake got a later expiry");
-        yes(expires >= Math.min(expiryOf[due + 1], time() + LIFETIME - 200), "a table expires too early");
+        yes(expires >= Math.min(expiryOf[due + 1], time() + LIFETIME - 400), "a table expires too early");
         (weightOf[due + 2], expiryOf[due + 2], l1Number) = (++lastWeight, expires, root.l1Number);
         ++due;
     }
@@ -206,7 +208,10 @@ contract RemoteHandler is Check {
     /// @dev Only the owner may restart the light client, only after it has expired, and never at an older block.
     function reanchor(uint8 seed) external {
         uint64 at = seed % 4 == 0 && height != 0 ? height - 1 : (Epochs.epochOf(height, EPOCH_BLOCKS) + 1) * 16 + 1;
-        bool allowed = seed % 3 != 1 && at > height && time() > expiryOf[due + 1];
+        bool allowed = seed % 3 != 1 && at > height;
+        for (uint64 e = Epochs.epochOf(height, EPOCH_BLOCKS); e <= due + 1; ++e) {
+            allowed = allowed && time() > expiryOf[e];
+        }
         (RemoteLightClient light, RemoteLightClient.Anchor memory anchor) = (current, anchorAt(at));
         if (seed % 3 == 1) vm.prank(AGGREGATOR);
         try light.reanchor(anchor) {
