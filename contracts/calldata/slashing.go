@@ -140,8 +140,8 @@ func Commitment(chainID uint64, slasher common.Address, id, signatures types.Has
 	return types.Keccak(words[:])
 }
 
-// Election returns the argument that the functions named AfterFallback take for a timeout that names elected lanes. The
-// path proves one of those lanes, and is only needed for the second block of a lane.
+// Election returns the additional argument that the contract takes for a timeout that names elected lanes. The path
+// proves one of those lanes, and is only needed for the second block of a lane.
 func Election(t types.Timeout, path []types.Hash) bindings.OffencesElection {
 	return bindings.OffencesElection{Root: t.Elected, Path: hashes(path)}
 }
