@@ -24,7 +24,7 @@ func withReleasedSlasher(t *testing.T, o avstest.Options) *avstest.Fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	meta := bindings.EquivocationSlasherMetaData
+	meta := bindings.LinkedSlasherMetaData
 	defer func(current string) { meta.Bin = current }(meta.Bin)
 	meta.Bin = strings.TrimSpace(string(code))
 	return avstest.New(t, o)
