@@ -3,6 +3,7 @@
 package launchtest
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -21,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
 // releasedCheckout returns the directory that holds the sources and the binary of version 0.3.0.
@@ -56,11 +58,13 @@ func TestUpgradedNetworkSlashesAFork(t *testing.T) {
 	// Ethereum's clock stays in the past until both delays of the timelock have been skipped.
 	u.launch = newLaunch(t, old, old, startGeth(t, devl1.Config{Age: 2 * time.Hour}))
 	steps := readGuideIn(t, old, "launch.md")
-	runSteps(t, u.sh, steps[:firstStep(steps, "Rehearse a slash")], func(note string) {
-		if note != "Ethereum follows the wall clock" {
-			u.prepare(note)
-		}
-	})
+	// Short epochs and a short L1 delay let the stake tables keep up while Ethereum runs through EigenLayer's delay.
+	faster := strings.NewReplacer("> deploy.yaml", "> deploy.yaml; echo '  epoch_blocks: 32' >> deploy.yaml",
+		"consensus: {", "consensus: {l1_delay: 2s, ")
+	for i := range steps {
+		steps[i].commands = faster.Replace(steps[i].commands)
+	}
+	runSteps(t, u.sh, steps[:firstStep(steps, "Rehearse a slash")], u.prepareLaunch)
 	services, err := filepath.Abs("testdata/services.sh")
 	must(t, err)
 	u.run("Change the stake", `source %q
@@ -110,11 +114,56 @@ func (u *upgrade) verifier() *client.Verifier {
 	return client.Trust(start.Domain, start.Params, table)
 }
 
+// prepareLaunch is like prepare, but keeps Ethereum's clock in the past, and makes the keystores quick to open.
+func (u *upgrade) prepareLaunch(note string) {
+	if note == "Ethereum follows the wall clock" {
+		reencrypt(u.launch, "operator*/bls.json", keystore.LoadBLS, keystore.CreateBLS)
+		return
+	}
+	reencrypt(u.launch, "keys/*.json", keystore.LoadECDSA, keystore.CreateECDSA)
+	u.prepare(note)
+}
+
+// reencrypt lowers the cost of opening keystores, which would otherwise be most of the test's time on a busy machine.
+func reencrypt[K any](l *launch, pattern string, load func(string, keystore.Password) (K, error),
+	create func(string, K, keystore.Password, keystore.Cost) error) {
+	files, err := filepath.Glob(filepath.Join(l.dir, pattern))
+	must(l.t, err)
+	for _, file := range files {
+		password, err := keystore.ReadPasswordFile(strings.TrimSuffix(file, "json") + "password")
+		must(l.t, err)
+		key, err := load(file, password)
+		must(l.t, err)
+		must(l.t, os.Remove(file))
+		must(l.t, create(file, key, password, keystore.Light))
+	}
+}
+
+// awaitNewSlasher mines the blocks of EigenLayer's delay, and pauses whenever a stake table gets close to its expiry.
+func (u *upgrade) awaitNewSlasher() {
+	t, d := u.t, u.deployment()
+	light, err := bindings.NewLightClientCaller(d.LightClient, u.l1.client)
+	must(t, err)
+	await(t, "the new slasher to be in charge", func() bool {
+		epoch, epochErr := light.CurrentEpoch(u.opts())
+		age, ageErr := light.EpochAge(u.opts(), epoch)
+		head, headErr := u.l1.client.BlockNumber(t.Context())
+		slasher, slasherErr := d.CurrentSlasher(u.opts(), u.l1.client)
+		must(t, errors.Join(epochErr, ageErr, headErr, slasherErr))
+		if head+window/8 < age.Expires {
+			must(t, u.l1.mine(5))
+		}
+		return slasher != d.Slasher
+	})
+}
+
 // prepareUpgrade does what a test comment in the guide asks for.
 func (u *upgrade) prepareUpgrade(note string) {
 	switch note {
 	case "replace the binaries":
 		u.replaceBinaries()
+	case "EigenLayer's delay passes":
+		u.awaitNewSlasher()
 	case "post through the fund":
 		u.run(note, `sed -i.old "/^fund:/,/address:/s|address:.*|address: \"$FUND\"|" aggregator.yaml
 			stop aggregator; start aggregator`)
