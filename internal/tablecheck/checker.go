@@ -112,6 +112,9 @@ func New(cfg Config) (*Checker, error) {
 	if err != nil {
 		return nil, err
 	}
+	for _, r := range records {
+		r.comparison = comparison{seenAt: cfg.Now(), next: r.L1Block}
+	}
 	return &Checker{
 		cfg:     cfg,
 		genesis: first.Commitment(),
@@ -180,20 +183,23 @@ func (c *Checker) attempt(ctx context.Context, r *record, timeout time.Duration)
 		return
 	}
 	log := c.cfg.Log.With().Uint64("epoch", uint64(r.Epoch)).Uint64("l1_block", r.L1Block).Logger()
+	advanced := work.next > r.next
 	switch r.Result, r.comparison = result, work; result {
 	case Unchecked:
-		if r.retryAt.IsZero() && ctx.Err() == nil {
-			log.Warn().Err(err).Msg("stake table is unchecked, because it could not be compared with EigenLayer")
+		first, now := r.retryAt.IsZero(), c.cfg.Now()
+		if r.retryAt = now; !advanced {
+			r.retryAt = now.Add(now.Sub(r.seenAt) / 4) // Back off, because pruned state does not return.
 		}
-		now := c.cfg.Now()
-		r.retryAt = now.Add(now.Sub(r.seenAt) / 4) // Back off, because pruned state does not return.
-		return
+		if !first || ctx.Err() != nil {
+			return
+		}
+		log.Warn().Err(err).Msg("stake table is unchecked, because it could not be compared with EigenLayer")
 	case False:
 		log.Error().Err(r.falseError()).Msg("a quorum has certified a false stake table")
 	case True:
 		log.Info().Msg("stake table matches EigenLayer")
 	}
-	if err := save(c.cfg.File, c.records); err != nil {
+	if err := save(c.cfg.File, c.retained()); err != nil {
 		log.Error().Err(err).Msg("failed to save the result of a stake table check; a restart would lose it")
 	}
 }

@@ -124,6 +124,7 @@ func TestChecker(t *testing.T) {
 		"TableZero":                {root(0, types.Hash{}, h.at[0]), True, []string{pruned}},
 		"Genesis":                  {root(0, h.tables[0], h.Start.Block.Header.L1.Number), True, []string{pruned}},
 		"Invented":                 {root(0, types.Hash{1}, h.at[0]), False, []string{archive}},
+		"FutureL1Block":            {root(0, types.Hash{1}, 1<<40), False, []string{pruned}},
 		"StakeThatHasLeft":         {root(0, h.tables[0], h.at[1]), False, []string{archive}},
 		"FallbackWithLaterTable":   {root(1, h.tables[1], h.at[0]), True, []string{archive}},
 		"FallbackWithEarlierTable": {root(1, h.tables[1], h.at[2]), False, []string{archive}},
@@ -141,6 +142,7 @@ func TestChecker(t *testing.T) {
 		later := c.cfg.Now().Add(time.Hour)
 		c.cfg.Now = func() time.Time { return later }
 		want(t, c, root(1, types.Hash{1}, h.at[2]), Unchecked)
+		want(t, c, root(0, types.Hash{1}, 1<<40), Unchecked)
 	})
 	t.Run("StopsWaitingForASilentEndpoint", func(t *testing.T) {
 		c := h.checker(t, rpctest.New(t, archive, rpctest.Behaviour{Silent: true}).URL)
@@ -155,6 +157,19 @@ func TestChecker(t *testing.T) {
 		want(t, c, table, False)
 	})
 	t.Run("RetainsFalseTables", func(t *testing.T) { retainsFalseTables(t, h, pruned) })
+	t.Run("RetriesAfterARestart", func(t *testing.T) { retriesAfterARestart(t, h, pruned) })
+}
+
+func retriesAfterARestart(t *testing.T, h *history, pruned string) {
+	first, cfg := h.checker(t, pruned), h.checker(t, h.L1.HTTP()).cfg
+	want(t, first, Table{Epoch: 5, Commitment: types.Hash{1}, L1Block: h.at[0]}, Unchecked)
+	cfg.File = first.cfg.File
+	restarted, err := New(cfg)
+	must(t, err)
+	must(t, restarted.Poll(t.Context()))
+	if restarted.Health() == nil {
+		t.Error("the false table was not found after a restart with an archive endpoint")
+	}
 }
 
 func retainsFalseTables(t *testing.T, h *history, pruned string) {

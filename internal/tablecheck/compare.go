@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// maxScan is the largest number of L1 blocks in which a table is searched.
-	maxScan = 512
+	// maxAhead is the number of L1 blocks by which a table may be ahead of a recent head without being false. It is a
+	// margin for chains that finalize faster than Ethereum.
+	maxAhead = 64
 	// maxHeadAge is less than the time that Ethereum needs to finalize a block. An endpoint with such a recent head
 	// therefore has every block that an operator can have seen as finalized.
 	maxHeadAge = 5 * time.Minute
@@ -35,12 +36,19 @@ func (c *Checker) compare(ctx context.Context, t Table, work *comparison) (Resul
 		return Unchecked, err
 	}
 	if t.L1Block > final.Number {
+		// Honest operators only name finalized blocks. A light client on a second chain cannot check that.
+		if head, err := c.recentHead(ctx, work); err == nil && t.L1Block > head+maxAhead {
+			return False, nil
+		}
 		return Unchecked, fmt.Errorf("the endpoints have only finalized L1 block %d", final.Number)
 	}
 	result, err := c.scan(ctx, t, work, t.L1Block)
 	if result == False && !t.Exact {
 		result = Unchecked
-		if err = c.findLast(ctx, t, work); err == nil {
+		if work.last == 0 {
+			work.last, err = c.recentHead(ctx, work)
+		}
+		if err == nil {
 			result, err = c.scan(ctx, t, work, work.last)
 		}
 	}
@@ -70,27 +78,21 @@ func (c *Checker) scan(ctx context.Context, t Table, work *comparison, last uint
 	return False, nil
 }
 
-// findLast sets work.last. It returns an error if that block is unknown, or too far from the table's own L1 block.
-func (c *Checker) findLast(ctx context.Context, t Table, work *comparison) error {
-	if work.last == 0 {
-		head, err := c.cfg.Chain.Head(ctx)
-		if err != nil {
-			return err
-		}
-		header, err := c.cfg.Chain.Header(ctx, head.Hash)
-		if err != nil {
-			return err
-		}
-		if work.seenAt.Sub(time.Unix(int64(header.Time), 0)) > maxHeadAge {
-			return errors.New("the table may be from a later L1 block, and the endpoints are behind")
-		}
-		work.last = head.Number
+// recentHead returns the number of the L1 head. It returns an error if the head is much older than the table's
+// certificate.
+func (c *Checker) recentHead(ctx context.Context, work *comparison) (uint64, error) {
+	head, err := c.cfg.Chain.Head(ctx)
+	if err != nil {
+		return 0, err
 	}
-	if work.last > t.L1Block+maxScan {
-		return fmt.Errorf("the table may be from any of %d later L1 blocks, but at most %d are searched",
-			work.last-t.L1Block, maxScan)
+	header, err := c.cfg.Chain.Header(ctx, head.Hash)
+	if err != nil {
+		return 0, err
 	}
-	return nil
+	if work.seenAt.Sub(time.Unix(int64(header.Time), 0)) > maxHeadAge {
+		return 0, errors.New("the table may be from a later L1 block, and the endpoints are behind")
+	}
+	return head.Number, nil
 }
 
 // commitmentAt returns the commitment to EigenLayer's table at an L1 block, or zero if there is no valid table. The

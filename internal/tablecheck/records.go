@@ -80,26 +80,45 @@ func (c *Checker) inferResult(r *record) Result {
 	return result
 }
 
-// unchecked returns the unchecked tables that still matter, newest first. Those are the three latest tables, of which
-// the oldest is in use, and the tables of the last hour.
+// isOpen reports whether record i is unchecked and still matters. That holds for the three latest tables, of which the
+// oldest is in use, and for the tables of the last hour. The caller must hold c.mu.
+func (c *Checker) isOpen(i int) bool {
+	r := c.records[i]
+	return r.Result == Unchecked && (i+3 >= len(c.records) || c.cfg.Now().Sub(r.seenAt) < time.Hour)
+}
+
+// unchecked returns the open records, newest first.
 func (c *Checker) unchecked() (out []*record) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i, r := range slices.Backward(c.records) {
-		if r.Result == Unchecked && (i+3 >= len(c.records) || c.cfg.Now().Sub(r.seenAt) < time.Hour) {
+		if c.isOpen(i) {
 			out = append(out, r)
 		}
 	}
 	return out
 }
 
-// file is the stored form of the true and false results.
+// retained returns the records to store. They include the open ones, so that a restart with better endpoints compares
+// them. The caller must hold c.mu.
+func (c *Checker) retained() (out []*record) {
+	for i, r := range c.records {
+		if r.Result != Unchecked || c.isOpen(i) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// file is the stored form of the results.
 type file struct {
 	Version int       `json:"version"`
 	Tables  []*record `json:"tables"`
 }
 
-func isUnsettled(r *record) bool { return r == nil || r.Result != True && r.Result != False }
+func isInvalid(r *record) bool {
+	return r == nil || r.Result != True && r.Result != False && r.Result != Unchecked
+}
 
 func load(path string) ([]*record, error) {
 	in, err := os.Open(path)
@@ -115,7 +134,7 @@ func load(path string) ([]*record, error) {
 	case err != nil:
 	case f.Version != fileVersion:
 		err = fmt.Errorf("the file has version %d, and this binary reads version %d", f.Version, fileVersion)
-	case slices.ContainsFunc(f.Tables, isUnsettled):
+	case slices.ContainsFunc(f.Tables, isInvalid):
 		err = errors.New("a table has an invalid result")
 	default:
 		return f.Tables, nil
@@ -134,7 +153,7 @@ func save(path string, records []*record) error {
 		})
 	})
 	all := slices.Concat(stored[:min(len(stored), maxRecords)], records)
-	b, err := json.Marshal(file{fileVersion, slices.DeleteFunc(all, isUnsettled)})
+	b, err := json.Marshal(file{fileVersion, all})
 	if err != nil {
 		return err
 	}
