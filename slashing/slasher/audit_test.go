@@ -47,6 +47,9 @@ func (f *slasherFixture) wantBlocked(id types.Hash, reason string) {
 	if c := f.want(id, cases.Found); !strings.Contains(c.Detail, reason) {
 		f.t.Fatalf("the case's detail is %q, want %q in it", c.Detail, reason)
 	}
+	if err := f.s.Health(); err == nil || !strings.Contains(err.Error(), reason) {
+		f.t.Fatalf("health: %v, want %q in it", err, reason)
+	}
 }
 
 // wantLeft checks which percentage of the allocation full each operator has left.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"strings"
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/slashing/cases"
@@ -28,6 +29,19 @@ func (s *Slasher) postpone(ctx context.Context, c cases.Case, why error) (err er
 	}
 	if s.d.Blocked != nil {
 		s.d.Blocked(c)
+	}
+	return nil
+}
+
+// blockedCase returns an error if a case is blocked, because its evidence expires unless the AVS admin acts.
+func (s *Slasher) blockedCase() error {
+	if s.d.Docket == nil {
+		return nil
+	}
+	for _, c := range s.d.Docket.Cases() {
+		if !c.State.Ended() && strings.HasPrefix(c.Detail, errBlocked.Error()) {
+			return fmt.Errorf("case %s is %s", c.ID.Short(), c.Detail)
+		}
 	}
 	return nil
 }

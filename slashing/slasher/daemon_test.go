@@ -94,11 +94,14 @@ func TestSubmitAndServiceReportFalseTable(t *testing.T) {
 	table := w.Crowd(t, 2, 1)
 	w.announce(table)
 	w.Mine(t, int(w.L1.Finality())+1)
-	path, cfg := w.configure(table)
+	_, cfg := w.configure(table)
 	if err := w.submit(cfg); err == nil || !strings.Contains(err.Error(), "fails its audit") {
 		t.Errorf("submit: %v", err)
 	}
 
+	// Choose the port again, because another test may have taken it in the meantime.
+	w.dir = t.TempDir()
+	path, cfg := w.configure(table)
 	ctx, stop := contextUntil(t)
 	defer stop()
 	done := make(chan error, 1)
@@ -115,8 +118,11 @@ func TestSubmitAndServiceReportFalseTable(t *testing.T) {
 		return err == nil && strings.Contains(string(body), text)
 	}
 	avstest.Until(t, func() bool {
-		return shows("/metrics", "espresso_stake_tables_false 1") && shows("/healthz", "epoch 2")
+		return len(done) > 0 || shows("/metrics", "espresso_stake_tables_false 1") && shows("/healthz", "epoch 2")
 	})
+	if len(done) > 0 {
+		t.Fatalf("the slasher exited: %v", <-done)
+	}
 	stop()
 	w.must(<-done)
 }

@@ -10,16 +10,17 @@ import (
 )
 
 // Health returns nil if the slasher can do its job. Otherwise, it returns the reasons: no operator responds, Ethereum
-// is unreachable, or the account cannot send transactions. Without Settings.Broadcast, the account needs no ETH.
+// is unreachable, the account cannot send transactions, or a case is blocked. Without Settings.Broadcast, the account
+// needs no ETH.
 func (s *Slasher) Health() error {
 	account := posting.AccountHealth(s.d.Poster)
 	if !s.set.Broadcast && errors.Is(account, poster.ErrInsufficientFunds) {
 		account = nil
 	}
 	if operators := s.unreachable.Load(); operators != nil {
-		return errors.Join(account, *operators)
+		return errors.Join(account, *operators, s.blockedCase())
 	}
-	return account
+	return errors.Join(account, s.blockedCase())
 }
 
 // recordPoll records the errors of the operators that failed in one round of polling.
