@@ -14,7 +14,11 @@ import (
 // downgrade remains possible.
 func TestStateOfEveryReleaseIsReadable(t *testing.T) {
 	for _, r := range released.All {
-		path := filepath.Join(r.Unpack(t, "aggregator/data"), "checkpoints.json")
+		unpack := r.Unpack
+		if r.Release == "0.3.0" { // The aggregator of its devnet was idle when it stopped.
+			unpack = released.Encrypted.Unpack
+		}
+		path := filepath.Join(unpack(t, "aggregator/data"), "checkpoints.json")
 		before, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

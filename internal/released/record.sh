@@ -9,7 +9,7 @@ trap 'kill "${started[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
 
 "$binary" devnet --data-dir net --processes --cocoa --double-sign --partner --epoch-blocks 16 --l1-block-time 500ms \
-  --view-timeout 1s --checkpoint-time 3s --load 2 --tx-bytes 150000 --l1-port 8545 --api-port 8770 >devnet.log &
+  --view-timeout 1s --checkpoint-time 3s --load 1 --tx-bytes 150000 --l1-port 8545 --api-port 8770 >devnet.log &
 devnet=$!
 started+=("$devnet")
 
@@ -43,6 +43,10 @@ full_node node-postgres 8781 true
 
 await grep -q 'arrived on chain' devnet.log # the transfer to the partner rollup is the last step
 sleep 5
+# Stop the aggregator while it posts a checkpoint. Also stop the chain, so that both full nodes reach its last block.
+await grep -q '"job"' net/aggregator/data/checkpoints.json
+sed -En 's/.* (aggregator|operator-[01]) is process ([0-9]+):.*/\2/p' devnet.log | xargs kill
+sleep 2
 kill "${started[@]}"
 wait
 pg_dump --no-owner --no-privileges --inserts "$ESPRESSO_POSTGRES_URL" >net/node-postgres/database.sql

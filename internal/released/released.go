@@ -36,6 +36,7 @@ type Devnet struct {
 var All = []Devnet{
 	{Release: "0.1.0", Height: 65, Transactions: 24, Cases: 1},
 	{Release: "0.2.0", Height: 143, Transactions: 57, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
+	{Release: "0.3.0", Height: 102, Transactions: 58, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
 }
 
 //go:embed *.tar.zst

@@ -1,0 +1,58 @@
+package store
+
+import (
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/released"
+)
+
+// storeContents summarizes the decided blocks of a store.
+type storeContents struct {
+	first, tip           types.Height
+	payloads, onlyShares int
+}
+
+func TestOpenReadsPartialStoresOfARelease(t *testing.T) {
+	for name, want := range map[string]storeContents{
+		"operator-1": {tip: 167, payloads: 25, onlyShares: 23}, // keeps only shares
+		"operator-2": {first: 81, tip: 167, payloads: 26},      // prunes blocks
+		"operator-3": {tip: 168, payloads: 49},                 // started from a checkpoint, and fetched the rest
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, err := Open(released.Storage.Unpack(t, name+"/data/store"), SmallOptions())
+			must(t, err)
+			defer closeStore(t, s)
+			if got := provenContents(t, s); got != want {
+				t.Errorf("got %+v, want %+v", got, want)
+			}
+			must(t, s.scan(nil, nil, func(key, value []byte) (bool, error) { return true, sameBytes(s, key, value) }))
+		})
+	}
+}
+
+// provenContents verifies the proof of each block below the tip, and reads the block's data.
+func provenContents(t *testing.T, s *Store) storeContents {
+	first, err := s.First()
+	must(t, err)
+	c := storeContents{first: first, tip: s.Tip().Height}
+	top, err := s.BlockAt(c.tip)
+	must(t, err)
+	for h := first; h < c.tip; h++ {
+		b, err := s.BlockAt(h)
+		path, pathErr := s.Path(h, c.tip)
+		must(t, err, pathErr)
+		if !types.VerifyTree(top.Header.TreeRoot, uint64(c.tip), uint64(h), b.Hash(), path) {
+			t.Errorf("the proof of block %d is invalid", h)
+		}
+		record, err := s.Payload(b.Slot.Epoch, b.Header.Payload)
+		share, shareErr := s.Share(b.Slot.Epoch, b.Header.Payload)
+		must(t, err, shareErr)
+		if len(record) > 0 {
+			c.payloads++
+		} else if len(share) > 0 {
+			c.onlyShares++
+		}
+	}
+	return c
+}
