@@ -167,7 +167,7 @@ func (r Rewards) stakesOfPeriod(ctx context.Context, backend deploy.Backend, d *
 // split divides an operator's amount between the sets by its weight in them. Set 0 gets the rounding remainder.
 func (s *Stakes) split(part bindings.IRewardsCoordinatorOperatorReward) Share {
 	share := Share{Operator: part.Operator, Sets: [operatorSets]*big.Int{{}, {}}, Withheld: new(big.Int)}
-	total := new(big.Int).Add(s[0].weightOf(part.Operator), s[1].weightOf(part.Operator))
+	total := s.totalOf(part.Operator)
 	if total.Sign() == 0 {
 		share.Withheld = part.Amount
 		return share

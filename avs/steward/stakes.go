@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/big"
 	"slices"
 
@@ -29,7 +30,7 @@ var ErrHistoryUnavailable = errors.New("cannot read the operators' stake during 
 type SetStake struct {
 	// Multipliers holds each strategy's multiplier, as of the last block in which the strategy was in the set.
 	Multipliers map[common.Address]*big.Int
-	// Weights holds each member's slashable shares times their multiplier. Members with a weight of zero are left out.
+	// Weights holds each member's allocated shares times their multiplier. Members with a weight of zero are left out.
 	Weights map[common.Address]*big.Int
 }
 
@@ -51,15 +52,57 @@ func ReadStakes(ctx context.Context, backend deploy.Backend, d *deploy.Deploymen
 	stakes := new(Stakes)
 	for id := range stakes {
 		stakes[id] = SetStake{Multipliers: map[common.Address]*big.Int{}, Weights: map[common.Address]*big.Int{}}
-		for _, block := range blocks {
-			r := setReader{manager, avs, AllocationManager.OperatorSet{Avs: d.EspressoAVS, Id: uint32(id)},
-				&bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}}
-			if err := r.addTo(stakes[id], operators); err != nil {
-				return nil, fmt.Errorf("read operator set %d at block %d: %w", id, block, err)
-			}
+	}
+	for _, block := range blocks {
+		r := setReader{manager, avs, AllocationManager.OperatorSet{Avs: d.EspressoAVS},
+			&bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}}
+		if err := stakes.addBlock(r, operators); err != nil {
+			return nil, fmt.Errorf("read the operator sets at block %d: %w", block, err)
 		}
 	}
 	return stakes, nil
+}
+
+// addBlock adds the operators' weights at one block. Stake with a queued deallocation is left out if EspressoAVS gave
+// it no weight at that block, which depends on the contract's version. If an operator is deallocating everything, that
+// stake still counts, because the operator must be paid for the epochs in which it signed.
+func (s *Stakes) addBlock(r setReader, operators []common.Address) error {
+	var slashable, staying Stakes
+	for id := range s {
+		r.set.Id = uint32(id)
+		slashable[id] = SetStake{Multipliers: s[id].Multipliers, Weights: map[common.Address]*big.Int{}}
+		staying[id] = SetStake{Multipliers: s[id].Multipliers, Weights: map[common.Address]*big.Int{}}
+		if err := r.addTo(slashable[id], operators, uint32(r.at.BlockNumber.Uint64())); err != nil {
+			return err
+		}
+		if err := r.addTo(staying[id], operators, math.MaxUint32); err != nil {
+			return err
+		}
+	}
+	for _, operator := range operators {
+		counted := &slashable
+		if total := staying.totalOf(operator); total.Sign() > 0 && total.Cmp(slashable.totalOf(operator)) != 0 {
+			weights, err := r.avs.Weights(r.at, []common.Address{operator})
+			if err != nil {
+				return err
+			}
+			gwei := total.Div(total, big.NewInt(1e18)).Div(total, big.NewInt(1e9))
+			if slices.Equal(weights, []uint64{gwei.Uint64()}) {
+				counted = &staying
+			}
+		}
+		for id := range s {
+			if weight := counted[id].Weights[operator]; weight != nil {
+				s[id].Weights[operator] = new(big.Int).Add(s[id].weightOf(operator), weight)
+			}
+		}
+	}
+	return nil
+}
+
+// totalOf returns an operator's weight in both sets.
+func (s *Stakes) totalOf(operator common.Address) *big.Int {
+	return new(big.Int).Add(s[0].weightOf(operator), s[1].weightOf(operator))
 }
 
 // setReader reads one operator set at one block.
@@ -70,7 +113,8 @@ type setReader struct {
 	at      *bind.CallOpts
 }
 
-func (r setReader) addTo(total SetStake, operators []common.Address) error {
+// addTo adds the members' stake that stays allocated until the given block.
+func (r setReader) addTo(total SetStake, operators []common.Address, until uint32) error {
 	strategies, err := r.manager.GetStrategiesInOperatorSet(r.at, r.set)
 	if err != nil || len(strategies) == 0 {
 		return err
@@ -90,8 +134,7 @@ func (r setReader) addTo(total SetStake, operators []common.Address) error {
 	}
 	members = slices.DeleteFunc(members, func(m common.Address) bool { return !wanted[m] })
 	for batch := range slices.Chunk(members, max(1, stakesPerCall/len(strategies))) {
-		shares, err := r.manager.GetMinimumSlashableStake(r.at, r.set, batch, strategies,
-			uint32(r.at.BlockNumber.Uint64()))
+		shares, err := r.manager.GetMinimumSlashableStake(r.at, r.set, batch, strategies, until)
 		if err != nil {
 			return err
 		}

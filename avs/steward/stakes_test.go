@@ -1,0 +1,68 @@
+package steward_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
+	"github.com/espresso-avs/espresso/avs/steward"
+	"github.com/espresso-avs/espresso/internal/released"
+)
+
+func (c *rewardsChain) deallocate(account, set int, magnitude uint64) {
+	c.Helper()
+	manager, err := AllocationManager.NewAllocationManager(c.d.AllocationManager, c.l1.Client())
+	c.must(err)
+	c.sent(manager.ModifyAllocations(c.signer(account), c.address(account),
+		[]AllocationManager.IAllocationManagerTypesAllocateParams{{
+			OperatorSet:   AllocationManager.OperatorSet{Avs: c.d.EspressoAVS, Id: uint32(set)},
+			Strategies:    []common.Address{c.strategy(set)},
+			NewMagnitudes: []uint64{magnitude},
+		}}))
+}
+
+func TestPayoutLeavesOutStakeThatIsBeingDeallocated(t *testing.T) {
+	w := newRewardsChain(t)
+	w.join(1, 0, 60)
+	w.join(1, 1, 400)
+	w.join(2, 0, 100)
+	w.deallocate(1, 1, 1e17)
+	r := w.lastDay(tokens(200), w.address(1), w.address(2))
+	w.deallocate(2, 0, 0) // This operator has already signed, so it must be paid.
+	w.passMidnight()
+	want := map[common.Address][2]int64{w.address(1): {60, 40}, w.address(2): {100, 0}}
+	for _, s := range w.payout(r).Shares {
+		if sets := want[s.Operator]; s.Sets[0].Cmp(tokens(sets[0])) != 0 || s.Sets[1].Cmp(tokens(sets[1])) != 0 {
+			t.Errorf("%s gets %v, want %v tokens", s.Operator, s.Sets, sets)
+		}
+	}
+}
+
+// The EspressoAVS of version 0.3.0 gives weight to stake until its deallocation takes effect.
+func TestReadStakesFollowsTheWeightsOfTheReleasedAVS(t *testing.T) {
+	const operator = 7 // the devnet's first operator
+	dir := released.All[2].Unpack(t, ".")
+	w := &rewardsChain{TB: t, l1: devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Accounts: 12,
+		DataDir: filepath.Join(dir, "l1")})}
+	var err error
+	w.d, err = deploy.Load(filepath.Join(dir, "deployment.json"))
+	w.must(err)
+	weight := func() string {
+		head, err := w.l1.Client().BlockNumber(t.Context())
+		w.must(err)
+		s, err := steward.ReadStakes(t.Context(), w.l1.Client(), w.d, []common.Address{w.address(operator)},
+			[]uint64{head})
+		w.must(err)
+		return s[0].Weights[w.address(operator)].String()
+	}
+	before := weight()
+	w.deallocate(operator, 0, 1e17)
+	if after := weight(); after != before {
+		t.Errorf("the weight changed from %s to %s", before, after)
+	}
+}
