@@ -11,7 +11,7 @@
 // Reader caches tables by block hash, and resumes a read that an outage interrupted. A member of the operator set is
 // left out of the table in these cases:
 //
-//   - It has no stake, or its stake overflows 64 bits of gwei.
+//   - EspressoAVS reports a weight of zero for it, or the weight overflows 64 bits of gwei.
 //   - KeyRegistrar has no key for it, or the key is not a valid pair of G1 and G2 points with the same secret.
 //   - Its key differs from the one that EspressoAVS recorded when it joined, so it could not be slashed for what it
 //     signs.
