@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	contractcalls "github.com/espresso-avs/espresso/contracts/calldata"
@@ -88,7 +90,6 @@ func (n *soloNetwork) finalizeBlockWithFee(w *spendingWorld) {
 	w.do("market deposit --broadcast $ON --amount 1")
 	_, table, err := schema.ParseStakeTable([]byte(w.do("client table --rpc $RPC --deployment @deployment.json")))
 	w.check(err)
-	n.table = table
 	domain, account := w.d.Domain(), types.Address(w.address())
 	chain := apitest.Start(w.t, domain, table, []*bls.SecretKey{n.key})
 	chain.Amend = func(b *types.Block) {
@@ -166,8 +167,16 @@ func (n *soloNetwork) storeEvidence(w *spendingWorld) {
 func (n *soloNetwork) endorseRecovery(w *spendingWorld) {
 	head, err := w.l1.Client().HeaderByNumber(w.t.Context(), nil)
 	w.check(err)
-	w.mine(1)
-	s := types.Resume{Height: 2, Block: types.Hash{2}, Table: n.table.Commitment(), NextTable: n.table.Commitment(),
+	w.mine(int(w.l1.Finality()))
+	l1, err := chain.New(chain.Config{URLs: []string{w.l1.HTTP()}, ChainID: w.d.ChainID})
+	w.check(err)
+	defer l1.Close()
+	table, err := currentTable(w.t.Context(), l1, w.d) // The slashes have changed the operator's weight.
+	w.check(err)
+	anchor, err := registry.LatestAnchor(w.t.Context(), l1, w.d)
+	w.check(err)
+	s := types.Resume{Epoch: 2, Height: anchor.Params.First(2), Block: types.Hash{2},
+		Table: table.Commitment(), NextTable: table.Commitment(),
 		L1: types.L1Ref{Number: head.Number.Uint64(), Hash: types.Hash(head.Hash())}}
 	signed := schema.NewResumption(s,
 		map[types.Address]types.Signature{types.Address(w.address()): n.key.Sign(w.d.Domain().Digest(s))})

@@ -48,7 +48,7 @@ func remoteSpending() spendingGroup {
 			},
 			after: showing("fund status "+fund, " 2 ETH")},
 		{command: "fund configure", args: fund + " $KEY --max-gas-price 0.5 --operators 5000",
-			after: showing("fund status "+fund, "0.00075 ETH for each interval")},
+			after: showing("fund status "+fund, "0.000775 ETH for each interval")},
 		{command: "fund withdraw", args: fund + " $KEY --amount 0.5", after: showing("fund status "+fund, " 1.5 ETH")},
 	}}
 }
