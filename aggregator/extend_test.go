@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
@@ -172,4 +173,31 @@ func TestAggregatorKeepsThePartsOfAStaleLargeCheckpoint(t *testing.T) {
 	if sent := p.nonce() - paid; sent != 4 {
 		t.Errorf("%d transactions, want two parts, the stale checkpoint and the new one", sent)
 	}
+}
+
+func (c *flakyClient) CallContractAtHash(ctx context.Context, call ethereum.CallMsg, at common.Hash) ([]byte, error) {
+	if run := c.midRead; run != nil {
+		c.midRead = nil
+		run()
+		return c.CallContract(ctx, call, nil)
+	}
+	return c.Client.CallContractAtHash(ctx, call, at)
+}
+
+// An endpoint reports the final block from after an epoch root was posted, and the next root from before that.
+func TestAggregatorRecoversFromAnInconsistentRead(t *testing.T) {
+	w := newTestChain(t)
+	p := w.newProcess(t)
+	p.start()
+	defer p.kill()
+	root := w.Start.Params.Root(0)
+	w.growTo(t, root)
+	p.wire.midRead = func() { w.postAsRival(t, root) }
+	p.decide()
+	w.wantFinal(t, root)
+	w.growTo(t, root+2)
+	p.passInterval()
+	p.step()
+	p.steps(2)
+	w.wantFinal(t, root+2)
 }

@@ -85,7 +85,9 @@ func (a *Aggregator) readLightClient(ctx context.Context, head *gethtypes.Header
 		height: types.Height(f.Height), block: f.BlockHash, postedAt: f.L1Block,
 		head: head.Number.Uint64(), hash: head.Hash(), now: time.Unix(int64(head.Time), 0), gasPrice: head.BaseFee,
 	}
-	if old := a.seen; old != nil && old.block == l.block && old.postedAt == l.postedAt {
+	// While an endpoint imports a block, it may mix that block's state into its responses for the previous one. Values
+	// that were read before the checkpoint's own block are therefore not reused.
+	if old := a.seen; old != nil && old.block == l.block && old.postedAt == l.postedAt && old.postedAt <= old.head {
 		l.updatedAt, l.nextRootEpoch, l.nextRoot, l.epochBlocks, l.validUntil = old.updatedAt, old.nextRootEpoch,
 			old.nextRoot, old.epochBlocks, old.validUntil
 	} else if err := a.readCheckpointState(at, l); err != nil {

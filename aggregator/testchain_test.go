@@ -206,6 +206,8 @@ type flakyClient struct {
 	drop    bool
 	failure error
 	sent    int
+	// midRead runs once, before a contract call. That call then returns the latest state instead of the requested one.
+	midRead func()
 }
 
 func (f *flakyClient) HeaderByNumber(ctx context.Context, n *big.Int) (*gethtypes.Header, error) {
