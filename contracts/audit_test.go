@@ -69,7 +69,8 @@ func (w *fixture) markRegistered(table *committee.Committee) {
 		var slots []byte
 		for _, m := range chunk {
 			key := m.Key.G1()
-			slots = append(slots, crypto.Keccak256(crypto.Keccak256(key[:]), common.Hash{31: globalKeyRegistry}.Bytes())...)
+			slot := crypto.Keccak256(crypto.Keccak256(key[:]), common.Hash{31: globalKeyRegistry}.Bytes())
+			slots = append(slots, slot...)
 		}
 		tx, err := admin.UpgradeAndCall(w.owner, w.core.KeyRegistrar, writer, slots)
 		w.sent("mark keys as registered", tx, err)
@@ -124,7 +125,8 @@ func TestAuditorNeedsEveryRowOnceWithAProvenKey(t *testing.T) {
 	w.wantRevert("KeyNotProven", tx, err)
 	w.markRegistered(l.large)
 
-	for _, rows := range [][]avs.OperatorIndex{{1024, 1025}, {1025, 1026}, {1024, 1026}, {0, 1023}, {1023, 1024, 1026}} {
+	partial := [][]avs.OperatorIndex{{1024, 1025}, {1025, 1026}, {1024, 1026}, {0, 1023}, {1023, 1024, 1026}}
+	for _, rows := range partial {
 		some := calldata.Execute(bindings.CasesCase{}, l.large, rows)
 		tx, err = w.auditor().Audit(w.owner, some.Table, some.Rows, some.Proof)
 		w.wantRevert("NotASegment", tx, err)

@@ -136,8 +136,11 @@ func TestFundPaysOnlyForRecentCheckpoints(t *testing.T) {
 	w.sent("fill the fund", tx, err)
 	isPaid := func(method string, from, height avs.Height) bool {
 		call, e := c.at(height), c.extension(from, height)
-		_, paid := w.callThrough(fund, method, map[string][]any{"checkpoints": {e.list},
-			"checkpoint": {call.Child, call.Parent, call.Certificate}, "extend": {e.list, e.previous, e.paths}}[method]...)
+		_, paid := w.callThrough(fund, method, map[string][]any{
+			"checkpoints": {e.list},
+			"checkpoint":  {call.Child, call.Parent, call.Certificate},
+			"extend":      {e.list, e.previous, e.paths},
+		}[method]...)
 		return paid != 0
 	}
 	var latest avs.Height

@@ -89,7 +89,7 @@ func TestStrictLightClientRejectsConflictingCheckpoint(t *testing.T) {
 				tx, err = w.extend(b.extension(from, 7))
 				w.wantRevert("WrongPreviousBlock", tx, err)
 			}
-			for height := range avs.Height(6) { // The tree still has the previous block, unless that is the one changed.
+			for height := range avs.Height(6) { // Below height 5, the tree still has the previous block.
 				tx, err = w.extend(a.rewritten(height).extension(5, 9))
 				w.wantRevert("NotAnExtension", tx, err)
 			}

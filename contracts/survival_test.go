@@ -12,7 +12,8 @@ import (
 // conflict returns the finality proofs of two different blocks in one slot of an epoch, signed by all operators.
 func (c *chain) conflict(epoch avs.Epoch) (a, b *avs.Checkpoint) {
 	final := func(variant byte) *avs.Checkpoint {
-		parent := avs.Words{Slot: avs.Slot{Epoch: epoch, View: 500}, Height: params.First(epoch), Parent: avs.Hash{variant}}
+		parent := avs.Words{Slot: avs.Slot{Epoch: epoch, View: 500}, Height: params.First(epoch),
+			Parent: avs.Hash{variant}}
 		return c.final(&avs.Words{Slot: avs.Slot{Epoch: epoch, View: 501}, Height: parent.Height + 1,
 			Parent: parent.Hash(), Justify: parent.Slot}, &parent)
 	}

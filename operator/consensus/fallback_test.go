@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-type anyBlock struct{ blockSource }
+type anyBlock struct{}
 
 func (anyBlock) Block(types.Hash) (*types.Block, error) { return &types.Block{}, nil }
 
