@@ -64,6 +64,7 @@ func (c *chain) of(epoch avs.Epoch) *committee.Committee {
 func (c *chain) add(w avs.Words) *avs.Words {
 	c.blocks = append(c.blocks, w)
 	hash := w.Hash()
+	c.w.built[hash], c.w.trees[c.tree.Root()] = w, c.leaves
 	c.leaves, c.tree = append(c.leaves, hash), c.tree.Append(hash)
 	return &c.blocks[len(c.blocks)-1]
 }
@@ -161,14 +162,30 @@ func (c *chain) final(child, parent *avs.Words, absent ...avs.OperatorIndex) *av
 }
 
 func (w *fixture) post(call calldata.CheckpointCall) (*types.Transaction, error) {
+	if w.strict {
+		return w.postAll(call.Commit())
+	}
 	return w.light.Checkpoint(w.owner, call.Child, call.Parent, call.Certificate)
 }
 
 func (w *fixture) postAll(list ...bindings.LightClientCommit) (*types.Transaction, error) {
+	if w.strict {
+		return w.extend(w.withProofs(list...))
+	}
 	return w.light.Checkpoints(w.owner, list)
 }
 
+// startedChain starts a strict light client with operators that have these stakes.
 func startedChain(t testing.TB, stakes ...int64) (*fixture, *chain) {
+	t.Helper()
+	w := newFixture(t, 1)
+	w.nextLightClientOf(bindings.StrictLightClientMetaData, "")
+	w.announceLightClient()
+	return w, w.run(stakes...)
+}
+
+// plainChain is like startedChain, with the light client that needs no consistency proofs.
+func plainChain(t testing.TB, stakes ...int64) (*fixture, *chain) {
 	t.Helper()
 	w := newFixture(t, 1)
 	return w, w.run(stakes...)

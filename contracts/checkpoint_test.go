@@ -11,7 +11,7 @@ import (
 )
 
 func TestLightClientAcceptsQuorumCheckpoints(t *testing.T) {
-	w, c := startedChain(t, 100, 100, 100, 100, 100)
+	w, c := plainChain(t, 100, 100, 100, 100, 100)
 	if got, err := w.light.TableOf(w.call(), 0); err != nil || got != c.table.Commitment() {
 		t.Fatalf("table on chain %x, %v, want %s", got, err, c.table.Commitment())
 	}

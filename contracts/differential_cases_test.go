@@ -37,12 +37,17 @@ func (d *differential) twoCertificates() differentialCall {
 	if d.r.IntN(8) == 0 {
 		b, soundB = a, soundA
 	}
+	// Only one of the certificates needs a quorum.
+	signed := func(q avs.QC) bool {
+		return d.c.table.VerifyAggregate(q.Signers, d.w.domain.Digest(q.Vote()), q.Sig) == nil
+	}
 	call, err := calldata.TwoCertificates(d.w.domain, d.c.of(slot.Epoch), &a, &b)
 	must(d.w.t, err)
 	input, err := d.slasher.Pack("proveCertificates", call.Slot, call.A, call.B, call.CertificateA, call.CertificateB)
 	must(d.w.t, err)
 	return differentialCall{name: fmt.Sprintf("certificates %+v, %+v", a, b), to: d.w.slasherAt, input: input,
-		valid: soundA && soundB && a.Vote() != b.Vote()}
+		valid: (soundA || soundB) && signed(a) && signed(b) && a.Vote() != b.Vote() &&
+			a.Signers.And(b.Signers).Count() > 0}
 }
 
 // lyingCertificates returns random evidence that the signers of a timeout understated their highest quorum certificate
@@ -94,7 +99,10 @@ func (d *differential) resume() differentialCall {
 	height := avs.Height(1 + d.r.IntN(100))
 	r := avs.Resume{Epoch: params.EpochOf(height), Height: height, Block: d.hash(), TreeRoot: d.hash(), Table: d.hash(),
 		NextTable: d.hash(), L1: d.c.blocks[0].Header.L1}
-	sound := true
+	sound := r.Epoch > 1 // The tables of epochs 0 and 1 are known, and must not change.
+	if d.r.IntN(2) == 0 {
+		r.Table, r.NextTable, sound = d.c.table.Commitment(), d.c.table.Commitment(), true
+	}
 	switch d.r.IntN(12) {
 	case 0:
 		r.Epoch, sound = r.Epoch+1, false

@@ -40,7 +40,7 @@ func TestGoAndSolidityAgree(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv("CONTRACTS_VECTORS")); err == nil {
 		count = n
 	}
-	w, c := startedChain(t, 100, 70, 50, 200, 90, 110, 30)
+	w, c := plainChain(t, 100, 70, 50, 200, 90, 110, 30)
 	c.tableFor(2, 4)
 	d := &differential{w: w, c: c, r: rand.New(rand.NewPCG(7, 11))} // The seed is fixed for reproducibility.
 	d.openCase()

@@ -16,7 +16,7 @@ type target struct {
 // Signatures for one L1 chain, AVS, epoch or statement kind must be invalid for every other. The test submits every
 // combination to every call. The committee has one operator, so that its signature is also a certificate.
 func TestContractsRejectSignaturesFromOtherDomains(t *testing.T) {
-	w, c := startedChain(t, 100)
+	w, c := plainChain(t, 100)
 	op := c.operator(0)
 	targets := w.targets(c, op)
 	cells := w.submitAllCombinations(op, targets)

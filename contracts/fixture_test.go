@@ -49,6 +49,10 @@ type fixture struct {
 	slasher  *bindings.EquivocationSlasher
 	treasury *bindings.BountyTreasury
 	domain   avs.Domain
+	strict   bool // Whether light needs consistency proofs.
+	// built holds the blocks of all branches by their hashes, and trees the leaves of their block trees by the roots.
+	built map[avs.Hash]avs.Words
+	trees map[avs.Hash][]avs.Hash
 
 	allocation *AllocationManager.AllocationManager
 	delegation *DelegationManager.DelegationManager
@@ -93,6 +97,7 @@ func newFixtureOnChain(t testing.TB, cfg devl1.Config, strategies, redistributin
 	cfg.BlockTime, cfg.Fast, cfg.Seed, cfg.Accounts = -1, true, "contracts", 64
 	l1 := devl1test.Start(t, cfg)
 	w := &fixture{t: t, l1: l1, client: l1.Client(), owner: signer(t, l1, 0)}
+	w.built, w.trees = map[avs.Hash]avs.Words{}, map[avs.Hash][]avs.Hash{}
 	core, err := deploy.CoreWith(t.Context(), w.client, w.owner,
 		deploy.Delays{Deallocation: delay, Configuration: 1, Withdrawal: delay})
 	must(t, err)

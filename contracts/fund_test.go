@@ -38,6 +38,10 @@ func (c *chain) postThrough(fund *bindings.CheckpointFund, height avs.Height,
 
 func (w *fixture) postCallThrough(fund *bindings.CheckpointFund, call calldata.CheckpointCall) (used, paid uint64) {
 	w.t.Helper()
+	if w.strict {
+		e := w.withProofs(call.Commit())
+		return w.callThrough(fund, "extend", e.list, e.previous, e.paths)
+	}
 	return w.callThrough(fund, "checkpoint", call.Child, call.Parent, call.Certificate)
 }
 
@@ -127,7 +131,7 @@ func TestDefaultFundPaysForALargeCommittee(t *testing.T) {
 // A checkpoint of an old block earns nothing, and does not use up the payment for a current one. An old epoch root is
 // paid, and does not use it up either.
 func TestFundPaysOnlyForRecentCheckpoints(t *testing.T) {
-	w, c := startedChain(t, 100, 100, 100, 100)
+	w, c := plainChain(t, 100, 100, 100, 100)
 	_, tx, fund, err := bindings.DeployCheckpointFund(w.owner, w.client, w.avsAt, common.Address{},
 		bindings.CheckpointFundTerms{Interval: 600, ExtraGas: 100_000, MaxGas: 600_000, MaxGasPrice: 20e9,
 			MaxTip: 2e9}, w.owner.From)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/core/types"
 
+	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
@@ -26,6 +27,11 @@ func (c *chain) resume(snapshot *committee.Committee, r avs.Resume,
 	signers, sig := c.sign(snapshot, r, absent...)
 	call, err := calldata.Resume(c.w.domain, snapshot, r, signers, sig)
 	must(c.w.t, err)
+	if w := c.w; w.strict {
+		resumed := w.built[r.Block]
+		e := w.withProofs(bindings.LightClientCommit{Parent: calldata.Words(&resumed)})
+		return w.light.ResumeFrom(w.owner, call.Resumption, call.Certificate, e.previous, e.list[0].Parent, e.paths[0])
+	}
 	return c.w.light.Resume(c.w.owner, call.Resumption, call.Certificate)
 }
 
@@ -54,7 +60,7 @@ var forgedResumes = map[string]struct {
 
 // After all stake tables have expired, only a quorum of the current stake can restart the light client.
 func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
-	w, c := startedChain(t, 100, 100, 100, 100)
+	w, c := plainChain(t, 100, 100, 100, 100)
 	c.tableFor(2, 4)
 	tx, err := w.post(c.at(3))
 	w.sent("checkpoint", tx, err)

@@ -27,6 +27,24 @@ func (c *chain) extension(from avs.Height, heights ...avs.Height) extension {
 	return e
 }
 
+// withProofs adds the consistency proofs for the light client's latest block. A path is empty if the new block's tree
+// is unknown or too small.
+func (w *fixture) withProofs(list ...bindings.LightClientCommit) extension {
+	w.t.Helper()
+	final, err := w.light.Finalized(w.call())
+	must(w.t, err)
+	previous, height := w.built[final.BlockHash], final.Height
+	e := extension{list: list, previous: calldata.Words(&previous)}
+	for _, commit := range list {
+		var path [][32]byte
+		if leaves := w.trees[commit.Parent.TreeRoot]; height < uint64(len(leaves)) {
+			path = calldata.Below(0, &previous, avs.TreeProof(leaves, height)).Path
+		}
+		e.paths, height = append(e.paths, path), commit.Parent.Height
+	}
+	return e
+}
+
 // path returns the Merkle path of the block at one height in the tree of the block at another.
 func (c *chain) path(of, in avs.Height) [][32]byte {
 	return calldata.Below(0, c.to(in), avs.TreeProof(c.leaves[:in], uint64(of))).Path
@@ -48,9 +66,7 @@ func (c *chain) rewritten(height avs.Height) *chain {
 
 func strictChain(t testing.TB) (*fixture, *chain) {
 	t.Helper()
-	w := newFixture(t, 1)
-	w.nextLightClientOf(bindings.StrictLightClientMetaData, "")
-	return w, w.run(100, 100, 100, 100)
+	return startedChain(t, 100, 100, 100, 100)
 }
 
 func strictRemoteChain(t testing.TB) (*fixture, *chain) {
@@ -81,9 +97,12 @@ func TestStrictLightClientRejectsConflictingCheckpoint(t *testing.T) {
 			b.nextAt(100)
 			tx, err := w.extend(a.extension(0, 1, 2, 5))
 			w.sent("first branch", tx, err)
-			tx, err = w.post(b.at(7))
+			bare := b.at(7)
+			tx, err = w.post(bare)
+			w.wantRevert("NotAnExtension", tx, err)
+			tx, err = w.light.Checkpoint(w.owner, bare.Child, bare.Parent, bare.Certificate)
 			w.wantRevert("ConsistencyProofRequired", tx, err)
-			tx, err = w.postAll(b.at(7).Commit())
+			tx, err = w.light.Checkpoints(w.owner, []bindings.LightClientCommit{bare.Commit()})
 			w.wantRevert("ConsistencyProofRequired", tx, err)
 			for _, from := range []avs.Height{2, 5} {
 				tx, err = w.extend(b.extension(from, 7))
@@ -120,6 +139,7 @@ func TestStrictLightClientRejectsConflictingResume(t *testing.T) {
 		return w.light.ResumeFrom(w.owner, call.Resumption, call.Certificate, calldata.Words(&c.blocks[3]),
 			calldata.Words(shown.to(height)), shown.path(3, height))
 	}
+	w.strict = false // Leave out the proof.
 	tx, err = c.resume(snapshot, other.resumption(33, c.table, c.table))
 	w.wantRevert("ConsistencyProofRequired", tx, err)
 	for _, shown := range []*chain{other, c} {

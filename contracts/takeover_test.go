@@ -44,7 +44,7 @@ func (w *fixture) nextLightClientOf(meta *bind.MetaData, released string) (previ
 	w.t.Helper()
 	p, err := w.light.Parameters(w.call())
 	must(w.t, err)
-	previous = w.lightClientAt
+	previous, w.strict = w.lightClientAt, meta == bindings.StrictLightClientMetaData
 	w.lightClientAt = w.deployCode(meta, released, w.avsAt, w.core.AllocationManager,
 		w.core.DelegationManager, w.core.KeyRegistrar, p, w.owner.From)
 	w.light, err = bindings.NewLightClient(w.lightClientAt, w.client)
