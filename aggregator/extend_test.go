@@ -175,13 +175,13 @@ func TestAggregatorKeepsThePartsOfAStaleLargeCheckpoint(t *testing.T) {
 	}
 }
 
-func (c *flakyClient) CallContractAtHash(ctx context.Context, call ethereum.CallMsg, at common.Hash) ([]byte, error) {
-	if run := c.midRead; run != nil {
-		c.midRead = nil
+func (f *flakyClient) CallContractAtHash(ctx context.Context, call ethereum.CallMsg, at common.Hash) ([]byte, error) {
+	if run := f.midRead; run != nil {
+		f.midRead = nil
 		run()
-		return c.CallContract(ctx, call, nil)
+		return f.CallContract(ctx, call, nil)
 	}
-	return c.Client.CallContractAtHash(ctx, call, at)
+	return f.Client.CallContractAtHash(ctx, call, at)
 }
 
 // An endpoint reports the final block from after an epoch root was posted, and the next root from before that.
