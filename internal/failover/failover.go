@@ -1,34 +1,39 @@
-// Package failover chooses among Ethereum endpoints that can replace each other. It decides in which order they are
-// tried, how long each may take, and when an unresponsive one is skipped. The caller decides what counts as a response.
+// Package failover chooses among sources that can replace each other, such as Ethereum endpoints or sequencer nodes.
+// Every request has its own timeout, and a source that fails or is behind the others is tried last.
+//
+// The caller decides what counts as a response. It should verify the response inside its request function, so that a
+// source that returns invalid data is treated like one that is offline.
 package failover
 
 import (
-	"context"
-	"errors"
-	"fmt"
+	"cmp"
 	"slices"
 	"sync"
 	"time"
 )
 
-// Member is one endpoint of a Group.
+// Member is one source of a Group.
 type Member[T any] struct {
-	// Name appears in errors, and must not contain a secret.
+	// Name is put before the source's errors, unless it is empty. It must not contain a secret.
 	Name     string
 	Endpoint T
 
-	timedOut time.Time // guarded by the group's mutex
+	// The group's mutex guards the following fields.
+	timedOut time.Time
+	behind   bool
 }
 
 // Options configure a Group. The zero value is valid.
 type Options struct {
-	// Timeout limits one request to one endpoint. If it is 0, only the caller's deadline applies.
+	// Timeout limits one request to one source. If it is 0, only the caller's deadline applies.
 	Timeout time.Duration
-	// Skip is how long an endpoint that timed out is left out, provided that another endpoint is available.
+	// Skip is how long Available leaves out a source that timed out, provided that another source is available.
 	Skip time.Duration
+	// MaxLag is how far a source may be below the best height before Highest marks it as behind.
+	MaxLag uint64
 }
 
-// Group is a list of endpoints, ordered from best to worst. It is safe for concurrent use.
+// Group is a list of sources, ordered from best to worst. It is safe for concurrent use.
 type Group[T any] struct {
 	options Options
 
@@ -41,17 +46,54 @@ func New[T any](options Options, members ...*Member[T]) *Group[T] {
 	return &Group[T]{options: options, members: slices.Clone(members)}
 }
 
-// Available returns the members to try, the best first. It leaves out those that timed out recently, unless all did.
-func (g *Group[T]) Available() []*Member[T] {
+// Of returns a group with one member for each endpoint. name may be nil if the endpoints' errors already name them.
+func Of[T any](options Options, endpoints []T, name func(T) string) *Group[T] {
+	members := make([]*Member[T], len(endpoints))
+	for i, e := range endpoints {
+		members[i] = &Member[T]{Endpoint: e}
+		if name != nil {
+			members[i].Name = name(e)
+		}
+	}
+	return New(options, members...)
+}
+
+// Ordered returns all members, the best first. Those that are behind or timed out recently come last.
+func (g *Group[T]) Ordered() []*Member[T] {
+	return g.without(func(*Member[T]) bool { return false })
+}
+
+// Available is like Ordered, but leaves out the members that timed out recently, unless all did.
+func (g *Group[T]) Available() []*Member[T] { return g.without(g.skipped) }
+
+// Current is like Ordered, but leaves out the members that are behind, unless all are. Use it if an outdated response
+// would be worse than an error.
+func (g *Group[T]) Current() []*Member[T] {
+	return g.without(func(m *Member[T]) bool { return m.behind })
+}
+
+func (g *Group[T]) without(excluded func(*Member[T]) bool) []*Member[T] {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	available := slices.DeleteFunc(slices.Clone(g.members), func(m *Member[T]) bool {
-		return time.Since(m.timedOut) < g.options.Skip
-	})
-	if len(available) == 0 {
-		return slices.Clone(g.members)
+	members := slices.DeleteFunc(slices.Clone(g.members), excluded)
+	if len(members) == 0 {
+		members = slices.Clone(g.members)
 	}
-	return available
+	slices.SortStableFunc(members, func(a, b *Member[T]) int { return cmp.Compare(g.penalty(a), g.penalty(b)) })
+	return members
+}
+
+func (g *Group[T]) skipped(m *Member[T]) bool { return time.Since(m.timedOut) < g.options.Skip }
+
+func (g *Group[T]) penalty(m *Member[T]) int {
+	switch {
+	case g.skipped(m):
+		return 2
+	case m.behind:
+		return 1
+	default:
+		return 0
+	}
 }
 
 // Prefer moves members to the front, in the given order.
@@ -62,73 +104,16 @@ func (g *Group[T]) Prefer(best ...*Member[T]) {
 	g.members = slices.Concat(best, rest)
 }
 
-// Request sends one request to one endpoint.
-type Request[T, R any] func(ctx context.Context, endpoint T) (R, error)
-
-// Response is the result of a Request. Err names the endpoint.
-type Response[T, R any] struct {
-	From  *Member[T]
-	Value R
-	Err   error
-}
-
-// First tries one endpoint after the other until the request succeeds, and prefers that endpoint from then on. If the
-// request fails everywhere, First returns all errors.
-func First[T, R any](ctx context.Context, g *Group[T], request Request[T, R]) (R, error) {
-	var failures []error
-	members := g.Available()
-	for i, m := range members {
-		share, cancel := shareOfTime(ctx, len(members)-i)
-		got := send(share, g, m, request)
-		cancel()
-		if got.Err == nil {
-			g.Prefer(slices.Concat(members[i:], members[:i])...)
-			return got.Value, nil
-		}
-		if failures = append(failures, got.Err); ctx.Err() != nil {
-			break
-		}
-	}
-	var none R
-	return none, errors.Join(failures...)
-}
-
-// All sends the request to the members at the same time, and returns their responses in the same order.
-func All[T, R any](ctx context.Context, g *Group[T], members []*Member[T], request Request[T, R]) []Response[T, R] {
-	responses := make([]Response[T, R], len(members))
-	var running sync.WaitGroup
-	for i, m := range members {
-		running.Go(func() { responses[i] = send(ctx, g, m, request) })
-	}
-	running.Wait()
-	return responses
-}
-
-// send runs a request within the group's timeout, and records whether it timed out.
-func send[T, R any](ctx context.Context, g *Group[T], m *Member[T], request Request[T, R]) Response[T, R] {
-	if g.options.Timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, g.options.Timeout)
-		defer cancel()
-	}
-	value, err := request(ctx, m.Endpoint)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", m.Name, err)
-	}
+// Failed moves a member to the end. First and All do this themselves, so only streams and similar uses need it.
+func (g *Group[T]) Failed(failed *Member[T]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if m.timedOut = (time.Time{}); errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		m.timedOut = time.Now()
-	}
-	return Response[T, R]{From: m, Value: value, Err: err}
+	g.members = append(slices.DeleteFunc(g.members, func(m *Member[T]) bool { return m == failed }), failed)
 }
 
-// shareOfTime divides the time until the caller's deadline evenly among the remaining endpoints, so that one that
-// hangs cannot use all of it.
-func shareOfTime(ctx context.Context, remaining int) (context.Context, context.CancelFunc) {
-	deadline, ok := ctx.Deadline()
-	if !ok || remaining == 1 {
-		return ctx, func() {}
-	}
-	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(remaining))
+// SetBehind records whether a member is behind the others. Do not base this on an unverified claim of another source.
+func (g *Group[T]) SetBehind(m *Member[T], behind bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	m.behind = behind
 }

@@ -74,3 +74,47 @@ func TestGroupSkipsAnEndpointThatTimedOutForAWhile(t *testing.T) {
 		}
 	})
 }
+
+func TestFirstFallsBackToAnEndpointThatTimedOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork(Options{Timeout: time.Second, Skip: time.Minute}, map[string]string{"a": "hangs"})
+		n.first(t.Context())
+		n.state = map[string]string{"b": "down", "c": "down"}
+		if got, err := n.first(t.Context()); got != "a" || n.asked != "abbca" {
+			t.Fatal(got, n.asked, err)
+		}
+	})
+}
+
+func TestFirstReturnsAFinalErrorWithoutTryingOthers(t *testing.T) {
+	n, invalid, requests := newNetwork(Options{}, nil), errors.New("invalid request"), 0
+	_, err := First(t.Context(), n.Group, func(context.Context, string) (string, error) {
+		requests++
+		return "", Stop(invalid)
+	})
+	if !errors.Is(err, invalid) || requests != 1 || n.Ordered()[0].Name != "a" {
+		t.Fatal(requests, err)
+	}
+}
+
+func TestFirstFailsWithoutSources(t *testing.T) {
+	if _, err := (&network{Group: New[string](Options{})}).first(t.Context()); !errors.Is(err, ErrNoSource) {
+		t.Fatal(err)
+	}
+}
+
+func TestHighestPutsStaleAndInvalidSourcesLast(t *testing.T) {
+	n, heights := newNetwork(Options{MaxLag: 2}, nil), map[string]uint64{"a": 7, "b": 1000, "c": 10}
+	for _, want := range []string{"c", "a"} {
+		best, err := Highest(t.Context(), n.Group, func(_ context.Context, name string) (uint64, error) {
+			if name == "b" {
+				return heights[name], errors.New("invalid proof")
+			}
+			return heights[name], nil
+		}, func(h uint64) uint64 { return h })
+		if got, _ := n.first(t.Context()); best != 10 || err != nil || got != want {
+			t.Fatalf("height %d, then a request to %s instead of %s (%v)", best, got, want, err)
+		}
+		heights["a"]++
+	}
+}
