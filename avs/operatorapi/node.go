@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // ErrNothing means that the operator does not have the requested data, at least not yet.
@@ -33,22 +33,19 @@ const (
 
 // Node is a client for one operator's REST API.
 type Node struct {
-	URL    string // The base URL, without /v0.
+	URL    string // The base URL, with or without /v0. It may contain credentials, so print String instead.
 	Client *http.Client
 }
 
-// String returns the operator's URL.
-func (n *Node) String() string { return n.URL }
+// String returns the operator's URL without its credentials.
+func (n *Node) String() string { return httpx.Redact(httpx.NodeBase(n.URL)) }
 
 // open sends a GET request, and returns ErrNothing for status 404. The caller must close the body.
-func (n *Node) open(ctx context.Context, client *http.Client, path string) (*http.Response, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(n.URL, "/")+path, nil)
+func (n *Node) open(ctx context.Context, request httpx.Request) (*http.Response, error) {
+	request.URL = httpx.NodeBase(n.URL)
+	response, err := httpx.Open(ctx, n.Client, request)
 	if err != nil {
-		return nil, fmt.Errorf("request to %s: %w", n.URL, err)
-	}
-	response, err := client.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("request to %s: %w", n.URL, err)
+		return nil, fmt.Errorf("request to %s: %w", n, err)
 	}
 	if response.StatusCode == http.StatusOK {
 		return response, nil
@@ -58,9 +55,9 @@ func (n *Node) open(ctx context.Context, client *http.Client, path string) (*htt
 		return nil, ErrNothing
 	}
 	if response.StatusCode == http.StatusGone {
-		return nil, fmt.Errorf("%s returned %s: %w", n.URL, response.Status, ErrPruned)
+		return nil, fmt.Errorf("%s returned %s: %w", n, response.Status, ErrPruned)
 	}
-	return nil, fmt.Errorf("%s returned %s", n.URL, response.Status)
+	return nil, fmt.Errorf("%s returned %s", n, response.Status)
 }
 
 // streamIdleTimeout is how long a stream may be idle. Nodes send an empty line every 15 seconds.
@@ -73,8 +70,7 @@ func (n *Node) Lines(ctx context.Context, path string, limit int, take func(line
 	defer cancel()
 	idle := time.AfterFunc(streamIdleTimeout, cancel)
 	defer idle.Stop()
-	// A stream must not use the client's timeout for single responses.
-	response, err := n.open(ctx, &http.Client{Transport: n.Client.Transport}, path)
+	response, err := n.open(ctx, httpx.Request{Path: path, Stream: true})
 	if err != nil {
 		return err
 	}
@@ -91,25 +87,22 @@ func (n *Node) Lines(ctx context.Context, path string, limit int, take func(line
 		}
 	}
 	if err := lines.Err(); err != nil {
-		return fmt.Errorf("follow %s: %w", n.URL, err)
+		return fmt.Errorf("follow %s: %w", n, err)
 	}
-	return fmt.Errorf("%s ended its stream", n.URL)
+	return fmt.Errorf("%s ended its stream", n)
 }
 
 // Get returns the response to a GET request for path. It returns ErrNothing for status 404, and an error if the
 // response exceeds limit bytes.
 func (n *Node) Get(ctx context.Context, path string, limit int64) ([]byte, error) {
-	response, err := n.open(ctx, n.Client, path)
+	response, err := n.open(ctx, httpx.Request{Path: path})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
-	body, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
+	body, err := httpx.ReadAll(response.Body, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
-	}
-	if int64(len(body)) > limit {
-		return nil, fmt.Errorf("read the response of %s: longer than %d bytes", n.URL, limit)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return body, nil
 }
@@ -122,7 +115,7 @@ func (n *Node) Table(ctx context.Context, epoch types.Epoch) (*committee.Committ
 	}
 	_, c, err := schema.ParseStakeTable(body)
 	if err != nil {
-		return nil, fmt.Errorf("stake table of epoch %d from %s: %w", epoch, n.URL, err)
+		return nil, fmt.Errorf("stake table of epoch %d from %s: %w", epoch, n, err)
 	}
 	return c, nil
 }
@@ -136,7 +129,7 @@ func (n *Node) Path(ctx context.Context, height, anchor types.Height) ([]types.H
 	}
 	var a schema.Ancestry
 	if err := json.Unmarshal(body, &a); err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return a.Path, nil
 }

@@ -1,4 +1,4 @@
-package httplimit_test
+package httpx_test
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
@@ -21,9 +21,9 @@ func serve(t *testing.T, h http.HandlerFunc) *http.Client {
 	l := pipetest.New()
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
-	server := &http.Server{Handler: httplimit.BoundSilence(h, 10*time.Second), ReadTimeout: 10 * time.Second,
+	server := &http.Server{Handler: httpx.BoundSilence(h, 10*time.Second), ReadTimeout: 10 * time.Second,
 		WriteTimeout: 10 * time.Second}
-	go func() { served <- httplimit.Serve(ctx, server, l, time.Second) }()
+	go func() { served <- httpx.Run(ctx, server, l, time.Second) }()
 	client := l.Client()
 	t.Cleanup(func() {
 		client.CloseIdleConnections()

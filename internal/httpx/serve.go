@@ -1,0 +1,70 @@
+package httpx
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// fullClients is how many clients can be at their limit together, unless a server sets its own total.
+const fullClients = 16
+
+// ServerOptions configures Serve. The zero value suits a small server, such as one for health and metrics.
+type ServerOptions struct {
+	ClientConns   int           // Connections per client, and thus requests in progress. The default is 64.
+	Conns         int           // Connections in total. The default is 16 times ClientConns.
+	HeaderTimeout time.Duration // Time to send a request's header. The default is 5 seconds.
+	Stall         time.Duration // Time to transfer each MiB, as in BoundSilence. The default is 10 seconds.
+	Idle          time.Duration // Time between two requests of a connection. The default is 2 minutes.
+	Grace         time.Duration // Time for requests to finish at shutdown. The default is 1 second.
+	Deadlines     *Deadlines    // Replaces Stall, for a handler that extends deadlines itself.
+}
+
+// Deadlines are the initial time limits for reading a request and for writing its response. Zero means no limit.
+type Deadlines struct{ Read, Write time.Duration }
+
+// Serve serves the handler until ctx ends. It closes the listener.
+func Serve(ctx context.Context, listener net.Listener, handler http.Handler, o ServerOptions) error {
+	if o.Deadlines == nil {
+		stall := cmp.Or(o.Stall, 10*time.Second)
+		handler, o.Deadlines = BoundSilence(handler, stall), &Deadlines{Read: stall, Write: stall}
+	}
+	server := &http.Server{
+		Handler:           handler,
+		ReadHeaderTimeout: cmp.Or(o.HeaderTimeout, 5*time.Second),
+		ReadTimeout:       o.Deadlines.Read,
+		WriteTimeout:      o.Deadlines.Write,
+		IdleTimeout:       cmp.Or(o.Idle, 2*time.Minute),
+		MaxHeaderBytes:    16 << 10,
+	}
+	each := cmp.Or(o.ClientConns, 64)
+	open := NewCounter(each, cmp.Or(o.Conns, fullClients*each))
+	return Run(ctx, server, Listen(listener, open), cmp.Or(o.Grace, time.Second))
+}
+
+// Run runs the server until ctx ends, and then waits up to grace for requests in progress. It closes the listener.
+func Run(ctx context.Context, server *http.Server, listener net.Listener, grace time.Duration) error {
+	server.BaseContext = func(net.Listener) context.Context { return ctx }
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error {
+		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			return err
+		}
+		return nil
+	})
+	group.Go(func() error {
+		<-ctx.Done()
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
+		defer cancel()
+		if err := server.Shutdown(last); err != nil {
+			return server.Close() // disconnect the remaining clients
+		}
+		return nil
+	})
+	return group.Wait()
+}
