@@ -26,6 +26,7 @@ type ClientOptions struct {
 	Direct        bool // Ignore the proxy settings of the environment.
 	NoKeepAlive   bool // Close each connection after one request.
 	NoCompression bool // Do not request compressed responses.
+	IdleConns     int  // Idle connections per server, which count toward its limit. The default is 16.
 	BufferBytes   int  // Size of each connection's read buffer and write buffer. The default is 4 KiB.
 }
 
@@ -56,7 +57,7 @@ func newTransport(o ClientOptions) *http.Transport {
 		ResponseHeaderTimeout:  o.HeaderTimeout,
 		IdleConnTimeout:        time.Minute,
 		MaxIdleConns:           256,
-		MaxIdleConnsPerHost:    64,
+		MaxIdleConnsPerHost:    cmp.Or(o.IdleConns, 16),
 		MaxResponseHeaderBytes: 64 << 10,
 		ForceAttemptHTTP2:      true,
 		DisableKeepAlives:      o.NoKeepAlive,

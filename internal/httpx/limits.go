@@ -3,6 +3,7 @@ package httpx
 import (
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -94,10 +95,12 @@ func NewCounter(each, all int) *Counter {
 
 // Acquire counts one more connection or stream for the client, and returns false if that would exceed a limit. Call
 // Release after each successful call.
-func (c *Counter) Acquire(client netip.Prefix) bool {
+func (c *Counter) Acquire(client netip.Prefix) bool { return c.acquire(client, c.each) }
+
+func (c *Counter) acquire(client netip.Prefix, each int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.total >= c.all || c.open[client] >= c.each {
+	if c.total >= c.all || c.open[client] >= each {
 		return false
 	}
 	c.total++
@@ -116,11 +119,23 @@ func (c *Counter) Release(client netip.Prefix) {
 }
 
 // Listen returns a listener that immediately closes connections above the limits, so that they do not queue up.
-func Listen(inner net.Listener, open *Counter) net.Listener { return &limitedListener{inner, open} }
+func Listen(inner net.Listener, open *Counter) net.Listener {
+	return &limitedListener{inner, open, nil}
+}
 
 type limitedListener struct {
 	net.Listener
-	open *Counter
+	open    *Counter
+	proxies []netip.Prefix
+}
+
+// limitOf returns how many connections a remote address may have.
+func (l *limitedListener) limitOf(remote string) int {
+	peer, _ := netip.ParseAddrPort(remote) // An invalid address is in no network.
+	if slices.ContainsFunc(l.proxies, func(p netip.Prefix) bool { return p.Contains(peer.Addr().Unmap()) }) {
+		return l.open.all
+	}
+	return l.open.each
 }
 
 // Accept implements net.Listener.
@@ -131,7 +146,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		client := ClientOf(c.RemoteAddr().String())
-		if l.open.Acquire(client) {
+		if l.open.acquire(client, l.limitOf(c.RemoteAddr().String())) {
 			return &countedConn{Conn: c, release: sync.OnceFunc(func() { l.open.Release(client) })}, nil
 		}
 		if err := c.Close(); err != nil {
