@@ -32,7 +32,7 @@ func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Heig
 		return nil, fmt.Errorf("empty height range [%d, %d)", from, until)
 	}
 	var out *Blocks
-	err := c.tryNodes(ctx, func(base string) (err error) {
+	err := c.tryNodes(ctx, func(base nodeURL) (err error) {
 		leaves, err := c.leaves(ctx, base, from, until)
 		if err != nil {
 			return err
@@ -56,7 +56,7 @@ func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Heig
 }
 
 // leaves fetches a range of consensus blocks in one request, or one at a time if the node is too old to serve ranges.
-func (c *Client) leaves(ctx context.Context, base string, from, until types.Height) ([]schema.Leaf, error) {
+func (c *Client) leaves(ctx context.Context, base nodeURL, from, until types.Height) ([]schema.Leaf, error) {
 	var out []schema.Leaf
 	err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/leaf/%d/%d", from, until), nil, &out)
 	if !lacksRoute(err) {

@@ -99,7 +99,7 @@ func (c *Chain) Resume(before, last *committee.Committee) {
 // Reach fetches and verifies the stake table of epoch to, and the earlier ones that are needed to prove it. If a node
 // is unreachable or its proof is invalid, Reach tries the next node.
 func (c *Chain) Reach(ctx context.Context, nodes *Client, to types.Epoch) error {
-	return nodes.tryNodes(ctx, func(base string) error { return c.reach(ctx, source{nodes, base}, to) })
+	return nodes.tryNodes(ctx, func(base nodeURL) error { return c.reach(ctx, source{nodes, base}, to) })
 }
 
 // Reached calls Reach and then returns the stake table of epoch e.
@@ -113,7 +113,7 @@ func (c *Chain) Reached(ctx context.Context, nodes *Client, e types.Epoch) (*com
 // source is the one node from which a proof is being fetched.
 type source struct {
 	nodes *Client
-	base  string
+	base  nodeURL
 }
 
 func (s source) get(ctx context.Context, out any, path string, args ...any) error {
@@ -219,7 +219,7 @@ func (c *Chain) fetchTable(ctx context.Context, from source, e types.Epoch, comm
 // fetchTables fetches what is needed to verify f. These are the stake tables for the epochs of the proven block and of
 // the certificate that finalizes it, and for an old block the proof that it is an ancestor of the trusted checkpoint.
 // It does nothing if the verifier has fixed tables.
-func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base string, f *schema.Finality) error {
+func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base nodeURL, f *schema.Finality) error {
 	if v.chain == nil {
 		return nil
 	}

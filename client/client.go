@@ -1,30 +1,27 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
-	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Client sends requests to one or more nodes, and fails over between them. Create one with New. It is safe for
 // concurrent use.
 type Client struct {
-	urls          []string
-	http          *http.Client
-	prefer        atomic.Int64  // index of the last node that responded successfully
+	urls          []nodeURL
+	group         *failover.Group[nodeURL]
+	http          *http.Client  // nil for the default
 	timeout       time.Duration // limit for one request to one node
 	retryInterval time.Duration // initial retry interval
 	idle          time.Duration // a stream without data or heartbeats for this long is closed
@@ -35,7 +32,8 @@ type Client struct {
 // Option configures a Client.
 type Option func(*Client)
 
-// WithHTTP sets the HTTP client. Its Timeout must be zero, because a timeout would end streams.
+// WithHTTP sets the HTTP client. Its Timeout does not apply to streams. Unless it has a CheckRedirect function, it only
+// follows redirects within one server.
 func WithHTTP(h *http.Client) Option { return func(c *Client) { c.http = h } }
 
 // WithPause sets the retry interval, which defaults to 250 ms. Polling uses it as is. Streams double it after each
@@ -54,21 +52,21 @@ func WithNotice(f func(error)) Option { return func(c *Client) { c.notice = f } 
 func WithDecryption() Option { return func(c *Client) { c.decrypt = true } }
 
 // New returns a client for the nodes at the given base URLs, such as "https://node.example". It returns an error if the
-// list is empty or a URL is not an HTTP or HTTPS URL. It does not contact the nodes.
+// list is empty or a URL is not an HTTP or HTTPS URL. It does not contact the nodes. A URL may end in /v0, and may
+// have credentials in its user info, path or query. Errors only show its scheme and host.
 func New(urls []string, opts ...Option) (*Client, error) {
-	c := &Client{http: &http.Client{}, timeout: 10 * time.Second, retryInterval: 250 * time.Millisecond,
-		idle:   time.Minute,
+	c := &Client{timeout: 10 * time.Second, retryInterval: 250 * time.Millisecond, idle: time.Minute,
 		notice: func(error) {}}
-	for _, u := range urls {
-		parsed, err := url.Parse(u)
-		if err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https" {
-			return nil, fmt.Errorf("invalid node URL %q: want http://host:port or https://host", u)
+	for i, u := range urls {
+		if _, err := httpx.Parse(u); err != nil {
+			return nil, fmt.Errorf("invalid node URL at position %d: %w", i+1, err)
 		}
-		c.urls = append(c.urls, strings.TrimSuffix(strings.TrimSuffix(u, "/"), "/v0"))
+		c.urls = append(c.urls, nodeURL(httpx.NodeBase(u)))
 	}
 	if len(c.urls) == 0 {
 		return nil, errors.New("no node URL was given")
 	}
+	c.group = failover.Of(failover.Options{Skip: slowNodeDelay}, c.urls, nil)
 	for _, o := range opts {
 		o(c)
 	}
@@ -77,7 +75,7 @@ func New(urls []string, opts ...Option) (*Client, error) {
 
 // Error is an error response from a node. Answer.Reason is the machine-readable cause.
 type Error struct {
-	URL    string
+	URL    string // The node's URL without its user info, path and query.
 	Status int
 	Answer schema.Error
 }
@@ -85,6 +83,12 @@ type Error struct {
 // Error returns the node's URL, the message, the reason code and the hint.
 func (e *Error) Error() string {
 	return fmt.Sprintf("%s: %s (%s): %s", e.URL, e.Answer.Error, e.Answer.Reason, e.Answer.Hint)
+}
+
+// newError returns the error for a node's response. It removes credentials that a proxy may have echoed.
+func newError(base nodeURL, status int, answer schema.Error) *Error {
+	answer.Error, answer.Hint = httpx.Scrub(answer.Error, string(base)), httpx.Scrub(answer.Hint, string(base))
+	return &Error{URL: base.String(), Status: status, Answer: answer}
 }
 
 // maxResponseBytes limits the size of a response. It fits the largest payload in base64, with some margin.
@@ -101,7 +105,7 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 	}
 	want := tx.Hash()
 	var got schema.TxHash
-	err = c.tryNodes(ctx, func(base string) error {
+	err = c.tryNodes(ctx, func(base nodeURL) error {
 		got = schema.TxHash{}
 		err := c.do(ctx, http.MethodPost, base, "/v0/submit/submit", body, &got)
 		var known *Error
@@ -212,55 +216,20 @@ func (c *Client) Status(ctx context.Context) (*schema.Status, error) {
 
 // Get sends a GET request for path to one node after another, and decodes the first successful JSON response into out.
 func (c *Client) Get(ctx context.Context, path string, out any) error {
-	return c.tryNodes(ctx, func(base string) error { return c.do(ctx, http.MethodGet, base, path, nil, out) })
+	return c.tryNodes(ctx, func(base nodeURL) error { return c.do(ctx, http.MethodGet, base, path, nil, out) })
 }
 
-// tryNodes calls request with each node's base URL until one call succeeds, starting with the node that succeeded last.
-// It stops early on an error that every node would return. If no call succeeds, it returns all errors.
-func (c *Client) tryNodes(ctx context.Context, request func(base string) error) error {
-	var errs []error
-	first := int(c.prefer.Load())
-	for i := range c.urls {
-		at := (first + i) % len(c.urls)
-		err := request(c.urls[at])
-		if err == nil {
-			c.prefer.Store(int64(at))
-			return nil
-		}
-		errs = append(errs, err)
-		var apiErr *Error
-		if ctx.Err() != nil || errors.As(err, &apiErr) && isPermanent(apiErr) {
-			break
-		}
-	}
-	return errors.Join(errs...)
-}
-
-// isPermanent reports whether the request itself is invalid, so that neither a retry nor another node can help.
-func isPermanent(e *Error) bool {
-	switch e.Status {
-	case http.StatusBadRequest, http.StatusMethodNotAllowed, http.StatusRequestEntityTooLarge,
-		http.StatusUnsupportedMediaType:
-		return true
-	default:
-		return false
-	}
-}
-
-func (c *Client) do(ctx context.Context, method, base, path string, body []byte, out any) error {
+func (c *Client) do(ctx context.Context, method string, base nodeURL, path string, body []byte, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	response, err := c.open(ctx, method, base, path, body)
+	response, err := c.open(ctx, base, httpx.Request{Method: method, Path: path, JSON: body})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	b, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
+	b, err := httpx.ReadAll(response.Body, maxResponseBytes)
 	if err != nil {
 		return fmt.Errorf("%s%s: read response: %w", base, path, err)
-	}
-	if len(b) > maxResponseBytes {
-		return fmt.Errorf("%s%s: response exceeds %d bytes", base, path, maxResponseBytes)
 	}
 	if err := json.Unmarshal(b, out); err != nil {
 		return fmt.Errorf("%s%s: invalid response: %w; check that this is the URL of an Espresso node", base, path, err)
@@ -269,18 +238,14 @@ func (c *Client) do(ctx context.Context, method, base, path string, body []byte,
 }
 
 // open sends a request and returns the response if its status is 200. Any other status results in an *Error.
-func (c *Client) open(ctx context.Context, method, base, path string, body []byte) (*http.Response, error) {
-	request, err := http.NewRequestWithContext(ctx, method, base+path, bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	if body != nil {
-		request.Header.Set("Content-Type", "application/json")
+func (c *Client) open(ctx context.Context, base nodeURL, request httpx.Request) (*http.Response, error) {
+	request.URL = string(base)
+	if request.JSON != nil {
 		// A nil header is not sent, but it lets net/http retry if an idle connection was closed. That is safe, because
 		// submitting a transaction is idempotent.
-		request.Header["Idempotency-Key"] = nil
+		request.Header = http.Header{"Idempotency-Key": nil}
 	}
-	response, err := c.http.Do(request)
+	response, err := httpx.Open(ctx, c.http, request)
 	if err != nil {
 		return nil, fmt.Errorf("request to %s failed: %w", base, err)
 	}
@@ -288,11 +253,10 @@ func (c *Client) open(ctx context.Context, method, base, path string, body []byt
 		return response, nil
 	}
 	defer func() { _ = response.Body.Close() }()
-	apiErr := &Error{URL: base, Status: response.StatusCode}
-	b, err := io.ReadAll(io.LimitReader(response.Body, 64<<10))
-	if err != nil || json.Unmarshal(b, &apiErr.Answer) != nil || apiErr.Answer.Reason == "" {
-		apiErr.Answer = schema.Error{Error: response.Status, Reason: "unknown",
-			Hint: "Is this the URL of an Espresso node?"}
+	var answer schema.Error
+	b, err := httpx.ReadAll(response.Body, 64<<10)
+	if err != nil || json.Unmarshal(b, &answer) != nil || answer.Reason == "" {
+		answer = schema.Error{Error: response.Status, Reason: "unknown", Hint: "Is this the URL of an Espresso node?"}
 	}
-	return nil, apiErr
+	return nil, newError(base, response.StatusCode, answer)
 }

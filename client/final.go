@@ -26,13 +26,16 @@ type Ground = FinalityLevel
 
 // These are the four finality levels, fastest first. To wait for one, call FinalByServer, FinalByExecution,
 // FinalByProof or FinalByEthereum.
+//
+// A fork that needs honest votes gets more than one third of the stake slashed, unless its stake table has expired.
+// More than two thirds of the stake can fork without being slashed. See docs/security.md.
 var (
 	ByServer = FinalityLevel{"server", "one consensus decision",
 		"the responding node, whose response is not verified"}
 	ByExecution = FinalityLevel{"execution", "one consensus decision, plus verifying every block up to it",
 		"the stake table, for the order only: you compute the results yourself"}
 	ByProof = FinalityLevel{"proof", "one consensus decision, plus verifying one proof",
-		"the stake table: finalizing a conflicting block gets a third of the stake slashed"}
+		"the stake table: a conflicting block needs over a third of the stake, which cannot always be slashed"}
 	ByEthereum = FinalityLevel{"ethereum", "the next checkpoint, plus two Ethereum epochs (13 minutes)",
 		"Ethereum: the operators can no longer revert the block"}
 )
@@ -97,7 +100,7 @@ func (c *Client) FinalByExecution(ctx context.Context, v *Verifier, tx types.Has
 func (c *Client) FinalByProof(ctx context.Context, v *Verifier, tx types.Hash) (*Final, error) {
 	start, out := time.Now(), (*Namespace)(nil)
 	err := c.until(ctx, func() error {
-		return c.tryNodes(ctx, func(base string) (err error) {
+		return c.tryNodes(ctx, func(base nodeURL) (err error) {
 			out, err = c.locate(ctx, base, v, tx)
 			return err
 		})
@@ -125,7 +128,7 @@ func (c *Client) FinalByEthereum(ctx context.Context, v *Verifier, tx types.Hash
 			return fmt.Errorf("block %d is final, but the last checkpoint on Ethereum is at height %d", out.Height,
 				anchor)
 		}
-		return c.tryNodes(ctx, func(base string) error { return c.checkAncestry(ctx, base, out, anchor, hash) })
+		return c.tryNodes(ctx, func(base nodeURL) error { return c.checkAncestry(ctx, base, out, anchor, hash) })
 	})
 	if err != nil {
 		return nil, err
@@ -145,7 +148,7 @@ func (n *Namespace) Has(tx types.Hash) bool {
 }
 
 // locate looks up the transaction's block on one node, and verifies that the block contains it.
-func (c *Client) locate(ctx context.Context, base string, v *Verifier, tx types.Hash) (*Namespace, error) {
+func (c *Client) locate(ctx context.Context, base nodeURL, v *Verifier, tx types.Hash) (*Namespace, error) {
 	var at schema.TransactionData
 	if err := c.do(ctx, http.MethodGet, base, lookupPath(tx), nil, &at); err != nil {
 		return nil, err
@@ -161,7 +164,7 @@ func (c *Client) locate(ctx context.Context, base string, v *Verifier, tx types.
 
 // checkAncestry verifies that block is the sequencer block that Ethereum has recorded (the anchor), or is in the
 // anchor's Merkle tree of earlier blocks.
-func (c *Client) checkAncestry(ctx context.Context, base string, block *Final, anchor types.Height,
+func (c *Client) checkAncestry(ctx context.Context, base nodeURL, block *Final, anchor types.Height,
 	hash types.Hash) error {
 	if anchor == block.Height {
 		if hash != block.Block {

@@ -13,6 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // maxBackoffFactor limits the backoff between attempts to this multiple of the retry interval.
@@ -32,7 +34,7 @@ func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns type
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	var out *Namespace
 	var proof *schema.NamespaceProof
-	err := c.tryNodes(ctx, func(base string) (err error) {
+	err := c.tryNodes(ctx, func(base nodeURL) (err error) {
 		out, proof, err = c.proveVia(ctx, base, v, h, ns, whole)
 		return err
 	})
@@ -43,7 +45,7 @@ func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns type
 }
 
 // proveVia implements Prove for a single node.
-func (c *Client) proveVia(ctx context.Context, base string, v *Verifier, h types.Height, ns types.NamespaceID,
+func (c *Client) proveVia(ctx context.Context, base nodeURL, v *Verifier, h types.Height, ns types.NamespaceID,
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	data := &schema.NamespaceData{}
 	if err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/block/%d/namespace/%d", h, ns), nil,
@@ -66,7 +68,7 @@ func (c *Client) Decided(ctx context.Context, tx types.Hash, within time.Duratio
 }
 
 // check verifies the proof that a node returned for height h and namespace ns.
-func (c *Client) check(ctx context.Context, base string, v *Verifier, p *schema.NamespaceProof, h types.Height,
+func (c *Client) check(ctx context.Context, base nodeURL, v *Verifier, p *schema.NamespaceProof, h types.Height,
 	ns types.NamespaceID) (*Namespace, error) {
 	if p == nil {
 		return nil, fmt.Errorf("%s: height %d: %w", base, h, unproven("the response contains no proof"))
@@ -91,7 +93,7 @@ func (c *Client) check(ctx context.Context, base string, v *Verifier, p *schema.
 
 // reencode downloads the whole payload and verifies it by erasure-coding it again, so that no certificate of correct
 // encoding is needed. It adds the payload to p.
-func (c *Client) reencode(ctx context.Context, base string, v *Verifier, p *schema.NamespaceProof) error {
+func (c *Client) reencode(ctx context.Context, base nodeURL, v *Verifier, p *schema.NamespaceProof) error {
 	whole := &schema.PayloadData{}
 	if err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/payload/%d", p.Height), nil,
 		whole); err != nil {
@@ -124,7 +126,7 @@ func (c *Client) FollowRaw(ctx context.Context, v *Verifier, from types.Height, 
 	path := func(h types.Height) string {
 		return fmt.Sprintf("/v0/availability/stream/blocks/%d/namespace/%d", h, ns)
 	}
-	return c.stream(ctx, from, path, func(base string, h types.Height, line []byte) error {
+	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
 		var data schema.StreamedNamespace
 		if err := json.Unmarshal(line, &data); err != nil {
 			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
@@ -143,7 +145,7 @@ func (c *Client) Watch(ctx context.Context, from types.Height, ns types.Namespac
 	path := func(h types.Height) string {
 		return fmt.Sprintf("/v0/availability/stream/blocks/%d/namespace/%d", h, ns)
 	}
-	return c.stream(ctx, from, path, func(base string, h types.Height, line []byte) error {
+	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
 		var data schema.StreamedNamespace
 		if err := json.Unmarshal(line, &data); err != nil {
 			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
@@ -159,7 +161,7 @@ func (c *Client) Watch(ctx context.Context, from types.Height, ns types.Namespac
 // deliver fails, and returns that error.
 func (c *Client) Headers(ctx context.Context, from types.Height, deliver func(*schema.Header) error) error {
 	path := func(h types.Height) string { return fmt.Sprintf("/v0/availability/stream/headers/%d", h) }
-	return c.stream(ctx, from, path, func(base string, h types.Height, line []byte) error {
+	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
 		var header schema.Header
 		if err := json.Unmarshal(line, &header); err != nil {
 			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
@@ -182,35 +184,35 @@ func asCallerError(err error) error {
 }
 
 // handler processes the stream line for height h. If it returns nil, the stream advances to the next height.
-type handler func(base string, h types.Height, line []byte) error
+type handler func(base nodeURL, h types.Height, line []byte) error
 
 // stream reads one line per height, starting at next. After a failure, it resumes at the first unprocessed height on
 // the next node. It backs off when all nodes have failed without progress.
 func (c *Client) stream(ctx context.Context, next types.Height, path func(types.Height) string, handle handler) error {
-	retry, failedNodes, failures := c.newBackoff(), 0, &failureLog{c.notice, map[string]string{}}
-	for at := int(c.prefer.Load()); ; at++ {
-		base := c.urls[at%len(c.urls)]
-		reached, err := c.readStream(ctx, base, path(next), next, handle, failures)
-		var end *callerError
-		switch {
-		case errors.As(err, &end):
-			return end.error
-		case ctx.Err() != nil:
-			return ctx.Err()
+	retry, failures := c.newBackoff(), &failureLog{c.notice, map[any]string{}}
+	for {
+		first := next
+		for _, node := range c.group.Ordered() {
+			var err error
+			next, err = c.readStream(ctx, node, path(next), next, handle, failures)
+			var end *callerError
+			switch {
+			case errors.As(err, &end):
+				return end.error
+			case ctx.Err() != nil:
+				return ctx.Err()
+			case errors.Is(err, errNoBlocks): // This is not reported, because the block may not exist yet.
+				c.group.SetBehind(node, true)
+			default:
+				failures.report(node.Endpoint, err)
+			}
+			c.group.Failed(node)
 		}
-		failures.report(base, err)
-		if reached > next {
-			next, failedNodes = reached, 0
+		if next > first {
 			retry.Reset()
-			continue
-		}
-		if failedNodes++; failedNodes < len(c.urls) {
-			continue
-		}
-		if err := retry.Wait(ctx); err != nil {
+		} else if err := retry.Wait(ctx); err != nil {
 			return err
 		}
-		failedNodes = 0
 	}
 }
 
@@ -221,19 +223,30 @@ func (c *Client) newBackoff() *backoff.Backoff {
 // errIdle ends a stream that has sent neither data nor a heartbeat within the idle timeout.
 var errIdle = errors.New("stream idle timeout")
 
+// errNoBlocks ends a stream that has only sent heartbeats for noBlocksTimeout, if there is another node to try.
+var errNoBlocks = errors.New("the node has no new blocks")
+
+const (
+	noBlocksTimeout = 10 * time.Second
+	// openTimeout limits the wait for a stream's header, which a proxy may delay until the first heartbeat.
+	openTimeout = 20 * time.Second
+)
+
 // readStream processes the lines of one connection until it ends. It returns the first unprocessed height and the
 // reason why the connection ended.
-func (c *Client) readStream(ctx context.Context, base, path string, next types.Height, handle handler,
-	failures *failureLog) (types.Height, error) {
+func (c *Client) readStream(ctx context.Context, node *failover.Member[nodeURL], path string, next types.Height,
+	handle handler, failures *failureLog) (types.Height, error) {
+	base, lastBlock := node.Endpoint, time.Now()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	idleTimer := time.AfterFunc(c.idle, func() { cancel(errIdle) })
+	idleTimer := time.AfterFunc(openTimeout, func() { cancel(errIdle) })
 	defer idleTimer.Stop()
-	response, err := c.open(ctx, http.MethodGet, base, path, nil)
+	response, err := c.open(ctx, base, httpx.Request{Path: path, Stream: true})
 	if err != nil {
 		return next, err
 	}
 	defer func() { _ = response.Body.Close() }()
+	idleTimer.Reset(c.idle)
 	lines := bufio.NewScanner(response.Body)
 	lines.Buffer(make([]byte, 0, 64<<10), maxResponseBytes)
 	for lines.Scan() {
@@ -244,7 +257,10 @@ func (c *Client) readStream(ctx context.Context, base, path string, next types.H
 		}
 		failures.reportEnd(base)
 		if len(line) > 0 {
-			next++
+			next, lastBlock = next+1, time.Now()
+			c.group.SetBehind(node, false)
+		} else if len(c.urls) > 1 && time.Since(lastBlock) > noBlocksTimeout {
+			return next, errNoBlocks
 		}
 		idleTimer.Reset(c.idle)
 	}
@@ -255,16 +271,16 @@ func (c *Client) readStream(ctx context.Context, base, path string, next types.H
 }
 
 // handleLine processes one line of a stream. An empty line is a heartbeat, and an error object ends the stream.
-func (c *Client) handleLine(base string, next types.Height, line []byte, handle handler) error {
+func (c *Client) handleLine(base nodeURL, next types.Height, line []byte, handle handler) error {
 	if len(line) == 0 {
 		return nil
 	}
 	if bytes.HasPrefix(line, []byte(`{"error":`)) {
-		apiErr := &Error{URL: base, Status: http.StatusOK}
-		if err := json.Unmarshal(line, &apiErr.Answer); err != nil {
+		var answer schema.Error
+		if err := json.Unmarshal(line, &answer); err != nil {
 			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, next, err)
 		}
-		return apiErr
+		return newError(base, http.StatusOK, answer)
 	}
 	return handle(base, next, line)
 }

@@ -54,7 +54,7 @@ func (c *Client) Ordered(ctx context.Context, v *Verifier, from types.Height, t 
 // holder calls holders until it succeeds or ctx ends. A block can refer to a finalized L1 block shortly before the
 // caller's RPC provider has it, and that must not stop the rollup.
 func (c *Client) holder(ctx context.Context, holders Holders, tenure uint64) (types.Address, error) {
-	failures := failureLog{c.notice, map[string]string{}}
+	failures := failureLog{c.notice, map[any]string{}}
 	for retry := c.newBackoff(); ; {
 		found, err := holders(ctx, tenure)
 		if err == nil {

@@ -38,7 +38,7 @@ const (
 func (c *Client) Payloads(ctx context.Context, v *Verifier, blocks []*types.Block) ([]Payload, error) {
 	f := &payloadFetch{client: c, verifier: v, blocks: blocks, got: make([]Payload, len(blocks)),
 		encoders: map[types.Epoch]*savoiardi.Encoder{}}
-	return f.got, c.tryUntilUnpruned(ctx, func(base string) error {
+	return f.got, c.tryUntilUnpruned(ctx, func(base nodeURL) error {
 		f.base = base
 		return f.fetchAll(ctx)
 	}, func() int { return slices.IndexFunc(f.got, func(p Payload) bool { return p.Pruned }) }, blocks)
@@ -48,7 +48,7 @@ func (c *Client) Payloads(ctx context.Context, v *Verifier, blocks []*types.Bloc
 type payloadFetch struct {
 	client   *Client
 	verifier *Verifier
-	base     string // URL of the current node
+	base     nodeURL // URL of the current node
 	blocks   []*types.Block
 	got      []Payload
 	encoders map[types.Epoch]*savoiardi.Encoder

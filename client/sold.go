@@ -73,7 +73,7 @@ func transactionsIn(list []*market.Preconfirmation, ns types.NamespaceID) (out [
 
 // holding calls holdings until it succeeds or ctx ends.
 func (c *Client) holding(ctx context.Context, holdings Holdings, round, l1 uint64) (market.Holding, error) {
-	failures := failureLog{c.notice, map[string]string{}}
+	failures := failureLog{c.notice, map[any]string{}}
 	for retry := c.newBackoff(); ; {
 		found, err := holdings(ctx, round, l1)
 		if err == nil {

@@ -14,8 +14,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
-	"strings"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/vouchers"
@@ -23,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -53,7 +52,7 @@ type Config struct {
 	URL       string
 	Payer     *vouchers.Payer // Only Submit needs it.
 	LimitGwei uint64          // The most that the payer ever pays this builder in total. 0 means no limit.
-	HTTP      *http.Client    // The default is http.DefaultClient.
+	HTTP      *http.Client    // It may be nil.
 }
 
 // Client submits bundles to one builder. It is safe for concurrent use.
@@ -68,10 +67,9 @@ type Client struct {
 
 // New returns a Client. It makes no requests.
 func New(cfg Config) (*Client, error) {
-	if u, err := url.Parse(cfg.URL); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if _, err := httpx.Parse(cfg.URL); err != nil {
 		return nil, errors.New("the builder's URL must start with http:// or https://")
 	}
-	cfg.URL, cfg.HTTP = strings.TrimRight(cfg.URL, "/"), cmp.Or(cfg.HTTP, http.DefaultClient)
 	return &Client{cfg: cfg, turn: make(chan struct{}, 1)}, nil
 }
 
@@ -189,14 +187,10 @@ func (c *Client) do(ctx context.Context, method, path string, request, out any) 
 			return fmt.Errorf("encode a request to the builder: %w", err)
 		}
 	}
-	r, err := http.NewRequestWithContext(ctx, method, c.cfg.URL+path, &body)
+	response, err := httpx.Open(ctx, c.cfg.HTTP,
+		httpx.Request{Method: method, URL: c.cfg.URL, Path: path, JSON: body.Bytes()})
 	if err != nil {
-		return fmt.Errorf("request %s from the builder: %w", path, withoutURL(err))
-	}
-	r.Header.Set("Content-Type", "application/json")
-	response, err := c.cfg.HTTP.Do(r)
-	if err != nil {
-		return fmt.Errorf("request %s from the builder: %w", path, withoutURL(err))
+		return fmt.Errorf("request %s from the builder: %w", path, httpx.Cause(err))
 	}
 	defer response.Body.Close() //nolint:errcheck // The body is only read.
 	decoder := json.NewDecoder(io.LimitReader(response.Body, maxResponse))
@@ -204,6 +198,8 @@ func (c *Client) do(ctx context.Context, method, path string, request, out any) 
 		rejection := &Error{Status: response.StatusCode}
 		if decoder.Decode(rejection) != nil || rejection.Reason == "" {
 			rejection.Reason, rejection.Detail = "unsupported", "check the URL; the builder may be too old for bids"
+		} else {
+			rejection.Detail = httpx.Scrub(rejection.Detail, c.cfg.URL)
 		}
 		return rejection
 	}
@@ -211,13 +207,4 @@ func (c *Client) do(ctx context.Context, method, path string, request, out any) 
 		return fmt.Errorf("decode the builder's response to %s: %w", path, err)
 	}
 	return nil
-}
-
-// withoutURL removes the URL from an error, because it may contain a key.
-func withoutURL(err error) error {
-	var failed *url.Error
-	if errors.As(err, &failed) {
-		return failed.Err
-	}
-	return err
 }

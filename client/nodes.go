@@ -1,0 +1,49 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
+)
+
+// slowNodeDelay is how long a node is tried last after a request to it has timed out.
+const slowNodeDelay = 15 * time.Second
+
+// nodeURL is the base URL of a node. It is printed without its credentials.
+type nodeURL string
+
+func (u nodeURL) String() string { return httpx.Redact(string(u)) }
+
+// tryNodes calls request with each node's base URL until one call succeeds, starting with the best node. It stops early
+// on an error that every node would return. If no call succeeds, it returns all errors.
+func (c *Client) tryNodes(ctx context.Context, request func(base nodeURL) error) error {
+	// A call is not limited as a whole, because it can consist of many requests. Each has its own timeout.
+	_, err := failover.First(ctx, c.group, func(_ context.Context, base nodeURL) (struct{}, error) {
+		err := request(base)
+		if apiErr, ok := errors.AsType[*Error](err); ok && isPermanent(apiErr) {
+			err = failover.Stop(err)
+		}
+		return struct{}{}, err
+	})
+	return err
+}
+
+// tryPreferred is like tryNodes, but only tries the best node.
+func (c *Client) tryPreferred(_ context.Context, request func(base nodeURL) error) error {
+	return request(c.group.Ordered()[0].Endpoint)
+}
+
+// isPermanent reports whether the request itself is invalid, so that neither a retry nor another node can help.
+func isPermanent(e *Error) bool {
+	switch e.Status {
+	case http.StatusBadRequest, http.StatusMethodNotAllowed, http.StatusRequestEntityTooLarge,
+		http.StatusUnsupportedMediaType:
+		return true
+	default:
+		return false
+	}
+}
