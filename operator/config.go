@@ -80,11 +80,8 @@ type API struct {
 // limits returns the server's limits. A reverse proxy counts as one client, so raising the per-client stream limit also
 // raises the connection limits to match.
 func (a API) limits() api.Limits {
-	l := api.DefaultLimits()
-	l.Rate, l.Burst, l.Streams, l.BodyBytes = a.RatePerSec, a.Burst, a.Streams, a.MaxBodyBytes
-	l.AllStreams, l.ClientConns = max(l.AllStreams, l.Streams), max(l.ClientConns, 2*l.Streams)
-	l.Conns = max(l.Conns, l.ClientConns)
-	l.Origins = a.Origins
+	l := api.DefaultLimits().WithStreams(a.Streams)
+	l.Rate, l.Burst, l.BodyBytes, l.Origins = a.RatePerSec, a.Burst, a.MaxBodyBytes, a.Origins
 	return l
 }
 

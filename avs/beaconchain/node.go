@@ -5,17 +5,15 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/url"
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Node is a client for Ethereum's standard beacon node API.
 type Node struct {
-	base         *url.URL
-	http         *http.Client
+	base         string // may contain an API key
 	stallTimeout time.Duration
 	progress     func(received, total int64)
 	notify       func(message string)
@@ -24,16 +22,14 @@ type Node struct {
 // NewNode checks the URL and returns a client. It sends no request. If progress is not nil, it is called while a beacon
 // state is downloaded, with a total of 0 if the node does not report the size.
 func NewNode(address string, progress func(received, total int64)) (*Node, error) {
-	u, err := url.Parse(strings.TrimSpace(address))
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if _, err := httpx.Parse(address); err != nil {
 		return nil, errors.New("invalid beacon node URL: expected a URL such as http://127.0.0.1:5052")
 	}
 	if progress == nil {
 		progress = func(int64, int64) {}
 	}
 	return &Node{
-		base:         u,
-		http:         &http.Client{},
+		base:         address,
 		stallTimeout: stateStallTimeout,
 		progress:     progress,
 		notify:       func(string) {},

@@ -1,17 +1,17 @@
 package beaconchain
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
-	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Limits of a beacon node's responses. A mainnet state had 280 MB in 2026.
@@ -39,7 +39,7 @@ func (n *Node) json(ctx context.Context, path string, into any) error {
 		return err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	raw, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
+	raw, err := httpx.ReadAll(resp.Body, maxResponse)
 	if err != nil {
 		return err
 	}
@@ -48,46 +48,19 @@ func (n *Node) json(ctx context.Context, path string, into any) error {
 
 // get requests a path, which may have a query. It returns an error unless the status is 200.
 func (n *Node) get(ctx context.Context, path, accept string) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.resolve(path), nil)
+	resp, err := httpx.Open(ctx, nil, httpx.Request{URL: n.base, Path: path, Header: http.Header{"Accept": {accept}}})
 	if err != nil {
-		return nil, withoutURL(err)
-	}
-	req.Header.Set("Accept", accept)
-	resp, err := n.http.Do(req)
-	if err != nil {
-		return nil, withoutURL(err)
+		return nil, httpx.Cause(err)
 	}
 	if resp.StatusCode == http.StatusOK {
 		return resp, nil
 	}
 	defer func() { _ = resp.Body.Close() }()
-	body, _ := io.ReadAll(io.LimitReader(resp.Body, 4096)) // the status is the error, and the body only explains it
-	text := ethrpc.Scrub(n.base.String(), strings.TrimSpace(string(body)))
+	text := bytes.TrimSpace(httpx.ErrorBody(resp.Body, 4096, n.base))
 	if resp.StatusCode == http.StatusNotFound {
 		return nil, fmt.Errorf("%w: %.200q", errNotFound, text)
 	}
 	return nil, fmt.Errorf("HTTP %d %s: %.200q", resp.StatusCode, http.StatusText(resp.StatusCode), text)
-}
-
-// resolve appends an API path to the node's URL. It keeps the URL's own path and query, because providers put their
-// API keys there.
-func (n *Node) resolve(path string) string {
-	path, query, _ := strings.Cut(path, "?")
-	u := n.base.JoinPath(path)
-	if u.RawQuery != "" && query != "" {
-		u.RawQuery += "&"
-	}
-	u.RawQuery += query
-	return u.String()
-}
-
-// withoutURL removes the URL from an error of net/http, because it may contain a key.
-func withoutURL(err error) error {
-	var outer *url.Error
-	if errors.As(err, &outer) {
-		return outer.Err
-	}
-	return err
 }
 
 // state downloads and parses a beacon state. It fails with context.DeadlineExceeded if the node stops sending.

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -61,9 +61,9 @@ func checkMetadata(ctx context.Context, transport http.RoundTripper, uri string)
 
 // checkHTTPS does not quote the URL in its errors, because a mistaken one may contain a password.
 func checkHTTPS(text string) error {
-	u, err := url.Parse(text)
+	u, err := httpx.Parse(text, "https")
 	switch {
-	case err != nil || u.Scheme != "https" || u.Hostname() == "":
+	case err != nil || text != strings.TrimSpace(text) || u.Hostname() == "":
 		return errors.New("it is not an HTTPS URL")
 	case u.User != nil:
 		return errors.New("it contains a user name or password, which would become public")
@@ -72,31 +72,21 @@ func checkHTTPS(text string) error {
 }
 
 func fetchMetadata(ctx context.Context, transport http.RoundTripper, uri string) ([]byte, error) {
-	client := &http.Client{Transport: transport, Timeout: metadataTimeout,
+	client := httpx.NewClient(httpx.ClientOptions{Transport: transport, Timeout: metadataTimeout,
 		CheckRedirect: func(next *http.Request, via []*http.Request) error {
 			if next.URL.Scheme != "https" || len(via) > maxRedirects {
 				return errors.New("it redirects too often, or to a URL without HTTPS")
 			}
 			return nil
-		}}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, uri, nil)
-	if err != nil {
-		return nil, err
-	}
-	response, err := client.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("download the metadata: %w", errors.Unwrap(err)) // a *url.Error would quote the URL
-	}
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode != http.StatusOK {
+		}})
+	response, err := httpx.Fetch(ctx, client, httpx.Request{URL: uri}, maxMetadataBytes)
+	switch {
+	case errors.Is(err, httpx.ErrTooLarge):
+		return nil, fmt.Errorf("the response is larger than %d bytes", maxMetadataBytes)
+	case err != nil:
+		return nil, fmt.Errorf("download the metadata: %w", httpx.Cause(err))
+	case response.StatusCode != http.StatusOK:
 		return nil, fmt.Errorf("the server returned HTTP status %d", response.StatusCode)
 	}
-	raw, err := io.ReadAll(io.LimitReader(response.Body, maxMetadataBytes+1))
-	if err != nil {
-		return nil, fmt.Errorf("download the metadata: %w", err)
-	}
-	if len(raw) > maxMetadataBytes {
-		return nil, fmt.Errorf("the response is larger than %d bytes", maxMetadataBytes)
-	}
-	return raw, nil
+	return response.Body, nil
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -38,12 +38,12 @@ type Sidecar struct {
 
 // NewSidecar returns a client for the base URL, which is the part before /rewards/v1. It sends no request.
 func NewSidecar(baseURL string) (*Sidecar, error) {
-	base, err := url.Parse(strings.TrimSpace(baseURL))
-	if err != nil || base.Host == "" || base.Scheme != "http" && base.Scheme != "https" {
+	base, err := httpx.Parse(baseURL)
+	if err != nil {
 		return nil, errors.New("the sidecar's URL must start with http:// or https://")
 	}
 	base.Path = strings.TrimSuffix(strings.TrimRight(base.Path, "/"), "/rewards/v1")
-	return &Sidecar{base: base, http: &http.Client{Timeout: sidecarTimeout}}, nil
+	return &Sidecar{base: base, http: httpx.NewClient(httpx.ClientOptions{Timeout: sidecarTimeout})}, nil
 }
 
 // tokenSummary is the sidecar's summary of an earner's rewards in one token. Both amounts are cumulative.
@@ -128,24 +128,18 @@ func (s *Sidecar) request(ctx context.Context, path string, body, out any) error
 			return err
 		}
 	}
-	request, err := http.NewRequestWithContext(ctx, method, s.base.JoinPath("rewards/v1", path).String(), encoded)
-	if err != nil {
-		return errors.New("the sidecar's URL is not valid")
+	request := httpx.Request{Method: method, URL: s.base.String(), Path: "/rewards/v1/" + path, JSON: encoded.Bytes()}
+	response, err := httpx.Fetch(ctx, s.http, request, maxSidecarResponse)
+	if errors.Is(err, httpx.ErrTooLarge) {
+		return fmt.Errorf("invalid response from the sidecar for /rewards/v1/%s: %w", path, err)
 	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := s.http.Do(request)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrSidecarUnavailable, errors.Unwrap(err)) // the outer error includes the URL
-	}
-	defer response.Body.Close() //nolint:errcheck // only read
-	raw, err := io.ReadAll(io.LimitReader(response.Body, maxSidecarResponse))
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrSidecarUnavailable, err)
+		return fmt.Errorf("%w: %w", ErrSidecarUnavailable, httpx.Cause(err))
 	}
 	if response.StatusCode != http.StatusOK {
-		return sidecarStatusError(response.StatusCode, path, raw)
+		return sidecarStatusError(response.StatusCode, path, response.Body)
 	}
-	if err := configfile.JSON(raw, out); err != nil {
+	if err := configfile.JSON(response.Body, out); err != nil {
 		return fmt.Errorf("invalid response from the sidecar for /rewards/v1/%s: %w", path, err)
 	}
 	return nil

@@ -5,15 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/big"
-	"net/http"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
-	"github.com/ethereum/go-ethereum/rpc"
 
-	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 )
 
 // remoteTimeout is long enough for a person to confirm the transaction on a hardware wallet.
@@ -24,7 +23,7 @@ func Remote(url string, account common.Address) Func {
 	return func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {
 		raw, err := requestSignature(ctx, url, account, tx)
 		if err != nil {
-			return nil, fmt.Errorf("request a signature from %s: %w", ethrpc.Redact(url), err)
+			return nil, fmt.Errorf("request a signature from %s: %w", httpx.Redact(url), err)
 		}
 		signed := new(types.Transaction)
 		if err := signed.UnmarshalBinary(raw); err != nil {
@@ -36,7 +35,7 @@ func Remote(url string, account common.Address) Func {
 
 func requestSignature(ctx context.Context, url string, account common.Address, tx *types.Transaction) (hexutil.Bytes,
 	error) {
-	client, err := rpc.DialOptions(ctx, url, rpc.WithHTTPClient(&http.Client{Timeout: remoteTimeout}))
+	client, err := ethdial.RPC(ctx, url, remoteTimeout)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"net/http"
 	"os"
 	"slices"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const deployHelp = `Deploys this project's contracts on a chain that has EigenLayer. A timelock owns them from the
@@ -175,7 +175,7 @@ func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployconfi
 	chain := deploy.ChainParameters(params)
 	want.Parameters = &chain
 	return want, errors.Join(want.CheckStrategies(c.Context, client),
-		deploy.CheckMetadata(c.Context, http.DefaultTransport, core.ChainID, want.MetadataURI))
+		deploy.CheckMetadata(c.Context, httpx.SharedTransport, core.ChainID, want.MetadataURI))
 }
 
 func startChain(c *cli.Context) error {

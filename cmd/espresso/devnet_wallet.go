@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/operator/builders"
 )
 
@@ -63,7 +64,7 @@ func withRollupNodes(c *cli.Context, flags []string, use func([]*ethclient.Clien
 	}
 	var nodes []*ethclient.Client
 	for _, url := range urls {
-		node, err := ethclient.DialContext(c.Context, url)
+		node, err := ethdial.Client(c.Context, url)
 		if err != nil {
 			return fmt.Errorf("--rpc: %w", err)
 		}

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 func healthCommand() *cli.Command {
@@ -28,13 +30,12 @@ func healthCommand() *cli.Command {
 const maxHealthBytes = 64 << 10
 
 func checkHealth(c *cli.Context) error {
-	request, err := http.NewRequestWithContext(c.Context, http.MethodGet, c.String("url"), nil)
-	if err != nil {
+	if _, err := httpx.Parse(c.String("url")); err != nil {
 		return fmt.Errorf("--url: %w", err)
 	}
 	// The transport ignores the proxy environment variables, because a proxy cannot reach a service on this host.
-	agent := &http.Client{Timeout: c.Duration("timeout"), Transport: &http.Transport{DisableKeepAlives: true}}
-	response, err := agent.Do(request)
+	agent := httpx.NewClient(httpx.ClientOptions{Timeout: c.Duration("timeout"), Direct: true, NoKeepAlive: true})
+	response, err := httpx.Open(c.Context, agent, httpx.Request{URL: c.String("url")})
 	if err != nil {
 		return cli.Exit(err, exitRuntimeError)
 	}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/url"
+	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/core/market"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const takeHelp = `Buys the round that ends when a validator's Ethereum slot begins, for the whole bundle that contains
@@ -93,9 +94,8 @@ func planTake(c *cli.Context, s *marketplaceSession, plan *marketplacePlan) erro
 
 // checkPreconferURL rejects a URL that nodes cannot use, or that would publish a password.
 func checkPreconferURL(text string) error {
-	u, err := url.Parse(text)
-	if err != nil || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https" ||
-		len(text) > market.MaxURL {
+	u, err := httpx.Parse(text)
+	if err != nil || u.User != nil || text != strings.TrimSpace(text) || len(text) > market.MaxURL {
 		return fmt.Errorf("invalid --preconfer-url: expected an HTTP or HTTPS URL of at most %d bytes, without a "+
 			"user name or password", market.MaxURL)
 	}

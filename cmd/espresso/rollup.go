@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -72,7 +73,7 @@ func openOnRollup(c *cli.Context) (wallet enroll.Wallet, node *ethclient.Client,
 	if wallet, err = openWallet(c, broadcast(c)); err != nil {
 		return wallet, nil, err
 	}
-	if node, err = ethclient.DialContext(c.Context, c.String("rpc")); err != nil {
+	if node, err = ethdial.Client(c.Context, c.String("rpc")); err != nil {
 		return wallet, nil, fmt.Errorf("--rpc: %w", err)
 	}
 	return wallet, node, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -127,7 +128,7 @@ func dialBridgeContract(c *cli.Context) (*ethclient.Client, common.Address, erro
 		l1, err := dialBridgeL1(c, chainID)
 		return l1, address, err
 	}
-	node, err := ethclient.DialContext(c.Context, c.String("rpc"))
+	node, err := ethdial.Client(c.Context, c.String("rpc"))
 	if err != nil {
 		return nil, address, fmt.Errorf("--rpc: %w", err)
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const timelockHelp = `The timelock owns EspressoAVS. The proposer proposes a change and can cancel it.
@@ -137,7 +137,7 @@ func proposeOperation(c *cli.Context, s *timelockSession) error {
 		case uri != "" && op.State == timelock.Done:
 			note(c, "An earlier operation set this URI. If it has been changed since, add --repeat.\n")
 		case uri != "" && op.State == timelock.NotProposed:
-			if err := deploy.CheckMetadata(c.Context, http.DefaultTransport, s.deployment.ChainID, uri); err != nil {
+			if err := deploy.CheckMetadata(c.Context, httpx.SharedTransport, s.deployment.ChainID, uri); err != nil {
 				return nil, err
 			}
 		}

@@ -10,13 +10,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Load reads a file over the defaults in out, makes the paths in it relative to the file, and calls validate. It adds
@@ -110,18 +110,14 @@ func (f *Faults) L1(urls []string) {
 
 // Operators checks that each entry of operators is an HTTP or HTTPS URL.
 func (f *Faults) Operators(urls []string) {
-	for _, u := range urls {
-		f.Check(isURL(u, "http", "https"), "operators: %q is not an http(s) URL", u)
+	for i, u := range urls {
+		f.Check(isURL(u, "http", "https"), "operators: entry %d is not an http(s) URL", i+1)
 	}
 }
 
-// isURL reports whether the text is exactly one URL. url.Parse would read a second URL as part of the first one's path.
 func isURL(text string, schemes ...string) bool {
-	if strings.ContainsAny(text, " \t") || strings.Contains(text, ",http") || strings.Contains(text, ",ws") {
-		return false
-	}
-	u, err := url.Parse(text)
-	return err == nil && u.Host != "" && slices.Contains(schemes, u.Scheme)
+	_, err := httpx.Parse(text, schemes...)
+	return err == nil && text == strings.TrimSpace(text)
 }
 
 // Listen checks that the value of key has the form host:port. The error message suggests example.

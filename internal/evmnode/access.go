@@ -7,13 +7,15 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // access decides which host names and web pages a server accepts, and identifies its clients.
 type access struct {
 	anyHost bool
 	hosts   []string
-	origins []string
+	origins httpx.Origins
 	proxies []netip.Prefix
 }
 
@@ -39,37 +41,6 @@ func (a *access) allowsHost(header string) bool {
 	name := strings.TrimSuffix((&url.URL{Host: header}).Hostname(), ".")
 	matches := func(host string) bool { return strings.EqualFold(host, name) }
 	return a.anyHost || matches("localhost") || net.ParseIP(name) != nil || slices.ContainsFunc(a.hosts, matches)
-}
-
-// allowsOrigin reports whether a web page with this origin may use the server.
-func (a *access) allowsOrigin(origin string) bool {
-	if slices.Contains(a.origins, "*") || slices.Contains(a.origins, origin) {
-		return true
-	}
-	u, err := url.Parse(origin)
-	if err != nil || !slices.Contains(a.origins, LocalOrigins) {
-		return false
-	}
-	return u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
-}
-
-// answerCORS sets the CORS headers for an allowed origin. It reports whether the request was a preflight request, to
-// which it has then responded. The browser enforces the result. Wallet extensions send an origin too, but are exempt.
-func (a *access) answerCORS(w http.ResponseWriter, r *http.Request) bool {
-	h, origin := w.Header(), r.Header.Get("Origin")
-	h.Add("Vary", "Origin")
-	if origin != "" && a.allowsOrigin(origin) {
-		h.Set("Access-Control-Allow-Origin", origin)
-		h.Set("Access-Control-Expose-Headers", "Retry-After")
-	}
-	if r.Method != http.MethodOptions {
-		return false
-	}
-	h.Set("Access-Control-Allow-Methods", "GET, POST")
-	h.Set("Access-Control-Allow-Headers", "Content-Type, *")
-	h.Set("Access-Control-Max-Age", "7200")
-	w.WriteHeader(http.StatusNoContent)
-	return true
 }
 
 // clientAddress returns the client's host:port. Each proxy appends its peer to X-Forwarded-For, so the client is the

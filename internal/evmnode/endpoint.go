@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // LocalOrigins is the entry of Endpoint.Origins that allows pages on the browser's own machine, on any port.
-const LocalOrigins = "localhost"
+const LocalOrigins = httpx.LocalOrigins
 
 // Endpoint controls who can use the JSON-RPC server, and how much. config-files/rollup.yaml documents each field. A
 // zero field means its default.

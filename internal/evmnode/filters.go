@@ -14,7 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/eth/filters"
 	"github.com/ethereum/go-ethereum/rpc"
 
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -32,7 +32,7 @@ type limitedFilters struct {
 	backend *eth.EthAPIBackend
 	limits  Endpoint
 	metrics *metrics
-	active  *httplimit.Counter // subscriptions and filters
+	active  *httpx.Counter // subscriptions and filters
 
 	mu        sync.Mutex // guards installed
 	installed map[rpc.ID]*installedFilter
@@ -46,7 +46,7 @@ type installedFilter struct {
 
 func newLimitedFilters(geth *filters.FilterAPI, backend *eth.EthAPIBackend, e Endpoint, m *metrics) *limitedFilters {
 	return &limitedFilters{geth: geth, backend: backend, limits: e, metrics: m,
-		active:    httplimit.NewCounter(e.Subscriptions, fullClients*e.Subscriptions),
+		active:    httpx.NewCounter(e.Subscriptions, fullClients*e.Subscriptions),
 		installed: map[rpc.ID]*installedFilter{}}
 }
 
@@ -105,7 +105,7 @@ func (f *limitedFilters) resolve(ctx context.Context, block *big.Int) (uint64, b
 
 // acquire counts a new subscription or filter toward the calling client's limit.
 func (f *limitedFilters) acquire(ctx context.Context) (netip.Prefix, error) {
-	client := httplimit.ClientOf(rpc.PeerInfoFromContext(ctx).RemoteAddr)
+	client := httpx.ClientOf(rpc.PeerInfoFromContext(ctx).RemoteAddr)
 	if !f.active.Acquire(client) {
 		return client, f.metrics.count(exceeded("subscriptions",
 			"too many subscriptions and filters: the limit is %d per client", f.limits.Subscriptions))

@@ -13,7 +13,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/rpc"
 
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -33,10 +33,10 @@ type gate struct {
 	namespaces []string
 	metrics    *metrics
 	now        func() time.Time
-	rates      *httplimit.Rates
-	running    *httplimit.Counter // requests in progress
-	sockets    *httplimit.Counter // WebSocket connections
-	unread     *httplimit.Unread
+	rates      *httpx.Rates
+	running    *httpx.Counter // requests in progress
+	sockets    *httpx.Counter // WebSocket connections
+	unread     *httpx.Unread
 }
 
 func newGate(server *rpc.Server, e Endpoint, anyHost bool, m *metrics) *gate {
@@ -51,10 +51,10 @@ func newGate(server *rpc.Server, e Endpoint, anyHost bool, m *metrics) *gate {
 		namespaces: append(slices.Clone(e.enabledNamespaces(anyHost)), rpc.MetadataApi),
 		metrics:    m,
 		now:        time.Now,
-		rates:      httplimit.NewRates(e.RatePerSec, e.Burst, trackedClients),
-		running:    httplimit.NewCounter(e.Concurrent, fullClients*e.Concurrent),
-		sockets:    httplimit.NewCounter(e.Concurrent, fullClients*e.Concurrent),
-		unread:     httplimit.NewUnread(unread, fullClients*unread),
+		rates:      httpx.NewRates(e.RatePerSec, e.Burst, trackedClients),
+		running:    httpx.NewCounter(e.Concurrent, fullClients*e.Concurrent),
+		sockets:    httpx.NewCounter(e.Concurrent, fullClients*e.Concurrent),
+		unread:     httpx.NewUnread(unread, fullClients*unread),
 	}
 }
 
@@ -70,7 +70,7 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	client := httplimit.ClientOf(r.RemoteAddr)
+	client := httpx.ClientOf(r.RemoteAddr)
 	if !g.running.Acquire(client) {
 		g.writeRejection(w, message{}, g.tooManyRequests())
 		return
@@ -109,7 +109,7 @@ func (g *gate) tooManyRequests() *rejection {
 // admit parses a message and charges each call to the client's rate limit. An invalid message counts as one call.
 func (g *gate) admit(remote string, raw []byte) (message, *rejection) {
 	m, rejected := parseMessage(raw, g.limits.Batch)
-	client, now := httplimit.ClientOf(remote), g.now()
+	client, now := httpx.ClientOf(remote), g.now()
 	for range max(1, len(m.calls)) {
 		if !g.rates.Allow(client, now) {
 			rejected = exceeded("rate_per_second", "rate limit exceeded: the limit is %g calls per second",
@@ -134,6 +134,7 @@ func (g *gate) admit(remote string, raw []byte) (message, *rejection) {
 func (g *gate) execute(ctx context.Context, remote string, m message, out io.Writer) *rejection {
 	limited, cancel := context.WithTimeout(ctx, g.limits.Timeout)
 	defer cancel()
+	//nolint:forbidigo // The request goes to a handler in this process.
 	request, err := http.NewRequestWithContext(limited, http.MethodPost, "/", bytes.NewReader(m.encode()))
 	if err != nil {
 		return &rejection{code: codeInvalid, text: err.Error()}
@@ -151,7 +152,7 @@ func (g *gate) execute(ctx context.Context, remote string, m message, out io.Wri
 	case response.body.Len() == 0: // calls without an id have no response
 		return nil
 	}
-	client, size := httplimit.ClientOf(remote), int64(response.body.Len())
+	client, size := httpx.ClientOf(remote), int64(response.body.Len())
 	if !g.unread.TryAcquire(client, size) {
 		return g.tooManyRequests()
 	}

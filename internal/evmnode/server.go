@@ -17,14 +17,14 @@ import (
 	_ "github.com/ethereum/go-ethereum/eth/tracers/native" // callTracer for debug_traceCall
 	"github.com/ethereum/go-ethereum/rpc"
 
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Server serves JSON-RPC over HTTP and WebSocket on one port. Unlike go-ethereum's own server, it does not wait for
 // idle connections when it is closed.
 type Server struct {
 	rpc      *rpc.Server
-	http     *http.Server
+	http     *httpx.Server
 	listener net.Listener
 	others   *http.ServeMux // the paths that are not JSON-RPC
 	access   *access
@@ -61,11 +61,22 @@ func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
 			return nil, err
 		}
 	}
-	out.http = &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, Handler: out.handler()}
-	if out.gate != nil {
-		out.http.ReadTimeout = stallTimeout
-	}
+	out.http = httpx.NewServer(out.handler(), out.httpOptions())
 	return out, nil
+}
+
+// ungatedConns limits each client's connections to a server without a gate. A whole devnet is one client of its L1.
+const ungatedConns = 1 << 16
+
+func (s *Server) httpOptions() httpx.ServerOptions {
+	o := httpx.ServerOptions{ClientConns: ungatedConns, HeaderTimeout: 10 * time.Second, Deadlines: &httpx.Deadlines{}}
+	if s.gate != nil {
+		// A client needs connections for its WebSockets and its HTTP requests, and may have as many idle ones.
+		active := 2 * s.gate.limits.Concurrent
+		o.ClientConns, o.Conns, o.Proxies = 2*active, fullClients*active, s.access.proxies
+		o.Deadlines.Read = stallTimeout
+	}
+	return o
 }
 
 // apis returns the services that applications and tools use. Later ones replace methods of earlier ones.
@@ -98,7 +109,7 @@ func (s *Server) handler() http.Handler {
 	var plain http.Handler = s.rpc
 	socket := s.rpc.WebsocketHandler([]string{"*"}) // the origin is checked below
 	if s.gate != nil {
-		plain, socket = httplimit.BoundSilence(s.gate, stallTimeout), http.HandlerFunc(s.gate.serveWebSocket)
+		plain, socket = httpx.BoundSilence(s.gate, stallTimeout), http.HandlerFunc(s.gate.serveWebSocket)
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r = r.WithContext(r.Context()) // a copy, because a handler must not change its request
@@ -110,10 +121,10 @@ func (s *Server) handler() http.Handler {
 		case r.URL.Path != "/":
 			s.others.ServeHTTP(w, r)
 		case !strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
-			if !s.access.answerCORS(w, r) {
+			if !httpx.WalletCORS(s.access.origins, w, r) {
 				plain.ServeHTTP(w, r)
 			}
-		case origin != "" && !s.access.allowsOrigin(origin): // browsers do not apply CORS to WebSocket connections
+		case origin != "" && !httpx.AllowsOrigin(s.access.origins, origin): // CORS does not cover WebSocket
 			s.forbid(w, "origins", "origin not allowed: add it to rpc.origins")
 		default:
 			socket.ServeHTTP(w, r)
@@ -128,16 +139,6 @@ func (s *Server) forbid(w http.ResponseWriter, key, text string) {
 
 // Serve accepts connections on a listener in the background. Close closes the listener.
 func (s *Server) Serve(l net.Listener) {
-	if s.gate != nil {
-		// Size each client's connection limit for both its WebSocket connections and its concurrent HTTP requests. A
-		// reverse proxy connects on behalf of all clients, so it may use the server's entire limit.
-		each := 2 * s.gate.limits.Concurrent
-		all := fullClients * each
-		if len(s.access.proxies) > 0 {
-			each = all
-		}
-		l = httplimit.Listen(l, httplimit.NewCounter(min(2*each, all), all))
-	}
 	s.listener = l
 	go s.http.Serve(l) //nolint:errcheck // returns ErrServerClosed; clients notice a broken listener
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 	"github.com/gorilla/websocket"
 
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 
 // serveWebSocket handles one connection. The caller has checked its origin.
 func (g *gate) serveWebSocket(w http.ResponseWriter, r *http.Request) {
-	client := httplimit.ClientOf(r.RemoteAddr)
+	client := httpx.ClientOf(r.RemoteAddr)
 	if !g.sockets.Acquire(client) {
 		g.writeRejection(w, message{}, g.tooManyRequests())
 		return
@@ -57,7 +57,7 @@ func (g *gate) serveWebSocket(w http.ResponseWriter, r *http.Request) {
 func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tasks *sync.WaitGroup) {
 	extend := func(string) error { return s.conn.SetReadDeadline(time.Now().Add(pingInterval + stallTimeout)) }
 	s.conn.SetPongHandler(extend)
-	client, slots := httplimit.ClientOf(s.remote), make(chan struct{}, socketRequests)
+	client, slots := httpx.ClientOf(s.remote), make(chan struct{}, socketRequests)
 	for extend("") == nil {
 		_, raw, err := s.conn.ReadMessage()
 		if errors.Is(err, websocket.ErrReadLimit) {
@@ -146,7 +146,7 @@ func (s *socket) Read(p []byte) (int, error) { return s.subscriptions.Read(p) }
 func (s *socket) Write(p []byte) (int, error) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
-	err := s.conn.SetWriteDeadline(time.Now().Add(stallTimeout * time.Duration(1+len(p)/httplimit.ProgressPart)))
+	err := s.conn.SetWriteDeadline(time.Now().Add(stallTimeout * time.Duration(1+len(p)/httpx.ProgressPart)))
 	if err == nil {
 		err = s.conn.WriteMessage(websocket.TextMessage, p)
 	}

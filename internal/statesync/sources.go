@@ -6,15 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/rs/zerolog"
 
-	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -23,59 +22,62 @@ const (
 	maxResponse = 32 << 20
 	// maxRounds is how often each source is tried for one request.
 	maxRounds = 8
-	// skipRequests is the number of requests for which a source is tried last after it has failed.
+	// skipRequests is the number of requests after which sources that failed get their turn again.
 	skipRequests = 256
 )
 
 // Sources are the nodes that a download uses. They take turns, so that one slow source cannot hold up every request.
 // Sources is not safe for concurrent use.
 type Sources struct {
-	urls     []string
+	group    *failover.Group[string]
+	members  map[string]*failover.Member[string] // by URL
 	retry    time.Duration
 	log      zerolog.Logger
 	requests int
-	skipTo   []int // for each source, the request number until which it is tried last
 }
 
 // NewSources returns sources for JSON-RPC URLs. If all of them fail, a request is repeated after retry, which doubles
 // each time.
 func NewSources(urls []string, retry time.Duration, log zerolog.Logger) *Sources {
-	return &Sources{urls: urls, retry: retry, log: log, skipTo: make([]int, len(urls))}
+	group := failover.Of(failover.Options{Timeout: requestTimeout}, urls, httpx.Redact)
+	s := &Sources{group: group, members: map[string]*failover.Member[string]{}, retry: retry, log: log}
+	for _, m := range group.Ordered() {
+		s.members[m.Endpoint] = m
+	}
+	return s
 }
 
-// order returns the indexes of the sources in the order in which the next request tries them.
-func (s *Sources) order() []int {
-	s.requests++
-	var working, failed []int
-	for i := range s.urls {
-		if at := (s.requests + i) % len(s.urls); s.requests < s.skipTo[at] {
-			failed = append(failed, at)
-		} else {
-			working = append(working, at)
+// endTurn moves a source to the end of the queue. If it has failed, it stays behind the working ones for a while.
+func (s *Sources) endTurn(url string, failed bool) {
+	if s.requests++; s.requests%skipRequests == 0 {
+		for _, m := range s.members {
+			s.group.SetBehind(m, false)
 		}
 	}
-	return append(working, failed...)
+	s.group.Failed(s.members[url])
+	s.group.SetBehind(s.members[url], failed)
 }
 
 // fetch calls a method until a source returns a list that is not empty and that verify accepts.
 func fetch[T any](ctx context.Context, s *Sources, verify func([]T) error, method string, params ...any) error {
+	request := func(attempt context.Context, url string) ([]T, error) {
+		items, err := post[T](attempt, url, method, params)
+		if err == nil {
+			err = verify(items)
+		}
+		if s.endTurn(url, err != nil); err != nil && ctx.Err() == nil {
+			s.log.Warn().Err(err).Str("source", httpx.Redact(url)).Str("method", method).
+				Msg("state sync request failed")
+		}
+		return items, err
+	}
 	for round := 0; ; round++ {
-		var failures []error
-		for _, i := range s.order() {
-			items, err := post[T](ctx, s.urls[i], method, params)
-			if err == nil {
-				err = verify(items)
-			}
-			if err == nil || ctx.Err() != nil {
-				return ctx.Err()
-			}
-			s.skipTo[i] = s.requests + skipRequests
-			err = fmt.Errorf("%s: %w", ethrpc.Redact(s.urls[i]), err)
-			s.log.Warn().Err(err).Str("method", method).Msg("state sync request failed")
-			failures = append(failures, err)
+		_, err := failover.First(ctx, s.group, request)
+		if err == nil || ctx.Err() != nil {
+			return ctx.Err()
 		}
 		if round+1 == maxRounds {
-			return fmt.Errorf("no source returned a valid response to %s: %w", method, errors.Join(failures...))
+			return fmt.Errorf("no source returned a valid response to %s: %w", method, err)
 		}
 		if err := clock.Sleep(ctx, s.retry<<round); err != nil {
 			return err
@@ -85,24 +87,15 @@ func fetch[T any](ctx context.Context, s *Sources, verify func([]T) error, metho
 
 // post makes one call. Unlike go-ethereum's client, it limits the size of the response.
 func post[T any](ctx context.Context, address, method string, params []any) ([]T, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
 	body, err := json.Marshal(map[string]any{"jsonrpc": "2.0", "id": 1, "method": method, "params": params})
 	if err != nil {
 		return nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
+	request := httpx.Request{Method: http.MethodPost, URL: address, JSON: body}
+	response, err := httpx.Fetch(ctx, nil, request, maxResponse)
 	if err != nil {
-		return nil, withoutURL(err)
+		return nil, httpx.Cause(err)
 	}
-	request.Header.Set("Content-Type", "application/json")
-	// A source is not trusted, so it must not redirect requests to other servers.
-	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	response, err := client.Do(request)
-	if err != nil {
-		return nil, withoutURL(err)
-	}
-	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("HTTP status %d", response.StatusCode)
 	}
@@ -110,23 +103,15 @@ func post[T any](ctx context.Context, address, method string, params []any) ([]T
 		Result boundedList[T]
 		Error  *struct{ Message string }
 	}
-	switch err := json.NewDecoder(io.LimitReader(response.Body, maxResponse)).Decode(&out); {
+	switch err := json.Unmarshal(response.Body, &out); {
 	case err != nil:
-		return nil, fmt.Errorf("invalid or oversized response: %w", err)
+		return nil, fmt.Errorf("invalid response: %w", err)
 	case out.Error != nil:
-		return nil, fmt.Errorf("the source returned the error %.200q", out.Error.Message)
+		return nil, fmt.Errorf("the source returned the error %.200q", httpx.Scrub(out.Error.Message, address))
 	case len(out.Result) == 0:
 		return nil, errors.New("empty response")
 	}
 	return out.Result, nil
-}
-
-// withoutURL removes the URL from an error, because it may contain a key.
-func withoutURL(err error) error {
-	if failed := new(url.Error); errors.As(err, &failed) {
-		return failed.Err
-	}
-	return err
 }
 
 // boundedList is a JSON array of at most maxItems elements.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
-	"github.com/espresso-avs/espresso/internal/httpjson"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // httpError is an error with the HTTP response that reports it.
@@ -130,7 +130,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) error {
 	if err != nil {
 		return err
 	}
-	httpjson.WriteEncoded(w, status, b)
+	httpx.WriteEncoded(w, status, b)
 	return nil
 }
 

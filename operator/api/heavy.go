@@ -15,7 +15,7 @@ import (
 func buildHeavy[T any](ctx context.Context, s *Server, client netip.Prefix,
 	build func() (T, int64, error)) (result T, charged int64, err error) {
 	fits := false
-	err = s.inHeavySlot(ctx, func() error {
+	err = s.inHeavySlot(ctx, client, func() error {
 		first, size, err := build()
 		if charged, fits = size, err == nil && s.unread.TryAcquire(client, size); fits {
 			result = first
@@ -33,7 +33,7 @@ func buildHeavy[T any](ctx context.Context, s *Server, client netip.Prefix,
 			s.unread.Release(client, charged)
 		}
 	}()
-	err = s.inHeavySlot(ctx, func() (err error) {
+	err = s.inHeavySlot(ctx, client, func() (err error) {
 		result, _, err = build()
 		return err
 	})
@@ -41,13 +41,11 @@ func buildHeavy[T any](ctx context.Context, s *Server, client netip.Prefix,
 	return result, charged, err
 }
 
-// inHeavySlot calls run as soon as fewer than Limits.Heavy other calls are running.
-func (s *Server) inHeavySlot(ctx context.Context, run func() error) error {
-	select {
-	case s.heavy <- struct{}{}:
-		defer func() { <-s.heavy }()
-		return run()
-	case <-ctx.Done():
-		return ctx.Err()
+// inHeavySlot calls run as soon as the client gets one of the Limits.Heavy slots.
+func (s *Server) inHeavySlot(ctx context.Context, client netip.Prefix, run func() error) error {
+	if err := s.heavy.Acquire(ctx, client); err != nil {
+		return err
 	}
+	defer s.heavy.Release(client)
+	return run()
 }

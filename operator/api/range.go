@@ -9,7 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Range is a JSON array with one element for each height in [From, Until). If a route returns a *Range, the server
@@ -44,7 +44,7 @@ type rangeWriter struct {
 
 // writeRange writes a Range as the response. It returns an error only if it has not written anything.
 func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range) error {
-	out := &rangeWriter{Range: list, server: s, client: httplimit.ClientOf(r.RemoteAddr), next: list.From}
+	out := &rangeWriter{Range: list, server: s, client: httpx.ClientOf(r.RemoteAddr), next: list.From}
 	// An error status can only be sent with the first chunk. That chunk is therefore large, so that most ranges with a
 	// pruned block get the error status that clients act on.
 	chunk, err := out.nextChunk(r.Context(), s.limits.RangeBytes/2)

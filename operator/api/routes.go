@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // route describes one route of the API. Exactly one of answer, stream and raw is set.
@@ -174,7 +174,7 @@ const smallResponse = 64 << 10
 func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err error) {
 	ctx, cancel := context.WithTimeout(req.Context(), s.limits.Request)
 	defer cancel()
-	client, calls := httplimit.ClientOf(req.RemoteAddr), 0
+	client, calls := httpx.ClientOf(req.RemoteAddr), 0
 	build := func() (any, int64, error) {
 		// A request with a body cannot be run a second time, because the first run consumed the body.
 		if calls++; calls > 1 && r.method != http.MethodGet {
@@ -231,10 +231,10 @@ func (s *Server) withLimits(mux *http.ServeMux) http.Handler {
 			}
 		}()
 		w.Header().Set("X-Content-Type-Options", "nosniff")
-		if s.limits.Origins.applyCORS(w, r) {
+		if httpx.CORS(s.limits.Origins, w, r) {
 			return // a preflight response is cheaper than a rate limit error
 		}
-		if !s.rates.Allow(httplimit.ClientOf(r.RemoteAddr), s.now()) {
+		if !s.rates.Allow(httpx.ClientOf(r.RemoteAddr), s.now()) {
 			s.metrics.limited.Inc()
 			s.writeError(w, r, later(http.StatusTooManyRequests, schema.ReasonRate,
 				"Reduce the request rate. A stream delivers many blocks with one request.", 1,

@@ -14,8 +14,8 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/explorer"
-	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
 // Limits holds the server's resource limits. Start from DefaultLimits, because New rejects zero values.
@@ -32,7 +32,7 @@ type Limits struct {
 	AllStreams    int           // open streams in total
 	Conns         int           // connections in total
 	ClientConns   int           // connections per client
-	Heavy         int           // responses with payloads or proofs that are built concurrently
+	Heavy         int           // responses with payloads or proofs that are built concurrently, half per client
 	Request       time.Duration // timeout for building a response, and for each MiB transferred
 	Header        time.Duration // timeout for reading a request header
 	Idle          time.Duration // timeout for idle keep-alive connections
@@ -49,6 +49,14 @@ func DefaultLimits() Limits {
 		Conns: 2048, ClientConns: 512, Heavy: 16, Request: 10 * time.Second, Header: 5 * time.Second, Idle: time.Minute,
 		Heartbeat: 15 * time.Second, ShutdownGrace: 3 * time.Second,
 	}
+}
+
+// WithStreams returns limits that allow each client n streams, as a reverse proxy needs. It raises the other limits to
+// match, so that one client can use at most half of all streams and connections.
+func (l Limits) WithStreams(n int) Limits {
+	l.Streams, l.AllStreams, l.ClientConns = n, max(l.AllStreams, 2*n), max(l.ClientConns, 2*n)
+	l.Conns = max(l.Conns, 2*l.ClientConns)
+	return l
 }
 
 // unreadBytes returns the memory budget for responses that clients have not finished reading.
@@ -84,10 +92,10 @@ type Server struct {
 	log     zerolog.Logger
 	now     func() time.Time
 	metrics *metrics
-	rates   *httplimit.Rates
-	streams *httplimit.Counter
-	heavy   chan struct{}
-	unread  *httplimit.Unread // limits the memory of responses being sent
+	rates   *httpx.Rates
+	streams *httpx.Counter
+	heavy   *httpx.Slots
+	unread  *httpx.Unread // limits the memory of responses being sent
 	recent  *explorer.Explorer
 	scanner *explorer.Scanner
 	names   []schema.NamespaceName
@@ -115,10 +123,10 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 	}
 	s := &Server{
 		node: node, limits: limits, log: log, now: now, metrics: m,
-		rates:   httplimit.NewRates(limits.Rate, limits.Burst, limits.Clients),
-		streams: httplimit.NewCounter(limits.Streams, limits.AllStreams),
-		heavy:   make(chan struct{}, limits.Heavy),
-		unread:  httplimit.NewUnread(limits.unreadBytes()/4, limits.unreadBytes()),
+		rates:   httpx.NewRates(limits.Rate, limits.Burst, limits.Clients),
+		streams: httpx.NewCounter(limits.Streams, limits.AllStreams),
+		heavy:   httpx.NewSlots(limits.Heavy),
+		unread:  httpx.NewUnread(limits.unreadBytes()/4, limits.unreadBytes()),
 	}
 	s.recent = explorer.New(explorer.Config{
 		Chain: node, Moment: s.moment, Peers: node.Peers, News: node.News, Now: now,
@@ -130,7 +138,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 	for _, r := range s.own {
 		s.handle(r)
 	}
-	s.handler = httplimit.BoundSilence(s.withLimits(s.mux), limits.Request)
+	s.handler = httpx.BoundSilence(s.withLimits(s.mux), limits.Request)
 	return s, nil
 }
 
@@ -142,17 +150,16 @@ func (s *Server) Wrap(by func(http.Handler) http.Handler) { s.handler = by(s.han
 
 // Serve serves requests until ctx ends, and then gives those in progress time to finish. It closes the listener.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
-	server := &http.Server{
-		Handler:           s.handler,
-		ReadHeaderTimeout: s.limits.Header,
-		ReadTimeout:       s.limits.Request,
-		WriteTimeout:      s.limits.Request + s.limits.Header,
-		IdleTimeout:       s.limits.Idle,
-		MaxHeaderBytes:    16 << 10,
+	options := httpx.ServerOptions{
+		ClientConns:   s.limits.ClientConns,
+		Conns:         s.limits.Conns,
+		HeaderTimeout: s.limits.Header,
+		Idle:          s.limits.Idle,
+		Grace:         s.limits.ShutdownGrace,
+		Deadlines:     &httpx.Deadlines{Read: s.limits.Request, Write: s.limits.Request + s.limits.Header},
 	}
 	defer s.sockets.Wait()
-	limited := httplimit.Listen(listener, httplimit.NewCounter(s.limits.ClientConns, s.limits.Conns))
-	if err := httplimit.Serve(ctx, server, limited, s.limits.ShutdownGrace); err != nil {
+	if err := httpx.Serve(ctx, listener, s.handler, options); err != nil {
 		return fmt.Errorf("serve api: %w", err)
 	}
 	return nil

@@ -6,15 +6,13 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"net/url"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/gorilla/websocket"
 
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // sink is the transport of a stream. Only one goroutine may use it at a time.
@@ -38,7 +36,7 @@ func (s *Server) openSink(ctx context.Context, cancel context.CancelFunc, w http
 	return lines{w, http.NewResponseController(w)}, nil
 }
 
-// lines is a sink for newline-delimited JSON. httplimit.BoundSilence disconnects clients that do not read.
+// lines is a sink for newline-delimited JSON. httpx.BoundSilence disconnects clients that do not read.
 type lines struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
@@ -74,7 +72,7 @@ func (l lines) close() {}
 // socket is a sink that sends each line as a WebSocket text message.
 type socket struct {
 	conn            *websocket.Conn
-	progressTimeout time.Duration // write timeout per MiB, as in httplimit.BoundSilence
+	progressTimeout time.Duration // write timeout per MiB, as in httpx.BoundSilence
 	done            func()
 }
 
@@ -85,7 +83,7 @@ func (s *Server) openSocket(ctx context.Context, cancel context.CancelFunc, w ht
 	r *http.Request) (sink, error) {
 	up := websocket.Upgrader{
 		HandshakeTimeout: s.limits.Header,
-		CheckOrigin:      s.limits.Origins.allowsWebSocket,
+		CheckOrigin:      func(r *http.Request) bool { return httpx.AllowsWebSocket(s.limits.Origins, r) },
 		Error: func(w http.ResponseWriter, r *http.Request, status int, reason error) {
 			s.writeError(w, r, httpErrorf(status, schema.ReasonBadRequest,
 				"Omit the Upgrade header to get newline-delimited JSON.",
@@ -116,7 +114,7 @@ func (s *Server) openSocket(ctx context.Context, cancel context.CancelFunc, w ht
 }
 
 func (s *socket) send(line []byte) error {
-	parts := 1 + len(line)/httplimit.ProgressPart
+	parts := 1 + len(line)/httpx.ProgressPart
 	if err := s.conn.SetWriteDeadline(time.Now().Add(time.Duration(parts) * s.progressTimeout)); err != nil {
 		return err
 	}
@@ -149,15 +147,4 @@ type hijacker struct{ http.ResponseWriter }
 // Hijack implements http.Hijacker.
 func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(h.ResponseWriter).Hijack()
-}
-
-// allowsWebSocket reports whether a request may open a WebSocket, to which browsers do not apply CORS. It allows
-// clients without an Origin header, the node's own page, and the configured origins.
-func (o Origins) allowsWebSocket(r *http.Request) bool {
-	origin := r.Header.Get("Origin")
-	if origin == "" || slices.Contains(o, "*") || slices.Contains(o, origin) {
-		return true
-	}
-	u, err := url.Parse(origin)
-	return err == nil && strings.EqualFold(u.Host, r.Host)
 }

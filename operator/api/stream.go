@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // LineBuilder returns the lines of a stream for one finalized block. There is usually one, and none if the block has no
@@ -43,14 +43,14 @@ func (s *Server) streamHandler(open func(*http.Request) (LineBuilder, error)) ht
 			return
 		}
 		s.stream(w, r, func(ctx context.Context, out *lineWriter) {
-			s.follow(ctx, out, httplimit.ClientOf(r.RemoteAddr), from, build)
+			s.follow(ctx, out, httpx.ClientOf(r.RemoteAddr), from, build)
 		})
 	}
 }
 
 // stream opens a stream within the limits, starts its heartbeat, and calls run to write it.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request, run func(context.Context, *lineWriter)) {
-	client := httplimit.ClientOf(r.RemoteAddr)
+	client := httpx.ClientOf(r.RemoteAddr)
 	if !s.streams.Acquire(client) {
 		s.writeError(w, r, later(http.StatusTooManyRequests, schema.ReasonStreams,
 			"Close another stream first, or use another node.", 1,

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
@@ -100,9 +100,7 @@ func NewBuyer(cfg BuyerConfig) (*Buyer, error) {
 	return &Buyer{cfg: cfg, owed: map[feeKey]owedFee{}, banned: map[string]time.Time{},
 		payloadsOnly: map[string]time.Time{}, noPayload: map[string]types.Slot{},
 		timeoutBans: map[string]time.Duration{},
-		http: &http.Client{Transport: cfg.HTTP, CheckRedirect: func(*http.Request, []*http.Request) error {
-			return http.ErrUseLastResponse
-		}}}, nil
+		http:        httpx.NewClient(httpx.ClientOptions{Transport: cfg.HTTP, CheckRedirect: httpx.NoRedirects})}, nil
 }
 
 // Purchase is a payload that a leader downloaded from a builder, with the builder's offer for it. The payload is
@@ -127,7 +125,7 @@ func (b *Buyer) Buy(ctx context.Context, slot types.Slot, parent types.Hash, hei
 	ask := Ask{Slot: slotOf(slot), Parent: parent, Height: height, Room: room}
 	for _, best := range b.bids(ctx, ask) {
 		if err := b.checkEscrow(&best); err != nil {
-			b.cfg.Log.Warn().Err(err).Str("builder", best.from).Msg(
+			b.cfg.Log.Warn().Err(err).Str("builder", httpx.Redact(best.from)).Msg(
 				"rejected a block builder's offer to supply the next block's transactions")
 			continue
 		}
@@ -149,7 +147,7 @@ func (b *Buyer) Buy(ctx context.Context, slot types.Slot, parent types.Hash, hei
 func (b *Buyer) ReportMismatch(p *Purchase) { b.ban(p.from, ErrMismatch) }
 
 func (b *Buyer) ban(builder string, err error) {
-	b.cfg.Log.Warn().Err(err).Str("builder", builder).Dur("not_asked_for", banTime).Msg(
+	b.cfg.Log.Warn().Err(err).Str("builder", httpx.Redact(builder)).Dur("not_asked_for", banTime).Msg(
 		"builder did not deliver its payload; banning it temporarily")
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -174,7 +172,7 @@ func (b *Buyer) bids(ctx context.Context, ask Ask) []receivedOffer {
 		go func() { // ends with ctx
 			found, err := b.requestOffer(ctx, url, ask)
 			if err != nil {
-				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg(
+				b.cfg.Log.Debug().Err(err).Str("builder", httpx.Redact(url)).Msg(
 					"a block builder did not offer any transactions for the next block")
 			}
 			answers <- found
@@ -196,7 +194,7 @@ func (b *Buyer) requestOffer(ctx context.Context, url string, ask Ask) (*receive
 	if ask.Proof, err = b.prove(url, ask.Slot.Epoch, ask.challenge()); err != nil {
 		return nil, err
 	}
-	body, err := b.post(ctx, url+PathOffers, ask, wire.MaxJSON)
+	body, err := b.post(ctx, url, PathOffers, ask, wire.MaxJSON)
 	if err != nil || body == nil {
 		return nil, err
 	}
@@ -229,7 +227,7 @@ func (b *Buyer) prove(url string, e types.Epoch, challenge types.Hash) (Proof, e
 	expiry := uint64(b.cfg.Now().Add(proofLifetime).Unix())
 	sig, err := b.cfg.Signer.Sign(auth(url, e, expiry, challenge))
 	if err != nil {
-		return Proof{}, fmt.Errorf("sign for builder %s: %w", url, err)
+		return Proof{}, fmt.Errorf("sign for builder %s: %w", httpx.Redact(url), err)
 	}
 	return Proof{expiry, sig}, nil
 }
@@ -324,7 +322,7 @@ func (b *Buyer) claim(ctx context.Context, slot Slot, from receivedOffer) (*Purc
 	if c.Proof, err = b.prove(from.from, slot.Epoch, c.challenge()); err != nil {
 		return nil, err
 	}
-	body, err := b.post(ctx, from.from+PathClaims, c, wire.MaxDocument(from.Size))
+	body, err := b.post(ctx, from.from, PathClaims, c, wire.MaxDocument(from.Size))
 	if err != nil {
 		return nil, err
 	}
@@ -340,37 +338,27 @@ func (b *Buyer) claim(ctx context.Context, slot Slot, from receivedOffer) (*Purc
 
 // post sends a JSON request and returns the response body, which may have at most limit bytes. It returns nil for
 // status 204.
-func (b *Buyer) post(ctx context.Context, url string, request any, limit int64) ([]byte, error) {
+func (b *Buyer) post(ctx context.Context, url, path string, request any, limit int64) ([]byte, error) {
 	body, err := json.Marshal(request)
 	if err != nil {
 		return nil, fmt.Errorf("encode request: %w", err)
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
-	if err != nil {
-		return nil, fmt.Errorf("request to builder: %w", err)
-	}
-	r.Header.Set("Content-Type", "application/json")
-	response, err := b.http.Do(r)
-	if err != nil {
-		return nil, fmt.Errorf("request to builder: %w", err)
-	}
-	defer response.Body.Close() //nolint:errcheck // read-only
-	if response.StatusCode == http.StatusNoContent {
-		return nil, nil
-	}
-	got, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
+	r := httpx.Request{Method: http.MethodPost, URL: url, Path: path, JSON: body}
+	response, err := httpx.Fetch(ctx, b.http, r, limit)
 	switch {
-	case err != nil:
-		return nil, fmt.Errorf("read the builder's response: %w", err)
-	case int64(len(got)) > limit:
+	case errors.Is(err, httpx.ErrTooLarge):
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrMismatch, limit)
+	case err != nil:
+		return nil, fmt.Errorf("request to builder: %w", err)
+	case response.StatusCode == http.StatusNoContent:
+		return nil, nil
 	case response.StatusCode == http.StatusNotImplemented,
-		response.StatusCode == http.StatusNotFound && !json.Valid(got):
+		response.StatusCode == http.StatusNotFound && !json.Valid(response.Body):
 		return nil, errNoRoute
 	case response.StatusCode != http.StatusOK:
-		return nil, errors.New("builder rejected the request: " + describeError(got, response.Status))
+		return nil, errors.New("builder rejected the request: " + describeError(response.Body, response.Status))
 	}
-	return got, nil
+	return response.Body, nil
 }
 
 func describeError(body []byte, status string) string {

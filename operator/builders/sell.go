@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // errNoRoute means that a builder does not have a route, because it is older than that route or does not use vouchers.
@@ -80,7 +81,7 @@ func (b *Buyer) noteDelivery(builder string, err error) {
 	}
 	d := min(banTime, max(time.Second, 2*b.timeoutBans[builder]))
 	b.timeoutBans[builder], b.banned[builder] = d, b.cfg.Now().Add(d)
-	b.cfg.Log.Warn().Str("builder", builder).Dur("not_asked_for", d).
+	b.cfg.Log.Warn().Str("builder", httpx.Redact(builder)).Dur("not_asked_for", d).
 		Msg("builder did not deliver its bundles within builders.patience; skipping it temporarily")
 }
 
@@ -93,9 +94,11 @@ func (b *Buyer) bestSpaceBid(ctx context.Context, s *Space) (best *spaceBid) {
 		go func() { // It ends with ctx.
 			bid, err := b.requestSpaceBid(ctx, url, s)
 			if errors.Is(err, vouchers.ErrDeposit) {
-				b.cfg.Log.Warn().Err(err).Str("builder", url).Msg("rejected a block builder's offer for space")
+				b.cfg.Log.Warn().Err(err).Str("builder", httpx.Redact(url)).
+					Msg("rejected a block builder's offer for space")
 			} else if err != nil {
-				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg("a block builder made no offer for space")
+				b.cfg.Log.Debug().Err(err).Str("builder", httpx.Redact(url)).
+					Msg("a block builder made no offer for space")
 			}
 			bids <- bid
 		}()
@@ -165,7 +168,7 @@ func (b *Buyer) requestSpaceOffer(ctx context.Context, url string, s *Space) (of
 	if r.Proof, err = b.prove(url, s.Slot.Epoch, r.challenge()); err != nil {
 		return offer, err
 	}
-	if err := b.exchange(ctx, url+PathSpaceOffers, r, &offer, maxSpaceOffer); err != nil || len(offer.Fetch) == 0 {
+	if err := b.exchange(ctx, url, PathSpaceOffers, r, &offer, maxSpaceOffer); err != nil || len(offer.Fetch) == 0 {
 		return offer, err
 	}
 	size := 0
@@ -178,7 +181,7 @@ func (b *Buyer) requestSpaceOffer(ctx context.Context, url string, s *Space) (of
 		}
 	}
 	r.Fetched, offer = true, SpaceOffer{}
-	err = b.exchange(ctx, url+PathSpaceOffers, r, &offer, maxSpaceOffer)
+	err = b.exchange(ctx, url, PathSpaceOffers, r, &offer, maxSpaceOffer)
 	return offer, err
 }
 
@@ -225,7 +228,7 @@ func (b *Buyer) claimSpace(ctx context.Context, s *Space, bid *spaceBid) (sold [
 		return nil, err
 	}
 	var d SpaceDelivery
-	if err := b.exchange(short, bid.from+PathSpaceClaims, c, &d, int64(bid.size)*4/3+maxSpaceOffer); err != nil {
+	if err := b.exchange(short, bid.from, PathSpaceClaims, c, &d, int64(bid.size)*4/3+maxSpaceOffer); err != nil {
 		return nil, err
 	}
 	if sold, err = bid.resolve(s, d.Transactions); err != nil {
@@ -273,8 +276,8 @@ func (bid *spaceBid) resolve(s *Space, delivered []Transaction) (sold []SoldBund
 }
 
 // exchange sends a request and decodes the response. It ignores unknown fields, which a later release may add.
-func (b *Buyer) exchange(ctx context.Context, url string, request, response any, limit int64) error {
-	body, err := b.post(ctx, url, request, limit)
+func (b *Buyer) exchange(ctx context.Context, url, path string, request, response any, limit int64) error {
+	body, err := b.post(ctx, url, path, request, limit)
 	if err != nil {
 		return err
 	}

@@ -16,9 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/internal/health"
-	"github.com/espresso-avs/espresso/internal/httpjson"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
-	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
 // These reason codes appear in error responses and logs.
@@ -33,7 +32,9 @@ const (
 
 // These are the server's limits.
 const (
-	maxBusy         = 64 // concurrent requests, above which clients get 503
+	clientRequests  = 64 // concurrent requests per client, above which it gets 503
+	allRequests     = 4 * clientRequests
+	clientConns     = 4 * clientRequests
 	shutdownGrace   = 2 * time.Second
 	progressTimeout = 10 * time.Second // allowed for each MiB that a client sends or reads
 )
@@ -43,13 +44,12 @@ type Server struct {
 	builder  *Builder
 	listener net.Listener
 	log      zerolog.Logger
-	busy     chan struct{}
 	check    health.Check
 }
 
 // NewServer returns a server for b. Run closes the listener when it returns.
 func NewServer(b *Builder, l net.Listener, log zerolog.Logger) *Server {
-	return &Server{builder: b, listener: l, log: log, busy: make(chan struct{}, maxBusy)}
+	return &Server{builder: b, listener: l, log: log}
 }
 
 // Run serves until ctx ends.
@@ -62,27 +62,17 @@ func (s *Server) Run(ctx context.Context) error {
 	s.mountBids(mux)
 	mux.HandleFunc("GET "+PathHealth, s.healthz)
 	mux.Handle("GET /metrics", s.check.Metrics(s.builder.metrics()...))
-	server := &http.Server{Handler: httplimit.BoundSilence(s.bounded(mux), progressTimeout),
-		ReadHeaderTimeout: 5 * time.Second,
-		ReadTimeout:       progressTimeout, WriteTimeout: progressTimeout, IdleTimeout: time.Minute,
-		MaxHeaderBytes: 16 << 10}
-	if err := httplimit.Serve(ctx, server, s.listener, shutdownGrace); err != nil {
+	limits := httpx.RequestLimits{Concurrent: clientRequests, AllConcurrent: allRequests, Reject: s.rejectBusy}
+	options := httpx.ServerOptions{ClientConns: clientConns, Stall: progressTimeout, Grace: shutdownGrace}
+	if err := httpx.Serve(ctx, s.listener, httpx.Limit(mux, limits), options); err != nil {
 		return fmt.Errorf("serve builder: %w", err)
 	}
 	return nil
 }
 
-func (s *Server) bounded(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		select {
-		case s.busy <- struct{}{}:
-			defer func() { <-s.busy }()
-			next.ServeHTTP(w, r)
-		default:
-			w.Header().Set("Retry-After", "1")
-			s.writeError(w, http.StatusServiceUnavailable, ReasonFull, "too many concurrent requests")
-		}
-	})
+func (s *Server) rejectBusy(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Retry-After", "1")
+	s.writeError(w, http.StatusServiceUnavailable, ReasonFull, "too many concurrent requests")
 }
 
 func (s *Server) offer(w http.ResponseWriter, r *http.Request) {
@@ -181,7 +171,7 @@ func (s *Server) writeError(w http.ResponseWriter, status int, reason, detail st
 
 func (s *Server) writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Cache-Control", "no-store")
-	if err := httpjson.Write(w, status, v); err != nil {
+	if err := httpx.WriteJSON(w, status, v); err != nil {
 		s.log.Error().Err(err).Msg("failed to encode the builder's HTTP response")
 	}
 }

@@ -7,14 +7,15 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"strconv"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/cache"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
-	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
 // immutable is the Cache-Control header for content-addressed responses, which never change.
@@ -87,12 +88,13 @@ func (s *Server) namespace(w http.ResponseWriter, r *http.Request) {
 		s.writeError(w, newError(http.StatusBadRequest, BadRequest, "read path: %w", err))
 		return
 	}
-	proof, ref := s.prove(r.Context(), commitment, types.NamespaceID(id))
+	client := httpx.ClientOf(r.RemoteAddr)
+	proof, ref := s.prove(r.Context(), client, commitment, types.NamespaceID(id))
 	if ref != nil {
 		s.writeError(w, ref)
 		return
 	}
-	client, size := httplimit.ClientOf(r.RemoteAddr), int64(len(proof))
+	size := int64(len(proof))
 	if !s.unread.TryAcquire(client, size) {
 		s.writeError(w, retryAfter(http.StatusServiceUnavailable, Busy, time.Second,
 			"too many proofs are queued for slow clients"))
@@ -104,13 +106,12 @@ func (s *Server) namespace(w http.ResponseWriter, r *http.Request) {
 
 // prove builds the response for a namespace. It limits concurrency, but releases its slot before the response is sent,
 // so slow readers do not block others.
-func (s *Server) prove(ctx context.Context, commitment types.Hash, id types.NamespaceID) ([]byte, *httpError) {
-	select {
-	case s.proving <- struct{}{}:
-		defer func() { <-s.proving }()
-	case <-ctx.Done():
-		return nil, newError(http.StatusRequestTimeout, TooSlow, "%w", ctx.Err())
+func (s *Server) prove(ctx context.Context, client netip.Prefix, commitment types.Hash,
+	id types.NamespaceID) ([]byte, *httpError) {
+	if err := s.proving.Acquire(ctx, client); err != nil {
+		return nil, newError(http.StatusRequestTimeout, TooSlow, "%w", err)
 	}
+	defer s.proving.Release(client)
 	k, ref := s.cachedDocument(commitment)
 	if ref != nil {
 		return nil, ref

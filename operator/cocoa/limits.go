@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // maxClients is the number of client addresses that the rate limiter tracks.
@@ -30,7 +30,7 @@ func (s *Server) withLimits(next http.Handler) http.Handler {
 				return
 			}
 		}
-		if !s.rates.Allow(httplimit.ClientOf(r.RemoteAddr), now) {
+		if !s.rates.Allow(httpx.ClientOf(r.RemoteAddr), now) {
 			s.writeError(w, retryAfter(http.StatusTooManyRequests, TooMany, time.Second,
 				"rate limit exceeded: %d requests per second per address", s.cfg.Readers.Requests))
 			return

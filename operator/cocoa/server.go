@@ -17,10 +17,9 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/health"
-	"github.com/espresso-avs/espresso/internal/httpjson"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/cache"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
-	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
 // Tables provides the stake tables, which determine the operators that may upload and their shares. Committee must not
@@ -61,13 +60,13 @@ type Server struct {
 	codes     *codes
 	admission *admission
 	hub       *hub
-	rates     *httplimit.Rates // for clients without a session
+	rates     *httpx.Rates // for clients without a session
 	metrics   *metrics
 	handler   http.Handler
 
 	uploads *uploadSlots
-	proving chan struct{}     // one token per namespace proof being built
-	unread  *httplimit.Unread // limits the memory of proofs being sent
+	proving *httpx.Slots  // one per namespace proof being built
+	unread  *httpx.Unread // limits the memory of proofs being sent
 }
 
 // New validates cfg, opens the disk cache and starts listening. Call Run to serve requests, or Close to release the
@@ -81,10 +80,11 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, domain: deps.Domain, tables: deps.Tables, now: deps.Now, log: deps.Log,
 		documents: newDocumentCache(cfg.Storage.HotBytes),
-		codes:     newCodes(cfg.Storage.Encodings), rates: httplimit.NewRates(float64(cfg.Readers.Requests),
+		codes:     newCodes(cfg.Storage.Encodings), rates: httpx.NewRates(float64(cfg.Readers.Requests),
 			2*cfg.Readers.Requests, maxClients),
-		uploads: newUploadSlots(cfg.Storage.Uploads), proving: make(chan struct{}, maxProofs),
-		unread: httplimit.NewUnread(cfg.Storage.HotBytes/8, cfg.Storage.HotBytes)}
+		uploads: newUploadSlots(cfg.Storage.Uploads), proving: httpx.NewSlots(maxProofs),
+		// Even with a small cache, one client's proof must leave space for another's.
+		unread: httpx.NewUnread(cfg.Storage.HotBytes/8, max(cfg.Storage.HotBytes, 4*wire.MaxDocument(cfg.MaxPayload)))}
 	var err error
 	if s.files, err = cache.Open(filepath.Join(cfg.DataDir, "shelf"), cfg.Storage.DiskBytes, deps.Now); err != nil {
 		return nil, err
@@ -97,7 +97,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if err := deps.Metrics.Register(health.Gauge(func() bool { return len(check()) == 0 })); err != nil {
 		return nil, fmt.Errorf("register metrics: %w", err)
 	}
-	if s.listener, err = net.Listen("tcp", cfg.Listen); err != nil { //nolint:noctx // binding a local port does not wait
+	if s.listener, err = httpx.ListenTCP(cfg.Listen); err != nil {
 		return nil, fmt.Errorf("listen on %s: %w; change listen or stop what uses the port", cfg.Listen, err)
 	}
 	name := cfg.URL
@@ -125,11 +125,11 @@ func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler 
 	mux.HandleFunc("GET "+wire.PathChallenge, s.challenge)
 	mux.HandleFunc("POST "+wire.PathSessions, s.login)
 	mux.HandleFunc("PUT "+wire.PathPayloads+"{commitment}", s.upload)
-	progressTimeout := s.cfg.Time.timeout(httplimit.ProgressPart)
-	mux.Handle("GET "+wire.PathPayloads+"{commitment}", httplimit.BoundSilence(http.HandlerFunc(s.download),
+	progressTimeout := s.cfg.Time.timeout(httpx.ProgressPart)
+	mux.Handle("GET "+wire.PathPayloads+"{commitment}", httpx.BoundSilence(http.HandlerFunc(s.download),
 		progressTimeout))
 	mux.Handle("GET "+wire.PathPayloads+"{commitment}/namespaces/{id}",
-		httplimit.BoundSilence(http.HandlerFunc(s.namespace), progressTimeout))
+		httpx.BoundSilence(http.HandlerFunc(s.namespace), progressTimeout))
 	mux.HandleFunc("POST "+wire.PathProposals, s.proposal)
 	mux.HandleFunc("GET "+wire.PathStream, s.stream)
 	mux.Handle("GET "+wire.PathHealth, check)
@@ -142,16 +142,17 @@ func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler 
 
 // Run serves until ctx ends. It closes the listener.
 func (s *Server) Run(ctx context.Context) error {
-	server := &http.Server{
-		Handler:           s.handler,
-		ReadHeaderTimeout: s.cfg.Time.Header,
-		ReadTimeout:       s.cfg.Time.Header + s.cfg.Time.Request, // uploads and streams set their own
-		WriteTimeout:      s.cfg.Time.Header + 2*s.cfg.Time.Request,
-		IdleTimeout:       time.Minute,
-		MaxHeaderBytes:    16 << 10,
+	t := s.cfg.Time
+	options := httpx.ServerOptions{
+		ClientConns:   s.cfg.Readers.Connections,
+		Conns:         s.cfg.Readers.All,
+		HeaderTimeout: t.Header,
+		Idle:          time.Minute,
+		Grace:         shutdownGrace,
+		// Uploads and streams set their own deadlines.
+		Deadlines: &httpx.Deadlines{Read: t.Header + t.Request, Write: t.Header + 2*t.Request},
 	}
-	listener := httplimit.Listen(s.listener, httplimit.NewCounter(s.cfg.Readers.Connections, s.cfg.Readers.All))
-	if err := httplimit.Serve(ctx, server, listener, shutdownGrace); err != nil {
+	if err := httpx.Serve(ctx, s.listener, s.handler, options); err != nil {
 		return fmt.Errorf("serve relay: %w", err)
 	}
 	return nil
@@ -168,5 +169,5 @@ func (s *Server) Close() error {
 // writeJSON sends a JSON response that must not be cached.
 func writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Cache-Control", "no-store")
-	_ = httpjson.Write(w, status, v) // encoding these types cannot fail
+	_ = httpx.WriteJSON(w, status, v) // encoding these types cannot fail
 }

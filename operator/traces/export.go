@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -60,8 +61,7 @@ func (t *Tracer) Run(ctx context.Context) error {
 
 // newHTTPClient returns a client that ignores proxy settings from the environment, and does not follow redirects.
 func newHTTPClient() *http.Client {
-	return &http.Client{Timeout: sendTimeout, Transport: &http.Transport{IdleConnTimeout: time.Minute},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	return httpx.NewClient(httpx.ClientOptions{Timeout: sendTimeout, Direct: true, CheckRedirect: httpx.NoRedirects})
 }
 
 func (t *Tracer) awaitsCheckpoint() bool {
@@ -89,18 +89,13 @@ func (t *Tracer) flush(ctx context.Context, client *http.Client) error {
 }
 
 func post(ctx context.Context, client *http.Client, url string, body []byte) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := client.Do(request)
+	response, err := httpx.Open(ctx, client, httpx.Request{Method: http.MethodPost, URL: url, JSON: body})
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close() //nolint:errcheck // it was only read
 	if response.StatusCode != http.StatusOK {
-		detail, _ := io.ReadAll(io.LimitReader(response.Body, 512)) // A partial body is good enough for the message.
+		detail := httpx.ErrorBody(response.Body, 512, url)
 		return fmt.Errorf("the collector responded with %s: %s", response.Status, bytes.TrimSpace(detail))
 	}
 	return nil

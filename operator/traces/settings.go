@@ -1,6 +1,8 @@
 package traces
 
-import "net/url"
+import (
+	"github.com/espresso-avs/espresso/internal/httpx"
+)
 
 // Settings is the tracing section of an operator's configuration.
 type Settings struct {
@@ -13,9 +15,9 @@ func DefaultSettings() Settings { return Settings{Share: 0.01} }
 
 // Fault returns a description of the first invalid setting, or "" if all are valid.
 func (s Settings) Fault() string {
-	u, err := url.Parse(s.Collector)
+	_, err := httpx.Parse(s.Collector)
 	switch {
-	case s.Collector != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https"):
+	case s.Collector != "" && err != nil:
 		return "collector: must be an http(s) URL, for example http://127.0.0.1:4318/v1/traces"
 	case s.Share <= 0 || s.Share > 1:
 		return "share: must be above 0, and at most 1"

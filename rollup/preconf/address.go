@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/espresso-avs/espresso/core/market"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // ErrPrivateAddress rejects a preconfer's URL that leads into the caller's own machine or network.
@@ -38,8 +38,8 @@ func isPublic(address netip.Addr) bool {
 
 // CheckURL returns an error unless text can be announced as a preconfer's URL. It does not resolve host names.
 func CheckURL(text string, allowPrivate bool) error {
-	u, err := url.Parse(text)
-	if err != nil || len(text) > market.MaxURL || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" ||
+	u, err := httpx.Parse(text)
+	if err != nil || len(text) > market.MaxURL || text != strings.TrimSpace(text) || u.Hostname() == "" ||
 		u.User != nil || strings.ContainsAny(text, "?#") {
 		return fmt.Errorf("a preconfer's URL must start with http:// or https://, have at most %d bytes, and have no "+
 			"user name or query", market.MaxURL)

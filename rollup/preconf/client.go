@@ -8,9 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -18,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // MaxMessage is the maximum size in bytes of a request, a response, or one line of a stream.
@@ -51,21 +50,12 @@ type Client struct {
 
 // NewClient returns a client. allowPrivate lets it connect to loopback and private addresses, as a devnet needs.
 func NewClient(allowPrivate bool) *Client {
-	dialer := &net.Dialer{Timeout: 3 * time.Second}
+	options := httpx.ClientOptions{CheckRedirect: httpx.NoRedirects, DialTimeout: 3 * time.Second, Direct: true,
+		NoCompression: true, IdleConns: 64}
 	if !allowPrivate {
-		dialer.Control = checkDialed
+		options.CheckAddress = checkDialed
 	}
-	transport := &http.Transport{
-		DialContext:            dialer.DialContext,
-		MaxIdleConns:           256,
-		MaxIdleConnsPerHost:    64,
-		IdleConnTimeout:        time.Minute,
-		TLSHandshakeTimeout:    3 * time.Second,
-		MaxResponseHeaderBytes: 16 << 10,
-		DisableCompression:     true,
-	}
-	noRedirects := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	return &Client{http: &http.Client{Transport: transport, CheckRedirect: noRedirects}, allowPrivate: allowPrivate}
+	return &Client{http: httpx.NewClient(options), allowPrivate: allowPrivate}
 }
 
 // Close closes the idle connections.
@@ -82,7 +72,7 @@ func (c *Client) Preconfirm(ctx context.Context, url string,
 	if err != nil {
 		return nil, fmt.Errorf("encode the request: %w", err)
 	}
-	body, err := c.open(ctx, http.MethodPost, url, "/v0/preconfirm", raw)
+	body, err := c.open(ctx, httpx.Request{Method: http.MethodPost, URL: url, Path: "/v0/preconfirm", JSON: raw})
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +92,8 @@ func (c *Client) Preconfirm(ctx context.Context, url string,
 // when the preconfer ends the stream, and otherwise the first error.
 func (c *Client) Follow(ctx context.Context, url string, round uint64, from uint32,
 	deliver func(*market.Preconfirmation) error) error {
-	body, err := c.open(ctx, http.MethodGet, url, fmt.Sprintf("/v0/rounds/%d?from=%d", round, from), nil)
+	path := fmt.Sprintf("/v0/rounds/%d?from=%d", round, from)
+	body, err := c.open(ctx, httpx.Request{URL: url, Path: path, Stream: true})
 	if err != nil {
 		return err
 	}
@@ -132,16 +123,11 @@ func (c *Client) Follow(ctx context.Context, url string, round uint64, from uint
 }
 
 // open sends a request, and returns the body of a successful response.
-func (c *Client) open(ctx context.Context, method, url, path string, body []byte) (io.ReadCloser, error) {
-	if err := CheckURL(url, c.allowPrivate); err != nil {
+func (c *Client) open(ctx context.Context, request httpx.Request) (io.ReadCloser, error) {
+	if err := CheckURL(request.URL, c.allowPrivate); err != nil {
 		return nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, method, strings.TrimSuffix(url, "/")+path, bytes.NewReader(body))
-	if err != nil {
-		return nil, fmt.Errorf("create the request: %w", err)
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := c.http.Do(request)
+	response, err := httpx.Open(ctx, c.http, request)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}

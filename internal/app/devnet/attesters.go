@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/ethereum/go-ethereum/ethclient"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/internal/app/bridge"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -46,7 +46,7 @@ func (d *Network) attester(i int, node, url string) program {
 			"--l1-rpc", d.l1.HTTP(), "--ecdsa-keystore", filepath.Join(dir, "account.json"),
 			"--ecdsa-password-file", filepath.Join(dir, "account.password"), "--journal-dir", journal},
 		run: func(ctx context.Context) error {
-			l2, err := ethclient.DialContext(ctx, url)
+			l2, err := ethdial.Client(ctx, url)
 			if err != nil {
 				return err
 			}

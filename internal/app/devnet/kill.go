@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/mascarpone"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // The values of --kill that name a service to kill halfway through the run.
@@ -234,11 +234,7 @@ func (k *killTargets) checkPace(blocks []observedBlock, tau time.Duration) error
 
 // reportRelay prints how much data went through Cocoa, the relay that distributes payloads.
 func (d *Network) reportRelay(ctx context.Context) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+d.relayAddress+"/metrics", nil)
-	if err != nil {
-		return err
-	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := httpx.Open(ctx, nil, httpx.Request{URL: "http://" + d.relayAddress, Path: "/metrics"})
 	if err != nil {
 		return fmt.Errorf("read the relay's metrics: %w", err)
 	}

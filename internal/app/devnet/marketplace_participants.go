@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
-	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/ethereum/go-ethereum/params"
 	"golang.org/x/sync/errgroup"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/newrollup"
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -211,10 +211,10 @@ func (m *marketScenario) startNodes(ctx context.Context, services *errgroup.Grou
 			func(ctx context.Context) error { return daemon.Rollup(ctx, file) }})
 		final, wallet := "http://"+c.Listen, "http://"+c.Preconfirmations.Listen
 		m.walletURLs[i] = wallet
-		if m.finals[i], err = ethclient.DialContext(ctx, final); err != nil {
+		if m.finals[i], err = ethdial.Client(ctx, final); err != nil {
 			return err
 		}
-		if m.wallets[i], err = ethclient.DialContext(ctx, wallet); err != nil {
+		if m.wallets[i], err = ethdial.Client(ctx, wallet); err != nil {
 			return err
 		}
 		m.events.emit("sold_rollup", map[string]any{"chain_id": chain.id, "rpc": final, "wallet_rpc": wallet},

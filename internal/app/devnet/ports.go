@@ -3,9 +3,9 @@ package devnet
 import (
 	"fmt"
 	"net"
-	"net/url"
 	"strconv"
 
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator"
 )
 
@@ -57,7 +57,7 @@ func (c *Config) reusePorts(dir string) {
 	if err != nil || len(kept.L1RPC) == 0 {
 		return
 	}
-	l1, err := url.Parse(kept.L1RPC[0])
+	l1, err := httpx.Parse(kept.L1RPC[0], "http", "ws")
 	if err != nil {
 		return
 	}

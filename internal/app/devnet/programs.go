@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/operator/cocoa"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -296,7 +296,7 @@ func (d *Network) run(ctx context.Context, stop context.CancelFunc) error {
 	d.nodes = make([]*client.Client, len(urls))
 	for i, u := range urls {
 		if d.nodes[i], err = client.New([]string{u},
-			client.WithHTTP(&http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}})); err != nil {
+			client.WithHTTP(httpx.NewClient(httpx.ClientOptions{Direct: true, IdleConns: 64}))); err != nil {
 			return err
 		}
 	}

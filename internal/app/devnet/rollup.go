@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -93,7 +94,7 @@ func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Cli
 	if err != nil {
 		return nil, err
 	}
-	node, err := ethclient.DialContext(ctx, "http://"+cfg.Listen)
+	node, err := ethdial.Client(ctx, "http://"+cfg.Listen)
 	if err != nil {
 		return nil, err
 	}

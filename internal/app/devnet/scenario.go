@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -13,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Intervals and timeouts of the scenarios.
@@ -260,16 +260,11 @@ func (d *Network) takeSnapshot(ctx context.Context) (*snapshot, error) {
 }
 
 func (d *Network) probeAggregator(ctx context.Context, out *aggregator.Stats) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, d.aggregatorURL+"/stats", nil)
-	if err != nil {
-		return err
-	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := httpx.Fetch(ctx, nil, httpx.Request{URL: d.aggregatorURL, Path: "/stats"}, 1<<20)
 	if err != nil {
 		return fmt.Errorf("read the aggregator's statistics: %w", err)
 	}
-	defer func() { _ = resp.Body.Close() }() // the body is only read
-	return json.NewDecoder(resp.Body).Decode(out)
+	return json.Unmarshal(resp.Body, out)
 }
 
 // summary prints the state and the rates since the last summary. Every tenth call also prints the stakes.

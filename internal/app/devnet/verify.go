@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
@@ -27,7 +26,7 @@ func (d *Network) checkTranscripts(ctx context.Context, tip types.Height) error 
 	for e := types.Epoch(0); params.First(e) <= tip; e++ {
 		t := evidence.NewTranscript(d.deployment.Domain(), tables) // one per epoch is enough, as no offense spans two
 		for _, url := range d.urls() {
-			from := slasher.Node{Node: &operatorapi.Node{URL: url, Client: http.DefaultClient}}
+			from := slasher.Node{Node: &operatorapi.Node{URL: url}}
 			for h := params.First(e); h <= min(tip, params.First(e+1)); h++ {
 				b, err := from.Block(ctx, h)
 				if errors.Is(err, operatorapi.ErrPruned) {

@@ -1,14 +1,11 @@
 package devnet
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math/big"
 	"net/http"
-	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -18,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/client/tie"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -125,19 +123,13 @@ func SendBundle(ctx context.Context, url string, b builders.Bundle) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, strings.TrimSuffix(url, "/")+builders.PathBundles,
-		bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	response, err := http.DefaultClient.Do(r)
+	request := httpx.Request{Method: http.MethodPost, URL: url, Path: builders.PathBundles, JSON: body}
+	response, err := httpx.Fetch(ctx, nil, request, 1024)
 	if err != nil {
 		return fmt.Errorf("send the bundle: %w", err)
 	}
-	defer func() { _ = response.Body.Close() }() // the body is only read
 	if response.StatusCode != http.StatusOK {
-		text, _ := io.ReadAll(io.LimitReader(response.Body, 1024)) // only used in the error message
-		return fmt.Errorf("the builder rejected the bundle: %s", text)
+		return fmt.Errorf("the builder rejected the bundle: %s", response.Body)
 	}
 	return nil
 }

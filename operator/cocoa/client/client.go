@@ -3,8 +3,6 @@ package client
 import (
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"sync"
 	"time"
 
@@ -12,6 +10,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
@@ -101,22 +100,15 @@ type Client struct {
 func New(cfg Config) (*Client, error) {
 	cfg.defaults()
 	c := &Client{cfg: cfg, epochs: map[types.Epoch]*epoch{}}
-	transport := &http.Transport{
-		Proxy:               http.ProxyFromEnvironment,
-		DialContext:         (&net.Dialer{Timeout: cfg.Patience, KeepAlive: 15 * time.Second}).DialContext,
-		TLSHandshakeTimeout: cfg.Patience,
+	agent := httpx.NewClient(httpx.ClientOptions{
+		CheckRedirect: httpx.NoRedirects,
+		DialTimeout:   cfg.Patience,
 		// The relay responds to an upload only after encoding it. Contexts limit the other requests.
-		ResponseHeaderTimeout: cfg.timeout(wire.MaxDocument(cfg.MaxPayload)),
-		MaxIdleConnsPerHost:   8,
-		IdleConnTimeout:       time.Minute,
-		ForceAttemptHTTP2:     true,
-		DisableCompression:    true,
-		WriteBufferSize:       64 << 10,
-		ReadBufferSize:        64 << 10,
-	}
-	agent := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error {
-		return http.ErrUseLastResponse
-	}}
+		HeaderTimeout: cfg.timeout(wire.MaxDocument(cfg.MaxPayload)),
+		IdleConns:     8,
+		NoCompression: true,
+		BufferBytes:   64 << 10,
+	})
 	seen := map[string]bool{}
 	for _, raw := range cfg.Relays {
 		u, err := wire.Canonical(raw)
@@ -124,7 +116,7 @@ func New(cfg Config) (*Client, error) {
 			return nil, fmt.Errorf("cocoa relay: %w", err)
 		}
 		if seen[u] {
-			return nil, fmt.Errorf("cocoa relay %s is listed twice", u)
+			return nil, fmt.Errorf("cocoa relay %s is listed twice", httpx.Redact(u))
 		}
 		seen[u] = true
 		c.relays = append(c.relays, &relay{url: u, cfg: &c.cfg, http: agent, login: make(chan struct{}, 1)})

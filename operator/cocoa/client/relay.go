@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
@@ -52,7 +53,7 @@ func (r *relay) startBackoff(err error) {
 	delay := backoff.Delay(r.cfg.Rest, r.cfg.RestTo, r.failures)
 	r.failures++
 	r.retryAt, r.failedAt = now.Add(delay), now
-	r.cfg.Log.Debug().Err(err).Str("relay", r.url).Dur("rest", delay).Msg(
+	r.cfg.Log.Debug().Err(err).Str("relay", httpx.Redact(r.url)).Dur("rest", delay).Msg(
 		"the relay that distributes payloads failed; waiting before the next attempt")
 }
 
@@ -100,23 +101,14 @@ func (r *relay) send(ctx context.Context, q request, want ...int) (*http.Respons
 		if err != nil {
 			return nil, err
 		}
-		var body io.Reader = http.NoBody
+		hr := httpx.Request{Method: q.method, URL: r.url, Path: q.path, Stream: q.path == wire.PathStream}
 		if q.body != nil {
-			body = q.body()
-		}
-		hr, err := http.NewRequestWithContext(ctx, q.method, r.url+q.path, body)
-		if err != nil {
-			return nil, fmt.Errorf("request to relay: %w", err)
-		}
-		hr.ContentLength = q.size
-		if q.body != nil {
-			// This lets net/http retry if an idle connection was closed.
-			hr.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(q.body()), nil }
+			hr.Body, hr.Length, hr.Rewind = q.body(), q.size, q.body
 		}
 		if token != "" {
-			hr.Header.Set("Authorization", "Bearer "+token)
+			hr.Header = http.Header{"Authorization": {"Bearer " + token}}
 		}
-		response, err := r.http.Do(hr)
+		response, err := httpx.Open(ctx, r.http, hr)
 		if err != nil {
 			return nil, fmt.Errorf("request to relay: %w", err)
 		}
@@ -125,7 +117,7 @@ func (r *relay) send(ctx context.Context, q request, want ...int) (*http.Respons
 				return response, nil
 			}
 		}
-		err = readError(response)
+		err = r.readError(response)
 		if response.StatusCode != http.StatusUnauthorized || !q.session || try > 0 {
 			return nil, err
 		}
@@ -134,11 +126,12 @@ func (r *relay) send(ctx context.Context, q request, want ...int) (*http.Respons
 }
 
 // readError converts an error response into an error, and closes its body.
-func readError(response *http.Response) error {
+func (r *relay) readError(response *http.Response) error {
 	ref := &responseError{status: response.StatusCode}
 	if err := wire.ReadJSON(response.Body, &ref.Refusal); err != nil {
 		ref.Detail = "the error response is unreadable"
 	}
+	ref.Detail = httpx.Scrub(ref.Detail, r.url)
 	if err := response.Body.Close(); err != nil {
 		return fmt.Errorf("close response: %w", err)
 	}
@@ -165,7 +158,7 @@ func (r *relay) session(ctx context.Context, need bool) (string, error) {
 	}
 	s, err := r.logIn(ctx)
 	if err != nil {
-		return "", fmt.Errorf("log in at relay %s: %w", r.url, err)
+		return "", fmt.Errorf("log in at relay %s: %w", httpx.Redact(r.url), err)
 	}
 	life := time.Unix(int64(s.Expires), 0).Sub(r.cfg.Now())
 	r.mu.Lock()
@@ -211,7 +204,7 @@ func (r *relay) logIn(ctx context.Context) (*wire.Session, error) {
 	}
 	if c.Relay != r.url {
 		return nil, fmt.Errorf("%w: the relay reports its URL as %.200q; use that URL in this node's configuration, "+
-			"or correct url in the relay's configuration", ErrMismatch, c.Relay)
+			"or correct url in the relay's configuration", ErrMismatch, httpx.Scrub(c.Relay, r.url))
 	}
 	auth := wire.Auth(r.url, e, uint64(r.cfg.Now().Add(wire.ProofLife).Unix()), c.Challenge)
 	sig, err := r.cfg.Signer.Sign(auth)

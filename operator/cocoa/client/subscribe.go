@@ -13,6 +13,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
@@ -95,7 +96,7 @@ func (c *Client) readFrames(ctx context.Context, r *relay, body io.Reader, sink 
 	if version != wire.Version {
 		return fmt.Errorf("%w: push stream has version %d", ErrMismatch, version)
 	}
-	c.cfg.Log.Debug().Str("relay", r.url).Msg("subscribed to the relay that distributes payloads")
+	c.cfg.Log.Debug().Str("relay", httpx.Redact(r.url)).Msg("subscribed to the relay that distributes payloads")
 	frames, bytes := rate.NewLimiter(framesPerSecond, framesPerSecond), rate.NewLimiter(bytesPerSecond, bytesPerSecond)
 	for {
 		kind, b, err := wire.ReadFrame(in, wire.MaxFrame(c.maxShare()))

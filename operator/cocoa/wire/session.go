@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"strings"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // These are the routes of a relay. A payload's path ends with its commitment, as 0x and 64 hex digits.
@@ -74,9 +74,9 @@ func Auth(relay string, epoch types.Epoch, expiry uint64, challenge types.Hash) 
 // Canonical returns the form of a relay URL that is signed and verified, with a lowercase scheme and host and no
 // trailing slash. It fails unless raw is an HTTP or HTTPS URL without credentials, query or fragment.
 func Canonical(raw string) (string, error) {
-	u, err := url.Parse(raw)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return "", fmt.Errorf("%q is not an http(s) URL", raw)
+	u, err := httpx.Parse(raw)
+	if err != nil {
+		return "", fmt.Errorf("not an http(s) URL: %w", err)
 	}
 	if u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		return "", errors.New("the URL must not have a user name, query or fragment")
