@@ -392,7 +392,7 @@ func TestNewReportsAllConfigurationErrors(t *testing.T) {
 	if err == nil {
 		t.Fatal("accepted")
 	}
-	for _, want := range []string{`scheme "ftp"`, "RPC 2 is not a valid URL", "twice", "no chain id", "quorum 9 of 4"} {
+	for _, want := range []string{"RPC 1 is not", "RPC 2 is not a valid URL", "twice", "no chain id", "quorum 9 of 4"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q does not say %q", err, want)
 		}

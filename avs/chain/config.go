@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Default values for the zero fields of Config.
@@ -56,14 +56,9 @@ func (c Config) Validate() error {
 	}
 	seen := make(map[string]bool, len(c.URLs))
 	for i, raw := range c.URLs {
-		u, err := url.Parse(raw)
-		switch {
-		case err != nil || u.Host == "":
-			errs = append(errs, fmt.Errorf("ethereum RPC %d is not a valid URL: use the form https://host/path", i+
-				1))
-		case u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "ws" && u.Scheme != "wss":
-			errs = append(errs, fmt.Errorf("ethereum RPC %d has scheme %q: use http, https, ws or wss", i+1,
-				u.Scheme))
+		switch _, err := httpx.Parse(raw, "http", "https", "ws", "wss"); {
+		case err != nil:
+			errs = append(errs, fmt.Errorf("ethereum RPC %d is not a valid URL: %w", i+1, err))
 		case seen[raw]:
 			errs = append(errs, fmt.Errorf(
 				"ethereum RPC %d (%s) is listed twice, so it would count twice toward the quorum", i+1,

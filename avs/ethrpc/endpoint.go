@@ -8,9 +8,14 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 
+	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 )
 
 // Default values for the zero fields of Options.
@@ -24,6 +29,8 @@ type Options struct {
 	Timeout   time.Duration     // Timeout of one request, including its response. The default is DefaultTimeout.
 	Patience  time.Duration     // Total time that a call may wait for rate limits. The default is DefaultPatience.
 	Transport http.RoundTripper // Transport for http and https URLs. If nil, the endpoint creates its own.
+	// ChainID is optional. If it is set, every request fails while the endpoint serves a different chain.
+	ChainID uint64
 }
 
 func (o Options) withDefaults() Options {
@@ -33,12 +40,6 @@ func (o Options) withDefaults() Options {
 	if o.Patience == 0 {
 		o.Patience = DefaultPatience
 	}
-	if o.Transport == nil {
-		o.Transport = &http.Transport{
-			Proxy: http.ProxyFromEnvironment, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 16,
-			IdleConnTimeout: time.Minute,
-		}
-	}
 	return o
 }
 
@@ -46,21 +47,23 @@ func (o Options) withDefaults() Options {
 type Endpoint struct {
 	name    string
 	options Options
-	scrub   *strings.Replacer
+	url     string
 	wire    wire
 	limiter *limiter
 	items   sizeLimit // Maximum number of calls in a batch.
 	blocks  sizeLimit // Maximum number of blocks in a log range.
 	client  *rpc.Client
+	// chainChecked is when the endpoint last confirmed Options.ChainID. It is nil after a failure.
+	chainChecked atomic.Pointer[time.Time]
 }
 
 // New returns an Endpoint for an http, https, ws or wss URL. It does not connect until the first request.
 func New(url string, o Options) (*Endpoint, error) {
-	e := &Endpoint{name: Redact(url), options: o.withDefaults(), scrub: scrubber(url), limiter: newLimiter()}
+	e := &Endpoint{name: Redact(url), options: o.withDefaults(), url: url, limiter: newLimiter()}
 	if strings.HasPrefix(url, "ws") {
 		e.wire = &socketWire{url: url}
 	} else {
-		e.wire = &httpWire{url: url, client: &http.Client{Transport: e.options.Transport}}
+		e.wire = &httpWire{url: url, client: httpx.NewClient(httpx.ClientOptions{Transport: o.Transport})}
 	}
 	var err error
 	e.client, err = newClient(e.name, e)
@@ -87,11 +90,48 @@ type executor interface {
 func (e *Endpoint) maxWait() time.Duration { return e.options.Patience }
 
 func (e *Endpoint) answer(ctx context.Context, calls []call, maxWait time.Duration) ([]reply, error) {
+	if err := e.checkChain(ctx, maxWait); err != nil {
+		return nil, err
+	}
 	if len(calls) == 1 && calls[0].Method == "eth_getLogs" {
 		r, err := e.logs(ctx, calls[0], maxWait)
 		return []reply{r}, err
 	}
 	return e.run(ctx, calls, maxWait)
+}
+
+func (e *Endpoint) scrub(text string) string { return httpx.Scrub(text, e.url) }
+
+// chainCheckInterval is how often the chain ID is checked again, because a proxy can switch to another node.
+const chainCheckInterval = time.Minute
+
+// checkChain returns an error if the endpoint does not serve the chain in its options.
+func (e *Endpoint) checkChain(ctx context.Context, maxWait time.Duration) error {
+	if at := e.chainChecked.Load(); e.options.ChainID == 0 || at != nil && time.Since(*at) < chainCheckInterval {
+		return nil
+	}
+	var id hexutil.Uint64
+	if err := e.read(ctx, &id, "eth_chainId", "[]", maxWait); err != nil {
+		return err
+	}
+	if uint64(id) != e.options.ChainID {
+		return fmt.Errorf("the endpoint serves chain %d, not %d: use an RPC for the right chain", id, e.options.ChainID)
+	}
+	e.chainChecked.Store(new(time.Now()))
+	return nil
+}
+
+// read makes one call with encoded parameters, and decodes its result into out.
+func (e *Endpoint) read(ctx context.Context, out any, method, params string, maxWait time.Duration) error {
+	c := call{Version: "2.0", ID: json.RawMessage("1"), Method: method, Params: json.RawMessage(params)}
+	replies, err := e.run(ctx, []call{c}, maxWait)
+	if err != nil {
+		return err
+	}
+	if replies[0].Error != nil {
+		return replies[0].Error
+	}
+	return json.Unmarshal(replies[0].Result, out)
 }
 
 // transport is an http.RoundTripper that passes the requests of a go-ethereum client to an executor.
@@ -102,7 +142,7 @@ func newClient(name string, to executor) (*rpc.Client, error) {
 	_, host, _ := strings.Cut(name, "://")
 	host, _, _ = strings.Cut(host, "/")
 	now := context.Background() //nolint:forbidigo // no connection is opened here
-	client, err := rpc.DialOptions(now, "http://"+host, rpc.WithHTTPClient(&http.Client{Transport: transport{to}}))
+	client, err := ethdial.Over(now, "http://"+host, transport{to})
 	if err != nil {
 		return nil, fmt.Errorf("create a client for %s: %w", name, err)
 	}

@@ -10,11 +10,13 @@ import (
 
 	"github.com/ethereum/go-ethereum/rpc"
 
+	"github.com/espresso-avs/espresso/avs/internal/heads"
 	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // Pool fails over between several endpoints. A request goes to the endpoint that last responded. If that endpoint is
-// rate limited, fails or lacks the data, the others are tried in turn. A Pool trusts the first response, so callers
+// rate limited, fails or lacks the data, the others are tried in turn. While it is in use, a Pool compares the newest
+// blocks of its endpoints once per Slot, and leaves out those that are behind. It trusts the first response, so callers
 // that cannot trust their endpoints must compare them separately.
 //
 // A transaction counts as sent if any endpoint knows its hash, even if sending it returned an error.
@@ -22,6 +24,8 @@ type Pool struct {
 	endpoints []*Endpoint // Never empty.
 	group     *failover.Group[*Endpoint]
 	client    *rpc.Client
+	heads     *heads.Tracker[*Endpoint]
+	compared  chan *comparison // Holds one value, which a caller takes while it uses it.
 }
 
 // NewPool returns a Pool of the given endpoints, in order of preference. Closing the pool closes the endpoints. It
@@ -30,11 +34,10 @@ func NewPool(endpoints ...*Endpoint) (*Pool, error) {
 	if len(endpoints) == 0 {
 		return nil, errors.New("no Ethereum RPC endpoint was given")
 	}
-	members := make([]*failover.Member[*Endpoint], len(endpoints))
-	for i, e := range endpoints {
-		members[i] = &failover.Member[*Endpoint]{Name: e.name, Endpoint: e}
-	}
-	p := &Pool{endpoints: endpoints, group: failover.New(failover.Options{}, members...)}
+	p := &Pool{endpoints: endpoints, compared: make(chan *comparison, 1),
+		group: failover.Of(failover.Options{Skip: skipPeriod}, endpoints, (*Endpoint).Name)}
+	p.heads = heads.NewTracker(p.group, readHeader, func(*failover.Member[*Endpoint], error) {})
+	p.compared <- &comparison{}
 	var err error
 	p.client, err = newClient(endpoints[0].name, p)
 	return p, err
@@ -53,6 +56,9 @@ func (p *Pool) Close() {
 func (p *Pool) maxWait() time.Duration { return p.endpoints[0].options.Patience }
 
 func (p *Pool) answer(ctx context.Context, calls []call, maxWait time.Duration) ([]reply, error) {
+	if len(p.endpoints) > 1 {
+		_ = p.compare(ctx, false) // If no endpoint works, the request itself reports why.
+	}
 	if len(calls) == 1 && calls[0].isTransaction() {
 		r, err := p.sendTransaction(ctx, calls[0], maxWait)
 		return []reply{r}, err
@@ -68,7 +74,8 @@ var errTryAnother = errors.New("another endpoint may have a better response")
 func (p *Pool) query(ctx context.Context, calls []call, maxWait time.Duration) (replies []reply, err error) {
 	var fallback []reply // the first error or "not found" response, returned if no endpoint has a better one
 	for _, maxWait := range p.rounds(maxWait) {
-		replies, err = failover.First(ctx, p.group, func(ctx context.Context, e *Endpoint) ([]reply, error) {
+		current := p.group.Current()
+		replies, err = failover.FirstOf(ctx, p.group, current, func(ctx context.Context, e *Endpoint) ([]reply, error) {
 			replies, err := e.answer(ctx, calls, maxWait)
 			if err != nil || len(p.endpoints) == 1 || !mayDifferElsewhere(calls, replies) {
 				return replies, err
@@ -137,16 +144,12 @@ func (p *Pool) sendTransaction(ctx context.Context, c call, maxWait time.Duratio
 // knowsTransaction reports whether any endpoint has the transaction. That is the case if it was accepted but the
 // response was lost, or if it has already been mined.
 func (p *Pool) knowsTransaction(ctx context.Context, hash json.RawMessage) bool {
-	params, err := json.Marshal([]json.RawMessage{hash})
-	if err != nil {
-		return false
-	}
-	question := []call{{Version: "2.0", ID: json.RawMessage("1"), Method: "eth_getTransactionByHash", Params: params}}
-	for _, e := range p.endpoints {
-		replies, err := e.answer(ctx, question, firstBackoff)
-		if err == nil && replies[0].Error == nil && string(replies[0].Result) != "null" {
-			return true
+	_, err := failover.First(ctx, p.group, func(ctx context.Context, e *Endpoint) (tx *struct{}, err error) {
+		err = e.read(ctx, &tx, "eth_getTransactionByHash", "["+string(hash)+"]", firstBackoff)
+		if err == nil && tx == nil {
+			err = errTryAnother
 		}
-	}
-	return false
+		return tx, err
+	})
+	return err == nil
 }

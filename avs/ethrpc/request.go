@@ -55,13 +55,14 @@ func (r *request) step(ctx context.Context) error {
 	a, err := r.post(ctx, part)
 	leave()
 	if err != nil {
+		r.chainChecked.Store(nil)
 		return r.retryOrFail(ctx, err)
 	}
 	left, limit := r.keepReplies(part, a)
 	r.unanswered = append(left, r.unanswered[len(part):]...)
 	switch {
 	case limit != "":
-		r.limiter.recordRateLimit(sent, r.scrub.Replace(limit), a.after)
+		r.limiter.recordRateLimit(sent, r.scrub(limit), a.after)
 		if r.limited++; r.limited%2 == 0 { // The provider may count each call in a batch toward its rate limit.
 			r.halve(len(part))
 		}
@@ -74,12 +75,12 @@ func (r *request) step(ctx context.Context) error {
 	case len(left) < len(part):
 		return nil
 	case a.status >= http.StatusInternalServerError:
-		return r.retryOrFail(ctx, errors.New(r.scrub.Replace(a.message)))
+		return r.retryOrFail(ctx, errors.New(r.scrub(a.message)))
 	case len(part) > 1 && !a.isFinal():
 		r.halve(len(part))
 		return nil
 	case a.message != "":
-		return errors.New(r.scrub.Replace(a.message))
+		return errors.New(r.scrub(a.message))
 	default:
 		return fmt.Errorf("the response is truncated: no reply to %s", r.calls[part[0]].Method)
 	}
@@ -108,7 +109,7 @@ func (r *request) post(ctx context.Context, part []int) (*answer, error) {
 	case errors.Is(err, context.DeadlineExceeded) || short.Err() != nil:
 		return nil, fmt.Errorf("request timed out: %w", context.DeadlineExceeded)
 	default:
-		return nil, &wireError{text: r.scrub.Replace(err.Error()), cause: err}
+		return nil, &wireError{text: r.scrub(err.Error()), cause: err}
 	}
 }
 
@@ -190,6 +191,6 @@ func (r *request) cleanReply(k int, got *reply) reply {
 		return reply{Result: r.calls[k].transaction()}
 	}
 	clean := *got.Error
-	clean.Message = r.scrub.Replace(clean.Message)
+	clean.Message = r.scrub(clean.Message)
 	return reply{Error: &clean}
 }

@@ -8,10 +8,11 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-// Substrings of the errors that transaction pools return, in lower case and without spaces. Geth, Reth and Erigon use
-// the same messages, Nethermind omits the spaces, and Besu has its own wording.
+// Substrings of the errors that transaction pools return, in lower case and without spaces. Geth and Reth use the
+// same messages, Nethermind omits the spaces, and Erigon and Besu also have their own wording.
 var (
-	knownPhrases       = []string{"alreadyknown", "knowntransaction", "alreadyimported", "alreadyexists"}
+	knownPhrases = []string{"alreadyknown", "knowntransaction", "alreadyimported", "alreadyexists",
+		"existingtxnwithsamehash", "existingtxwithsamehash"}
 	outdatedPhrases    = []string{"noncetoolow", "oldnonce", "noncelessthan"}
 	underpricedPhrases = []string{"underpriced", "replacementnotallowed", "feetoolow", "couldnotreplace"}
 	replacementPhrases = []string{"replacement", "couldnotreplace"}

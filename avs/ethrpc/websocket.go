@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 )
 
 // socketWire sends calls over WebSocket (ws and wss). Instead of batching them, it sends them concurrently over one
@@ -44,7 +46,7 @@ func (w *socketWire) connect(ctx context.Context) (*rpc.Client, error) {
 	if client := w.current(); client != nil {
 		return client, nil
 	}
-	client, err := rpc.DialWebsocket(ctx, w.url, "")
+	client, err := ethdial.RPC(ctx, w.url, 0)
 	if err != nil {
 		return nil, err
 	}

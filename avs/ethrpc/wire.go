@@ -1,16 +1,15 @@
 package ethrpc
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // maxResponseBytes limits the size of one response. A batch of stake table entries uses about a tenth of it, and the
@@ -44,42 +43,23 @@ func (w *httpWire) send(ctx context.Context, calls []call) (*answer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the request: %w", err)
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url, bytes.NewReader(body))
-	if err != nil {
-		return nil, errors.New("the endpoint's URL is invalid")
+	request := httpx.Request{Method: http.MethodPost, URL: w.url, JSON: body,
+		Header: http.Header{"Accept": {"application/json"}}}
+	response, err := httpx.Fetch(ctx, w.client, request, maxResponseBytes)
+	if errors.Is(err, httpx.ErrTooLarge) {
+		return &answer{status: http.StatusRequestEntityTooLarge,
+			message: fmt.Sprintf("the response exceeds %d bytes", maxResponseBytes)}, nil
 	}
-	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Accept", "application/json")
-	response, err := w.client.Do(request)
 	if err != nil {
-		var outer *url.Error // A url.Error contains the full URL, including secrets.
-		if errors.As(err, &outer) {
-			err = outer.Err
-		}
-		return nil, err
+		return nil, httpx.Cause(err)
 	}
-	defer func() { _ = response.Body.Close() }() // An error on close does not affect the response.
-	raw, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
-	if err != nil {
-		return nil, fmt.Errorf("read the response: %w", err)
-	}
-	return parseResponse(response, raw), nil
-}
-
-func parseResponse(response *http.Response, raw []byte) *answer {
 	a := &answer{status: response.StatusCode, after: retryAfter(response.Header)}
-	if len(raw) > maxResponseBytes {
-		a.status, a.message = http.StatusRequestEntityTooLarge, fmt.Sprintf("the response exceeds %d bytes",
-			maxResponseBytes)
-		return a
+	if a.replies, err = decodeReplies(response.Body); err != nil {
+		// Scrub first, because the excerpt could end in the middle of a secret.
+		text := excerpt([]byte(httpx.Scrub(string(response.Body), w.url)))
+		a.replies, a.message = nil, fmt.Sprintf("invalid JSON-RPC response with status %s: %s", response.Status, text)
 	}
-	replies, err := decodeReplies(raw)
-	if err != nil {
-		a.message = fmt.Sprintf("invalid JSON-RPC response with status %s: %s", response.Status, excerpt(raw))
-		return a
-	}
-	a.replies = replies
-	return a
+	return a, nil
 }
 
 // retryAfter parses the Retry-After header, which is either a number of seconds or a date.

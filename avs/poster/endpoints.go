@@ -16,12 +16,10 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/avs/internal/heads"
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/failover"
 )
-
-// maxLag is how many blocks an endpoint may lag behind the others before it is considered unhealthy.
-const maxLag = 3
 
 // quietPeriod is how long an endpoint is skipped after a timeout, as long as others respond. Waiting for it again would
 // delay every request.
@@ -37,16 +35,14 @@ type Endpoint struct {
 // best one that responds. An endpoint that is offline, hangs or lags is logged and skipped until it recovers.
 type Endpoints struct {
 	group *failover.Group[Chain]
+	heads *heads.Tracker[Chain]
 	log   zerolog.Logger
 
 	mu        sync.Mutex // Guards unhealthy.
 	unhealthy map[*member]bool
 }
 
-type (
-	member      = failover.Member[Chain]
-	headerReply = failover.Response[Chain, *types.Header]
-)
+type member = failover.Member[Chain]
 
 // NewEndpoints combines the given endpoints without contacting them, and returns an error if there are none. timeout
 // applies to one request to one endpoint, and defaults to 3 seconds.
@@ -62,7 +58,17 @@ func NewEndpoints(timeout time.Duration, log zerolog.Logger, endpoints ...Endpoi
 		members[i] = &member{Name: e.Name, Endpoint: e.Chain}
 	}
 	group := failover.New(failover.Options{Timeout: timeout, Skip: quietPeriod}, members...)
-	return &Endpoints{group: group, log: log, unhealthy: map[*member]bool{}}, nil
+	en := &Endpoints{group: group, log: log, unhealthy: map[*member]bool{}}
+	en.heads = heads.NewTracker(group, func(ctx context.Context, c Chain, number *big.Int) (*types.Header, error) {
+		return c.HeaderByNumber(ctx, number)
+	}, en.updateHealth)
+	return en, nil
+}
+
+// readCurrent returns the first response of an endpoint that is not behind. Outdated state could make the account pay
+// for a transaction that reverts.
+func readCurrent[R any](ctx context.Context, en *Endpoints, request failover.Request[Chain, R]) (R, error) {
+	return failover.FirstOf(ctx, en.group, en.group.Current(), request)
 }
 
 // healthy returns the available endpoints that had a current head when it was last read, or all if none had.
@@ -113,92 +119,34 @@ func (en *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
 	return id, nil
 }
 
-// HeaderByNumber returns a block header. If number is nil, it queries all endpoints for their head and prefers those
-// that are up to date from then on. If three or more respond, the highest head is ignored, so that one endpoint cannot
-// make the others appear to lag.
+// HeaderByNumber returns a block header. If number is nil, it queries all endpoints for their head, and only reads from
+// those that are up to date from then on.
 func (en *Endpoints) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
-	request := func(ctx context.Context, c Chain) (*types.Header, error) { return c.HeaderByNumber(ctx, number) }
-	if number != nil {
-		return failover.First(ctx, en.group, request)
+	if number == nil {
+		return en.heads.Compare(ctx)
 	}
-	var heights []uint64
-	var errs []error
-	responses := failover.All(ctx, en.group, en.group.Available(), request)
-	for _, got := range responses {
-		if got.Err == nil {
-			heights = append(heights, got.Value.Number.Uint64())
-		} else {
-			errs = append(errs, got.Err)
-		}
-	}
-	if len(heights) == 0 {
-		return nil, errors.Join(errs...)
-	}
-	slices.Sort(heights)
-	best := heights[len(heights)-1]
-	if len(heights) > 2 {
-		best = heights[len(heights)-2]
-	}
-	return en.rank(responses, best), nil
-}
-
-// rank sorts the endpoints by their distance from the height best, and returns the head of the closest one.
-func (en *Endpoints) rank(responses []headerReply, best uint64) *types.Header {
-	distance := func(a headerReply) uint64 {
-		switch h := a.Value; {
-		case a.Err != nil:
-			return 1 << 63
-		case h.Number.Uint64() > best:
-			return h.Number.Uint64() - best
-		default:
-			return best - h.Number.Uint64()
-		}
-	}
-	slices.SortStableFunc(responses, func(a, b headerReply) int {
-		da, db := distance(a), distance(b)
-		// Keep the order of endpoints that are nearly in sync, so that reads do not switch back and forth between them.
-		if da <= maxLag && db <= maxLag {
-			da, db = 0, 0
-		}
-		switch {
-		case da < db:
-			return -1
-		case da > db:
-			return 1
-		default:
-			return 0
-		}
+	return readCurrent(ctx, en, func(ctx context.Context, c Chain) (*types.Header, error) {
+		return c.HeaderByNumber(ctx, number)
 	})
-	members := make([]*member, len(responses))
-	for i, a := range responses {
-		members[i] = a.From
-		failure := a.Err
-		if d := distance(a); failure == nil && d > maxLag {
-			failure = fmt.Errorf("its head differs from that of the other endpoints by %d blocks", d)
-		}
-		en.updateHealth(a.From, failure)
-	}
-	en.group.Prefer(members...)
-	return responses[0].Value
 }
 
 // NonceAt returns the account's nonce from the best endpoint that responds.
 func (en *Endpoints) NonceAt(ctx context.Context, a common.Address, number *big.Int) (uint64, error) {
-	return failover.First(ctx, en.group, func(ctx context.Context, c Chain) (uint64, error) {
+	return readCurrent(ctx, en, func(ctx context.Context, c Chain) (uint64, error) {
 		return c.NonceAt(ctx, a, number)
 	})
 }
 
 // BalanceAt returns the account's balance from the best endpoint that responds.
 func (en *Endpoints) BalanceAt(ctx context.Context, a common.Address, number *big.Int) (*big.Int, error) {
-	return failover.First(ctx, en.group, func(ctx context.Context, c Chain) (*big.Int, error) {
+	return readCurrent(ctx, en, func(ctx context.Context, c Chain) (*big.Int, error) {
 		return balanceAt(ctx, c, a, number)
 	})
 }
 
 // SuggestGasTipCap returns the suggested priority fee from the best endpoint that responds.
 func (en *Endpoints) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
-	return failover.First(ctx, en.group, func(ctx context.Context, c Chain) (*big.Int, error) {
+	return readCurrent(ctx, en, func(ctx context.Context, c Chain) (*big.Int, error) {
 		return c.SuggestGasTipCap(ctx)
 	})
 }
@@ -206,7 +154,7 @@ func (en *Endpoints) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
 // EstimateGas returns the first successful estimate. It only returns a revert if no endpoint succeeds.
 func (en *Endpoints) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
 	var reverted error
-	gas, err := failover.First(ctx, en.group, func(ctx context.Context, c Chain) (uint64, error) {
+	gas, err := readCurrent(ctx, en, func(ctx context.Context, c Chain) (uint64, error) {
 		gas, err := c.EstimateGas(ctx, call)
 		if reverted == nil && Reverts(err) {
 			reverted = err
@@ -228,13 +176,17 @@ func Reverts(err error) bool {
 	return ok || strings.Contains(err.Error(), "execution reverted")
 }
 
-// SendTransaction sends the transaction to every endpoint, and succeeds if at least one accepts it.
+// SendTransaction sends the transaction to every endpoint, and succeeds if one that is not behind accepts it.
 func (en *Endpoints) SendTransaction(ctx context.Context, tx *types.Transaction) error {
 	var errs []error
 	request := func(ctx context.Context, c Chain) (struct{}, error) {
 		return struct{}{}, c.SendTransaction(ctx, tx)
 	}
+	current := en.group.Current()
 	for _, got := range failover.All(ctx, en.group, en.group.Available(), request) {
+		if !slices.Contains(current, got.From) {
+			got.Err = fmt.Errorf("%s is behind the other endpoints", got.From.Name)
+		}
 		if got.Err == nil {
 			return nil
 		}

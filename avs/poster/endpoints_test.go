@@ -259,3 +259,18 @@ func TestOpenLocksTheKeyFile(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+func TestEndpointsIgnoreSuccessOfAnEndpointThatIsBehind(t *testing.T) {
+	current := &scriptedEndpoint{height: 99, gas: errors.New("execution reverted: NotNewer")}
+	s := several(t, &scriptedEndpoint{height: 10}, current)
+	if _, err := s.HeaderByNumber(t.Context(), nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.EstimateGas(t.Context(), ethereum.CallMsg{}); !Reverts(err) {
+		t.Errorf("the simulation used outdated state: %v", err)
+	}
+	current.failure = errors.New("replacement transaction underpriced")
+	if err := s.SendTransaction(t.Context(), types.NewTx(&types.DynamicFeeTx{})); !errors.Is(err, current.failure) {
+		t.Errorf("the rejection is hidden: %v", err)
+	}
+}

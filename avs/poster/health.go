@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/internal/heads"
 )
 
 const (
@@ -19,6 +22,8 @@ const (
 	// reserveGas is the gas that an idle account must be able to pay for. It is about that of posting one checkpoint to
 	// the light client.
 	reserveGas = 500_000
+	// maxPendingBlocks is the number of blocks for which a transaction may be pending before Health reports it.
+	maxPendingBlocks = 32
 
 	// The balance is read more often while there is a problem, so that a refill is noticed quickly.
 	balanceInterval          = time.Minute
@@ -36,6 +41,9 @@ type health struct {
 	checked time.Time
 	steps   streak
 	reads   streak // Failures to read the balance.
+	delays  streak // Steps in which a transaction was overdue or could not be mined.
+	newest  heads.Newest
+	stale   error // The newest block was too old when the balance was last read.
 }
 
 // streak counts consecutive failures.
@@ -51,7 +59,8 @@ func (s *streak) record(err error) {
 }
 
 // Health returns nil if the account can send transactions. Otherwise, the error names the account and the reason: the
-// balance is too low, fees exceed the budget, or the pool, the signer or the Ethereum endpoints keep failing.
+// balance is too low, fees exceed the budget, transactions are not mined, the Ethereum endpoints are stale, or they,
+// the pool or the signer keep failing.
 func (p *Poster) Health() error {
 	stuck := p.stuck()
 	h := &p.health
@@ -60,6 +69,10 @@ func (p *Poster) Health() error {
 	switch {
 	case h.reads.count >= failuresBeforeUnhealthy:
 		return fmt.Errorf("account %s cannot reach Ethereum: %w", p.signer.Address, h.reads.last)
+	case h.stale != nil:
+		return fmt.Errorf("account %s: %w", p.signer.Address, h.stale)
+	case h.delays.count >= failuresBeforeUnhealthy:
+		return errors.Join(stuck, fmt.Errorf("account %s: %w", p.signer.Address, h.delays.last))
 	case stuck != nil:
 		return stuck
 	default:
@@ -112,12 +125,48 @@ func (p *Poster) watchBalance(ctx context.Context) {
 	defer p.health.mu.Unlock()
 	p.health.checked = time.Now()
 	p.health.reads.record(err)
+	if v != nil {
+		p.health.newest.Saw(v.head)
+		p.health.stale = p.health.newest.Stale()
+	}
+}
+
+// watchDelay records whether the journal's transactions are being mined.
+func (p *Poster) watchDelay(v *chainState) {
+	err, head := p.nonceGap(v), v.head.Number.Uint64()
+	for _, s := range p.j.Nonces {
+		if s.Nonce == v.used && len(s.Attempts) > 0 && head > s.Attempts[0].SentAt+maxPendingBlocks {
+			err = fmt.Errorf("transaction %s is not mined, although its nonce was first sent %d blocks ago; check the "+
+				"fee limit and the endpoints", s.last().Tx, head-s.Attempts[0].SentAt)
+		}
+	}
+	p.health.mu.Lock()
+	defer p.health.mu.Unlock()
+	if p.health.delays.record(err); p.health.delays.count == failuresBeforeUnhealthy {
+		p.log.Warn().Err(err).Msg("transactions are not being mined")
+	}
+}
+
+// nonceGap returns an error if the journal is ahead of the account, and has no pending transaction for the account's
+// next nonce. None of its transactions can then be mined, at any fee.
+func (p *Poster) nonceGap(v *chainState) error {
+	if slices.ContainsFunc(p.j.Nonces, func(s *nonceEntry) bool { return s.Nonce == v.used }) {
+		return nil
+	}
+	for _, s := range slices.Concat(p.j.Nonces, p.j.Settled) {
+		if s.Nonce >= v.used {
+			return fmt.Errorf("the transaction journal has used nonce %d, but the next nonce at block %d is %d: "+
+				"the endpoints are behind, or a development chain was recreated, which needs an empty data_dir",
+				s.Nonce, v.head.Number, v.used)
+		}
+	}
+	return nil
 }
 
 func (h *health) balanceDue(now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.low != nil || h.reads.count > 0 {
+	if h.low != nil || h.reads.count > 0 || h.newest.Stale() != nil {
 		return now.Sub(h.checked) >= balanceIntervalOnProblem
 	}
 	return now.Sub(h.checked) >= balanceInterval

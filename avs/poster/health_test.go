@@ -5,10 +5,13 @@ import (
 	"math/big"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
+
+	"github.com/espresso-avs/espresso/avs/internal/heads"
 )
 
 // failingBlocks mines n blocks. Before each one, it submits a job that replaces the previous one, and calls Step, which
@@ -132,4 +135,46 @@ func TestPosterSendsValueAndCreatesContracts(t *testing.T) {
 	if got, err := w.wire.BalanceAt(t.Context(), receipt.ContractAddress, nil); err != nil || got.Int64() != 7 {
 		t.Fatalf("the contract has %v wei (%v)", got, err)
 	}
+}
+
+func TestPosterReportsTheJournalOfARecreatedChain(t *testing.T) {
+	w := newTestChain(t)
+	// The account has sent nothing on this chain.
+	w.p.j.Nonces = []*nonceEntry{{Nonce: 20, Gas: 100_000, Job: Job{ID: common.Hash{99}, Lane: "a", To: counter}}}
+	for i := range byte(8) {
+		w.submit(i+1, "a", i)
+		w.mine(1)
+	}
+	w.wantUnhealthy("chain was recreated")
+	if n := len(w.p.j.Nonces[0].Attempts); n != 1 {
+		t.Errorf("the fee was raised %d times", n-1)
+	}
+}
+
+func TestPosterReportsATransactionThatIsNotMined(t *testing.T) {
+	w := newTestChain(t)
+	w.wire.drop = true
+	w.submit(1, "")
+	w.mine(1 + maxPendingBlocks + failuresBeforeUnhealthy)
+	w.wantUnhealthy("is not mined")
+	w.wire.drop = false
+	if w.mine(3); w.p.Health() != nil {
+		t.Fatal(w.p.Health())
+	}
+}
+
+func TestIdlePosterReportsAStaleEndpoint(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		chain := newModelChain()
+		p := Watch(&modelEndpoint{modelChain: chain, calm: true}, counter)
+		go p.Run(t.Context())
+		time.Sleep(heads.MaxAge + 2*balanceIntervalOnProblem)
+		if err := p.Health(); err == nil || !strings.Contains(err.Error(), "recent block") {
+			t.Fatal(err)
+		}
+		chain.mine(nil)
+		if time.Sleep(2 * balanceIntervalOnProblem); p.Health() != nil {
+			t.Fatal(p.Health())
+		}
+	})
 }

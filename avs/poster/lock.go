@@ -13,7 +13,7 @@ import (
 func lockJournal(path string) (io.Closer, error) {
 	held, err := filelock.Acquire(path)
 	if errors.Is(err, filelock.ErrLocked) {
-		return nil, fmt.Errorf("%w (%s)", errLocked, path)
+		return nil, fmt.Errorf("%w (%s); stop that process first", errLocked, path)
 	}
 	return held, err
 }

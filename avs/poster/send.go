@@ -61,6 +61,9 @@ func (p *Poster) send(ctx context.Context, v *chainState, s *nonceEntry) error {
 
 // needsAttempt reports whether a new transaction should be signed for the nonce.
 func (p *Poster) needsAttempt(v *chainState, s *nonceEntry) bool {
+	if len(s.Attempts) > 0 && p.feeLimit == nil && p.nonceGap(v) != nil {
+		return false // A replacement would only raise the fee.
+	}
 	if len(s.Attempts) == 0 || s.last().Job != s.Job.ID || s.underpriced {
 		return true
 	}

@@ -59,6 +59,7 @@ func (p *Poster) step(ctx context.Context) error {
 	if errors.Is(assigned, ErrJournal) {
 		return assigned
 	}
+	p.watchDelay(v)
 	err = errors.Join(assigned, p.sendAll(ctx, v), p.save())
 	if err == nil {
 		p.next.Store(p.idleUntil().UnixNano())

@@ -3,13 +3,13 @@
 package posting
 
 import (
-	"net/http"
 	"path/filepath"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Config is the part of the configuration file that the aggregator and the slasher share.
@@ -50,7 +50,7 @@ func (c *Config) Journal() string { return filepath.Join(c.DataDir, "posts.json"
 
 // Nodes returns an API client for each configured operator.
 func (c *Config) Nodes() []*operatorapi.Node {
-	client := &http.Client{Timeout: c.Timeout}
+	client := httpx.NewClient(httpx.ClientOptions{Timeout: c.Timeout})
 	out := make([]*operatorapi.Node, 0, len(c.Operators))
 	for _, u := range c.Operators {
 		out = append(out, &operatorapi.Node{URL: u, Client: client})

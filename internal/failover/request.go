@@ -63,6 +63,11 @@ func All[T, R any](ctx context.Context, g *Group[T], members []*Member[T], reque
 		running.Go(func() { responses[i] = send(ctx, g, m, request) })
 	}
 	running.Wait()
+	for _, got := range responses { // The resulting order must not depend on which source failed first.
+		if got.Err != nil && ctx.Err() == nil {
+			g.Failed(got.From)
+		}
+	}
 	return responses
 }
 
@@ -108,7 +113,7 @@ func send[T, R any](ctx context.Context, g *Group[T], m *Member[T], request Requ
 	}
 	value, err := request(ctx, m.Endpoint)
 	if _, stopped := errors.AsType[stopError](err); !stopped && !expired && !errors.Is(ctx.Err(), context.Canceled) {
-		g.record(m, err, ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded))
+		g.record(m, err, err != nil && ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded))
 	}
 	if err != nil && m.Name != "" {
 		err = fmt.Errorf("%s: %w", m.Name, err)
@@ -127,12 +132,15 @@ func (g *Group[T]) record(m *Member[T], err error, timedOut bool) {
 	}
 }
 
-// shareOfTime divides the time until the caller's deadline evenly among the remaining sources, so that one that hangs
-// cannot use all of it.
+// maxShares keeps a source's share of the time useful if there are many sources.
+const maxShares = 3
+
+// shareOfTime divides the time until the caller's deadline among the remaining sources, so that one that hangs cannot
+// use all of it.
 func shareOfTime(ctx context.Context, remaining int) (context.Context, context.CancelFunc) {
 	deadline, ok := ctx.Deadline()
 	if !ok || remaining == 1 {
 		return ctx, func() {}
 	}
-	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(remaining))
+	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(min(remaining, maxShares)))
 }

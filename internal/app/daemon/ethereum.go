@@ -18,7 +18,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/avs/signer"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -29,6 +28,7 @@ type Ethereum struct {
 	Deployment *deploy.Deployment
 	Start      *registry.Start
 	Client     *ethclient.Client // Client reads from one endpoint at a time.
+	pool       *ethrpc.Pool      // pool serves Client.
 	posting    *poster.Endpoints // posting sends transactions to all endpoints.
 	reader     *chain.Chain      // reader reads Ethereum, and requires a quorum of endpoints to agree.
 	Log        zerolog.Logger
@@ -75,32 +75,62 @@ func (e *Ethereum) open(ctx context.Context, cfg *posting.Config, wait bool) (er
 	if err != nil {
 		return err
 	}
-	if err := e.dial(cfg.L1RPC); err != nil {
+	if err := e.dialChain(cfg.L1RPC, e.Deployment.ChainID); err != nil {
 		return err
 	}
-	for {
-		if err = e.Deployment.Verify(ctx, e.Client); err == nil {
-			err = e.UpdateContracts(ctx)
-		}
-		if err == nil || !wait || errors.Is(err, deploy.ErrWrongFile) {
-			return err
-		}
-		e.Log.Warn().Err(err).Msg("failed to read from L1; check l1_rpc")
-		if err := clock.Sleep(ctx, startRetry); err != nil {
-			return err
-		}
+	if !wait {
+		return e.verifyContracts(ctx)
 	}
+	_, err = Await(ctx, e.Log, ethereumDependency, func() (struct{}, error) {
+		err := e.verifyContracts(ctx)
+		if errors.Is(err, deploy.ErrWrongFile) {
+			if err = e.checkSynced(ctx); err != nil {
+				return struct{}{}, err
+			}
+			// The endpoint may have caught up since the first attempt.
+			if err = e.verifyContracts(ctx); errors.Is(err, deploy.ErrWrongFile) {
+				err = InputError{err}
+			}
+		}
+		return struct{}{}, err
+	})
+	return err
 }
+
+func (e *Ethereum) verifyContracts(ctx context.Context) error {
+	if err := e.Deployment.Verify(ctx, e.Client); err != nil {
+		return err
+	}
+	return e.UpdateContracts(ctx)
+}
+
+// checkSynced returns an error if a contract could be missing only because the endpoints are behind.
+func (e *Ethereum) checkSynced(ctx context.Context) error {
+	head, err := e.Client.BlockNumber(ctx)
+	if err != nil {
+		return err
+	}
+	if needed := max(e.Deployment.DeployedAtBlock, e.Start.Genesis.L1.Number); head < needed {
+		return fmt.Errorf("the endpoint is syncing: it is at block %d, and the network started at %d", head, needed)
+	}
+	return e.Check(ctx)
+}
+
+// Check returns an error unless an endpoint responds and has a recent block.
+func (e *Ethereum) Check(ctx context.Context) error { return e.pool.Check(ctx) }
 
 // rpcTimeout is the timeout for one request to an L1 endpoint.
 const rpcTimeout = 5 * time.Second
 
-// dial sets up the endpoints for reading and sending. It does not make any request.
-func (e *Ethereum) dial(urls []string) error {
+// dial is like dialChain for a chain whose ID is not known.
+func (e *Ethereum) dial(urls []string) error { return e.dialChain(urls, 0) }
+
+// dialChain sets up the endpoints for reading and sending. It does not make any request.
+func (e *Ethereum) dialChain(urls []string, chainID uint64) error {
 	var ends []*ethrpc.Endpoint
 	var writes []poster.Endpoint
 	for _, u := range urls {
-		end, err := ethrpc.New(u, ethrpc.Options{Timeout: rpcTimeout})
+		end, err := ethrpc.New(u, ethrpc.Options{Timeout: rpcTimeout, ChainID: chainID})
 		if err != nil {
 			return err
 		}
@@ -111,7 +141,7 @@ func (e *Ethereum) dial(urls []string) error {
 	if err != nil {
 		return err
 	}
-	e.closers, e.Client = append(e.closers, pool.Close), ethclient.NewClient(pool.RPC())
+	e.closers, e.pool, e.Client = append(e.closers, pool.Close), pool, ethclient.NewClient(pool.RPC())
 	e.posting, err = poster.NewEndpoints(0, e.Log, writes...)
 	return err
 }
