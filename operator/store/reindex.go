@@ -41,10 +41,14 @@ func (s *Store) openIndex(dir string, fs vfs.FS) (err error) {
 		}
 		next = max(next, r.To+1)
 	}
-	return s.fillIndex(next)
+	if err := s.fillIndex(next); err != nil {
+		return err
+	}
+	return s.addLate()
 }
 
-// hasTransactions reports whether the database has a transaction at a height in [from, until).
+// hasTransactions reports whether the database has a transaction at a height in [from, until), except in late
+// blocks.
 func (s *Store) hasTransactions(from, until types.Height) (found bool, err error) {
 	for _, rows := range transactionRows {
 		err := s.scan(heightKey(rows.kind, from), heightKey(rows.kind, until), func(key, value []byte) (bool, error) {
@@ -52,8 +56,9 @@ func (s *Store) hasTransactions(from, until types.Height) (found bool, err error
 			if err != nil {
 				return false, s.corrupt(key, err)
 			}
-			found = len(txs) > 0
-			return !found, nil
+			late, err := s.hasKey(lateKey(heightOf(key)))
+			found = len(txs) > 0 && !late
+			return !found, err
 		})
 		if err != nil || found {
 			return found, err

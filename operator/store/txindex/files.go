@@ -69,7 +69,7 @@ func (f *segmentFiles) open() (out []*segment, err error) {
 func (f *segmentFiles) unmerged(list []*segment) (out []*segment, err error) {
 	for i, s := range list {
 		covered := slices.ContainsFunc(list[i+1:], func(o *segment) bool {
-			return o.from <= s.from && o.to >= s.to && o.count >= s.count
+			return o.from <= s.from && o.to >= s.to && o.count >= s.count && o.includes(s)
 		})
 		if !covered {
 			out = append(out, s)
@@ -78,6 +78,16 @@ func (f *segmentFiles) unmerged(list []*segment) (out []*segment, err error) {
 		}
 	}
 	return out, nil
+}
+
+// includes reports whether all entries of part pass the filter of s. The heights alone do not show that s was merged
+// from part, because blocks can be added in any order.
+func (s *segment) includes(part *segment) bool {
+	for r := part.reader(part.count); ; {
+		if err := r.next(); err != nil || !s.filter.has(r.entry.tag) {
+			return errors.Is(err, io.EOF)
+		}
+	}
 }
 
 // write creates a durable segment with at most limit entries, which fill must add in sorted order.

@@ -65,7 +65,7 @@ func (in *Index) Close() error {
 }
 
 // Covered returns the highest height in the index's files, and whether there is any file. Blocks up to that height do
-// not need to be added again.
+// not need to be added again, provided that they were added in order.
 func (in *Index) Covered() (h types.Height, any bool) {
 	in.mu.RLock()
 	defer in.mu.RUnlock()
@@ -73,6 +73,13 @@ func (in *Index) Covered() (h types.Height, any bool) {
 		h = max(h, s.to)
 	}
 	return h, len(in.segments) > 0
+}
+
+// Flushed reports whether all entries are in files.
+func (in *Index) Flushed() bool {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	return len(in.recent.entries) == 0
 }
 
 // Add indexes the transactions of a block. If they are sorted, duplicates take no space. Adding a block twice is
