@@ -21,6 +21,7 @@ const (
 	MaxRangeRequest = 1 + 8 + 4 + RangePayloads*32
 
 	// rangeSources is the number of operators that are asked for a range before its payloads are retrieved one by one.
+	// It applies to the committee and to the outsiders separately.
 	rangeSources = 3
 	// singleRetrievals is the number of a range's payloads that are retrieved one by one at the same time.
 	singleRetrievals = 8
@@ -127,7 +128,8 @@ func (l *Layer) fetchRange(ctx context.Context, blocks []*types.Block, out []*Da
 	if err != nil {
 		return
 	}
-	for _, from := range l.chooseRangeSources(number, e) {
+	outsiders := l.outsiders(number, e, int(blocks[0].Header.Payload[0]))
+	for _, from := range append(l.chooseRangeSources(number, e), outsiders[:min(len(outsiders), rangeSources)]...) {
 		at := source{number, from}
 		err := l.fetchRangeFrom(ctx, fetcher, e, at, blocks, out, why)
 		var refusal *Refusal

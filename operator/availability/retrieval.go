@@ -28,7 +28,7 @@ const (
 //   - the relay
 //   - whole payloads from the DA committee, or from the proposer if the payload is new, small and has no DA certificate
 //   - the missing shards from the operators that follow this one, hedged with requests for the whole payload
-//   - whole payloads from all other operators, because any of them may be an archive node
+//   - whole payloads from all other operators, also outside the committee, because any of them may be an archive node
 //
 // The next tier starts when the previous one fails or exceeds its recent p95 latency, and the first valid result wins.
 // One goroutine owns the retrieval. Each request runs in its own goroutine, which also verifies the response.
@@ -90,6 +90,7 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 		h.shares = h.appendOther(h.shares, (int(e.self.Index)+1+j)%n)
 	}
 	h.chooseWholes(b, n, why)
+	h.rest = append(h.rest, l.outsiders(k.Epoch, e, int(k.Commitment[0]))...)
 	l.reputations.sort(k.Epoch, h.shares)
 	// The buffer fits all responses, so no request goroutine blocks on it.
 	h.responses = make(chan response, 1+len(h.wholes)+len(h.shares)+len(h.rest))
@@ -239,7 +240,8 @@ func (r *retrieval) requestWhole(ctx context.Context) {
 		r.wholes = r.wholes[1:]
 		at := source{r.key.Epoch, from}
 		if _, busy := r.pending[at]; busy {
-			continue // a request for its share is in flight
+			r.rest = append(r.rest, from) // a request for its share is in flight
+			continue
 		}
 		r.request(at, fromWhole, func() (*retrievalResult, error) { return r.fetchPayload(ctx, from) })
 		return
