@@ -42,6 +42,8 @@ type apiView struct {
 	disk            *store.Store
 	dir             string // The data directory.
 	retain          store.Retention
+	isMissing       func(*types.Block) (bool, error)
+	now             func() time.Time
 	data            *availability.Layer
 	readPayload     func(context.Context, *types.Block) (*availability.Data, error)
 	soundness       *soundness.Collector
@@ -81,6 +83,7 @@ func (n *Node) newAPIView() *apiView {
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
 		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
+		isMissing: n.indexer.isMissing, now: n.deps.Now,
 		socket:     n.network.SocketProblem,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
@@ -171,7 +174,8 @@ func (v *apiView) Payload(ctx context.Context, h types.Height) ([]byte, error) {
 }
 
 // checkRetention returns api.ErrPruned for a block whose payload is past the retention period, so that a request cannot
-// make this node search all peers for pruned data. For any other block, it loads the stake table of the block's epoch.
+// make this node search all peers for pruned data. It returns api.ErrUnavailable if the payload is in a gap of the
+// index. For any other block, it loads the stake table of the block's epoch.
 func (v *apiView) checkRetention(b *types.Block) error {
 	expired, err := v.disk.Expired(b, v.retain)
 	if err != nil {
@@ -179,6 +183,11 @@ func (v *apiView) checkRetention(b *types.Block) error {
 	}
 	if expired && b.Header.PayloadSize > 0 {
 		return fmt.Errorf("%w: the payload of height %d", api.ErrPruned, b.Height)
+	}
+	if missing, err := v.isMissing(b); err != nil {
+		return err
+	} else if missing {
+		return fmt.Errorf("%w: this node has not downloaded the payload of height %d yet", api.ErrUnavailable, b.Height)
 	}
 	v.tables.TableOrStored(b.Slot.Epoch)
 	return nil

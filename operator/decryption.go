@@ -60,8 +60,6 @@ const (
 	// maxIndexLag is the number of blocks by which the indexer may trail a current chain before the decryption service
 	// retrieves payloads by itself.
 	maxIndexLag = 64
-	// currentWithin is the greatest age of the latest final block at which the node counts as caught up.
-	currentWithin = 10 * time.Second
 	// indexPoll is the time between two checks of the indexer's lag.
 	indexPoll = time.Second
 )
@@ -97,6 +95,9 @@ func (f finalBlocks) Read(ctx context.Context, h types.Height) (*types.Block, *a
 	if com, ok := n.tables.TableOrStored(b.Slot.Epoch); !ok || com.Dealt() == nil {
 		return b, nil, nil
 	}
+	if missing, err := n.indexer.isMissing(b); err != nil || missing {
+		return b, nil, err // Waiting for an old payload would delay the keys of all later blocks.
+	}
 	read := n.data.Retrieve
 	if indexed {
 		read = n.readPayload // This does not store a payload again that storage.shares_only has deleted.
@@ -105,9 +106,8 @@ func (f finalBlocks) Read(ctx context.Context, h types.Height) (*types.Block, *a
 	return b, data, err
 }
 
-// await waits until the indexer has retrieved the payload at height h. A node that has started from a checkpoint or
-// was offline can take part in consensus long before its indexer catches up. In that case await only waits until the
-// block is final, and returns false.
+// await waits until the indexer has retrieved the payload at height h. If the indexer is far behind a current chain,
+// await only waits until the block is final, and returns false.
 func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, err error) {
 	n := f.n
 	for {
@@ -116,7 +116,7 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 			return true, nil
 		}
 		wait := indexPoll
-		if at+maxIndexLag < tip && f.isCurrent(tip) {
+		if at+maxIndexLag < tip && n.isCurrent(tip) {
 			if wait /= 20; h <= tip {
 				return false, nil
 			}
@@ -127,11 +127,6 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 			return false, ctx.Err()
 		}
 	}
-}
-
-func (f finalBlocks) isCurrent(tip types.Height) bool {
-	b, err := f.n.disk.BlockAt(tip)
-	return err == nil && f.n.deps.Now().Sub(time.UnixMilli(int64(b.Header.TimestampMs))) < currentWithin
 }
 
 // admitCiphertext rejects an encrypted transaction that would not be decrypted, so that its sender learns why.

@@ -21,7 +21,7 @@ func (n *Node) openFairOrder() error {
 		Separator: n.deps.Start.Domain.Separator(),
 		Crypto:    n.deps.crypto(),
 		MaxBytes:  n.txLimit(),
-		Height:    n.indexer.position.height,
+		Height:    n.progress.IndexedHeight(),
 		Chain:     indexedBlocks{n},
 		Epoch:     n.progress.Epoch,
 		Committee: func(e types.Epoch) (verify.Committee, bool) {
@@ -40,7 +40,7 @@ func (n *Node) openFairOrder() error {
 		Log:     n.deps.Log,
 	})
 	n.fairOrder.Handle(n.network.Handle)
-	n.indexer.onPayload = n.fairOrder.NotePayload
+	n.indexer.onPayload, n.indexer.onSkipped = n.fairOrder.NotePayload, n.fairOrder.NoteSkipped
 	n.registry.MustRegister(n.fairOrder.Metrics()...)
 	return nil
 }
@@ -52,6 +52,12 @@ type indexedBlocks struct{ n *Node }
 func (c indexedBlocks) Await(ctx context.Context, h types.Height) error {
 	return c.n.progress.AwaitIndexed(ctx, h)
 }
+
+// IsCurrent implements fairorder.Chain.
+func (c indexedBlocks) IsCurrent(h types.Height) bool { return c.n.isCurrent(h) }
+
+// LastMissing implements fairorder.Chain.
+func (c indexedBlocks) LastMissing(h types.Height) types.Height { return c.n.indexer.gaps.last(h) }
 
 // Block implements fairorder.Chain.
 func (c indexedBlocks) Block(h types.Height) (*types.Block, error) {

@@ -3,11 +3,11 @@ package operator
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -21,68 +21,86 @@ const (
 	historyPoll = 250 * time.Millisecond
 	// backfillStep limits one step of fetching older blocks, so that the node notices when it no longer needs them.
 	backfillStep = time.Minute
-	// backfillNotice is the interval at which the progress of fetching older blocks is logged.
-	backfillNotice = 30 * time.Second
+	// windowTimeout is how long a node waits for the next blocks of the duplicate window while the chain grows.
+	windowTimeout = 10 * time.Second
+	// Old data is pruned after pruneHeights blocks or after pruneInterval, whichever comes first.
+	pruneHeights  = 1024
+	pruneInterval = time.Minute
 )
 
-// runIndexer runs the indexer. A node that started from a checkpoint first fetches the earlier blocks whose payloads
-// are retained. It needs their transactions to reject the same duplicates as the other operators. Until it has indexed
-// them, it votes but proposes no transactions.
+// runIndexer indexes the newest blocks, fills the gaps in older ones and prunes the oldest, until ctx ends.
 func (n *Node) runIndexer(ctx context.Context) error {
-	first, err := n.disk.First()
+	headers := n.epochs.NewBackfill(n.blocks.Ancestors)
+	first, err := n.fetchWindow(ctx, headers)
+	if err == nil && n.progress.IndexedHeight()+1 < first {
+		err = n.indexer.skip(first - 1)
+	}
 	if err != nil {
 		return err
 	}
-	if position := &n.indexer.position; position.height+1 < first {
-		if first, err = n.backfill(ctx); err != nil {
-			return err
-		}
-		position.height = max(first, 1) - 1
-		n.progress.NoteIndexed(position.height, 0, 0)
-		n.deps.Log.Info().Uint64("first_height", uint64(first)).
-			Msg("finished downloading the blocks from before the checkpoint; now downloading and indexing their " +
-				"transactions, which must finish before this node proposes transactions")
-	}
-	if first > 0 && n.cfg.Storage.Archive {
+	if first > 0 && n.cfg.Storage.Archive && n.indexer.gaps.last(first) == 0 {
 		n.deps.Log.Warn().Uint64("first_height", uint64(first)).Msg("storage.archive is set, but the store lacks " +
 			"the blocks before first_height; to download them, remove the directory store in data_dir and restart")
 	}
-	return n.indexer.run(ctx)
+	filler := &gapFiller{indexer: n.indexer, headers: headers}
+	group, ctx := errgroup.WithContext(ctx)
+	for _, run := range []func(context.Context) error{n.indexer.run, filler.run, n.watchAbsence, n.pruneData} {
+		group.Go(func() error { return run(ctx) })
+	}
+	return group.Wait()
 }
 
-// backfill fetches older blocks until the first stored one is past the retention period, and returns its height.
-func (n *Node) backfill(ctx context.Context) (types.Height, error) {
-	steps, retry := n.epochs.NewBackfill(n.blocks.Ancestors), backoff.New(historyPoll, 10*time.Second)
-	for logged := n.deps.Now(); ; {
+// fetchWindow fetches the blocks of the duplicate window that precede the checkpoint at which the node started, unless
+// its peers have pruned them. It returns the first stored height.
+func (n *Node) fetchWindow(ctx context.Context, headers *epochs.Backfill) (types.Height, error) {
+	for since := n.deps.Now(); ; {
 		first, err := n.disk.First()
-		if err != nil || first == 0 {
-			return 0, err
+		if err != nil || n.progress.IndexedHeight()+1 >= first || n.deps.Now().Sub(since) >= windowTimeout {
+			return first, err
 		}
 		oldest, err := n.disk.BlockAt(first)
-		if err != nil {
-			return 0, err
+		if err != nil || n.indexer.precedesWindow(oldest) {
+			return first, err
 		}
 		if expired, err := n.disk.Expired(oldest, n.indexer.retain); err != nil || expired {
 			return first, err
 		}
-		step, cancel := context.WithTimeout(ctx, backfillStep)
-		err = steps.Step(step, oldest)
-		cancel()
-		if now := n.deps.Now(); now.Sub(logged) >= backfillNotice && ctx.Err() == nil {
-			logged = now
-			n.deps.Log.Info().Err(err).Uint64("first_height", uint64(first)).Msg("downloading the blocks from " +
-				"before the checkpoint, back to the start of the retention period; this node proposes no " +
-				"transactions until it has indexed them")
-		}
-		if errors.Is(err, epochs.ErrNotServed) || errors.Is(err, context.DeadlineExceeded) {
-			err = retry.Wait(ctx)
-		} else {
-			retry.Reset()
+		served, err := fetchAncestors(ctx, headers, oldest, windowTimeout)
+		if err == nil && !served {
+			err = clock.Sleep(ctx, historyPoll)
 		}
 		if err != nil {
 			return 0, err
 		}
+		if served || n.progress.IsStale(n.currentWithin()) {
+			since = n.deps.Now()
+		}
 	}
+}
+
+// fetchAncestors stores some blocks before the oldest one. It returns false if no peer provides them in time.
+func fetchAncestors(ctx context.Context, headers *epochs.Backfill, oldest *types.Block,
+	timeout time.Duration) (bool, error) {
+	step, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	err := headers.Step(step, oldest)
+	if errors.Is(err, epochs.ErrNotServed) || errors.Is(err, context.DeadlineExceeded) {
+		return false, ctx.Err()
+	}
+	return err == nil, err
+}
+
+// pruneData removes the data that is past the retention period, at startup and then periodically until ctx ends.
+func (n *Node) pruneData(ctx context.Context) error {
+	for ctx.Err() == nil {
+		if _, err := n.disk.Retain(ctx, n.indexer.retain); err != nil {
+			return err
+		}
+		wait, cancel := context.WithTimeout(ctx, pruneInterval)
+		_ = n.progress.AwaitIndexed(wait, (n.progress.IndexedHeight()/pruneHeights+1)*pruneHeights)
+		cancel()
+	}
+	return ctx.Err()
 }
 
 // pruneBlocks deletes old blocks once per epoch until ctx ends, if the configuration asks for that.
@@ -99,13 +117,15 @@ func (n *Node) pruneBlocks(ctx context.Context) error {
 			return err
 		}
 		// Aggregators and new nodes need the epoch of the latest checkpoint, however old it is. Keeping one more epoch
-		// serves the peers whose retention period starts slightly earlier.
+		// serves the peers whose retention period starts slightly earlier. Blocks in a gap stay, because the gap filler
+		// may be using them.
 		if anchor, err := source.LatestAnchor(ctx); err != nil {
 			if ctx.Err() == nil {
 				n.deps.Log.Warn().Err(err).Msg("failed to read the latest checkpoint from Ethereum, so old blocks " +
 					"are not deleted until the next epoch; check l1_rpc")
 			}
-		} else if epoch := params.EpochOf(min(horizon, indexed, anchor.Height)); epoch > 2 {
+		} else if epoch := params.EpochOf(min(horizon, indexed, anchor.Height)); epoch > 2 &&
+			n.indexer.gaps.last(params.First(epoch-1)) == 0 {
 			if err := n.disk.PruneBlocks(ctx, params.First(epoch-1)); err != nil {
 				return err
 			}
@@ -136,16 +156,4 @@ func (v *apiView) explainMissing(h types.Height, err error) error {
 		}
 	}
 	return apiError(err)
-}
-
-// chainService returns the health check's "chain" entry. It is not up while the node fetches the blocks before the
-// checkpoint at which it started.
-func (v *apiView) chainService() api.Service {
-	s := v.progress.ChainService(v.stallAfter)
-	if first := v.FirstHeight(); v.progress.IndexedHeight()+1 < first {
-		s.Status, s.Reason = api.Initializing, fmt.Sprintf("the node started from a checkpoint, and is fetching the "+
-			"blocks of the retention period before height %d. If that height does not fall, check this node's peers",
-			first)
-	}
-	return s
 }

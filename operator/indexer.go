@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -23,21 +25,15 @@ import (
 // retrieveRetryInterval is the time between two attempts to retrieve a payload from peers.
 const retrieveRetryInterval = 250 * time.Millisecond
 
-// These keys store the indexer's position: the height, and the totals of transactions and bytes. Version 0.1.0 only
-// reads the earlier key. After a downgrade, it therefore reindexes in its own format everything decided since the
-// upgrade.
-const (
-	indexPositionKey        = "indexed/2"
-	earlierIndexPositionKey = "indexed"
-)
+// errSkipped means that the indexer has stopped waiting for an old payload.
+var errSkipped = errors.New("no peer provides the payload")
 
-// indexer processes the decided chain in order of height. For each block, it retrieves the payload (which also repairs
-// this node's shares), indexes the transactions and notifies the pool. Only then does the API serve the block. It never
-// skips a height, and resumes where it stopped after a restart. If it is behind the decided chain, it retrieves the
-// payloads of later blocks in parallel (see prefetchQueue).
+// indexer processes the newest decided blocks in order of height. For each block, it retrieves the payload (which also
+// repairs this node's shares), indexes the transactions and notifies the pool. Only then does the API serve the block.
+// If it is behind the decided chain, it retrieves the payloads of later blocks in parallel (see prefetchQueue).
 //
-// Payloads past the retention period have been pruned everywhere, so a new node indexes those blocks without them. An
-// archive node keeps trying to retrieve them from another archive.
+// Batches, proposals, decryption and fair ordering all wait for the indexer. It therefore skips old blocks (see
+// skipahead.go), and records them as gaps for the gapFiller. Neither retrieves payloads past the retention period.
 type indexer struct {
 	disk      *store.Store
 	data      *availability.Layer
@@ -47,7 +43,6 @@ type indexer struct {
 	onIndexed func(block types.Hash, txs []types.Hash) error // Reports a block's transactions as decided.
 	progress  *progress.Progress
 	log       zerolog.Logger
-	position  indexPosition
 	retain    store.Retention
 	wakeup    chan struct{}
 	// refetchBlock fetches another copy of a stored block from peers. It returns nil if no peer provides one.
@@ -56,13 +51,21 @@ type indexer struct {
 	isPastRecent func(*types.Block) bool
 	// onPayload receives each payload that was encoded correctly, before its height counts as indexed. It may be nil.
 	onPayload func(h types.Height, data []byte, table []types.Namespace)
-	ahead     prefetchQueue
-}
+	// onSkipped receives the last height of each new gap, before that height counts as indexed.
+	onSkipped func(types.Height)
+	// beforeIndex lets a simulation delay the indexing of a block.
+	beforeIndex func(context.Context, *types.Block)
+	absence     atomic.Pointer[absence]
+	gaps        *gapSet
+	skipped     chan struct{} // Holds a token if there is a new gap.
 
-// indexPosition is the last indexed height, with the running totals up to it.
-type indexPosition struct {
-	height              types.Height
-	transactions, bytes uint64
+	positionMu sync.Mutex
+	position   indexPosition // As last written to the store. Guarded by positionMu.
+
+	// Only the indexer's goroutine uses these fields.
+	ahead    prefetchQueue
+	failures int          // The failed retrievals since the last successful one (see maxAttempts).
+	stride   types.Height // The number of blocks that skipUnavailable last skipped, or 0 after a successful retrieval.
 }
 
 func newIndexer(disk *store.Store, data *availability.Layer, sound *soundness.Collector, t *epochs.Tables,
@@ -71,23 +74,10 @@ func newIndexer(disk *store.Store, data *availability.Layer, sound *soundness.Co
 	retain store.Retention, log zerolog.Logger) (*indexer, error) {
 	x := &indexer{disk: disk, data: data, soundness: sound, tables: t, pool: p, onIndexed: onIndexed, progress: s,
 		retain: retain, log: log, wakeup: make(chan struct{}, 1), ahead: newPrefetchQueue(),
-		isPastRecent: func(*types.Block) bool { return false }}
-	raw, err := disk.Meta(indexPositionKey)
-	if errors.Is(err, store.ErrNotFound) {
-		raw, err = disk.Meta(earlierIndexPositionKey)
-	}
-	if errors.Is(err, store.ErrNotFound) {
-		return x, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the index position: %w", err)
-	}
-	r := types.NewReader(raw)
-	x.position = indexPosition{types.Height(r.U64()), r.U64(), r.U64()}
-	if err := r.Finish(); err != nil {
-		return nil, fmt.Errorf("decode the index position: %w", err)
-	}
-	return x, nil
+		isPastRecent: func(*types.Block) bool { return false }, onSkipped: func(types.Height) {},
+		beforeIndex: func(context.Context, *types.Block) {}, gaps: &gapSet{}, skipped: make(chan struct{}, 1)}
+	x.absence.Store(&absence{})
+	return x, x.loadPosition()
 }
 
 func (i *indexer) wake() {
@@ -99,11 +89,12 @@ func (i *indexer) wake() {
 
 // run indexes decided blocks until ctx ends or the store fails.
 func (i *indexer) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer i.ahead.workers.Wait()
-	defer cancel()
+	defer i.ahead.reset()
 	for {
-		for tip := i.disk.Tip(); tip != nil && i.position.height < tip.Height; tip = i.disk.Tip() {
+		for ctx.Err() == nil && i.progress.IndexedHeight() < i.disk.Tip().Height {
+			if err := i.skipToWindow(); err != nil {
+				return err
+			}
 			if err := i.indexNext(ctx); err != nil {
 				return err
 			}
@@ -117,46 +108,58 @@ func (i *indexer) run(ctx context.Context) error {
 }
 
 func (i *indexer) indexNext(ctx context.Context) error {
-	h := i.position.height + 1
+	h := i.progress.IndexedHeight() + 1
 	b, err := i.disk.BlockAt(h)
 	if err != nil {
 		return fmt.Errorf("index height %d: %w", h, err)
 	}
+	i.beforeIndex(ctx, b)
+	data, err := i.nextPayload(ctx, b)
+	if errors.Is(err, errSkipped) {
+		return i.skipUnavailable(h)
+	}
+	if err != nil {
+		return err
+	}
 	var hashes []types.Hash
-	if b.Header.PayloadSize > 0 {
-		data, err := i.prefetched(ctx, b)
-		if data == nil && err == nil {
-			data, err = i.retrievePayload(ctx, b)
-		}
-		if err != nil {
+	var size uint64
+	if data != nil {
+		i.failures, i.stride, size = 0, 0, b.Header.PayloadSize
+		if hashes, err = i.processPayload(b, data); err != nil {
 			return err
 		}
-		if data != nil {
-			if hashes, err = i.processPayload(b, data); err != nil {
-				return err
-			}
-			i.position.bytes += b.Header.PayloadSize
+		if data.Sound && i.onPayload != nil {
+			i.onPayload(h, data.Payload, data.Namespaces)
 		}
 	}
-	i.position.height, i.position.transactions = h, i.position.transactions+uint64(len(hashes))
 	if err := i.onIndexed(b.Hash(), hashes); err != nil {
 		return err
 	}
 	i.pool.SettleSlots(hashes, b.Slot.Rank())
-	// The indexer's position does not need to be synced to disk. Indexing a height again only affects the totals of
-	// transactions and bytes, which are written together with the height.
-	if len(hashes) > 0 || h%256 == 0 {
-		w := types.Writer{}
-		w.U64(uint64(h))
-		w.U64(i.position.transactions)
-		w.U64(i.position.bytes)
-		if err := i.disk.PutMetaUnsynced(indexPositionKey, w.Bytes()); err != nil {
+	if size > 0 || h%256 == 0 {
+		if err := i.savePosition(func(at *indexPosition) {
+			*at = indexPosition{h, at.transactions + uint64(len(hashes)), at.bytes + size}
+		}); err != nil {
 			return err
 		}
 	}
 	i.progress.NoteIndexed(h, uint64(len(hashes)), b.Header.PayloadSize)
 	i.progress.Traces.Indexed(b, hashes)
-	return i.prune(ctx, h)
+	return nil
+}
+
+// nextPayload returns the payload of the next block, or nil if it is empty or past the retention period.
+func (i *indexer) nextPayload(ctx context.Context, b *types.Block) (data *availability.Data, err error) {
+	if b.Header.PayloadSize == 0 {
+		return nil, nil
+	}
+	if i.stride == 0 {
+		data, err = i.prefetched(ctx, b)
+	}
+	if data == nil && err == nil {
+		return i.retrievePayload(ctx, b)
+	}
+	return data, err
 }
 
 // processPayload corrects the block's namespace table if it was forged, records whether the payload was erasure-coded
@@ -175,9 +178,10 @@ func (i *indexer) processPayload(b *types.Block, data *availability.Data) ([]typ
 }
 
 // retrievePayload retries until it has the payload, which is possible because the honest signers of the certificate
-// hold enough shares. It returns nil if the payload passes the retention period first.
+// hold enough shares. It returns nil if the payload passes the retention period first, and errSkipped if
+// the block is old and too many attempts have failed.
 func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availability.Data, error) {
-	for {
+	for tip := i.disk.Tip().Height; ; {
 		if expired, err := i.disk.Expired(b, i.retain); err != nil || expired {
 			return nil, err
 		}
@@ -194,6 +198,12 @@ func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 		}
 		if !errors.Is(err, availability.ErrUnavailable) {
 			return nil, fmt.Errorf("retrieve height %d: %w", b.Height, err)
+		}
+		if now := i.disk.Tip().Height; now > tip {
+			tip, i.failures = now, i.failures+1
+			if err := i.checkAttempts(b); err != nil {
+				return nil, err
+			}
 		}
 		i.progress.AddFault(progress.DataUnavailable, fmt.Sprintf("height %d: %v", b.Height, err))
 		i.log.Warn().Err(err).Uint64("height", uint64(b.Height)).Msg("failed to retrieve payload; retrying")
@@ -225,9 +235,6 @@ func (i *indexer) indexTransactions(h types.Height, data *availability.Data) ([]
 	if !data.Sound {
 		return nil, nil
 	}
-	if i.onPayload != nil {
-		i.onPayload(h, data.Payload, data.Namespaces)
-	}
 	hashes := data.Transactions()
 	if err := i.disk.PutTransactions(h, locate(data.Payload, data.Namespaces, hashes)); err != nil {
 		return nil, err
@@ -255,13 +262,4 @@ func locate(data []byte, table []types.Namespace, hashes []types.Hash) []store.T
 		start = ns.End
 	}
 	return rows
-}
-
-// prune removes data that is past the retention period, once every 1,024 heights.
-func (i *indexer) prune(ctx context.Context, h types.Height) error {
-	if h%1024 != 0 {
-		return nil
-	}
-	_, err := i.disk.Retain(ctx, i.retain)
-	return err
 }

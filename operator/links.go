@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -24,18 +25,45 @@ var protoRanges = p2p.Protocol{Name: "payloads", MaxRequest: availability.MaxRan
 func (n *Node) links() epochs.Links { return epochs.Links{Network: n.network, Tables: n.tables} }
 
 // dataFetcher requests payloads, and erasure-coded shares of them, from operators.
-type dataFetcher struct{ epochs.Links }
+type dataFetcher struct {
+	epochs.Links
+	peers func() []types.Address // Returns the connected operators.
+}
+
+// Outsiders implements availability.OutsiderFetcher.
+func (f dataFetcher) Outsiders(e types.Epoch) int { return len(f.outsiders(e)) }
+
+// outsiders returns the connected operators that are not in an epoch's committee, in order of address.
+func (f dataFetcher) outsiders(e types.Epoch) []types.Address {
+	com, ok := f.Tables.Table(e)
+	if !ok {
+		return nil
+	}
+	return slices.DeleteFunc(f.peers(), func(a types.Address) bool { _, member := com.Index(a); return member })
+}
+
+// request is like Links.Request, but an index after the committee's last one selects an outsider.
+func (f dataFetcher) request(ctx context.Context, e types.Epoch, to types.OperatorIndex, p p2p.Protocol, body []byte,
+	limit int) ([]byte, error) {
+	if com, ok := f.Tables.Table(e); ok && !com.Has(to) {
+		if list, k := f.outsiders(e), int(to)-com.N(); k < len(list) {
+			p.MaxResponse = min(limit, p.MaxResponse)
+			return f.Network.Request(ctx, list[k], p, body)
+		}
+	}
+	return f.Request(ctx, e, to, p, body, limit)
+}
 
 // Fetch implements availability.Fetcher.
 func (f dataFetcher) Fetch(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte,
 	limit int) ([]byte, error) {
-	return f.Request(ctx, e, to, protoData, request, limit)
+	return f.request(ctx, e, to, protoData, request, limit)
 }
 
 // FetchRange implements availability.RangeFetcher.
 func (f dataFetcher) FetchRange(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte,
 	limit int) ([]byte, error) {
-	return f.Request(ctx, e, to, protoRanges, request, limit)
+	return f.request(ctx, e, to, protoRanges, request, limit)
 }
 
 // newRelayClient returns a client for the configured relays, which speed up payload distribution, or nil if there are

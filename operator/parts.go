@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"runtime"
 
@@ -98,6 +99,13 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 
 // openBatches creates the local mempool, and the exchange that has a quorum store pending transactions in batches.
 func (n *Node) openBatches() (err error) {
+	if n.tip.Height == 0 {
+		// If the store was removed, nothing shows which blocks contain the transactions of the remaining batches. The
+		// indexer could skip those blocks, and this node would then propose the transactions again.
+		if err := os.RemoveAll(filepath.Join(n.cfg.DataDir, "batches")); err != nil {
+			return fmt.Errorf("remove the batches of an earlier store: %w", err)
+		}
+	}
 	limits := &n.cfg.Payload
 	n.pool = proposer.NewPool(mempool.Limits{Bytes: limits.MempoolBytes, NamespaceBytes: limits.NamespaceBytes,
 		TxBytes: n.txLimit()}, decidedIndex{n.disk})
@@ -118,7 +126,7 @@ func (n *Node) openData() (err error) {
 		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: n.reopenEpoch, DACommittee: n.daCommittee,
 		SharesOnly: n.cfg.Storage.sharesOnly(), Uplink: n.network.Uplink,
 		Rebuild: func(ctx context.Context, b *types.Block) { n.proposer.RebuildPayload(ctx, b) }},
-		store.Unsynced{Store: n.disk}, dataFetcher{n.links()})
+		store.Unsynced{Store: n.disk}, dataFetcher{n.links(), n.connectedPeers})
 	if err != nil {
 		return err
 	}
@@ -192,7 +200,14 @@ func (n *Node) openIndexer() (err error) {
 	n.indexer.refetchBlock, n.indexer.isPastRecent = n.blocks.Refetch, n.isPastRecent
 	at := n.indexer.position
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, at.height, at.transactions, at.bytes)
-	return nil
+	if delay := n.deps.simulation.beforeIndex; delay != nil {
+		n.indexer.beforeIndex = delay
+	}
+	n.noteAbsent()
+	return n.registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "espresso_store_unindexed_blocks",
+		Help: "Upper bound on the older blocks that this node still has to download and index in the background.",
+	}, func() float64 { return float64(n.indexer.gaps.size()) }))
 }
 
 // openL1Readers creates the L1 readers for protocol upgrades, the web page and the metrics.

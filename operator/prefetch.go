@@ -48,10 +48,20 @@ type prefetch struct {
 	data   []*availability.Data // nil for a payload that could not be retrieved
 	took   time.Duration
 	done   bool
+	cancel context.CancelFunc
 }
 
 func newPrefetchQueue() prefetchQueue {
 	return prefetchQueue{window: firstWindow, finished: make(chan *prefetch, maxWindow)}
+}
+
+// reset cancels all retrievals, and waits until they have ended.
+func (q *prefetchQueue) reset() {
+	for _, job := range q.jobs {
+		job.cancel()
+	}
+	q.workers.Wait()
+	q.jobs, q.next, q.bytes, q.running, q.finished = nil, 0, 0, 0, make(chan *prefetch, maxWindow)
 }
 
 func (q *prefetchQueue) finish(job *prefetch) {
@@ -112,12 +122,14 @@ func (i *indexer) startPrefetches(ctx context.Context, first *types.Block) error
 		if err != nil || len(blocks) == 0 {
 			return err
 		}
-		job := &prefetch{blocks: blocks}
+		ctx, cancel := context.WithCancel(ctx)
+		job := &prefetch{blocks: blocks, cancel: cancel}
 		for _, b := range blocks {
 			q.bytes += b.Header.PayloadSize + payloadOverhead
 		}
 		q.jobs, q.running = append(q.jobs, job), q.running+1
 		q.workers.Go(func() {
+			defer cancel()
 			began := time.Now()
 			job.data = i.retrieveRange(ctx, blocks, tip)
 			job.took = time.Since(began)

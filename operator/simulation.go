@@ -1,8 +1,10 @@
 package operator
 
 import (
+	"context"
 	"net/http"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/decryption"
@@ -21,6 +23,8 @@ type simulation struct {
 	builders http.RoundTripper                 // Carries the requests to block builders.
 
 	decryption func(*Node, *decryption.Config) // Changes the dependencies of the decryption service.
+
+	beforeIndex func(context.Context, *types.Block) // Delays the indexing of a block, at the tip or in a gap.
 }
 
 // crypto returns the signature scheme.

@@ -26,6 +26,8 @@ const (
 	// saltBlocks is the greatest number of blocks between two changes of a namespace's salt. It limits how long a list
 	// that was ordered long ago, and is received again, can delay cut-offs.
 	saltBlocks = 64
+	// maxReadFailures is the number of failed reads after which a new reader skips an old block.
+	maxReadFailures = 15
 )
 
 // NotePayload records which namespaces of a final block have lists or cut-offs, so that no other payload is read again.
@@ -44,9 +46,28 @@ func (s *Service) NotePayload(h types.Height, data []byte, table []types.Namespa
 	}
 }
 
+// NoteSkipped records that the remaining blocks up to height h will not be passed to NotePayload.
+func (s *Service) NoteSkipped(h types.Height) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.skipped = h
+	clear(s.tagged)
+}
+
+// Height returns the last final block that the service has read.
+func (s *Service) Height() types.Height {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.height
+}
+
 // follow passes the final blocks to the readers of the open namespaces, until ctx ends.
 func (s *Service) follow(ctx context.Context) {
 	for h := s.cfg.Height + 1; s.cfg.Chain.Await(ctx, h) == nil; h++ {
+		if last, skipped := s.skip(h); skipped {
+			h = last
+			continue
+		}
 		for _, ns := range s.beginBlock(h) {
 			for err := s.advance(ctx, ns, h); err != nil; err = s.advance(ctx, ns, h) {
 				if clock.Sleep(ctx, time.Second) != nil {
@@ -61,6 +82,38 @@ func (s *Service) follow(ctx context.Context) {
 		close(s.changed)
 		s.changed = make(chan struct{})
 		s.mu.Unlock()
+		s.resubmit(h)
+	}
+}
+
+// skip reports whether the block at height h was skipped, and returns the last such block. If so, it discards the
+// readers, which then start again with the recent blocks.
+func (s *Service) skip(h types.Height) (last types.Height, skipped bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if h > s.skipped {
+		return 0, false
+	}
+	s.height = s.skipped
+	for _, ns := range s.namespaces {
+		ns.reader = nil
+	}
+	return s.skipped, true
+}
+
+// resubmit submits the overdue lists if the block at height h, which has just been read, is at the tip. Otherwise they
+// may be final already, and readers that have forgotten them would deliver their transactions again.
+func (s *Service) resubmit(h types.Height) {
+	var due []payload.Transaction
+	s.mu.Lock()
+	if len(s.heldBytes) > 0 && s.cfg.Chain.IsCurrent(h) {
+		for _, ns := range s.namespaces {
+			due = append(due, ns.overdue(s.nowMs())...)
+		}
+	}
+	s.mu.Unlock()
+	for _, tx := range due {
+		s.submit(tx)
 	}
 }
 
@@ -84,14 +137,14 @@ func (s *Service) beginBlock(h types.Height) []*namespace {
 // advance reads the block at height h for a namespace, after the recent blocks if the namespace is new. It can be
 // called again after an error.
 func (s *Service) advance(ctx context.Context, ns *namespace, h types.Height) error {
-	reader, first := ns.reader, h
-	if reader == nil {
-		reader, first = fair.NewReader(s.verifier(ns.id)), h-min(h-1, historyBlocks)
-	}
+	reader, first := s.readerFor(ns, h)
 	var epoch types.Epoch
 	for at := first; at <= h; at++ {
 		b, txs, err := s.read(ctx, ns.id, at, at == h)
 		if err != nil {
+			if ns.failures++; ns.failures >= maxReadFailures && at < h {
+				ns.unreadable = at
+			}
 			return fmt.Errorf("height %d: %w", at, err)
 		}
 		if b == nil {
@@ -104,7 +157,7 @@ func (s *Service) advance(ctx context.Context, ns *namespace, h types.Height) er
 		}
 		result := reader.Next(at, current, previous, txs)
 		if len(result.Transactions) > 0 && at+releaseBlocks >= h {
-			if complete, err := s.hasHistory(at); err != nil {
+			if complete, err := s.hasHistory(ns, at); err != nil {
 				s.cfg.Log.Warn().Err(err).Msg("failed to read an old block; not decrypting fairly ordered transactions")
 			} else if complete {
 				s.cfg.Release(b, ns.id, result.Transactions)
@@ -112,14 +165,28 @@ func (s *Service) advance(ctx context.Context, ns *namespace, h types.Height) er
 		}
 		s.noteResult(ns, b, result)
 	}
-	ns.reader = reader
+	ns.reader, ns.failures = reader, 0
 	s.noteReader(ns, epoch)
 	return nil
 }
 
+// readerFor returns the reader that reads the block at height h, and the height at which it must start. A reader does
+// not wait for missing payloads. It starts after them, and is replaced once they have arrived.
+func (s *Service) readerFor(ns *namespace, h types.Height) (*fair.Reader, types.Height) {
+	first, missing := h-min(h-1, historyBlocks), max(s.cfg.Chain.LastMissing(h), ns.unreadable)
+	if ns.reader != nil && (ns.missing < first || missing >= first) {
+		return ns.reader, h
+	}
+	ns.reader, ns.missing = nil, missing
+	return fair.NewReader(s.verifier(ns.id)), max(first, ns.missing+1)
+}
+
 // hasHistory reports whether this node has all blocks and stake tables that determine the deliveries at height h. After
 // a start from a checkpoint, it could otherwise miss a cut-off, and help to decrypt a late list that readers ignore.
-func (s *Service) hasHistory(h types.Height) (bool, error) {
+func (s *Service) hasHistory(ns *namespace, h types.Height) (bool, error) {
+	if ns.missing >= max(fair.First(h), 1) {
+		return false, nil
+	}
 	b, err := s.cfg.Chain.Block(max(fair.First(h), 1))
 	if err != nil || b == nil {
 		return false, err
@@ -145,7 +212,7 @@ func (s *Service) signers(e types.Epoch) (current, previous verify.Committee, er
 func (s *Service) read(ctx context.Context, id types.NamespaceID, h types.Height,
 	always bool) (*types.Block, [][]byte, error) {
 	s.mu.Lock()
-	tagged, unknown := slices.Contains(s.tagged[h], id), h <= s.cfg.Height
+	tagged, unknown := slices.Contains(s.tagged[h], id), h <= s.skipped
 	s.mu.Unlock()
 	if !tagged && !unknown && !always {
 		return nil, nil, nil

@@ -31,6 +31,11 @@ type namespace struct {
 	// that could predict it could put the next copy into the ignored part of its block too.
 	salt uint64
 
+	// follow owns these fields.
+	missing    types.Height // the last of the recent blocks that reader had to leave out, or 0
+	unreadable types.Height // the last block that is left out because reading it failed too often
+	failures   int          // the failed reads since reader last advanced
+
 	pending  map[fair.Stamp]*pendingList // the lists that were received and are not final
 	waiting  map[fair.Stamp]bool         // the lists that are final and wait for a cut-off
 	cutOffMs uint64                      // the time of the latest final cut-off

@@ -21,8 +21,12 @@ var ErrInactive = fmt.Errorf("fair ordering needs protocol version %d, which is 
 
 // Chain provides the final blocks.
 type Chain interface {
-	// Await waits until the block at a height is final, and its payload has been passed to Service.NotePayload.
+	// Await waits until the block at a height is final, and has been passed to Service.NotePayload or skipped.
 	Await(ctx context.Context, h types.Height) error
+	// IsCurrent reports whether the final block at a height is one of the newest in the whole network.
+	IsCurrent(h types.Height) bool
+	// LastMissing returns the highest height up to h whose payload the node has not downloaded yet, or 0.
+	LastMissing(h types.Height) types.Height
 	// Block returns a final block, or nil if the node does not store it.
 	Block(h types.Height) (*types.Block, error)
 	// Payload returns the payload of a final block and its namespace table. Both are empty if the payload was encoded
@@ -66,6 +70,7 @@ type Service struct {
 	namespaces map[types.NamespaceID]*namespace
 	tagged     map[types.Height][]types.NamespaceID // the namespaces with lists or cut-offs in each recent block
 	height     types.Height                         // the last block that was read
+	skipped    types.Height                         // the last block that was not passed to NotePayload
 	changed    chan struct{}                        // closed and replaced when pending lists may have become final
 	heldBytes  map[types.Address]int                // the size of the pending lists, by sender
 	ownBytes   int                                  // the size of the accepted transactions that are not delivered
@@ -81,6 +86,7 @@ func New(cfg Config) *Service {
 		namespaces: map[types.NamespaceID]*namespace{},
 		tagged:     map[types.Height][]types.NamespaceID{},
 		height:     cfg.Height,
+		skipped:    cfg.Height,
 		changed:    make(chan struct{}),
 		heldBytes:  map[types.Address]int{},
 	}
@@ -110,17 +116,12 @@ func (s *Service) Run(ctx context.Context) error {
 // tick starts the work that is due. It returns false if no namespace is open, so that an operator has no periodic work
 // while nobody uses fair ordering.
 func (s *Service) tick(ctx context.Context) bool {
-	var due []payload.Transaction
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	now, open := s.nowMs(), len(s.namespaces) > 0
 	s.startList(ctx)
 	for _, ns := range s.namespaces {
 		s.startCutOff(ctx, ns, now)
-		due = append(due, ns.overdue(now)...)
-	}
-	s.mu.Unlock()
-	for _, tx := range due {
-		s.submit(tx)
 	}
 	return open
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,7 +33,9 @@ type chain struct {
 	service *Service
 	first   types.Height // the first block that the operator stores
 	// leader changes the transactions of a block. It may be nil.
-	leader func(h types.Height, txs [][]byte) [][]byte
+	leader  func(h types.Height, txs [][]byte) [][]byte
+	missing atomic.Uint64 // the last height whose payload the operator has not downloaded
+	behind  atomic.Bool   // whether the network is far ahead of tip
 
 	mu       sync.Mutex // guards the fields below
 	blocks   map[types.Height][][]byte
@@ -103,6 +106,14 @@ func (c *chain) Await(ctx context.Context, h types.Height) error {
 		case <-grown:
 		}
 	}
+}
+
+// IsCurrent implements Chain.
+func (c *chain) IsCurrent(types.Height) bool { return !c.behind.Load() }
+
+// LastMissing implements Chain.
+func (c *chain) LastMissing(h types.Height) types.Height {
+	return min(h, types.Height(c.missing.Load()))
 }
 
 // Block implements Chain.
@@ -213,6 +224,42 @@ func TestServiceReleasesNothingWithoutTheEarlierBlocks(t *testing.T) {
 		}
 		if !c.isReleased("later", 20) {
 			t.Error("released nothing, although all blocks that determine the order are stored")
+		}
+	})
+}
+
+func TestServiceDeliversButReleasesNothingUntilAGapIsFilled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChain(t, 1)
+		c.missing.Store(10)
+		c.service.NoteSkipped(10)
+		c.decide(10)
+		if c.isReleased("after the gap", 30) {
+			t.Error("released a transaction, although a block in the gap could have made its list late")
+		}
+		if synctest.Wait(); c.service.ownBytes != 0 {
+			t.Error("the gap kept the transaction from being delivered")
+		}
+		c.missing.Store(0)
+		c.decide(1)
+		if synctest.Wait(); !slices.Contains(c.released, "after the gap") {
+			t.Error("released nothing after the gap was filled")
+		}
+	})
+}
+
+func TestServiceResubmitsOnlyAtTheTip(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChain(t, 1)
+		c.leader = func(types.Height, [][]byte) [][]byte { c.leader = nil; return nil }
+		c.behind.Store(true)
+		if c.isReleased("left out", 2*saltBlocks) {
+			t.Error("an operator that is behind submitted a list again")
+		}
+		c.behind.Store(false)
+		c.decide(30)
+		if synctest.Wait(); !slices.Contains(c.released, "left out") {
+			t.Error("the operator did not submit the list again after it had caught up")
 		}
 	})
 }

@@ -75,6 +75,13 @@ func (s *Service) scan(ctx context.Context) error {
 	}
 }
 
+// Height returns the last final block that the service has read.
+func (s *Service) Height() types.Height {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.scanned
+}
+
 // scanBlock finds the ciphertexts and keys in a final block. An incorrectly encoded payload counts as empty, so its
 // ciphertexts were never ordered and must stay secret.
 func (s *Service) scanBlock(b *types.Block, data *availability.Data) {
