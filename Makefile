@@ -7,6 +7,7 @@ ROUNDS ?= 3
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: replace-test upgrade-test released-test contract-mutants reasons offered
+.PHONY: services-test
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -113,6 +114,11 @@ launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs
 
 rollup-test: ## run docs/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/launchtest
+
+TRIALS ?= .
+
+services-test: ## run every service against faulty dependencies; select with TRIALS=regexp, or TRIALS=ci
+	SERVICES_TEST='$(TRIALS)' go test -v -count 1 -timeout 0 -run TestServices ./internal/servicetest
 
 preconfer-test: ## test a preconfer's process with wallets, and kill it PRECONFER_KILLS times (default 3; needs npm)
 	test -e rollup/testdata/wallets/node_modules/.bin/cast || npm ci --prefix rollup/testdata/wallets

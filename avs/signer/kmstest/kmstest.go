@@ -38,6 +38,11 @@ func Start(t *testing.T, public *ecdsa.PublicKey, signs *ecdsa.PrivateKey) {
 	}
 }
 
+// Handler serves a key without changing the environment, for a test that configures another process.
+func Handler(t *testing.T, key *ecdsa.PrivateKey) http.Handler {
+	return service{t, &key.PublicKey, key}
+}
+
 type service struct {
 	t      *testing.T
 	public *ecdsa.PublicKey
