@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
@@ -86,6 +87,8 @@ type Aggregator struct {
 	lightClient *bindings.LightClientCaller
 	tables      *operatorapi.Tables
 	state       *state
+	sources     *failover.Group[Source]
+	progress    *progress
 
 	best *types.Checkpoint
 	// roots holds the verified proofs of epoch roots (blocks that fix a future stake table) that were not on L1 at the
@@ -120,7 +123,10 @@ func New(set Settings, d Deps) (*Aggregator, error) {
 		return nil, err
 	}
 	a := &Aggregator{set: set, d: d, lightClient: light, state: s, roots: map[types.Epoch]*Proof{},
-		peerTxs: map[common.Address]pendingTx{}}
+		peerTxs: map[common.Address]pendingTx{}, progress: newProgress(time.Now, set.Poll)}
+	// A proof of extension takes two requests.
+	a.sources = failover.Of(failover.Options{Timeout: 2 * set.Timeout, Skip: failover.DefaultSkip}, d.Sources,
+		Source.String)
 	a.tables = operatorapi.NewTables(d.Genesis, a.tableCommitment, d.Tables...)
 	return a, nil
 }
@@ -167,7 +173,8 @@ func (a *Aggregator) Step(ctx context.Context) error {
 	}
 	failure := errors.Join(errs...)
 	a.recordConflict(failure, l1)
-	again := a.updateStats(failure, l1)
+	again, stalled := a.updateStats(failure, l1)
+	failure = errors.Join(failure, stalled)
 	if errors.Is(failure, ErrDisk) || errors.Is(failure, poster.ErrJournal) {
 		return failure
 	}
@@ -186,8 +193,9 @@ func (a *Aggregator) Step(ctx context.Context) error {
 // sent.
 var ErrDisk = errors.New("aggregator state")
 
-// updateStats records the result of a step, and reports whether the previous step failed.
-func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
+// updateStats records the result of a step, and reports whether the previous step failed and why the
+// aggregator makes no progress.
+func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool, stalled error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	again = a.stats.Error != ""
@@ -198,9 +206,6 @@ func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
 	if !errors.Is(failure, tablecheck.ErrFalse) {
 		failure = errors.Join(a.d.TableCheck.Health(), failure)
 	}
-	if failure != nil {
-		a.stats.Error = failure.Error()
-	}
 	if a.best != nil {
 		a.stats.Best = a.best.Parent.Height
 	}
@@ -208,9 +213,13 @@ func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
 		a.stats.OnChain, a.stats.RootOf = l1.height, l1.nextRootEpoch
 	}
 	a.stats.InFlight = a.inFlightHeight()
+	stalled = a.progress.endStep(a.stats)
+	if failure = errors.Join(failure, stalled); failure != nil {
+		a.stats.Error = failure.Error()
+	}
 	a.d.Metrics.heights(a.stats)
 	a.d.Metrics.observeConflict(a.conflict != nil)
-	return again
+	return again, stalled
 }
 
 // Stats returns a snapshot of the aggregator's progress. Its Error includes any problem with the account that pays for

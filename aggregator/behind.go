@@ -36,7 +36,7 @@ func (a *Aggregator) lagIfBehind(ctx context.Context, l1 *l1State) time.Duration
 		ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 		defer cancel()
 		var err error
-		if a.onChain, err = fetchHeader(ctx, a.history(), l1.height, l1.block); err != nil {
+		if a.onChain, err = fetchHeader(ctx, a.sources, l1.height, l1.block); err != nil {
 			a.d.Log.Debug().Err(err).Msg("failed to get the header of the light client's latest block")
 			return 0
 		}

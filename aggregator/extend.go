@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // A strict light client only accepts a block together with a proof that it extends the contract's latest final block.
@@ -44,13 +45,13 @@ type link struct {
 
 // fetchLink returns the verified proof that the certified block top extends the block with this height and hash. The
 // error wraps ErrConflict only if a source proves that top has a different ancestor at that height.
-func fetchLink(ctx context.Context, from []HistorySource, height types.Height, hash types.Hash,
+func fetchLink[S any](ctx context.Context, from *failover.Group[S], height types.Height, hash types.Hash,
 	top *types.Words) (link, error) {
 	if top.Height <= height {
 		return link{}, fmt.Errorf("block %d does not extend the light client's block %d, because it is not higher",
 			top.Height, height)
 	}
-	found, err := firstValid(ctx, from, func(ctx context.Context, s HistorySource) (l link, err error) {
+	found, err := readHistory(ctx, from, func(ctx context.Context, s HistorySource) (l link, err error) {
 		if l.previous, err = s.Header(ctx, height); err != nil {
 			return l, err
 		}
@@ -88,9 +89,7 @@ func (a *Aggregator) fetchLinks(ctx context.Context, l1 *l1State, list []*Proof)
 	height, hash := l1.height, l1.block
 	for _, p := range list {
 		top := &p.Checkpoint.Parent
-		limited, cancel := context.WithTimeout(ctx, 2*a.set.Timeout)
-		l, err := fetchLink(limited, a.history(), height, hash, top)
-		cancel()
+		l, err := fetchLink(ctx, a.sources, height, hash, top)
 		if err != nil {
 			return nil, err
 		}

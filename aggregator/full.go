@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // The light client charges gas for each operator that is missing from a certificate, and consensus closes a certificate
@@ -40,7 +40,7 @@ func (n Node) Full(ctx context.Context, top types.Height) ([]*types.Checkpoint, 
 	}
 	var response schema.FullCertificates
 	if err := json.Unmarshal(body, &response); err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return response.Decode(top)
 }
@@ -131,20 +131,19 @@ func chooseFull(all []*types.Checkpoint, floor types.Height, latest *types.Check
 func (a *Aggregator) fetchFull(ctx context.Context, top types.Height) (valid []*types.Checkpoint) {
 	limited, cancel := context.WithTimeout(ctx, min(a.set.Timeout, maxFullWait/2))
 	defer cancel()
-	lists := make([][]*types.Checkpoint, len(a.d.Sources))
-	var requests sync.WaitGroup
-	for i, s := range a.d.Sources {
+	request := func(ctx context.Context, s Source) (list []*types.Checkpoint, err error) {
 		if source, ok := s.(FullSource); ok {
-			requests.Go(func() {
-				var err error
-				if lists[i], err = source.Full(limited, top); err != nil {
-					a.d.Log.Debug().Err(err).Stringer("operator", s).Msg("failed to get full certificates")
-				}
-			})
+			if list, err = source.Full(ctx, top); err != nil {
+				a.d.Log.Debug().Err(err).Stringer("operator", s).Msg("failed to get full certificates")
+			}
 		}
+		return list, nil // Missing this short deadline must not count against a source.
 	}
-	requests.Wait()
-	for _, c := range slices.Concat(lists...) {
+	var all []*types.Checkpoint
+	for _, got := range failover.All(limited, a.sources, a.sources.Available(), request) {
+		all = append(all, got.Value...)
+	}
+	for _, c := range all {
 		known := slices.ContainsFunc(valid, func(v *types.Checkpoint) bool { return v.Cert.Equal(&c.Cert) })
 		if !known && c.Parent.Height <= top && a.verifyCheckpoint(ctx, c) == nil {
 			valid = append(valid, c)

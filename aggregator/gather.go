@@ -1,6 +1,7 @@
 package aggregator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,42 +9,36 @@ import (
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // maxRoots is the maximum number of epoch roots (blocks that fix a future stake table) that one transaction proves.
 // Each costs about as much gas as a checkpoint.
 const maxRoots = 8
 
+// maxSourceLag is the number of blocks by which an operator may trail the best checkpoint before it is tried last.
+const maxSourceLag = 16
+
 // pollOperators requests the latest checkpoint from every operator, and keeps the highest valid one. It also collects
 // the epoch roots (blocks that fix a future stake table) that are not on L1 yet. It returns an error if every operator
 // fails.
 func (a *Aggregator) pollOperators(ctx context.Context, l1 *l1State) error {
-	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
+	limited, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
-	type response struct {
-		c    *types.Checkpoint
-		err  error
-		from Source
-	}
-	responses := make(chan response, len(a.d.Sources))
-	for _, s := range a.d.Sources {
-		go func() {
-			c, err := s.Latest(ctx)
-			responses <- response{c, err, s}
-		}()
-	}
+	responses := failover.All(limited, a.sources, a.sources.Available(),
+		func(ctx context.Context, s Source) (*types.Checkpoint, error) { return s.Latest(ctx) })
 	var errs []error
-	for range a.d.Sources {
-		got := <-responses
-		if got.err == nil && l1 != nil {
-			got.err = errors.Join(a.collectRoots(ctx, l1, got.c.Parent.Height), a.acceptCheckpoint(ctx, got.c))
+	for _, got := range responses {
+		if got.Err == nil && l1 != nil {
+			got.Err = errors.Join(a.collectRoots(ctx, l1, got.Value.Parent.Height), a.acceptCheckpoint(ctx, got.Value))
 		}
-		if got.err != nil && !errors.Is(got.err, ErrNotFound) {
-			errs = append(errs, got.err)
-			a.d.Log.Debug().Err(got.err).Stringer("operator", got.from).Msg("failed to get a checkpoint from operator")
+		a.sources.SetBehind(got.From, got.Err != nil || got.Value.Parent.Height+maxSourceLag < a.progress.proven)
+		if got.Err != nil {
+			errs = append(errs, got.Err)
+			a.d.Log.Debug().Err(got.Err).Str("operator", got.From.Name).Msg("failed to get a checkpoint from operator")
 		}
 	}
-	if len(errs) == len(a.d.Sources) {
+	if len(errs) == len(responses) {
 		return fmt.Errorf("no operator returned a valid checkpoint: %w", errs[0])
 	}
 	return nil
@@ -86,25 +81,23 @@ func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed type
 // fetchProof returns the finality proof for a height from the first operator that has a valid one.
 func (a *Aggregator) fetchProof(ctx context.Context, height types.Height) (*Proof, error) {
 	var errs []error
-	for _, s := range a.d.Sources {
-		p, err := s.Final(ctx, height)
+	request := func(limited context.Context, s Source) (*Proof, error) {
+		p, err := s.Final(limited, height)
 		if err == nil && p.Block.Height != height {
 			err = fmt.Errorf("requested height %d, got %d", height, p.Block.Height)
 		}
-		if err == nil {
+		if err == nil { // The requests for the stake table have their own timeouts.
 			err = errors.Join(p.checkLinks(), a.verifyCheckpoint(ctx, p.Checkpoint))
 		}
-		switch {
-		case err == nil:
-			return p, nil
-		case !errors.Is(err, ErrNotFound):
+		if err != nil && !errors.Is(err, ErrNotFound) {
 			errs = append(errs, fmt.Errorf("%s: %w", s, err))
 		}
+		return p, err
 	}
-	if len(errs) == 0 {
-		return nil, ErrNotFound
+	if p, err := failover.FirstOf(ctx, a.sources, a.sources.Available(), request); err == nil {
+		return p, nil
 	}
-	return nil, errors.Join(errs...)
+	return nil, cmp.Or(errors.Join(errs...), ErrNotFound)
 }
 
 // proveInNextEpoch proves an epoch root, the block that fixes a future stake table, as an ancestor of the next epoch's
@@ -114,18 +107,14 @@ func (a *Aggregator) proveInNextEpoch(ctx context.Context, root *Proof, first ty
 	if err != nil {
 		return nil, err
 	}
-	var errs []error
-	for _, s := range a.d.Sources {
-		p := &Proof{Block: root.Block, Checkpoint: top.Checkpoint}
-		if p.Path, err = s.Path(ctx, root.Block.Height, top.Checkpoint.Parent.Height); err == nil {
-			err = p.checkLinks()
+	return failover.First(ctx, a.sources, func(ctx context.Context, s Source) (*Proof, error) {
+		path, err := s.Path(ctx, root.Block.Height, top.Checkpoint.Parent.Height)
+		if err != nil {
+			return nil, err
 		}
-		if err == nil {
-			return p, nil
-		}
-		errs = append(errs, fmt.Errorf("%s: %w", s, err))
-	}
-	return nil, errors.Join(errs...)
+		p := &Proof{Block: root.Block, Checkpoint: top.Checkpoint, Path: path}
+		return p, p.checkLinks()
+	})
 }
 
 // acceptCheckpoint makes c the best checkpoint if it is valid and higher than the current one.
@@ -154,5 +143,6 @@ func (a *Aggregator) verifyCheckpoint(ctx context.Context, c *types.Checkpoint) 
 	if err := verify.Finality(a.d.Domain, table, c); err != nil {
 		return fmt.Errorf("checkpoint of height %d does not verify: %w", c.Parent.Height, err)
 	}
+	a.progress.sawProof(c.Parent.Height)
 	return nil
 }

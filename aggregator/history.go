@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // HistorySource provides the headers of final blocks, and the proofs that link them. It is not trusted. To resume a
@@ -30,7 +30,7 @@ func (n Node) Header(ctx context.Context, height types.Height) (*types.Words, er
 	}
 	var header schema.Header
 	if err := json.Unmarshal(body, &header); err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	words := header.Words()
 	return &words, nil
@@ -48,25 +48,10 @@ func (s finalHeaders) Header(ctx context.Context, height types.Height) (*types.W
 	return &p.Block, nil
 }
 
-// historyOf returns those of the sources that can provide headers and paths.
-func historyOf[S any](sources []S) (out []HistorySource) {
-	for _, s := range sources {
-		switch s := any(s).(type) {
-		case HistorySource:
-			out = append(out, s)
-		case Source:
-			out = append(out, finalHeaders{s})
-		}
-	}
-	return out
-}
-
-func (a *Aggregator) history() []HistorySource { return historyOf(a.d.Sources) }
-
 // fetchHeader returns the header of the block with this height and hash.
-func fetchHeader(ctx context.Context, from []HistorySource, height types.Height, hash types.Hash) (*types.Words,
-	error) {
-	return firstValid(ctx, from, func(ctx context.Context, s HistorySource) (*types.Words, error) {
+func fetchHeader[S any](ctx context.Context, from *failover.Group[S], height types.Height,
+	hash types.Hash) (*types.Words, error) {
+	return readHistory(ctx, from, func(ctx context.Context, s HistorySource) (*types.Words, error) {
 		header, err := s.Header(ctx, height)
 		if err == nil && (header.Hash() != hash || header.Height != height) {
 			err = fmt.Errorf("its block %d is not %s", height, hash)
@@ -75,31 +60,17 @@ func fetchHeader(ctx context.Context, from []HistorySource, height types.Height,
 	})
 }
 
-// firstValid sends a request to all sources at once, so that a slow one causes no delay. It returns the first result,
-// or all errors if there is none.
-func firstValid[T any](ctx context.Context, from []HistorySource,
-	request func(context.Context, HistorySource) (T, error)) (none T, err error) {
-	if len(from) == 0 {
-		return none, errors.New("no source provides block headers")
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	results, errs := make(chan T, len(from)), make([]error, len(from))
-	var requests sync.WaitGroup
-	for i, s := range from {
-		requests.Go(func() {
-			result, err := request(ctx, s)
-			if err != nil {
-				errs[i] = fmt.Errorf("%s: %w", s, err)
-				return
-			}
-			results <- result
-			cancel()
-		})
-	}
-	requests.Wait()
-	if len(results) == 0 {
-		return none, errors.Join(errs...)
-	}
-	return <-results, nil
+// readHistory is failover.First for those of the sources that can provide headers and paths.
+func readHistory[S, R any](ctx context.Context, from *failover.Group[S],
+	request failover.Request[HistorySource, R]) (R, error) {
+	return failover.First(ctx, from, func(ctx context.Context, s S) (none R, err error) {
+		switch s := any(s).(type) {
+		case HistorySource:
+			return request(ctx, s)
+		case Source:
+			return request(ctx, finalHeaders{s})
+		default:
+			return none, errors.New("the source provides no block headers")
+		}
+	})
 }

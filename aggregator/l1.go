@@ -191,6 +191,8 @@ func (a *Aggregator) tableCommitment(ctx context.Context, epoch types.Epoch) (ty
 			return a.tableCommitment(ctx, epoch-1)
 		}
 	}
+	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
+	defer cancel()
 	held, err := a.lightClient.TableOf(&bind.CallOpts{Context: ctx}, uint64(epoch))
 	return held, err
 }

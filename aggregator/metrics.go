@@ -1,7 +1,6 @@
 package aggregator
 
 import (
-	"errors"
 	"math/big"
 	"net/http"
 
@@ -10,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/internal/build"
-	"github.com/espresso-avs/espresso/internal/httpjson"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Metrics holds the aggregator's Prometheus metrics. A nil *Metrics is valid and records nothing.
@@ -83,7 +82,7 @@ func (m *Metrics) observeConflict(found bool) {
 	}
 }
 
-// Handler serves /healthz, /stats and /metrics. /healthz returns 503 with the reason while Stats has an error.
+// Handler serves /healthz, /stats and /metrics. /healthz returns 503 with the reason while Health returns an error.
 func (a *Aggregator) Handler() http.Handler {
 	var own prometheus.Gatherer
 	if a.d.Metrics != nil {
@@ -93,14 +92,9 @@ func (a *Aggregator) Handler() http.Handler {
 		}
 		own = prometheus.Gatherers{a.d.Metrics.registry, tables}
 	}
-	mux := posting.Probe(own, a.d.Poster, func() error {
-		if reason := a.Stats().Error; reason != "" {
-			return errors.New(reason)
-		}
-		return nil
-	})
+	mux := posting.Probe(own, a.d.Poster, a.Health)
 	mux.HandleFunc("GET /stats", func(w http.ResponseWriter, _ *http.Request) {
-		_ = httpjson.Write(w, http.StatusOK, a.Stats()) // Stats can always be encoded.
+		_ = httpx.WriteJSON(w, http.StatusOK, a.Stats()) // Stats can always be encoded.
 	})
 	return mux
 }

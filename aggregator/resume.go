@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"time"
 
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -20,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
@@ -133,7 +135,7 @@ func (r *Recovery) proveExtension(ctx context.Context, e *Endorsed) error {
 	if err != nil {
 		return err
 	}
-	at, from := &bind.CallOpts{Context: ctx}, historyOf(r.Sources)
+	at, from := &bind.CallOpts{Context: ctx}, r.sources()
 	if strict, err := deploy.IsStrict(at, r.L1, r.Deployment.LightClient); err != nil || !strict {
 		return err
 	}
@@ -150,6 +152,10 @@ func (r *Recovery) proveExtension(ctx context.Context, e *Endorsed) error {
 	}
 	e.link, err = fetchLink(ctx, from, types.Height(final.Height), final.BlockHash, e.resumed)
 	return err
+}
+
+func (r *Recovery) sources() *failover.Group[Endorser] {
+	return failover.Of(failover.Options{Timeout: time.Minute}, r.Sources, Endorser.String)
 }
 
 func (r *Recovery) lightClient() (*bindings.LightClientCaller, error) {
@@ -206,12 +212,21 @@ func (r *Recovery) collectSignatures(ctx context.Context, table *committee.Commi
 	found := map[types.Resume]*Endorsed{}
 	var best *Endorsed
 	var errs []error
-	for _, from := range r.Sources {
-		s, sigs, err := from.Resumption(ctx)
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", from, err))
+	type signed struct {
+		statement types.Resume
+		sigs      map[types.Address]types.Signature
+	}
+	request := func(ctx context.Context, from Endorser) (s signed, err error) {
+		s.statement, s.sigs, err = from.Resumption(ctx)
+		return s, err
+	}
+	sources := r.sources()
+	for _, got := range failover.All(ctx, sources, sources.Ordered(), request) {
+		if got.Err != nil {
+			errs = append(errs, got.Err)
 			continue
 		}
+		s, sigs := got.Value.statement, got.Value.sigs
 		if found[s] == nil {
 			found[s] = &Endorsed{Statement: s, Total: table.Total()}
 		}

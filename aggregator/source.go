@@ -74,7 +74,7 @@ func (n Node) Latest(ctx context.Context) (*types.Checkpoint, error) {
 	}
 	c, err := decodeCheckpoint(body)
 	if err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return c, nil
 }
@@ -90,7 +90,7 @@ func (n Node) Final(ctx context.Context, height types.Height) (*Proof, error) {
 		err = fmt.Errorf("height %d", p.Block.Height)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the response of %s for height %d: %w", n.URL, height, err)
+		return nil, fmt.Errorf("read the response of %s for height %d: %w", n, height, err)
 	}
 	return p, nil
 }
@@ -103,7 +103,7 @@ func (n Node) Resumption(ctx context.Context) (types.Resume, map[types.Address]t
 	}
 	var response schema.Resumption
 	if err := json.Unmarshal(body, &response); err != nil {
-		return types.Resume{}, nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return types.Resume{}, nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return response.Core()
 }

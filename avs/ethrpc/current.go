@@ -15,12 +15,8 @@ import (
 
 // This file keeps a pool on the endpoints that are up to date. It needs no goroutine, so an unused pool sends nothing.
 
-const (
-	// compareTimeout limits how long a comparison of the endpoints can delay a request.
-	compareTimeout = 2 * time.Second
-	// skipPeriod is how long an endpoint that timed out is left out of comparisons.
-	skipPeriod = 30 * time.Second
-)
+// compareTimeout limits how long a comparison of the endpoints can delay a request.
+const compareTimeout = 2 * time.Second
 
 // comparison is the result of the last comparison of a pool's endpoints.
 type comparison struct {

@@ -35,7 +35,7 @@ func NewPool(endpoints ...*Endpoint) (*Pool, error) {
 		return nil, errors.New("no Ethereum RPC endpoint was given")
 	}
 	p := &Pool{endpoints: endpoints, compared: make(chan *comparison, 1),
-		group: failover.Of(failover.Options{Skip: skipPeriod}, endpoints, (*Endpoint).Name)}
+		group: failover.Of(failover.Options{Skip: failover.DefaultSkip}, endpoints, (*Endpoint).Name)}
 	p.heads = heads.NewTracker(p.group, readHeader, func(*failover.Member[*Endpoint], error) {})
 	p.compared <- &comparison{}
 	var err error

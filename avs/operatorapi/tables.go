@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // ErrNoTable means that an epoch's stake table is not on L1 yet, or that no operator returned it.
@@ -24,7 +26,7 @@ type TableSource interface {
 type Tables struct {
 	genesis    func(types.Epoch) (*committee.Committee, error)
 	commitment func(context.Context, types.Epoch) (types.Hash, error)
-	sources    []TableSource
+	sources    *failover.Group[TableSource]
 
 	mu    sync.Mutex // Guards known.
 	known map[types.Epoch]*committee.Committee
@@ -33,11 +35,15 @@ type Tables struct {
 // maxTables is the number of stake tables that are cached. A service only uses two or three epochs at a time.
 const maxTables = 16
 
+// tableTimeout limits a request to a source that has no shorter timeout of its own.
+const tableTimeout = time.Minute
+
 // NewTables returns a Tables without making any requests. commitment must return the light client's commitment for an
 // epoch, or zero if it has none.
 func NewTables(genesis func(types.Epoch) (*committee.Committee, error), commitment func(context.Context,
 	types.Epoch) (types.Hash, error), sources ...TableSource) *Tables {
-	return &Tables{genesis: genesis, commitment: commitment, sources: sources,
+	group := failover.Of(failover.Options{Timeout: tableTimeout, Skip: failover.DefaultSkip}, sources, nil)
+	return &Tables{genesis: genesis, commitment: commitment, sources: group,
 		known: map[types.Epoch]*committee.Committee{}}
 }
 
@@ -74,21 +80,18 @@ func (t *Tables) Committee(ctx context.Context, epoch types.Epoch) (*committee.C
 // fetch returns the first table from an operator that matches the commitment. The commitment only covers the members,
 // so the result can be used to verify votes but not to determine leaders.
 func (t *Tables) fetch(ctx context.Context, epoch types.Epoch, want types.Hash) (*committee.Committee, error) {
-	var errs []error
-	for _, s := range t.sources {
+	c, err := failover.First(ctx, t.sources, func(ctx context.Context, s TableSource) (*committee.Committee, error) {
 		c, err := s.Table(ctx, epoch)
-		switch {
-		case err != nil:
-			errs = append(errs, err)
-		case c.Commitment() != want:
-			errs = append(errs, fmt.Errorf("an operator's table of epoch %d has commitment %s, but L1 has %s",
-				epoch,
-				c.Commitment().Short(), want.Short()))
-		default:
-			return c.WithEpoch(epoch, c.Seed()), nil
+		if err == nil && c.Commitment() != want {
+			err = fmt.Errorf("an operator's table of epoch %d has commitment %s, but L1 has %s", epoch,
+				c.Commitment().Short(), want.Short())
 		}
+		return c, err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%w of epoch %d from any operator: %w", ErrNoTable, epoch, err)
 	}
-	return nil, fmt.Errorf("%w of epoch %d from any operator: %w", ErrNoTable, epoch, errors.Join(errs...))
+	return c.WithEpoch(epoch, c.Seed()), nil
 }
 
 // At returns Committee as a function that is bound to ctx, for code that takes no context.

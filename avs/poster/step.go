@@ -15,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/gaslimit"
+	status "github.com/espresso-avs/espresso/internal/health"
 )
 
 // chainState is the view of the chain that one Step works with.
@@ -91,8 +92,8 @@ func (p *Poster) readChain(ctx context.Context) (*chainState, error) {
 			return nil, fmt.Errorf("read the chain ID: %w", err)
 		}
 		if p.j.ChainID != 0 && p.j.ChainID != id.Uint64() {
-			return nil, fmt.Errorf("%w belongs to chain %d, but the endpoint serves chain %d", ErrJournal, p.j.ChainID,
-				id)
+			return nil, status.Permanent(fmt.Errorf("%w belongs to chain %d, but the endpoint serves chain %d",
+				ErrJournal, p.j.ChainID, id))
 		}
 		p.chainID, p.j.ChainID = id, id.Uint64()
 	}

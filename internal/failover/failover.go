@@ -23,6 +23,9 @@ type Member[T any] struct {
 	behind   bool
 }
 
+// DefaultSkip is a value for Options.Skip that suits a service that polls every few seconds.
+const DefaultSkip = 30 * time.Second
+
 // Options configure a Group. The zero value is valid.
 type Options struct {
 	// Timeout limits one request to one source. If it is 0, only the caller's deadline applies.

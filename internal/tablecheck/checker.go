@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // Result is the outcome of a comparison.
@@ -91,6 +92,7 @@ type Config struct {
 // Checker compares stake tables with EigenLayer, and stores the results. It is safe for concurrent use, except that
 // only one goroutine may call Run or Poll.
 type Checker struct {
+	nodes   *failover.Group[*operatorapi.Node]
 	cfg     Config
 	genesis types.Hash // The commitment to the first stake table.
 	reader  *registry.Reader
@@ -121,6 +123,7 @@ func New(cfg Config) (*Checker, error) {
 		reader:  registry.NewReader(cfg.Chain, cfg.Deployment),
 		reading: make(chan struct{}, 1),
 		records: records,
+		nodes:   failover.Of(failover.Options{Timeout: attemptTimeout, Skip: failover.DefaultSkip}, cfg.Nodes, nil),
 	}, nil
 }
 

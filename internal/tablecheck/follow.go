@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 const (
@@ -163,30 +164,37 @@ func (c *Checker) readRoots(ctx context.Context) (tables []Table, err error) {
 
 // fetchRoots returns the table of each valid root that the nodes have for an epoch. It returns an error if all fail.
 func (c *Checker) fetchRoots(ctx context.Context, epoch types.Epoch) (found []Table, err error) {
+	responses := failover.All(ctx, c.nodes, c.nodes.Available(),
+		func(ctx context.Context, n *operatorapi.Node) (*schema.Finality, error) {
+			return fetchFinal(ctx, n, c.cfg.Start.Params.Root(epoch))
+		})
 	var sources []operatorapi.TableSource
-	for _, n := range c.cfg.Nodes {
-		sources = append(sources, n)
+	for _, n := range c.nodes.Ordered() {
+		sources = append(sources, n.Endpoint)
 	}
 	commitment := func(_ context.Context, e types.Epoch) (types.Hash, error) { return c.follow.commitments[e], nil }
 	tables := operatorapi.NewTables(c.cfg.Start.Committee, commitment, sources...)
 	verifier := client.NewVerifier(c.cfg.Start.Domain, tables.At(ctx))
 	var errs []error
-	for _, n := range c.cfg.Nodes {
-		root, err := fetchFinal(ctx, n, verifier, c.cfg.Start.Params.Root(epoch))
+	for _, got := range responses {
+		var root *types.Words
+		if err = got.Err; err == nil {
+			root, err = verifier.Finality(got.Value)
+		}
 		if err == nil {
 			found = append(found, OfRoot(root))
 		} else if !errors.Is(err, operatorapi.ErrNothing) || errors.Is(err, operatorapi.ErrNoTable) {
-			errs = append(errs, fmt.Errorf("root of epoch %d from %s: %w", epoch, n, err))
+			errs = append(errs, fmt.Errorf("root of epoch %d from %s: %w", epoch, got.From.Endpoint, err))
 		}
 	}
-	if len(errs) < len(c.cfg.Nodes) {
+	if len(errs) < len(responses) {
 		return found, nil
 	}
 	return nil, errors.Join(errs...)
 }
 
-// fetchFinal returns the verified header of the final block at a height.
-func fetchFinal(ctx context.Context, n *operatorapi.Node, v *client.Verifier, h types.Height) (*types.Words, error) {
+// fetchFinal returns the unverified finality proof of the block at a height.
+func fetchFinal(ctx context.Context, n *operatorapi.Node, h types.Height) (*schema.Finality, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/checkpoint/%d", h), operatorapi.MaxTable)
 	if err != nil {
 		return nil, err
@@ -198,5 +206,5 @@ func fetchFinal(ctx context.Context, n *operatorapi.Node, v *client.Verifier, h 
 	if proof.Height != uint64(h) {
 		return nil, fmt.Errorf("requested height %d, got %d", h, proof.Height)
 	}
-	return v.Finality(&proof)
+	return &proof, nil
 }

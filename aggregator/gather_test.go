@@ -1,0 +1,78 @@
+package aggregator_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/aggregator"
+	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// hungOperator never responds.
+type hungOperator struct{ aggregator.Source }
+
+func (hungOperator) Latest(ctx context.Context) (*types.Checkpoint, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func (hungOperator) Final(ctx context.Context, _ types.Height) (*aggregator.Proof, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+// networkOperator fails a request whose time is up, like an operator that is reached over HTTP.
+type networkOperator struct{ *honestOperator }
+
+func (o networkOperator) Final(ctx context.Context, h types.Height) (*aggregator.Proof, error) {
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	return o.honestOperator.Final(ctx, h)
+}
+
+func TestAggregatorNeedsOneWorkingOperator(t *testing.T) {
+	w := newTestChain(t)
+	honest := &honestOperator{t: t, w: w}
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	notFound := aggregator.Node{Node: &operatorapi.Node{URL: server.URL, Client: server.Client()}}
+	p := w.newProcess(t, notFound)
+	p.start()
+	defer p.kill()
+	p.step()
+	p.wantServed("/healthz", "no operator returned a valid checkpoint")
+	p.kill()
+
+	w.growTo(t, 3)
+	stale := *w
+	w.growTo(t, 21)
+	p.sources = []aggregator.Source{hungOperator{honest}, notFound, &honestOperator{t: t, w: &stale},
+		networkOperator{honest}}
+	p.set.Timeout = time.Second
+	p.start()
+	for i := 0; i < 40 && p.aggregator.Stats().OnChain != 21; i++ {
+		p.steps(1)
+	}
+	w.wantFinal(t, 21)
+}
+
+func TestNodeAcceptsV0AndHidesItsPassword(t *testing.T) {
+	routes := http.NewServeMux()
+	routes.HandleFunc("/v0/checkpoint/latest", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "{}") })
+	server := httptest.NewServer(routes)
+	defer server.Close()
+	var cfg aggregator.Config
+	cfg.Operators = []string{strings.Replace(server.URL, "//", "//user:s3cret@", 1) + "/v0"}
+	_, err := cfg.Sources()[0].Latest(t.Context())
+	if text := fmt.Sprint(err); !strings.Contains(text, "checkpoint.bytes") || strings.Contains(text, "s3cret") {
+		t.Fatal(err)
+	}
+}
