@@ -153,6 +153,9 @@ type Store struct {
 // directory if necessary. It returns an error if another process has the store open.
 func Open(path string) (*Store, error) { return openWith(path, MaxCases) }
 
+// InMemory returns a store of at most limit cases that has no file, for evidence that can be fetched again.
+func InMemory(limit int) *Store { return newStore(nil, limit) }
+
 func openWith(path string, limit int) (*Store, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("create the directory of the evidence store: %w", err)
@@ -162,6 +165,9 @@ func openWith(path string, limit int) (*Store, error) {
 		return nil, fmt.Errorf("open evidence store: %w", err)
 	}
 	lock, err := filelock.AcquireExisting(path)
+	if errors.Is(err, filelock.ErrLocked) {
+		err = fmt.Errorf("%w; stop that process first", err)
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("lock evidence store %s: %w", path, err), f.Close())
 	}
@@ -400,6 +406,9 @@ func (s *Store) Pledge(id, salt types.Hash) (types.Hash, error) {
 }
 
 func (s *Store) write(rec *record) error {
+	if s.file == nil {
+		return s.apply(rec)
+	}
 	if s.broken != nil {
 		return fmt.Errorf("%w after an earlier error: %w", ErrWrite, s.broken)
 	}
@@ -449,4 +458,9 @@ func (s *Store) News(n int) (cases []Case, more <-chan struct{}) {
 }
 
 // Close closes the file and releases its lock.
-func (s *Store) Close() error { return errors.Join(s.file.Close(), s.lock.Close()) }
+func (s *Store) Close() error {
+	if s.file == nil {
+		return nil
+	}
+	return errors.Join(s.file.Close(), s.lock.Close())
+}

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -31,9 +33,7 @@ type finalTip struct {
 }
 
 // tipOf returns an operator's latest commit, which may be that of a fallback era. Its proof is nil if there is none.
-func (s *Slasher) tipOf(ctx context.Context, from Source) finalTip {
-	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
-	defer cancel()
+func tipOf(ctx context.Context, from Source) finalTip {
 	tip := finalTip{from: from}
 	if c, err := from.Latest(ctx); err == nil {
 		tip.proof = c
@@ -49,11 +49,14 @@ func (s *Slasher) tipOf(ctx context.Context, from Source) finalTip {
 }
 
 // findForks checks whether two operators have finalized different blocks at the same height.
-func (s *Slasher) findForks(ctx context.Context) error {
+func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operator]) error {
 	var tips []finalTip
-	for _, from := range s.d.Sources {
-		if tip := s.tipOf(ctx, from); tip.proof != nil {
-			tips = append(tips, tip)
+	request := func(ctx context.Context, o operator) (finalTip, error) { return tipOf(ctx, o.source), nil }
+	// The group's order changes, but the rotation below needs a fixed one.
+	slices.SortFunc(among, func(a, b *failover.Member[operator]) int { return a.Endpoint.index - b.Endpoint.index })
+	for _, got := range failover.All(ctx, s.operators.group, among, request) {
+		if got.Value.proof != nil {
+			tips = append(tips, got.Value)
 		}
 	}
 	if len(tips) < 2 {
@@ -101,7 +104,7 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 			high = middle
 		}
 	}
-	seen := forkKey{high, min(top, high+blocksAboveFork), a.from.String(), b.from.String()}
+	seen := forkKey{high, min(top, high+blocksAboveFork), a.from, b.from}
 	last, known := s.forks[seen]
 	if known && s.nextComparison < last+roundsPerForkRead {
 		return nil
@@ -123,7 +126,7 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 // that was compared.
 type forkKey struct {
 	part, top  types.Height
-	one, other string
+	one, other Source
 }
 
 func sameBlock(ctx context.Context, a, b Source, h types.Height) (bool, error) {

@@ -63,24 +63,16 @@ func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.
 // pollOperators requests the evidence of every operator once, in case a stream missed some, and then checks for forks.
 // It only returns an error if the evidence store cannot be written.
 func (s *Slasher) pollOperators(ctx context.Context) error {
-	var failures []error
-	for _, from := range s.d.Sources {
-		requestCtx, cancel := context.WithTimeout(ctx, s.set.Timeout)
-		cases, err := from.Evidence(requestCtx)
-		cancel()
-		if err != nil {
-			s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("failed to get evidence from operator")
-			failures = append(failures, err)
-			continue
-		}
+	reports, reached := s.operators.poll(ctx)
+	for _, r := range reports {
 		// Certificates are counted separately, because a false stake table on Ethereum makes all of them fail.
 		rejected := map[bool]int{}
-		for _, e := range slices.Backward(cases) { // Process the newest cases first.
+		for _, e := range slices.Backward(r.cases) { // Process the newest cases first.
 			own := e.Provable()
 			if rejected[own] == freeRejections {
 				continue
 			}
-			good, err := s.receiveEvidence(ctx, from, e, rejected[own])
+			good, err := s.receiveEvidence(ctx, r.from, e, rejected[own])
 			if err != nil {
 				return err
 			}
@@ -89,6 +81,5 @@ func (s *Slasher) pollOperators(ctx context.Context) error {
 			}
 		}
 	}
-	s.recordPoll(failures)
-	return s.findForks(ctx)
+	return s.findForks(ctx, reached)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -45,7 +46,8 @@ func TestSlasherLimitsRequestsForFabricatedEvidence(t *testing.T) {
 		return types.Hash{}, errors.New("too many requests")
 	})
 	s := &Slasher{set: Settings{Timeout: time.Minute}, d: Deps{Log: zerolog.Nop(), Sources: []Source{b}},
-		tables: &StakeTables{Tables: tables}}
+		tables: &StakeTables{Tables: tables, sources: failover.New[operatorapi.TableSource](failover.Options{})}}
+	s.operators = newOperators(s.set, s.d)
 	if err := s.pollOperators(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -58,6 +58,7 @@ func TestSlasherHealthNamesWhatKeepsItFromWorking(t *testing.T) {
 	} {
 		s := &Slasher{set: Settings{Broadcast: c.broadcast, Timeout: time.Minute},
 			d: Deps{Sources: c.sources, Poster: troubledPoster{err: c.account}, Log: zerolog.Nop()}}
+		s.operators = newOperators(s.set, s.d)
 		if err := s.pollOperators(t.Context()); err != nil {
 			t.Fatal(err)
 		}

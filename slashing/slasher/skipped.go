@@ -10,6 +10,7 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // A resume or a takeover can skip epochs, whose stake tables the light client then never learns. The epoch roots that
@@ -50,15 +51,14 @@ func (t *StakeTables) rootFor(ctx context.Context, epoch types.Epoch) (*finalRoo
 		return nil, fmt.Errorf("read the light client's final block: %w", err)
 	}
 	params := types.Params{EpochBlocks: chain.EpochBlocks}
-	errs := []error{fmt.Errorf("the light client skipped epoch %d, and no operator proves its epoch root", epoch)}
-	for _, from := range t.chains {
-		r, err := fetchRoot(ctx, from, params.Root(epoch-2), types.Height(final.Height), final.BlockHash)
-		if err == nil {
-			return r, nil
-		}
-		errs = append(errs, fmt.Errorf("%s: %w", from, err))
+	r, err := failover.First(ctx, t.chains, func(ctx context.Context, from Source) (*finalRoot, error) {
+		return fetchRoot(ctx, from, params.Root(epoch-2), types.Height(final.Height), final.BlockHash)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("the light client skipped epoch %d, and no operator proves its epoch root: %w", epoch,
+			err)
 	}
-	return nil, errors.Join(errs...)
+	return r, nil
 }
 
 func fetchRoot(ctx context.Context, from Source, height, top types.Height, final types.Hash) (*finalRoot, error) {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -74,10 +73,10 @@ type Slasher struct {
 	resolvedSince   map[types.Hash]uint64 // The L1 head at which each offense first seemed slashed or unslashable.
 	// nextOffender is, for each offense of several operators, the first stake table row that may still be slashed.
 	nextOffender map[types.Hash]types.OperatorIndex
-	finalized    uint64                // The finalized L1 block, cached for one pass over the offenses, or 0.
-	unreachable  atomic.Pointer[error] // Set while no operator responds.
-	auditor      *tableAuditor         // Set by openAuditor.
-	lastEntry    uint64                // The previous result of historyEntry.
+	finalized    uint64 // The finalized L1 block, cached for one pass over the offenses, or 0.
+	operators    *operators
+	auditor      *tableAuditor // Set by openAuditor.
+	lastEntry    uint64        // The previous result of historyEntry.
 
 	mu sync.Mutex // Guards verified.
 	// verified has the hashes of evidence that Offer has accepted, because operators report it repeatedly.
@@ -104,6 +103,7 @@ func New(set Settings, d Deps) (*Slasher, error) {
 		rewardCheckAt: map[rewardKey]uint64{},
 		forks:         map[forkKey]int{}, resolvedSince: map[types.Hash]uint64{},
 		nextOffender: map[types.Hash]types.OperatorIndex{}, verified: map[types.Hash]bool{},
+		operators: newOperators(set, d),
 	}, nil
 }
 

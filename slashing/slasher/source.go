@@ -57,7 +57,7 @@ func (n Node) Evidence(ctx context.Context) ([]*evidence.Evidence, error) {
 	}
 	cases, err := decodeCases(body)
 	if err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return cases, nil
 }
@@ -69,11 +69,11 @@ func (n Node) Follow(ctx context.Context, handle func(*evidence.Evidence) error)
 			Bytes string `json:"bytes"`
 		}
 		if err := json.Unmarshal(line, &one); err != nil {
-			return fmt.Errorf("read a line of %s: %w", n.URL, err)
+			return fmt.Errorf("read a line of %s: %w", n, err)
 		}
 		e, err := ParseEvidence(one.Bytes)
 		if err != nil {
-			return fmt.Errorf("read a line of %s: %w", n.URL, err)
+			return fmt.Errorf("read a line of %s: %w", n, err)
 		}
 		return handle(e)
 	})
@@ -96,7 +96,7 @@ func (n Node) checkpoint(ctx context.Context, path string) (*types.Checkpoint, e
 	}
 	var f schema.Finality
 	if err := json.Unmarshal(body, &f); err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return f.Checkpoint.Decode()
 }
@@ -109,7 +109,7 @@ func (n Node) FallbackCommit(ctx context.Context) (*types.Checkpoint, []types.Me
 	}
 	var commit schema.FallbackCommit
 	if err := json.Unmarshal(body, &commit); err != nil {
-		return nil, nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	return commit.Decode()
 }
@@ -124,11 +124,11 @@ func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, err
 		Bytes schema.Hex `json:"bytes"`
 	}
 	if err := json.Unmarshal(body, &leaf); err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
 	}
 	b, err := types.DecodeBlock(leaf.Bytes)
 	if err != nil {
-		return nil, fmt.Errorf("block %d of %s: %w", height, n.URL, err)
+		return nil, fmt.Errorf("block %d of %s: %w", height, n, err)
 	}
 	return b, nil
 }

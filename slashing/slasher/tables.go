@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
@@ -14,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -25,8 +27,8 @@ type StakeTables struct {
 	*operatorapi.Tables
 	light   *bindings.LightClientCaller
 	avs     *bindings.EspressoAVSCaller
-	sources []operatorapi.TableSource
-	chains  []Source // The operators that provide the epoch roots of skipped epochs.
+	sources *failover.Group[operatorapi.TableSource]
+	chains  *failover.Group[Source] // The operators that provide the epoch roots of skipped epochs.
 }
 
 // NewStakeTables returns the stake tables of a network. It only uses the fields Domain, Genesis, Tables, Sources,
@@ -40,12 +42,15 @@ func NewStakeTables(d Deps) (*StakeTables, error) {
 	if err != nil {
 		return nil, fmt.Errorf("bind the AVS: %w", err)
 	}
-	t := &StakeTables{light: light, avs: avs, sources: d.Tables, chains: d.Sources}
+	chains := d.Sources
 	for _, source := range d.Tables {
 		if n, ok := source.(*operatorapi.Node); ok && len(d.Sources) == 0 {
-			t.chains = append(t.chains, Node{n})
+			chains = append(chains, Node{n})
 		}
 	}
+	options := failover.Options{Timeout: time.Minute, Skip: failover.DefaultSkip}
+	t := &StakeTables{light: light, avs: avs, sources: failover.Of(options, d.Tables, nil),
+		chains: failover.Of(options, chains, Source.String)}
 	t.Tables = operatorapi.NewTables(d.Genesis, t.commitment, d.Tables...)
 	return t, nil
 }
@@ -100,19 +105,23 @@ func (t *StakeTables) find(ctx context.Context, e *evidence.Evidence,
 	}
 	var found *committee.Committee
 	tried, served := map[types.Hash]bool{}, 0
-	for _, source := range t.sources {
-		c, err := source.Table(ctx, e.Epoch())
+	request := func(limited context.Context, source operatorapi.TableSource) (*committee.Committee, error) {
+		c, err := source.Table(limited, e.Epoch())
 		if err != nil {
-			continue
+			return nil, err
 		}
 		if found == nil && !tried[c.Commitment()] && check(c) == nil {
 			found = c
 		}
 		tried[c.Commitment()] = true
 		// The epoch must exist. Otherwise, an offender could make the slasher pay for any number of invented epochs.
-		if served++; found != nil && (3*served > len(t.sources) || t.isReached(ctx, e.Epoch())) {
+		if served++; found != nil && (3*served > len(t.sources.Ordered()) || t.isReached(ctx, e.Epoch())) {
 			return found, nil
 		}
+		return nil, operatorapi.ErrNoTable
+	}
+	if c, err := failover.First(ctx, t.sources, request); err == nil {
+		return c, nil
 	}
 	return nil, err
 }

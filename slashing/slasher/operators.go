@@ -1,0 +1,91 @@
+package slasher
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/internal/evidencesource"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/slashing/evidence"
+)
+
+// operators are the nodes from which the slasher collects evidence.
+type operators struct {
+	group   *failover.Group[operator]
+	polls   *health.Job
+	failing bool // Whether the last poll failed.
+	log     zerolog.Logger
+}
+
+type operator struct {
+	index  int // The position in the configuration.
+	source Source
+	probe  *evidencesource.Probe // nil unless the source is a Node
+}
+
+// report is the result of polling one node.
+type report struct {
+	from  Source
+	cases []*evidence.Evidence
+}
+
+func newOperators(set Settings, d Deps) *operators {
+	list := make([]operator, len(d.Sources))
+	for i, s := range d.Sources {
+		list[i] = operator{index: i, source: s}
+		if n, ok := s.(Node); ok {
+			list[i].probe = evidencesource.NewProbe(n.URL, n.Client, d.Domain)
+		}
+	}
+	return &operators{
+		// Reading the evidence takes two requests, and so does reading the latest commit.
+		group: failover.Of(failover.Options{Timeout: 2 * set.Timeout, Skip: failover.DefaultSkip}, list, nil),
+		polls: health.NewJob(time.Now, "poll of the operators", set.Poll+health.ChainTimeout),
+		log:   d.Log,
+	}
+}
+
+// poll requests the evidence of all nodes at once. It returns what they have, and the nodes that may follow this
+// network. It only records a success if a node would have the evidence of a new offense.
+func (o *operators) poll(ctx context.Context) (reports []report, reached []*failover.Member[operator]) {
+	var failures []error
+	responses := failover.All(ctx, o.group, o.group.Available(), readEvidence)
+	for _, got := range responses {
+		if got.Err != nil {
+			o.log.Debug().Err(got.Err).Msg("failed to get evidence from operator")
+			failures = append(failures, got.Err)
+		}
+		if errors.Is(got.Err, evidencesource.ErrOtherNetwork) {
+			continue
+		}
+		reports = append(reports, report{got.From.Endpoint.source, got.Value})
+		if !errors.Is(got.Err, context.DeadlineExceeded) {
+			reached = append(reached, got.From)
+		}
+	}
+	var err error
+	if len(failures) > 0 && len(failures) == len(responses) {
+		err = fmt.Errorf("none of the %d operators responds with current evidence; check `operators`: %w",
+			len(o.group.Ordered()), errors.Join(failures...))
+	}
+	if err != nil && !o.failing && ctx.Err() == nil {
+		o.log.Warn().Err(err).Msg("cannot collect slashing evidence at the moment")
+	}
+	o.failing = err != nil
+	o.polls.Report(err)
+	return reports, reached
+}
+
+// readEvidence returns a node's evidence. It also returns an error if that evidence may be incomplete.
+func readEvidence(ctx context.Context, from operator) ([]*evidence.Evidence, error) {
+	cases, err := from.source.Evidence(ctx)
+	if err == nil && from.probe != nil {
+		_, err = from.probe.Age(ctx)
+	}
+	return cases, err
+}
