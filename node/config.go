@@ -56,9 +56,8 @@ type API struct {
 }
 
 func (a API) limits() api.Limits {
-	l := api.DefaultLimits()
-	l.Rate, l.Burst, l.Streams, l.Origins = a.RatePerSec, a.Burst, a.Streams, a.Origins
-	l.AllStreams, l.ClientConns = max(l.AllStreams, l.Streams), max(l.ClientConns, 2*l.Streams)
+	l := api.DefaultLimits().WithStreams(a.Streams)
+	l.Rate, l.Burst, l.Origins = a.RatePerSec, a.Burst, a.Origins
 	return l
 }
 

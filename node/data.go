@@ -25,7 +25,7 @@ var errBackingOff = errors.New("all sources are in backoff")
 // fetchData downloads the payload data that the node retains for entries. It first divides a large download among all
 // upstream nodes. For any data that is still missing, it tries the upstream node first, and then the others.
 func (f *follower) fetchData(ctx context.Context, first *source, entries []archive.Entry) error {
-	newest := types.Height(first.count.Load() - 1)
+	newest := f.provenTip(ctx, first, entries)
 	f.fetchInParallel(ctx, first, f.keep.missing(entries, newest))
 	missing := f.keep.missing(entries, newest)
 	pruned, mayRecover := 0, false
@@ -45,13 +45,36 @@ func (f *follower) fetchData(ctx context.Context, first *source, entries []archi
 			mayRecover = mayRecover || !s.failing.Load()
 			continue
 		}
-		pruned++
+		if pruned++; s != first {
+			s.served()
+		}
 		missing = f.keep.missing(missing, newest)
 	}
 	if len(missing) > 0 && (pruned == 0 || mayRecover) {
 		return errBackingOff
 	}
 	return f.noteMissing(missing, entries)
+}
+
+// provenTip returns the height from which keep.blocks counts. A payload that is skipped is never fetched, so the height
+// that a source claims only counts once the source has proven it.
+func (f *follower) provenTip(ctx context.Context, s *source, entries []archive.Entry) types.Height {
+	f.proven = max(f.proven, entries[len(entries)-1].Block.Height)
+	claimed := types.Height(s.count.Load() - 1)
+	if len(f.keep.missing(entries, claimed)) >= len(f.keep.missing(entries, f.proven)) {
+		return f.proven
+	}
+	_, last, _ := f.view.state()
+	chain, err := f.view.tables.scratchChain(ctx, last)
+	if err == nil {
+		_, err = s.nodes.Blocks(ctx, client.NewFollower(chain), claimed, claimed+1)
+	}
+	if err != nil {
+		s.log.Debug().Err(err).Msg("an upstream node did not prove its height")
+		return f.proven
+	}
+	f.proven = claimed
+	return claimed
 }
 
 // missing returns the shortest run of entries that includes all those whose data should be retained but has not been
@@ -69,10 +92,9 @@ func (k Keep) missing(entries []archive.Entry, newest types.Height) []archive.En
 	return entries[from:until]
 }
 
-// sourcesFrom returns all sources in rotation, starting with first.
+// sourcesFrom returns first, and then the other sources from best to worst.
 func (f *follower) sourcesFrom(first *source) []*source {
-	at := slices.Index(f.sources, first)
-	return slices.Concat(f.sources[at:], f.sources[:at])
+	return append([]*source{first}, slices.DeleteFunc(f.ranked(), func(s *source) bool { return s == first })...)
 }
 
 // fetchFrom fetches the data of entries from one source. Entries that the source has pruned are left unchanged.
@@ -151,7 +173,7 @@ func (f *follower) skipPruned(missing []archive.Entry) error {
 	var offline []string
 	for _, s := range f.sources {
 		if f.shouldWaitFor(s, last) {
-			offline = append(offline, s.url)
+			offline = append(offline, s.name)
 		}
 	}
 	if len(offline) > 0 {

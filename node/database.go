@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
 )
 
@@ -47,6 +48,11 @@ func (f *follower) watchDatabase(ctx context.Context) error {
 // have set them back.
 func (f *follower) reload(ctx context.Context) error {
 	before := f.view.next()
+	if before == 0 {
+		if err := f.checkArchive(ctx); err != nil {
+			return err
+		}
+	}
 	if err := f.view.refresh(ctx); err != nil {
 		return err
 	}
@@ -60,6 +66,17 @@ func (f *follower) reload(ctx context.Context) error {
 		f.view.unwritable.Store(false)
 	}
 	return nil
+}
+
+// startError marks an error of reload as one that the user must fix, if the archive belongs to another chain, or if a
+// database has rejected the node's login or schema at its start.
+func (f *follower) startError(err error) error {
+	rejected := f.view.disk == nil && f.view.next() == 0 && !errors.Is(err, archive.ErrUnavailable) &&
+		!errors.Is(err, archive.ErrMoved) && !errors.Is(err, context.Canceled)
+	if rejected || errors.Is(err, ErrOtherChain) {
+		return health.Permanent(err)
+	}
+	return err
 }
 
 // recover handles an error of the archive. If another process has appended to the archive, or it is unavailable,
@@ -79,6 +96,7 @@ func (f *follower) recover(ctx context.Context, err error) error {
 		if err = f.reload(ctx); err == nil {
 			return nil
 		}
+		err = f.startError(err)
 	}
 	return nil
 }

@@ -6,12 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 
 	"github.com/ethereum/go-ethereum/common/lru"
 
-	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -30,17 +31,35 @@ type storedEpoch struct {
 	Dealing []byte `json:"dealing,omitempty"`
 }
 
+func readEpoch(ctx context.Context, from archive.Archive, e types.Epoch) (*storedEpoch, error) {
+	raw, err := from.Table(ctx, e)
+	if err != nil {
+		return nil, err
+	}
+	stored := &storedEpoch{}
+	return stored, json.Unmarshal(raw, stored)
+}
+
+func writeEpoch(ctx context.Context, to archive.Archive, e types.Epoch, stored *storedEpoch) error {
+	raw, err := json.Marshal(stored)
+	if err != nil {
+		return err
+	}
+	return to.PutTable(ctx, e, raw)
+}
+
 // dealings provides the result of each epoch's key generation, which readers need to decrypt transactions. A dealing is
 // stored and pruned together with its epoch's stake table.
 type dealings struct {
 	archive archive.Archive
-	sources []*source
+	sources *failover.Group[*source]
+	problem atomic.Pointer[string] // describes a dealing that the archive lacks, or is nil
 	index   *api.DealingIndex
 	cache   *lru.Cache[types.Hash, []byte]
 }
 
-func newDealings(v *view, sources []*source) *dealings {
-	return &dealings{archive: v.archive, sources: sources, index: api.NewDealingIndex(v),
+func newDealings(v *view) *dealings {
+	return &dealings{archive: v.archive, sources: v.sources, index: api.NewDealingIndex(v),
 		cache: lru.NewCache[types.Hash, []byte](cachedDealings)}
 }
 
@@ -51,9 +70,7 @@ func (v *view) Dealing(ctx context.Context, e types.Epoch, hash types.Hash) ([]b
 	if raw, ok := d.cache.Get(hash); ok {
 		return raw, nil
 	}
-	var stored storedEpoch
-	if raw, err := d.archive.Table(ctx, e); err == nil && json.Unmarshal(raw, &stored) == nil &&
-		types.Keccak(stored.Dealing) == hash {
+	if stored, err := readEpoch(ctx, d.archive, e); err == nil && types.Keccak(stored.Dealing) == hash {
 		d.cache.Add(hash, stored.Dealing)
 		return stored.Dealing, nil
 	}
@@ -64,8 +81,7 @@ func (v *view) Dealing(ctx context.Context, e types.Epoch, hash types.Hash) ([]b
 	return raw, nil
 }
 
-// errNoDealing means that every upstream node that responded lacks a dealing, for example because it runs an older
-// release.
+// errNoDealing means that every upstream node responds with 404, as releases without encrypted transactions do.
 var errNoDealing = errors.New("no upstream node provides the dealing")
 
 // download fetches the dealing with the given hash from any upstream node.
@@ -73,31 +89,29 @@ func (d *dealings) download(ctx context.Context, e types.Epoch, hash types.Hash)
 	if raw, ok := d.cache.Get(hash); ok {
 		return raw, nil
 	}
-	var errs []error
-	lacking, busy := false, false
-	for _, s := range d.sources {
+	unknown := true
+	raw, err := failover.First(ctx, d.sources, func(ctx context.Context, s *source) ([]byte, error) {
 		var got schema.Dealing
 		err := s.nodes.Get(ctx, fmt.Sprintf("/v0/node/dealing/%d", e), &got)
-		if err == nil && types.Keccak(got.Bytes) == hash {
-			d.cache.Add(hash, got.Bytes)
-			return got.Bytes, nil
+		if err == nil && types.Keccak(got.Bytes) != hash {
+			err = fmt.Errorf("%s returned a different dealing", s.name)
 		}
-		var response *client.Error
-		if errors.As(err, &response) && response.Status == http.StatusTooManyRequests {
-			busy = true
-		}
-		lacking = lacking || err == nil || response != nil
-		errs = append(errs, err)
-	}
-	if lacking && !busy {
+		unknown = unknown && statusOf(err) == http.StatusNotFound
+		return got.Bytes, err
+	})
+	if unknown {
 		return nil, fmt.Errorf("%w of epoch %d", errNoDealing, e)
 	}
-	return nil, fmt.Errorf("download the dealing of epoch %d: %w", e, errors.Join(errs...))
+	if err != nil {
+		return nil, fmt.Errorf("download the dealing of epoch %d: %w", e, err)
+	}
+	d.cache.Add(hash, raw)
+	return raw, nil
 }
 
-// fetchDealings returns the dealings of the epochs that begin in entries. It skips a dealing that no upstream node
-// provides, so that a network of older nodes can still be followed.
-func (f *follower) fetchDealings(ctx context.Context, entries []archive.Entry) (map[types.Epoch][]byte, error) {
+// fetchDealings returns the dealings of the epochs that begin in entries. After a failure, it leaves the rest to
+// backfillDealings, so that new blocks do not wait.
+func (f *follower) fetchDealings(ctx context.Context, entries []archive.Entry) map[types.Epoch][]byte {
 	out := map[types.Epoch][]byte{}
 	for e := f.tables; e <= entries[len(entries)-1].Block.Slot.Epoch; e++ {
 		hash := f.dealingHash(ctx, e, entries)
@@ -105,16 +119,14 @@ func (f *follower) fetchDealings(ctx context.Context, entries []archive.Entry) (
 			continue
 		}
 		raw, err := f.view.dealings.download(ctx, e, hash)
-		if errors.Is(err, errNoDealing) {
-			f.log.Debug().Err(err).Msg("not storing the key for an epoch's encrypted transactions")
-		} else if err != nil {
-			return nil, err
+		if err != nil {
+			break
 		}
 		if len(raw) <= maxStoredDealing {
 			out[e] = raw
 		}
 	}
-	return out, nil
+	return out
 }
 
 // dealingHash returns the hash of an epoch's dealing, or zero if no stored block and no entry commits to one.

@@ -26,8 +26,8 @@ const (
 	pruneEvery   = 256
 )
 
-// follower fetches and verifies the chain in order from its sources, the configured upstream nodes. It is the archive's
-// only writer.
+// follower fetches and verifies the chain in order from its sources, the configured upstream nodes. It is the only
+// writer of the archive's blocks.
 type follower struct {
 	archive       archive.Archive
 	blockVerifier *client.Verifier // verifies new blocks, and fetches the stake tables that this needs
@@ -52,7 +52,9 @@ type follower struct {
 	repairs     repairer
 	start       types.Height // the first height to fetch if the archive is empty
 	startReason string
-	startTree   types.Tree // the frontier of the block tree before start
+	labeled     bool         // the archive has the genesis table
+	proven      types.Height // the highest block ahead of the archive that is known to be final
+	startTree   types.Tree   // the frontier of the block tree before start
 }
 
 func (f *follower) wake() {
@@ -141,17 +143,33 @@ func (f *follower) awaitMissing(ctx context.Context, stall *prunedError) {
 	_ = f.prunedRetry.Wait(ctx) // run notices if ctx has ended
 }
 
-// choose returns the source that reports the most blocks among those that are not in backoff. It returns nil if none of
-// them has block next.
-func (f *follower) choose(next types.Height) (best *source) {
-	now := f.now()
-	for _, s := range f.sources {
-		if count := s.count.Load(); count > uint64(next) && !now.Before(s.until) &&
-			(best == nil || count > best.count.Load()) {
-			best = s
-		}
+// ranked returns the sources, the best first. A source that failed or trails this node comes last, and claiming a
+// greater height does not help it.
+func (f *follower) ranked() (sources []*source) {
+	group := f.view.sources
+	for _, m := range group.Ordered() {
+		failed := !m.Endpoint.until.IsZero()
+		group.SetBehind(m, failed || m.Endpoint.count.Load()+maxSourceLag < uint64(f.view.next()))
 	}
-	return best
+	for _, m := range group.Ordered() {
+		sources = append(sources, m.Endpoint)
+	}
+	return sources
+}
+
+// choose returns the best source that has block next and is not in backoff, or nil. While a working source supplies
+// new blocks, it ignores a failing one that claims to be far ahead, because each attempt could delay those blocks.
+func (f *follower) choose(next types.Height) *source {
+	supplied := false
+	for _, s := range f.ranked() {
+		count, failing := s.count.Load(), s.failing.Load()
+		doubtful := supplied && failing && count > uint64(next)+rollbackThreshold
+		if count > uint64(next) && !f.now().Before(s.until) && !doubtful {
+			return s
+		}
+		supplied = supplied || !failing && next > 0 && count == uint64(next) && f.view.progress.Idle() < quietLimit/3
+	}
+	return nil
 }
 
 // await waits until a source has a new block, or briefly, so that the caller notices when a backoff ends.
@@ -173,7 +191,7 @@ type archiveError struct{ error }
 func (f *follower) storeBlocks(ctx context.Context, s *source, got *client.Blocks) error {
 	if tip, _, _ := f.view.state(); tip != nil && got.Blocks[0].Parent != tip.Hash {
 		return fmt.Errorf("%s: the block at height %d does not extend this node's chain: if the network was "+
-			"restarted from genesis, use an empty data_dir or database", s.url, got.Blocks[0].Height)
+			"restarted from genesis, use an empty data_dir or database", s.name, got.Blocks[0].Height)
 	}
 	for from := 0; from < len(got.Blocks); {
 		until, size := from, uint64(0)
@@ -208,11 +226,7 @@ func (f *follower) storeBlocks(ctx context.Context, s *source, got *client.Block
 // append stores blocks, makes them visible to the API, and prunes old payloads.
 func (f *follower) append(ctx context.Context, entries []archive.Entry, final *types.Checkpoint) error {
 	last := entries[len(entries)-1].Block
-	dealings, err := f.fetchDealings(ctx, entries)
-	if err != nil {
-		return err
-	}
-	if err := f.storeTables(ctx, last.Slot.Epoch, dealings); err != nil {
+	if err := f.storeTables(ctx, last.Slot.Epoch, f.fetchDealings(ctx, entries)); err != nil {
 		return &archiveError{err}
 	}
 	f.view.verified.admit(entries)
@@ -234,6 +248,9 @@ func (f *follower) append(ctx context.Context, entries []archive.Entry, final *t
 		if err := f.prune(ctx, last.Height-types.Height(n)); err != nil {
 			return &archiveError{err}
 		}
+	}
+	if err := f.labelArchive(ctx); err != nil {
+		return &archiveError{err}
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/internal/health"
-	"github.com/espresso-avs/espresso/internal/httpjson"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/progress"
 )
@@ -21,7 +21,7 @@ const rollbackThreshold = 20
 func (f *follower) network() (count uint64, errs string) {
 	var texts []string
 	for _, s := range f.sources {
-		if !s.failing.Load() {
+		if s.confirmed.Load() && !s.failing.Load() {
 			count = max(count, s.count.Load())
 		}
 		if lastErr := s.lastErr.Load(); lastErr != nil {
@@ -58,6 +58,8 @@ func (v *view) services() []api.Service {
 		chain.Status, chain.Reason = api.Initializing, fmt.Sprintf("catching up: %d blocks behind", far-next)
 	} else if next == 0 {
 		chain.Status, chain.Reason = api.Initializing, "no block has been stored yet"
+	} else if problem := v.dealings.problem.Load(); problem != nil {
+		chain.Status, chain.Reason = api.Down, *problem
 	}
 	return []api.Service{network, chain, v.archiveService()}
 }
@@ -105,6 +107,6 @@ func (v *view) awaitFirst(next http.Handler) http.Handler {
 			response = schema.Checks{Status: "unavailable", Reasons: reasons}
 		}
 		w.Header().Set("Retry-After", "1")
-		_ = httpjson.Write(w, http.StatusServiceUnavailable, response) // encoding these types cannot fail
+		_ = httpx.WriteJSON(w, http.StatusServiceUnavailable, response) // encoding these types cannot fail
 	})
 }

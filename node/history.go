@@ -102,6 +102,7 @@ func (f *follower) prune(ctx context.Context, keep types.Height) error {
 		return nil
 	}
 	f.view.first.Store(uint64(keep)) // Requests must not reach blocks while they are being deleted.
+	f.labeled = false                // Pruning also deletes the stake tables of old epochs.
 	return partial.PruneBlocks(ctx, keep)
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common/lru"
@@ -16,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -59,9 +61,8 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		return nil, fmt.Errorf("the stake table is for epoch %d, but a full node needs the genesis table (epoch 0)",
 			deps.Trust.Table.Epoch())
 	}
-	all, err := client.New(cfg.Operators)
-	if err != nil {
-		return nil, err
+	if len(cfg.Operators) == 0 {
+		return nil, errors.New("no node URL was given")
 	}
 	tables := newStakeTables(deps.Trust, deps.Archive)
 	f := &follower{archive: deps.Archive, blockVerifier: client.NewFollower(tables.chain), domain: deps.Trust.Domain,
@@ -69,18 +70,19 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		prunedRetry: backoff.New(pollInterval/10, maxBackoff)}
 	f.start, f.startReason = startHeight(&cfg, &deps)
 	for _, url := range cfg.Operators {
-		s, err := newSource(url, deps.Log)
+		s, err := newSource(url, f.domain, deps.Log)
 		if err != nil {
 			return nil, err
 		}
 		f.sources = append(f.sources, s)
 	}
-	f.view = &view{archive: deps.Archive, keep: cfg.Keep, tables: tables, nodes: all, proofs: newProver(),
+	f.view = &view{archive: deps.Archive, keep: cfg.Keep, tables: tables, relay: newRelay(), proofs: newProver(),
 		network: f.network, pruneStall: &f.pruneStall, verified: newVerifiedSet(),
 		blocks: lru.NewCache[types.Height, *types.Block](recentBlocks), changed: make(chan struct{}),
 		identity: api.Status{Name: cfg.Name, Version: deps.Version, Domain: deps.Trust.Domain,
 			Params: deps.Trust.Params}}
-	f.view.dealings = newDealings(f.view, f.sources)
+	f.view.sources = failover.Of(failover.Options{Skip: failover.DefaultSkip}, f.sources, nil)
+	f.view.dealings = newDealings(f.view)
 	f.view.progress = health.NewProgress(deps.Now)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(health.Gauge(f.view.healthy))
@@ -97,6 +99,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 	server.NameNamespaces(cfg.API.NamespaceNames)
 	server.Mount(espressoapi.Routes(f.view, limits))
 	server.Mount(deps.Routes)
+	server.Wrap(f.view.relay.announce)
 	server.Wrap(f.view.awaitFirst)
 	return &Node{follower: f, view: f.view, server: server}, nil
 }
@@ -108,8 +111,10 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	if err := n.follower.reload(ctx); errors.Is(err, archive.ErrUnavailable) {
 		n.view.unwritable.Store(true) // syncing retries the database, and the health check fails meanwhile
 	} else if err != nil {
-		return err
+		return n.follower.startError(err)
 	}
+	var background sync.WaitGroup
+	defer background.Wait()
 	all, ctx := errgroup.WithContext(ctx)
 	if n.view.disk != nil {
 		all.Go(func() error { return n.view.disk.RunVerifier(ctx) })
@@ -117,11 +122,10 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 		all.Go(func() error { return n.follower.watchDatabase(ctx) })
 	}
 	for _, s := range n.follower.sources {
-		all.Go(func() error {
-			s.watch(ctx, n.follower.domain, n.follower.wake)
-			return nil
-		})
+		background.Go(func() { s.watch(ctx, n.follower.domain, n.follower.wake) })
+		background.Go(func() { n.view.relayEvidence(ctx, s) })
 	}
+	background.Go(func() { n.follower.backfillDealings(ctx) })
 	all.Go(func() error { return n.follower.run(ctx) })
 	all.Go(func() error { return n.server.Serve(ctx, listener) })
 	if err := all.Wait(); !errors.Is(err, context.Canceled) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -25,7 +26,7 @@ type repairer struct {
 }
 
 // repairNext tries to repair one damaged payload, and reports whether there was one. It runs between two batches of
-// blocks, so that the follower remains the archive's only writer.
+// blocks, so that the follower remains the only writer of payloads.
 func (f *follower) repairNext(ctx context.Context) bool {
 	r := &f.repairs
 	if r.disk == nil || f.now().Before(r.retryAt) {
@@ -59,13 +60,20 @@ func (f *follower) repair(ctx context.Context, r *store.Repair) error {
 		return f.repairs.disk.Repair(r, nil)
 	}
 	var failures []error
-	for _, s := range f.sources {
+	entry, err := failover.First(ctx, f.view.sources, func(ctx context.Context, s *source) (*archive.Entry, error) {
 		entry, err := f.refetch(ctx, s, r.Block)
 		if err != nil {
 			failures = append(failures, err)
-		} else if entry.Data != nil {
-			return f.repairs.disk.Repair(r, entry)
+		} else if entry.Data == nil {
+			err = archive.ErrNotKept
 		}
+		return entry, err
+	})
+	if err == nil {
+		return f.repairs.disk.Repair(r, entry)
+	}
+	if ctx.Err() != nil { // Some sources may not have been tried.
+		return ctx.Err()
 	}
 	height := r.Block.Height
 	switch {
@@ -82,7 +90,7 @@ func (f *follower) repair(ctx context.Context, r *store.Repair) error {
 // refetch requests and verifies a block's data. The entry has no data if the source has pruned it.
 func (f *follower) refetch(ctx context.Context, s *source, b *types.Block) (*archive.Entry, error) {
 	if s.count.Load() <= uint64(b.Height) {
-		return nil, fmt.Errorf("%s is unreachable or behind", s.url)
+		return nil, fmt.Errorf("%s is unreachable or behind", s.name)
 	}
 	soundness, err := f.archive.Soundness(ctx, b.Slot.Epoch, b.Header.Payload)
 	if err != nil {

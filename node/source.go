@@ -12,9 +12,13 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/evidencesource"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // The backoff after a source fails starts at firstBackoff and doubles up to maxBackoff.
@@ -23,15 +27,24 @@ const (
 	maxBackoff   = time.Minute
 )
 
+const (
+	// quietLimit is how long a source may announce no block before its height and network are requested again.
+	quietLimit = 15 * time.Second
+	// maxSourceLag is the number of blocks by which a source may trail this node before it is tried last.
+	maxSourceLag = 2
+)
+
 // source is a node that this node syncs from. The height that it reports is unverified, and only used to choose a
 // source.
 type source struct {
-	url     string
-	nodes   *client.Client         // a client for this URL only
-	count   atomic.Uint64          // number of blocks that the source reports
-	failing atomic.Bool            // the last request failed, so count is ignored
-	lastErr atomic.Pointer[string] // the error of the last request, or nil
-	log     zerolog.Logger
+	name      string // the URL without its secrets
+	probe     *evidencesource.Probe
+	confirmed atomic.Bool            // the last handshake succeeded
+	nodes     *client.Client         // a client for this URL only
+	count     atomic.Uint64          // number of blocks that the source reports
+	failing   atomic.Bool            // the last request failed, so count is ignored
+	lastErr   atomic.Pointer[string] // the error of the last request, or nil
+	log       zerolog.Logger
 
 	// Only the follower's goroutine uses the following fields.
 	retry    *backoff.Backoff
@@ -47,8 +60,10 @@ func (s *source) reaches(h types.Height) bool {
 	return count == 0 || count > uint64(h)
 }
 
-func newSource(url string, log zerolog.Logger) (*source, error) {
-	s := &source{url: url, log: log.With().Str("source", url).Logger(), retry: backoff.New(firstBackoff, maxBackoff)}
+func newSource(url string, domain types.Domain, log zerolog.Logger) (*source, error) {
+	name := httpx.Redact(url)
+	s := &source{name: name, log: log.With().Str("source", name).Logger(), retry: backoff.New(firstBackoff, maxBackoff),
+		probe: evidencesource.NewProbe(url, nil, domain)}
 	var err error
 	s.nodes, err = client.New([]string{url}, client.WithNotice(func(err error) {
 		s.log.Info().Err(err).Msg("the connection that streams headers from an upstream node was lost or restored")
@@ -57,14 +72,14 @@ func newSource(url string, log zerolog.Logger) (*source, error) {
 }
 
 // handshake returns the source's height, or an error if it belongs to a different network.
-func (s *source) handshake(ctx context.Context, domain types.Domain) (types.Height, error) {
-	tip, err := s.nodes.Height(ctx)
-	if err != nil {
+func (s *source) handshake(ctx context.Context, domain types.Domain) (tip types.Height, err error) {
+	defer func() { s.confirmed.Store(err == nil) }()
+	if tip, err = s.nodes.Height(ctx); err != nil {
 		return 0, err
 	}
 	who, err := s.nodes.Status(ctx)
 	if err == nil && (types.Domain{ChainID: who.ChainID, AVS: who.AVS}) != domain {
-		err = fmt.Errorf("%s belongs to another network: chain %d, AVS %s; this node follows chain %d, AVS %s", s.url,
+		err = fmt.Errorf("%s belongs to another network: chain %d, AVS %s; this node follows chain %d, AVS %s", s.name,
 			who.ChainID, who.AVS, domain.ChainID, domain.AVS)
 	}
 	return tip, err
@@ -72,28 +87,72 @@ func (s *source) handshake(ctx context.Context, domain types.Domain) (types.Heig
 
 // watch tracks the source's height until ctx ends, and calls notify for every new block.
 func (s *source) watch(ctx context.Context, domain types.Domain, notify func()) {
-	note := func(h types.Height) {
-		s.count.Store(uint64(h) + 1)
-		notify()
-	}
-	tip, err := s.handshake(ctx, domain)
-	for retry := backoff.New(firstBackoff, maxBackoff); err != nil; tip, err = s.handshake(ctx, domain) {
+	for retry := backoff.New(firstBackoff, maxBackoff); ; {
+		err := s.follow(ctx, domain, notify)
+		if ctx.Err() != nil {
+			return
+		}
+		if err == nil {
+			retry.Reset()
+			continue
+		}
 		s.setError(err)
 		delay := retry.Next()
 		s.log.Warn().Err(err).Stringer("pause", delay).Msg("failed to connect to an upstream node; retrying")
-		if clock.Sleep(ctx, delay) != nil {
-			return
-		}
+		_ = clock.Sleep(ctx, delay) // the next attempt notices if ctx has ended
 	}
-	s.lastErr.Store(nil)
+}
+
+// follow reads the source's new headers. It returns nil once the source is quiet, because the stream would wait forever
+// if the node behind the URL was replaced by one with fewer blocks.
+func (s *source) follow(ctx context.Context, domain types.Domain, notify func()) error {
+	tip, err := s.handshake(ctx, domain)
+	if err != nil {
+		return err
+	}
+	if !s.failing.Load() {
+		s.lastErr.Store(nil)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	quiet := time.AfterFunc(quietLimit, cancel)
+	defer quiet.Stop()
+	note := func(h types.Height) {
+		quiet.Reset(quietLimit)
+		s.count.Store(uint64(h) + 1)
+		notify()
+	}
 	note(tip)
 	err = s.nodes.Headers(ctx, tip+1, func(h *schema.Header) error {
 		note(types.Height(h.Fields.Height))
 		return nil
 	})
-	if ctx.Err() == nil {
-		s.log.Error().Err(err).Msg("stopped following an upstream node")
+	if ctx.Err() != nil {
+		return nil
 	}
+	return err
+}
+
+// submit forwards a transaction. A node of another network would accept it too, so the network is checked first.
+func (s *source) submit(ctx context.Context, domain types.Domain, tx payload.Transaction) (types.Hash, error) {
+	if !s.confirmed.Load() {
+		if _, err := s.handshake(ctx, domain); err != nil {
+			return types.Hash{}, err
+		}
+	}
+	hash, err := s.nodes.Submit(ctx, tx.Namespace, tx.Data)
+	if status := statusOf(err); status == http.StatusBadRequest || status == http.StatusRequestEntityTooLarge {
+		err = failover.Stop(err)
+	}
+	return hash, err
+}
+
+// statusOf returns the HTTP status of an error response, or 0 for any other result.
+func statusOf(err error) int {
+	if response, ok := errors.AsType[*client.Error](err); ok {
+		return response.Status
+	}
+	return 0
 }
 
 func (s *source) setError(err error) {
@@ -104,8 +163,7 @@ func (s *source) setError(err error) {
 // checkRollback reports whether err was caused by the source having fewer blocks than before, for example after it was
 // restored from a backup. If so, it updates the source's block count.
 func (s *source) checkRollback(ctx context.Context, err error) bool {
-	var apiErr *client.Error
-	if !errors.As(err, &apiErr) || apiErr.Status != http.StatusNotFound {
+	if statusOf(err) != http.StatusNotFound {
 		return false
 	}
 	had := s.count.Load()

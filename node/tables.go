@@ -22,6 +22,7 @@ const cachedTables = 16
 // stakeTables provides the verified stake table of every epoch that the node has blocks of. The recent tables come from
 // the client.Chain that verifies new blocks, and older ones are read from the archive when they are needed.
 type stakeTables struct {
+	trust   Trust
 	chain   *client.Chain
 	genesis client.Tables
 	archive archive.Archive
@@ -30,7 +31,7 @@ type stakeTables struct {
 }
 
 func newStakeTables(trust Trust, kept archive.Archive) *stakeTables {
-	t := &stakeTables{genesis: client.FixedTable(trust.Table), archive: kept,
+	t := &stakeTables{trust: trust, genesis: client.FixedTable(trust.Table), archive: kept,
 		cache: lru.NewCache[types.Epoch, *committee.Committee](cachedTables)}
 	if trust.Checkpoint != nil {
 		t.chain = client.NewChainAt(trust.Domain, trust.Params, *trust.Checkpoint)
@@ -95,6 +96,16 @@ func (t *stakeTables) resume(ctx context.Context, e types.Epoch) error {
 	return err
 }
 
+// scratchChain returns a new client.Chain that continues from the stored block last, which may be nil. It can verify
+// distant epochs without evicting the tables that syncing needs.
+func (t *stakeTables) scratchChain(ctx context.Context, last *types.Block) (*client.Chain, error) {
+	scratch := newStakeTables(t.trust, t.archive)
+	if last == nil {
+		return scratch.chain, nil
+	}
+	return scratch.chain, scratch.resume(ctx, last.Slot.Epoch)
+}
+
 // loadTables continues from the stake tables of the last stored block.
 func (f *follower) loadTables(ctx context.Context) error {
 	_, last, _ := f.view.state()
@@ -113,11 +124,8 @@ func (f *follower) storeTables(ctx context.Context, last types.Epoch, dealings m
 		if err != nil {
 			return err
 		}
-		raw, err := json.Marshal(storedEpoch{schema.NewStakeTable(f.domain, f.params, table), dealings[f.tables]})
-		if err != nil {
-			return err
-		}
-		if err := f.archive.PutTable(ctx, f.tables, raw); err != nil {
+		stored := &storedEpoch{schema.NewStakeTable(f.domain, f.params, table), dealings[f.tables]}
+		if err := writeEpoch(ctx, f.archive, f.tables, stored); err != nil {
 			return err
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -229,7 +230,10 @@ func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
 		// function (VDF) has, so it asks an upstream node. That node cannot lie, because a VDF proof is valid for only
 		// one number of steps.
 		var limits schema.Limits
-		if v.nodes.Get(ctx, "/v0/availability/limits", &limits) != nil {
+		_, err := failover.First(ctx, v.sources, func(ctx context.Context, s *source) (struct{}, error) {
+			return struct{}{}, s.nodes.Get(ctx, "/v0/availability/limits", &limits)
+		})
+		if err != nil {
 			return false
 		}
 		steps = limits.BeaconSteps

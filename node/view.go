@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -35,7 +36,8 @@ type view struct {
 	keep     Keep
 	tables   *stakeTables
 	dealings *dealings
-	nodes    *client.Client // submitted transactions are forwarded to these nodes
+	sources  *failover.Group[*source] // the upstream nodes
+	relay    *relay
 	proofs   *prover
 	verified *verifiedSet
 	blocks   *lru.Cache[types.Height, *types.Block]
@@ -109,7 +111,9 @@ func apiError(err error) error {
 
 // Submit implements api.Node by forwarding the transaction to the operators.
 func (v *view) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
-	hash, err := v.nodes.Submit(ctx, tx.Namespace, tx.Data)
+	hash, err := failover.First(ctx, v.sources, func(ctx context.Context, s *source) (types.Hash, error) {
+		return s.submit(ctx, v.identity.Domain, tx)
+	})
 	var apiErr *client.Error
 	if errors.As(err, &apiErr) {
 		if reason := mempool.Reason(apiErr.Answer.Reason); slices.Contains(mempool.Reasons(), reason) {
@@ -301,15 +305,6 @@ func (v *view) Status() api.Status {
 // light client.
 func (v *view) Resumption(context.Context) (*api.Resumption, error) {
 	return nil, fmt.Errorf("%w: only operators serve resumptions", api.ErrNotFound)
-}
-
-// Evidence implements api.Node. It returns nothing, because only operators collect evidence.
-func (v *view) Evidence(context.Context) ([]api.Evidence, error) { return nil, nil }
-
-// NewEvidence implements api.Node.
-func (v *view) NewEvidence(ctx context.Context, _ int) ([]api.Evidence, error) {
-	<-ctx.Done()
-	return nil, ctx.Err()
 }
 
 // Waits implements api.Node.

@@ -158,7 +158,9 @@ func (a *Archive) Prune(ctx context.Context, keep types.Height) error {
 // PutTable implements archive.Archive.
 func (a *Archive) PutTable(ctx context.Context, e types.Epoch, table []byte) error {
 	err := a.write(ctx, writeTimeout, func(ctx context.Context, tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, "insert into stake_tables (epoch, body) values ($1, $2) on conflict do nothing",
+		// The longer record includes the epoch's dealing, which another node on this database may have lacked.
+		_, err := tx.Exec(ctx, `insert into stake_tables (epoch, body) values ($1, $2) on conflict (epoch)
+			do update set body = excluded.body where length(excluded.body) > length(stake_tables.body)`,
 			int64(e), table)
 		return err
 	})

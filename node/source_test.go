@@ -1,0 +1,50 @@
+package node_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/espresso-avs/espresso/node"
+)
+
+func TestFullNodeHidesTheSecretsOfItsSources(t *testing.T) {
+	c, _ := operators(t, 3)
+	offline := httptest.NewServer(http.NotFoundHandler())
+	defer offline.Close()
+	url, _ := start(t, c, disk(t), node.Keep{}, strings.Replace(offline.URL, "//", "//user:s3cret@", 1)+"/s3cret")
+	awaitHealth(t, url, offline.Listener.Addr().String())
+	if _, body := get(url + "/healthz"); strings.Contains(body, "s3cret") {
+		t.Fatal(body)
+	}
+}
+
+func TestFullNodeForwardsTransactionsOnlyToItsNetwork(t *testing.T) {
+	c, op := operators(t, 5)
+	_, foreign := operators(t, 9)
+	foreign.State.Domain.ChainID++
+	url, _ := start(t, c, disk(t), node.Keep{}, serve(t, foreign), serve(t, op))
+	hash, err := await(t, url, c.Tip()).Submit(t.Context(), 42, []byte("new"))
+	if err != nil || !op.Waits(hash) || foreign.Waits(hash) {
+		t.Fatalf("the transaction did not go to the right operator (%v)", err)
+	}
+}
+
+func TestFullNodeSkipsNoPayloadBecauseOfAClaimedHeight(t *testing.T) {
+	c, op := operators(t, 3)
+	for len(c.Blocks) < 505 { // The source must be able to serve one full batch.
+		c.Append()
+	}
+	source := liar(t, serve(t, op), "/v0/status/block-height", fmt.Sprint(c.Tip()), "999999")
+	url, _ := start(t, c, disk(t), node.Keep{Blocks: 1000}, source)
+	waitUntil(t, func() error {
+		if status, body := get(url + "/v0/availability/header/1"); status != http.StatusOK {
+			return errors.New(body)
+		}
+		return nil
+	})
+	fetch(t, url+"/v0/availability/payload/1")
+}
