@@ -109,13 +109,13 @@ func (m *Machine) onEpochOpened(e types.Epoch) error {
 	m.dealCoin()
 	m.epochChange.asked = false
 	m.fetchHandOver("")
-	return nil
+	return m.resumeRecord()
 }
 
 // joinCommittee adopts the committee of the epoch that the safety record is in, as a member or as an observer.
 func (m *Machine) joinCommittee(com verify.Committee) {
 	m.epochOpen, m.committee, m.weights = true, com, com.Weights()
-	self, member := com.Index(m.cfg.Operator)
+	self, member := m.membership()
 	m.self, m.canSign = self, member && !m.recordLost
 	m.timeouts, m.eraTimeouts = make([]*types.TimeoutMsg, com.N()), make([]*types.TimeoutMsg, com.N())
 	m.view = 0
@@ -129,6 +129,12 @@ func (m *Machine) joinCommittee(com verify.Committee) {
 	if tc := m.rec.HighTC; tc != nil && tc.Era == m.rec.Era {
 		m.view = max(m.view, tc.View+1)
 	}
+}
+
+// membership returns this operator's index in the current committee, and whether this node can sign for it.
+func (m *Machine) membership() (types.OperatorIndex, bool) {
+	self, member := m.committee.Index(m.cfg.Operator)
+	return self, member && (m.cfg.HasOtherKey == nil || !m.cfg.HasOtherKey(m.rec.Epoch))
 }
 
 // closeEpoch builds the handover, which proves that the epoch has ended, if the last decided block (the tip) is the

@@ -28,6 +28,7 @@ type Machine struct {
 	canSign      bool          // this node is in the committee and has its safety record
 	recordLost   bool          // the safety record, which shows what the key has signed, is lost
 	recoveryRank *types.Rank
+	heldRecord   *Record // an intact safety record that the stored chain has not reached (see holdRecord)
 
 	nowMs uint64
 	out   outbox
@@ -91,6 +92,7 @@ func newMachine(cfg Config, found DiskState, rules ruleset) (*Machine, error) {
 		m.rec = *found.Record
 	}
 	m.forks = newForks(&cfg, m.genesis, found.Tip)
+	m.holdRecord()
 	if err := m.alignEpoch(found.HandOver); err != nil {
 		return nil, err
 	}
@@ -247,6 +249,9 @@ func (m *Machine) applyRules() error {
 	if err := m.combineCoin(); err != nil {
 		return err
 	}
+	if err := m.releaseRecord(); err != nil {
+		return err
+	}
 	m.tryRecovery()
 	if !m.canSign {
 		return nil
@@ -279,6 +284,12 @@ func (m *Machine) start() error {
 	}
 	m.restartView()
 	m.dealCoin()
+	return m.resumeRecord()
+}
+
+// resumeRecord applies the certificates in the safety record, and signs its last statements again. It does nothing for
+// the record of a new epoch.
+func (m *Machine) resumeRecord() error {
 	q := m.rec.HighQC
 	if err := m.onQC("", &q); err != nil {
 		return err

@@ -28,13 +28,13 @@ func mayRecover(r *Record, m types.Rank) bool {
 // tryRecovery lets a node that lost its safety record resume signing, once it is past anything that its key can have
 // signed (see mayRecover).
 func (m *Machine) tryRecovery() {
-	if !m.recordLost || m.recoveryRank == nil || !m.rules.mayRecover(&m.rec, *m.recoveryRank) {
+	if !m.recordLost || m.heldRecord != nil || m.recoveryRank == nil || !m.rules.mayRecover(&m.rec, *m.recoveryRank) {
 		return
 	}
 	m.recordLost = false
 	m.out.persist = true
 	if m.committee != nil {
-		_, m.canSign = m.committee.Index(m.cfg.Operator)
+		_, m.canSign = m.membership()
 	}
 }
 
@@ -43,4 +43,27 @@ func (m *Machine) onRecordRecovery(r types.Rank) {
 	if m.recoveryRank == nil || m.recoveryRank.Less(r) {
 		m.recoveryRank = &r
 	}
+}
+
+// holdRecord sets an intact safety record aside if the store was replaced, and lacks the stake tables that lead to the
+// record's epoch. The node follows the chain as an observer meanwhile, so it neither signs nor overwrites the record.
+func (m *Machine) holdRecord() {
+	if m.rec.Epoch <= m.forks.tip.block.Slot.Epoch+1 || m.rec.HandOver == nil {
+		return
+	}
+	if _, known := m.cfg.Committees.Committee(m.rec.Epoch - 1); !known {
+		held := m.rec
+		m.heldRecord, m.rec, m.recordLost = &held, *NewRecord(m.genesis), true
+	}
+}
+
+// releaseRecord continues from the held safety record once the node has opened the epoch before it. The state is then
+// the same as after a restart at that point. The record contains the handover, which peers may not have received.
+func (m *Machine) releaseRecord() error {
+	if m.heldRecord == nil || !m.epochOpen || m.rec.Epoch+1 != m.heldRecord.Epoch {
+		return nil
+	}
+	m.rec, m.heldRecord, m.recordLost = *m.heldRecord, nil, false
+	m.resetEpoch()
+	return m.decideLastBlock("")
 }

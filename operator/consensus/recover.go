@@ -32,9 +32,6 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.R
 			return found, nil, err
 		}
 	}
-	if last, yes := c.isStoreBehindRecord(found.Record); yes {
-		found.Record, recovery = nil, &hotshot.RecordRecovery{Max: last}
-	}
 	tip := c.cfg.Disk.Tip()
 	agenda, err := hotshot.DecodeAgenda(tip.Agenda)
 	if err != nil {
@@ -59,7 +56,7 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.R
 
 // storeHandOverOf stores the handover in the safety record r, unless the store has it. That is the proof that starts
 // the record's epoch, which peers and clients need. The store lacks it if the node crashed right after syncing the
-// record, or if the store was removed and has started from a checkpoint in the previous epoch.
+// record, or if the store was removed and has started from a checkpoint in an earlier epoch.
 func (c *Consensus) storeHandOverOf(r *hotshot.Record) error {
 	if r == nil || r.HandOver == nil {
 		return nil
@@ -119,18 +116,4 @@ func dropVoteWithoutShares(r *hotshot.Record, blocks blockSource,
 	without := *r
 	without.Vote = nil
 	return &without, nil
-}
-
-// isStoreBehindRecord reports whether the block store was removed or replaced by an old copy, so that it lacks the
-// stake tables that lead to the epoch of the saved voting state r. The node then syncs from the end of its store, and
-// recovers as if r were lost. The first result is the latest epoch, era and view in r.
-func (c *Consensus) isStoreBehindRecord(r *hotshot.Record) (last types.Rank, yes bool) {
-	if r == nil || r.Epoch <= c.cfg.Tip.Slot.Epoch+1 {
-		return last, false
-	}
-	if _, known := c.cfg.Tables.Table(r.Epoch - 1); known {
-		return last, false
-	}
-	last, _ = c.cfg.Signer.Protection().Top()
-	return last, true
 }
