@@ -21,31 +21,51 @@ type Anchor struct {
 	Expired bool
 }
 
-// LatestAnchor reads the latest checkpoint from the current light client, as of the finalized L1 block. It needs no
-// logs and no old state. It returns ErrNotStarted until the light client's start is finalized.
+// LatestAnchor reads the latest checkpoint from the current light client, as of the finalized L1 block. It needs no old
+// state, and only reads logs if the finalized state has been pruned. It returns ErrNotStarted until the light client's
+// start is finalized.
 func LatestAnchor(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Anchor, error) {
-	at, err := c.Finalized(ctx)
+	a, err := readFinalized(ctx, c, func(state, final types.L1Ref) (a *Anchor, err error) {
+		a = &Anchor{At: final}
+		if a.Finality, err = LightClient(ctx, c, d, state); err != nil {
+			return nil, err
+		}
+		r, err := openCurrent(ctx, c, d, state)
+		if err == nil {
+			a.Params, err = parameters(ctx, r)
+		}
+		if err == nil && a.L1Block > final.Number {
+			err = a.findInLogs(ctx, r)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return a, a.readTables(ctx, r)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("read the latest checkpoint: %w", err)
-	}
-	a := &Anchor{At: at}
-	if a.Finality, err = LightClient(ctx, c, d, at); err != nil {
-		return nil, err
-	}
-	if err := a.readTables(ctx, c, d); err != nil {
-		return nil, fmt.Errorf("read the stake tables of the latest checkpoint at L1 block %d: %w", at.Number, err)
 	}
 	return a, nil
 }
 
-func (a *Anchor) readTables(ctx context.Context, c *chain.Chain, d *deploy.Deployment) error {
-	r, err := openCurrent(ctx, c, d, a.At)
-	if err != nil {
-		return err
+// findInLogs sets a.Finality to the last checkpoint up to a.At. It searches backward in growing ranges of blocks.
+func (a *Anchor) findInLogs(ctx context.Context, r *contracts) error {
+	for end, span := a.At.Number+1, uint64(64); end > r.d.DeployedAtBlock; span = min(2*span, logRange) {
+		from := end - min(span, end-r.d.DeployedAtBlock)
+		events, err := r.historyEvents(ctx, r.lightAddress, from, end-1)
+		if err != nil {
+			return err
+		}
+		if end = from; len(events) > 0 {
+			e := events[len(events)-1]
+			a.Finality = Finality{e.Height, e.Block, a.Params.EpochOf(e.Height), e.L1.Number}
+			return nil
+		}
 	}
-	if a.Params, err = parameters(ctx, r); err != nil {
-		return err
-	}
+	return fmt.Errorf("the light client has no checkpoint up to block %d", a.At.Number)
+}
+
+func (a *Anchor) readTables(ctx context.Context, r *contracts) (err error) {
 	if a.Table, err = r.light.TableOf(options(ctx), uint64(a.Epoch)); err != nil {
 		return err
 	}

@@ -50,14 +50,27 @@ func ReadNews(
 	if news.Slashes, err = r.slashes(ctx, from, to.Number); err != nil {
 		return nil, fmt.Errorf("read slashes: %w", err)
 	}
-	e, err := r.avs.EjectionOf(options(ctx), common.Address(operator))
+	if news.Ejection, err = PendingEjection(ctx, c, d, operator, to); err != nil {
+		return nil, err
+	}
+	return news, nil
+}
+
+// PendingEjection returns the operator's pending ejection at an L1 block, or nil if there is none.
+func PendingEjection(ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address,
+	at types.L1Ref) (pending *Ejection, err error) {
+	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, c.At(at))
+	if err != nil {
+		return nil, err
+	}
+	e, err := avs.EjectionOf(options(ctx), common.Address(operator))
 	if err != nil {
 		return nil, fmt.Errorf("read whether the operator is being ejected: %w", err)
 	}
 	if e.ExecutableAt != 0 {
-		news.Ejection = &Ejection{After: e.ExecutableAt, ForStake: e.BelowMinimum}
+		pending = &Ejection{After: e.ExecutableAt, ForStake: e.BelowMinimum}
 	}
-	return news, nil
+	return pending, nil
 }
 
 // slashes returns the slashes of all slasher contracts that the network has used, in chain order.

@@ -56,19 +56,20 @@ func Genesis(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Start,
 // LoadStart rebuilds the genesis as of the finalized L1 block. It uses the first of the files whose saved copy of the
 // genesis (see Record) matches the light client's state. If there is none, it reads the light client's events, which
 // most nodes prune eventually. It then saves the record to the other files, and ignores write errors. It returns
-// ErrNotStarted until the light client's start is finalized.
+// ErrNotStarted until the light client's start is finalized. It also works if the finalized state has been pruned.
 func LoadStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, files ...string) (*Start, error) {
-	at, err := c.Finalized(ctx)
+	start, err := readFinalized(ctx, c, func(state, final types.L1Ref) (*Start, error) {
+		o, err := openStart(ctx, c, d, state)
+		if err != nil {
+			return nil, err
+		}
+		if o.to = min(o.to, final.Number); o.from > o.to {
+			return nil, ErrNotStarted
+		}
+		return loadStartAt(ctx, o, files)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("read the genesis: %w", err)
-	}
-	var start *Start
-	o, err := openStart(ctx, c, d, at)
-	if err == nil {
-		start, err = loadStartAt(ctx, o, files)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the genesis at L1 block %d: %w", at.Number, err)
 	}
 	return start, nil
 }

@@ -43,7 +43,7 @@ type Reader struct {
 type tableReading struct {
 	at types.L1Ref
 
-	mu      sync.Mutex // Held while the table is being read.
+	busy    chan struct{} // Holds a token while the table is being read, which guards the fields below.
 	members []common.Address
 	window  uint64
 	chunks  [][]row // A chunk is nil until it has been read.
@@ -58,8 +58,12 @@ func NewReader(c *chain.Chain, d *deploy.Deployment) *Reader {
 // Table returns the stake table at an L1 block. ReadTable describes the errors.
 func (r *Reader) Table(ctx context.Context, at types.L1Ref) (*Table, error) {
 	w := r.readingAt(at)
-	w.mu.Lock()
-	defer w.mu.Unlock()
+	select {
+	case w.busy <- struct{}{}:
+		defer func() { <-w.busy }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 	if w.table == nil {
 		if err := r.read(ctx, w); err != nil {
 			return nil, fmt.Errorf("read the stake table at L1 block %d: %w", at.Number, err)
@@ -79,7 +83,7 @@ func (r *Reader) readingAt(at types.L1Ref) *tableReading {
 	if len(r.readings) == tablesKept {
 		r.readings = slices.Delete(r.readings, 0, 1)
 	}
-	w := &tableReading{at: at}
+	w := &tableReading{at: at, busy: make(chan struct{}, 1)}
 	r.readings = append(r.readings, w)
 	return w
 }

@@ -30,9 +30,13 @@ func (c *Checkpoint) Verifier() *client.Verifier { return client.NewFollower(c.C
 // Read reads the latest finalized checkpoint of a deployment. The verifiers that are made from it use ethereum to look
 // up the commitments to old stake tables, so it must stay open.
 func Read(ctx context.Context, ethereum *chain.Chain, d *deploy.Deployment) (*Checkpoint, error) {
-	return read(ctx, ethereum, d, func(ctx context.Context, e types.Epoch) (types.Hash, error) {
+	a, err := registry.LatestAnchor(ctx, ethereum, d)
+	if err != nil {
+		return nil, err
+	}
+	return newCheckpoint(a, d, func(ctx context.Context, e types.Epoch) (types.Hash, error) {
 		return registry.TableCommitment(ctx, ethereum, d, e)
-	})
+	}), nil
 }
 
 // Dial is like Read for a deployment file and Ethereum JSON-RPC URLs. If there are several URLs, a majority of them
@@ -42,14 +46,22 @@ func Dial(ctx context.Context, deploymentFile string, rpcURLs ...string) (*Check
 	if err != nil {
 		return nil, err
 	}
-	cfg := chain.Config{URLs: rpcURLs, ChainID: d.ChainID}
-	ethereum, err := chain.New(cfg)
+	ethereum, err := chain.New(chain.Config{URLs: rpcURLs, ChainID: d.ChainID})
 	if err != nil {
 		return nil, err
 	}
 	defer ethereum.Close()
-	return read(ctx, ethereum, d, func(ctx context.Context, e types.Epoch) (types.Hash, error) {
-		again, err := chain.New(cfg)
+	a, err := registry.LatestAnchor(ctx, ethereum, d)
+	if err != nil {
+		return nil, err
+	}
+	return FromAnchor(a, d, rpcURLs...), nil
+}
+
+// FromAnchor is like Dial for a checkpoint that the caller has already read from Ethereum. It makes no request.
+func FromAnchor(a *registry.Anchor, d *deploy.Deployment, rpcURLs ...string) *Checkpoint {
+	return newCheckpoint(a, d, func(ctx context.Context, e types.Epoch) (types.Hash, error) {
+		again, err := chain.New(chain.Config{URLs: rpcURLs, ChainID: d.ChainID})
 		if err != nil {
 			return types.Hash{}, err
 		}
@@ -58,12 +70,8 @@ func Dial(ctx context.Context, deploymentFile string, rpcURLs ...string) (*Check
 	})
 }
 
-func read(ctx context.Context, ethereum *chain.Chain, d *deploy.Deployment,
-	oldTable func(context.Context, types.Epoch) (types.Hash, error)) (*Checkpoint, error) {
-	a, err := registry.LatestAnchor(ctx, ethereum, d)
-	if err != nil {
-		return nil, err
-	}
+func newCheckpoint(a *registry.Anchor, d *deploy.Deployment,
+	oldTable func(context.Context, types.Epoch) (types.Hash, error)) *Checkpoint {
 	table := func(ctx context.Context, e types.Epoch) (types.Hash, error) {
 		switch e {
 		case a.Epoch:
@@ -75,5 +83,5 @@ func read(ctx context.Context, ethereum *chain.Chain, d *deploy.Deployment,
 		}
 	}
 	return &Checkpoint{Domain: d.Domain(), Params: a.Params, Expired: a.Expired,
-		Anchor: client.Anchor{Height: a.Height, Block: a.Block, Table: table}}, nil
+		Anchor: client.Anchor{Height: a.Height, Block: a.Block, Table: table}}
 }
