@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -25,7 +26,28 @@ func (e Ethereum) SlashedPart(ctx context.Context, operator types.Address, at ty
 	return registry.SlashedPart(ctx, e.Chain, e.deployment, operator, at)
 }
 
+// ejectionSource reads an operator's pending ejection. If a finalizedChain does not implement it, the metric is
+// omitted.
+type ejectionSource interface {
+	PendingEjection(ctx context.Context, operator types.Address) (*registry.Ejection, error)
+}
+
+// PendingEjection returns the operator's pending ejection, or nil if there is none. It reads the latest L1 block,
+// because the time to contest also passes while Ethereum does not finalize.
+func (e Ethereum) PendingEjection(ctx context.Context, operator types.Address) (*registry.Ejection, error) {
+	head, err := e.Head(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return registry.PendingEjection(ctx, e.Chain, e.deployment, operator, head)
+}
+
+// ejectionPoll is the interval at which the ejection is read while L1 finalizes no block.
+const ejectionPoll = 10 * time.Minute
+
 var (
+	ejectionDeadline = prometheus.NewDesc("espresso_ejection_deadline_block",
+		"L1 block after which anyone can complete the operator's ejection, or 0 if no ejection is pending.", nil, nil)
 	// slashingStatus has the same name and meaning as in eigensdk-go.
 	slashingStatus = prometheus.NewDesc("eigen_slashing_status",
 		"Whether the operator has been slashed, by any AVS.", nil, nil)
@@ -38,26 +60,28 @@ var (
 )
 
 // operatorMetrics exports the operator's status on Ethereum as metrics. It refreshes them when L1 finalizes a block,
-// which takes three small requests.
+// which takes five small requests.
 type operatorMetrics struct {
-	source       slashSource // May be nil.
+	source       slashSource    // May be nil.
+	ejections    ejectionSource // May be nil.
 	self         types.Address
 	changes      func() (map[epochs.Change]int, error) // Returns the changes that have not reached the stake table yet.
 	pollInterval time.Duration                         // The minimum time between two refreshes.
 	heads        chan types.L1Ref
 	log          zerolog.Logger
 
-	mu      sync.Mutex // Guards the fields below.
-	slashed *float64   // the slashed fraction; nil until it has been read
-	left    map[epochs.Change]int
+	mu       sync.Mutex         // Guards the fields below.
+	slashed  *float64           // the slashed fraction; nil until it has been read
+	ejection *registry.Ejection // nil until it has been read, and zero if none is pending
+	left     map[epochs.Change]int
 }
 
 func newOperatorMetrics(l1 finalizedChain, self types.Address, changes func() (map[epochs.Change]int, error),
 	pollInterval time.Duration, log zerolog.Logger) *operatorMetrics {
 	source, _ := l1.(slashSource)
+	ejections, _ := l1.(ejectionSource)
 	return &operatorMetrics{source: source, self: self, changes: changes, pollInterval: pollInterval,
-		heads: make(chan types.L1Ref, 1),
-		log:   log}
+		heads: make(chan types.L1Ref, 1), ejections: ejections, log: log}
 }
 
 // noteFinalized queues a new finalized block without blocking.
@@ -78,11 +102,13 @@ func (o *operatorMetrics) run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-time.After(ejectionPoll):
 		case ref := <-o.heads:
 			if err := o.read(ctx, ref); err != nil {
 				return err
 			}
 		}
+		o.readEjection(ctx)
 		if err := clock.Sleep(ctx, o.pollInterval); err != nil {
 			return err
 		}
@@ -111,6 +137,30 @@ func (o *operatorMetrics) read(ctx context.Context, at types.L1Ref) error {
 	return nil
 }
 
+// readEjection updates the deadline of a pending ejection, and logs if it has changed.
+func (o *operatorMetrics) readEjection(ctx context.Context) {
+	if o.ejections == nil {
+		return
+	}
+	found, err := o.ejections.PendingEjection(ctx, o.self)
+	if err != nil {
+		o.log.Debug().Err(err).Msg("failed to check for a pending ejection")
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	previous := cmp.Or(o.ejection, &registry.Ejection{})
+	switch o.ejection = cmp.Or(found, &registry.Ejection{}); {
+	case *o.ejection == *previous:
+	case found == nil:
+		o.log.Info().Msg("the operator's ejection is no longer pending")
+	default:
+		o.log.Error().Uint64("deadline_l1_block", found.After).Bool("stake_below_minimum", found.ForStake).
+			Msg("the operator is being ejected; add stake if it is below the minimum, and run `espresso operator " +
+				"contest --broadcast` before the deadline")
+	}
+}
+
 // epochsLeft returns, for each pending change to the operator's stake table entry, the epochs until it takes effect, as
 // of the last refresh. The caller must not modify the map.
 func (o *operatorMetrics) epochsLeft() map[epochs.Change]int {
@@ -124,6 +174,7 @@ func (o *operatorMetrics) Describe(out chan<- *prometheus.Desc) {
 	out <- slashingStatus
 	out <- slashedFraction
 	out <- epochsLeft
+	out <- ejectionDeadline
 }
 
 // Collect implements prometheus.Collector.
@@ -137,6 +188,9 @@ func (o *operatorMetrics) Collect(out chan<- prometheus.Metric) {
 		}
 		out <- prometheus.MustNewConstMetric(slashingStatus, prometheus.GaugeValue, value)
 		out <- prometheus.MustNewConstMetric(slashedFraction, prometheus.GaugeValue, *o.slashed, o.self.String())
+	}
+	if o.ejection != nil {
+		out <- prometheus.MustNewConstMetric(ejectionDeadline, prometheus.GaugeValue, float64(o.ejection.After))
 	}
 	for change, left := range o.left {
 		out <- prometheus.MustNewConstMetric(epochsLeft, prometheus.GaugeValue, float64(left), string(change))

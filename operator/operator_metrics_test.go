@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
@@ -51,6 +54,40 @@ func TestOperatorMetricsReportSlashesAndPendingChanges(t *testing.T) {
 		"espresso_epochs_left": 2})
 	expect(8, map[string]float64{"eigen_slashing_status": 1, "espresso_slashed_fraction": 0.1,
 		"espresso_epochs_left": 2})
+}
+
+// ejectingChain is an L1 on which an ejection is pending until the given time.
+type ejectingChain struct {
+	finalizedChain
+	until time.Time
+}
+
+func (c ejectingChain) PendingEjection(context.Context, types.Address) (*registry.Ejection, error) {
+	if time.Now().After(c.until) {
+		return nil, nil
+	}
+	return &registry.Ejection{After: 7_300}, nil
+}
+
+// No block is finalized in this test, because the deadline does not depend on finality.
+func TestOperatorMetricsReportPendingEjection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		s := newOperatorMetrics(ejectingChain{until: time.Now().Add(time.Hour)}, types.Address{1}, nil, time.Second,
+			zerolog.New(&log))
+		metrics := prometheus.NewRegistry()
+		metrics.MustRegister(s)
+		go s.run(t.Context())
+		for _, want := range []float64{7_300, 0} {
+			time.Sleep(45 * time.Minute)
+			if got, ok := gauges(t, metrics)["espresso_ejection_deadline_block"]; !ok || got != want {
+				t.Errorf("the deadline is %v (exported: %v), want %v", got, ok, want)
+			}
+		}
+		if text := log.String(); strings.Count(text, "is being ejected") != 1 || !strings.Contains(text, "7300") {
+			t.Errorf("the log is %q", text)
+		}
+	})
 }
 
 // gauges returns the values of a registry's gauges by name.

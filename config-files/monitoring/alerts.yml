@@ -131,6 +131,14 @@ groups:
           summary: "The operator of {{ $labels.instance }} has been slashed, and further slashing cannot be detected"
           description: >-
             This node does not export espresso_slashed_fraction. Check `espresso operator status`, and upgrade the node.
+      - alert: EspressoEjectionPending
+        expr: espresso_ejection_deadline_block > 0
+        labels: {severity: critical}
+        annotations:
+          summary: 'The operator of {{ $labels.instance }} can be ejected after L1 block {{ printf "%.0f" $value }}'
+          description: >-
+            Run `espresso operator contest --broadcast` before that block. If the stake is below the minimum, add stake
+            first.
       - alert: EspressoLeavesStakeTable
         expr: espresso_epochs_left{change="leaves"} > 0
         labels: {severity: warning}

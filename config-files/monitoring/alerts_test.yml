@@ -199,6 +199,17 @@ tests:
       - expr: count(ALERTS{alertname="EspressoLeavesStakeTable", alertstate="firing"})
         eval_time: 15m
         exp_samples: [{value: 1}]
+  - name: an ejection is started and contested
+    interval: 1m
+    input_series:
+      - {series: 'espresso_ejection_deadline_block{instance="a"}', values: '0x5 7300x5 0x5'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoEjectionPending", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoEjectionPending", alertstate="firing"})
+        eval_time: 14m
+        exp_samples: []
   - name: the disk fills up
     interval: 1m
     input_series:
