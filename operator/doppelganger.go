@@ -128,7 +128,7 @@ func (n *Node) checkRecord(ctx context.Context) (outdated bool, err error) {
 		},
 		Blocking: func(who []types.Address) bool { return n.meetsThreshold(t, who, (*committee.Committee).Blocking) },
 	}
-	check.Every = recordCheckInterval
+	check.Every, check.PrecedesKey = recordCheckInterval, n.precedesKey
 	if outdated, err = check.Run(ctx); err != nil {
 		return false, err
 	}

@@ -99,11 +99,12 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 // Run runs the node until ctx ends, and then closes it and returns nil. An error means that the node cannot continue.
 // The operator should then investigate without deleting the data directory.
 func (n *Node) Run(ctx context.Context) error {
+	n.pruneIfDiskIsLow(ctx)
 	group, ctx := errgroup.WithContext(ctx)
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
-		n.account.run, n.pruneBlocks, n.checkStartCheckpoint,
+		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
 	} {
 		group.Go(func() error { return run(ctx) })

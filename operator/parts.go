@@ -230,7 +230,7 @@ func (n *Node) openConsensus() (err error) {
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
 			Protocol: n.deps.Start.protocol(), Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
-			TreeFrom: n.deps.TreeFrom},
+			TreeFrom: n.deps.TreeFrom, HasOtherKey: n.hasOtherKey},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,
 		Silent:       n.mustObserve,
 		FallbackFile: n.cfg.fallbackFile(),

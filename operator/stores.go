@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -17,9 +18,12 @@ import (
 // ErrNotMember means that the signer's key does not belong to any known operator.
 var ErrNotMember = errors.New("this BLS key is not registered with the AVS: run `espresso operator register` first")
 
+// ErrOtherChain means that the store in the data directory has a different genesis block than the configured chain.
+var ErrOtherChain = errors.New("the data directory holds another chain")
+
 // operatorOfKey returns the operator that owns the signer's key. It searches the genesis table, the current
 // registrations and the stored tables. The stored tables matter because an operator that has deregistered keeps voting
-// and serving for a while.
+// for a while, and serves its shares for the retention period.
 func (n *Node) operatorOfKey() (types.Address, error) {
 	hash := n.signer.Public().Hash()
 	stored, err := epochs.StoredMembers(n.disk, n.tip.Slot.Epoch, n.keys)
@@ -31,6 +35,9 @@ func (n *Node) operatorOfKey() (types.Address, error) {
 		if m.Key.Hash() == hash {
 			return m.Operator, nil
 		}
+	}
+	if owner, ok := epochs.StoredOwner(n.disk, n.tip.Slot.Epoch, hash, n.keys); ok {
+		return owner, nil
 	}
 	return types.Address{}, ErrNotMember
 }
@@ -55,16 +62,31 @@ func (n *Node) openStores() (err error) {
 		}
 	}
 	first, err := n.disk.HashAt(0)
-	if err != nil || first != genesis.Hash() {
-		return n.cfg.withRemovalAdvice(errors.Join(err,
-			fmt.Errorf("data directory %s holds another chain: block 0 is %s there and %s on L1", n.cfg.DataDir, first,
-				genesis.Hash())))
+	if err != nil {
+		return n.cfg.withRemovalAdvice(err)
+	}
+	if first != genesis.Hash() {
+		return n.cfg.withRemovalAdvice(fmt.Errorf("%w: block 0 is %s in %s and %s on L1; check data_dir and deployment",
+			ErrOtherChain, first, n.cfg.DataDir, genesis.Hash()))
 	}
 	if n.tip, err = n.disk.Block(n.disk.Tip().Hash); err != nil {
 		return err
 	}
 	n.evidence, err = cases.Open(n.cfg.evidence())
 	return err
+}
+
+// lowDiskBytes is the free space below which a node prunes before it starts to work.
+const lowDiskBytes = 1 << 30
+
+// pruneIfDiskIsLow applies the retention period before new blocks can use up the remaining space.
+func (n *Node) pruneIfDiskIsLow(ctx context.Context) {
+	if store.FreeSpace(n.cfg.DataDir) >= lowDiskBytes {
+		return
+	}
+	pruned, err := n.disk.Retain(ctx, retention(n.cfg.Storage, n.deps.Start.Window))
+	n.deps.Log.Warn().Err(err).Int("payloads", pruned.Payloads).Uint64("free_bytes", store.FreeSpace(n.cfg.DataDir)).
+		Msg("the disk is almost full; pruned the store before starting")
 }
 
 // retention returns the retention policy. By default, data is kept for the slashable window.

@@ -117,7 +117,7 @@ func (c *Consensus) newExecutor() *executor {
 		proposer: c.cfg.Proposer, batches: c.cfg.Batches, decided: c.cfg.Decided, evidencePool: c.evidence,
 		blockFetcher: c.cfg.Blocks, epochs: c.cfg.Epochs, relaySender: c.relaySender, upgrade: c.cfg.Upgrade,
 		ingress: c.ingress, mustObserve: c.cfg.Silent, progress: c.cfg.Progress, metrics: c.cfg.Metrics, log: c.cfg.Log,
-		fallback: fallbackFile{path: c.cfg.FallbackFile, blocks: c.cfg.Disk},
+		fallback: fallbackFile{path: c.cfg.FallbackFile, blocks: c.cfg.Disk}, hasOtherKey: c.cfg.Machine.HasOtherKey,
 	}
 }
 

@@ -43,8 +43,9 @@ type executor struct {
 	relaySender  *relaySender // Nil if no relay is configured.
 	upgrade      *upgrade.Coordinator
 	ingress      *ingress
-	epoch        types.Epoch // The state machine's current epoch. Only the loop accesses it.
-	mustObserve  func() bool // Reports whether the node must not sign votes, proposals or timeouts.
+	epoch        types.Epoch            // The state machine's current epoch. Only the loop accesses it.
+	mustObserve  func() bool            // Reports whether the node must not sign votes, proposals or timeouts.
+	hasOtherKey  func(types.Epoch) bool // See hotshot.Config.
 	progress     *progress.Progress
 	metrics      *progress.Metrics
 	log          zerolog.Logger
@@ -234,6 +235,7 @@ func (ex *executor) signed(s hotshot.Signed) {
 	ex.metrics.Votes.Signed(s.Statement)
 	if vote, ok := s.Statement.(types.Vote); ok {
 		ex.ingress.full.NoteVote(vote, s.Sig)
+		ex.progress.Health.NoteVoteDue(false)
 	}
 }
 
@@ -305,10 +307,12 @@ func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
 
 func (ex *executor) entered(e hotshot.EnteredView) job {
 	r := e.Rank
+	member := ex.tables.Membership(r.Epoch).Member
+	ex.progress.Health.NoteVoteDue(member)
 	if ex.progress.EnterRank(r) {
 		message := "entered epoch as a non-voting follower; run `espresso operator status` to see when this operator " +
 			"joins the stake table"
-		if ex.tables.Membership(r.Epoch).Member {
+		if member && (ex.hasOtherKey == nil || !ex.hasOtherKey(r.Epoch)) {
 			message = "entered epoch as a voting member of the stake table"
 		}
 		ex.log.Info().Uint64("epoch", uint64(r.Epoch)).Msg(message)

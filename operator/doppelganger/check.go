@@ -18,8 +18,11 @@ type Check struct {
 	Blocking func([]types.Address) bool // Reports whether these operators hold more than one third of the stake.
 	// Proven reports whether a verified message has shown a signature by this key that is missing from the saved voting
 	// state.
-	Proven   func() bool
-	Patience time.Duration // How long to wait for connected peers that do not respond. The default is 20 s.
+	Proven func() bool
+	// PrecedesKey reports whether the operator still used an earlier key in an epoch. Peers report signatures by
+	// operator, so those of such an epoch are ignored. It may be nil.
+	PrecedesKey func(types.Epoch) bool
+	Patience    time.Duration // How long to wait for connected peers that do not respond. The default is 20 s.
 }
 
 // Run reports whether the saved voting state is outdated, as soon as a quorum has responded or one message proves it.
@@ -73,7 +76,7 @@ func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 	var all, newer []types.Address
 	for a, saw := range t.seen {
 		all = append(all, a)
-		if saw != nil && !c.Own.Reaches(*saw) {
+		if saw != nil && !c.Own.Reaches(*saw) && (c.PrecedesKey == nil || !c.PrecedesKey(saw.Epoch)) {
 			newer = append(newer, a)
 		}
 	}

@@ -56,6 +56,7 @@ type Config struct {
 // New loads the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
 // serve stake tables, the proofs that start epochs (handovers) and the data of common coins (dealings).
 func New(cfg Config) (*Epochs, error) {
+	cfg.L1 = savedSource{cfg.L1, cfg.Disk, cfg.Keys}
 	e := &Epochs{
 		params: cfg.Params, window: cfg.Window, l1: cfg.L1, disk: cfg.Disk, tables: cfg.Tables, data: cfg.Data,
 		requester: cfg.Network, peers: cfg.Peers, verifier: cfg.Verifier, relays: cfg.Relays, keys: cfg.Keys,
@@ -68,6 +69,7 @@ func New(cfg Config) (*Epochs, error) {
 	if err := e.openKnown(cfg.Genesis, cfg.Sockets, cfg.Tip); err != nil {
 		return nil, err
 	}
+	e.restorePeers(cfg.Tip)
 	e.peerManager.applyPeers()
 	cfg.Network.Handle(protoTable, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return e.serveTable(b)
@@ -84,7 +86,7 @@ func New(cfg Config) (*Epochs, error) {
 // It passes the results to the state machine through deliver.
 func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return e.peerManager.run(ctx) })
+	group.Go(func() error { return e.peerManager.run(ctx, e.storeRegistrations) })
 	group.Go(func() error { return e.beacon.run(ctx, deliver) })
 	group.Go(func() error { return e.coins.Run(ctx, deliver) })
 	return group.Wait()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -35,6 +36,7 @@ type peerManager struct {
 	mu               sync.Mutex // Guards the fields below.
 	sockets          map[types.Address]string
 	registered       []committee.Member
+	saved            []committee.Member // The operator set from before a restart, until L1 has been read.
 	former           map[types.Address]formerMember
 	finalized        types.L1Ref
 	finalizedChanged chan struct{} // Holds a token if finalized has changed.
@@ -70,13 +72,18 @@ func (p *peerManager) learnSockets(members []committee.Member, sockets []string)
 // payloads can reference the L1 block at which its table expires, and they are retained for one slashable window after
 // that.
 func (p *peerManager) retireMembers(c *committee.Committee, window uint64) {
-	until := c.Expires() + window
-	if until < window {
-		until = math.MaxUint64
-	}
+	p.keepMembers(c.Members(), sharesKeptUntil(c.Expires(), window))
+}
+
+// sharesKeptUntil returns the L1 block after which the members of a stake table may have pruned all its shares.
+func sharesKeptUntil(expires, window uint64) uint64 {
+	return expires + min(window, math.MaxUint64-expires)
+}
+
+func (p *peerManager) keepMembers(members []committee.Member, until uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, m := range c.Members() {
+	for _, m := range members {
 		if p.former[m.Operator].until <= until {
 			p.former[m.Operator] = formerMember{m, until}
 		}
@@ -86,14 +93,27 @@ func (p *peerManager) retireMembers(c *committee.Committee, window uint64) {
 // setRegistered records the current operator set from L1, and updates the peers.
 func (p *peerManager) setRegistered(members []committee.Member, sockets []string) {
 	p.mu.Lock()
-	p.registered = members
+	p.registered, p.saved = members, nil
+	p.replaceSockets(members, sockets)
+	p.mu.Unlock()
+	p.applyPeers()
+}
+
+// setSaved records the operator set from before a restart.
+func (p *peerManager) setSaved(rows *tableRows) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.saved = rows.members
+	p.replaceSockets(rows.members, rows.sockets)
+}
+
+// replaceSockets records the operators' network addresses. The caller must hold mu.
+func (p *peerManager) replaceSockets(members []committee.Member, sockets []string) {
 	for i, m := range members {
 		if i < len(sockets) && sockets[i] != "" {
 			p.sockets[m.Operator] = sockets[i]
 		}
 	}
-	p.mu.Unlock()
-	p.applyPeers()
 }
 
 // registeredMembers returns the operator set that was last read from L1.
@@ -125,7 +145,7 @@ func (p *peerManager) applyPeers() {
 		}
 		outside = append(outside, f.member)
 	}
-	outside = append(outside, p.registered...)
+	outside = slices.Concat(outside, p.saved, p.registered)
 	for _, m := range outside {
 		all[m.Operator] = p.sockets[m.Operator]
 	}
@@ -152,8 +172,8 @@ func (p *peerManager) noteFinalized(ref types.L1Ref) {
 	}
 }
 
-// run periodically reads the operator set from L1 until ctx ends.
-func (p *peerManager) run(ctx context.Context) error {
+// run periodically reads the operator set from L1 and passes it to save, until ctx ends or save fails.
+func (p *peerManager) run(ctx context.Context, save func(types.Hash, *tableRows) error) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -168,6 +188,9 @@ func (p *peerManager) run(ctx context.Context) error {
 			p.log.Debug().Err(err).Msg("failed to read the operator set from L1")
 		} else {
 			p.setRegistered(members, sockets)
+			if err := save(at.Hash, &tableRows{members, sockets}); err != nil {
+				return err
+			}
 		}
 		if err := clock.Sleep(ctx, p.every); err != nil {
 			return err

@@ -23,6 +23,29 @@ type Health struct {
 	l1Read       bool
 	l1Head       uint64
 	pace         epochPace
+	voteDueAt    time.Time // When this node entered the first view after its last vote. It is zero if no vote is due.
+	advice       string    // Replaces the usual explanation of why the node is not a member.
+}
+
+// voteTimeout is how long a member may go without voting before it reports a problem.
+const voteTimeout = 90 * time.Second
+
+// NoteVoteDue records that this node has entered a view as a member. If due is false, it has voted or is not a member.
+func (h *Health) NoteVoteDue(due bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !due {
+		h.voteDueAt = time.Time{}
+	} else if h.voteDueAt.IsZero() {
+		h.voteDueAt = h.now()
+	}
+}
+
+// NoteMembershipAdvice records what an operator that has left or replaced its key must do. It is empty otherwise.
+func (h *Health) NoteMembershipAdvice(advice string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.advice = advice
 }
 
 // epochPace measures how fast the current epoch advances, compared with Ethereum.

@@ -1,6 +1,7 @@
 package progress
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -14,7 +15,7 @@ type Reason string
 // These are the service identifiers and other status reasons.
 const (
 	Network Reason = "network" // This node is not connected to a quorum of the stake.
-	// This node is not signing, because it is starting or its safety record is lost or outdated.
+	// This node is starting, its safety record is lost or outdated, or it has not voted for 90 seconds.
 	Signing Reason = "signing"
 	// The network has announced a protocol version that this release does not support.
 	Protocol   Reason = "protocol"
@@ -57,7 +58,7 @@ func (h *Health) Services(c Conditions) []api.Service {
 			c.Protocol,
 			api.Down, "install the newest release"),
 		service(Membership, "Membership", "in the stake table of the current epoch", c.Member, api.Initializing,
-			c.joining()),
+			cmp.Or(h.advice, c.joining())),
 		service(StakeTable, "Stake table", "the stake table stays valid until the epoch ends", c.TableLasts, api.Down,
 			"the stake table may expire before the epoch ends; if it does, ordering stops until the next epoch"),
 		h.ethereum(),
@@ -82,13 +83,19 @@ func (h *Health) signing(hasRecord bool) api.Service {
 	otherwise, reason := api.Initializing,
 		"this node has just started: it votes after checking its safety record with "+
 			"peers and listening for key.doppelganger"
+	overdue := !h.voteDueAt.IsZero() && h.now().Sub(h.voteDueAt) >= voteTimeout
+	if overdue {
+		otherwise, reason = api.Down, fmt.Sprintf("this node is in the stake table, but has not voted for %s: it is "+
+			"catching up, receives no proposals that it can vote for, or waits for a later epoch because its safety "+
+			"record was lost", h.now().Sub(h.voteDueAt).Round(time.Second))
+	}
 	if !hasRecord {
 		otherwise, reason = api.Down,
 			"the safety record is lost or outdated; signing resumes automatically once peers "+
 				"have reported how far this key may have signed"
 	}
-	return service(Signing, "Signing", "the safety record is intact and this node votes", hasRecord && h.inView,
-		otherwise, reason)
+	return service(Signing, "Signing", "the safety record is intact and this node votes",
+		hasRecord && h.inView && !overdue, otherwise, reason)
 }
 
 // ethereum returns the status of the connection to Ethereum. It is initializing until the first finalized block is

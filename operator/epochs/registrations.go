@@ -1,0 +1,46 @@
+package epochs
+
+import (
+	"context"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+// registeredKey stores the hash of the last finalized L1 block whose operator set was read, followed by that set.
+const registeredKey = "registered-operators"
+
+// loadRegistrations returns the saved operator set and its L1 block. The set is empty if it cannot be read, because it
+// is only a cache.
+func loadRegistrations(disk *store.Store, keys *KeyCache) (at types.Hash, _ *tableRows) {
+	if raw, err := disk.Meta(registeredKey); err == nil && len(raw) > len(at) {
+		if rows, err := decodeTableRows(raw[len(at):], keys); err == nil {
+			return types.Hash(raw), rows
+		}
+	}
+	return at, &tableRows{}
+}
+
+func (e *Epochs) storeRegistrations(at types.Hash, rows *tableRows) error {
+	return e.disk.PutMetaUnsynced(registeredKey, append(at[:], rows.encode()...))
+}
+
+// savedSource falls back to the saved operator set. While Ethereum does not finalize, every epoch root names the same
+// L1 block, and a node that restarts may find that its endpoints have pruned that block's state.
+type savedSource struct {
+	l1   TableSource
+	disk *store.Store
+	keys *KeyCache
+}
+
+// Table implements TableSource.
+func (s savedSource) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
+	members, sockets, err := s.l1.Table(ctx, at)
+	if err != nil {
+		if saved, rows := loadRegistrations(s.disk, s.keys); saved == at.Hash && !saved.IsZero() {
+			return rows.members, rows.sockets, nil
+		}
+	}
+	return members, sockets, err
+}
