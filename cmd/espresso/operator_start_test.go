@@ -102,6 +102,9 @@ func TestOperatorRunWaitsForAnUnfinalizedRegistration(t *testing.T) {
 		t.Error(err)
 	}
 
+	if err := r.world.L1.Skip(2 * time.Hour); err != nil { // The node only gives up if the latest block is recent.
+		t.Fatal(err)
+	}
 	r.must("keys new --kind bls --password-file @password --keystore @stranger")
 	cfg, out, eth = r.newUnregisteredNode(t, "stranger", log)
 	_, err := daemon.AwaitNode(t.Context(), cfg, out, eth)

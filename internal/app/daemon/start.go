@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
+	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
@@ -14,16 +16,12 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// These are the retry intervals at startup: startRetry after an RPC error, and finalityRetry while waiting for Ethereum
-// to finalize a block.
-const (
-	startRetry    = 2 * time.Second
-	finalityRetry = 12 * time.Second
-)
+// startRetry is the longest interval between two attempts to reach a dependency at startup.
+const startRetry = 2 * time.Second
 
 // genesisFiles returns the paths at which a service stores the genesis state: in its data directory, and next to the
 // deployment file, where other services can use it too.
@@ -31,122 +29,148 @@ func genesisFiles(dataDir, deployment string) []string {
 	return []string{filepath.Join(dataDir, "genesis.json"), registry.RecordFile(deployment)}
 }
 
-// AwaitStart reads the genesis state from files or from L1. It retries while L1 is unreachable, the contracts are not
-// finalized, or the chain has not started. It returns any other failure as an InputError, because that indicates a
-// wrong configuration.
+// AwaitStart reads the genesis state from files or from L1, verifies it, and saves the result next to the first file.
+// If L1 is unreachable or behind, it returns what an earlier call has saved. Without that, it waits until the chain's
+// start is finalized. It returns an InputError if an up-to-date L1 contradicts the configuration.
 func AwaitStart(
 	ctx context.Context, l1 *chain.Chain, d *deploy.Deployment, log zerolog.Logger, files ...string,
 ) (*registry.Start, error) {
-	for {
+	file := verifiedFile[registry.SavedStart]{deployment: d, log: log}
+	if len(files) > 0 {
+		file.path = verifiedPath(files[0])
+	}
+	saved := file.load()
+	return Await(ctx, log, ethereumDependency, func() (*registry.Start, error) {
 		start, err := registry.LoadStart(ctx, l1, d, files...)
-		interval := startRetry
-		switch {
-		case err == nil:
-			return start, nil
-		case ctx.Err() != nil:
-			return nil, ctx.Err()
-		case errors.Is(err, chain.ErrUnavailable):
-			log.Warn().Err(err).Msg("failed to read from L1; check l1_rpc")
-		case errors.Is(err, registry.ErrNotStarted):
-			log.Info().Msg("waiting until the light client contract on Ethereum has its first stake table")
-		case errors.Is(err, chain.ErrNoContract) && deployed(ctx, l1, d):
-			log.Info().Msg("waiting for Ethereum to finalize the deployment of the contracts")
-			interval = finalityRetry
-		default:
-			return nil, InputError{fmt.Errorf("read the genesis state: %w", err)}
-		}
-		if err := clock.Sleep(ctx, interval); err != nil {
-			return nil, err
-		}
-	}
-}
-
-// deployed reports whether the light client contract exists at the latest L1 block.
-func deployed(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) bool {
-	head, err := l1.Head(ctx)
-	return err == nil && l1.At(head).Require(ctx, "light_client", d.LightClient) == nil
-}
-
-// awaitMembers returns the registered operators at the finalized L1 block. It retries until it succeeds or ctx ends.
-func awaitMembers(ctx context.Context, l1 operator.Ethereum, log zerolog.Logger) ([]committee.Member, error) {
-	for {
-		at, err := l1.Finalized(ctx)
 		if err == nil {
-			var members []committee.Member
-			if members, _, err = l1.Table(ctx, at); err == nil {
-				return members, nil
-			}
+			file.save(start.Saved())
+			return start, nil
 		}
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		log.Warn().Err(err).Msg("failed to read the operator set from L1; check l1_rpc")
-		if err := clock.Sleep(ctx, startRetry); err != nil {
+		if err = classifyStartError(ctx, l1, d, err); saved == nil || !isTemporary(ctx, err) {
 			return nil, err
 		}
-	}
+		log.Warn().Err(err).Msg("failed to read from L1; starting from the genesis that was verified earlier")
+		return saved.Start()
+	})
 }
 
-// AwaitNode creates the operator node. If the operator's registration is not finalized yet, it waits for that. A node
-// with an empty store then syncs from the latest checkpoint. AwaitNode returns an InputError if the key is not
-// registered at all.
+// isTemporary reports whether Await would retry after err.
+func isTemporary(ctx context.Context, err error) bool {
+	return ctx.Err() == nil && !errors.As(err, new(InputError))
+}
+
+// classifyStartError returns a failure to read the contracts as an InputError, unless waiting can fix it.
+func classifyStartError(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment, err error) error {
+	switch {
+	case errors.Is(err, chain.ErrUnavailable), errors.Is(err, registry.ErrNotStarted):
+		return err
+	case errors.Is(err, chain.ErrConflict):
+		return InputError{err}
+	}
+	head, behind := currentHead(ctx, l1)
+	switch {
+	case behind != nil:
+		return behind
+	case head.Number < d.DeployedAtBlock:
+		return fmt.Errorf("the Ethereum node is at block %d, before the deployment in block %d; it may still be "+
+			"syncing", head.Number, d.DeployedAtBlock)
+	case !errors.Is(err, chain.ErrNoContract):
+		return InputError{err}
+	}
+	view := l1.At(head)
+	err = errors.Join(view.Require(ctx, "light_client", d.LightClient),
+		view.Require(ctx, "espresso_avs", d.EspressoAVS))
+	switch {
+	case err == nil:
+		return errors.New("waiting for Ethereum to finalize the deployment of the contracts")
+	case errors.Is(err, chain.ErrNoContract):
+		return InputError{err}
+	}
+	return err
+}
+
+// currentHead returns the latest L1 block. It returns an error if an endpoint is syncing, because something that is
+// missing from its latest block may exist on Ethereum.
+func currentHead(ctx context.Context, l1 *chain.Chain) (types.L1Ref, error) {
+	head, err := l1.Head(ctx)
+	if err != nil {
+		return head, err
+	}
+	syncing := l1.Each(ctx, func(ctx context.Context, c *ethclient.Client) error {
+		if p, err := c.SyncProgress(ctx); err != nil || p == nil || p.CurrentBlock >= p.HighestBlock {
+			return errors.New("not syncing") // Many providers do not support this request.
+		}
+		return nil
+	}) == nil
+	if syncing {
+		return head, fmt.Errorf("the Ethereum node is still syncing, and is at block %d", head.Number)
+	}
+	return head, nil
+}
+
+// AwaitNode creates the operator node. It needs no L1 if the store has blocks and knows the key. Otherwise, it waits
+// until the operator's registration is finalized, and a node with an empty store syncs from the latest checkpoint. It
+// returns an InputError if the key is not registered at all, or if the store belongs to a different chain.
 func AwaitNode(
 	ctx context.Context, cfg operator.Config, out operator.Dependencies, l1 operator.Ethereum,
 ) (*operator.Node, error) {
-	watching, stop := context.WithCancel(ctx)
-	defer stop()
-	for range l1.Watch(watching) {
-		var err error
-		if out.Members, err = awaitMembers(ctx, l1, out.Log); err != nil {
-			return nil, err
-		}
-		node, err := operator.Open(ctx, cfg, out)
-		if !errors.Is(err, operator.ErrNotMember) {
-			return node, err
-		}
-		joined, wait, readErr := registration(ctx, l1, out.Keeper.Public().Hash())
-		for ; readErr != nil; joined, wait, readErr = registration(ctx, l1, out.Keeper.Public().Hash()) {
-			out.Log.Warn().Err(readErr).Msg("failed to read the operator set from L1; check l1_rpc")
-			if err := clock.Sleep(ctx, startRetry); err != nil {
-				return nil, err
-			}
-		}
-		if !joined {
-			return nil, InputError{err}
-		}
-		out.Log.Info().Stringer("at_most", wait).
-			Msg("waiting for Ethereum to finalize this operator's registration")
+	node, err := operator.Open(ctx, cfg, out)
+	if errors.Is(err, operator.ErrOtherChain) {
+		return nil, InputError{err}
 	}
-	return nil, ctx.Err()
+	if !errors.Is(err, operator.ErrNotMember) {
+		return node, err
+	}
+	if out.Members, err = awaitRegistration(ctx, l1, out.Keeper.Public().Hash(), out.Log); err != nil {
+		return nil, err
+	}
+	return operator.Open(ctx, cfg, out)
 }
 
-// registration reports whether key is in the operator set at the latest L1 block. wait estimates the maximum time until
-// that block is final, as the time between the finalized block and the latest block.
-func registration(
-	ctx context.Context, l1 operator.Ethereum, key types.Hash,
-) (joined bool, wait time.Duration, err error) {
-	final, err := l1.Finalized(ctx)
+// awaitRegistration returns the operator set at the finalized L1 block, once it includes key. It returns an InputError
+// if the latest block does not include the key either.
+func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash,
+	log zerolog.Logger) ([]committee.Member, error) {
+	hasKey := func(m committee.Member) bool { return m.Key.Hash() == key }
+	errPending := errors.New("waiting for Ethereum to finalize this operator's registration")
+	var checked types.L1Ref // Reading the operator set is expensive, so it is read once per finalized block.
+	registration := Dependency{"membership", "the operator set on Ethereum (l1_rpc)"}
+	return Await(ctx, log, registration, func() ([]committee.Member, error) {
+		final, err := l1.Finalized(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if final == checked {
+			return nil, errPending
+		}
+		members, _, err := l1.Table(ctx, final)
+		if err != nil || slices.ContainsFunc(members, hasKey) {
+			return members, err
+		}
+		head, err := currentHead(ctx, l1.Chain)
+		if err != nil {
+			return nil, err
+		}
+		if members, _, err = l1.Table(ctx, head); err != nil {
+			return nil, err
+		}
+		if !slices.ContainsFunc(members, hasKey) {
+			return nil, unregisteredError(ctx, l1.Chain, head)
+		}
+		checked = final
+		return nil, errPending
+	})
+}
+
+// unregisteredError returns the error for a key that is missing at head. It is only final if that block is recent.
+func unregisteredError(ctx context.Context, l1 *chain.Chain, head types.L1Ref) error {
+	header, err := l1.Header(ctx, head.Hash)
 	if err != nil {
-		return false, 0, err
+		return err
 	}
-	head, err := l1.Head(ctx)
-	if err != nil {
-		return false, 0, err
+	if at := time.Unix(int64(header.Time), 0); time.Since(at) > health.ChainTimeout {
+		return fmt.Errorf("this BLS key is not registered as of L1 block %d, but that block is from %s, so the "+
+			"Ethereum node may have stalled", head.Number, at.UTC().Format(time.RFC3339))
 	}
-	members, _, err := l1.Table(ctx, head)
-	if err != nil {
-		return false, 0, err
-	}
-	for _, m := range members {
-		joined = joined || m.Key.Hash() == key
-	}
-	newest, err := l1.Header(ctx, head.Hash)
-	if err != nil {
-		return joined, 0, err
-	}
-	oldest, err := l1.Header(ctx, final.Hash)
-	if err != nil {
-		return joined, 0, err
-	}
-	return joined, time.Duration(newest.Time-oldest.Time) * time.Second, nil
+	return InputError{operator.ErrNotMember}
 }
