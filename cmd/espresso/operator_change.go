@@ -145,10 +145,21 @@ func changeSocket(c *cli.Context) error {
 }
 
 func rotateKey(c *cli.Context) error {
-	return runOperatorAction(c, (*enroll.Operator).Rotate,
+	err := runOperatorAction(c, (*enroll.Operator).Rotate,
 		"nothing to do: the operator is already registered with this key",
 		func(e *operatorSession) error { return e.identity(c) })
+	if err == nil && broadcast(c) {
+		note(c, "%s", afterRotation)
+	}
+	return err
 }
+
+const afterRotation = `The node cannot vote until it uses the new key:
+1. In operator.yaml, set key.keystore, key.password_file and key.vault to the new key's files. Keep data_dir.
+   With a remote signer, set keystore, password_file and vault in its configuration instead.
+2. Restart the signer, if there is one, and the node.
+3. Run "espresso operator status" to see the epoch in which voting resumes.
+`
 
 // withAccount runs the transactions that plan returns for the operator's account. It is for one-off actions, as opposed
 // to commands that bring the operator to a target state. If there is no transaction to send, it prints the text in the
