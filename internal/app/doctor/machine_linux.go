@@ -3,8 +3,6 @@ package doctor
 import (
 	"fmt"
 	"os"
-	"strconv"
-	"strings"
 	"syscall"
 )
 
@@ -16,23 +14,14 @@ func freeDisk(dir string) (uint64, error) {
 	return s.Bavail * uint64(s.Bsize), nil
 }
 
-// memory returns the machine's memory in bytes, or the container's limit if that is lower.
+// memory returns the machine's memory in bytes, or the limit of the container or systemd unit if that is lower.
 func memory() (uint64, error) {
 	var s syscall.Sysinfo_t
 	if err := syscall.Sysinfo(&s); err != nil {
 		return 0, fmt.Errorf("read the memory size: %w", err)
 	}
 	have := uint64(s.Totalram) * uint64(s.Unit) //nolint:unconvert // it has 32 bits on some machines
-	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			continue
-		}
-		if limit, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64); err == nil {
-			have = min(have, limit)
-		}
-	}
-	return have, nil
+	return min(have, cgroupMemory(os.DirFS("/"))), nil
 }
 
 // openFiles returns the hard limit on open files, because Go raises the soft limit to that value at startup.

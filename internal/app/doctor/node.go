@@ -4,13 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
-	"net/http"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -28,25 +27,18 @@ func (c *checker) api() string {
 }
 
 // directClient only contacts the given address. It uses no proxy and does not follow redirects.
-var directClient = &http.Client{
-	Transport:     &http.Transport{DisableKeepAlives: true},
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-}
+var directClient = httpx.NewClient(httpx.ClientOptions{Direct: true, NoKeepAlive: true,
+	CheckRedirect: httpx.NoRedirects})
 
 // getJSON requests path from the node and decodes the response into out, regardless of the status code.
 func (c *checker) getJSON(ctx context.Context, path string, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api()+path, nil)
+	response, err := httpx.Fetch(ctx, directClient, httpx.Request{URL: c.api(), Path: path}, maxResponseBytes)
 	if err != nil {
 		return err
 	}
-	response, err := directClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = response.Body.Close() }()
-	return json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(out)
+	return json.Unmarshal(response.Body, out)
 }
 
 // findNode checks whether a node for this deployment is running at the configured API address.
@@ -61,12 +53,13 @@ func (c *checker) findNode(ctx context.Context) {
 // checkNode reports the result of the running node's own health check. If the node is not running, it checks that the
 // API port is free.
 func (c *checker) checkNode(ctx context.Context) {
-	if c.node == nil {
+	var health schema.Checks
+	err := c.getJSON(ctx, "/healthz", &health)
+	if c.node == nil && len(health.Reasons) == 0 { // A node that is still starting only serves its health check.
 		c.checkAPIPort()
 		return
 	}
-	var health schema.Checks
-	if err := c.getJSON(ctx, "/healthz", &health); err != nil {
+	if err != nil {
 		c.record("node", Warning, "the node is running, but the health request failed: "+err.Error(),
 			"try again, and check the node's log")
 		return

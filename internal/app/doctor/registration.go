@@ -42,7 +42,22 @@ func (c *checker) checkRegistration(ctx context.Context) {
 		c.unknown(check, err.Error())
 		return
 	}
-	c.reportStatus(check, c.status)
+	if !c.reportReplacedKey(check, owner) {
+		c.reportStatus(check, c.status)
+	}
+}
+
+// reportReplacedKey records a fault and returns true if the operator is registered with a different key.
+func (c *checker) reportReplacedKey(check string, owner common.Address) bool {
+	for _, m := range c.members {
+		if c.key != nil && common.Address(m.Operator) == owner && !m.Key.Equal(c.key) {
+			c.record(check, Fault, "operator "+owner.Hex()+" is registered with a different BLS key",
+				"set key.keystore, key.password_file and key.vault to the key that `espresso operator rotate-key` "+
+					"registered")
+			return true
+		}
+	}
+	return false
 }
 
 // owner returns the operator that registered the key, or the zero address if there is none.
