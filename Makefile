@@ -6,6 +6,7 @@ ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
+.PHONY: soak-test
 .PHONY: replace-test upgrade-test released-test contract-mutants reasons offered
 .PHONY: services-test
 
@@ -131,6 +132,11 @@ encryption-test: ## decrypt on a devnet with churn, kills and offline stake, and
 	test -d client/typescript/node_modules || npm ci --prefix client/typescript
 	npm run build --prefix client/typescript
 	ENCRYPTION_TEST=1 go test -v -count 1 -timeout 20m -run TestEncryptionSurvivesFaults ./internal/launchtest
+
+SOAK ?= 50m
+
+soak-test: ## run a devnet under load for SOAK (default 50m), and check that memory and open files stay bounded
+	SOAK_TEST=$(SOAK) go test -v -count 1 -timeout 0 -run TestSoak ./internal/launchtest
 
 replace-test: ## replace the light client and the slasher of a devnet that the binary OLD creates
 	@test -x "$(OLD)" || { echo "set OLD to the binary of an older release" >&2; exit 1; }
