@@ -19,6 +19,9 @@ func BoundSilence(next http.Handler, silence time.Duration) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		control := http.NewResponseController(w)
 		if r.Body != nil && r.Body != http.NoBody {
+			// The server needs its own body back. It would otherwise wait for the body of a rejected request, which a
+			// client that expects "100 Continue" never sends.
+			defer func(body io.ReadCloser) { r.Body = body }(r.Body)
 			r.Body = &progressBody{ReadCloser: r.Body, control: control, silence: silence}
 		} else if setDeadline(control.SetReadDeadline, time.Time{}) != nil {
 			return // the connection is closed

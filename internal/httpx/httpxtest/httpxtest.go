@@ -2,6 +2,7 @@
 package httpxtest
 
 import (
+	"bufio"
 	"fmt"
 	"net"
 	"net/http"
@@ -60,5 +61,37 @@ func CheckConnectionLimit(t testing.TB, address, path string, perClient int) {
 	}
 	if response.StatusCode != http.StatusOK {
 		t.Fatalf("the second client got %s: %s", response.Status, response.Body)
+	}
+}
+
+// Status sends the text like Hold, and returns the status of the first response.
+func Status(t testing.TB, n byte, address, text string) int {
+	t.Helper()
+	//nolint:bodyclose // The request stays in progress until the test ends.
+	response, err := http.ReadResponse(bufio.NewReader(Hold(t, n, address, text)), nil)
+	if err != nil {
+		t.Fatalf("client %d got no response: %v", n, err)
+	}
+	return response.StatusCode
+}
+
+// Get returns the text of a GET request.
+func Get(path string) string { return "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n" }
+
+// CheckRequestLimit sends a request perClient times as client 4, and leaves them all open. It checks that the server
+// then rejects that client with status 429 or 503, and still admits the same request from client 5.
+func CheckRequestLimit(t testing.TB, address, request string, perClient int) {
+	t.Helper()
+	for i := range perClient {
+		if status := Status(t, 4, address, request); status > http.StatusOK {
+			t.Fatalf("request %d of %d got status %d", i+1, perClient, status)
+		}
+	}
+	status := Status(t, 4, address, request)
+	if status != http.StatusTooManyRequests && status != http.StatusServiceUnavailable {
+		t.Errorf("the request above the limit got status %d", status)
+	}
+	if status := Status(t, 5, address, request); status > http.StatusOK {
+		t.Errorf("the second client is locked out with status %d", status)
 	}
 }
