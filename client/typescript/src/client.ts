@@ -5,6 +5,7 @@ import { Decrypter, type DecryptedNamespace } from "./decrypter.js";
 import { maxEncoded, TooLargeError } from "./encoding.js";
 import { encrypt, isCiphertext, type EncryptionKey, type Scope } from "./encrypted.js";
 import { fetchEncryptionKey, finalHeader, firstKeyEpoch, NoEncryptionKeyError } from "./encryptionkey.js";
+import { nodeBase, redact, scrub, send } from "./http.js";
 import { NotYetKnownError, ProofError, transactionName, type Verifier, type VerifiedNamespace } from "./verifier.js";
 import type { Error as Refusal, NamespaceData, NamespaceProof, PayloadData, TransactionData } from "./types.js";
 
@@ -54,10 +55,10 @@ export class Client {
   private readonly options: Required<Options>;
   private prefer = 0; // index of the last node that responded successfully
 
-  /** Creates a client for the nodes at these base URLs, without /v0. */
+  /** Creates a client for the nodes at these base URLs. Errors only show their scheme and host. */
   constructor(urls: string[], options: Options = {}) {
     if (urls.length === 0) throw new TypeError("no node URL was given");
-    this.urls = urls.map((u) => new URL(u).href.replace(/\/(v0\/?)?$/, ""));
+    this.urls = urls.map(nodeBase);
     this.options = {
       timeoutMs: 10_000,
       pauseMs: 250,
@@ -113,7 +114,9 @@ export class Client {
     return this.ask(async (url) => {
       const { proof } = await this.do<NamespaceData>(url, `/v0/availability/block/${height}/namespace/${namespace}`);
       if (!proof || Number(proof.height) !== height || BigInt(proof.namespace) !== BigInt(namespace))
-        throw new ProofError(`${url}: not proven: the proof is missing, or is for a different block or namespace`);
+        throw new ProofError(
+          `${redact(url)}: not proven: the proof is missing, or is for a different block or namespace`,
+        );
       await v.prepare(proof.finality, <T>(path: string) => this.do<T>(url, path));
       return this.open(v, url, proof);
     });
@@ -179,7 +182,9 @@ export class Client {
       const { fields } = await finalHeader(v, "latest", <T>(path: string) => this.do<T>(url, path));
       const { maxAgeMs } = this.options;
       if (maxAgeMs > 0 && Date.now() - Number(fields.timestamp_millis) > maxAgeMs) {
-        throw new Error(`${url}: the node's latest block is too old; use a node that is in sync, and check the clock`);
+        throw new Error(
+          `${redact(url)}: the node's latest block is too old; use a node that is in sync, and check the clock`,
+        );
       }
       return v.epochOf(Number(fields.height) + 1);
     });
@@ -260,7 +265,7 @@ export class Client {
   }
 
   private async do<T>(url: string, path: string, init: RequestInit = {}): Promise<T> {
-    const response = await this.options.fetch(url + path, {
+    const response = await send(this.options.fetch, url, path, {
       ...init,
       signal: AbortSignal.timeout(this.options.timeoutMs),
     });
@@ -273,11 +278,11 @@ export class Client {
       // the body is not a node's error object
     }
     throw new NodeError(
-      url,
+      redact(url),
       response.status,
       failure.reason ?? "unknown",
-      failure.hint ?? "Is this the URL of a node?",
-      failure.error ?? response.statusText,
+      scrub(String(failure.hint ?? "Is this the URL of a node?"), url),
+      scrub(String(failure.error ?? response.statusText), url),
     );
   }
 }

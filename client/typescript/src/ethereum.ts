@@ -1,6 +1,7 @@
 // Reads the latest finalized checkpoint from the light client contract on Ethereum (docs/syncing.md).
 import { keccak } from "./block.js";
 import { concat, fromHex, toBigInt, toHex, uint, type Integer } from "./bytes.js";
+import { scrub, send } from "./http.js";
 
 /** A checkpoint on Ethereum from which a Verifier can start. Before the first checkpoint, it is the genesis block. */
 export interface TrustedCheckpoint {
@@ -93,13 +94,13 @@ class Endpoints {
     const results = all.flatMap((r) => (r.status === "fulfilled" ? [r.value] : []));
     if (results.length >= this.majority) return results;
     const errors = all.flatMap((r, i) => (r.status === "fulfilled" ? [] : [
-      `endpoint ${i + 1}: ${String(r.reason).replaceAll(this.urls[i]!, "its URL")}`,
+      `endpoint ${i + 1}: ${scrub(String(r.reason), this.urls[i]!)}`,
     ]));
     throw new Error(`${method} failed on Ethereum: ${errors.join("; ")}`);
   }
 
   private async request<T>(url: string, method: string, params: unknown[]): Promise<T> {
-    const response = await (this.options.fetch ?? fetch)(url, {
+    const response = await send(this.options.fetch ?? fetch, url, "", {
       method: "POST", headers: { "content-type": "application/json" },
       body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
       signal: AbortSignal.timeout(this.options.timeoutMs ?? 10_000),
