@@ -15,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
@@ -42,8 +43,12 @@ type ServerConfig struct {
 	Log         zerolog.Logger
 }
 
-// maxHandshakes is the maximum number of concurrent connections that have not authenticated yet.
-const maxHandshakes = 16
+// maxHandshakes is the maximum number of connections from one address that have not authenticated yet. All addresses
+// together may have allHandshakes, so that a stranger cannot keep the node out.
+const (
+	maxHandshakes = 16
+	allHandshakes = 16 * maxHandshakes
+)
 
 // Server is a remote signer that serves one node at a time.
 type Server struct {
@@ -115,7 +120,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	group, ctx := errgroup.WithContext(ctx)
 	stop := context.AfterFunc(ctx, func() { _ = l.Close() }) // This unblocks Accept.
 	defer stop()
-	slots := make(chan struct{}, maxHandshakes)
+	handshakes := httpx.NewCounter(maxHandshakes, allHandshakes)
 	group.Go(func() error {
 		for {
 			conn, err := l.Accept()
@@ -125,10 +130,9 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 				}
 				return fmt.Errorf("accept: %w", err)
 			}
-			select {
-			case slots <- struct{}{}:
-				group.Go(func() error { return s.connection(ctx, conn, func() { <-slots }) })
-			default:
+			if client := httpx.ClientOf(conn.RemoteAddr().String()); handshakes.Acquire(client) {
+				group.Go(func() error { return s.connection(ctx, conn, func() { handshakes.Release(client) }) })
+			} else {
 				_ = conn.Close() // There are too many unauthenticated connections.
 			}
 		}
