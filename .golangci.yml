@@ -97,6 +97,10 @@ linters:
           deny:
             - {pkg: github.com/espresso-avs/espresso/avs, desc: "evidence must not depend on packages that do I/O"}
             - {pkg: github.com/espresso-avs/espresso/operator, desc: "evidence must not depend on packages that do I/O"}
+        http:
+          files: ["$all", "!$test"]
+          deny:
+            - {pkg: "github.com/espresso-avs/espresso/operator/httplimit$", desc: "use internal/httpx"}
         # These parts of eigensdk-go have bugs that we have reproduced:
         #   - services/bls_aggregation hangs permanently after a late signature, lets one minority signer replace the
         #     response, and does not detect equivocation.
@@ -123,6 +127,16 @@ linters:
           msg: log, or write to the command's output
         - pattern: ^http\.DefaultServeMux$
           msg: create a new ServeMux
+        - pattern: ^http\.(Client|Transport|DefaultClient|DefaultTransport)$
+          msg: use httpx.NewClient
+        - pattern: ^http\.(NewRequest(WithContext)?|Request|(Client\.)?(Do|Get|Head|Post|PostForm))$
+          msg: use httpx.Fetch or httpx.Open
+        - pattern: ^http\.(Server|(ListenAnd)?Serve(TLS)?)$
+          msg: use httpx.Serve
+        - pattern: ^url\.Parse(RequestURI)?$
+          msg: use httpx.Parse, whose errors do not quote the URL
+        - pattern: ^((rpc|ethclient)\.Dial(Context|Options|HTTP.*|Websocket.*)?|websocket\.(Default)?Dialer)$
+          msg: use httpx/ethdial
   exclusions:
     generated: strict
     rules:
@@ -135,6 +149,14 @@ linters:
       # Main packages may create a root context and print to standard output.
       - path: (cmd|docs/example)/
         linters: [forbidigo]
-        text: "context|fmt.Print"
+        text: 'use of .(context\.|fmt\.Print)'
+      # Only the HTTP layer, its released names and test fixtures may build clients, requests and servers.
+      - path: (internal/httpx|operator/httplimit|/[a-z]+test)/
+        linters: [forbidigo]
+        text: use httpx
+      # Any package may name a pointer to a client or a request.
+      - source: '^([^&]|&[^h])*\*http\.(Client|Request)\b([^&]|&[^h])*$'
+        linters: [forbidigo]
+        text: 'use of .http\.(Client|Request). '
 formatters:
   enable: [gofmt]
