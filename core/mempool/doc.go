@@ -4,7 +4,8 @@
 // 1/(k+1) of the pool for the next one, and an accepted transaction is never evicted. Selection is fair because Take
 // serves the namespace that has been served the fewest bytes (start-time fair queueing). Two rollups with pending
 // transactions therefore differ by at most one transaction each, no matter how much either submits. Within a namespace,
-// transactions are taken in order of arrival.
+// transactions are taken in order of arrival. A transaction goes before all others once twice the size of the pool's
+// contents has arrived after it, so its wait is bounded however many namespaces appear.
 //
 // A taken transaction stays in the pool until its outcome is known. Call Drop when a finalized block contains it, and
 // ReturnUndecided when a later slot is finalized without it. A view timeout is not enough, because that view's block

@@ -20,6 +20,7 @@ type item struct {
 	tx    payload.Transaction
 	hash  types.Hash
 	taken *types.Slot
+	later int // the bytes that were accepted after it
 }
 
 func newOracle(l Limits) *oracle { return &oracle{limits: l, served: map[types.NamespaceID]uint64{}} }
@@ -94,12 +95,21 @@ func (o *oracle) add(tx payload.Transaction) Reason {
 		}
 		o.served[tx.Namespace] = max(o.served[tx.Namespace], start)
 	}
+	for _, i := range o.items {
+		i.later += cost(tx)
+	}
 	o.items = append(o.items, &item{tx: tx, hash: hash})
 	return ""
 }
 
 func (o *oracle) take(slot types.Slot, limit int) []payload.Transaction {
 	var out []payload.Transaction
+	held := o.bytes(func(types.NamespaceID) bool { return true })
+	for _, i := range o.items {
+		if i.later >= maxTurnover*held && o.head(i.tx.Namespace) == i && i.tx.Size() <= limit {
+			limit, i.taken, out = limit-i.tx.Size(), &slot, append(out, i.tx)
+		}
+	}
 	passed := map[types.NamespaceID]bool{}
 	for limit > 0 {
 		w := slices.DeleteFunc(o.waiting(), func(ns types.NamespaceID) bool { return passed[ns] })

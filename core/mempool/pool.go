@@ -41,6 +41,9 @@ type Pool struct {
 	arrived   uint64
 	// maxServed is the highest fair queuing counter (queue.served) of any queue at the time it was selected.
 	maxServed uint64
+
+	arrivals      []*entry // All transactions, oldest first. Dropped ones are removed lazily by trimArrivals.
+	acceptedBytes uint64   // The cumulative size, including Overhead, of all accepted transactions.
 }
 
 // entry is one transaction in the pool.
@@ -49,6 +52,8 @@ type entry struct {
 	hash  types.Hash
 	seq   uint64 // order of arrival
 	state state
+	// acceptedBytes is the value of Pool.acceptedBytes after this transaction was added.
+	acceptedBytes uint64
 }
 
 type state uint8
@@ -94,6 +99,9 @@ func (p *Pool) AddHashed(tx payload.Transaction, hash types.Hash) error {
 		return err
 	}
 	p.arrived++
+	p.acceptedBytes += uint64(e.cost())
+	e.acceptedBytes = p.acceptedBytes
+	p.arrivals = append(p.arrivals, e)
 	q := p.queueOf(tx.Namespace)
 	p.entries.Set(hash, e)
 	p.bytes += e.cost()
@@ -162,25 +170,32 @@ type takeRequest struct {
 	from, before uint64
 }
 
+func (a *takeRequest) allows(e *entry) bool {
+	return a.count > 0 && e.tx.Size() <= a.limit && e.seq >= a.from && e.seq < a.before
+}
+
 // pick removes transactions from their queues in fair order and calls mark for each one.
 func (p *Pool) pick(a takeRequest, mark func(*entry)) (txs []payload.Transaction, hashes []types.Hash) {
+	take := func(q *queue) {
+		e := q.popEntry()
+		a.limit, a.count = a.limit-e.tx.Size(), a.count-1
+		p.readySize -= e.tx.Size()
+		txs, hashes = append(txs, e.tx), append(hashes, e.hash)
+		mark(e)
+		p.updateQueue(q)
+	}
+	p.takeStarved(&a, take)
 	var skipped []*queue
-	for len(p.waiting) > 0 && a.limit > 0 && len(txs) < a.count {
+	for len(p.waiting) > 0 && a.limit > 0 && a.count > 0 {
 		q := p.waiting[0]
-		e := q.entries[0]
-		need := e.tx.Size()
-		if need > a.limit || e.seq < a.from || e.seq >= a.before {
+		if !a.allows(q.entries[0]) {
 			heap.Pop(&p.waiting)
 			skipped = append(skipped, q)
 			continue
 		}
-		a.limit -= need
-		p.readySize -= need
-		txs, hashes = append(txs, e.tx), append(hashes, e.hash)
-		mark(q.popEntry())
 		p.maxServed = max(p.maxServed, q.served)
-		q.served += uint64(e.cost())
-		p.updateQueue(q)
+		q.served += uint64(q.entries[0].cost())
+		take(q)
 	}
 	for _, q := range skipped {
 		p.updateQueue(q)
@@ -239,6 +254,7 @@ func (p *Pool) Drop(decided []types.Hash) {
 			p.remove(e)
 		}
 	}
+	p.trimArrivals()
 }
 
 // remove releases the pool capacity that a transaction used. The caller has already removed it from the index by hash.
@@ -251,7 +267,7 @@ func (p *Pool) remove(e *entry) {
 		q.dropped++
 		p.readySize -= e.tx.Size()
 	}
-	e.state = dropped
+	e.state, e.tx.Data = dropped, nil // The entry may stay listed for a while, but its data must be freed.
 	p.updateQueue(q)
 }
 

@@ -37,7 +37,7 @@ type Pool struct {
 	blocks        map[types.Hash]*blockTags // Transactions of unfinalized blocks.
 	order         []types.Hash              // Keys of blocks, oldest first.
 	nextCertified uint64
-	lastAuthor    Author // Author of the most recently proposed batch.
+	lastAuthor    Author // The next proposal starts with the author after this one.
 }
 
 // authorQueue holds the pending batches that one operator has created.
@@ -195,6 +195,7 @@ func (po *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches 
 	for _, b := range undecided {
 		p.below = append(p.below, po.blocks[b])
 	}
+	leftOut := false // Set once an author has had no space. The next proposal starts with it, or it could starve.
 	for queues := po.queues(); len(queues) > 0; {
 		next := queues[:0]
 		for _, q := range queues {
@@ -205,6 +206,8 @@ func (po *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches 
 			skip, some, all := p.pick(po, e)
 			if some {
 				refs, batches = append(refs, Ref{e.digest, skip}), append(batches, e.batch)
+			}
+			if leftOut = leftOut || !some && !all && len(refs) > 0; some && !leftOut {
 				po.lastAuthor = e.batch.Author
 			}
 			if q = q[1:]; all && len(q) > 0 {

@@ -312,3 +312,19 @@ func (s *poolSimulation) decide() {
 	}
 	s.chain = s.chain[1:]
 }
+
+// The large transaction only fits at the start of a payload, and the authors before and after it always have batches.
+func TestProposeDoesNotStarveAuthorOfLargeTransaction(t *testing.T) {
+	l, large := newTestPool(), fmt.Sprintf("%90s", "large")
+	addCertified(t, l, newBatch(t, Author{0, 2}, 0, tx(1, large)))
+	for i := range uint64(3) {
+		for _, a := range []types.OperatorIndex{1, 3} {
+			addCertified(t, l, newBatch(t, Author{0, a}, i, tx(1, fmt.Sprint("small", a, i))))
+		}
+		got, txs := proposal(t, l, nil, 100)
+		if l.MarkDecided(txs); slices.Contains(got, large) {
+			return
+		}
+	}
+	t.Error("three payloads have omitted one of three authors")
+}
