@@ -15,9 +15,12 @@ const (
 	// out the era when it resumes.
 	maxIdleTaus = 20
 	// minWaitTaus is the minimum time, in view timeouts, before an omitted transaction counts as censored (Rule R7(c)).
-	// The rule's 3n/2 views alone are not enough, because a busy chain can pass that many before this node has read the
+	// The rule's views alone are not enough, because a busy chain can pass that many before this node has read the
 	// blocks.
 	minWaitTaus = 2
+	// maxOmittedViews caps the 3n/2 views of Rule R7(c). Leaders are drawn by stake, so the wait for an honest one does
+	// not grow with the committee.
+	maxOmittedViews = 24
 )
 
 // FullPart defines when a block is full: at 1/FullPart of the maximum payload size. A full block is a valid reason to
@@ -112,14 +115,15 @@ func (m *Machine) checkEscalation() error {
 func (m *Machine) missesBlocks() bool { return m.forks.nodes[m.rec.HighQC.Block] == nil }
 
 // leadersCensor reports whether a transaction that a quorum has stored has been omitted for 3n/2 views, with n
-// operators, although blocks are being committed. It is false if the stake table has expired, because all blocks must
-// then be empty.
+// operators, or for maxOmittedViews, although blocks are being committed. It is false if the stake table has expired,
+// because all blocks must then be empty.
 func (m *Machine) leadersCensor() bool {
 	if !m.progress.hasDecided || len(m.progress.waiting) == 0 || m.isTableExpired(m.forks.tip.block.Header.L1) {
 		return false
 	}
+	views := types.View(min((3*m.committee.N()+1)/2, maxOmittedViews))
 	for _, since := range m.progress.waiting {
-		if 2*uint64(m.view-since.view) >= 3*uint64(m.committee.N()) && m.nowMs >= since.ms+minWaitTaus*m.cfg.TauMs {
+		if m.view-since.view >= views && m.nowMs >= since.ms+minWaitTaus*m.cfg.TauMs {
 			return true
 		}
 	}

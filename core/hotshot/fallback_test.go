@@ -252,6 +252,15 @@ func whenLeadersLeaveOut(t *testing.T, h *cluster) {
 	}
 }
 
+func TestCensorshipWaitDoesNotGrowWithLargeCommittee(t *testing.T) {
+	h := newClusterOf(t, 19, 1000, nil)
+	h.silent = true
+	h.startEpochs()
+	if got := h.leaveOut(h.cfg.TauMs/2, func() {}); got != 24 {
+		t.Fatalf("censorship was detected after %d views, want 24", got)
+	}
+}
+
 func failedViewsLeaveNothingOut(t *testing.T, h *cluster) {
 	const failed = 3   // One more failed view would make the node ask for the fallback (Rule R7(a)).
 	left := 1 + failed // the first round only distributes the last block's certificate
