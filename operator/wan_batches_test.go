@@ -124,3 +124,18 @@ func TestWideAreaLeadersBuyBlocksWhileBatchesArePending(t *testing.T) {
 		}
 	})
 }
+
+// Transactions that fill only a part of a batch, or that are larger than one, must not keep an author's window small.
+func TestWideAreaLargeTransactionsOpenTheWindow(t *testing.T) {
+	t.Parallel()
+	for _, load := range []string{"mbit=1000,tx=65536", "mbit=50,tx=1000000"} {
+		t.Run(load, func(t *testing.T) {
+			runWAN(t, "n=7,entry=1,kB=3000,"+load, func(t *testing.T, w *wan) {
+				w.play("for=4")
+				if r := w.play("for=4"); r.Throughput < 2100 {
+					t.Errorf("ordered %.0f of 3,000 kB/s, want at least 2,100", r.Throughput)
+				}
+			})
+		})
+	}
+}

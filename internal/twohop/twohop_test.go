@@ -252,6 +252,21 @@ func TestWindowFollowsNetworkCapacity(t *testing.T) {
 	}
 }
 
+// With 1,000 operators, a batch is usually certified before the next one is due. Large transactions do not fill it.
+func TestWindowGrowsWithOneBatchInFlight(t *testing.T) {
+	for _, txBytes := range []int{1, 44_000, 64 << 10} {
+		w, now := NewWindow(2<<20), time.Unix(0, 0)
+		for range 100 {
+			size := w.BatchBytes() / txBytes * txBytes
+			w.Sent(size)
+			w.Done(size, now, now.Add(700*time.Millisecond), Target(1000, 100*time.Millisecond), false)
+		}
+		if w.BatchBytes() != w.MaxBatchBytes() {
+			t.Errorf("with transactions of %d bytes, a batch is still limited to %d", txBytes, w.BatchBytes())
+		}
+	}
+}
+
 // Under congestion, certificates keep arriving for earlier batches. Only their absence may start the retry round.
 func TestWindowRestartsWaitWhileEarlierBatchesAreCertified(t *testing.T) {
 	w, at := NewWindow(1<<20), func(second int64) time.Time { return time.Unix(second, 0) }

@@ -11,6 +11,8 @@ const (
 	firstWindow = 256 << 10
 	// windowStep is added for each batch that is certified in time. It makes the windows of several authors converge.
 	windowStep = 2 << 10
+	// windowBatches is the number of full batches in a Window.
+	windowBatches = 3
 
 	// baseInterval is the time between an author's batches in a committee of up to 100 operators.
 	baseInterval = 100 * time.Millisecond
@@ -40,6 +42,15 @@ func Target(n int, roundTrip time.Duration) time.Duration {
 	return max(minPatience, 3*roundTrip+3*Interval(n, 1))
 }
 
+// UploadTime returns how long size bytes need for both hops, each of which uploads them 1.5 times. The uplink is in
+// bytes per second, or 0 if it is unknown.
+func UploadTime(size, uplink int) time.Duration {
+	if uplink == 0 {
+		return min(time.Duration(size)*time.Second/assumedUplink, maxAssumedWait)
+	}
+	return 3 * time.Duration(size) * time.Second / time.Duration(uplink)
+}
+
 // Window limits the bytes of an author's batches that have no certificate yet. Other operators upload most of those
 // bytes, so the author's own uplink does not show how fast it may send. The window grows while batches are certified
 // within the target time, and shrinks otherwise. It is safe for concurrent use.
@@ -65,8 +76,11 @@ func (w *Window) BatchBytes() int {
 	if w.inFlight >= w.size {
 		return 0
 	}
-	return w.size / 3
+	return w.size / windowBatches
 }
+
+// MaxBatchBytes returns the highest value that BatchBytes can have.
+func (w *Window) MaxBatchBytes() int { return w.limit / windowBatches }
 
 // Sent records that a batch was sent. The caller must later call Done with the same size.
 func (w *Window) Sent(size int) {
@@ -84,7 +98,9 @@ func (w *Window) Done(size int, sent, now time.Time, target time.Duration, retri
 	switch {
 	case change < 0:
 		w.size = max(w.size+change, minWindow)
-	case 2*w.inFlight >= w.size: // A window that is mostly unused has not shown that it is too small.
+	// A window that is mostly unused has not shown that it is too small, unless it limited the size of the batch. Whole
+	// transactions may fill only half of that limit.
+	case 2*w.inFlight >= w.size || 2*windowBatches*size >= w.size:
 		w.size = min(w.size+change+windowStep, w.limit)
 	}
 	w.inFlight -= size
@@ -113,10 +129,10 @@ func (w *Window) Patience(n, size, uplink int, roundTrip time.Duration) time.Dur
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	wait := max(minPatience, 3*roundTrip+2*Interval(n, 1), 2*w.latency)
-	if uplink > 0 { // Each of the two hops uploads 1.5 times the batch.
-		return wait + 3*time.Duration(size)*time.Second/time.Duration(uplink)
+	if uplink == 0 {
+		// The uplink is only measured after it has been congested. Until then, queues are not visible to this node, so
+		// a sudden load would look like withheld pieces.
+		size = w.inFlight
 	}
-	// The uplink is only measured after it has been congested. Until then, queues are not visible to this node, so a
-	// sudden load would look like withheld pieces.
-	return wait + min(time.Duration(w.inFlight)*time.Second/assumedUplink, maxAssumedWait)
+	return wait + UploadTime(size, uplink)
 }

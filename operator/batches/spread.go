@@ -73,7 +73,8 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	// Other operators may learn a little later than this node that a batch is final, so leave them some of the quota.
 	overQuota := 4*(ex.pool.Backlog(author)+limit) > 3*ex.authorBytes
 	ex.mu.Unlock()
-	if limit == 0 || overQuota || !due && (limit < ex.cfg.Bytes || !ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
+	largest := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes)
+	if limit == 0 || overQuota || !due && (limit < largest || !ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
 		return 0, nil
 	}
 	txs, hashes := ex.lendAtLeastOne(limit)
@@ -82,7 +83,7 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 		return 0, err
 	}
 	ex.window.Sent(len(encoded))
-	group.Go(func() error { return ex.certifyInTwoHops(ctx, com, author, digest, encoded) })
+	group.Go(func() error { return ex.certifyInTwoHops(ctx, com, b, digest, encoded) })
 	return interval, nil
 }
 
@@ -99,8 +100,9 @@ func (ex *Exchange) lendAtLeastOne(limit int) ([]payload.Transaction, []types.Ha
 // certifyInTwoHops obtains and announces the certificate of this node's batch. It tries up to three rounds: one piece
 // per operator, more pieces by stake, and finally the whole batch for each operator that has not signed. It returns
 // only errors of the disk and of the erasure code.
-func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, author batch.Author, digest types.Hash,
+func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, b *batch.Batch, digest types.Hash,
 	encoded []byte) error {
+	author := b.Author
 	began, t := time.Now(), ex.newTally(com, digest, author.Operator)
 	cert, retried, err := ex.sendPieces(ctx, t, author, encoded, began)
 	if err != nil {
@@ -112,7 +114,7 @@ func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, 
 		cert, stop = ex.sendWhole(ctx, t, encoded)
 		stop()
 	}
-	ex.window.Done(len(encoded), began, time.Now(), twohop.Target(com.N(), ex.cfg.Peers.RoundTrip()), retried)
+	ex.window.Done(len(encoded), began, time.Now(), ex.target(com, b), retried)
 	notify(ex.freed)
 	if cert == nil {
 		return nil
@@ -129,6 +131,16 @@ func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, 
 		ex.announceCertificate(ctx, com, author.Operator, cert)
 	}
 	return nil
+}
+
+// target returns the time in which a batch should be certified. It includes the upload of the largest transaction,
+// which a smaller window could not shorten.
+func (ex *Exchange) target(com verify.Committee, b *batch.Batch) time.Duration {
+	largest := 0
+	for _, tx := range b.Transactions() {
+		largest = max(largest, tx.Size())
+	}
+	return twohop.Target(com.N(), ex.cfg.Peers.RoundTrip()) + twohop.UploadTime(largest, ex.cfg.Peers.Uplink())
 }
 
 // sendPieces runs the first round and, if signatures are missing, the retry round. The certificate is nil if neither

@@ -255,3 +255,19 @@ func TestTwoHopsRejectInvalidRequests(t *testing.T) {
 		}
 	})
 }
+
+// In a large committee, the window limits a batch to less than Config.Bytes. Such a batch must still count as full.
+func TestTwoHopsSendLargestBatchesWithoutInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newSlowCluster(t, 1, equalStakes(7), nil)
+		synctest.Wait()
+		w.nodes[0].x.window = twohop.NewWindow(90_000)
+		for _, letter := range []string{"a", "b", "c", "d"} {
+			must(t, w.nodes[0].submit(tx(1, strings.Repeat(letter, 29_000))))
+		}
+		time.Sleep(twohop.Interval(7, 1) / 2)
+		if sent := w.rounds()[0]; sent != 3 {
+			t.Errorf("%d batches were sent within one interval, want 3", sent)
+		}
+	})
+}
