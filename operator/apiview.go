@@ -300,6 +300,7 @@ func (v *apiView) Status() api.Status {
 		reachServices(v.clockOffset(), v.socket())...)
 	markProtocolAdvisory(s.Services, versions)
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
+	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2))
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)

@@ -3,6 +3,7 @@ package batches
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
@@ -27,7 +28,18 @@ func (ex *Exchange) storeVerified(cert *types.AvailabilityCert) error {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	ex.pool.Certify(cert)
+	ex.awaitingSince = time.Time{}
 	return err
+}
+
+// UncertifiedFor returns how long this node has been trying to certify batches without any success.
+func (ex *Exchange) UncertifiedFor() time.Duration {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	if ex.awaitingSince.IsZero() {
+		return 0
+	}
+	return time.Since(ex.awaitingSince)
 }
 
 // claim checks a certificate's weight, and returns the signature check that remains to be done.

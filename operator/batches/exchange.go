@@ -157,6 +157,8 @@ type Exchange struct {
 	seq         uint64
 	composed    time.Time     // when this node created its last batch
 	uncertified []storedBatch // batches from the previous run that have no certificate
+	// awaitingSince is when this node created the first batch after its last certificate. It is zero if there is none.
+	awaitingSince time.Time
 	// nextEpoch holds complete batches of an epoch that this node has not entered yet. If it is full, the oldest is
 	// dropped.
 	nextEpoch []*twohop.Assembly

@@ -135,6 +135,9 @@ func (ex *Exchange) compose(p types.Protocol, a batch.Author, txs []payload.Tran
 	}
 	ex.mu.Lock()
 	ex.composed = time.Now()
+	if ex.awaitingSince.IsZero() {
+		ex.awaitingSince = ex.composed
+	}
 	ex.seq = max(ex.seq+1, uint64(ex.composed.UnixMicro())) // keeps increasing across restarts
 	seq := ex.seq
 	ex.mu.Unlock()

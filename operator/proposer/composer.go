@@ -59,7 +59,16 @@ type payloadComposer struct {
 	collect   func([]payload.Transaction, []types.Hash) bool
 	parts     func(types.Epoch, *batches.Resolved) []store.Part
 	ancestors func(context.Context, []hotshot.Store) (ancestorHashes []types.Hash, known bool, err error)
+	// shareLimit returns the size of a payload that this node can upload in time, if its links are slow. It may be nil.
+	shareLimit func() (limit int, slow bool)
 }
+
+// forwardedTurn is the interval, in views, at which forwarded transactions go before builders and large batches.
+const forwardedTurn = 8
+
+// isForwardedTurn reports whether forwarded transactions have priority in a view. Their sender may be unable to create
+// batches, so they could otherwise wait for as long as the load lasts. It is never the builders' turn.
+func isForwardedTurn(s types.Slot) bool { return s.View%forwardedTurn == 6 }
 
 // CertifiedBytes implements Composer.
 func (c *payloadComposer) CertifiedBytes() int { return c.batches.Bytes() }
@@ -74,6 +83,14 @@ func (c *payloadComposer) Compose(ctx context.Context,
 	certified, _, err := c.batches.Propose(ancestorHashes, c.limit)
 	if err != nil {
 		return nil, false, err
+	}
+	if certified != nil { // An overdue transaction can arrive on both paths.
+		c.forwarded.discard(r.Slot, certified.Txs)
+	}
+	if isForwardedTurn(r.Slot) && c.forwarded.has(r.Slot) && (certified == nil || len(certified.Data) >= largePayload) {
+		if d, err = c.composeMixed(r.Slot, ancestorHashes, nil); d != nil || err != nil {
+			return d, true, err
+		}
 	}
 	if certified == nil || isBuildersTurn(r.Slot) {
 		if d := c.buyPayload(ctx, r, ancestorHashes); d != nil {
@@ -114,9 +131,19 @@ func (c *payloadComposer) composeMixed(slot types.Slot, ancestorHashes []types.H
 	if err != nil {
 		return nil, err
 	}
+	budget := c.limit
+	if c.shareLimit != nil {
+		budget, _ = c.shareLimit()
+	}
 	for i, taken := range ordered {
-		if !taken {
+		switch {
+		case taken:
+		// A transaction that is larger than the budget may make its view fail, so only a few views try it.
+		case c.limit-p.capacity+txs[i].Size() <= budget,
+			len(p.txs) == 0 && (isForwardedTurn(slot) || !slot.Era.Steady()):
 			p.add(txs[i], hashes[i])
+		case txs[i].Size() > budget && c.collect != nil:
+			c.collect(txs[i:i+1], hashes[i:i+1])
 		}
 	}
 	if len(p.txs) == 0 {

@@ -1,7 +1,8 @@
 // Package proposer builds the payloads that this node proposes. A transaction waits in the Pool (pool.go), and is
 // either forwarded to the next leader (forwarder.go) or put into a certified batch. When this node leads, the composer
 // selects the transactions (composer.go), the builder responds to the state machine (builder.go), and the disperser
-// stores and sends the shares (disperser.go).
+// stores and sends the shares (disperser.go). If a transaction's path fails (overdue.go), it is also sent to one leader
+// after another (resender.go).
 //
 // A payload with operators' duty transactions (duties.go) or with bundles for which a builder pays is composed in
 // space.go.

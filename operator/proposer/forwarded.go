@@ -12,7 +12,7 @@ import (
 // protoForward is the protocol for forwarding transactions to the leader of an upcoming view.
 var protoForward = p2p.Protocol{Name: "offer",
 	MaxRequest:  forwardHeader + maxForwardBytes + (forwardTxHeader-payload.PrefixSize)*maxForwardTxs,
-	MaxResponse: 1, Timeout: time.Second, Concurrent: 64, PerPeer: 8, Rate: 500}
+	MaxResponse: 1, Timeout: 4 * time.Second, Concurrent: 64, PerPeer: 8, Rate: 500}
 
 // An operator forwards its new transactions to the next leader, so that they do not have to wait for its own turn or
 // for a quorum to store them in a batch. Each forward is valid for one slot (one view of one epoch and era) only, which
@@ -96,6 +96,32 @@ func (f *forwardedTransactions) take(slot types.Slot) ([]payload.Transaction, []
 		return nil, nil
 	}
 	return list.txs, list.hashes
+}
+
+// discard removes the given transactions from those that were forwarded for a view.
+func (f *forwardedTransactions) discard(slot types.Slot, txs []types.Hash) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	list := f.bySlot[slot]
+	if list == nil {
+		return
+	}
+	keep, kept := make(map[types.Hash]bool, len(list.hashes)), &slotTransactions{}
+	for _, h := range list.hashes {
+		keep[h] = true
+	}
+	for _, h := range txs {
+		delete(keep, h)
+	}
+	for i, h := range list.hashes {
+		if keep[h] {
+			kept.txs, kept.hashes = append(kept.txs, list.txs[i]), append(kept.hashes, h)
+		}
+	}
+	if f.bySlot[slot], f.bytes[slot] = kept, totalSize(kept.txs); len(kept.txs) == 0 {
+		delete(f.bySlot, slot)
+		delete(f.bytes, slot)
+	}
 }
 
 // dropBelow discards the forwarded transactions for views before the current one.

@@ -16,6 +16,10 @@ import (
 // chain, leaders propose immediately.
 const proposalTime = 5 * time.Millisecond
 
+// forwardTimeout is how long a leader that does not respond can delay new transactions. Overdue ones get the longer
+// timeout of protoForward, which is enough for the largest transaction on a slow link.
+const forwardTimeout = time.Second
+
 // forwarder sends this node's pending transactions to the next leader.
 type forwarder struct {
 	self        types.Address
@@ -178,6 +182,8 @@ func (f *forwarder) forward(ctx context.Context, slot types.Slot, leader types.A
 	if len(txs) == 0 {
 		return
 	}
+	ctx, cancel := context.WithTimeout(ctx, forwardTimeout)
+	defer cancel()
 	answer, err := f.requester.Request(ctx, leader, protoForward, encodeForward(slot, txs))
 	refused := err == nil && len(answer) == 1 && answer[0] == 0
 	if refused {

@@ -17,8 +17,8 @@ import (
 //
 // On fast links, a transaction is first forwarded to the next leader. If it is still pending after a few views or a
 // timeout, it goes into a certified batch. It then survives the loss of this node, and leaders cannot censor it
-// (docs/adr/0005-reliable-mempool.md). A transaction never takes both paths at the same time. On slow links, it goes
-// into a batch immediately (see route).
+// (docs/adr/0005-reliable-mempool.md). On slow links, it goes into a batch immediately (see route). A transaction only
+// takes both paths at the same time if it is overdue (see resender).
 type Pool struct {
 	watchers []chan struct{}
 	aged     chan struct{} // Holds a token if transactions may have waited long enough to go into a batch.
@@ -31,6 +31,9 @@ type Pool struct {
 	batchBefore uint64     // Transactions with a lower arrival number are batched instead of forwarded.
 	overfull    bool       // Set if more than one payload's worth was pending at the last age check.
 	ticks       []poolTick // The most recent checks of the transactions' age, oldest first.
+
+	ages           pendingAges
+	settledThrough types.Rank // The view of the latest indexed block.
 }
 
 // poolTick records how many transactions had arrived and how many views had passed at one of the pool's periodic age
@@ -180,14 +183,19 @@ func (p *Pool) takeForCollector(limit, count int) ([]payload.Transaction, []type
 	return p.value.Lend(limit, count, p.value.Arrived())
 }
 
-// take reserves transactions for this node's own proposal in a view, unless their route is a batch.
-func (p *Pool) take(slot types.Slot, limit int) ([]payload.Transaction, []types.Hash) {
+// take reserves transactions for this node's own proposal in a view, unless their route is a batch. A fallback era has
+// no leader that could be sent the overdue transactions, so the result then starts with copies of those.
+func (p *Pool) take(slot types.Slot, limit int) (txs []payload.Transaction, hashes []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.route != routeLeader {
-		return nil, nil
+	if !slot.Era.Steady() {
+		txs, hashes, _ = p.value.Peek(0, p.ages.overdueBefore, min(limit, resendBytes), maxForwardTxs)
 	}
-	return p.value.TakeHashed(slot, limit)
+	if p.route != routeLeader {
+		return txs, hashes
+	}
+	taken, takenHashes := p.value.TakeHashed(slot, limit-totalSize(txs))
+	return append(txs, taken...), append(hashes, takenHashes...)
 }
 
 // takeToForward reserves recent transactions for another leader's proposal in a view.
@@ -245,6 +253,9 @@ func (p *Pool) Restore(tx payload.Transaction) { _ = p.Add(tx, tx.Hash()) }
 func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	p.mu.Lock()
 	p.settles.Add(1)
+	if p.settledThrough.Less(through) {
+		p.settledThrough = through
+	}
 	p.value.Drop(decided)
 	p.value.ReturnUndecided(through)
 	ready := p.value.Ready()

@@ -58,6 +58,7 @@ type Proposer struct {
 	own       *payloadComposer // The default composer, which composer may wrap.
 	forwarded *forwardedTransactions
 	forwarder *forwarder
+	resender  *resender
 	router    *router
 	disperser *payloadDisperser
 	waiting   <-chan struct{} // Holds a token if the pending transactions that a quorum stores have changed.
@@ -72,6 +73,7 @@ func New(cfg Config) *Proposer {
 	p := &Proposer{cfg: cfg, forwarded: newForwardedTransactions(), waiting: cfg.Batches.Watch()}
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
+	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor}
 	ancestors := &undecidedAncestors{disk: cfg.Disk, data: cfg.Data, progress: cfg.Progress, batches: cfg.Batches,
 		readTimeout: cfg.ViewTimeout / 8}
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
@@ -79,7 +81,8 @@ func New(cfg Config) *Proposer {
 	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
 		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
-	p.composer = p.newSpaceComposer()
+	space := p.newSpaceComposer()
+	p.composer, p.own.shareLimit = space, space.uploadLimit
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.composer)
 	}
@@ -134,6 +137,7 @@ func (p *Proposer) Run(ctx context.Context, deliver func(context.Context, hotsho
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return p.builder.run(ctx, deliver) })
 	group.Go(func() error { return p.forwarder.run(ctx) })
+	group.Go(func() error { return p.resender.run(ctx) })
 	group.Go(func() error { return p.sendDuties(ctx) })
 	group.Go(func() error { return p.router.run(ctx) })
 	group.Go(func() error { return p.cfg.Pool.run(ctx, p.cfg.ViewTimeout, p.cfg.Limit, p.batchState) })

@@ -1,0 +1,115 @@
+package proposer
+
+import (
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/epochs"
+)
+
+// resendRun is a resender whose transactions are all in a batch. Its chain has one view per second.
+type resendRun struct {
+	*resender
+	t    *testing.T
+	pool *Pool
+	txs  []payload.Transaction
+	view types.Rank
+	now  time.Time
+	lead types.View // Leaders reject a request unless their view is at least this far ahead.
+	sent int        // The transactions that leaders have accepted.
+}
+
+func newResendRun(t *testing.T, count int) *resendRun {
+	router := testRouter(t, 4, time.Second)
+	r := &resendRun{t: t, pool: router.pool, txs: numbered(0, count, 100, false), now: time.Unix(1, 0)}
+	leaders := collectorFunc(func(body []byte) ([]byte, error) {
+		slot, txs, err := decodeForward(body)
+		if slot.View < r.view.View+r.lead {
+			return []byte{0}, err
+		}
+		r.sent += len(txs)
+		return []byte{1}, err
+	})
+	tables := epochs.NewTables(router.self, types.DefaultParams(), router.committee())
+	r.resender = &resender{uncertifiedFor: func() time.Duration { return 0 },
+		forwarder: newForwarder(router.self, tables, r.pool, leaders, 1<<20, 0, func() time.Time { return r.now })}
+	addAll(t, r.pool, r.txs)
+	r.pool.setRoute(routeBatch)
+	r.pool.Lend(1<<20, count)
+	return r
+}
+
+// pass runs some views, and returns how many transactions their leaders accepted.
+func (r *resendRun) pass(views int) int {
+	r.sent = 0
+	for range views {
+		r.view.View, r.now = r.view.View+1, r.now.Add(time.Second)
+		r.forwarder.enterView(hotshot.EnteredView{Rank: r.view, Leaders: []types.OperatorIndex{1, 2, 3, 1, 2, 3}})
+		r.resend(r.t.Context())
+	}
+	return r.sent
+}
+
+func TestResenderRepeatsOverdueTransactionUntilFinal(t *testing.T) {
+	for _, lead := range []types.View{0, 4} {
+		r := newResendRun(t, 1)
+		r.lead = lead
+		early, overdue := r.pass(8), r.pass(8)
+		lane, _ := r.pool.take(types.Slot{Era: 1, View: 1, Lane: 1}, 1000)
+		r.pool.SettleSlots(payload.Hashes(r.txs), r.view)
+		if final := r.pass(8); early != 0 || overdue < 2 || len(lane) != 1 || final != 0 {
+			t.Errorf("lead %d: sent %d times before it was overdue, %d while it was, and %d afterward; %d in a lane",
+				lead, early, overdue, final, len(lane))
+		}
+	}
+}
+
+func TestResenderIgnoresBacklogThatMoves(t *testing.T) {
+	r := newResendRun(t, 10)
+	for i := range r.txs {
+		if r.pass(5) > 0 {
+			t.Fatalf("transaction %d was resent", i)
+		}
+		r.pool.SettleSlots(payload.Hashes(r.txs[i:i+1]), r.view)
+	}
+}
+
+// The transaction may have been final for longer than a new leader can detect duplicates.
+func TestResenderHoldsOldTransactionUntilBlocksAreIndexed(t *testing.T) {
+	r := newResendRun(t, 1)
+	r.view.View = 1000
+	young, old := r.pass(30), r.pass(10)
+	r.pool.SettleSlots(nil, r.view)
+	if indexed := r.pass(4); young == 0 || old != 0 || indexed == 0 {
+		t.Errorf("sent %d times while it was young, %d when it was old, and %d after indexing", young, old, indexed)
+	}
+}
+
+// A node outside the committee creates no batches, so leaders are the only path for its transactions.
+func TestComposerGivesForwardedTransactionsTurn(t *testing.T) {
+	slow := composerWith(noBatches{}, nil)
+	slow.shareLimit = func() (int, bool) { return 50, true }
+	for name, c := range map[string]*payloadComposer{
+		"full batches":             composerWith(fullBatch{}, nil),
+		"a builder for every view": composerWith(noBatches{}, &lyingBuyer{}),
+		"a slow uplink":            slow,
+	} {
+		turns, txs := 0, numbered(1000, 1, 100, false)
+		for slot := (types.Slot{View: 1}); slot.View <= forwardedTurn; slot.View++ {
+			c.forwarded.add(slot, txs)
+			d, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: slot})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if d != nil && len(d.txs) == 1 && d.txs[0] == txs[0].Hash() {
+				turns++
+			}
+		}
+		if turns != 1 {
+			t.Errorf("with %s, %d of %d views ordered the forwarded transaction, want 1", name, turns, forwardedTurn)
+		}
+	}
+}
