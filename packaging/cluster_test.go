@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 const chart = "helm/espresso-operator"
@@ -86,9 +88,7 @@ func upgradeFromOrderedReady(t *testing.T, values []string) {
 func newCluster(t *testing.T) {
 	t.Helper()
 	for _, name := range []string{"etcd", "kube-apiserver", "kubectl", "helm"} {
-		if _, err := exec.LookPath(name); err != nil {
-			t.Skipf("no %s on this machine", name)
-		}
+		testsize.Tool(t, name)
 	}
 	dir := t.TempDir()
 	store, peers, port := freePort(t), freePort(t), freePort(t)

@@ -11,14 +11,14 @@ import (
 	"testing"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // tool runs a program in dir and returns its output. It skips the test if the program is not installed.
 func tool(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath(name); err != nil {
-		t.Skipf("no %s on this machine", name)
-	}
+	testsize.Tool(t, name)
 	c := exec.CommandContext(t.Context(), name, args...)
 	c.Dir = dir
 	out, err := c.CombinedOutput()

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // A case that expects no completions means that the shell offers file names instead.
@@ -56,9 +58,7 @@ COMP_WORDS=(espresso operator run --co) COMP_CWORD=3; _espresso espresso; echo "
 words=(espresso operator ru) CURRENT=3; _espresso; words=(espresso operator run --co) CURRENT=4; _espresso`,
 	} {
 		t.Run(shell, func(t *testing.T) {
-			if _, err := exec.LookPath(shell); err != nil {
-				t.Skip("not on this machine")
-			}
+			testsize.Tool(t, shell)
 			script, _ := runWords(t, "completion", shell)
 			c := exec.CommandContext(t.Context(), shell, "-c", ask)
 			c.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "HOME="+dir)

@@ -19,6 +19,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -64,14 +65,12 @@ func ethersScript(t *testing.T) string {
 		t.Fatal(err)
 	}
 	for _, program := range []string{"node", "npm"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("the ethers script needs %s, which is not installed", program)
-		}
+		testsize.Tool(t, program)
 	}
 	install := exec.CommandContext(t.Context(), "npm", "ci", "--no-audit", "--no-fund", "--loglevel=error")
 	install.Dir = dir
 	if output, err := install.CombinedOutput(); err != nil {
-		t.Skipf("npm could not install ethers: %v\n%s", err, output)
+		testsize.Missing(t, "npm could not install ethers: %v\n%s", err, output)
 	}
 	return filepath.Join(dir, "load.mjs")
 }

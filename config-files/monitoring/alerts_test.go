@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 var suites = []string{"alerts_test.yml", "alerts_long_test.yml"}
@@ -64,9 +66,7 @@ func TestEveryAlertIsTestedFiringAndNotFiring(t *testing.T) {
 }
 
 func TestPromtoolAcceptsTheConfigurationAndTheAlerts(t *testing.T) {
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skip("promtool is not installed (Debian: apt install prometheus)")
-	}
+	testsize.Tool(t, "promtool")
 	for _, args := range [][]string{
 		{"check", "config", "prometheus.yml"}, append([]string{"test", "rules"}, suites...),
 	} {

@@ -195,8 +195,8 @@ func messages(t *testing.T, seed uint64) {
 }
 
 // With f of the stake offline and 5% message loss, every operator must finalize 50 blocks. SIM_LIVENESS sets the number
-// of seeds, and SIM_LOSS the loss in percent. One in 2,000 seeds uses n = 31. For n <= 10, the longest wait for a block
-// among CI's seeds is 32 view timeouts. With higher loss, the wait is not limited.
+// of seeds, and SIM_LOSS the loss in percent. One in 2,000 seeds uses n = 31, but every size gets at least one. The
+// wait for a block may be 40 view timeouts, or 300 with n = 31 or a higher loss.
 func TestChainStaysLiveWithOfflineStakeAndLoss(t *testing.T) {
 	all := testsize.Of(t, "SIM_LIVENESS", 500, 10)
 	loss := float64(testsize.Of(t, "SIM_LOSS", 5, 5)) / 100
@@ -220,7 +220,7 @@ func TestChainStaysLiveWithOfflineStakeAndLoss(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var gap, seed uint64
-			for ; testsize.More(t, seed < all*c.share/2000); seed++ {
+			for ; testsize.More(t, seed < max(1, all*c.share/2000)); seed++ {
 				gap = max(gap, runWithoutViolation(t, cfg, seed).GapMs)
 			}
 			t.Logf("%d seeds, longest gap %.1f s with a timer of 1 s", seed, float64(gap)/1000)

@@ -124,7 +124,7 @@ func TestFallbackIncludesCensoredTransaction(t *testing.T) {
 // TestErasUnderChaos uses long partitions, so that consecutive views fail and replicas enter or skip several fallback
 // eras. The Byzantine replicas sign anything.
 func TestErasUnderChaos(t *testing.T) {
-	each := testsize.Of(t, "SIM_ERAS", 200, 6) / 4
+	each := max(1, testsize.Of(t, "SIM_ERAS", 200, 6)/4)
 	for name, cfg := range families(t) {
 		cfg.ChaosMs, cfg.Blocks, cfg.SignAll = 40_000, 3, true
 		t.Run(name, func(t *testing.T) {
@@ -146,7 +146,7 @@ func TestErasUnderChaos(t *testing.T) {
 // TestErasAndEpochsUnderChaos is like TestErasUnderChaos, but epochs end during the partitions. In seed 15, the
 // fallback stalls if a restarted replica does not count its own vote for its own blocks.
 func TestErasAndEpochsUnderChaos(t *testing.T) {
-	all := testsize.Of(t, "SIM_ERAS", 200, 6) / 10
+	all := max(1, testsize.Of(t, "SIM_ERAS", 200, 6)/10)
 	cfg := changingCommittee(t)
 	cfg.Twins, cfg.SignAll, cfg.ChaosMs, cfg.Blocks = []types.OperatorIndex{1}, true, 60_000, 24
 	cfg.Faults = sim.Faults{Torn: 0.1, FullDisk: 0.2}

@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -62,7 +63,7 @@ func startAnvil(t *testing.T) *ethereum {
 	must(t, err)
 	program, err := exec.LookPath(append(installed, "anvil")[0])
 	if err != nil {
-		t.Skip("anvil is not installed: run `npm ci --prefix contracts`")
+		testsize.Missing(t, "anvil is not installed: run `npm ci --prefix contracts`")
 	}
 	address, err := p2p.Loopback()
 	must(t, err)

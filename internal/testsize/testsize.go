@@ -1,6 +1,6 @@
 // Package testsize chooses how much work a randomized or exhaustive test does. By default, every test runs with a small
 // number of seeds or cases. TEST_SIZE=full, which CI sets, selects the full numbers. Most tests also have their own
-// variable, and HUNT_FOR runs them for a given time instead.
+// variable, and HUNT_FOR runs them for a given time instead. The package also keeps tests from passing without running.
 package testsize
 
 import (
@@ -19,8 +19,9 @@ const (
 )
 
 var (
-	mu      sync.Mutex // guards started
+	mu      sync.Mutex // guards started and seeded
 	started = map[string]time.Time{}
+	seeded  = map[testing.TB]bool{} // the running tests that have called More
 )
 
 // Full reports whether TEST_SIZE=full is set. It is always false under the race detector.
@@ -67,18 +68,36 @@ func AtOnce(tests int) {
 
 // More reports whether a test should run another seed. Normally it returns remaining. If HUNT_FOR is set, it returns
 // true until that time has passed since the top-level test first called More. Subtests share that time, so they
-// should run in parallel.
+// should run in parallel. Each one still gets its first seed. More fails a test that has no seed to run.
 func More(t testing.TB, remaining bool) bool {
 	t.Helper()
-	text := os.Getenv(durationVariable)
+	first, text := isFirstCall(t), os.Getenv(durationVariable)
 	if text == "" {
+		if first && !remaining {
+			t.Fatalf("the test ran no seed; its size must be at least 1")
+		}
 		return remaining
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil || d <= 0 {
 		t.Fatalf("%s=%q is not a duration such as 30m", durationVariable, text)
 	}
-	return time.Since(startOf(t)) < d
+	return time.Since(startOf(t)) < d || first
+}
+
+func isFirstCall(t testing.TB) bool {
+	mu.Lock()
+	defer mu.Unlock()
+	if seeded[t] {
+		return false
+	}
+	seeded[t] = true
+	t.Cleanup(func() {
+		mu.Lock()
+		defer mu.Unlock()
+		delete(seeded, t)
+	})
+	return true
 }
 
 func startOf(t testing.TB) time.Time {

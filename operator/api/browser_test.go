@@ -17,6 +17,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
@@ -26,10 +27,7 @@ const browserMarkup = `<img src=x onerror="document.title='it ran'"><b id=bold>`
 // script and the style. It fails the test if the browser parsed browserMarkup.
 func renderPage(t *testing.T, url string) string {
 	t.Helper()
-	browser, err := exec.LookPath("chromium")
-	if err != nil {
-		t.Skip("chromium is not on the PATH (install Debian's chromium package)")
-	}
+	browser := testsize.Tool(t, "chromium")
 	args := []string{
 		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
 		"--disable-component-update", "--disable-sync", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // searchScript runs the page's search against a node that cannot read the new block 11 in its first responses.
@@ -28,9 +30,7 @@ run(2).then(async first => console.log([first, await run(Infinity), searchProgre
 `
 
 func TestSearchReportsNotFoundOnlyAfterReadingEveryBlock(t *testing.T) {
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("node is not on the PATH")
-	}
+	testsize.Tool(t, "node")
 	script := "const views = {}\n"
 	for _, name := range []string{"parts/rollup.js", "parts/transaction.js"} {
 		text, err := os.ReadFile(name)

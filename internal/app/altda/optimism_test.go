@@ -6,13 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
 func TestOptimismClientStoresAndRetrievesInputs(t *testing.T) {
 	program := os.Getenv("ESPRESSO_OP_CLIENT")
 	if program == "" {
-		t.Skip("build testdata/opclient and set ESPRESSO_OP_CLIENT to the binary to run this test")
+		testsize.Missing(t, "build testdata/opclient and set ESPRESSO_OP_CLIENT to the binary to run this test")
 	}
 	f := newFixture(t)
 	url := f.start(config(f.operator(f.node)))

@@ -2,7 +2,11 @@
 
 package pgtest
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
+)
 
 // Server is a placeholder on platforms other than Unix.
 type Server struct{}
@@ -13,6 +17,6 @@ func (*Server) New(testing.TB) string { return "" }
 // Start skips the test.
 func Start(t testing.TB) *Server {
 	t.Helper()
-	t.Skip("the PostgreSQL test server requires Unix")
+	testsize.Missing(t, "the PostgreSQL test server requires Unix")
 	return nil
 }

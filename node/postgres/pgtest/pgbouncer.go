@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // poolerPort only names PgBouncer's Unix socket in the server's directory. No TCP port is opened.
@@ -24,7 +26,7 @@ func (s *Server) Pooled(t testing.TB, url string) string {
 		program, err = exec.LookPath("/usr/sbin/pgbouncer")
 	}
 	if err != nil {
-		t.Skip("PgBouncer is not installed (Debian: apt install pgbouncer)")
+		testsize.Missing(t, "PgBouncer is not installed (Debian: apt install pgbouncer)")
 	}
 	// With few server connections that are used in turn, consecutive transactions of a client get different ones.
 	config := fmt.Sprintf("[databases]\n* = host=%[1]s\n[pgbouncer]\nunix_socket_dir = %[1]s\nlisten_port = %[2]d\n"+

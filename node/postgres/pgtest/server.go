@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // Server is a PostgreSQL server for one test.
@@ -53,7 +55,7 @@ func Start(t testing.TB) *Server {
 	t.Helper()
 	bin := find()
 	if bin == "" {
-		t.Skip("PostgreSQL is not installed (Debian: apt install postgresql)")
+		testsize.Missing(t, "PostgreSQL is not installed (Debian: apt install postgresql)")
 	}
 	dir, err := os.MkdirTemp("", "pg") // t.TempDir is too long for a socket path, and private
 	if err != nil {
@@ -144,7 +146,7 @@ func serverUser(t testing.TB, dir string) *syscall.SysProcAttr {
 		}
 		return &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
 	}
-	t.Skip("PostgreSQL cannot run as root, and neither the user postgres nor the user nobody exists")
+	testsize.Missing(t, "PostgreSQL cannot run as root, and neither the user postgres nor the user nobody exists")
 	return nil
 }
 
