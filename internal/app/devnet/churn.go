@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
 // Limits of the churn scenario. While the chain runs, one operator joins, one doubles its stake, one is slashed for
@@ -72,8 +73,9 @@ func (d *Network) stableOperators() []*client.Client {
 	return d.nodes
 }
 
-// runChurn makes each change, and checks that all of them appear in a stake table.
-func (d *Network) runChurn(ctx context.Context, group *errgroup.Group) error {
+// runChurn makes each change, and checks that all of them appear in a stake table. It closes joined once the new
+// operator is ready to vote.
+func (d *Network) runChurn(ctx context.Context, group *errgroup.Group, joined chan<- struct{}) error {
 	changes := d.churnChanges(ctx, group)
 	for _, c := range changes {
 		if err := d.awaitEpoch(ctx, c.epoch); err != nil {
@@ -83,6 +85,9 @@ func (d *Network) runChurn(ctx context.Context, group *errgroup.Group) error {
 			d.operators[c.operator].name, c.what)
 		if err := c.do(); err != nil {
 			return fmt.Errorf("%s %s: %w", d.operators[c.operator].name, c.what, err)
+		}
+		if c.operator == len(d.operators)-1 {
+			close(joined)
 		}
 	}
 	first, err := d.tables.Reached(ctx, d.stableOperators()[0], 0)
@@ -152,7 +157,7 @@ func (d *Network) awaitEpoch(ctx context.Context, e types.Epoch) error {
 	return nil
 }
 
-// joinOperator funds and registers an operator, starts its node, and waits until the node has caught up.
+// joinOperator funds and registers an operator, starts its node, and waits until the node is ready to vote.
 func (d *Network) joinOperator(ctx context.Context, group *errgroup.Group, index int) error {
 	if err := d.mintTo(ctx, index, stakeOf(index)); err != nil {
 		return err
@@ -178,8 +183,22 @@ func (d *Network) joinOperator(ctx context.Context, group *errgroup.Group, index
 	d.joinSpan.from = time.Now()
 	d.running[s.name] = d.launch(ctx, group, p)
 	err := d.awaitCaughtUp(ctx, index)
+	if err == nil {
+		err = clock.Sleep(ctx, s.cfg.Key.Doppelganger)
+	}
 	d.joinSpan.until = time.Now()
 	return err
+}
+
+// awaitJoiner delays the load of a churn scenario with unusually short epochs until joined is closed. Under load, those
+// epochs would make the new operator a leader while its node still listens for a second instance.
+func (d *Network) awaitJoiner(ctx context.Context, joined <-chan struct{}) {
+	if d.cfg.Churn && d.cfg.Epoch > 0 && d.cfg.Epoch < churnLoadedEpoch {
+		select {
+		case <-ctx.Done():
+		case <-joined:
+		}
+	}
 }
 
 // awaitCaughtUp waits until an operator has the block that a stable operator reported just before.

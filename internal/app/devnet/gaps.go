@@ -14,8 +14,7 @@ import (
 // running during the churn, so no leader is offline. An offline leader would cost 1.5 timeouts, because the previous
 // leader broadcasts its certificate after half a timeout (Rule R3), and only then does the timeout of Rule R4 begin.
 // The limit is doubled while the compromised key holds an operator's connection, because that node's messages on the
-// connection are lost. There is no limit until the joining operator has caught up. Epochs last only seconds here, so
-// on a busy machine it can be a leader before its node has started.
+// connection are lost.
 func (d *Network) checkBlockGaps(ctx context.Context) error {
 	p, err := d.measureGaps(ctx)
 	if err != nil {
@@ -25,7 +24,7 @@ func (d *Network) checkBlockGaps(ctx context.Context) error {
 		"lost_views": p.lost, "with_thief_ms": p.doubleSignGap.Milliseconds(),
 		"while_joining_ms": p.joinGap.Milliseconds(), "view_timeout_ms": d.cfg.Timeout.Milliseconds()},
 		"the longest gap among %d blocks was %s, at height %d; %d views had no block; the view timeout is %s; "+
-			"this excludes gaps of up to %s while the new operator caught up, and %s while a key signed twice",
+			"this includes gaps of up to %s while the new operator started, but not of %s while a key signed twice",
 		p.tip, p.gap, p.at, p.lost, d.cfg.Timeout, p.joinGap, p.doubleSignGap)
 	if p.doubleSignGap > 2*d.cfg.Timeout {
 		return fmt.Errorf("no block for %s while the compromised key held an operator's connection; the view timeout "+
@@ -45,15 +44,16 @@ type blockGaps struct {
 	at, tip       types.Height
 	lost          types.View
 	doubleSignGap time.Duration // the longest gap while a key signed twice, which gap excludes
-	joinGap       time.Duration // the longest gap while a new operator caught up, which gap also excludes
+	joinGap       time.Duration // the longest gap while a new operator caught up, which gap includes
 }
 
 func (b *blockGaps) take(parent, block *types.Words, joinSpan, doubleSignSpan timeSpan) {
 	from, until := time.UnixMilli(int64(parent.Header.TimestampMs)), time.UnixMilli(int64(block.Header.TimestampMs))
 	gap := until.Sub(from)
-	switch {
-	case joinSpan.overlaps(from, until):
+	if joinSpan.overlaps(from, until) {
 		b.joinGap = max(b.joinGap, gap)
+	}
+	switch {
 	case doubleSignSpan.overlaps(from, until):
 		b.doubleSignGap = max(b.doubleSignGap, gap)
 	case gap > b.gap:

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestBlockGapsSeparatesJoiningAndDoubleSigning(t *testing.T) {
+func TestBlockGapsIncludesJoiningButNotDoubleSigning(t *testing.T) {
 	join, doubleSign := timeSpan{time.Unix(2, 0), time.Unix(10, 0)}, timeSpan{time.Unix(21, 0), time.Unix(22, 0)}
 	var got blockGaps
 	var parent types.Words
@@ -17,7 +17,7 @@ func TestBlockGapsSeparatesJoiningAndDoubleSigning(t *testing.T) {
 		got.take(&parent, &block, join, doubleSign)
 		parent = block
 	}
-	want := blockGaps{gap: 4 * time.Second, at: 3, joinGap: 15 * time.Second, doubleSignGap: 7 * time.Second}
+	want := blockGaps{gap: 15 * time.Second, at: 2, joinGap: 15 * time.Second, doubleSignGap: 7 * time.Second}
 	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

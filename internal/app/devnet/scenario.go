@@ -52,8 +52,9 @@ func (d *Network) runLoad(ctx context.Context, group *errgroup.Group, from chain
 	background, loadCtx := errgroup.WithContext(loading)
 	var opening errgroup.Group
 	opening.Go(func() error { return d.firstCheckpoint(ctx, from) })
+	joined := make(chan struct{})
 	if d.cfg.Load > 0 {
-		background.Go(func() error { return load.run(loadCtx) })
+		background.Go(func() error { d.awaitJoiner(loadCtx, joined); return load.run(loadCtx) })
 	}
 	if err := runSteps(ctx,
 		scenarioStep{d.cfg.DoubleSign, func(ctx context.Context) error {
@@ -74,7 +75,8 @@ func (d *Network) runLoad(ctx context.Context, group *errgroup.Group, from chain
 			return d.runOffline(ctx, load,
 				group)
 		}},
-		scenarioStep{d.cfg.Churn, func(ctx context.Context) error { return d.runChurn(ctx, group) }}); err != nil {
+		scenarioStep{d.cfg.Churn, func(ctx context.Context) error { return d.runChurn(ctx, group, joined) }},
+	); err != nil {
 		return err
 	}
 	if end == nil && (d.cfg.Churn || d.cfg.Bribed || d.cfg.FrontRun || d.cfg.UpgradeFrom != "" ||
