@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -113,6 +114,9 @@ func TestOperatorWithLongerRetentionThanItsPeersCatchesUp(t *testing.T) {
 // Operators 4 to 7 form the committee for a few epochs, and then switch off their nodes. Operators 0 to 3 follow the
 // chain throughout, and keep whole payloads. Operator 3 later loses its store.
 func TestOperatorFetchesPayloadsOfACommitteeThatLeft(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("set TEST_SIZE=full")
+	}
 	t.Parallel()
 	runWAN(t, "n=8,entry=1,epoch=16,kB=2,tx=200", func(t *testing.T, w *wan) {
 		for _, first := range []int{4, 0} {

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -68,6 +69,9 @@ func (w *wan) checkWorksAtTip() {
 }
 
 func TestOperatorWorksAtTheTipAfterCheckpointStart(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("set TEST_SIZE=full")
+	}
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,epoch=64,kB=2,tx=200", delay.install, func(t *testing.T, w *wan) {
@@ -84,6 +88,9 @@ func TestOperatorWorksAtTheTipAfterCheckpointStart(t *testing.T) {
 
 // Node 3 stops while it holds batches, which it must not propose again.
 func TestOperatorWorksAtTheTipAfterDowntime(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("set TEST_SIZE=full")
+	}
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,kB=2,tx=200", delay.install, func(t *testing.T, w *wan) {
@@ -114,6 +121,9 @@ func TestHealthFailsIfTheIndexerFallsBehind(t *testing.T) {
 
 // Each transaction is submitted once, while the indexer of another operator is more than fair.Memory blocks behind.
 func TestLaggingOperatorDoesNotRepeatFairLists(t *testing.T) {
+	if !testsize.Full() {
+		t.Skip("set TEST_SIZE=full")
+	}
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,kB=1,tx=200", delay.install, func(t *testing.T, w *wan) {
