@@ -68,6 +68,7 @@ type apiView struct {
 	names           names
 	stallAfter      time.Duration // The health check fails after this long without a new block.
 	// Reports whether the node cannot sign because its saved voting state is lost or outdated.
+	signer    Signer
 	observing func() bool
 }
 
@@ -79,7 +80,7 @@ func (n *Node) newAPIView() *apiView {
 		params: n.deps.Start.Params, tables: n.tables, disk: n.disk, dir: n.cfg.DataDir, data: n.data,
 		soundness: n.soundness, pool: n.pool, batches: n.batches, evidence: n.evidence, progress: n.progress,
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
-		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account,
+		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account, signer: n.signer,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
 		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
@@ -298,6 +299,7 @@ func (v *apiView) Status() api.Status {
 	s.Upgrade = upgradeStatus(versions)
 	s.Services = append(v.progress.Health.Services(v.conditions(epoch, s.Upgrade.Outdated)),
 		reachServices(v.clockOffset(), v.socket())...)
+	markSignerOffline(s.Services, v.signer)
 	markProtocolAdvisory(s.Services, versions)
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
 	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2))

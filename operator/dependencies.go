@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"net"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -30,6 +31,8 @@ type Dependencies struct {
 	Log      zerolog.Logger
 	Metrics  []prometheus.Collector // Extra collectors, which the node exports along with its own.
 	Routes   []api.Route            // Extra routes, which the node serves along with its own.
+	// Listen, if set, returns the listener of the API, which replaces api.listen. Open may call it more than once.
+	Listen func() net.Listener
 	// Fatal is called to exit the program if the store can no longer write (see store.Options). If it is nil, the store
 	// panics.
 	Fatal func(error)

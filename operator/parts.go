@@ -3,7 +3,6 @@ package operator
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -17,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/build"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/availability/soundness"
@@ -262,7 +262,9 @@ func (n *Node) openAPI() (err error) {
 	n.server.ServeFullCertificates(n.consensus.FullCheckpoints)
 	n.server.Mount(espressoapi.Routes(backend, limits))
 	n.server.Mount(n.deps.Routes)
-	if n.listener, err = net.Listen("tcp", n.cfg.API.Listen); err != nil { //nolint:noctx // binding a local port does not wait
+	if n.deps.Listen != nil {
+		n.listener = n.deps.Listen()
+	} else if n.listener, err = httpx.ListenTCP(n.cfg.API.Listen); err != nil {
 		return fmt.Errorf("listen for the API on %s: %w; change api.listen, or stop the process that uses the port",
 			n.cfg.API.Listen, err)
 	}

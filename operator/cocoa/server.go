@@ -37,6 +37,8 @@ type Deps struct {
 	Metrics *prometheus.Registry // served at /metrics, or nil to create a new registry
 	// Health returns the problems of the source of stake tables. If there are any, /healthz returns 503. It may be nil.
 	Health func() []schema.CheckReason
+	// Listen, if set, returns the listener to use instead of the configured address.
+	Listen func() net.Listener
 }
 
 // shutdownGrace is how long requests in progress may continue when the relay stops.
@@ -97,7 +99,9 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if err := deps.Metrics.Register(health.Gauge(func() bool { return len(check()) == 0 })); err != nil {
 		return nil, fmt.Errorf("register metrics: %w", err)
 	}
-	if s.listener, err = httpx.ListenTCP(cfg.Listen); err != nil {
+	if deps.Listen != nil {
+		s.listener = deps.Listen()
+	} else if s.listener, err = httpx.ListenTCP(cfg.Listen); err != nil {
 		return nil, fmt.Errorf("listen on %s: %w; change listen or stop what uses the port", cfg.Listen, err)
 	}
 	name := cfg.URL

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -17,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
@@ -40,6 +42,9 @@ type ClientConfig struct {
 	Timeout     time.Duration // The timeout of one request. The default is 5 s.
 	Patience    time.Duration // How long to retry an unreachable signer. The default is 15 s.
 	Log         zerolog.Logger
+	// Unreachable, if set, is called after each failure to reach the signer. The client then retries without a time
+	// limit, until Unreachable returns an error. Patience still applies to a signer that serves another node.
+	Unreachable func(cause error) error
 }
 
 // These constants bound the backoff between connection attempts.
@@ -55,6 +60,7 @@ type Client struct {
 	session types.Hash
 	closed  chan struct{}
 	once    sync.Once
+	offline atomic.Bool // Set if the last attempt to connect has failed.
 
 	exchange sync.Mutex // Serializes requests, and guards conn, base and pending.
 	conn     net.Conn   // Nil while disconnected.
@@ -121,6 +127,9 @@ func (c *Client) Protection() vault.Protection {
 // Observing reports whether the signer has lost its signing history, and so rejects votes, proposals and timeouts until
 // Return is called.
 func (c *Client) Observing() bool { return c.Protection().Observing() }
+
+// Offline reports whether the last attempt to connect to the signer has failed. It does not block.
+func (c *Client) Offline() bool { return c.offline.Load() }
 
 // Persist calls Vault.Persist on the signer, which durably stores the node's consensus state.
 func (c *Client) Persist(record []byte, statements ...types.Statement) error {
@@ -261,11 +270,17 @@ func (c *Client) ensureConnected(fresh bool, limit time.Time) error {
 		default:
 		}
 		err := c.connect(fresh)
+		c.offline.Store(err != nil)
 		switch {
 		case err == nil:
 			return nil
 		case slices.ContainsFunc(permanentErrors, func(f error) bool { return errors.Is(err, f) }):
 			return err
+		case c.cfg.Unreachable != nil && !errors.Is(err, ErrBusy):
+			if stop := c.cfg.Unreachable(err); stop != nil {
+				return fmt.Errorf("%w: %w", ErrUnreachable, stop)
+			}
+			limit = time.Now().Add(c.cfg.Patience)
 		case time.Now().Add(pause).After(limit):
 			if !errors.Is(err, ErrBusy) {
 				err = fmt.Errorf("%w: %w", ErrUnreachable, err)
@@ -285,7 +300,9 @@ func (c *Client) ensureConnected(fresh bool, limit time.Time) error {
 
 // connect dials the signer, verifies its certificate and sends the hello request.
 func (c *Client) connect(fresh bool) error {
-	raw, err := net.DialTimeout("tcp", c.cfg.Address, c.cfg.Timeout)
+	ctx, cancel := context.WithTimeout(context.Background(), c.cfg.Timeout) //nolint:forbidigo // Sign has no context
+	defer cancel()
+	raw, err := httpx.DialContext(ctx, "tcp", c.cfg.Address)
 	if err != nil {
 		return err
 	}

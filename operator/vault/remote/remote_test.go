@@ -406,3 +406,24 @@ func BenchmarkVote(b *testing.B) {
 		}
 	}
 }
+
+func TestClientWithUnreachableWaitsBeyondItsPatience(t *testing.T) {
+	w := newFixture(t)
+	r := w.start("127.0.0.1:0")
+	cfg, failures := w.config(r.address), 0
+	cfg.Patience = time.Nanosecond
+	cfg.Unreachable = func(error) error {
+		if failures++; failures == 3 {
+			w.start(r.address)
+		}
+		return nil
+	}
+	c, err := Dial(t.Context(), cfg)
+	if err = errors.Join(err, r.stop()); err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if _, err := c.Sign(vote(1, 1)); err != nil || c.Offline() {
+		t.Errorf("after %d failures: %v", failures, err)
+	}
+}
