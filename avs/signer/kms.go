@@ -34,7 +34,7 @@ func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 	public, err := eigenkms.GetECDSAPublicKey(ctx, service, id)
 	if err != nil {
 		return common.Address{}, nil, fmt.Errorf("get the public key from KMS (this requires a key of type "+
-			"ECC_SECG_P256K1 and the permission kms:GetPublicKey): %w", err)
+			"ECC_SECG_P256K1 and the permission kms:GetPublicKey): %w", markKMSOutage(err))
 	}
 	account := crypto.PubkeyToAddress(*public)
 	return account, func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {
@@ -46,7 +46,8 @@ func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 		}
 		signed, err := sign(account, tx)
 		if err != nil {
-			return nil, fmt.Errorf("sign with KMS as %s (this requires the permission kms:Sign): %w", account, err)
+			return nil, fmt.Errorf("sign with KMS as %s (this requires the permission kms:Sign): %w", account,
+				markKMSOutage(err))
 		}
 		return signed, check(tx, signed, chainID, account)
 	}, nil
@@ -68,7 +69,7 @@ func dialKMS(ctx context.Context, id string) (*kms.Client, error) {
 	}
 	if _, err := cfg.Credentials.Retrieve(ctx); err != nil {
 		return nil, fmt.Errorf("no credentials for KMS; set AWS_PROFILE, or AWS_ACCESS_KEY_ID and "+
-			"AWS_SECRET_ACCESS_KEY: %w", err)
+			"AWS_SECRET_ACCESS_KEY: %w", markKMSOutage(err))
 	}
 	return kms.NewFromConfig(cfg), nil
 }
