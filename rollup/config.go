@@ -1,12 +1,12 @@
 package rollup
 
 import (
-	"net/url"
 	"slices"
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	operatorapi "github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -70,9 +70,8 @@ func (c *Config) Validate() error {
 	faults.Check(len(c.Operators) > 0, "operators: list the API of at least one operator, and preferably several")
 	faults.Operators(c.Operators)
 	for i, source := range c.SyncFrom {
-		u, err := url.Parse(source)
-		faults.Check(err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "",
-			"sync_from: entry %d is not an http:// or https:// URL", i+1)
+		_, err := httpx.Parse(source)
+		faults.Check(err == nil, "sync_from: entry %d is not an http:// or https:// URL", i+1)
 	}
 	faults.LogLevel(c.LogLevel)
 	if c.HasAccount() {

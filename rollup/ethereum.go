@@ -2,9 +2,11 @@ package rollup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -16,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -31,6 +34,7 @@ type Ethereum struct {
 	db         ethdb.KeyValueStore // where events are stored; in memory until a node attaches its database
 	entry      *uint64             // the last checkpoint's position in the light client's history; only Run uses it
 	demanded   chan struct{}       // signals that needed has increased
+	reached    atomic.Bool         // set once Run has read a finalized block that is not behind the stored one
 
 	mu         sync.Mutex    // guards the fields below
 	updated    chan struct{} // closed and replaced after each update
@@ -112,6 +116,8 @@ func (e *Ethereum) Run(ctx context.Context) error {
 				Msg("cannot read the rollup's inbox and checkpoints; retrying; if this persists, use Ethereum " +
 					"endpoints that have the logs since that block")
 			retry.Reset(time.Second)
+		} else if newest.Number > 0 && newest.Number >= e.Final().Number {
+			e.reached.Store(true)
 		}
 	}
 }
@@ -233,4 +239,20 @@ func (e *Ethereum) finality() (types.Height, []derive.Silence) {
 // Block requests a finalized block from Ethereum.
 func (e *Ethereum) Block(ctx context.Context, number uint64) (derive.L1Block, error) {
 	return e.source.block(ctx, number)
+}
+
+var errL1Behind = errors.New("the Ethereum endpoints are behind")
+
+// checkCurrent returns an error unless the endpoints have a recent block. Call it before concluding that something
+// does not exist on Ethereum.
+func (e *Ethereum) checkCurrent(ctx context.Context) error {
+	head, err := e.chain.Head(ctx)
+	if err != nil {
+		return err
+	}
+	seconds, err := e.source.seconds(ctx, head)
+	if at := time.Unix(int64(seconds), 0); err == nil && time.Since(at) >= health.L1Timeout {
+		return fmt.Errorf("%w: their latest block is from %s", errL1Behind, at.UTC().Format(time.RFC3339))
+	}
+	return err
 }

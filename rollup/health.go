@@ -41,10 +41,18 @@ type monitor struct {
 	outage     atomic.Bool      // the sequencer has an outage, so blocks come from L1 alone
 	pruned     atomic.Uint64    // the sequencer block that derivation needs and that is pruned, or 0
 	startBlock atomic.Uint64    // the head when the node started
+	underived  atomic.Bool      // the node has derived no sequencer block since it started
+	unreadL1   atomic.Bool      // the node has not read Ethereum since it started
 }
 
 func newMonitor(now func() time.Time) *monitor {
 	return &monitor{now: now, derived: health.NewProgress(now), finalized: health.NewProgress(now)}
+}
+
+// start makes the node unhealthy until both the sequencer and Ethereum have delivered something.
+func (m *monitor) start() {
+	m.underived.Store(true)
+	m.unreadL1.Store(true)
 }
 
 // blocksBehind estimates how many rollup blocks the node is behind, given its sequencer height and the time of its
@@ -80,10 +88,16 @@ func (m *monitor) problems() (out []health.Problem) {
 	case lag > maxLag:
 		out = append(out, health.Problem{Reason: "chain",
 			Detail: fmt.Sprintf("the node is catching up, and is %d sequencer blocks behind", lag)})
+	case m.underived.Load():
+		out = append(out, health.Problem{Reason: "chain",
+			Detail: "no sequencer block was derived since the start; if this lasts, check the log and operators"})
 	}
 	if idle := m.finalized.Idle(); idle >= health.L1Timeout {
 		out = append(out, health.Problem{Reason: "ethereum",
 			Detail: fmt.Sprintf("no finalized block was read for %s; check the endpoints in l1_rpc", idle)})
+	} else if m.unreadL1.Load() {
+		out = append(out, health.Problem{Reason: "ethereum",
+			Detail: "no current finalized block was read since the start; if this lasts, check the log and l1_rpc"})
 	}
 	return out
 }
@@ -93,7 +107,10 @@ func (m *monitor) problems() (out []health.Problem) {
 func (n *Node) watch(ctx context.Context) error {
 	n.monitor.startBlock.Store(number(n.chain.BlockChain().CurrentBlock()))
 	var checked time.Time
-	for {
+	for first := n.passed.Load(); ; {
+		if n.passed.Load() > first {
+			n.monitor.underived.Store(false)
+		}
 		n.sample(ctx)
 		if time.Since(checked) >= anchorInterval {
 			checked = time.Now()
@@ -115,6 +132,7 @@ func (n *Node) sample(ctx context.Context) {
 	m, height := n.monitor, n.passed.Load()
 	m.derived.Set(height)
 	m.finalized.Set(n.from.Ethereum.Final().Number)
+	m.unreadL1.Store(!n.from.Ethereum.reached.Load())
 	m.outage.Store(n.inOutage.Load())
 	if tip, err := n.from.Nodes.Height(ctx); err == nil { // a failure is reported once derivation stalls
 		m.tip.Store(max(uint64(tip), uint64(n.from.Ethereum.Checkpoint()))) // the operator may be behind itself

@@ -21,6 +21,10 @@ func TestMonitorReportsStalledDerivationAndEthereum(t *testing.T) {
 			t.Errorf("after %s: %v, want %v", now.Sub(time.Unix(0, 0)), m.problems(), want)
 		}
 	}
+	m.start()
+	expect("chain", "ethereum") // a node that has not reached its sources yet
+	m.underived.Store(false)
+	m.unreadL1.Store(false)
 	expect()
 	now = now.Add(health.ChainTimeout)
 	expect("chain")

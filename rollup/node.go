@@ -91,6 +91,7 @@ func (n *Node) close() error {
 // Run derives blocks, submits transactions and serves JSON-RPC on the listener, until ctx ends or derivation fails. It
 // then closes the chains.
 func (n *Node) Run(ctx context.Context, listener net.Listener) error {
+	n.monitor.start()
 	n.chain.Server.Serve(listener)
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return n.follow(ctx) })

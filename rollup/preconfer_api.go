@@ -12,8 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/internal/configfile"
-	"github.com/espresso-avs/espresso/internal/httpjson"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/rollup/preconf"
 )
 
@@ -29,10 +28,10 @@ func (p *Preconfer) Handler() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("POST /v0/preconfirm", p.servePreconfirm)
 	routes.HandleFunc("GET /v0/rounds/{round}", p.serveRound)
-	rates := httplimit.NewRates(preconferRate, preconferRate, preconferClients)
-	running := httplimit.NewCounter(preconferConcurrent, 16*preconferConcurrent)
+	rates := httpx.NewRates(preconferRate, preconferRate, preconferClients)
+	running := httpx.NewCounter(preconferConcurrent, 16*preconferConcurrent)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		client := httplimit.ClientOf(r.RemoteAddr)
+		client := httpx.ClientOf(r.RemoteAddr)
 		if !rates.Allow(client, time.Now()) || !running.Acquire(client) {
 			writeFailure(w, http.StatusTooManyRequests, errors.New("too many requests"))
 			return
@@ -43,7 +42,7 @@ func (p *Preconfer) Handler() http.Handler {
 }
 
 func writeFailure(w http.ResponseWriter, status int, err error) {
-	_ = httpjson.Write(w, status, preconf.Response{Error: err.Error()}) // a string can always be encoded
+	_ = httpx.WriteJSON(w, status, preconf.Response{Error: err.Error()}) // a string can always be encoded
 }
 
 func (p *Preconfer) servePreconfirm(w http.ResponseWriter, r *http.Request) {
@@ -72,7 +71,7 @@ func (p *Preconfer) servePreconfirm(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		writeFailure(w, http.StatusUnprocessableEntity, err)
 	default:
-		_ = httpjson.Write(w, http.StatusOK, preconf.Response{Preconfirmation: signed.Encode()}) // cannot fail
+		_ = httpx.WriteJSON(w, http.StatusOK, preconf.Response{Preconfirmation: signed.Encode()}) // cannot fail
 	}
 }
 

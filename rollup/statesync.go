@@ -13,6 +13,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/statesync"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
@@ -40,14 +41,14 @@ func SyncState(ctx context.Context, cfg Config, genesis *Genesis, from Sources) 
 		return nil
 	}
 	if err := compareParameters(cfg.DataDir, genesis); err != nil {
-		return fmt.Errorf("rollup in %s: %w", cfg.DataDir, err)
+		return health.Permanent(fmt.Errorf("rollup in %s: %w", cfg.DataDir, err))
 	}
 	n := &Node{genesis: genesis, from: from}
 	defer func() { err = errors.Join(err, n.close()) }()
 	for i, g := range append([]*Genesis{genesis}, genesis.Partners...) {
 		chain, err := openChain(cfg, chainName(i, g), g)
 		if err != nil {
-			return fmt.Errorf("rollup in %s: %w", cfg.DataDir, err)
+			return health.Permanent(fmt.Errorf("rollup in %s: %w", cfg.DataDir, err))
 		}
 		n.sides = append(n.sides, side{genesis: g, chain: chain})
 	}
@@ -60,7 +61,7 @@ func SyncState(ctx context.Context, cfg Config, genesis *Genesis, from Sources) 
 		err = n.download(ctx, statesync.NewSources(cfg.SyncFrom, syncRetry, from.Log), anchors)
 	}
 	if err != nil {
-		return fmt.Errorf("state sync: %w; check l1_rpc and sync_from, then start the node again to resume", err)
+		return fmt.Errorf("state sync: %w; check l1_rpc and sync_from", err)
 	}
 	return nil
 }
@@ -94,6 +95,9 @@ func (n *Node) findAnchors(ctx context.Context) ([]registry.StateRoot, error) {
 		}
 		// The download ends one block before the accepted root, so a root below block 2 leaves nothing to download.
 		if anchors[i].Block < 2 {
+			if err := n.from.Ethereum.checkCurrent(ctx); err != nil {
+				return nil, err
+			}
 			n.from.Log.Warn().Uint64("chain_id", s.genesis.chainID()).Msg("skipping state sync, because no state " +
 				"root of this chain is final on Ethereum; deriving from the genesis instead")
 			return nil, nil
@@ -182,7 +186,7 @@ func (n *Node) checkSyncFinished() error {
 }
 
 // errAnchor stops a node whose state sync can no longer be trusted.
-var errAnchor = errors.New("the state root that this node started from is invalid")
+var errAnchor = health.Permanent(errors.New("the state root that this node started from is invalid"))
 
 // checkAnchors confirms the state roots on Ethereum that a state sync was verified against. The attesters who reported
 // a root can still retract it during a waiting period, and the node must derive the same root itself. It returns
@@ -213,6 +217,12 @@ func (n *Node) checkAnchors(ctx context.Context) error {
 		own := s.chain.BlockChain().GetHeaderByNumber(anchor.Block)
 		switch {
 		case now.Root != anchor.Root:
+			if final.Number < n.from.Ethereum.Final().Number {
+				return fmt.Errorf("%w: their finalized block is %d", errL1Behind, final.Number)
+			}
+			if err := n.from.Ethereum.checkCurrent(ctx); err != nil {
+				return err
+			}
 			return fmt.Errorf("%w: the attesters of chain %d have retracted the root of block %d; start again with "+
 				"an empty data_dir", errAnchor, s.genesis.chainID(), anchor.Block)
 		case derived && own != nil && own.Root != anchor.Root:

@@ -28,6 +28,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -195,7 +196,7 @@ func TestNodeReportsPrunedBlocksAndIsSyncing(t *testing.T) {
 	avstest.Until(t, func() bool {
 		var err error
 		status, err = api{n.Node}.Status()
-		return err == nil && len(status.Problems) > 0
+		return err == nil && len(status.Problems) > 0 && strings.Contains(status.Problems[0], "pruned")
 	})
 	for _, want := range []string{"not synced", "pruned", "archive", "sync_from"} {
 		if !strings.Contains(status.Summary(), want) {
@@ -266,4 +267,23 @@ func (w *world) interruptSync(dir string, source running) {
 	if err == nil || !strings.Contains(err.Error(), "unfinished") {
 		t.Fatalf("opening an unfinished state sync: %v", err)
 	}
+}
+
+// staleSource is an endpoint whose blocks are a day old.
+type staleSource struct{ l1Source }
+
+func (staleSource) seconds(context.Context, types.L1Ref) (uint64, error) {
+	return uint64(time.Now().Add(-24 * time.Hour).Unix()), nil
+}
+
+func TestSyncStateIsNotSkippedWhileEthereumIsBehind(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.Mine(t, int(w.L1.Finality())+1)
+	cfg, from := syncConfig(t.TempDir(), w.server.URL), w.syncSources()
+	from.Ethereum.source = staleSource{from.Ethereum.source}
+	if err := SyncState(t.Context(), cfg, w.genesis, from); !errors.Is(err, errL1Behind) || health.IsPermanent(err) {
+		t.Errorf("got %v", err)
+	}
+	ok(t, SyncState(t.Context(), cfg, w.genesis, w.syncSources()))
 }
