@@ -35,7 +35,8 @@ data_dir: altda-data
 # /v0/availability/limits.
 max_input_bytes: 1048572
 
-# The number of concurrent puts, and separately of concurrent gets. Further requests get status 429.
+# The number of concurrent puts, and separately of concurrent gets, of one client. All clients together may have
+# twice as many. Further requests get status 429.
 max_requests: 16
 
 # The time limit for one request. It is divided equally among the operators, so allow at least 10 seconds for each.

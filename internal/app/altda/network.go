@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // retryInterval is the time between two rounds of attempts to store an OP Stack chain's batch data on the sequencer.
@@ -26,27 +26,24 @@ var (
 // node, because a client with several nodes accepts the first node's claim that a request is invalid or that a
 // transaction is queued.
 type network struct {
-	nodes     []*client.Client
-	verifier  *client.Verifier
-	preferred atomic.Int64 // the index of the node that succeeded last
+	nodes    *failover.Group[*client.Client]
+	verifier *client.Verifier
 }
 
 // tryEach calls try for one node after another until it succeeds, and otherwise returns every node's error. Each node
 // gets an equal share of the timeout, so that an unresponsive node cannot use all of it.
 func (n *network) tryEach(ctx context.Context, timeout time.Duration,
 	try func(context.Context, *client.Client) error) []error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	var errs []error
-	first := int(n.preferred.Load())
-	for i := range n.nodes {
-		at := (first + i) % len(n.nodes)
-		attempt, cancel := context.WithTimeout(ctx, timeout/time.Duration(len(n.nodes)))
-		err := try(attempt, n.nodes[at])
-		cancel()
-		if err == nil {
-			n.preferred.Store(int64(at))
-			return nil
-		}
-		errs = append(errs, err)
+	if _, err := failover.First(ctx, n.nodes, func(ctx context.Context, node *client.Client) (any, error) {
+		errs = append(errs, try(ctx, node))
+		return nil, errs[len(errs)-1]
+	}); err == nil {
+		return nil
+	} else if len(errs) < len(n.nodes.Ordered()) {
+		errs = append(errs, context.DeadlineExceeded) // for the nodes that were not tried
 	}
 	return errs
 }

@@ -14,17 +14,15 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Limits on HTTP connections.
 const (
-	maxConnections = 1024
-	maxHeaderBytes = 16 << 10
-	ioTimeout      = 10 * time.Second // for a request's header, and for each MiB of a body
-	idleTimeout    = time.Minute
-	shutdownGrace  = 3 * time.Second
+	clientConnections = 1024
+	shutdownGrace     = 3 * time.Second
 )
 
 // Server is an alt-DA server. Create it with New.
@@ -40,27 +38,23 @@ type Server struct {
 // New creates a server that accepts only what the verifier can verify. It does not contact any node.
 func New(cfg Config, verifier *client.Verifier, log zerolog.Logger, now func() time.Time) (*Server, error) {
 	s := &Server{cfg: cfg, network: &network{verifier: verifier}, log: log, now: now, metrics: newMetrics()}
+	var nodes []*client.Client
 	for _, url := range cfg.Operators {
 		node, err := client.New([]string{url})
 		if err != nil {
 			return nil, err
 		}
-		s.network.nodes = append(s.network.nodes, node)
+		nodes = append(nodes, node)
 	}
+	s.network.nodes = failover.Of(failover.Options{}, nodes, nil)
 	return s, nil
 }
 
 // Run serves requests until ctx ends, and closes the listener.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
-	server := &http.Server{
-		Handler:           httplimit.BoundSilence(s.routes(), ioTimeout),
-		ReadHeaderTimeout: ioTimeout,
-		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    maxHeaderBytes,
-	}
-	limited := httplimit.Listen(listener, httplimit.NewCounter(maxConnections, maxConnections))
+	limits := httpx.ServerOptions{ClientConns: clientConnections, Grace: shutdownGrace}
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return httplimit.Serve(ctx, server, limited, shutdownGrace) })
+	group.Go(func() error { return httpx.Serve(ctx, listener, s.routes(), limits) })
 	group.Go(func() error {
 		s.watchChain(ctx)
 		return nil
@@ -85,17 +79,15 @@ type operation func(*http.Request) (body []byte, status int, err error)
 // handler limits, measures and logs an operation (put or get). Each operation has its own limit on concurrent requests,
 // so that a stalled chain, which blocks every put, does not block reads. A request beyond the limit is rejected.
 func (s *Server) handler(name string, run operation) http.HandlerFunc {
-	slots := make(chan struct{}, s.cfg.MaxRequests)
+	slots := httpx.NewCounter(s.cfg.MaxRequests, 2*s.cfg.MaxRequests)
 	return func(w http.ResponseWriter, r *http.Request) {
 		began := s.now()
 		var body []byte
 		status, err := http.StatusTooManyRequests, errors.New("too many concurrent requests; raise max_requests")
-		select {
-		case slots <- struct{}{}:
-			defer func() { <-slots }()
+		if from := httpx.ClientOf(r.RemoteAddr); slots.Acquire(from) {
+			defer slots.Release(from)
 			r.Body = http.MaxBytesReader(w, r.Body, s.cfg.MaxInputBytes)
 			body, status, err = run(r)
-		default:
 		}
 		s.metrics.requests.WithLabelValues(name, strconv.Itoa(status)).Inc()
 		s.metrics.seconds.WithLabelValues(name).Observe(s.now().Sub(began).Seconds())

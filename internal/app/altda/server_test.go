@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -22,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/altda"
+	"github.com/espresso-avs/espresso/internal/httpx/httpxtest"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
@@ -270,6 +272,12 @@ func TestServerLimitsPutsWithoutBlockingGets(t *testing.T) {
 	<-slow.entered
 	put, _ := request(url+"/put", []byte("third"))
 	get, _ := request(url+"/get/"+commitment, nil)
+	if runtime.GOOS == "linux" { // other systems have one loopback address
+		empty, err := httpxtest.From(2).Post(url+"/put", "", nil)
+		if err != nil || empty.Body.Close() != nil || empty.StatusCode != http.StatusBadRequest {
+			t.Errorf("the put of a second client was not admitted: %v, %v", empty, err)
+		}
+	}
 	close(slow.resume)
 	if first := <-done; first != http.StatusOK || put != http.StatusTooManyRequests || get != http.StatusOK {
 		t.Errorf("the first put returned %d, the second put %d, and the get %d", first, put, get)
