@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -35,6 +36,8 @@ type AttesterConfig struct {
 	// Node must be a rollup node that the attester runs itself.
 	Node *ethclient.Client
 	L1   *ethclient.Client
+	// CheckL1 is optional. The attester sends nothing while it returns an error, because L1 is then behind.
+	CheckL1 func(context.Context) error
 	// Signer pays for the attestations.
 	Signer poster.Signer
 	// Operator is the operator in whose name the attestations are made. The default is Signer's own address.
@@ -67,6 +70,8 @@ type Attester struct {
 
 	// Only the goroutine that calls Run uses the following fields.
 	attestor  *attestor // nil until both chains have responded
+	rollup    rollupID  // the rollup of attestor
+	appointed bool      // the operator has been an attester of that rollup
 	seen      *observer
 	finality  *health.Progress
 	boundary  uint64
@@ -144,6 +149,11 @@ func (a *Attester) round(ctx context.Context) error {
 	if err := a.connect(ctx); err != nil {
 		return err
 	}
+	if a.cfg.CheckL1 != nil {
+		if err := a.cfg.CheckL1(ctx); err != nil {
+			return fmt.Errorf("waiting for Ethereum: %w", err)
+		}
+	}
 	// If the contract's events cannot be read, the round continues. They are only needed to attest to the blocks that
 	// other attesters have chosen (rule 3 in the description of Attester).
 	eventsErr := a.seen.update(ctx)
@@ -154,14 +164,32 @@ func (a *Attester) round(ctx context.Context) error {
 	}
 	rootsErr := a.watchRoots(ctx, final.Number.Uint64())
 	if member {
+		a.appointed = true
 		err = a.attestIfDue(ctx, final)
 	}
 	return errors.Join(eventsErr, contractErr, rootsErr, a.checkFinality(), err)
 }
 
+// rollupID identifies the rollup that a node serves.
+type rollupID struct {
+	chain, l1Chain uint64
+	contract       common.Address
+}
+
+func idOf(s *rollup.Status) rollupID { return rollupID{s.ChainID, s.L1Chain, s.Contract} }
+
+// connect opens the contract of the node's rollup. Every round checks that the node still serves that rollup, because
+// a root of a different one must never reach the contract.
 func (a *Attester) connect(ctx context.Context) error {
 	if a.attestor != nil {
-		return nil
+		b, err := rollup.OpenBridge(ctx, a.cfg.Node, nil)
+		if err != nil || idOf(b.Status) == a.rollup {
+			return err
+		}
+		if a.appointed {
+			return fmt.Errorf("%w: it has chain id %d and the contract %s", errOtherRollup, b.Status.ChainID,
+				b.Status.Contract)
+		}
 	}
 	b, err := rollup.OpenBridge(ctx, a.cfg.Node, a.cfg.L1)
 	if err != nil {
@@ -171,6 +199,7 @@ func (a *Attester) connect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	a.rollup, a.watch = idOf(b.Status), watchState{}
 	a.seen = newObserver(contract, b.Status.L1Start)
 	a.attestor, err = newAttestor(ctx, a.cfg.Node, contract, a.cfg.Operator, a.cfg.Dir)
 	return err
@@ -179,7 +208,7 @@ func (a *Attester) connect(ctx context.Context) error {
 // finalized returns the node's newest finalized block, or the genesis if there is none yet.
 func (a *Attester) finalized(ctx context.Context) (*gethtypes.Header, error) {
 	final, err := a.cfg.Node.HeaderByNumber(ctx, big.NewInt(int64(rpc.FinalizedBlockNumber)))
-	if rejected := rpc.Error(nil); errors.As(err, &rejected) {
+	if rejected := rpc.Error(nil); errors.As(err, &rejected) && strings.Contains(err.Error(), "not found") {
 		return a.attestor.header(ctx, 0)
 	} else if err != nil {
 		return nil, fmt.Errorf("read the finalized block from the rollup node: %w", err)

@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -28,6 +29,7 @@ func TestAttester(t *testing.T) {
 		"joins another attester once per interval":  attestToEveryBlock,
 		"joins an open attestation in a single run": attestOnce,
 		"rejects the node of another rollup":        nameAnotherRollup,
+		"sends nothing while a source is wrong":     useWrongSources,
 	} {
 		t.Run(name, func(t *testing.T) { test(newWorld(t, chain, false)) })
 	}
@@ -208,4 +210,25 @@ func TestHistoryRetainsTheNewestAttestations(t *testing.T) {
 	if err := h.add(maxHistory, common.Hash{2}); !errors.Is(err, errConflict) || len(h.memory) != maxHistory {
 		t.Errorf("a second root returns %v, and %d roots are stored", err, len(h.memory))
 	}
+}
+
+func useWrongSources(w *world) {
+	a, before := w.attester(1, time.Minute, ""), w.Nonce(w.t, 1)
+	w.healthyRound(a)
+	w.node.finalize(20)
+	expect := func(want error, sent uint64) {
+		w.t.Helper()
+		a.poll(w.t.Context())
+		if got := w.Nonce(w.t, 1) - before; !errors.Is(a.Health(), want) || got != sent {
+			w.t.Errorf("%d transactions and %v, want %d and %v", got, a.Health(), sent, want)
+		}
+	}
+	w.node.status.ChainID++
+	expect(errOtherRollup, 0)
+	w.node.status.ChainID--
+	behind := errors.New("the endpoint is behind")
+	a.cfg.CheckL1 = func(context.Context) error { return behind }
+	expect(behind, 0)
+	a.cfg.CheckL1 = nil
+	expect(nil, 1)
 }

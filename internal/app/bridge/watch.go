@@ -25,6 +25,7 @@ var (
 	errStarting      = errors.New("the attester is starting")
 	errRollupStalled = errors.New("the rollup node has finalized no new block for an hour, so there is nothing to " +
 		"attest; check that node's /healthz, and that checkpoints are posted to Ethereum")
+	errOtherRollup = errors.New("the rollup node now serves a different rollup")
 	errNotAttester = errors.New("the operator is not an attester of this rollup; waiting until it is appointed")
 	errWrongRoot   = errors.New("the contract has accepted a state root that the rollup node cannot confirm")
 )
