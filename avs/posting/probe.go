@@ -4,7 +4,6 @@ import (
 	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/internal/health"
@@ -29,25 +28,12 @@ func AccountHealth(manager any) error {
 // of check's error, or 200. /metrics adds the result of check and the account's balance to the service's own metrics,
 // which may be nil.
 func Probe(own prometheus.Gatherer, manager any, check func() error) *http.ServeMux {
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(health.Gauge(func() bool { return check() == nil }))
+	var more []prometheus.Collector
 	if a, ok := manager.(account); ok {
-		registry.MustRegister(a.Metric())
+		more = append(more, a.Metric())
 	}
-	metrics := prometheus.Gatherers{registry}
 	if own == nil {
-		registry.MustRegister(build.Metric())
-	} else {
-		metrics = append(metrics, own)
+		more = append(more, build.Metric())
 	}
-	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		if err := check(); err != nil {
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-			return
-		}
-		_, _ = w.Write([]byte("ok\n")) // a client that has disconnected needs no response
-	})
-	return mux
+	return health.FromError("", check).TextHandler(own, more...)
 }

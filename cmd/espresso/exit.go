@@ -4,21 +4,28 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
 	"syscall"
 
+	"github.com/ethereum/go-ethereum/rpc"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/signer"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/operator/vault"
+	"github.com/espresso-avs/espresso/operator/vault/remote"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -37,7 +44,18 @@ var runtimeErrors = []error{
 	syscall.ECONNRESET, syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.EMFILE, syscall.ENOMEM,
 	os.ErrDeadlineExceeded, context.DeadlineExceeded, context.Canceled,
 	vault.ErrBroken, poster.ErrJournal, cases.ErrDamaged, chain.ErrUnavailable, aggregator.ErrDisk, slasher.ErrDisk,
-	store.ErrCorrupt, chain.ErrDamagedPosition, archive.ErrUnavailable,
+	store.ErrCorrupt, chain.ErrDamagedPosition, archive.ErrUnavailable, remote.ErrUnreachable, signer.ErrUnavailable,
+	syscall.EPIPE, syscall.ETIMEDOUT, syscall.EADDRNOTAVAIL,
+}
+
+// isServerFailure reports whether a server's name did not resolve, or the server closed the connection or is
+// overloaded.
+func isServerFailure(err error) bool {
+	var request *url.Error
+	var status rpc.HTTPError
+	return errors.As(err, new(*net.DNSError)) ||
+		errors.As(err, &request) && (errors.Is(request, io.EOF) || errors.Is(request, io.ErrUnexpectedEOF)) ||
+		errors.As(err, &status) && (status.StatusCode >= 500 || status.StatusCode == http.StatusTooManyRequests)
 }
 
 // codeOf returns the exit code for err. If it does not recognize the error, it returns the parameter otherwise.
@@ -51,7 +69,7 @@ func codeOf(err error, otherwise int) int {
 		return exitRejected
 	case errors.As(err, &coded) && coded.ExitCode() <= exitRuntimeError:
 		return coded.ExitCode()
-	case slices.ContainsFunc(runtimeErrors, is):
+	case slices.ContainsFunc(runtimeErrors, is), isServerFailure(err), errors.As(err, new(daemon.RuntimeError)):
 		return exitRuntimeError
 	// Any other exit code comes from the command line library, and reports an unknown command or a missing flag.
 	case errors.As(err, &input), errors.As(err, &coded), strings.HasPrefix(err.Error(), "Required flag"):

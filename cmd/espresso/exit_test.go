@@ -5,18 +5,23 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"net"
+	"net/http"
+	"net/url"
 	"os"
 	"syscall"
 	"testing"
 	"testing/synctest"
 
+	"github.com/ethereum/go-ethereum/rpc"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/vault"
+	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
 // The same error must have the same exit code in every command, however it is wrapped.
@@ -36,6 +41,12 @@ func TestExitCodesDependOnlyOnTheError(t *testing.T) {
 		"port taken":              {inUse, exitRuntimeError},
 		"Ethereum away":           {chain.ErrUnavailable, exitRuntimeError},
 		"RPC away":                {syscall.ECONNREFUSED, exitRuntimeError},
+		"signer unreachable":      {remote.ErrUnreachable, exitRuntimeError},
+		"unknown host":            {&net.DNSError{}, exitRuntimeError},
+		"connection closed":       {&url.Error{Err: io.EOF}, exitRuntimeError},
+		"bad gateway":             {rpc.HTTPError{StatusCode: http.StatusBadGateway}, exitRuntimeError},
+		"running service":         {daemon.RuntimeError{Err: io.EOF}, exitRuntimeError},
+		"empty file":              {io.EOF, exitRejected},
 		"interrupted":             {context.Canceled, exitRuntimeError},
 		"another machine signs":   {&doppelganger.Sighting{}, exitRejected},
 		"no such file":            {os.ErrNotExist, exitRejected},

@@ -113,8 +113,8 @@ func openPod(c *cli.Context) (*podSession, error) {
 	return s, nil
 }
 
-// connectPod is like openPod, but only connects and does not look up a pod.
-func connectPod(c *cli.Context) (*podSession, error) {
+// newPodSession reads the flags that do not need a connection.
+func newPodSession(c *cli.Context) (*podSession, error) {
 	notify := func(message string) { note(c, "%s\n", message) }
 	s := &podSession{cfg: pod.Config{Observe: podObserver(c), Notify: notify}}
 	var err error
@@ -134,6 +134,15 @@ func connectPod(c *cli.Context) (*podSession, error) {
 			return nil, fmt.Errorf("--beacon: %w", err)
 		}
 		s.node = s.node.WithNotify(notify)
+	}
+	return s, nil
+}
+
+// connectPod is like openPod, but only connects and does not look up a pod.
+func connectPod(c *cli.Context) (*podSession, error) {
+	s, err := newPodSession(c)
+	if err != nil {
+		return nil, err
 	}
 	e, err := openEnrolment(c)
 	if err != nil {

@@ -1,17 +1,19 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/pod"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/health"
 )
 
 func podWatchCommand() *cli.Command {
@@ -38,33 +40,73 @@ func podWatch(c *cli.Context) error {
 	if c.String("beacon") == "" {
 		return errNoBeacon
 	}
+	gwei := max(least.Uint64(), 1)
+	if broadcast(c) && !c.Bool("once") {
+		return runService(c, daemon.KindPodWatch, serviceLog(c), func(r *daemon.Runner) error {
+			return runPodWatch(c, r, gwei)
+		})
+	}
 	s, err := connectPod(c)
 	if err != nil {
 		return err
 	}
 	defer s.client.Close()
-	return daemon.WithAccountHealth(c.Context, c.String("listen"), s.client, s.cfg.Wallet.Address,
-		func(ctx context.Context, report func(error)) error {
-			c.Context = ctx
-			return s.watchRounds(c, max(least.Uint64(), 1), report)
-		})
+	return s.reportStale(c, gwei)
 }
 
-// watchRounds checks for slashed validators at every interval, and passes the result of each check to report.
-func (s *podSession) watchRounds(c *cli.Context, least uint64, report func(error)) error {
-	for {
-		err := s.reportStale(c, least)
-		if c.Bool("once") || !broadcast(c) {
-			return err
+// proofTimeout is how long one check may take before the service is unhealthy. It allows for a download of the beacon
+// state.
+const proofTimeout = time.Hour
+
+func runPodWatch(c *cli.Context, r *daemon.Runner, least uint64) error {
+	s, err := newPodSession(c)
+	if err != nil {
+		return err
+	}
+	if s.cfg.Deployment, err = deploy.Load(c.Path("deployment")); err != nil {
+		return err
+	}
+	notePrivateCore(c, s.cfg.Deployment)
+	if s.cfg.MaxFee, err = feeLimit(c); err != nil {
+		return err
+	}
+	if s.cfg.Wallet, err = awaitAccount(c, r, s.cfg.Owner); err != nil {
+		return err
+	}
+	eth, err := r.AwaitDeployment(c.Context, c.StringSlice("rpc"), s.cfg.Deployment)
+	if err != nil {
+		return err
+	}
+	defer eth.Close()
+	s.client = eth.Client
+	if s.cfg.Sender, err = newSender(c, s.client, s.cfg.Wallet); err != nil {
+		return err
+	}
+	balance := r.MonitorBalance(c.Context, s.client, s.cfg.Wallet.Address)
+	job := r.AddJob("chain", "check of the beacon node's validators", c.Duration("every")+proofTimeout)
+	r.ServeHealth(balance)
+	return s.watchRounds(c, eth, least, job)
+}
+
+// watchRounds checks for slashed validators at every interval, and reports the result of each check to job.
+func (s *podSession) watchRounds(c *cli.Context, eth *daemon.Ethereum, least uint64, job *health.Job) error {
+	for retry := backoff.New(5*time.Second, c.Duration("every")); ; {
+		err := eth.Check(c.Context)
+		if err == nil {
+			err = s.reportStale(c, least)
 		}
 		if err == nil {
 			err = s.cfg.Sender.Finish(c.Context)
 		}
-		report(err)
-		if err != nil && c.Context.Err() == nil { // The error may be temporary, such as a node restart.
-			note(c, "check failed, retrying in %s: %v\n", c.Duration("every"), err)
+		job.Report(err)
+		wait := c.Duration("every")
+		if err == nil {
+			retry.Reset()
+		} else if c.Context.Err() == nil { // The error may be temporary, such as a node restart.
+			wait = retry.Next()
+			note(c, "check failed, retrying in %s: %v\n", wait, err)
 		}
-		if err := clock.Sleep(c.Context, c.Duration("every")); err != nil {
+		if err := clock.Sleep(c.Context, wait); err != nil {
 			return err
 		}
 	}

@@ -2,16 +2,15 @@ package main
 
 import (
 	"errors"
+	"strings"
 
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
-	"github.com/ethereum/go-ethereum/ethclient"
-	"github.com/rs/zerolog"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/rollup"
 )
 
 func attestCommand() *cli.Command {
@@ -63,37 +62,31 @@ func attestOnce(c *cli.Context, s *bridge.Session) error {
 	return s.Attest(c.Context, operator, dir)
 }
 
-func runAttester(c *cli.Context) error {
-	wallet, node, err := openOnRollup(c)
-	if err != nil {
-		return err
-	}
-	defer node.Close()
-	cfg := bridge.AttesterConfig{
-		Node:   node,
-		Signer: poster.Signer{Address: wallet.Address, Sign: wallet.Sign},
-		Every:  c.Duration("every"),
-		Log:    zerolog.New(c.App.ErrWriter).With().Timestamp().Logger(),
-	}
+func runAttester(c *cli.Context) (err error) {
+	cfg := bridge.AttesterConfig{Every: c.Duration("every"), Log: serviceLog(c)}
 	if cfg.Every < 0 {
 		return errors.New("--every must not be negative")
 	}
-	if cfg.Operator, err = addressFlag(c, "operator", wallet.Address); err != nil {
+	if cfg.Operator, err = addressFlag(c, "operator", common.Address{}); err != nil {
 		return err
 	}
 	if cfg.MaxFee, err = feeLimit(c); err != nil {
 		return err
 	}
-	if cfg.Dir, err = journalDir(c); err != nil {
-		return err
-	}
-	result := bridge.Result{Sent: true, From: wallet.Address, Value: new(hexutil.Big), Steps: []bridge.Step{}}
-	err = daemon.Attester(c.Context, c.String("listen"), cfg, func(status *rollup.Status) (*ethclient.Client, error) {
-		result.To = status.Contract
-		return dialL1Of(c, status)
+	return runService(c, daemon.KindAttester, cfg.Log, func(r *daemon.Runner) error {
+		wallet, err := awaitAccount(c, r, common.Address{})
+		if err != nil {
+			return err
+		}
+		if cfg.Dir, err = journalDir(c); err != nil {
+			return err
+		}
+		cfg.Signer = poster.Signer{Address: wallet.Address, Sign: wallet.Sign}
+		result := bridge.Result{Sent: true, From: wallet.Address, Value: new(hexutil.Big), Steps: []bridge.Step{}}
+		result.To, err = daemon.Attester(c.Context, r, cfg, c.String("rpc"), strings.Split(c.String("l1-rpc"), ","))
+		if err != nil {
+			return err
+		}
+		return printBridgeResult(c, &result)
 	})
-	if err != nil {
-		return err
-	}
-	return printBridgeResult(c, &result)
 }

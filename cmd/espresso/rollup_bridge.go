@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
+	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -87,7 +88,7 @@ func bridgeFlags() []cli.Flag {
 }
 
 func showRollup(c *cli.Context) error {
-	node, err := ethclient.DialContext(c.Context, c.String("rpc"))
+	node, err := ethdial.Client(c.Context, c.String("rpc"))
 	if err != nil {
 		return fmt.Errorf("--rpc: %w", err)
 	}

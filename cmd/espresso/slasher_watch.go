@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -14,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/offense"
 	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
@@ -37,14 +39,37 @@ func watchOperator(c *cli.Context) error {
 		return fmt.Errorf("--operator %q is not a valid address", c.String("operator"))
 	}
 	accused := common.HexToAddress(c.String("operator"))
+	if !c.Bool("once") {
+		return untilStopped(func(c *cli.Context) error { return runSlasherWatch(c, accused) })(c)
+	}
 	cfg, eth, err := openSlasher(c)
 	if err != nil {
 		return err
 	}
 	defer eth.Close()
-	return daemon.WithHealth(c.Context, c.String("listen"), func(ctx context.Context, report func(error)) error {
-		c.Context = ctx
-		return watchAccusations(c, cfg, eth, accused, report)
+	return watchAccusations(c, cfg, eth, accused, func(error) {})
+}
+
+func runSlasherWatch(c *cli.Context, accused common.Address) error {
+	cfg, err := slasher.LoadConfig(c.Path("config"))
+	if err != nil {
+		return err
+	}
+	log := daemon.NewLogger(os.Stderr, cfg.LogLevel)
+	return runService(c, daemon.KindSlasherWatch, log, func(r *daemon.Runner) error {
+		eth, err := daemon.OpenEthereum(c.Context, &cfg.Config, true, log)
+		if err != nil {
+			return err
+		}
+		defer eth.Close()
+		job := r.AddJob("chain", "poll for evidence", cfg.Poll+health.ChainTimeout)
+		r.ServeHealth()
+		return watchAccusations(c, cfg, eth, accused, func(err error) {
+			if err == nil {
+				err = eth.Check(c.Context)
+			}
+			job.Report(err)
+		})
 	})
 }
 

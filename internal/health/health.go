@@ -3,6 +3,7 @@
 package health
 
 import (
+	"errors"
 	"net/http"
 	"sync"
 	"time"
@@ -11,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/internal/httpjson"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const (
@@ -37,6 +38,34 @@ func (c Check) Problems() []Problem {
 	return c()
 }
 
+// FromError returns a check that reports the error of result, if there is one, under the given reason.
+func FromError(reason string, result func() error) Check {
+	return func() []Problem {
+		if err := result(); err != nil {
+			return []Problem{{Reason: reason, Detail: err.Error()}}
+		}
+		return nil
+	}
+}
+
+// All returns a check that reports the problems of all the checks.
+func All(checks ...Check) Check {
+	return func() (out []Problem) {
+		for _, c := range checks {
+			out = append(out, c.Problems()...)
+		}
+		return out
+	}
+}
+
+// Err returns the details of the problems, one per line, or nil if there are none.
+func (c Check) Err() (err error) {
+	for _, p := range c.Problems() {
+		err = errors.Join(err, errors.New(p.Detail))
+	}
+	return err
+}
+
 // Result returns the HTTP status and the body that report the problems.
 func (c Check) Result() (int, schema.Checks) {
 	if problems := c.Problems(); len(problems) > 0 {
@@ -49,22 +78,48 @@ func (c Check) Result() (int, schema.Checks) {
 func (c Check) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	status, body := c.Result()
 	w.Header().Set("Cache-Control", "no-store")
-	_ = httpjson.Write(w, status, body) // the body can always be encoded
+	_ = httpx.WriteJSON(w, status, body) // the body can always be encoded
+}
+
+// serveText is like ServeHTTP, with a body in plain text.
+func (c Check) serveText(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Cache-Control", "no-store")
+	if err := c.Err(); err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	_, _ = w.Write([]byte("ok\n")) // a client that has disconnected needs no response
 }
 
 // Metrics returns a handler that serves the Gauge and any other collectors, for a program without its own registry.
-func (c Check) Metrics(others ...prometheus.Collector) http.Handler {
+func (c Check) Metrics(others ...prometheus.Collector) http.Handler { return c.metrics(nil, others) }
+
+func (c Check) metrics(own prometheus.Gatherer, others []prometheus.Collector) http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(Gauge(func() bool { return len(c.Problems()) == 0 }))
 	registry.MustRegister(others...)
-	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{})
+	all := prometheus.Gatherers{registry}
+	if own != nil {
+		all = append(all, own)
+	}
+	return promhttp.HandlerFor(all, promhttp.HandlerOpts{})
 }
 
-// Handler serves /healthz and /metrics.
-func (c Check) Handler() http.Handler {
+// Handler serves /healthz, and /metrics with the given collectors.
+func (c Check) Handler(others ...prometheus.Collector) *http.ServeMux {
+	return routes(c, c.Metrics(others...))
+}
+
+// TextHandler is like Handler, for the programs whose /healthz responds in plain text. It also serves the metrics of
+// own, which may be nil.
+func (c Check) TextHandler(own prometheus.Gatherer, others ...prometheus.Collector) *http.ServeMux {
+	return routes(http.HandlerFunc(c.serveText), c.metrics(own, others))
+}
+
+func routes(healthz, metrics http.Handler) *http.ServeMux {
 	mux := http.NewServeMux()
-	mux.Handle("GET /healthz", c)
-	mux.Handle("GET /metrics", c.Metrics())
+	mux.Handle("GET /healthz", healthz)
+	mux.Handle("GET /metrics", metrics)
 	return mux
 }
 

@@ -1,13 +1,20 @@
 package health
 
-import "context"
+import (
+	"context"
+)
 
 type waitingKey struct{}
 
 // OnWaiting returns a context in which Waiting calls report. The service runner uses it to show on the health port
-// what a starting service is waiting for.
+// what a starting service is waiting for. If one service runs inside another, both receive the report.
 func OnWaiting(ctx context.Context, report func(Problem)) context.Context {
-	return context.WithValue(ctx, waitingKey{}, report)
+	outer, nested := ctx.Value(waitingKey{}).(func(Problem))
+	return context.WithValue(ctx, waitingKey{}, func(p Problem) {
+		if report(p); nested {
+			outer(p)
+		}
+	})
 }
 
 // Waiting reports that the service of ctx cannot start yet because of cause. reason is a name from docs/monitoring.md,

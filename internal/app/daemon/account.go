@@ -3,55 +3,74 @@ package daemon
 import (
 	"context"
 	"errors"
-	"net/http"
-	"sync/atomic"
 
 	"github.com/ethereum/go-ethereum/common"
-	"golang.org/x/sync/errgroup"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/avs/posting"
+	"github.com/espresso-avs/espresso/avs/signer"
+	"github.com/espresso-avs/espresso/internal/health"
 )
 
-// WithAccountHealth runs a command that keeps sending from an account, and serves /healthz and /metrics on listen
-// unless that is empty. work passes the result of each round to report. /healthz returns 503 if the last round failed,
-// if the account is out of ETH, or if Ethereum is unreachable.
-func WithAccountHealth(ctx context.Context, listen string, chain poster.Chain, account common.Address,
-	work func(ctx context.Context, report func(error)) error) error {
-	if listen == "" {
-		return work(ctx, func(error) {})
+var (
+	kmsDependency        = Dependency{"signing", "AWS KMS"}
+	web3SignerDependency = Dependency{"signing", "Web3Signer"}
+)
+
+// AwaitAccount calls open until it succeeds, or fails for a reason other than an unavailable KMS.
+func AwaitAccount[T any](ctx context.Context, r *Runner, kmsKey string, open func() (T, error)) (T, error) {
+	if kmsKey == "" {
+		return open()
 	}
-	var last lastRound
-	return withProbe(ctx, listen, func(ctx context.Context, ready func(http.Handler)) error {
-		watch := poster.Watch(chain, account)
-		ready(posting.Probe(nil, watch, func() error { return errors.Join(watch.Health(), last.result()) }))
-		ctx, stop := context.WithCancel(ctx)
-		defer stop()
-		var group errgroup.Group
-		group.Go(func() error { return watch.Run(ctx) })
-		err := work(ctx, last.report)
-		stop()
-		return errors.Join(err, group.Wait())
+	return Await(ctx, r.Log, kmsDependency, func() (T, error) {
+		account, err := open()
+		if err != nil && !errors.Is(err, signer.ErrUnavailable) {
+			err = InputError{err}
+		}
+		return account, err
 	})
 }
 
-// WithHealth is like WithAccountHealth, for a command that has no account.
-func WithHealth(ctx context.Context, listen string, work func(ctx context.Context, report func(error)) error) error {
-	var last lastRound
-	return withProbe(ctx, listen, func(ctx context.Context, ready func(http.Handler)) error {
-		ready(posting.Probe(nil, nil, last.result))
-		return work(ctx, last.report)
-	})
+// MonitorSigner adds the state of an account's KMS or Web3Signer to Health. It does nothing if both are empty.
+func (r *Runner) MonitorSigner(ctx context.Context, kmsKey, web3Signer string, account common.Address) {
+	switch {
+	case kmsKey != "":
+		r.monitor(ctx, kmsDependency, meteredInterval, func(ctx context.Context) error {
+			_, _, err := signer.KMS(ctx, kmsKey)
+			return err
+		})
+	case web3Signer != "":
+		r.monitor(ctx, web3SignerDependency, monitorInterval, func(ctx context.Context) error {
+			return signer.CheckRemote(ctx, web3Signer, account)
+		})
+	}
 }
 
-// lastRound holds the result of a command's most recent round. It is nil until the first round has ended.
-type lastRound struct{ err atomic.Pointer[error] }
-
-func (l *lastRound) report(err error) { l.err.Store(&err) }
-
-func (l *lastRound) result() error {
-	if err := l.err.Load(); err != nil {
-		return *err
+// openAccount is like OpenAccount, but waits for KMS. If the service sends transactions, it also monitors the signer.
+func (r *Runner) openAccount(ctx context.Context, s *poster.Settings, sends bool) (poster.Signer, error) {
+	account, err := AwaitAccount(ctx, r, s.KMSKey, func() (poster.Signer, error) { return OpenAccount(ctx, s) })
+	if err == nil && sends {
+		r.MonitorSigner(ctx, s.KMSKey, s.Web3Signer, account.Address)
 	}
-	return nil
+	return account, err
+}
+
+// MonitorBalance makes Health fail if an account cannot pay for gas, and returns the metric of its balance.
+func (r *Runner) MonitorBalance(ctx context.Context, chain poster.Chain, account common.Address) prometheus.Collector {
+	watch := poster.Watch(chain, account)
+	r.AddCheck(health.FromError("ethereum", watch.Health))
+	r.tasks.Go(func() error { return watch.Run(ctx) })
+	return watch.Metric()
+}
+
+// monitoredPoster adds the runner's checks to the health of a transaction manager, for a service that serves its own
+// health check.
+type monitoredPoster struct {
+	*poster.Poster
+	runner *Runner
+}
+
+// Health returns the problems of the account and of its signer.
+func (p monitoredPoster) Health() error {
+	return errors.Join(p.Poster.Health(), p.runner.Health().Err())
 }

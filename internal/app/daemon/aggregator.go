@@ -3,7 +3,6 @@ package daemon
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"os"
 	"slices"
 
@@ -13,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
@@ -26,13 +26,14 @@ func Aggregator(ctx context.Context, config string) error {
 }
 
 func postCheckpoints(ctx context.Context, cfg *aggregator.Config, log zerolog.Logger) error {
-	return withProbe(ctx, cfg.Listen, func(ctx context.Context, ready func(http.Handler)) error {
-		return runAggregator(ctx, cfg, log, ready)
+	return Run(ctx, KindAggregator, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		return runAggregator(ctx, r, cfg)
 	})
 }
 
-func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logger, ready func(http.Handler)) error {
-	signer, err := OpenAccount(ctx, &cfg.Account)
+func runAggregator(ctx context.Context, r *Runner, cfg *aggregator.Config) error {
+	log := r.Log
+	signer, err := r.openAccount(ctx, &cfg.Account, true)
 	if err != nil {
 		return err
 	}
@@ -41,7 +42,7 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 		return err
 	}
 	defer eth.Close()
-	target, remote := eth.AggregatorLightClient, cfg.Remote.LightClient != ""
+	target, remote := eth.awaitLightClient, cfg.Remote.LightClient != ""
 	if remote {
 		target = eth.useSecondChain
 	}
@@ -67,14 +68,15 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 		a, err := aggregator.New(cfg.Settings(), aggregator.Deps{
 			Domain: eth.Start.Domain, Genesis: eth.Start.Committee, Tables: TableSources(cfg.Nodes()),
 			Sources: cfg.Sources(), L1: eth.Client,
-			LightClient: light, Remote: remote, Poster: p, Log: log, Metrics: metrics, TableCheck: checker,
+			LightClient: light, Remote: remote, Poster: monitoredPoster{p, r}, Log: log, Metrics: metrics,
+			TableCheck: checker,
 		})
 		if err != nil {
 			return err
 		}
 		log.Info().Stringer("account", p.Address()).Stringer("light_client", light).Strs("operators",
-			cfg.Operators).Msg("aggregator started")
-		ready(a.Handler())
+			httpx.RedactAll(cfg.Operators)).Msg("aggregator started")
+		r.Serve(a.Handler())
 		return a.Run(ctx)
 	}
 	if remote || cfg.LightClient != "" {
@@ -82,6 +84,16 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 	}
 	follower := contractFollower[common.Address]{PollsPerAddressCheck * cfg.Poll, eth.readLightClient, service, log}
 	return follower.run(ctx, light)
+}
+
+func (e *Ethereum) awaitLightClient(ctx context.Context, cfg *aggregator.Config) (light common.Address, err error) {
+	err = e.awaitContract(ctx, ethereumDependency, func() (err error) {
+		if err = e.UpdateContracts(ctx); err == nil {
+			light, err = e.AggregatorLightClient(ctx, cfg)
+		}
+		return err
+	})
+	return light, err
 }
 
 // AggregatorLightClient returns the light client on Ethereum that an aggregator posts to. That is the network's current

@@ -3,7 +3,6 @@ package daemon
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"time"
 
@@ -19,11 +18,13 @@ func AltDA(ctx context.Context, config string) error {
 		return err
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
-	listener, err := net.Listen("tcp", cfg.Listen) //nolint:noctx // binding a local port does not wait
-	if err != nil {
-		return fmt.Errorf("listen: %w; change the address or stop the program that uses it", err)
-	}
-	defer func() { _ = listener.Close() }() // the server may have closed it
+	return Run(ctx, KindAltDA, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		return runAltDA(ctx, r, cfg)
+	})
+}
+
+func runAltDA(ctx context.Context, r *Runner, cfg altda.Config) error {
+	log, listener := r.Log, r.Listener()
 	if cfg.Table == "" {
 		if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
 			return fmt.Errorf("data_dir: %w", err)
@@ -46,5 +47,6 @@ func AltDA(ctx context.Context, config string) error {
 		return err
 	}
 	log.Info().Str("url", "http://"+listener.Addr().String()).Msg("alt-DA server started")
+	r.Started()
 	return server.Run(ctx, listener)
 }

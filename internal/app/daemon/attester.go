@@ -3,56 +3,46 @@ package daemon
 import (
 	"context"
 	"errors"
-	"net/http"
-	"time"
+	"fmt"
 
 	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/ethclient"
-	"golang.org/x/sync/errgroup"
 
-	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
-	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/rollup"
+	"github.com/espresso-avs/espresso/internal/health"
 )
 
-// Attester runs the attester service until ctx ends, and serves /healthz and /metrics on listen unless that is empty.
-// It obtains cfg.L1 from dialL1, once the rollup node has reported which chain that is. If either chain is unreachable
-// at the start, it waits.
-func Attester(ctx context.Context, listen string, cfg bridge.AttesterConfig,
-	dialL1 func(*rollup.Status) (*ethclient.Client, error)) error {
-	return withProbe(ctx, listen, func(ctx context.Context, ready func(http.Handler)) error {
-		for retry := backoff.New(250*time.Millisecond, 30*time.Second); cfg.L1 == nil; {
-			b, err := openRollupNode(ctx, cfg.Node)
-			if err == nil && b.Status.Contract == (common.Address{}) {
-				return errors.New("this rollup has no contract on Ethereum")
-			}
-			if err == nil {
-				cfg.L1, err = dialL1(b.Status)
-			}
-			if err != nil {
-				cfg.Log.Error().Err(err).Msg("attester cannot start; retrying")
-				ready(posting.Probe(nil, nil, func() error { return err }))
-				if err := retry.Wait(ctx); err != nil {
-					return err
-				}
-			}
-		}
-		defer cfg.L1.Close()
-		attester, account := bridge.NewAttester(cfg), poster.Watch(cfg.L1, cfg.Signer.Address)
-		check := func() error { return errors.Join(account.Health(), attester.Health()) }
-		ready(posting.Probe(attester.Metrics(), account, check))
-		var group errgroup.Group
-		group.Go(func() error { return account.Run(ctx) })
-		attester.Run(ctx)
-		return group.Wait()
-	})
-}
+var rollupNodeDependency = Dependency{"chain", "the rollup node (--rpc)"}
 
-// openRollupNode reads a rollup node's status, with a timeout.
-func openRollupNode(ctx context.Context, node *ethclient.Client) (*rollup.Bridge, error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	return rollup.OpenBridge(ctx, node, nil)
+// Attester runs the attester service until ctx ends, and returns the address of the rollup's contract. It waits for the
+// rollup node at nodeURL and for Ethereum, and uses them as cfg.Node and cfg.L1.
+func Attester(ctx context.Context, r *Runner, cfg bridge.AttesterConfig, nodeURL string,
+	l1URLs []string) (contract common.Address, err error) {
+	if cfg.Node, err = awaitRollupClient(ctx, r.Log, rollupNodeDependency, nodeURL); err != nil {
+		return contract, fmt.Errorf("--rpc: %w", err)
+	}
+	defer cfg.Node.Close()
+	// The node names the L1 chain, so either of the two can be the reason why no endpoint serves that chain.
+	both := Dependency{"ethereum", "the rollup node (--rpc) and Ethereum (--l1-rpc)"}
+	eth, err := Await(ctx, r.Log, both, func() (*Ethereum, error) {
+		status, err := rollupStatus(ctx, cfg.Node)
+		if err != nil {
+			return nil, err
+		}
+		if contract = status.Contract; contract == (common.Address{}) {
+			return nil, InputError{errors.New("this rollup has no contract on Ethereum")}
+		}
+		return dialAgreeing(ctx, r.Log, l1URLs, status.L1Chain)
+	})
+	if err != nil {
+		return contract, err
+	}
+	defer eth.Close()
+	cfg.L1, cfg.CheckL1 = eth.Client, eth.Check
+	attester, balance := bridge.NewAttester(cfg), r.MonitorBalance(ctx, cfg.L1, cfg.Signer.Address)
+	r.AddCheck(health.FromError("chain", attester.Health))
+	// The attester continues with a node that is behind, because the roots of its finalized blocks are still correct.
+	r.monitor(ctx, rollupNodeDependency, monitorInterval, checkRollupNode(cfg.Node, 0))
+	r.Serve(r.Health().TextHandler(attester.Metrics(), balance))
+	attester.Run(ctx)
+	return contract, nil
 }

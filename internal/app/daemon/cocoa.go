@@ -5,8 +5,7 @@ import (
 	"os"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa"
 )
 
@@ -18,6 +17,13 @@ func Relay(ctx context.Context, config string) error {
 		return err
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
+	return Run(ctx, KindRelay, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		return runRelay(ctx, r, cfg)
+	})
+}
+
+func runRelay(ctx context.Context, r *Runner, cfg cocoa.Config) error {
+	log := r.Log
 	tables, closeTables, err := openTables(ctx, tableSettings{cfg.Deployment, cfg.L1RPC, cfg.Operators,
 		cfg.Time.Request}, log)
 	if err != nil {
@@ -27,16 +33,11 @@ func Relay(ctx context.Context, config string) error {
 	// Operators disconnect from a relay that sends them erasure-coded shares of a payload above the chain's size limit.
 	cfg.MaxPayload = min(cfg.MaxPayload, tables.params.MaxPayload)
 	relay, err := cocoa.New(cfg, cocoa.Deps{Domain: tables.domain, Tables: tables, Now: time.Now, Log: log,
-		Health: tables.problems})
+		Health: tables.problems, Listen: r.Listener})
 	if err != nil {
 		return err
 	}
-	log.Info().Str("url", relay.URL()).Str("listen", relay.Addr()).Msg("relay started")
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return relay.Run(ctx) })
-	group.Go(func() error { return tables.follow(ctx) })
-	if err := group.Wait(); ctx.Err() == nil {
-		return err
-	}
-	return nil
+	log.Info().Str("url", httpx.Redact(relay.URL())).Str("listen", relay.Addr()).Msg("relay started")
+	r.Started()
+	return runAll(ctx, relay.Run, tables.follow)
 }

@@ -44,10 +44,11 @@ func TestRelayAndBuilderReportMissingTablesAndBlocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		epoch, l1 := types.Epoch(0), errors.New("connection refused")
 		tables := &stakeTables{log: zerolog.Nop(), known: map[types.Epoch]*committee.Committee{},
+			checkL1: func(context.Context) error { return nil },
 			reached: func(context.Context) (types.Epoch, error) { return epoch, l1 },
 			source: operatorapi.NewTables(func(types.Epoch) (*committee.Committee, error) { return table, nil },
 				func(context.Context, types.Epoch) (types.Hash, error) { return types.Hash{1}, nil })}
-		decided := health.NewProgress(time.Now)
+		decided := new(decidedBlocks)
 		refresh := func(reason string) {
 			t.Helper()
 			tables.refresh(t.Context())
@@ -56,19 +57,25 @@ func TestRelayAndBuilderReportMissingTablesAndBlocks(t *testing.T) {
 		refresh("ethereum")
 		l1 = nil
 		refresh("")
-		expectHealth(t, builderCheck(tables, decided), "")
+		expectHealth(t, decided.problems, "chain")
+		decided.newestMs.Store(time.Now().UnixMilli())
+		expectHealth(t, decided.problems, "")
 		l1 = errors.New("connection refused")
 		time.Sleep(health.ChainTimeout)
 		refresh("") // a short L1 outage must not be reported as a problem
-		expectHealth(t, builderCheck(tables, decided), "chain")
-		decided.Set(1)
-		expectHealth(t, builderCheck(tables, decided), "")
-		time.Sleep(health.L1Timeout)
+		expectHealth(t, decided.problems, "chain")
+		decided.newestMs.Store(time.Now().UnixMilli())
+		expectHealth(t, decided.problems, "")
+		time.Sleep(l1Grace)
 		refresh("ethereum")
 		epoch, l1 = 1, nil
 		refresh("") // operators do not serve the table of epoch 2 yet
 		epoch = 2
 		refresh("stake-table")
+		epoch, tables.checkL1 = 1, func(context.Context) error { return errors.New("the endpoint is behind") }
+		refresh("")
+		time.Sleep(l1Grace)
+		refresh("ethereum")
 	})
 }
 
@@ -90,6 +97,7 @@ func TestStakeTablesFetchANewEpochSoonAfterItIsRequested(t *testing.T) {
 	operator := &nextTable{table: apitest.NewChain(t, 1, 1).Committee}
 	synctest.Test(t, func(t *testing.T) {
 		tables := &stakeTables{log: zerolog.Nop(), known: map[types.Epoch]*committee.Committee{},
+			checkL1: func(context.Context) error { return nil },
 			wanted:  make(chan struct{}, 1),
 			reached: func(context.Context) (types.Epoch, error) { return 0, nil },
 			source: operatorapi.NewTables(
@@ -117,7 +125,7 @@ func TestStakeTablesFetchANewEpochSoonAfterItIsRequested(t *testing.T) {
 func TestBuilderServesItsHealthCheck(t *testing.T) {
 	listener := httptest.NewUnstartedServer(nil).Listener
 	server := builders.NewServer(builders.NewBuilder(builders.BuilderConfig{Now: time.Now}), listener, zerolog.Nop())
-	server.SetHealthCheck(builderCheck(&stakeTables{}, health.NewProgress(time.Now)))
+	server.SetHealthCheck(new(stakeTables).problems)
 	done := make(chan error, 1)
 	go func() { done <- server.Run(t.Context()) }()
 	t.Cleanup(func() { <-done })
@@ -134,10 +142,14 @@ func TestBuilderServesItsHealthCheck(t *testing.T) {
 
 func TestSignerIsUnhealthyWithoutANodeOrARecord(t *testing.T) {
 	for reason, status := range map[string]remote.Status{
-		"":        {Connected: true},
+		"":        {Connected: true, Signed: 1},
 		"network": {},
 		"signing": {Connected: true, State: vault.Protection{}.Unknown()},
 	} {
-		expectHealth(t, func() []health.Problem { return signerProblems(status) }, reason)
+		expectHealth(t, func() []health.Problem { return signerProblems(status, 0) }, reason)
+	}
+	for signed, idle := range map[uint64]time.Duration{0: 0, 1: health.ChainTimeout} {
+		status := remote.Status{Connected: true, Signed: signed}
+		expectHealth(t, func() []health.Problem { return signerProblems(status, idle) }, "signing")
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"sync"
@@ -24,17 +23,19 @@ import (
 
 // Node runs a full node with the configuration file at path config, until ctx ends or an error occurs. It calls fatal
 // if a disk write fails, and fatal must terminate the process.
-func Node(ctx context.Context, config string, fatal func(error)) (err error) {
+func Node(ctx context.Context, config string, fatal func(error)) error {
 	cfg, err := node.LoadConfig(config)
 	if err != nil {
 		return err
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel).With().Str("node", cfg.Name).Logger()
-	listener, err := net.Listen("tcp", cfg.API.Listen) //nolint:noctx // binding a local port does not wait
-	if err != nil {
-		return fmt.Errorf("api.listen: %w; change it or stop the process that uses the port", err)
-	}
-	defer func() { _ = listener.Close() }() // The server may have closed it already.
+	return Run(ctx, KindNode, cfg.API.Listen, log, func(ctx context.Context, r *Runner) error {
+		return runNode(ctx, r, cfg, fatal)
+	})
+}
+
+func runNode(ctx context.Context, r *Runner, cfg node.Config, fatal func(error)) (err error) {
+	log, listener := r.Log, r.Listener()
 	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
@@ -60,6 +61,7 @@ func Node(ctx context.Context, config string, fatal func(error)) (err error) {
 		return err
 	}
 	log.Info().Str("api", "http://"+listener.Addr().String()).Msg("full node started")
+	r.Started()
 	return n.Run(ctx, listener)
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/market"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/vault"
@@ -29,13 +30,21 @@ import (
 // calls fatal if a disk write fails, and fatal must terminate the process. Only the devnet passes changes, which modify
 // the node's dependencies.
 func Operator(ctx context.Context, config string, fatal func(error),
-	changes ...func(*operator.Dependencies)) (err error) {
+	changes ...func(*operator.Dependencies)) error {
 	go paceCollector(ctx)
 	cfg, err := operator.LoadConfig(config)
 	if err != nil {
 		return InputError{err}
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel).With().Str("node", cfg.Name).Logger()
+	return Run(ctx, KindOperator, cfg.API.Listen, log, func(ctx context.Context, r *Runner) error {
+		return runOperator(ctx, r, cfg, fatal, changes)
+	})
+}
+
+func runOperator(ctx context.Context, r *Runner, cfg operator.Config, fatal func(error),
+	changes []func(*operator.Dependencies)) (err error) {
+	log := r.Log
 	deployment, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return InputError{err}
@@ -69,7 +78,7 @@ func Operator(ctx context.Context, config string, fatal func(error),
 	}
 	eth := operator.NewEthereum(l1, deployment)
 	out := operator.Dependencies{Start: start, L1: eth, Keeper: signer, Version: Version(), Now: time.Now, Log: log,
-		Fatal: fatal, Metrics: []prometheus.Collector{rpc}}
+		Fatal: fatal, Metrics: []prometheus.Collector{rpc}, Listen: r.Listener}
 	if deployment.Escrow != (common.Address{}) {
 		out.Escrow = market.NewReader(l1, deployment)
 	}
@@ -85,6 +94,7 @@ func Operator(ctx context.Context, config string, fatal func(error),
 		return err
 	}
 	log.Info().Str("api", "http://"+node.API()).Str("p2p", node.Socket()).Msg("operator started")
+	r.Started()
 	return node.Run(ctx)
 }
 
@@ -94,8 +104,8 @@ type ClosingSigner interface {
 	io.Closer
 }
 
-// OpenSigner connects to the remote signer if one is configured. Otherwise, it unlocks the BLS key and opens the local
-// slashing protection database.
+// OpenSigner connects to the remote signer if one is configured, and waits whenever it is unreachable, until ctx ends.
+// Otherwise, it unlocks the BLS key and opens the local slashing protection database.
 func OpenSigner(ctx context.Context, cfg *operator.Config, domain types.Domain,
 	log zerolog.Logger) (ClosingSigner, error) {
 	if cfg.Signer.Set() {
@@ -103,6 +113,8 @@ func OpenSigner(ctx context.Context, cfg *operator.Config, domain types.Domain,
 		if err != nil {
 			return nil, err
 		}
+		signer.Unreachable = awaitSigner(ctx, log)
+		defer health.Waiting(ctx, reasonStarting, errOpening)
 		return remote.Dial(ctx, signer)
 	}
 	password, err := keystore.ReadPasswordFile(cfg.Key.PasswordFile)
@@ -114,6 +126,22 @@ func OpenSigner(ctx context.Context, cfg *operator.Config, domain types.Domain,
 		return nil, err
 	}
 	return openVault(cfg.Key.Vault, key, domain)
+}
+
+// awaitSigner returns the function with which the client of a remote signer reports a failure to connect.
+func awaitSigner(ctx context.Context, log zerolog.Logger) func(error) error {
+	d := Dependency{"signing", "the remote signer (signer.address)"}
+	d.report(ctx, nil)
+	var logged time.Time
+	return func(cause error) error {
+		// The node's health check is public, and cause contains the signer's private address.
+		d.report(ctx, errors.New("it is unreachable, and the log has the error"))
+		if time.Since(logged) >= waitLogInterval {
+			logged = time.Now()
+			d.logWait(log, cause)
+		}
+		return ctx.Err()
+	}
 }
 
 // openVault opens the slashing protection database. If its record of the operator's last votes is lost, it opens the

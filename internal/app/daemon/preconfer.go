@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
-	"github.com/espresso-avs/espresso/operator/httplimit"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/rollup"
 	"github.com/espresso-avs/espresso/rollup/preconf"
@@ -35,7 +34,7 @@ type preconferService struct {
 	market   common.Address
 	settings rollup.PreconferSettings
 	bidder   preconfer.Bidder
-	bidding  lastRound
+	eth      *Ethereum
 }
 
 // Preconfer runs the service of a buyer of sequencing rights, including a node for each of its rollups.
@@ -47,18 +46,14 @@ func Preconfer(ctx context.Context, config string) (err error) {
 	if err := s.load(); err != nil {
 		return err
 	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", s.cfg.API.Listen)
+	listener, err := httpx.ListenTCP(s.cfg.API.Listen)
 	if err != nil {
 		return fmt.Errorf("api.listen: %w", err)
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
-	err = withProbe(ctx, s.cfg.Listen, func(ctx context.Context, ready func(http.Handler)) error {
-		return s.run(ctx, listener, ready)
+	return Run(ctx, KindPreconfer, s.cfg.Listen, s.settings.Log, func(ctx context.Context, r *Runner) error {
+		return s.run(ctx, r, listener)
 	})
-	if ctx.Err() != nil {
-		return nil
-	}
-	return err
 }
 
 // load reads the key and the rollups' files. It makes no request.
@@ -113,18 +108,22 @@ func (s *preconferService) connect(ctx context.Context, eth *Ethereum) (err erro
 	if s.bidder.Poster, err = eth.OpenPoster(ctx, &s.cfg.Account, account, s.l1.Journal(), 0); err != nil {
 		return err
 	}
-	contract, err := marketplace.Open(ctx, eth.Client, eth.Deployment.ChainID, s.market)
+	var contract *marketplace.Contract
+	err = eth.awaitContract(ctx, ethereumDependency, func() (err error) {
+		contract, err = marketplace.Open(ctx, eth.Client, eth.Deployment.ChainID, s.market)
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	s.bidder.Contract, s.bidder.L1 = contract, eth.Client
+	s.bidder.Contract, s.bidder.L1, s.eth = contract, eth.Client, eth
 	s.settings.Taking = func(ctx context.Context, right, round uint64) (types.Address, string, error) {
 		return preconfer.ReadTaking(ctx, contract, eth.Client, right, round)
 	}
 	return s.openBuilder(eth)
 }
 
-func (s *preconferService) run(ctx context.Context, listener net.Listener, ready func(http.Handler)) error {
+func (s *preconferService) run(ctx context.Context, r *Runner, listener net.Listener) error {
 	eth, err := OpenEthereum(ctx, &s.l1, true, s.settings.Log)
 	if err != nil {
 		return err
@@ -149,7 +148,7 @@ func (s *preconferService) run(ctx context.Context, listener net.Listener, ready
 		if close(attached); err != nil {
 			return err
 		}
-		err = s.serve(ctx, p, listener, ready)
+		err = s.serve(ctx, r, p, listener)
 		return errors.Join(err, p.Close())
 	})
 	return group.Wait()
@@ -168,49 +167,35 @@ func (s *preconferService) attach(ctx context.Context, opened <-chan *rollup.Nod
 	return rollup.NewPreconfer(s.settings, nodes...)
 }
 
-func (s *preconferService) serve(ctx context.Context, p *rollup.Preconfer, listener net.Listener,
-	ready func(http.Handler)) error {
+func (s *preconferService) serve(ctx context.Context, r *Runner, p *rollup.Preconfer, listener net.Listener) error {
 	account := s.bidder.Poster
-	check := health.Check(func() []health.Problem { return append(p.Problems(), s.problems(account)...) })
-	routes := http.NewServeMux()
-	routes.Handle("GET /healthz", check)
-	routes.Handle("GET /metrics", check.Metrics(append(p.Metrics(), account.Metric())...))
-	ready(routes)
-	s.settings.Log.Info().Stringer("account", account.Address()).Str("url", s.cfg.API.URL).Msg("preconfer started")
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return p.Run(ctx) })
-	group.Go(func() error { return account.Run(ctx) })
-	group.Go(func() error { return s.bid(ctx) })
-	group.Go(func() error {
-		const connections = 1_024
-		server := &http.Server{Handler: p.Handler(), ReadTimeout: 10 * time.Second, WriteTimeout: 2 * time.Minute,
-			IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10}
-		limited := httplimit.Listen(listener, httplimit.NewCounter(connections/2, 16*connections))
-		return httplimit.Serve(ctx, server, limited, time.Second)
-	})
-	return group.Wait()
+	r.AddCheck(p.Problems, health.FromError("ethereum", account.Health))
+	bidding := r.AddJob("preconfer", "round of bidding", health.L1Timeout)
+	r.ServeHealth(append(p.Metrics(), account.Metric())...)
+	r.Log.Info().Stringer("account", account.Address()).Str("url", httpx.Redact(s.cfg.API.URL)).
+		Msg("preconfer started")
+	return runAll(ctx, p.Run, account.Run, func(ctx context.Context) error { return s.bid(ctx, bidding) },
+		func(ctx context.Context) error { return httpx.Serve(ctx, listener, p.Handler(), preconferServer) })
 }
 
-func (s *preconferService) bid(ctx context.Context) error {
+// preconferServer holds the limits of the preconfer's public API.
+var preconferServer = httpx.ServerOptions{ClientConns: 512, Conns: 16_384}
+
+func (s *preconferService) bid(ctx context.Context, bidding *health.Job) error {
 	for {
-		err := s.bidder.Step(ctx)
-		if last := s.bidding.result(); err != nil && ctx.Err() == nil && (last == nil || last.Error() != err.Error()) {
-			s.settings.Log.Warn().Err(err).Msg("failed to buy sequencing rights; retrying")
+		err := s.eth.Check(ctx) // An endpoint that is behind shows sales that have ended, and hides earlier bids.
+		if err == nil {
+			err = s.bidder.Step(ctx)
 		}
-		s.bidding.report(err)
+		if cause := err; cause != nil && ctx.Err() == nil {
+			err = fmt.Errorf("failed to buy sequencing rights: %w", cause)
+			if last := bidding.Err(); last == nil || last.Error() != err.Error() {
+				s.settings.Log.Warn().Err(cause).Msg("failed to buy sequencing rights; retrying")
+			}
+		}
+		bidding.Report(err)
 		if err := clock.Sleep(ctx, s.cfg.Poll); err != nil {
 			return err
 		}
 	}
-}
-
-func (s *preconferService) problems(account *poster.Poster) (out []health.Problem) {
-	if err := account.Health(); err != nil {
-		out = append(out, health.Problem{Reason: "ethereum", Detail: err.Error()})
-	}
-	if err := s.bidding.result(); err != nil {
-		out = append(out, health.Problem{Reason: "preconfer",
-			Detail: "failed to buy sequencing rights: " + err.Error()})
-	}
-	return out
 }

@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/ethereum/go-ethereum/crypto"
-	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/aggregator"
@@ -39,6 +37,14 @@ func runRollup(ctx context.Context, config string, opened func(*rollup.Node)) er
 		return err
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
+	return Run(ctx, KindRollup, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		return startRollup(ctx, r, cfg, genesis, opened)
+	})
+}
+
+func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rollup.Genesis,
+	opened func(*rollup.Node)) error {
+	log := r.Log
 	deployment, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return err
@@ -48,11 +54,6 @@ func runRollup(ctx context.Context, config string, opened func(*rollup.Node)) er
 		return err
 	}
 	defer l1.Close()
-	listener, err := net.Listen("tcp", cfg.Listen) //nolint:noctx // binding a local port does not wait
-	if err != nil {
-		return fmt.Errorf("listen on %s: %w; change listen, or stop the process that uses the port", cfg.Listen, err)
-	}
-	defer func() { _ = listener.Close() }() // the server may have closed it
 	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
@@ -79,15 +80,19 @@ func runRollup(ctx context.Context, config string, opened func(*rollup.Node)) er
 	if err := openSubmitter(ctx, &cfg, genesis, &from); err != nil {
 		return err
 	}
-	return serveRollup(ctx, listener, &cfg, genesis, from, opened)
+	if from.Gateway != nil {
+		chainID := genesis.Ethereum.Config.ChainID.Uint64()
+		r.monitor(ctx, gatewayDependency, monitorInterval, checkRollupNode(from.Gateway, chainID))
+	}
+	return serveRollup(ctx, r, &cfg, genesis, from, opened)
 }
 
 // serveRollup opens a rollup node, and runs it with its health endpoint. It returns nil if ctx is canceled.
-func serveRollup(ctx context.Context, listener net.Listener, cfg *rollup.Config, genesis *rollup.Genesis,
+func serveRollup(ctx context.Context, r *Runner, cfg *rollup.Config, genesis *rollup.Genesis,
 	from rollup.Sources, opened func(*rollup.Node)) error {
-	if err := syncRollupState(ctx, listener, cfg, genesis, from); ctx.Err() != nil {
-		return nil
-	} else if err != nil {
+	if _, err := Await(ctx, r.Log, Dependency{"chain", "the state sync (sync_from)"}, func() (any, error) {
+		return nil, rollup.SyncState(ctx, *cfg, genesis, from)
+	}); err != nil {
 		return err
 	}
 	node, err := rollup.Open(*cfg, genesis, from)
@@ -95,21 +100,19 @@ func serveRollup(ctx context.Context, listener net.Listener, cfg *rollup.Config,
 		return err
 	}
 	opened(node)
-	log := from.Log
+	log, listener := r.Log, r.Listener()
 	log.Info().Str("rpc", "http://"+listener.Addr().String()).Uint64("namespace", uint64(genesis.Terms.Namespace)).
 		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg(
 		"startup finished; the rollup node runs and serves JSON-RPC")
 	if address := node.WalletAddress(); address != "" {
 		log.Info().Str("rpc", "http://"+address).Msg("serving preconfirmed receipts to wallets")
 	}
-	monitoring, stop := context.WithCancel(ctx)
-	defer stop()
-	account, metrics := watchStandby(monitoring, cfg, genesis, log)
-	go node.ServeHealth(monitoring, account, metrics...)
-	if err := node.Run(ctx, listener); ctx.Err() == nil {
-		return err
-	}
-	return nil
+	metrics := r.watchStandby(ctx, cfg, genesis)
+	r.Started()
+	return runAll(ctx, func(ctx context.Context) error {
+		node.ServeHealth(ctx, r.Health(), metrics...)
+		return nil
+	}, func(ctx context.Context) error { return node.Run(ctx, listener) })
 }
 
 // rollupPoster returns an aggregator that the rollup node runs while no other aggregator posts checkpoints.
@@ -136,7 +139,7 @@ func openSubmitter(ctx context.Context, cfg *rollup.Config, genesis *rollup.Gene
 	}
 	if cfg.Gateway != "" {
 		var err error
-		if from.Gateway, err = ethclient.DialContext(ctx, cfg.Gateway); err != nil {
+		if from.Gateway, err = awaitRollupClient(ctx, from.Log, gatewayDependency, cfg.Gateway); err != nil {
 			return fmt.Errorf("gateway: %w", err)
 		}
 		return nil

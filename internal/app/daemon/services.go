@@ -1,5 +1,9 @@
 package daemon
 
+import (
+	"slices"
+)
+
 // Kind identifies a long-running command. It is an index in Services.
 type Kind int
 
@@ -42,4 +46,9 @@ var Services = [...]Service{
 	KindPodWatch:     {"operator pod watch", "--listen", "Prove new beacon chain slashings to EigenLayer."},
 	KindAttester:     {"rollup attest", "--listen", "Attest to the rollup's new state roots."},
 	KindSlasherWatch: {"slasher watch", "--listen", "Report new evidence against one operator."},
+}
+
+// respondsInText reports whether the service's /healthz has a body in plain text instead of JSON.
+func (k Kind) respondsInText() bool {
+	return slices.Contains([]Kind{KindAggregator, KindSlasher, KindPodWatch, KindAttester, KindSlasherWatch}, k)
 }

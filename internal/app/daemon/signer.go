@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/core/bls"
@@ -61,8 +60,15 @@ func (s *SignerConfig) Validate() error {
 const healthEvery = time.Minute
 
 // Signer runs a remote signer that serves one node over mutual TLS, until ctx ends or an error occurs.
-func Signer(ctx context.Context, cfg *SignerConfig) (err error) {
+func Signer(ctx context.Context, cfg *SignerConfig) error {
 	log := NewLogger(os.Stderr, cfg.LogLevel)
+	return Run(ctx, KindSigner, cfg.HealthListen, log, func(ctx context.Context, r *Runner) error {
+		return runSigner(ctx, r, cfg)
+	})
+}
+
+func runSigner(ctx context.Context, r *Runner, cfg *SignerConfig) (err error) {
+	log := r.Log
 	d, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return err
@@ -99,17 +105,15 @@ func Signer(ctx context.Context, cfg *SignerConfig) (err error) {
 	}
 	log.Info().Stringer("listen", listener.Addr()).Stringer("key", key.Public()).Stringer("state",
 		v.Protection()).Msg("signer started")
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return server.Serve(ctx, listener) })
-	group.Go(func() error { return logHealth(ctx, server, log) })
-	if cfg.HealthListen != "" {
-		check := func() []health.Problem { return signerProblems(server.Status()) }
-		group.Go(func() error { return serveHealth(ctx, cfg.HealthListen, check) })
-	}
-	if err := group.Wait(); !errors.Is(err, context.Canceled) {
-		return err
-	}
-	return nil
+	signed := health.NewProgress(time.Now)
+	r.AddCheck(func() []health.Problem {
+		status := server.Status()
+		signed.Set(status.Signed)
+		return signerProblems(status, signed.Idle())
+	})
+	r.ServeHealth()
+	return runAll(ctx, func(ctx context.Context) error { return server.Serve(ctx, listener) },
+		func(ctx context.Context) error { return logHealth(ctx, server, r.Health(), log) })
 }
 
 func signerKey(ctx context.Context, cfg *SignerConfig) (*bls.SecretKey, error) {
@@ -126,7 +130,7 @@ func signerKey(ctx context.Context, cfg *SignerConfig) (*bls.SecretKey, error) {
 	return keystore.LoadBLS(cfg.Keystore, password)
 }
 
-func logHealth(ctx context.Context, s *remote.Server, log zerolog.Logger) error {
+func logHealth(ctx context.Context, s *remote.Server, check health.Check, log zerolog.Logger) error {
 	ticker := time.NewTicker(healthEvery)
 	defer ticker.Stop()
 	for {
@@ -136,7 +140,7 @@ func logHealth(ctx context.Context, s *remote.Server, log zerolog.Logger) error 
 		case <-ticker.C:
 			h := s.Status()
 			event, message := log.Info(), "signer is healthy"
-			if problems := signerProblems(h); len(problems) > 0 {
+			if problems := check(); len(problems) > 0 {
 				event, message = log.Warn().Str("reason", problems[0].Detail), "signer is unhealthy"
 			}
 			event.Bool("connected", h.Connected).Uint64("signed", h.Signed).Uint64("refused", h.Refused).

@@ -3,7 +3,6 @@ package daemon
 import (
 	"context"
 	"errors"
-	"net/http"
 	"os"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -12,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/internal/build"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -24,17 +24,18 @@ func Slasher(ctx context.Context, config string, broadcast bool) error {
 		return err
 	}
 	cfg.Broadcast = cfg.Broadcast || broadcast
-	return withProbe(ctx, cfg.Listen, func(ctx context.Context, ready func(http.Handler)) error {
-		return runSlasher(ctx, cfg, ready)
+	log := NewLogger(os.Stderr, cfg.LogLevel)
+	return Run(ctx, KindSlasher, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		return runSlasher(ctx, r, cfg)
 	})
 }
 
-func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handler)) error {
-	signer, err := OpenAccount(ctx, &cfg.Account)
+func runSlasher(ctx context.Context, r *Runner, cfg *slasher.Config) error {
+	signer, err := r.openAccount(ctx, &cfg.Account, cfg.Broadcast)
 	if err != nil {
 		return err
 	}
-	eth, err := OpenEthereum(ctx, &cfg.Config, true, NewLogger(os.Stderr, cfg.LogLevel))
+	eth, err := OpenEthereum(ctx, &cfg.Config, true, r.Log)
 	if err != nil {
 		return err
 	}
@@ -61,11 +62,13 @@ func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handle
 			return err
 		}
 		eth.Log.Info().Bool("broadcast", cfg.Broadcast).Stringer("slasher", contracts.Slasher).
-			Strs("operators", cfg.Operators).Msg("slasher started")
+			Strs("operators", httpx.RedactAll(cfg.Operators)).Msg("slasher started")
 		return runWithDisputes(ctx, cfg, eth, s, deps.Poster, func(check func() error, more ...prometheus.Collector) {
 			metrics := prometheus.NewRegistry()
 			metrics.MustRegister(append(more, checker, build.Metric())...)
-			ready(posting.Probe(metrics, deps.Poster, func() error { return errors.Join(checker.Health(), check()) }))
+			r.Serve(posting.Probe(metrics, deps.Poster, func() error {
+				return errors.Join(checker.Health(), check(), r.Health().Err())
+			}))
 		})
 	}
 	interval := PollsPerAddressCheck * cfg.Poll

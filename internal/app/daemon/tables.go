@@ -3,22 +3,20 @@ package daemon
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"sync"
 	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
-	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // These constants bound the interval at which a relay or builder polls for new stake tables. The interval is one eighth
@@ -37,13 +35,15 @@ type stakeTables struct {
 	source *operatorapi.Tables
 	// reached returns the epoch of the light client's latest checkpoint.
 	reached func(context.Context) (types.Epoch, error)
+	checkL1 func(context.Context) error // This returns an error if L1 is behind.
 	log     zerolog.Logger
 	wanted  chan struct{} // This is signaled if the table of an upcoming epoch is requested but missing.
 
-	mu     sync.Mutex  // mu guards the fields below.
-	readAt time.Time   // The time of the last successful L1 read.
-	epoch  types.Epoch // The light client's epoch at readAt.
-	known  map[types.Epoch]*committee.Committee
+	mu       sync.Mutex  // mu guards the fields below.
+	read     bool        // Set once L1 has been read at a recent block.
+	failedAt time.Time   // Since when L1 has been unreachable or behind, or zero.
+	epoch    types.Epoch // The light client's last known epoch.
+	known    map[types.Epoch]*committee.Committee
 }
 
 // Committee implements cocoa.Tables and builders.Tables.
@@ -75,9 +75,10 @@ const tablesBefore = 2
 func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 	reached, err := t.reached(ctx)
 	if err != nil {
-		t.log.Warn().Err(err).Msg("failed to read from L1; continuing with the cached stake tables")
+		t.noteL1(err)
 		return 0
 	}
+	t.noteL1(t.checkL1(ctx))
 	first := reached - min(reached, tablesBefore)
 	for e := first; e <= reached+2; e++ {
 		if t.has(e) {
@@ -94,7 +95,7 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.readAt, t.epoch = time.Now(), reached
+	t.epoch = reached
 	for e := range t.known {
 		if e < first {
 			delete(t.known, e)
@@ -103,9 +104,23 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 	return reached
 }
 
+// noteL1 records the result of reading L1.
+func (t *stakeTables) noteL1(err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err == nil {
+		t.read, t.failedAt = true, time.Time{}
+		return
+	}
+	t.log.Warn().Err(err).Msg("failed to read from L1; continuing with the cached stake tables")
+	if t.failedAt.IsZero() {
+		t.failedAt = time.Now()
+	}
+}
+
 func (t *stakeTables) follow(ctx context.Context) error {
 	for epoch, since := types.Epoch(0), time.Now(); ; {
-		if reached := t.refresh(ctx); reached != epoch {
+		if reached := t.refresh(ctx); reached != epoch || len(t.problems()) > 0 {
 			epoch, since = reached, time.Now()
 		}
 		next := time.After(min(time.Since(since)/8, tablesLast))
@@ -145,16 +160,16 @@ func openTables(ctx context.Context, cfg tableSettings, log zerolog.Logger) (*st
 	if err != nil {
 		return nil, nil, err
 	}
-	pool, err := openPool(cfg.l1RPC)
-	if err != nil {
+	eth := &Ethereum{Log: log}
+	if err := eth.dialChain(cfg.l1RPC, deployment.ChainID); err != nil {
 		return nil, nil, err
 	}
-	light, err := deployment.LightClientCaller(ethclient.NewClient(pool.RPC()))
+	light, err := deployment.LightClientCaller(eth.Client)
 	if err != nil {
-		pool.Close()
+		eth.Close()
 		return nil, nil, fmt.Errorf("open the light client: %w", err)
 	}
-	agent, sources := &http.Client{Timeout: cfg.timeout}, []operatorapi.TableSource(nil)
+	agent, sources := httpx.NewClient(httpx.ClientOptions{Timeout: cfg.timeout}), []operatorapi.TableSource(nil)
 	for _, url := range cfg.operators {
 		sources = append(sources, &operatorapi.Node{URL: url, Client: agent})
 	}
@@ -168,20 +183,8 @@ func openTables(ctx context.Context, cfg tableSettings, log zerolog.Logger) (*st
 	}
 	t := &stakeTables{domain: start.Domain, params: start.Params, source: operatorapi.NewTables(start.Committee,
 		commitment, sources...), reached: reached, log: log, wanted: make(chan struct{}, 1),
-		known: map[types.Epoch]*committee.Committee{}}
+		known: map[types.Epoch]*committee.Committee{}, checkL1: eth.Check}
+	Dependency{"stake-table", "the stake tables (l1_rpc, operators)"}.report(ctx, nil)
 	t.refresh(ctx)
-	return t, pool.Close, nil
-}
-
-// openPool returns a pool that fails over between the endpoints. It does not make any request.
-func openPool(urls []string) (*ethrpc.Pool, error) {
-	var ends []*ethrpc.Endpoint
-	for _, u := range urls {
-		e, err := ethrpc.New(u, ethrpc.Options{})
-		if err != nil {
-			return nil, err
-		}
-		ends = append(ends, e)
-	}
-	return ethrpc.NewPool(ends...)
+	return t, eth.Close, nil
 }

@@ -1,10 +1,10 @@
 package devnet
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -128,7 +128,7 @@ func (d *Network) launchFrom(ctx context.Context, group *errgroup.Group, p progr
 // Ethereum, and 50 concurrent reads would time out and be retried.
 const startingNodes = 8
 
-// launchAll starts every program. Before it starts node i, it waits until node i-startingNodes accepts connections.
+// launchAll starts every program. Before it starts node i, it waits until node i-startingNodes has started.
 func (d *Network) launchAll(ctx context.Context, group *errgroup.Group, programs []program) error {
 	for _, p := range programs {
 		i := slices.IndexFunc(d.operators, func(s *Operator) bool { return s.name == p.name })
@@ -142,12 +142,12 @@ func (d *Network) launchAll(ctx context.Context, group *errgroup.Group, programs
 	return nil
 }
 
-// awaitListener waits until address accepts TCP connections.
+// awaitListener waits until the service at address has finished starting. It does not have to be healthy.
 func awaitListener(ctx context.Context, address string) error {
 	for {
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
-		if err == nil {
-			return conn.Close()
+		response, err := httpx.Fetch(ctx, nil, httpx.Request{URL: "http://" + address, Path: "/healthz"}, 1<<20)
+		if err == nil && !bytes.Contains(response.Body, []byte(`"detail":"starting: `)) {
+			return nil
 		}
 		if err := clock.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return err

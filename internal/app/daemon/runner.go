@@ -1,0 +1,134 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/build"
+	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/internal/httpx"
+)
+
+// Runner is what Run provides to a service: its port, its health check and its background tasks.
+type Runner struct {
+	Log zerolog.Logger
+
+	kind    Kind
+	port    *sharedPort // This is nil if the service has no address.
+	tasks   *errgroup.Group
+	waiting atomic.Pointer[health.Problem] // The reason why the service has not started yet.
+	routes  atomic.Pointer[http.Handler]   // This is nil until Serve is called.
+	started atomic.Bool
+
+	mu     sync.Mutex // mu guards checks.
+	checks []health.Check
+}
+
+// Run runs a service until it returns or ctx ends, which is not an error. Unless address is empty, Run serves /healthz
+// and /metrics there from the beginning, with what the service is waiting for (see Await). The service has started once
+// it calls Serve or Started. After that, its errors become RuntimeErrors unless the user must fix them.
+func Run(ctx context.Context, kind Kind, address string, log zerolog.Logger,
+	service func(context.Context, *Runner) error) error {
+	r := &Runner{Log: log, kind: kind}
+	running, stop := context.WithCancel(health.OnWaiting(ctx, func(p health.Problem) { r.waiting.Store(&p) }))
+	defer stop()
+	health.Waiting(running, reasonStarting, errOpening)
+	r.tasks, running = errgroup.WithContext(running)
+	if address != "" {
+		listener, err := httpx.ListenTCP(address)
+		if err != nil {
+			return fmt.Errorf("%s: %w; change the address or stop the process that uses the port",
+				Services[kind].Setting, err)
+		}
+		r.port = newSharedPort(listener)
+		r.tasks.Go(func() error { return r.port.run(running) })
+		r.tasks.Go(func() error { return httpx.Serve(running, r.port.own, r.handler(), httpx.ServerOptions{}) })
+	}
+	err := service(running, r)
+	stop()
+	if failed := r.tasks.Wait(); failed != nil {
+		return RuntimeError{errors.Join(failed, err)}
+	}
+	switch {
+	case err == nil, ctx.Err() != nil && errors.Is(err, context.Canceled):
+		return nil
+	case needsUser(err):
+		return InputError{err}
+	case r.started.Load():
+		return RuntimeError{err}
+	}
+	return err
+}
+
+// Listener returns the port for a service that has its own HTTP server. The runner responds to requests until that
+// server first calls Accept. Closing the result returns the port to the runner.
+func (r *Runner) Listener() net.Listener { return r.port.lend() }
+
+// Started marks the end of the startup of a service that uses Listener.
+func (r *Runner) Started() { r.started.Store(true) }
+
+// Serve marks the end of the startup, and serves the given routes from now on. It may be called again.
+func (r *Runner) Serve(routes http.Handler) {
+	r.routes.Store(&routes)
+	r.Started()
+}
+
+// ServeHealth is like Serve, with the routes for Health and for the given metrics.
+func (r *Runner) ServeHealth(metrics ...prometheus.Collector) {
+	r.Serve(r.healthRoutes(r.Health(), metrics...))
+}
+
+func (r *Runner) healthRoutes(check health.Check, metrics ...prometheus.Collector) *http.ServeMux {
+	if r.kind.respondsInText() {
+		return check.TextHandler(nil, append(metrics, build.Metric())...)
+	}
+	return check.Handler(metrics...)
+}
+
+// handler responds with 503 and what the service is waiting for, until Serve is called.
+func (r *Runner) handler() http.Handler {
+	check := health.Check(func() []health.Problem { return []health.Problem{*r.waiting.Load()} })
+	starting := r.healthRoutes(check)
+	starting.Handle("GET /readyz", check)
+	starting.Handle("GET /v0/status/metrics", check.Metrics())
+	starting.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		status, checks := check.Result()
+		w.Header().Set("Retry-After", "1")
+		_ = httpx.WriteJSON(w, status, struct { // These types can always be encoded.
+			schema.Error
+			schema.Checks
+		}{schema.Error{Error: "the service is starting", Reason: schema.ReasonUnavailable,
+			Hint: checks.Reasons[0].Detail}, checks})
+	})
+	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		if routes := r.routes.Load(); routes != nil {
+			(*routes).ServeHTTP(w, request)
+			return
+		}
+		w.Header().Set("Connection", "close") // The next request must be able to reach the service's own server.
+		starting.ServeHTTP(w, request)
+	})
+}
+
+// runAll runs the parts of a service until all have returned. An error of one stops the others. It returns nil if ctx
+// has ended.
+func runAll(ctx context.Context, parts ...func(context.Context) error) error {
+	group, running := errgroup.WithContext(ctx)
+	for _, part := range parts {
+		group.Go(func() error { return part(running) })
+	}
+	if err := group.Wait(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
