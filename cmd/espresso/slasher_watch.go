@@ -11,10 +11,13 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/offense"
 	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/evidencesource"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -82,13 +85,25 @@ func watchAccusations(
 	defer tick.Stop()
 	printed, offences := map[string]bool{}, map[types.Hash]bool{} // L1 and several operators can report the same case.
 	var seen uint64
+	nodes := watchedNodes(cfg, eth.Start.Domain, !c.Bool("once"))
 	for poll := 1; ; poll++ {
 		if poll%daemon.PollsPerAddressCheck == 0 {
 			if err := eth.UpdateContracts(c.Context); err != nil {
 				eth.Log.Warn().Err(err).Msg("failed to check whether a contract was replaced; check l1_rpc")
 			}
 		}
-		found, err := accusations(c.Context, cfg, eth, accused, &seen)
+		found, l1Err := slashingsOf(c.Context, eth, accused, &seen)
+		responses := failover.All(c.Context, nodes, nodes.Available(),
+			func(ctx context.Context, n watchedNode) ([]accusation, error) {
+				return n.accusations(ctx, cfg, eth, accused)
+			})
+		var failed []error
+		for _, got := range responses {
+			if found = append(found, got.Value...); got.Err != nil {
+				failed = append(failed, got.Err)
+			}
+		}
+		err := pollError(l1Err, failed, len(responses))
 		if err != nil {
 			eth.Log.Warn().Err(err).Msg("failed to ask some operators for slashing evidence")
 		}
@@ -130,14 +145,14 @@ func (a *accusation) print(c *cli.Context, accused common.Address) error {
 	return err
 }
 
-// accusations returns the slashings of accused on L1 since block *seen, and the valid evidence against it that
-// operators hold. It advances *seen. If some sources fail, it returns the other results together with the error.
-func accusations(
-	ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, accused common.Address, seen *uint64,
+// slashingsOf returns the slashings of accused on L1 since block *seen, and advances *seen. It can return results
+// together with an error.
+func slashingsOf(
+	ctx context.Context, eth *daemon.Ethereum, accused common.Address, seen *uint64,
 ) (out []accusation, err error) {
 	head, err := eth.Client.HeaderByNumber(ctx, nil)
 	if err != nil {
-		return nil, fmt.Errorf("%w: read L1 head: %w", errCannotWatch, err)
+		return nil, fmt.Errorf("read L1 head: %w", err)
 	}
 	contracts := eth.Contracts()
 	contracts.Since = max(contracts.Since, *seen)
@@ -154,23 +169,48 @@ func accusations(
 			Tx: types.Hash(k.Raw.TxHash), Note: "the operator has been slashed",
 		})
 	}
-	var errs []error
-	sources := cfg.Sources()
-	for _, from := range sources {
-		cases, err := from.Evidence(ctx)
-		if err != nil {
-			errs = append(errs, err)
-			continue
+	return out, l1Err
+}
+
+// watchedNode is a source of evidence.
+type watchedNode struct {
+	source slasher.Source
+	probe  *evidencesource.Probe // This is nil if every response counts as complete.
+}
+
+func watchedNodes(cfg *slasher.Config, domain types.Domain, probed bool) *failover.Group[watchedNode] {
+	var nodes []watchedNode
+	for _, n := range cfg.Nodes() {
+		node := watchedNode{source: slasher.Node{Node: n}}
+		if probed {
+			node.probe = evidencesource.NewProbe(n.URL, n.Client, domain)
 		}
-		for _, e := range cases {
-			j, err := offense.Verify(ctx, cfg, eth, offense.Proof{Single: e})
-			if err == nil && common.Address(j.Operators[0]) == accused {
-				out = append(out, accusation{ID: j.ID, Offence: j.Offence, Slot: j.Slot, Source: from.String(),
-					Note: "the evidence is valid, and any slasher can submit it"})
-			}
+		nodes = append(nodes, node)
+	}
+	return failover.Of(failover.Options{}, nodes, nil) // Each request has the configured timeout.
+}
+
+// accusations returns the node's valid evidence against accused. It also returns an error if that may be incomplete,
+// because the node is behind or a stake table is not available.
+func (n watchedNode) accusations(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum,
+	accused common.Address) (out []accusation, incomplete error) {
+	cases, err := n.source.Evidence(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if n.probe != nil {
+		_, incomplete = n.probe.Age(ctx)
+	}
+	for _, e := range cases {
+		switch j, err := offense.Verify(ctx, cfg, eth, offense.Proof{Single: e}); {
+		case err == nil && common.Address(j.Operators[0]) == accused:
+			out = append(out, accusation{ID: j.ID, Offence: j.Offence, Slot: j.Slot, Source: n.source.String(),
+				Note: "the evidence is valid, and any slasher can submit it"})
+		case n.probe != nil && incomplete == nil && errors.Is(err, operatorapi.ErrNoTable):
+			incomplete = fmt.Errorf("verify the evidence of %s: %w", n.source, err)
 		}
 	}
-	return out, pollError(l1Err, errs, len(sources))
+	return out, incomplete
 }
 
 // errCannotWatch marks a poll that could not read Ethereum, or that reached none of the operators.
