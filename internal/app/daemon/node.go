@@ -39,6 +39,7 @@ func runNode(ctx context.Context, r *Runner, cfg node.Config, fatal func(error))
 	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
+	defer keepReserve(ctx, cfg.DataDir, fmt.Sprint(cfg.Keep), log)()
 	trust, err := nodeTrust(ctx, &cfg, log)
 	if err != nil {
 		return err
@@ -137,7 +138,7 @@ func nodeTrust(ctx context.Context, cfg *node.Config, log zerolog.Logger) (out n
 	if err != nil {
 		return out, err
 	}
-	checkpoint, err := dialCheckpoint(ctx, log, cfg.Deployment, cfg.L1RPC)
+	checkpoint, err := awaitCheckpoint(ctx, log, cfg.DataDir, cfg.Deployment, cfg.L1RPC)
 	if err != nil {
 		return out, err
 	}

@@ -45,6 +45,7 @@ func Operator(ctx context.Context, config string, fatal func(error),
 func runOperator(ctx context.Context, r *Runner, cfg operator.Config, fatal func(error),
 	changes []func(*operator.Dependencies)) (err error) {
 	log := r.Log
+	defer keepReserve(ctx, cfg.DataDir, fmt.Sprint(cfg.Storage), log)()
 	deployment, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return InputError{err}

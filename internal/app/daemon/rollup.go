@@ -66,7 +66,7 @@ func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rol
 	if _, err := AwaitStart(ctx, l1, deployment, log, genesisFiles(cfg.DataDir, cfg.Deployment)...); err != nil {
 		return err
 	}
-	checkpoint, err := dialCheckpoint(ctx, log, cfg.Deployment, cfg.L1RPC)
+	checkpoint, err := awaitCheckpoint(ctx, log, cfg.DataDir, cfg.Deployment, cfg.L1RPC)
 	if err != nil {
 		return err
 	}

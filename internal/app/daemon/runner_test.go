@@ -169,7 +169,7 @@ func TestPreconferLimitsServeASecondClient(t *testing.T) {
 
 func TestRunnerReportsAnEmptyAccountAndAFailedRound(t *testing.T) {
 	l1, empty := devl1test.Start(t, devl1.Config{BlockTime: -1}), common.Address{0xee}
-	must(t, l1.Mine(1)) // The genesis block is old, so the endpoint would count as stale.
+	must(t, l1.Skip(devl1.GenesisAge)) // The genesis block is old, so the endpoint would count as stale.
 	address := startService(t, KindPodWatch, func(ctx context.Context, r *Runner) error {
 		r.AddJob("chain", "check", time.Hour).Report(errors.New("the beacon node is syncing"))
 		r.ServeHealth(r.MonitorBalance(ctx, l1.Client(), empty))

@@ -15,7 +15,7 @@ import (
 
 func TestStandbyAccountWithoutEtherIsReported(t *testing.T) {
 	l1, empty := devl1test.Start(t, devl1.Config{BlockTime: -1}), common.Address{0xee}
-	must(t, l1.Mine(1)) // The genesis block is old, so the endpoint would count as stale.
+	must(t, l1.Skip(devl1.GenesisAge)) // The genesis block is old, so the endpoint would count as stale.
 	cfg := &rollup.Config{L1RPC: []string{l1.HTTP()},
 		Account: poster.Settings{Web3Signer: l1.HTTP(), Address: empty.Hex()}}
 	genesis := new(rollup.Genesis)
