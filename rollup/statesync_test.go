@@ -24,6 +24,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
@@ -155,6 +156,10 @@ func TestSyncStateJoinsAfterOperatorsHavePruned(t *testing.T) {
 			w.attestRoot(w.genesis, 16, common.Hash{})
 			reopened, err := Open(syncConfig(dir), w.genesis, w.syncSources())
 			ok(t, err)
+			if err := reopened.checkAnchors(t.Context()); !errors.Is(err, errL1Behind) {
+				t.Errorf("with an endpoint whose latest block is an hour old: %v", err)
+			}
+			ok(t, w.L1.Skip(devl1.GenesisAge))
 			if err := reopened.checkAnchors(t.Context()); !errors.Is(err, errAnchor) {
 				t.Errorf("after the root was retracted: %v", err)
 			}
@@ -269,21 +274,14 @@ func (w *world) interruptSync(dir string, source running) {
 	}
 }
 
-// staleSource is an endpoint whose blocks are a day old.
-type staleSource struct{ l1Source }
-
-func (staleSource) seconds(context.Context, types.L1Ref) (uint64, error) {
-	return uint64(time.Now().Add(-24 * time.Hour).Unix()), nil
-}
-
 func TestSyncStateIsNotSkippedWhileEthereumIsBehind(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.Mine(t, int(w.L1.Finality())+1)
+	w.Mine(t, int(w.L1.Finality())+1) // these blocks are an hour old
 	cfg, from := syncConfig(t.TempDir(), w.server.URL), w.syncSources()
-	from.Ethereum.source = staleSource{from.Ethereum.source}
 	if err := SyncState(t.Context(), cfg, w.genesis, from); !errors.Is(err, errL1Behind) || health.IsPermanent(err) {
 		t.Errorf("got %v", err)
 	}
+	ok(t, w.L1.Skip(devl1.GenesisAge))
 	ok(t, SyncState(t.Context(), cfg, w.genesis, w.syncSources()))
 }
