@@ -41,7 +41,7 @@ func (n *Node) newDoppelgangerDetector(t *epochs.Tables, s *progress.Progress) *
 			com, ok := t.Table(e) // The operator may have used a different key in that epoch.
 			return membership.Index, ok && com.Member(membership.Index).Key.Equal(own)
 		},
-		Member: t.Operator,
+		Member: t.Operator, Retired: n.isKeyRetired,
 	})
 }
 

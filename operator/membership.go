@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
@@ -31,15 +33,10 @@ func (n *Node) hasOtherKey(e types.Epoch) bool {
 	return member && !table.Member(i).Key.Equal(n.signer.Public())
 }
 
-// registeredKey returns the operator's key in the operator set on L1. It returns nil if the operator is not in the set,
-// or if L1 has not been read.
-func (n *Node) registeredKey() *bls.PublicKey {
-	members := n.epochs.RegisteredMembers()
-	if members == nil {
-		members = n.deps.Members
-	}
+// keyOf returns an operator's key, or nil if the operator is not among members.
+func keyOf(operator types.Address, members []committee.Member) *bls.PublicKey {
 	for _, m := range members {
-		if m.Operator == n.self {
+		if m.Operator == operator {
 			return m.Key
 		}
 	}
@@ -49,8 +46,21 @@ func (n *Node) registeredKey() *bls.PublicKey {
 // precedesKey reports whether the operator used an earlier key in epoch e. EigenLayer never registers a key twice, so
 // this node's key cannot have signed in that epoch or before it.
 func (n *Node) precedesKey(e types.Epoch) bool {
-	key := n.registeredKey()
+	key := keyOf(n.self, slices.Concat(n.deps.Members, n.epochs.LastRegisteredMembers()))
 	return key != nil && key.Equal(n.signer.Public()) && n.hasOtherKey(e)
+}
+
+// isKeyRetired reports whether an operator has replaced the key that it had in epoch e, and that key can no longer
+// vote.
+func (n *Node) isKeyRetired(operator types.Address, e types.Epoch) bool {
+	then, known := n.tables.TableOrStored(e)
+	now, open := n.tables.Table(n.progress.Epoch())
+	if !known || !open || e >= now.Epoch() {
+		return false
+	}
+	old, voting := keyOf(operator, then.Members()), keyOf(operator, now.Members())
+	registered := keyOf(operator, n.epochs.RegisteredMembers())
+	return old != nil && registered != nil && !registered.Equal(old) && (voting == nil || voting.Equal(registered))
 }
 
 // watchMembership explains in the log and the health check what the operator must do after it has left or replaced its
@@ -59,7 +69,7 @@ func (n *Node) watchMembership(ctx context.Context) error {
 	checked := n.tip.Slot.Epoch
 	last, wasMember := n.epochs.LastMembership(checked)
 	for previous := ""; ; {
-		now, key, advice := n.progress.Epoch(), n.registeredKey(), ""
+		now, key, advice := n.progress.Epoch(), keyOf(n.self, n.epochs.RegisteredMembers()), ""
 		for ; checked < now; checked++ {
 			if n.tables.Membership(checked + 1).Member {
 				last, wasMember = checked+1, true
@@ -70,7 +80,7 @@ func (n *Node) watchMembership(ctx context.Context) error {
 			return health.Permanent(ErrKeyReplaced)
 		case replaced:
 			advice = "the operator has registered a new BLS key: " + newKeyAdvice
-		case key == nil && wasMember && last < now:
+		case wasMember && last < now && keyOf(n.self, n.epochs.LastRegisteredMembers()) == nil:
 			advice = n.leavingAdvice(last)
 		}
 		if advice != previous && advice != "" {

@@ -93,12 +93,20 @@ func TestOperatorRotatesItsKeyAndRestartsAfterLeaving(t *testing.T) {
 		w.stop(3)
 		dir := filepath.Join(w.dirs[3], "vault")
 		w.must(errors.Join(os.Rename(dir, dir+".old"), vault.Init(dir, key, w.start.Domain)))
+		w.change = func(_ *wan, _ int, deps *Dependencies) { deps.Members = nil }
 		w.run(3)
 		n := w.nodes[3]
+		if !n.precedesKey(0) { // Peers of earlier releases still report the old key's signatures.
+			t.Error("the node does not recognize an epoch of its old key")
+		}
 		if <-n.doppelganger.Settled(); n.doppelganger.Outdated() {
 			t.Fatal("a key that has never signed was reported as used elsewhere")
 		}
 		w.loadUntil("a vote with the new key", func() bool { _, signed := n.signer.Protection().Top(); return signed })
+		if peer, e := w.nodes[0], n.progress.Epoch(); !peer.isKeyRetired(n.self, 0) || peer.isKeyRetired(n.self, e) ||
+			peer.isKeyRetired(w.nodes[1].self, 0) || n.precedesKey(e) {
+			t.Error("exactly the signatures of the replaced key must be ignored")
+		}
 		withOldKey := &Node{signer: old, self: n.self, tip: n.tip, tables: n.tables, epochs: n.epochs,
 			progress: n.progress}
 		if err := withOldKey.watchMembership(t.Context()); !errors.Is(err, ErrKeyReplaced) {
@@ -106,7 +114,6 @@ func TestOperatorRotatesItsKeyAndRestartsAfterLeaving(t *testing.T) {
 		}
 
 		w.leaveFor(5)
-		w.change = func(_ *wan, _ int, deps *Dependencies) { deps.Members = nil }
 		for i := range w.nodes {
 			w.stop(i)
 			w.run(i)

@@ -20,6 +20,8 @@ type Config struct {
 	// Returns this node's index in an epoch's committee.
 	Index  func(types.Epoch) (types.OperatorIndex, bool)
 	Member func(types.Epoch, types.OperatorIndex) (types.Address, bool) // Returns the operator at an index.
+	// Retired reports whether the key that an operator had in an epoch has been replaced. It may be nil.
+	Retired func(types.Address, types.Epoch) bool
 	// Protection returns the signer's current slashing protection state.
 	Protection func() vault.Protection
 	Asks       bool          // Set if the node runs a Check first, and reports its result with Settle.
@@ -147,7 +149,11 @@ func (d *Detector) Respond(question []byte, from types.Address) ([]byte, error) 
 	d.mu.Lock()
 	known := d.known()
 	d.mu.Unlock()
-	return Respond(question, from, known, d.seen)
+	seen := d.seen
+	if r, ok := seen.Highest(from); ok && d.cfg.Retired != nil && d.cfg.Retired(from, r.Epoch) {
+		seen = NewSeenRanks() // The asker's new key has not been seen.
+	}
+	return Respond(question, from, known, seen)
 }
 
 // Prove is like Respond, but also returns the message that proves what this node has seen from the asker.

@@ -2,6 +2,7 @@ package epochs
 
 import (
 	"context"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
@@ -24,6 +25,14 @@ func loadRegistrations(disk *store.Store, keys *KeyCache) (at types.Hash, _ *tab
 
 func (e *Epochs) storeRegistrations(at types.Hash, rows *tableRows) error {
 	return e.disk.PutMetaUnsynced(registeredKey, append(at[:], rows.encode()...))
+}
+
+// LastRegisteredMembers is like RegisteredMembers, but returns the saved operator set until L1 has been read.
+func (e *Epochs) LastRegisteredMembers() []committee.Member {
+	p := e.peerManager
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Concat(p.registered, p.saved)
 }
 
 // savedSource falls back to the saved operator set. While Ethereum does not finalize, every epoch root names the same
