@@ -107,16 +107,21 @@ func (w *wan) toBuilder(i int) http.RoundTripper {
 	}}
 }
 
-func (w *wan) startMarket() *wanMarket {
+// newBuilder returns a builder that takes paid bundles, and its account.
+func (w *wan) newBuilder(url string, tables builders.Tables) (*builders.Builder, *vouchers.Payer) {
 	dir := filepath.Join(os.Getenv(wanDirVariable), "builder")
 	payer, err := vouchers.OpenPayer(dir, richPayers{}.Contract(), builderAccount{})
 	w.must(err)
 	payee, err := vouchers.OpenPayee(vouchers.PayeeConfig{Dir: dir, Self: builderAccount{}.Address(),
 		Deposits: richPayers{}, Now: time.Now})
 	w.must(err)
-	b := builders.NewBuilder(builders.BuilderConfig{URL: wanBuilderURL, Domain: w.start.Domain, Tables: w.cluster,
+	return builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: w.start.Domain, Tables: tables,
 		Account: builderAccount{}, MaxBytes: 1 << 20, Pool: mempool.DefaultLimits(), Bundles: 1000, Now: time.Now,
-		Payments: &builders.Payments{Payer: payer, Payee: payee, MarginPercent: 10}})
+		Payments: &builders.Payments{Payer: payer, Payee: payee, MarginPercent: 10}}), payer
+}
+
+func (w *wan) startMarket() *wanMarket {
+	b, payer := w.newBuilder(wanBuilderURL, w.cluster)
 	listener, err := w.hosts[0].Listen(w.hosts[0].Addr().String() + ":8800")
 	w.must(err)
 	ctx := w.t.Context()

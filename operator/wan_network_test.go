@@ -39,6 +39,7 @@ type wan struct {
 	*cluster
 	setup   wanSettings
 	current atomic.Pointer[wanSettings] // The settings of the running phase.
+	links   *simnet.Network
 	hosts   []*simnet.Host
 	views   []*apiView
 	load    wanLoad
@@ -61,6 +62,11 @@ func runWANWith(t *testing.T, settings string, change func(w *wan, i int, deps *
 		runInNewProcess(t)
 		return
 	}
+	runInVirtualTime(t, func(t *testing.T) { test(t, newWAN(t, settings, change)) })
+}
+
+// runInVirtualTime calls test, and then ends the process.
+func runInVirtualTime(t *testing.T, test func(t *testing.T)) {
 	debug.SetGCPercent(400) // Match the production setting in internal/app/daemon.
 	debug.SetMemoryLimit(6 << 30)
 	exit := make(chan int)
@@ -73,11 +79,11 @@ func runWANWith(t *testing.T, settings string, change func(w *wan, i int, deps *
 			exit <- map[bool]int{true: 1}[t.Failed()]
 			<-exit
 		}()
-		test(t, newWAN(t, settings, change))
+		test(t)
 	})
 }
 
-func runInNewProcess(t *testing.T) {
+func runInNewProcess(t *testing.T, env ...string) {
 	t.Helper()
 	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(t.Name()), "/", "$/^") + "$"
 	args := []string{"-test.v", "-test.run", pattern}
@@ -85,7 +91,7 @@ func runInNewProcess(t *testing.T) {
 		args = append(args, "-test.timeout", (time.Until(deadline) * 9 / 10).String())
 	}
 	process := exec.CommandContext(t.Context(), os.Args[0], args...)
-	process.Env = append(os.Environ(), wanDirVariable+"="+t.TempDir())
+	process.Env = append(append(os.Environ(), env...), wanDirVariable+"="+t.TempDir())
 	process.Stdout = t.Output()
 	process.Stderr = process.Stdout
 	if err := process.Run(); err != nil {
@@ -110,20 +116,28 @@ func exitAfterProfile(t *testing.T, exit <-chan int) {
 	os.Exit(code)
 }
 
-func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependencies)) *wan {
+// newWANHosts creates the links, the keys and the data directories. It starts no node.
+func newWANHosts(t *testing.T, text string) *wan {
 	setup, err := defaultWANSettings().with(text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := setup.operators
-	w := &wan{setup: setup, change: change, views: make([]*apiView, n), cluster: &cluster{t: t,
+	w := &wan{setup: setup, views: make([]*apiView, n), cluster: &cluster{t: t,
 		nodes: make([]*Node, n), stops: make([]context.CancelFunc, n), done: make([]chan error, n)}}
 	w.start.Domain = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}
-	network := simnet.New(setup.delay)
-	go network.Run(t.Context())
+	w.links = simnet.New(setup.delay)
+	go w.links.Run(t.Context())
 	for i := range n {
-		w.addOperator(i, network.AddHost(setup.uplink(i)))
+		w.addOperator(i, w.links.AddHost(setup.uplink(i)))
 	}
+	return w
+}
+
+func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependencies)) *wan {
+	w := newWANHosts(t, text)
+	setup, n := w.setup, w.setup.operators
+	w.change = change
 	p := types.DefaultParams()
 	p.EpochBlocks, p.BeaconSteps = uint64(setup.epochBlocks), 1_000
 	w.setGenesis(p, n)
@@ -183,13 +197,19 @@ func (w *wan) apply(s wanSettings) {
 	}
 }
 
-// run starts node i with the default configuration.
-func (w *wan) run(i int) {
+// config returns the configuration of node i.
+func (w *wan) config(i int) Config {
 	cfg := DefaultConfig()
 	cfg.DataDir, cfg.Key.Vault, cfg.Key.Doppelganger = w.dirs[i], filepath.Join(w.dirs[i], "vault"), 0
 	cfg.P2P.Listen, cfg.API.Listen = []string{w.hosts[i].Addr().String() + ":9470"}, "127.0.0.1:0"
 	cfg.Storage.CacheMB, cfg.Consensus.L1Delay = 4, 2*time.Second // The simulated L1 has a block every second.
 	w.must(w.setup.configure(&cfg))
+	return cfg
+}
+
+// run starts node i with the default configuration.
+func (w *wan) run(i int) {
+	cfg := w.config(i)
 	key, err := vault.Open(cfg.Key.Vault, w.keys[i], w.start.Domain)
 	w.must(err)
 	deps := Dependencies{Start: w.start, L1: w.l1, Members: w.members, Keeper: key, Now: time.Now, Log: zerolog.Nop(),

@@ -94,7 +94,7 @@ func (s *wanSettings) configure(cfg *Config) error {
 }
 
 // amongLast reports whether operator i is one of the last count operators.
-func (s *wanSettings) amongLast(i, count int) bool { return i >= s.operators-count }
+func (s *wanSettings) amongLast(i, count int) bool { return i >= s.operators-count && i < s.operators }
 
 // honest reports whether operator i forwards the pieces of batches correctly.
 func (s *wanSettings) honest(i int) bool { return !s.amongLast(i, s.withholding+s.corrupting) }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -54,8 +55,15 @@ func (h *Host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	for !h.reaches(remote) {
+		n.mu.Unlock()
+		err := clock.Sleep(ctx, time.Second)
+		if n.mu.Lock(); err != nil {
+			return nil, err
+		}
+	}
 	l := n.listeners[to]
-	if l == nil || len(l.conns) == acceptBacklog {
+	if l == nil || h.down || remote.down || len(l.conns) == acceptBacklog {
 		return nil, fmt.Errorf("dial %s: %w", to, syscall.ECONNREFUSED)
 	}
 	h.port++
@@ -148,6 +156,7 @@ func (h *Host) newConn(at netip.AddrPort, delay time.Duration) *conn {
 	h.traffic.Connections++
 	c := &conn{host: h, at: at, delay: delay}
 	c.readable.L, c.writable.L = &h.network.mu, &h.network.mu
+	h.conns = append(h.conns, c)
 	return c
 }
 
@@ -200,14 +209,19 @@ func (c *conn) Write(b []byte) (int, error) {
 func (c *conn) Close() error {
 	c.host.network.mu.Lock()
 	defer c.host.network.mu.Unlock()
+	c.close()
+	return nil
+}
+
+func (c *conn) close() {
 	if !c.closed {
+		c.host.conns = slices.DeleteFunc(c.host.conns, func(open *conn) bool { return open == c })
 		c.closed, c.incoming = true, bytes.Buffer{}
 		c.host.traffic.Connections--
 		c.host.enqueue(c)
 		c.readable.Broadcast()
 		c.writable.Broadcast()
 	}
-	return nil
 }
 
 // LocalAddr implements net.Conn.

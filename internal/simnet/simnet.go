@@ -35,6 +35,7 @@ type Network struct {
 	sending   []*Host             // The hosts that have unsent data.
 	steps     int64               // The number of steps so far.
 	arrivals  map[int64][]segment // The data in transit, by the step in which it arrives.
+	held      []segment           // The data that waits for the end of a partition, in order.
 }
 
 // segment is data in transit.
@@ -87,9 +88,9 @@ func (n *Network) advance() {
 	}
 	n.sending = busy
 	for _, s := range n.arrivals[n.steps] {
-		s.to.arrived += s.bytes
-		s.to.ended = s.last
-		s.to.readable.Broadcast()
+		if !s.deliver() {
+			n.held = append(n.held, s)
+		}
 	}
 	delete(n.arrivals, n.steps)
 }
@@ -106,6 +107,9 @@ type Host struct {
 	port         uint16
 	plaintext    bool
 	traffic      Traffic
+	conns        []*conn // The open connections.
+	zone         int
+	down         bool
 }
 
 // Traffic holds the counters of a host. Bytes include the headers of TLS records and packets.

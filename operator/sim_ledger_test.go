@@ -1,0 +1,175 @@
+package operator
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"iter"
+	"sync"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/encrypted"
+	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// simLedger is the chain as the first node served each block, and the fate of each transaction that users submitted.
+type simLedger struct {
+	blocks      []*simBlock
+	tables      sync.Map // The *committee.Committee of each epoch. The builder reads it without the turn.
+	commitments map[types.Epoch]types.Hash
+	submitted   map[types.Hash]*simTx
+	pending     map[types.Hash]*simTx
+	orderedSize int
+	onBlock     func(*simBlock) // It may be nil.
+}
+
+type simBlock struct {
+	*types.Block
+	at      time.Time
+	payload []byte
+}
+
+func (b *simBlock) transactions() iter.Seq[payload.Transaction] {
+	return payload.All(b.payload, b.Namespaces)
+}
+
+// simTx is a transaction that a user expects to be delivered.
+type simTx struct {
+	payload.Transaction
+	kind      string
+	entry     *simOperator // Nil if the transaction does not depend on one node.
+	process   *simProcess
+	accepted  time.Time
+	delivered types.Height
+	plaintext *simTx // Set for a ciphertext.
+}
+
+func (l *simLedger) begin(start *Start) {
+	l.blocks, l.commitments = []*simBlock{{Block: start.Genesis, at: time.Now()}}, map[types.Epoch]types.Hash{}
+	l.submitted, l.pending = map[types.Hash]*simTx{}, map[types.Hash]*simTx{}
+	l.tables.Store(types.Epoch(0), start.Tables[0])
+}
+
+func (l *simLedger) height() types.Height { return types.Height(len(l.blocks) - 1) }
+
+// Committee implements builders.Tables.
+func (l *simLedger) Committee(e types.Epoch) (*committee.Committee, bool) {
+	stored, _ := l.tables.Load(e)
+	table, ok := stored.(*committee.Committee)
+	return table, ok
+}
+
+func (l *simLedger) currentTable() *committee.Committee {
+	table, _ := l.Committee(l.blocks[l.height()].Slot.Epoch)
+	return table
+}
+
+// recordBlocks compares each block that a node serves with the ledger, and adds the new ones, until ctx ends.
+func (s *sim) recordBlocks(ctx context.Context, o *simOperator, p *simProcess) {
+	for h := min(p.view.Tip(), s.height()) + 1; ctx.Err() == nil; {
+		b := &simBlock{}
+		var err error
+		s.withoutTurn(func() { err = p.view.Await(ctx, h) })
+		if err != nil || p.stopping.Load() {
+			s.withoutTurn(func() { <-ctx.Done() })
+			return
+		}
+		if b.Block, err = p.view.Block(ctx, h); err == nil && h > s.height() {
+			s.recordTables(p.node, b.Slot.Epoch)
+			s.withoutTurn(func() { b.payload, err = p.view.Payload(ctx, h) })
+		}
+		switch isNew := h > s.height(); {
+		case isNew && err != nil:
+			s.sleep(time.Second)
+			continue
+		case isNew:
+			s.addBlock(b)
+		case err == nil && b.Hash() != s.blocks[h].Hash():
+			s.failf("node %d has a different block at height %d", o.index, h)
+		}
+		h++
+	}
+}
+
+func (s *sim) recordTables(n *Node, epoch types.Epoch) {
+	for e := epoch; e <= epoch+1; e++ {
+		if table, ok := n.tables.TableOrStored(e); ok {
+			s.tables.Store(e, table)
+			s.commitments[e] = table.Commitment()
+		} else if _, known := s.commitments[e]; !known {
+			s.commitments[e] = scheduleOf(s.t, n, epoch).Next.Table
+			if table, err := n.epochs.PlannedCommittee(e); err == nil {
+				s.tables.Store(e, table)
+			}
+		}
+	}
+}
+
+func (s *sim) addBlock(b *simBlock) {
+	if b.Slot.Era > s.blocks[s.height()].Slot.Era && b.Slot.Lane != 0 {
+		s.counts["fallback eras"]++
+	}
+	b.at = time.Now()
+	s.blocks, s.orderedSize = append(s.blocks, b), s.orderedSize+len(b.payload)
+	for tx := range b.transactions() {
+		if _, ok := s.submitted[tx.Hash()]; ok {
+			s.deliver(tx, b.Height)
+		} else if fair.IsList(tx.Data) {
+			s.checkFairList(tx.Data, b)
+		}
+	}
+	if s.onBlock != nil {
+		s.onBlock(b)
+	}
+}
+
+// checkFairList fails if a list repeats a transaction that was delivered long before. Readers only remember lists for
+// fair.Memory blocks, so on a longer chain they would deliver it again.
+func (s *sim) checkFairList(list []byte, b *simBlock) {
+	for _, tx := range s.submitted {
+		if tx.kind == simFair && tx.delivered > 0 && tx.delivered+simRepeatBlocks < b.Height &&
+			bytes.Contains(list, tx.Data) {
+			s.failf("a fair transaction that was delivered at height %d is ordered again at %d", tx.delivered, b.Height)
+		}
+	}
+}
+
+// deliver records that users received a transaction at height h.
+func (s *sim) deliver(delivered payload.Transaction, h types.Height) {
+	tx := s.submitted[delivered.Hash()]
+	if tx == nil {
+		s.failf("height %d delivers a transaction that no user submitted", h)
+		return
+	}
+	if tx.delivered > 0 {
+		s.failf("%v was delivered at the heights %d and %d", tx, tx.delivered, h)
+	}
+	tx.delivered = h
+	delete(s.pending, delivered.Hash())
+	s.counts[tx.kind+" transactions"]++
+	if tx.plaintext != nil { // Readers drop a ciphertext that has missed its epochs.
+		scope := encrypted.Scope{Separator: s.start.Domain.Separator(), Namespace: tx.Namespace}
+		if _, err := encrypted.Identify(scope, s.start.Params.EpochOf(h), tx.Data); err == nil {
+			s.accept(tx.plaintext)
+		}
+	}
+}
+
+// accept starts the time within which a transaction must be delivered.
+func (l *simLedger) accept(tx *simTx) {
+	if tx.accepted = time.Now(); tx.delivered == 0 {
+		l.pending[tx.Hash()] = tx
+	}
+}
+
+func (tx *simTx) String() string {
+	text := fmt.Sprintf("the %s transaction of %d bytes in namespace %d that was accepted %.0f s ago", tx.kind,
+		len(tx.Data), tx.Namespace, time.Since(tx.accepted).Seconds())
+	if tx.entry != nil {
+		text += fmt.Sprint(" by node ", tx.entry.index)
+	}
+	return text
+}

@@ -1,0 +1,223 @@
+package operator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"testing/synctest"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/api"
+)
+
+// simOperator is an operator's machine, whose supervisor runs the node unless an event holds it off.
+type simOperator struct {
+	s        *sim
+	index    int
+	member   committee.Member
+	key      *bls.SecretKey // The key in the node's configuration.
+	cfg      Config
+	process  *simProcess // Nil while the node is not running.
+	holds    int         // The number of events that keep the node off.
+	zone     int
+	synced   bool // False from the loss of the store until the node has reached the tip.
+	diskFull atomic.Bool
+	slow     atomic.Bool // If set, the indexer makes no progress.
+
+	// These are the last times at which the node could not be expected to get a transaction ordered, and at which
+	// it could not be expected to get one delivered in a protected namespace.
+	excused, excusedProtected time.Time
+}
+
+// simProcess is one run of a node.
+type simProcess struct {
+	node     *Node // Nil until the node has started.
+	view     *apiView
+	stop     context.CancelFunc
+	stopping atomic.Bool // Set once the simulation has caused the node to end.
+	killed   atomic.Bool
+	voted    atomic.Int64 // The time of the last vote, in Unix seconds.
+	advanced time.Time    // When the API's tip last rose.
+	tip      types.Height
+	history  types.Height // The blocks before this height take very long to index.
+}
+
+func (s *sim) newOperator(i int) *simOperator {
+	o := &simOperator{s: s, index: i, member: s.members[i], key: s.keys[i], cfg: s.config(i), synced: true}
+	if i < s.scenario.Joiners {
+		o.holds, o.synced = 1, false
+	}
+	o.cfg.Key.Doppelganger, o.cfg.Consensus.L1Delay = DefaultConfig().Key.Doppelganger, 2*simL1Block
+	o.cfg.API.Listen, o.cfg.P2P.Refresh = s.hosts[i].Addr().String()+":8770", 5*simL1Block
+	if s.scenario.Operators[i].Relay {
+		o.cfg.Relays = []string{"http://" + s.userAddress(simRelayPort)}
+	}
+	if slices.Contains(s.scenario.Traffic, simPaid) {
+		o.cfg.Builders = Builders{URLs: []string{"http://" + s.userAddress(simBuilderPort)},
+			Patience: 250 * time.Millisecond, PricePerKiBGwei: 9}
+	}
+	s.must(decodeKnownYAML(s.scenario.Operators[i].Config, &o.cfg))
+	return o
+}
+
+// serving returns the process if its API responds, and otherwise nil.
+func (o *simOperator) serving() *simProcess {
+	if p := o.process; p != nil && p.node != nil && !p.stopping.Load() {
+		return p
+	}
+	return nil
+}
+
+// supervise starts the node whenever it may run. Only a full disk or a replaced key may end a node unasked.
+func (o *simOperator) supervise() {
+	for s := o.s; ; s.sleep(time.Second) {
+		if o.holds > 0 {
+			continue
+		}
+		ctx, stop := context.WithCancel(context.WithValue(s.t.Context(), simHostKey{}, s.hosts[o.index]))
+		p := &simProcess{stop: stop}
+		if !o.synced && s.scenario.SlowHistory {
+			p.history = s.historyHeight()
+		}
+		o.process = p
+		var err error
+		s.withoutTurn(func() { err = o.runProcess(ctx, p) })
+		if stop(); !p.stopping.Load() && o.member.Key.Equal(o.key.Public()) {
+			s.failf("node %d ended by itself: %v", o.index, err)
+		}
+		if o.process = nil; !p.stopping.Swap(true) || o.diskFull.Load() {
+			s.sleep(10 * time.Second)
+		}
+	}
+}
+
+// runProcess starts the node as `espresso operator run` does. It runs without the turn.
+func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
+	s, log := o.s, zerolog.Nop()
+	if level, err := zerolog.ParseLevel(os.Getenv(simLogVariable)); err == nil && level != zerolog.NoLevel {
+		log = zerolog.New(os.Stdout).Level(level).With().Timestamp().Int("node", o.index).Logger()
+	}
+	signer, closeSigner := o.openSigner(p)
+	defer closeSigner()
+	l1 := s.dialEthereum(log)
+	defer l1.Close()
+	s.must(l1.Resume(filepath.Join(o.cfg.DataDir, "l1.position")))
+	genesis, err := SimDaemon.AwaitStart(ctx, l1, s.ethereum.deployment, log,
+		filepath.Join(o.cfg.DataDir, "genesis.json"))
+	if err != nil {
+		return err
+	}
+	start, err := FromRegistry(genesis)
+	s.must(err)
+	ethereum := NewEthereum(l1, s.ethereum.deployment)
+	node, err := SimDaemon.AwaitNode(ctx, o.cfg, Dependencies{Start: start, L1: ethereum, Keeper: signer,
+		Now: time.Now, Log: log, Escrow: builderAccount{}, Vouchers: richPayers{}, TreeFrom: s.setup.treeFrom,
+		simulation: simulation{network: s.hosts[o.index], crypto: &s.audit, beforeIndex: o.indexBrake(p)}}, ethereum)
+	if err != nil {
+		return err
+	}
+	s.withTurn(func() { p.node, p.view, p.advanced = node, node.newAPIView(), time.Now() })
+	p.voted.Store(time.Now().Unix())
+	running, stop := context.WithCancel(context.WithoutCancel(ctx))
+	s.spawn(func() {
+		defer stop() // The store must stay open until this goroutine no longer reads it.
+		s.recordBlocks(ctx, o, p)
+	})
+	return node.Run(running)
+}
+
+func (s *sim) dialEthereum(log zerolog.Logger) *chain.Chain {
+	l1, err := chain.New(chain.Config{URLs: []string{"http://" + simL1Address}, ChainID: s.start.Domain.ChainID,
+		Log: log, Interval: simL1Block})
+	s.must(err)
+	return l1
+}
+
+// historyHeight returns the height before which a new node needs no payload for its work at the tip.
+func (s *sim) historyHeight() types.Height {
+	const recentBlocks, recentTime = 330, 70 * time.Second
+	h := s.height() - min(s.height(), recentBlocks)
+	for h > 0 && time.Since(s.blocks[h].at) < recentTime {
+		h--
+	}
+	return h
+}
+
+// indexBrake returns the function that delays the indexing of a block. The short history of a scenario stands for
+// weeks, so a new node does not get through it until the run ends. After a slow-indexer event, a node catches up slowly.
+func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Block) {
+	var released atomic.Int64
+	return func(ctx context.Context, b *types.Block) {
+		for b.Height < p.history && !o.s.historyDue.Load() && clock.Sleep(ctx, time.Second) == nil {
+		}
+		for o.slow.Load() && clock.Sleep(ctx, time.Second) == nil {
+			released.Store(time.Now().Unix())
+		}
+		if time.Since(time.Unix(released.Load(), 0)) < 15*time.Second {
+			_ = clock.Sleep(ctx, 50*time.Millisecond) // The indexer notices by itself that the node stops.
+		}
+	}
+}
+
+// switchOff stops the node until switchOn is called. If kill is set, the node sends nothing more, and its files stay
+// as they are at this instant.
+func (o *simOperator) switchOff(kill bool) {
+	s, p, image := o.s, o.process, o.cfg.DataDir+".image"
+	o.holds++
+	s.noteDisruption()
+	if p == nil {
+		return
+	}
+	if kill = !p.stopping.Swap(true) && kill; kill {
+		synctest.Wait()
+		s.must(os.CopyFS(image, os.DirFS(o.cfg.DataDir)))
+		p.killed.Store(true)
+		s.hosts[o.index].SetDown(true)
+	}
+	p.stop()
+	s.expect(time.Minute, func() error {
+		return errorIf(o.process == p, "node %d does not stop", o.index)
+	})
+	if kill {
+		s.must(errors.Join(os.RemoveAll(o.cfg.DataDir), os.Rename(image, o.cfg.DataDir),
+			os.Chmod(filepath.Join(o.cfg.DataDir, "identity"), 0o600)))
+		s.hosts[o.index].SetDown(false)
+	}
+}
+
+func (o *simOperator) switchOn() {
+	o.holds--
+	o.s.noteDisruption()
+}
+
+// problems returns the reasons that /healthz reports.
+func (p *simProcess) problems() (reasons []string) {
+	for _, service := range p.view.Status().Services {
+		if service.Status != api.Up {
+			reasons = append(reasons, service.ID+": "+service.Reason)
+		}
+	}
+	return reasons
+}
+
+func (o *simOperator) String() string {
+	p := o.serving()
+	if p == nil {
+		return fmt.Sprintf("node %d: not serving; switched on: %t", o.index, o.holds == 0)
+	}
+	status := p.view.Status()
+	return fmt.Sprintf("node %d: at %v, decided %d, indexed %d, member %t, %d peers, %d pending, health %.110q",
+		o.index, status.Rank, p.node.disk.Tip().Height, p.view.Tip(), status.Member, status.Peers, status.Pending,
+		p.problems())
+}

@@ -1,0 +1,183 @@
+package operator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/internal/simnet"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
+)
+
+// SimDaemon holds the startup code of the shipped commands. See sim_daemon_test.go.
+var SimDaemon struct {
+	AwaitStart func(context.Context, *chain.Chain, *deploy.Deployment, zerolog.Logger,
+		...string) (*registry.Start, error)
+	AwaitNode func(context.Context, Config, Dependencies, Ethereum) (*Node, error)
+	FullNode  func(context.Context, string, func(error)) error
+	Relay     func(context.Context, string) error
+}
+
+// sim is a running scenario. Its own goroutines take turns: only the holder of turn may use its fields, and it passes
+// the turn on while it waits. A mutex would not do, because virtual time stops while a goroutine waits for one.
+type sim struct {
+	*wan
+	simLedger
+	turn       chan struct{}
+	scenario   *simScenario
+	random     *rand.Rand
+	began      time.Time
+	ethereum   *simEthereum
+	audit      simAudit
+	operators  []*simOperator
+	readers    []*simReader
+	users      *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.
+	local      sync.Map       // The *pipetest.Listener of each server that is reached without delay, by address.
+	active     map[string]int // The number of events of each kind that are in progress.
+	counts     map[string]int
+	quiet      bool        // If set, users submit no more transactions.
+	historyDue atomic.Bool // If set, history is no longer slow.
+}
+
+// simHostKey is the key of the context value that holds the host from which a service connects.
+type simHostKey struct{}
+
+func newSim(t *testing.T, scenario *simScenario) *sim {
+	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
+		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
+		counts: map[string]int{}}
+	s.turn <- struct{}{}
+	if len(scenario.Operators) != len(s.hosts) {
+		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
+	}
+	s.users = s.links.AddHost(1000)
+	s.users.SetZone(simnet.AnyZone)
+	httpx.DialContext, httpx.ListenTCP = s.dialSocket, s.listenSocket
+	httpx.SharedTransport = httpx.NewClient(httpx.ClientOptions{}).Transport
+	s.ethereum = newSimEthereum(s.wan, scenario)
+	go func() { _ = http.Serve(s.listenLocally(simL1Address), s.ethereum) }()
+	raw, err := s.ethereum.deployment.Encode()
+	s.must(errors.Join(err, os.WriteFile(s.path("deployment.json"), raw, 0o600)))
+	s.simLedger.begin(&s.start)
+	for i := range s.hosts {
+		s.operators = append(s.operators, s.newOperator(i))
+	}
+	return s
+}
+
+func (s *sim) path(name string) string { return filepath.Join(os.Getenv(wanDirVariable), name) }
+
+func (s *sim) listenLocally(address string) net.Listener {
+	l := pipetest.New()
+	s.local.Store(address, l)
+	return l
+}
+
+func (s *sim) dialSocket(ctx context.Context, network, address string) (net.Conn, error) {
+	if l, ok := s.local.Load(address); ok {
+		return l.(*pipetest.Listener).Client().Transport.(*http.Transport).DialContext(ctx, network, address)
+	}
+	host, _ := ctx.Value(simHostKey{}).(*simnet.Host)
+	return cmp.Or(host, s.users).Dial(ctx, address)
+}
+
+func (s *sim) listenSocket(address string) (net.Listener, error) {
+	for _, host := range s.hosts {
+		if strings.HasPrefix(address, host.Addr().String()+":") {
+			return host.Listen(address)
+		}
+	}
+	return s.users.Listen(address)
+}
+
+// withTurn calls f from a goroutine that does not have the turn.
+func (s *sim) withTurn(f func()) {
+	s.turn <- struct{}{}
+	defer func() { <-s.turn }()
+	f()
+}
+
+// withoutTurn lets the other goroutines run while f waits.
+func (s *sim) withoutTurn(f func()) {
+	<-s.turn
+	defer func() { s.turn <- struct{}{} }()
+	f()
+}
+
+func (s *sim) spawn(f func()) { go s.withTurn(f) }
+
+func (s *sim) sleep(d time.Duration) { s.withoutTurn(func() { time.Sleep(d) }) }
+
+func (s *sim) sleepSeconds(seconds int) { s.sleep(time.Duration(seconds) * time.Second) }
+
+// sleepUntil has no time limit, because the checks end a run that makes no progress.
+func (s *sim) sleepUntil(holds func() bool) {
+	for !holds() {
+		s.sleep(200 * time.Millisecond)
+	}
+}
+
+// failf reports the first failure of the run.
+func (s *sim) failf(format string, args ...any) {
+	if !s.t.Failed() {
+		s.t.Errorf("FAULT after %.1f s: %s", time.Since(s.began).Seconds(), fmt.Sprintf(format, args...))
+	}
+}
+
+// runScenario plays the timeline, and applies the checks every second until the run ends or one fails.
+func (s *sim) runScenario() {
+	for _, o := range s.operators {
+		s.spawn(o.supervise)
+	}
+	s.spawn(s.postCheckpoints)
+	s.startRelay()
+	s.startTraffic()
+	remaining, done := len(s.scenario.Events), false
+	for _, e := range s.scenario.Events {
+		if simActions[e.Do] == nil {
+			s.t.Fatalf("unknown event %q; the events are %v", e.Do, slices.Sorted(maps.Keys(simActions)))
+		}
+		s.spawn(func() {
+			s.sleep(time.Duration(e.At)*time.Second + time.Duration(s.random.IntN(1000))*time.Millisecond)
+			s.counts[e.Do]++
+			s.active[e.Do]++
+			simActions[e.Do](s, e)
+			s.active[e.Do]--
+			remaining--
+		})
+	}
+	s.spawn(func() {
+		s.sleepUntil(func() bool { return remaining == 0 })
+		s.checkEndState()
+		done = true
+	})
+	for ; !done && !s.t.Failed(); s.sleep(time.Second) {
+		if s.checkProgress(); time.Since(s.began) > simRunLimit {
+			s.failf("the run did not end; the events in progress are %v", s.active)
+		}
+	}
+	if s.t.Failed() {
+		for _, o := range s.operators {
+			s.t.Log(o)
+		}
+	}
+}
