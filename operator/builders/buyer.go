@@ -344,7 +344,7 @@ func (b *Buyer) post(ctx context.Context, url, path string, request any, limit i
 		return nil, fmt.Errorf("encode request: %w", err)
 	}
 	r := httpx.Request{Method: http.MethodPost, URL: url, Path: path, JSON: body}
-	response, err := httpx.Fetch(ctx, b.http, r, limit)
+	response, err := b.fetch(ctx, r, limit)
 	switch {
 	case errors.Is(err, httpx.ErrTooLarge):
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrMismatch, limit)
