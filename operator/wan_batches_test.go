@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/builders"
 )
 
@@ -128,7 +129,8 @@ func TestWideAreaLeadersBuyBlocksWhileBatchesArePending(t *testing.T) {
 // Transactions that fill only a part of a batch, or that are larger than one, must not keep an author's window small.
 func TestWideAreaLargeTransactionsOpenTheWindow(t *testing.T) {
 	t.Parallel()
-	for _, load := range []string{"mbit=1000,tx=65536", "mbit=50,tx=1000000"} {
+	loads := []string{"mbit=50,tx=1000000", "mbit=1000,tx=65536"}
+	for _, load := range loads[:testsize.Choose(2, 1)] {
 		t.Run(load, func(t *testing.T) {
 			runWAN(t, "n=7,entry=1,kB=3000,"+load, func(t *testing.T, w *wan) {
 				w.play("for=4")
