@@ -81,6 +81,12 @@ func TestServicesRestartFromVerifiedData(t *testing.T) {
 		if err != nil || checkpoint.Anchor.Block != start.Block.Hash() || checkpoint.Params != start.Params {
 			t.Fatalf("the checkpoint is %+v (%v)", checkpoint, err)
 		}
+		tables, closeTables, err := openTables(ctx, tableSettings{deployment: deployment, l1RPC: []string{url}}, log)
+		f.must(t, err)
+		closeTables()
+		if table, ok := tables.Committee(1); !ok || table.Commitment() != start.Genesis.Table {
+			t.Errorf("a relay lacks the stake table with the endpoint %s", url)
+		}
 	}
 	f.checkOperator(t, down)
 

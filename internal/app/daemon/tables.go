@@ -37,6 +37,7 @@ type stakeTables struct {
 	reached func(context.Context) (types.Epoch, error)
 	checkL1 func(context.Context) error // This returns an error if L1 is behind.
 	log     zerolog.Logger
+	file    verifiedFile[savedTables]
 	wanted  chan struct{} // This is signaled if the table of an upcoming epoch is requested but missing.
 
 	mu       sync.Mutex  // mu guards the fields below.
@@ -92,6 +93,7 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 		t.mu.Lock()
 		t.known[e] = c
 		t.mu.Unlock()
+		t.save(reached)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -185,6 +187,8 @@ func openTables(ctx context.Context, cfg tableSettings, log zerolog.Logger) (*st
 		commitment, sources...), reached: reached, log: log, wanted: make(chan struct{}, 1),
 		known: map[types.Epoch]*committee.Committee{}, checkL1: eth.Check}
 	Dependency{"stake-table", "the stake tables (l1_rpc, operators)"}.report(ctx, nil)
+	t.file = verifiedFile[savedTables]{verifiedPath(cfg.deployment), deployment, log}
 	t.refresh(ctx)
+	t.restore()
 	return t, eth.Close, nil
 }
