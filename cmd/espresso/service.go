@@ -35,6 +35,7 @@ func awaitAccount(c *cli.Context, r *daemon.Runner, from common.Address) (enroll
 	})
 	if err == nil {
 		r.MonitorSigner(c.Context, c.String("kms-key"), c.String("web3signer"), wallet.Address)
+		wallet.Sign = daemon.WithSignTimeout(wallet.Sign)
 	}
 	return wallet, err
 }

@@ -3,8 +3,11 @@ package daemon
 import (
 	"context"
 	"errors"
+	"math/big"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -51,8 +54,21 @@ func (r *Runner) openAccount(ctx context.Context, s *poster.Settings, sends bool
 	account, err := AwaitAccount(ctx, r, s.KMSKey, func() (poster.Signer, error) { return OpenAccount(ctx, s) })
 	if err == nil && sends {
 		r.MonitorSigner(ctx, s.KMSKey, s.Web3Signer, account.Address)
+		account.Sign = WithSignTimeout(account.Sign)
 	}
 	return account, err
+}
+
+// signTimeout is how long a service waits for a signature. Other commands wait longer, for a person to confirm.
+const signTimeout = 30 * time.Second
+
+// WithSignTimeout limits each request for a signature, so that a service retries after one that hangs.
+func WithSignTimeout[F ~func(context.Context, *big.Int, *types.Transaction) (*types.Transaction, error)](sign F) F {
+	return func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {
+		ctx, cancel := context.WithTimeout(ctx, signTimeout)
+		defer cancel()
+		return sign(ctx, chainID, tx)
+	}
 }
 
 // MonitorBalance makes Health fail if an account cannot pay for gas, and returns the metric of its balance.

@@ -2,19 +2,25 @@ package daemon
 
 import (
 	"context"
+	"errors"
+	"math/big"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"os"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/signer/kmstest"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -71,4 +77,16 @@ func TestIdleServiceReportsItsWeb3Signer(t *testing.T) {
 	awaitResponse(t, address+"/healthz", http.StatusOK)
 	address = startWithAccount(t, &poster.Settings{Web3Signer: url, Address: common.Address{0xbb}.Hex()})
 	awaitUnhealthy(t, address, "has not loaded the key")
+}
+
+func TestWithSignTimeoutEndsARequestThatHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sign := WithSignTimeout(func(ctx context.Context, _ *big.Int, _ *types.Transaction) (*types.Transaction,
+			error) {
+			return nil, clock.Sleep(ctx, time.Minute)
+		})
+		if _, err := sign(t.Context(), nil, nil); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v", err)
+		}
+	})
 }
