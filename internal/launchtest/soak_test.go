@@ -49,8 +49,8 @@ func TestSoak(t *testing.T) {
 	}
 	duration, err := time.ParseDuration(os.Getenv("SOAK_TEST"))
 	must(t, err)
-	n := startNetwork(t, "--operators", fmt.Sprint(soakOperators), "--load", "50", "--tx-bytes", "1024",
-		"--min-block-interval", "500ms", "--epoch-blocks", "128", "--retention-l1-blocks", "300",
+	n := startNetwork(t, "--operators", fmt.Sprint(soakOperators), "--load", "2", "--tx-bytes", "16384",
+		"--min-block-interval", "900ms", "--epoch-blocks", "128", "--retention-l1-blocks", "300",
 		"--checkpoint-time", "10s")
 	interval := min(time.Minute, duration/5)
 	var early, last *soakSample
