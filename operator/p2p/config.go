@@ -165,11 +165,14 @@ func (l *Limits) of(c Class) classLimits {
 	}
 }
 
-// forReading returns the limits with which frames of a class are read. A peer sends pieces to all operators in turn,
-// so a piece from an honest peer can arrive much more slowly than that peer's uplink allows.
-func (l Limits) forReading(c Class) *Limits {
+// forClass returns the limits with which frames of a class are read and written. A node sends pieces and shares to all
+// operators at once, so each of them can arrive much more slowly than that node's uplink allows.
+func (l Limits) forClass(c Class) *Limits {
+	if c == ClassPiece || c == ClassBulk {
+		l.MinSpeed = max(1, l.MinSpeed/64)
+	}
 	if c == ClassPiece {
-		l.Stall, l.MinSpeed = 6*l.Stall, max(1, l.MinSpeed/64)
+		l.Stall *= 6
 	}
 	return &l
 }

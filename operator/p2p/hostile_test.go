@@ -332,6 +332,13 @@ func TestNetworkDisconnectsAndBansOffenders(t *testing.T) {
 			if n.Connected() != 1 {
 				t.Errorf("%d connected, want the honest one", n.Connected())
 			}
+			if c.reason == p2p.ReasonStalled {
+				eventually(t, "admitted again", func() bool { return a.again(n, w, 1) })
+				if n.cuts(t, p2p.ReasonBanned) > 0 {
+					t.Error("a slow peer was banned")
+				}
+				return
+			}
 			eventually(t, "ban counted", func() bool {
 				if a.again(n, w, 1) {
 					t.Fatal("admitted again at once")

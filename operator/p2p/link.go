@@ -198,8 +198,12 @@ func (n *Network) cut(l *link, reason Reason, detail string, ban bool) {
 	l.end()
 	n.closePeer(l.id)
 	n.metrics.cut(reason)
+	message := "closed the connection to an operator that misbehaved"
+	if reason == ReasonStalled || reason == ReasonSlowReader {
+		message = "closed a stalled connection to an operator"
+	}
 	n.cfg.Log.Warn().Stringer("operator", l.operator).Stringer("peer", l.id).Str("reason", string(reason)).Str("detail",
-		detail).Msg("closed the connection to an operator that misbehaved")
+		detail).Msg(message)
 }
 
 // forget removes a link from the maps, unless a newer one has replaced it. The caller must hold mu.

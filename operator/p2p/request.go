@@ -23,7 +23,7 @@ type Protocol struct {
 	Name        string
 	MaxRequest  int
 	MaxResponse int
-	Timeout     time.Duration // The timeout of the whole exchange.
+	Timeout     time.Duration // The timeout of the exchange. It grows up to eightfold while data is transferred.
 	Concurrent  int           // The concurrent requests from all peers, which are shared fairly.
 	PerPeer     int           // The concurrent requests from one peer.
 	Rate        int           // The requests per second from one peer, with a burst of one second.
@@ -117,7 +117,7 @@ func (n *Network) Handle(p Protocol, serve Serve) {
 // answer serves one request, and returns its status for the metrics.
 func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slots *requestSlots,
 	serve Serve) (status string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	ctx, progress, cancel := startTransfer(ctx, p.Timeout)
 	defer cancel()
 	if deadline, ok := ctx.Deadline(); ok {
 		if err := s.SetDeadline(deadline); err != nil {
@@ -140,12 +140,14 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slot
 	// Abort any read or write if another request displaces this one.
 	stop := context.AfterFunc(ctx, func() { reset(s) })
 	defer stop()
-	request, err := readBody(s, p.MaxRequest)
+	request, err := readBody(transferStream{s, progress}, p.MaxRequest)
 	if err != nil {
 		return "broken", fmt.Errorf("read request: %w", err)
 	}
 	slots.setWorking(place, true)
-	response, err := serve(ctx, from, request)
+	working, done := context.WithTimeout(ctx, p.Timeout)
+	response, err := serve(working, from, request)
+	done()
 	slots.setWorking(place, false)
 	switch {
 	case errors.Is(err, ErrNotFound):
@@ -157,7 +159,7 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slot
 		text := err.Error()
 		return "refused", writeResponse(s, statusRefused, []byte(text[:min(len(text), maxText)]))
 	}
-	w := n.requestWriter(ctx, n.linkOf(s.Conn().RemotePeer()), s, len(response))
+	w := n.requestWriter(ctx, n.linkOf(s.Conn().RemotePeer()), transferStream{s, progress}, len(response))
 	n.metrics.responded(p.Name, len(response))
 	if from.Operator == (types.Address{}) {
 		return "ok", writeResponse(w, statusOK, response)
@@ -208,8 +210,6 @@ func (n *Network) Request(ctx context.Context, to types.Address, p Protocol, req
 	if l == nil {
 		return nil, fmt.Errorf("request %s from %s: %w", p.Name, to, ErrNoPeer)
 	}
-	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
-	defer cancel()
 	response, err := n.roundTrip(ctx, l, &p, request)
 	n.metrics.asked(p.Name, err)
 	if err != nil {
@@ -225,6 +225,8 @@ func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request [
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	ctx, progress, cancel := startTransfer(ctx, p.Timeout)
+	defer cancel()
 	s, named, err := n.requestStream(ctx, l, p)
 	if err != nil {
 		return nil, err
@@ -234,10 +236,13 @@ func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request [
 	var answer []byte
 	began := time.Now()
 	if err = s.SetDeadline(deadline); err == nil {
+		named = transferStream{named, progress}
 		answer, err = exchange(s, named, n.requestWriter(ctx, l, named, len(request)), request, p.MaxResponse)
 	}
 	if err == nil {
 		l.noteRoundTrip(time.Since(began))
+	} else if ctx.Err() != nil {
+		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
 	offered := err == nil && readOffer(s)
 	if !stop() || !offered || !n.idle.keep(idleKey{l, p.Name}, s) {

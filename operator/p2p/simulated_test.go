@@ -21,6 +21,8 @@ type simulated struct {
 	hosts []*simnet.Host
 	nodes []*replica
 	peers []p2p.Peer
+	// handlers are registered on the networks that are added.
+	handlers map[p2p.Protocol]p2p.Serve
 }
 
 // simulate runs a test in virtual time. The one-way delays are between 10 and 90 ms.
@@ -60,6 +62,9 @@ func (s *simulated) add(mbit float64, change func(*p2p.Config)) *replica {
 	var err error
 	if r.Network, err = p2p.New(cfg); err != nil {
 		s.t.Fatal(err)
+	}
+	for p, serve := range s.handlers {
+		r.Handle(p, serve)
 	}
 	r.run(s.t)
 	s.hosts, s.nodes = append(s.hosts, host), append(s.nodes, r)

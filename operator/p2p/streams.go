@@ -61,7 +61,7 @@ func (l *link) awaitFrame(class Class) bool {
 
 // drain writes queued frames to a stream until the link ends or a write fails.
 func (n *Network) drain(l *link, class Class, s network.Stream) error {
-	q := l.queues[class]
+	q, limits := l.queues[class], n.cfg.Limits.forClass(class)
 	var frames [][]byte
 	var deadline time.Time
 	buf := make([]byte, 0, 4096)
@@ -79,7 +79,7 @@ func (n *Network) drain(l *link, class Class, s network.Stream) error {
 		for _, body := range frames {
 			size += frameHeader + len(body)
 		}
-		if timeLimit := n.cfg.Limits.timeLimit(size); time.Until(deadline) < timeLimit {
+		if timeLimit := limits.timeLimit(size); time.Until(deadline) < timeLimit {
 			deadline = time.Now().Add(timeLimit + timeLimit/8) // The slack avoids a new timer for every frame.
 			if err := s.SetWriteDeadline(deadline); err != nil {
 				return err
@@ -108,12 +108,12 @@ func (n *Network) serveFrames(_ context.Context, s network.Stream, class Class) 
 	reset(s)
 	// Handlers fail during shutdown, which is not the peer's fault.
 	if reason := reasonOf(err); reason != "" && n.ctx.Err() == nil {
-		n.cut(l, reason, err.Error(), true)
+		n.cut(l, reason, err.Error(), reason != ReasonStalled) // Congestion or a partition also stalls a frame.
 	}
 }
 
 func (n *Network) readFrames(l *link, s network.Stream, class Class) error {
-	r := newFrameReader(s, n.cfg.Limits.forReading(class))
+	r := newFrameReader(s, n.cfg.Limits.forClass(class))
 	for {
 		body, err := r.next(n.cfg.Limits.of(class).frame)
 		if err != nil {
