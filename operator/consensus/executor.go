@@ -165,6 +165,9 @@ func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 			errors.Is(err, availability.ErrNotMember):
 			ex.log.Debug().Err(err).Stringer("slot", r.Block.Slot).Msg(
 				"not voting, because this operator's erasure-coded share of the payload is missing")
+			if !r.Block.Slot.Era.Steady() && !errors.Is(err, availability.ErrNotMember) {
+				return nil, errRetry // A fallback era has no timeout, and may need this vote to end.
+			}
 			return nil, nil
 		default:
 			return nil, err // The store has failed. Stop before signing anything that depends on it.

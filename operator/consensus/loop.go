@@ -230,7 +230,7 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.PreparePayload:
 		l.executor.preparePayload(e)
 	case hotshot.ObtainShares:
-		l.slow.add(l.executor.obtainShare(e))
+		l.slow.add(l.slow.retrying(l.executor.obtainShare(e)))
 	case hotshot.Certify:
 		l.quick.add(l.executor.certify(e))
 	case hotshot.FetchBlock:
