@@ -91,7 +91,8 @@ func (d *Dispersal) ackAll() {
 func (d *Dispersal) Share(i types.OperatorIndex) []byte { return d.appendShare(nil, i) }
 
 // EncodeProposal returns the proposal message for operator i. It includes the operator's share, or the whole payload if
-// that is small, unless the operator already has its share.
+// that is small, unless the operator already has its share. A share is only included once. A fallback era
+// repeats its proposals after every view timeout, which may be shorter than the upload of the shares.
 func (d *Dispersal) EncodeProposal(message []byte, i types.OperatorIndex) []byte {
 	p := ProposalWithShare{Message: message, Note: d.annotation(i)}
 	if d.Has(i) {
@@ -101,6 +102,7 @@ func (d *Dispersal) EncodeProposal(message []byte, i types.OperatorIndex) []byte
 		p.Whole, p.Share = true, d.whole
 		return EncodeProposal(p)
 	}
+	d.mark(i, true)
 	return d.appendShare(EncodeProposal(p), i)
 }
 

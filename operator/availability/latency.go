@@ -52,3 +52,24 @@ func (l *Layer) hedge(from tier) time.Duration {
 	slices.Sort(sorted)
 	return min(max(sorted[len(sorted)*95/100], minHedge), maxHedge)
 }
+
+// hedge returns how long to wait before trying more sources. On a slow link, that includes the time to transfer this
+// payload, because a second copy would only delay the first. Peers are assumed to be about as fast as this node.
+func (r *retrieval) hedge() time.Duration {
+	delay := r.l.hedge(r.tier)
+	if r.l.cfg.Uplink != nil && r.tier != fromRelay {
+		if speed := r.l.cfg.Uplink(); speed > 0 {
+			return max(delay, 2*time.Duration(r.claim.Size)*time.Second/time.Duration(speed))
+		}
+	}
+	return delay
+}
+
+// patienceBytes is the size of a response for which an operator gets another Config.Patience.
+const patienceBytes = 256 << 10
+
+// patience returns the time limit for an operator's response of up to size bytes. The network ends the request sooner
+// if no data arrives.
+func (l *Layer) patience(size int) time.Duration {
+	return l.cfg.Patience * time.Duration(1+size/patienceBytes)
+}

@@ -46,7 +46,7 @@ type Config struct {
 	Requests int
 	// delay before also trying the next source, used until its p95 latency is measured (default 250 ms)
 	Hedge      time.Duration
-	Patience   time.Duration // timeout for one request (default 10 s)
+	Patience   time.Duration // timeout for one small request (default 10 s)
 	Dispersals int           // this node's own encoded payloads that are cached for resending (default 3)
 	Recent     int           // payloads that are cached for namespace proofs and peers (default 4)
 	PerPeer    int           // concurrent requests to one operator (default 8)

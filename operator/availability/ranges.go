@@ -189,7 +189,7 @@ func (l *Layer) fetchRangeFrom(ctx context.Context, fetcher RangeFetcher, e *epo
 		w.Raw(blocks[i].Header.Payload[:])
 		limit += 4 + payloadResponseLimit(size)
 	}
-	short, cancel := context.WithTimeout(ctx, l.cfg.Patience)
+	short, cancel := context.WithTimeout(ctx, l.patience(limit))
 	defer cancel()
 	raw, err := fetcher.FetchRange(short, from.epoch, from.index, w.Bytes(), limit)
 	if err != nil {

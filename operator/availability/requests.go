@@ -120,7 +120,7 @@ func (r *retrieval) proveBadEncoding(ctx context.Context) (proof []byte, err err
 // send sends one request and returns the data in the response. The error wraps ErrUnavailable if the operator does not
 // have the data.
 func (l *Layer) send(ctx context.Context, from types.OperatorIndex, q request, limit int) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, l.cfg.Patience)
+	ctx, cancel := context.WithTimeout(ctx, l.patience(limit))
 	defer cancel()
 	leave, err := l.reputations.acquire(ctx, source{q.Epoch, from})
 	if err != nil {

@@ -169,7 +169,7 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 		return r.decode(ctx)
 	}
 	r.openTier(ctx)
-	timer := time.NewTimer(r.l.hedge(r.tier))
+	timer := time.NewTimer(r.hedge())
 	defer timer.Stop()
 	for {
 		r.requestShares(ctx)
@@ -183,7 +183,7 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 		case <-timer.C:
 			r.penalizeSlow()
 			r.openTier(ctx)
-			timer.Reset(r.l.hedge(r.tier))
+			timer.Reset(r.hedge())
 		case a := <-r.responses:
 			if got, err := r.handleResponse(ctx, a); got != nil || err != nil {
 				return got, err
