@@ -23,6 +23,10 @@ const (
 	maxEarly      = 256
 )
 
+// extraLifetime returns how much longer a large batch or piece is kept, because the rest of its batch takes longer to
+// arrive.
+func extraLifetime(size int) time.Duration { return time.Duration(size/(128<<10)) * time.Second }
+
 // ErrAuthorFull means that an author has too many unfinished or recent batches.
 var ErrAuthorFull = errors.New("the author has too many unfinished or recent batches")
 
@@ -182,7 +186,7 @@ func (b *Buffers) Expire(now time.Time) (certificates [][]byte) {
 	defer b.mu.Unlock()
 	for author, list := range b.byAuthor {
 		list = slices.DeleteFunc(list, func(a *Assembly) bool {
-			age := now.Sub(a.opened)
+			age := now.Sub(a.opened) - extraLifetime(a.Header.Size)
 			if age >= lifetime || age >= earlyLifetime && a.certificate != nil {
 				if c := b.finish(a); c != nil {
 					certificates = append(certificates, c)
@@ -198,7 +202,9 @@ func (b *Buffers) Expire(now time.Time) (certificates [][]byte) {
 		}
 	}
 	for from, list := range b.early {
-		b.setEarly(from, slices.DeleteFunc(list, func(e earlyPiece) bool { return now.Sub(e.at) >= earlyLifetime }))
+		b.setEarly(from, slices.DeleteFunc(list, func(e earlyPiece) bool {
+			return now.Sub(e.at) >= earlyLifetime+extraLifetime(len(e.piece.Body))
+		}))
 	}
 	return certificates
 }

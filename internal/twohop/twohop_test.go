@@ -212,6 +212,18 @@ func TestBuffersKeepEarlyPiecesOfEachSender(t *testing.T) {
 	}
 }
 
+func TestBuffersKeepLargeBatchLonger(t *testing.T) {
+	_, _, e := encode(t, 4, 1_000_000)
+	b := NewBuffers(4<<20, 0)
+	open(t, b, e.Header)
+	if b.Expire(time.Time{}.Add(lifetime)); b.Collecting(e.Header.Digest) == nil {
+		t.Fatal("the batch expired as early as a small one")
+	}
+	if b.Expire(time.Time{}.Add(2 * lifetime)); b.Collecting(e.Header.Digest) != nil {
+		t.Fatal("the batch did not expire")
+	}
+}
+
 func TestBuffersReleaseCertificateOfIncompleteBatch(t *testing.T) {
 	_, _, e := encode(t, 16, 30_000)
 	b, h := NewBuffers(1<<20, 0), e.Header

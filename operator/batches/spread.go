@@ -30,8 +30,9 @@ type Peers interface {
 const (
 	// protocolTwoHop is the first protocol version in which operators forward pieces of batches.
 	protocolTwoHop = types.ProtocolKeptTable
-	// minTwoHopOperators is the smallest committee in which two hops save the author any upload.
-	minTwoHopOperators = 4
+	// minTwoHopOperators is the smallest committee with links. Fewer than four operators have no forwarders and send
+	// their batches whole, but they still need the window and the other upload limits of slow links.
+	minTwoHopOperators = 2
 	// Links are fast if their round-trip time is below fastRoundTrip, and the uplink is not known to be below
 	// fastUplink (500 Mbit/s). Sending a batch whole is better on such links, because it needs less processor time.
 	fastRoundTrip = 10 * time.Millisecond
@@ -114,6 +115,7 @@ func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, 
 		cert, stop = ex.sendWhole(ctx, t, encoded)
 		stop()
 	}
+	ex.tallies.Delete(t.header) // Signatures for the pieces also count during the last round.
 	ex.window.Done(len(encoded), began, time.Now(), ex.target(com, b), retried)
 	notify(ex.freed)
 	if cert == nil {
@@ -155,12 +157,15 @@ func (ex *Exchange) sendPieces(ctx context.Context, t *tally, author batch.Autho
 	if err != nil {
 		return nil, false, err
 	}
-	id := pieces.Header.ID()
-	ex.tallies.Store(id, t)
-	defer ex.tallies.Delete(id)
+	t.header = pieces.Header.ID()
+	ex.tallies.Store(t.header, t)
 	ex.metrics.firstRounds.Inc()
 	ex.sendFirstRound(t, plan, pieces)
-	patience := ex.window.Patience(t.com.N(), len(encoded), ex.cfg.Peers.Uplink(), ex.cfg.Peers.RoundTrip())
+	estimate := func() time.Duration {
+		return ex.window.Patience(t.com.N(), len(encoded), ex.cfg.Peers.Uplink(), ex.cfg.Peers.RoundTrip())
+	}
+	first := estimate()
+	patience := func() time.Duration { return max(first, estimate()) } // This batch may reveal a slow uplink.
 	if cert = ex.awaitFirstRound(ctx, t, began, patience); cert != nil || ctx.Err() != nil || !ex.isPending(t.digest) {
 		return cert, cert == nil, nil
 	}
@@ -168,18 +173,18 @@ func (ex *Exchange) sendPieces(ctx context.Context, t *tally, author batch.Autho
 		ex.metrics.retryRounds.Inc()
 		ex.sendRetryRound(t, plan, pieces)
 	}
-	return t.await(ctx, 4*patience), true, nil
+	return t.await(ctx, 4*patience()), true, nil
 }
 
 // awaitFirstRound returns a batch's certificate, or nil if the first round has failed. A retry would only add to
 // congestion, so it waits longer while earlier batches are still being certified, and while this node's own queue is
 // long. All operators upload about the same amount, so the forwarders' queues are probably as long.
 func (ex *Exchange) awaitFirstRound(ctx context.Context, t *tally, began time.Time,
-	patience time.Duration) *types.AvailabilityCert {
+	patience func() time.Duration) *types.AvailabilityCert {
 	var queued time.Duration
 	for ctx.Err() == nil {
 		queued = min(max(queued, ex.cfg.Peers.Queued()), twohop.MaxQueued)
-		left := time.Until(ex.window.WaitingSince(began).Add(patience + 2*queued))
+		left := time.Until(ex.window.WaitingSince(began).Add(patience() + 2*queued))
 		if left <= 0 {
 			break
 		}

@@ -107,6 +107,15 @@ func (cl *cluster) rounds() [3]int {
 	return [3]int{count(cl.t, m.firstRounds), count(cl.t, m.retryRounds), count(cl.t, m.wholeRounds)}
 }
 
+func TestThreeOperatorsUseLimitsOfSlowLinks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newSlowCluster(t, 1, equalStakes(3), nil)
+		if w.certifyLarge(); !w.nodes[0].x.TwoHops() || w.rounds() != [3]int{0, 0, 1} {
+			t.Errorf("rounds %v, want one whole batch within the window", w.rounds())
+		}
+	})
+}
+
 func TestTwoHopsShareUploadBetweenOperators(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newSlowCluster(t, 1, equalStakes(10), nil)

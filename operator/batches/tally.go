@@ -19,6 +19,7 @@ type tally struct {
 	com       verify.Committee
 	stakes    twohop.Stakes
 	digest    types.Hash
+	header    types.Hash // the ID of the pieces' header, or zero if the batch is only sent whole
 	self      types.OperatorIndex
 	certified chan *types.AvailabilityCert // receives the certificate, once
 

@@ -14,6 +14,8 @@ const (
 	// overdueAfter is how long the oldest transaction may stay the same, or this node's batches may get no certificate.
 	// Age alone does not count, because sending a long but moving backlog twice would make an overload worse.
 	overdueAfter = 8 * time.Second
+	// maxUploadGrace is the most that is added to overdueAfter on a slow uplink.
+	maxUploadGrace = 16 * time.Second
 	// maxBlindAge is the age up to which a node resends a transaction although it has not read the latest blocks. An
 	// older one may be in a block that a new leader has not indexed, and could then be ordered twice.
 	maxBlindAge = 30 * time.Second
@@ -48,7 +50,7 @@ func (a *pendingAges) arrivedBy(t time.Time) (arrived uint64) {
 
 // markOverdue updates the ages, and returns the arrival number below which transactions are overdue. The result found
 // is false if there are none. If batches are failing, a transaction whose route is a batch is overdue immediately.
-func (p *Pool) markOverdue(now time.Time, batchesFail bool) (before uint64, found bool) {
+func (p *Pool) markOverdue(now time.Time, after time.Duration, batchesFail bool) (before uint64, found bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	a, oldest, arrived := &p.ages, p.value.Oldest(), p.value.Arrived()
@@ -63,8 +65,8 @@ func (p *Pool) markOverdue(now time.Time, batchesFail bool) (before uint64, foun
 	}
 	if batchesFail && p.route == routeBatch {
 		a.overdueBefore = arrived
-	} else if now.Sub(a.oldestSince) >= overdueAfter {
-		a.overdueBefore = max(a.overdueBefore, a.arrivedBy(now.Add(-overdueAfter)))
+	} else if now.Sub(a.oldestSince) >= after {
+		a.overdueBefore = max(a.overdueBefore, a.arrivedBy(now.Add(-after)))
 	}
 	return a.overdueBefore, oldest < a.overdueBefore
 }

@@ -82,7 +82,7 @@ func New(cfg Config) *Proposer {
 		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
 	space := p.newSpaceComposer()
-	p.composer, p.own.shareLimit = space, space.uploadLimit
+	p.composer, p.own.shareLimit, p.resender.links = space, space.uploadLimit, space.links
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.composer)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/twohop"
 )
 
 const (
@@ -26,6 +27,8 @@ type resender struct {
 	own       *forwardedTransactions // Receives the transactions if this node is the leader.
 	// uncertifiedFor returns how long this node's batches have been getting no certificate.
 	uncertifiedFor func() time.Duration
+	// links is the same as in spaceComposer.
+	links func() (slow bool, uplink int)
 
 	// Only the goroutine of run accesses these fields.
 	lastSlot  types.Slot
@@ -52,7 +55,8 @@ func (r *resender) run(ctx context.Context) error {
 // resend sends the next overdue transactions to an upcoming leader, at most once per view.
 func (r *resender) resend(ctx context.Context) {
 	pool, now := r.forwarder.pool, r.forwarder.now()
-	before, found := pool.markOverdue(now, r.uncertifiedFor() >= overdueAfter)
+	after := overdueAfter + r.uploadGrace()
+	before, found := pool.markOverdue(now, after, r.uncertifiedFor() >= after)
 	if !found {
 		r.misses = 0
 		return
@@ -77,6 +81,17 @@ func (r *resender) resend(ctx context.Context) {
 		}
 	}
 	r.next = max(r.next, next)
+}
+
+// uploadGrace returns how long a slow uplink needs for all three rounds of the next batch. A copy for a leader would
+// take the uplink away from that batch.
+func (r *resender) uploadGrace() time.Duration {
+	slow, uplink := r.links()
+	if !slow {
+		return 0
+	}
+	_, pending := r.forwarder.pool.Size()
+	return min(3*twohop.UploadTime(min(pending, maxForwardBytes), uplink), maxUploadGrace)
 }
 
 // send reports whether the leader has accepted the transactions for its view.

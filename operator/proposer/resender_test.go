@@ -35,6 +35,7 @@ func newResendRun(t *testing.T, count int) *resendRun {
 	})
 	tables := epochs.NewTables(router.self, types.DefaultParams(), router.committee())
 	r.resender = &resender{uncertifiedFor: func() time.Duration { return 0 },
+		links:     func() (bool, int) { return false, 0 },
 		forwarder: newForwarder(router.self, tables, r.pool, leaders, 1<<20, 0, func() time.Time { return r.now })}
 	addAll(t, r.pool, r.txs)
 	r.pool.setRoute(routeBatch)
@@ -64,6 +65,14 @@ func TestResenderRepeatsOverdueTransactionUntilFinal(t *testing.T) {
 			t.Errorf("lead %d: sent %d times before it was overdue, %d while it was, and %d afterward; %d in a lane",
 				lead, early, overdue, final, len(lane))
 		}
+	}
+}
+
+func TestResenderWaitsForUploadOfBatch(t *testing.T) {
+	r := newResendRun(t, 10)
+	r.links = func() (bool, int) { return true, 1000 }
+	if early, late := r.pass(16), r.pass(10); early != 0 || late == 0 {
+		t.Errorf("resent %d transactions during the upload, and %d afterward", early, late)
 	}
 }
 
