@@ -2,12 +2,12 @@ package poster
 
 import (
 	"math/big"
-	"net/url"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // Settings is the "account" section of a service's configuration file. A zero number selects the default of the
@@ -49,8 +49,8 @@ func (s *Settings) Check(f *configfile.Faults) {
 }
 
 func isHTTP(address string) bool {
-	u, err := url.Parse(address)
-	return err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+	_, err := httpx.Parse(address)
+	return err == nil
 }
 
 // Config returns the Poster configuration for these settings and the given journal file.
