@@ -7,7 +7,6 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/evmnode"
 	"github.com/espresso-avs/espresso/internal/httpx"
-	operatorapi "github.com/espresso-avs/espresso/operator/api"
 )
 
 // Config is the configuration of a rollup node. config-files/rollup.yaml documents each key.
@@ -62,7 +61,7 @@ func (c *Config) Validate() error {
 	}
 	c.RPC.Check(&faults)
 	sites := slices.DeleteFunc(slices.Clone(c.RPC.Origins), func(o string) bool { return o == evmnode.LocalOrigins })
-	if err := operatorapi.Origins(sites).Check(); err != nil {
+	if err := httpx.Origins(sites).Check(); err != nil {
 		faults.Check(false, "rpc.origins: %w", err)
 	}
 	faults.Deployment(c.Deployment)

@@ -17,6 +17,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 const deployCoreHelp = `Deploys a private copy of the EigenLayer core contracts on a testnet or a local
@@ -124,15 +126,12 @@ func deployCore(c *cli.Context) error {
 
 // readChainID returns the chain id of the first endpoint that responds. dialDeployer checks the other endpoints.
 func readChainID(ctx context.Context, urls []string) (uint64, error) {
-	var failures []error
-	for _, url := range urls {
-		id, err := chainIDOf(ctx, url)
-		if err == nil {
-			return id.Uint64(), nil
-		}
-		failures = append(failures, fmt.Errorf("read the chain id from %s: %w", ethrpc.Redact(url), err))
+	name := func(url string) string { return "read the chain id from " + httpx.Redact(url) }
+	id, err := failover.First(ctx, failover.Of(failover.Options{}, urls, name), chainIDOf)
+	if err != nil {
+		return 0, err
 	}
-	return 0, errors.Join(failures...)
+	return id.Uint64(), nil
 }
 
 func chainIDOf(ctx context.Context, url string) (*big.Int, error) {

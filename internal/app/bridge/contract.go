@@ -16,6 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -90,15 +92,8 @@ func OpenContractOf(ctx context.Context, b *rollup.Bridge) (*Contract, error) {
 
 // ChainIDOf returns the chain id of the first endpoint that responds.
 func ChainIDOf(ctx context.Context, urls []string) (uint64, error) {
-	var failures []error
-	for _, url := range urls {
-		id, err := chainIDOf(ctx, url)
-		if err == nil {
-			return id, nil
-		}
-		failures = append(failures, fmt.Errorf("read the chain id from %s: %w", ethrpc.Redact(url), err))
-	}
-	return 0, errors.Join(failures...)
+	name := func(url string) string { return "read the chain id from " + httpx.Redact(url) }
+	return failover.First(ctx, failover.Of(failover.Options{}, urls, name), chainIDOf)
 }
 
 func chainIDOf(ctx context.Context, url string) (uint64, error) {
