@@ -143,6 +143,7 @@ type Exchange struct {
 
 	authorBytes int // maximum size of one author's pending batches
 	references  notedReferences
+	fetched     fetchedBatches
 	window      *twohop.Window
 	buffers     *twohop.Buffers
 	queueShares twohop.QueueShares

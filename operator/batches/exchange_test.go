@@ -398,6 +398,25 @@ func TestFetchSkipsLyingPeers(t *testing.T) {
 	}
 }
 
+func TestResolveKeepsFetchedBatchForNextProposal(t *testing.T) {
+	w := newCluster(t, 4)
+	w.nodes[3].stop()
+	must(t, w.nodes[0].submit(tx(1, "x")))
+	w.nodes[1].certified(1)
+	r, _, err := w.nodes[1].x.Propose(nil, 1<<20)
+	must(t, err)
+	w.nodes[0].stop()
+	w.nodes[3].start(0)
+	_, err = w.nodes[3].x.Resolve(t.Context(), 0, 1, r.Refs, 1<<20)
+	must(t, err)
+	w.nodes[1].stop()
+	w.nodes[2].stop()
+	if got, err := w.nodes[3].x.Resolve(t.Context(), 0, 2, r.Refs, 1<<20); err != nil ||
+		!bytes.Equal(got.Data, r.Data) {
+		t.Errorf("the second proposal needed another download: %v", err)
+	}
+}
+
 // Transactions that were certified but not ordered are certified again by a later committee, and ordered once.
 func TestCertifiedTransactionsOutliveTheirEpoch(t *testing.T) {
 	w := newCluster(t, 4)

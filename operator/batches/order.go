@@ -106,9 +106,7 @@ func (ex *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.O
 	for i, ref := range refs {
 		if batches[i], _ = ex.get(ref.Digest); batches[i] == nil {
 			group.Go(func() (err error) {
-				if batches[i] = ex.awaitAssembled(ctx, ref.Digest); batches[i] == nil {
-					batches[i], _, err = ex.fetch(ctx, e, ref.Digest, order)
-				}
+				batches[i], err = ex.obtain(ctx, e, ref.Digest, order)
 				return err
 			})
 		}
