@@ -127,6 +127,12 @@ func (f *follower) prepare(ctx context.Context) error {
 		return err
 	}
 	f.logStart()
+	// Prune before the first write, in case keep.blocks was lowered because the disk is full.
+	if n, next := types.Height(f.keep.Blocks), f.view.next(); n > 0 && next > n+pruneEvery {
+		if err := f.prune(ctx, next-1-n); err != nil {
+			return f.recover(ctx, err)
+		}
+	}
 	// noteKeep only warns about a changed retention setting, so it may be skipped if the database is unreachable or
 	// lacks older blocks.
 	if err := f.noteKeep(ctx); !errors.Is(err, archive.ErrUnavailable) && !errors.Is(err, api.ErrPruned) {

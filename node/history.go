@@ -101,9 +101,12 @@ func (f *follower) prune(ctx context.Context, keep types.Height) error {
 	if keep <= f.view.FirstHeight() {
 		return nil
 	}
-	f.view.first.Store(uint64(keep)) // Requests must not reach blocks while they are being deleted.
-	f.labeled = false                // Pruning also deletes the stake tables of old epochs.
-	return partial.PruneBlocks(ctx, keep)
+	f.view.first.Store(uint64(keep))            // Requests must not reach blocks while they are being deleted.
+	label, unlabeled := f.archive.Table(ctx, 0) // Pruning deletes it with the stake tables of other old epochs.
+	if err := partial.PruneBlocks(ctx, keep); err != nil || unlabeled != nil {
+		return err
+	}
+	return f.archive.PutTable(ctx, 0, label)
 }
 
 var _ explorer.PartialHistory = (*view)(nil)

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -160,4 +161,19 @@ func TestLoadConfigKeepsTheHistoryThatOlderFilesRequest(t *testing.T) {
 			t.Errorf("%q: start_from %q, keep.from %d, %v; want %q", text, got.StartFrom, got.Keep.From, err, want)
 		}
 	}
+}
+
+func TestFullNodePrunesAtItsStart(t *testing.T) {
+	c, kept := apitest.LongChain(t, 18, "real"), disk(t)
+	url, stop := start(t, c, kept, node.Keep{}, serveChain(t, c))
+	await(t, url, c.Tip())
+	stop()
+	start(t, c, kept, node.Keep{Blocks: 10, PruneBlocks: true}, serveChain(t, c))
+	waitUntil(t, func() error {
+		if _, err := kept.Block(t.Context(), 1); err == nil {
+			return errors.New("block 1 is still stored")
+		}
+		_, err := kept.Table(t.Context(), 0)
+		return err
+	})
 }
