@@ -33,7 +33,7 @@ func TestLoadConfigReportsEveryError(t *testing.T) {
 	if err == nil {
 		t.Fatal("an empty configuration was taken")
 	}
-	for _, want := range []string{"data_dir", "deployment", "l1_rpc", "nowhere", "every.blocks", "poll", "keystore",
+	for _, want := range []string{"data_dir", "deployment", "l1_rpc", "entry 1", "every.blocks", "poll", "keystore",
 		"password_file"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is not named in:\n%v", want, err)

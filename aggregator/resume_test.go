@@ -40,6 +40,8 @@ func TestRecoveryResumesExpiredLightClient(t *testing.T) {
 	const window = 400
 	w := newTestChainWith(t, window)
 	p := w.newProcess(t)
+	// Hide the account's health, because a running transaction manager reports that this chain's blocks are old.
+	p.posts = func(inner aggregator.Poster) aggregator.Poster { return struct{ aggregator.Poster }{inner} }
 	p.start()
 	defer p.kill()
 	w.growTo(t, 3)

@@ -283,6 +283,7 @@ func (p *process) start() {
 	if err != nil {
 		p.t.Fatal(err)
 	}
+	p.aggregator.StopClock()
 }
 
 // kill discards all state that was only in memory.

@@ -1,6 +1,7 @@
 package poster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,18 +67,14 @@ func (p *Poster) Health() error {
 	h := &p.health
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	switch {
-	case h.reads.count >= failuresBeforeUnhealthy:
+	if h.reads.count >= failuresBeforeUnhealthy {
 		return fmt.Errorf("account %s cannot reach Ethereum: %w", p.signer.Address, h.reads.last)
-	case h.stale != nil:
-		return fmt.Errorf("account %s: %w", p.signer.Address, h.stale)
-	case h.delays.count >= failuresBeforeUnhealthy:
-		return errors.Join(stuck, fmt.Errorf("account %s: %w", p.signer.Address, h.delays.last))
-	case stuck != nil:
-		return stuck
-	default:
-		return h.low
 	}
+	var delayed error
+	if h.delays.count >= failuresBeforeUnhealthy {
+		delayed = fmt.Errorf("account %s: %w", p.signer.Address, h.delays.last)
+	}
+	return errors.Join(cmp.Or(stuck, h.low), h.stale, delayed)
 }
 
 // stuck returns the reason why the current jobs cannot be sent, or nil if there is none or it may be temporary.

@@ -32,7 +32,7 @@ func TestLoadConfigReportsEveryError(t *testing.T) {
 	if err == nil {
 		t.Fatal("an empty configuration was taken")
 	}
-	for _, want := range []string{"data_dir", "deployment", "l1_rpc", "nowhere", "poll", "keystore", "password_file"} {
+	for _, want := range []string{"data_dir", "deployment", "l1_rpc", "entry 1", "poll", "keystore", "password_file"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q is not named in:\n%v", want, err)
 		}

@@ -13,13 +13,27 @@ import (
 // Settings.Broadcast, the account needs no ETH.
 func (s *Slasher) Health() error {
 	account := posting.AccountHealth(s.d.Poster)
-	if !s.set.Broadcast && errors.Is(account, poster.ErrInsufficientFunds) {
-		account = nil
+	if !s.set.Broadcast {
+		account = withoutFunds(account)
 	}
 	if len(s.d.Sources) == 0 {
 		return errors.Join(account, s.blockedCase())
 	}
 	return errors.Join(account, s.operators.polls.Err(), s.blockedCase())
+}
+
+// withoutFunds returns an account's problems other than its balance.
+func withoutFunds(err error) (rest error) {
+	if !errors.Is(err, poster.ErrInsufficientFunds) {
+		return err
+	}
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		for _, part := range joined.Unwrap() {
+			rest = errors.Join(rest, withoutFunds(part))
+		}
+	}
+	return rest
 }
 
 // Handler serves /healthz and /metrics.

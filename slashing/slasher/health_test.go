@@ -54,6 +54,7 @@ func TestSlasherHealthNamesWhatKeepsItFromWorking(t *testing.T) {
 		"no operator responds":    {[]Source{down, down}, nil, true, "none of the 2 operators responds"},
 		"no ETH":                  {[]Source{up}, empty, true, "insufficient funds: account 0x01"},
 		"no ETH in a dry run":     {[]Source{up}, empty, false, "ok"},
+		"stale in a dry run":      {[]Source{up}, errors.Join(empty, errors.New("no recent block")), false, "recent"},
 		"no Ethereum":             {[]Source{up}, errors.New("cannot reach Ethereum"), false, "cannot reach Ethereum"},
 	} {
 		s := &Slasher{set: Settings{Broadcast: c.broadcast, Timeout: time.Minute},
