@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
@@ -41,6 +42,7 @@ func WithHTTP(h *http.Client) Option { return func(c *Client) { c.http = h } }
 func WithPause(d time.Duration) Option { return func(c *Client) { c.retryInterval = d } }
 
 // WithTimeout sets the timeout for one request to one node. The default is 10 seconds. It does not apply to streams.
+// For Payloads and Parts, it starts again after each 512 KiB of a response.
 func WithTimeout(d time.Duration) Option { return func(c *Client) { c.timeout = d } }
 
 // WithNotice sets a callback for stream problems. It is called once for each distinct failure that causes a retry or a
@@ -222,12 +224,18 @@ func (c *Client) Get(ctx context.Context, path string, out any) error {
 func (c *Client) do(ctx context.Context, method string, base nodeURL, path string, body []byte, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	response, err := c.open(ctx, base, httpx.Request{Method: method, Path: path, JSON: body})
+	return c.exchange(ctx, base, httpx.Request{Method: method, Path: path, JSON: body}, io.Discard, out)
+}
+
+// exchange sends a request, and decodes the response into out. It also writes the response to received as it arrives.
+func (c *Client) exchange(ctx context.Context, base nodeURL, request httpx.Request, received io.Writer, out any) error {
+	path := request.Path
+	response, err := c.open(ctx, base, request)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	b, err := httpx.ReadAll(response.Body, maxResponseBytes)
+	b, err := httpx.ReadAll(io.TeeReader(response.Body, received), maxResponseBytes)
 	if err != nil {
 		return fmt.Errorf("%s%s: read response: %w", base, path, err)
 	}

@@ -97,8 +97,8 @@ func (f *partsFetch) fetchAll(ctx context.Context) error {
 		first := f.Blocks.Blocks[i].Height
 		var responses []schema.BlockParts
 		err := retryRateLimited(ctx, func() error {
-			return f.client.do(ctx, http.MethodGet, f.base, fmt.Sprintf("/v0/availability/block/%d/%d/namespaces/%s",
-				first, first+types.Height(len(f.got)-i), strings.Join(list, ",")), nil, &responses)
+			return f.client.download(ctx, f.base, fmt.Sprintf("/v0/availability/block/%d/%d/namespaces/%s",
+				first, first+types.Height(len(f.got)-i), strings.Join(list, ",")), f.Blocks.Blocks[i:], &responses)
 		})
 		if lacksRoute(err) {
 			return f.fetchEach(ctx)

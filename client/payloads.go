@@ -89,8 +89,8 @@ func (f *payloadFetch) fetchAll(ctx context.Context) error {
 func (f *payloadFetch) fetch(ctx context.Context, from, until int) error {
 	var responses []schema.Block
 	first := f.blocks[from].Height
-	err := f.client.do(ctx, http.MethodGet, f.base, fmt.Sprintf("/v0/availability/block/%d/%d", first,
-		first+types.Height(until-from)), nil, &responses)
+	err := f.client.download(ctx, f.base, fmt.Sprintf("/v0/availability/block/%d/%d", first,
+		first+types.Height(until-from)), f.blocks[from:until], &responses)
 	var apiErr *Error
 	switch {
 	case errors.As(err, &apiErr) && apiErr.Answer.Reason == schema.ReasonPruned:
