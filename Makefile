@@ -7,7 +7,7 @@ ROUNDS ?= 3
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: soak-test
-.PHONY: replace-test upgrade-test released-test contract-mutants reasons offered
+.PHONY: node-sim replace-test upgrade-test released-test contract-mutants reasons offered
 .PHONY: services-test
 
 help: ## list the targets
@@ -46,6 +46,9 @@ hunt: ## run each randomized test for the duration FOR (default 30m); select tes
 	@set -e; for law in $(LAWS); do echo "== $$law"; \
 	  HUNT_FOR=$(FOR) go test -v -count 1 -parallel 64 -timeout 0 -run "$${law#*:}" "./$${law%:*}"; \
 	done
+
+node-sim: ## simulate whole nodes with new seeds for the duration FOR (default 30m)
+	HUNT_FOR=$(FOR) go test -v -count 1 -timeout 0 -run '^TestWholeNodeSimulation$$' ./operator
 
 fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 	@set -e; for pkg in $$(go list ./...); do \

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -60,7 +61,7 @@ func (e *simEthereum) startLightClient(members []committee.Member) {
 	g := types.GenesisParams{L1: at, TimestampMs: uint64(time.Now().UnixMilli()), Table: table.Commitment(),
 		Seed: types.GenesisSeed(at.Hash, table.Commitment()), EmptyPayload: savoiardi.EmptyCommitment}
 	start.Genesis, start.Tables = types.Genesis(g), []*committee.Committee{table.WithEpoch(0, g.Seed)}
-	e.tables = map[types.Epoch]types.Hash{0: g.Table, 1: g.Table}
+	e.next.tables = []types.Hash{g.Table, g.Table}
 	e.next.checkpoint = registry.Finality{Block: start.Genesis.Hash(), L1Block: 2}
 	for i, m := range members {
 		key := calldata.Key(m.Key)
@@ -123,8 +124,8 @@ func (e *simEthereum) results(b *simL1State, function string, args []any) []any 
 	case "finalized":
 		return []any{uint64(b.checkpoint.Height), b.checkpoint.Block, uint64(b.checkpoint.Epoch), b.checkpoint.L1Block}
 	case "tableOf":
-		if epoch := types.Epoch(args[0].(uint64)); epoch <= b.checkpoint.Epoch+1 {
-			return []any{e.tables[epoch]}
+		if epoch := args[0].(uint64); epoch < uint64(len(b.tables)) {
+			return []any{b.tables[epoch]}
 		}
 		return []any{types.Hash{}}
 	case "getMembers":
@@ -157,7 +158,10 @@ func (s *sim) postCheckpoints() {
 		}
 		e.change(func() {
 			tip := s.blocks[s.height()]
-			maps.Copy(e.tables, s.commitments)
+			for epoch := types.Epoch(len(e.next.tables) - 2); s.start.Params.Root(epoch) <= tip.Height; epoch++ {
+				root := s.blocks[s.start.Params.Root(epoch)]
+				e.next.tables = append(e.next.tables, cmp.Or(root.Header.NextTable, e.next.tables[epoch+1]))
+			}
 			e.next.checkpoint = registry.Finality{Height: tip.Height, Block: tip.Hash(), Epoch: tip.Slot.Epoch,
 				L1Block: uint64(len(e.blocks))}
 		})

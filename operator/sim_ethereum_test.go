@@ -47,7 +47,6 @@ type simEthereum struct {
 	byHash    map[common.Hash]*simL1State
 	next      simL1State // The block that is being built.
 	finalized int
-	tables    map[types.Epoch]types.Hash
 	faults    map[string]int // The number of events of each kind that are in progress.
 }
 
@@ -57,6 +56,7 @@ type simL1State struct {
 	logs       []*gethtypes.Log
 	members    map[common.Address]committee.Member
 	checkpoint registry.Finality
+	tables     []types.Hash // The commitments that the light client has, by epoch.
 }
 
 // newSimEthereum starts the light client in block 2, and sets w.start.

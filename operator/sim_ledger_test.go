@@ -19,7 +19,6 @@ import (
 type simLedger struct {
 	blocks      []*simBlock
 	tables      sync.Map // The *committee.Committee of each epoch. The builder reads it without the turn.
-	commitments map[types.Epoch]types.Hash
 	submitted   map[types.Hash]*simTx
 	pending     map[types.Hash]*simTx
 	orderedSize int
@@ -48,7 +47,7 @@ type simTx struct {
 }
 
 func (l *simLedger) begin(start *Start) {
-	l.blocks, l.commitments = []*simBlock{{Block: start.Genesis, at: time.Now()}}, map[types.Epoch]types.Hash{}
+	l.blocks = []*simBlock{{Block: start.Genesis, at: time.Now()}}
 	l.submitted, l.pending = map[types.Hash]*simTx{}, map[types.Hash]*simTx{}
 	l.tables.Store(types.Epoch(0), start.Tables[0])
 }
@@ -98,9 +97,7 @@ func (s *sim) recordTables(n *Node, epoch types.Epoch) {
 	for e := epoch; e <= epoch+1; e++ {
 		if table, ok := n.tables.TableOrStored(e); ok {
 			s.tables.Store(e, table)
-			s.commitments[e] = table.Commitment()
-		} else if _, known := s.commitments[e]; !known {
-			s.commitments[e] = scheduleOf(s.t, n, epoch).Next.Table
+		} else if _, known := s.tables.Load(e); !known {
 			if table, err := n.epochs.PlannedCommittee(e); err == nil {
 				s.tables.Store(e, table)
 			}
