@@ -38,7 +38,8 @@ func isBuildersTurn(s types.Slot) bool { return s.View%buildersTurn == 0 }
 // repeats a transaction from an ancestor.
 func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayload,
 	ancestorHashes []types.Hash) *Payload {
-	if c.buyer == nil || !r.Slot.Era.Steady() {
+	// A builder rejects the claim for a view that has been decided, and would be banned for that.
+	if c.buyer == nil || !r.Slot.Era.Steady() || c.past.has(r.Slot) {
 		return nil
 	}
 	for _, b := range r.Undecided {

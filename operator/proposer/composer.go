@@ -54,7 +54,8 @@ type payloadComposer struct {
 	pool      *Pool
 	forwarded *forwardedTransactions
 	batches   reliableMempool
-	buyer     Buyer // Nil if no builders are configured.
+	buyer     Buyer      // Nil if no builders are configured.
+	past      *pastViews // It may be nil.
 	// collect tries to put transactions into this node's next batch. It may be nil.
 	collect   func([]payload.Transaction, []types.Hash) bool
 	parts     func(types.Epoch, *batches.Resolved) []store.Part

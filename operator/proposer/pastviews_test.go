@@ -34,3 +34,15 @@ func TestSpaceComposerSellsNothingAfterItsViewHasBeenProposed(t *testing.T) {
 		}
 	}
 }
+
+func TestComposerBuysNothingAfterItsViewHasBeenProposed(t *testing.T) {
+	c := &payloadComposer{batches: noBatches{}, buyer: &lyingBuyer{}, past: new(pastViews)}
+	request := &hotshot.BuildPayload{Slot: types.Slot{View: 5}}
+	if c.buyPayload(t.Context(), request, nil) == nil {
+		t.Fatal("nothing was bought for an open view")
+	}
+	c.past.noteProposal(request.Slot)
+	if c.buyPayload(t.Context(), request, nil) != nil {
+		t.Error("a payload was bought after the proposal")
+	}
+}

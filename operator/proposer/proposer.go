@@ -79,7 +79,7 @@ func New(cfg Config) *Proposer {
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
 		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now}
 	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
-		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect}
+		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect, past: &p.past}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
 	space := p.newSpaceComposer()
 	p.composer, p.own.shareLimit, p.resender.links = space, space.uploadLimit, space.links

@@ -40,8 +40,7 @@ type spaceComposer struct {
 	*payloadComposer
 	seller  Seller // Nil if this node sells no space.
 	duties  *dutyQueues
-	past    *pastViews // It may be nil.
-	largest int        // The size of the largest transaction that the chain allows.
+	largest int // The size of the largest transaction that the chain allows.
 	// links reports whether the links to other operators are slow, and the uplink's bytes per second, or 0 if unknown.
 	links       func() (slow bool, uplink int)
 	viewTimeout time.Duration
@@ -339,7 +338,7 @@ func (f *forwardedTransactions) peek(slot types.Slot) ([]payload.Transaction, []
 // newSpaceComposer returns the composer that adds duty transactions and paid bundles to the payloads of p.own.
 func (p *Proposer) newSpaceComposer() *spaceComposer {
 	exchange := p.cfg.Batches
-	return &spaceComposer{payloadComposer: p.own, seller: p.cfg.Seller, duties: p.duties, past: &p.past,
+	return &spaceComposer{payloadComposer: p.own, seller: p.cfg.Seller, duties: p.duties,
 		viewTimeout: p.cfg.ViewTimeout,
 		largest:     int(p.cfg.Params.MaxPayload / hotshot.FullPart),
 		links: func() (bool, int) {
