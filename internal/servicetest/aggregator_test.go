@@ -34,7 +34,7 @@ func aggregatorOf(chain *devl1.L1, light common.Address) program {
 		settings := r.settings(object{
 			"data_dir": "data",
 			"account":  r.accountSettings(),
-			"every":    object{"time": "5s"},
+			"every":    object{"blocks": 1000, "time": "5s"},
 			"listen":   r.listen,
 		})
 		if chain == r.lane.secondChain {

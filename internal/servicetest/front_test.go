@@ -4,6 +4,7 @@ package servicetest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -71,12 +72,13 @@ func (f *front) set(s state) {
 	if s == previous {
 		return
 	}
-	f.current.Store(f.behaviorIn(s))
+	b := f.behaviorIn(s)
 	if s == refuses {
 		f.listener.Close()
 	} else if previous == refuses {
 		f.listen()
 	}
+	f.current.Store(b)
 	if s == hangs || s == stale || previous == hangs && s == good {
 		return
 	}
@@ -102,11 +104,11 @@ func (f *front) behaviorIn(s state) *behavior {
 }
 
 func (f *front) listen() {
-	var err error
-	if f.listener, err = net.Listen("tcp", f.address); err != nil {
-		f.current.Store(&behavior{state: refuses})
-		f.t.Fatal(err)
-	}
+	// A child process holds a copy of the previous listener from its fork until its exec.
+	(&workspace{t: f.t}).await("the front's port", func(context.Context) (err error) {
+		f.listener, err = net.Listen("tcp", f.address)
+		return err
+	})
 	go http.Serve(frontListener{f.listener, f}, f)
 }
 

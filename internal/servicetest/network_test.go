@@ -46,9 +46,10 @@ const (
 type networkConfig struct {
 	chainID     uint64
 	epochBlocks uint64
-	voters      int // operators with equal stake
-	idle        int // further operators with negligible stake
-	mined       int // Ethereum blocks to mine in advance
+	viewTimeout string // An idle chain has two blocks in this time.
+	voters      int    // operators with equal stake
+	idle        int    // further operators with negligible stake
+	mined       int    // Ethereum blocks to mine in advance
 	marketplace bool
 }
 
@@ -58,6 +59,7 @@ type network struct {
 	deployment  *deploy.Deployment
 	file        string // the deployment file
 	params      types.Params
+	viewTimeout string
 	members     []*member
 	accounts    atomic.Int32 // the index of the last account in use
 	api         string       // the URL of the first operator
@@ -88,7 +90,7 @@ func startChain(t *testing.T, id uint64, mined int) *devl1.L1 {
 func newNetwork(w *workspace, cfg networkConfig) *network {
 	t, ctx := w.t, w.t.Context()
 	n := &network{l1: startChain(t, cfg.chainID, cfg.mined), file: w.newPath() + ".json"}
-	n.api, n.params = "http://"+freeAddress(t), types.DefaultParams()
+	n.api, n.params, n.viewTimeout = "http://"+freeAddress(t), types.DefaultParams(), cmp.Or(cfg.viewTimeout, "2s")
 	n.params.EpochBlocks, n.params.BeaconSteps = cmp.Or(cfg.epochBlocks, shortEpoch), 1000
 	window := uint32(slashableWindow * n.params.EpochBlocks / shortEpoch)
 	admin := n.transactor(t, n.l1.Account(0))
@@ -169,7 +171,7 @@ func (n *network) operatorSettings(w *workspace, m *member) object {
 		"data_dir":  w.newPath(),
 		"key":       object{"keystore": file, "password_file": w.write([]byte(keystorePassword)), "vault": dir},
 		"p2p":       object{"listen": []string{m.socket}, "refresh": "2s"},
-		"consensus": object{"l1_delay": "2s", "min_block_interval": "800ms"},
+		"consensus": object{"l1_delay": "2s", "min_block_interval": "800ms", "view_timeout": n.viewTimeout},
 		"storage":   object{"archive": true},
 	})
 }
@@ -192,7 +194,7 @@ func (n *network) startAggregator(w *workspace) {
 	w.start("aggregator", "run", w.config(n.settings(object{
 		"data_dir": w.newPath(),
 		"account":  with(w.saveAccount(n.newAccount()).keyFiles(), object{"confirmations": 1}),
-		"every":    object{"time": "4s"},
+		"every":    object{"blocks": 1000, "time": "4s"},
 		"listen":   freeAddress(w.t),
 	})))
 }

@@ -14,8 +14,9 @@ import (
 
 // joinPair starts one of two operators, and returns the other's configuration. Every block needs the votes of both. The
 // second operator keeps its files from one trial to the next.
-func (l *lane) joinPair(epochBlocks uint64) object {
-	n := l.useOwnNetwork(networkConfig{voters: 2, epochBlocks: epochBlocks})
+func (l *lane) joinPair(cfg networkConfig) object {
+	cfg.voters = 2
+	n := l.useOwnNetwork(cfg)
 	n.startOperator(l.workspace)
 	return n.operatorSettings(l.workspace, n.members[1])
 }
@@ -45,7 +46,7 @@ func votes(r *trial) []step {
 }
 
 func openOperator(l *lane) program {
-	base := l.joinPair(shortEpoch)
+	base := l.joinPair(networkConfig{})
 	return program{job: votes, flags: func(r *trial) []string { return []string{r.operatorConfig(base, nil)} }}
 }
 
@@ -71,14 +72,14 @@ func (l *lane) splitSigner(operator object) (object, func(*trial) object) {
 }
 
 func openOperatorWithSigner(l *lane) program {
-	base := l.joinPair(shortEpoch)
+	base := l.joinPair(networkConfig{})
 	signer, changes := l.splitSigner(base)
 	l.start("signer", "run", l.config(signer))
 	return program{job: votes, flags: func(r *trial) []string { return []string{r.operatorConfig(base, changes(r))} }}
 }
 
 func openSigner(l *lane) program {
-	base := l.joinPair(shortEpoch)
+	base := l.joinPair(networkConfig{})
 	base["api"] = object{"listen": freeAddress(l.t)}
 	signer, changes := l.splitSigner(base)
 	return program{job: votes, flags: func(r *trial) []string {
@@ -88,15 +89,16 @@ func openSigner(l *lane) program {
 }
 
 // openLeader runs an operator with its optional dependencies. It must keep voting, and use a good relay or builder if
-// it has one. The first epoch outlasts the test, so those need no checkpoints.
+// it has one. The first epoch outlasts the test, so those need no checkpoints. The views are long, because a leader
+// bans a builder that takes more than an eighth of a view.
 func openLeader(l *lane) program {
-	base := l.joinPair(16_384)
+	base := l.joinPair(networkConfig{epochBlocks: 16_384, viewTimeout: "8s"})
 	l.espresso(l.account.sending("market", "deposit", "--amount=1", "--rpc", l.net.l1.HTTP(),
 		"--deployment", l.net.file)...)
 	flags := func(r *trial) []string {
 		return []string{r.operatorConfig(base, object{
 			"relays":   r.urls(relays.name),
-			"builders": object{"urls": r.urls(blockBuilders.name), "patience": "250ms"},
+			"builders": object{"urls": r.urls(blockBuilders.name), "patience": "1s"},
 			"traces":   object{"collector": r.url(traceCollector.name), "share": 1},
 		})}
 	}
@@ -118,6 +120,7 @@ func openLeader(l *lane) program {
 func (n *network) uploadsTo(relay string) step {
 	return func(ctx context.Context) error {
 		tx := newTransaction()
+		tx.Data = append(tx.Data, make([]byte, 256<<10)...) // Small payloads are sent with the proposal.
 		if err := submit(n.node, tx)(ctx); err != nil {
 			return err
 		}

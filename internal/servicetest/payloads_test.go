@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
@@ -101,7 +100,7 @@ func openBuilder(l *lane) program {
 		pending, decided := newTransaction(), newTransaction()
 		rejects := func(ctx context.Context) error {
 			err := submitToBuilder(r.web, url, decided)(ctx)
-			return require(strings.Contains(fmt.Sprint(err), string(mempool.Decided)), "a decided transaction: %v", err)
+			return require(strings.Contains(fmt.Sprint(err), "already finalized"), "a decided transaction: %v", err)
 		}
 		return []step{submit(l.net.node, decided), submitToBuilder(r.web, url, pending), r.buy(epoch, pending), rejects}
 	}}

@@ -7,10 +7,12 @@ import (
 	"maps"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 )
@@ -23,6 +25,9 @@ type service struct {
 	lanes        int
 	dependencies []dependency
 }
+
+// lanesPerCore leaves enough processor time for good sources to respond within the services' timeouts.
+const lanesPerCore = 12
 
 var table = []service{
 	{"operator run", openOperator, 4, []dependency{ethereum}},
@@ -61,7 +66,7 @@ var inCI = []string{
 	"signer-run/node/refuses/alone",
 	"node/operators/refuses/alone",
 	"node/operators/foreign/1-of-2",
-	"aggregator-run/ethereum/stale/1-of-3",
+	"aggregator-run/ethereum/stale/3-of-3",
 	"aggregator-run/operators/hangs/1-of-2",
 	"slasher-run/ethereum/syncing/alone",
 	"slasher-run/operators/stale/2-of-2",
@@ -145,9 +150,12 @@ func TestServicesWorkOrReportWhyNot(t *testing.T) {
 		t.Fatalf("no trial matches %q", selection)
 	}
 	t.Logf("running %d trials", len(all))
+	// This process plays dozens of servers. With few threads, the services' processes would starve it.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(max(runtime.NumCPU(), 8)))
 	w := newWorld(t, all)
 	// The lanes mostly wait, so they do not use t.Parallel, which would run only one for each core.
-	var lanes sync.WaitGroup
+	var lanes errgroup.Group
+	lanes.SetLimit(lanesPerCore * runtime.NumCPU())
 	for i, s := range table {
 		queue := make(chan plan, len(selected[i]))
 		for _, p := range selected[i] {
@@ -155,7 +163,12 @@ func TestServicesWorkOrReportWhyNot(t *testing.T) {
 		}
 		close(queue)
 		for range min(s.lanes, len(queue)) {
-			lanes.Go(func() { t.Run("lane", func(t *testing.T) { w.runLane(t, &s, queue) }) })
+			lanes.Go(func() error {
+				if len(queue) > 0 {
+					t.Run("lane", func(t *testing.T) { w.runLane(t, &s, queue) })
+				}
+				return nil
+			})
 		}
 	}
 	lanes.Wait()

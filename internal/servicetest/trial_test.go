@@ -132,9 +132,17 @@ func (r *trial) awaitUnhealthy(when string) (reason string) {
 			since = time.Now()
 			return cmp.Or(err, errors.New("the service reports that it is healthy"))
 		}
+		if r.waitsForWorkingEthereum(reason) {
+			since = time.Now()
+		}
 		return require(time.Since(since) >= unhealthyFor, "it only fails at times: %s", reason)
 	})
 	return reason
+}
+
+// waitsForWorkingEthereum reports whether a reason is due to a slow start on a busy machine, and not to the fault.
+func (r *trial) waitsForWorkingEthereum(reason string) bool {
+	return r.dependency.name != ethereum.name && strings.Contains(reason, "waiting for Ethereum")
 }
 
 // healthReason returns the reasons in a response with status 503, which is either JSON or plain text.

@@ -153,12 +153,9 @@ func freeAddress(t *testing.T) string {
 	const first, count = 10_000, 20_000
 	for range count {
 		address := fmt.Sprint("127.0.0.1:", first+(int64(os.Getpid())*4099+portsUsed.Add(1))%count)
-		// Probing with a listener would keep the port in use if a process was being started at the same time.
-		conn, err := net.Dial("tcp", address)
-		if err != nil {
+		if listener, err := net.Listen("tcp", address); err == nil && listener.Close() == nil {
 			return address
 		}
-		conn.Close()
 	}
 	t.Fatal("found no free port")
 	return ""

@@ -3,6 +3,7 @@
 package servicetest
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
 const foreignChainID = devl1.DefaultChainID + 1
@@ -22,6 +24,7 @@ type world struct {
 	shared        *network
 	idle          chan *member // operators of the shared network that have little stake and no node
 	groups        sync.Mutex   // held while a group of sellers is formed, because groups are numbered in order
+	deploying     sync.Mutex   // held during a deployment, because many at once would slow down the running trials
 	groupCount    uint32
 	foreign       *network
 	foreignRollup *rollupChain
@@ -46,6 +49,9 @@ func newWorld(t *testing.T, plans []plan) *world {
 	w.shared = newNetwork(space, networkConfig{idle: idle, mined: slashableWindow, marketplace: true})
 	w.shared.startSequencer(space)
 	w.shared.startAggregator(space)
+	if w.foreign != nil {
+		go w.keepForeignAhead(t.Context())
+	}
 	w.idle = make(chan *member, idle)
 	for _, m := range w.shared.members[1:] {
 		w.idle <- m
@@ -58,6 +64,17 @@ func newWorld(t *testing.T, plans []plan) *world {
 		w.foreignRollup.url = w.foreignRollup.startNode(space, w.foreign.api)
 	}
 	return w
+}
+
+// keepForeignAhead speeds the other network up with transactions, so that a service that prefers the highest source
+// without verifying it chooses the wrong one.
+func (w *world) keepForeignAhead(ctx context.Context) {
+	for clock.Sleep(ctx, pollInterval/2) == nil {
+		own, _ := w.shared.node.Height(ctx)
+		if other, err := w.foreign.node.Height(ctx); err == nil && other < own+3*shortEpoch {
+			submit(w.foreign.node, newTransaction())(ctx)
+		}
+	}
 }
 
 // lane runs the trials of one row, one at a time. It owns whatever lets the test attribute a result to the process
@@ -86,6 +103,8 @@ func (w *world) runLane(t *testing.T, s *service, queue <-chan plan) {
 
 // useOwnNetwork replaces the shared network, for a service that would compete with other lanes or disturb them.
 func (l *lane) useOwnNetwork(cfg networkConfig) *network {
+	l.world.deploying.Lock()
+	defer l.world.deploying.Unlock()
 	l.net = newNetwork(l.workspace, cfg)
 	l.api = l.net.api
 	return l.net
