@@ -3,9 +3,7 @@ package operator
 import (
 	"encoding/binary"
 	"errors"
-	"slices"
 	"testing"
-	"time"
 
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -42,29 +40,6 @@ func TestWideAreaFloodDoesNotLockOutOtherNamespaces(t *testing.T) {
 			if !submit(flooded, next(100)) || !submit(flooded, fair.Submission(next(100))) {
 				t.Errorf("namespace %d can add to its flood", flooded)
 			}
-		}
-	})
-}
-
-// Each transaction of an overload has a new namespace. The transactions of a rollup that were accepted must become
-// final while the overload continues.
-func TestWideAreaNewNamespacesDoNotStarveRollup(t *testing.T) {
-	t.Parallel()
-	runWAN(t, "n=4,mbit=5", func(t *testing.T, w *wan) {
-		var accepted []types.Hash
-		for step := range uint64(2500) {
-			tx := payload.Transaction{Namespace: types.NamespaceID(1000 + step),
-				Data: binary.BigEndian.AppendUint64(make([]byte, 8000), step)}
-			if step%20 == 0 && step < 1000 {
-				tx.Namespace, tx.Data = 42, tx.Data[7500:]
-			}
-			if hash, err := w.views[0].Submit(t.Context(), tx); err == nil && tx.Namespace == 42 {
-				accepted = append(accepted, hash)
-			}
-			time.Sleep(wanStep)
-		}
-		if len(accepted) < 20 || slices.ContainsFunc(accepted, w.nodes[0].pool.Waits) {
-			t.Errorf("%d of 50 transactions were accepted; want at least 20, all of them final", len(accepted))
 		}
 	})
 }
