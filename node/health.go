@@ -86,10 +86,11 @@ func (v *view) healthy() bool {
 	return !slices.ContainsFunc(v.services(), func(s api.Service) bool { return s.Status != api.Up })
 }
 
-// awaitFirst responds to every request with 503 and the unhealthy services, until the first block is stored.
+// awaitFirst responds to every request with 503 and the unhealthy services, until the first block is stored. It still
+// serves the metrics, so that monitoring sees an unhealthy node instead of a stopped one.
 func (v *view) awaitFirst(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if v.next() > 0 {
+		if v.next() > 0 || r.URL.Path == "/v0/status/metrics" {
 			next.ServeHTTP(w, r)
 			return
 		}
