@@ -264,7 +264,8 @@ func (c *Client) open(ctx context.Context, base nodeURL, request httpx.Request) 
 	var answer schema.Error
 	b, err := httpx.ReadAll(response.Body, 64<<10)
 	if err != nil || json.Unmarshal(b, &answer) != nil || answer.Reason == "" {
-		answer = schema.Error{Error: response.Status, Reason: "unknown", Hint: "Is this the URL of an Espresso node?"}
+		answer = schema.Error{Error: response.Status, Reason: reasonUnknown,
+			Hint: "Is this the URL of an Espresso node?"}
 	}
 	return nil, newError(base, response.StatusCode, answer)
 }

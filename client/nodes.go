@@ -13,6 +13,9 @@ import (
 // slowNodeDelay is how long a node is tried last after a request to it has timed out.
 const slowNodeDelay = 15 * time.Second
 
+// reasonUnknown is the reason of an error response that does not have the format of a node.
+const reasonUnknown = "unknown"
+
 // nodeURL is the base URL of a node. It is printed without its credentials.
 type nodeURL string
 
@@ -37,8 +40,12 @@ func (c *Client) tryPreferred(_ context.Context, request func(base nodeURL) erro
 	return request(c.group.Ordered()[0].Endpoint)
 }
 
-// isPermanent reports whether the request itself is invalid, so that neither a retry nor another node can help.
+// isPermanent reports whether the request itself is invalid, so that neither a retry nor another node can help. A
+// response from a proxy or another kind of server says nothing about the other nodes.
 func isPermanent(e *Error) bool {
+	if e.Answer.Reason == reasonUnknown {
+		return false
+	}
 	switch e.Status {
 	case http.StatusBadRequest, http.StatusMethodNotAllowed, http.StatusRequestEntityTooLarge,
 		http.StatusUnsupportedMediaType:

@@ -105,3 +105,21 @@ func TestClientHasOnlySmallDependencies(t *testing.T) {
 		}
 	}
 }
+
+func TestClientLeavesAServerThatRejectsEveryRequest(t *testing.T) {
+	good := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, 7) }))
+	defer good.Close()
+	for _, status := range []int{400, 405, 413, 415} {
+		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, "rejected by the proxy", status)
+		}))
+		defer proxy.Close()
+		c, err := client.New([]string{proxy.URL, good.URL})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if height, err := c.Height(t.Context()); err != nil || height != 7 {
+			t.Errorf("after status %d: got height %d and %v", status, height, err)
+		}
+	}
+}

@@ -141,7 +141,9 @@ func (s *source) submit(ctx context.Context, domain types.Domain, tx payload.Tra
 		}
 	}
 	hash, err := s.nodes.Submit(ctx, tx.Namespace, tx.Data)
-	if status := statusOf(err); status == http.StatusBadRequest || status == http.StatusRequestEntityTooLarge {
+	// The reason is "unknown" if a proxy rejected the request, in which case another node may accept it.
+	if response, ok := errors.AsType[*client.Error](err); ok && response.Answer.Reason != "unknown" &&
+		(response.Status == http.StatusBadRequest || response.Status == http.StatusRequestEntityTooLarge) {
 		err = failover.Stop(err)
 	}
 	return hash, err

@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/node"
 )
 
@@ -47,4 +50,25 @@ func TestFullNodeSkipsNoPayloadBecauseOfAClaimedHeight(t *testing.T) {
 		return nil
 	})
 	fetch(t, url+"/v0/availability/payload/1")
+}
+
+func TestFullNodeForwardsATransactionThatOneProxyRejects(t *testing.T) {
+	c, op := operators(t, 5)
+	target, err := httpx.Parse(serve(t, op))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var rejected atomic.Bool
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost && !rejected.Swap(true) {
+			http.Error(w, "too large for this proxy", http.StatusRequestEntityTooLarge)
+			return
+		}
+		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+	}))
+	t.Cleanup(proxy.Close)
+	url, _ := start(t, c, disk(t), node.Keep{}, proxy.URL, proxy.URL+"/v0")
+	if hash, err := await(t, url, c.Tip()).Submit(t.Context(), 42, []byte("new")); err != nil || !op.Waits(hash) {
+		t.Fatalf("the transaction did not reach the operator (%v)", err)
+	}
 }
