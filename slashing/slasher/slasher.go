@@ -75,6 +75,7 @@ type Slasher struct {
 	nextOffender map[types.Hash]types.OperatorIndex
 	finalized    uint64 // The finalized L1 block, cached for one pass over the offenses, or 0.
 	operators    *operators
+	failing      failingCases
 	auditor      *tableAuditor // Set by openAuditor.
 	lastEntry    uint64        // The previous result of historyEntry.
 
@@ -265,11 +266,13 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 	s.finalized = 0
 	open := slices.DeleteFunc(s.d.Docket.Cases(), func(c cases.Case) bool { return c.State.Ended() })
 	slices.SortStableFunc(open, func(a, b cases.Case) int { return cmp.Compare(b.Epoch, a.Epoch) })
+	s.failing.retain(open)
 	for _, c := range open {
 		if len(s.woken) > 0 {
 			return nil
 		}
 		if s.awaitsFinality(ctx, c.ID) {
+			s.failing.record(c.ID, nil)
 			continue
 		}
 		move := s.advanceCase
@@ -280,6 +283,7 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 		if errors.Is(err, errBlocked) {
 			err = s.postpone(ctx, c, err)
 		}
+		s.failing.record(c.ID, err)
 		if err != nil {
 			if isDiskError(err) {
 				return err
