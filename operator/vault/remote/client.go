@@ -55,12 +55,13 @@ const (
 
 // Client gives access to a vault in a remote signer. If the connection breaks, it reconnects and repeats the request.
 type Client struct {
-	cfg     ClientConfig
-	tls     *tls.Config
-	session types.Hash
-	closed  chan struct{}
-	once    sync.Once
-	offline atomic.Bool // Set if the last attempt to connect has failed.
+	cfg      ClientConfig
+	tls      *tls.Config
+	session  types.Hash
+	closed   chan struct{}
+	once     sync.Once
+	offline  atomic.Bool // Set if the last attempt to connect has failed.
+	stopping atomic.Bool // Set by StopWaiting.
 
 	exchange sync.Mutex // Serializes requests, and guards conn, base and pending.
 	conn     net.Conn   // Nil while disconnected.
@@ -195,6 +196,10 @@ func (c *Client) Close() error {
 	return nil
 }
 
+// StopWaiting makes current and later calls return context.Canceled once they fail to reach the signer. It does not
+// block, and the caller must still call Close.
+func (c *Client) StopWaiting() { c.stopping.Store(true) }
+
 func (c *Client) end() { c.once.Do(func() { close(c.closed) }) }
 
 // trackState updates the local copy of the signer's state. It returns an error if the signer has signed something that
@@ -276,6 +281,8 @@ func (c *Client) ensureConnected(fresh bool, limit time.Time) error {
 			return nil
 		case slices.ContainsFunc(permanentErrors, func(f error) bool { return errors.Is(err, f) }):
 			return err
+		case c.stopping.Load():
+			return fmt.Errorf("%w: %w", ErrUnreachable, context.Canceled)
 		case c.cfg.Unreachable != nil && !errors.Is(err, ErrBusy):
 			if stop := c.cfg.Unreachable(err); stop != nil {
 				return fmt.Errorf("%w: %w", ErrUnreachable, stop)

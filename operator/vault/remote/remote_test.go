@@ -2,6 +2,7 @@ package remote
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"errors"
 	"net"
@@ -425,5 +426,24 @@ func TestClientWithUnreachableWaitsBeyondItsPatience(t *testing.T) {
 	defer c.Close()
 	if _, err := c.Sign(vote(1, 1)); err != nil || c.Offline() {
 		t.Errorf("after %d failures: %v", failures, err)
+	}
+}
+
+func TestStopWaitingEndsTheWaitForAnOfflineSigner(t *testing.T) {
+	w := newFixture(t)
+	r := w.start("127.0.0.1:0")
+	var c *Client
+	cfg := w.config(r.address)
+	cfg.Unreachable = func(error) error {
+		c.StopWaiting()
+		return nil
+	}
+	c, err := Dial(t.Context(), cfg)
+	if err = errors.Join(err, r.stop()); err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	if _, err := c.Sign(vote(1, 1)); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want a cancellation", err)
 	}
 }
