@@ -12,8 +12,8 @@ import (
 
 const (
 	// maxAhead is the number of L1 blocks by which a table may be ahead of a recent head without being false. It is a
-	// margin for chains that finalize faster than Ethereum.
-	maxAhead = 64
+	// margin for chains that finalize faster than Ethereum, which can have one block in every second of maxHeadAge.
+	maxAhead = uint64(maxHeadAge / time.Second)
 	// maxHeadAge is less than the time that Ethereum needs to finalize a block. An endpoint with such a recent head
 	// therefore has every block that an operator can have seen as finalized.
 	maxHeadAge = 5 * time.Minute
