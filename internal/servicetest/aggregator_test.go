@@ -28,7 +28,8 @@ func openRemoteAggregator(l *lane) program {
 	return aggregatorOf(l.secondChain, common.HexToAddress(created["light_client"].(string)))
 }
 
-// aggregatorOf returns an aggregator that must take a light client past the next epoch root.
+// aggregatorOf returns an aggregator that must take a light client into a new epoch. That needs two epoch roots
+// and a stake table, which it cannot have read before the fault.
 func aggregatorOf(chain *devl1.L1, light common.Address) program {
 	flags := func(r *trial) []string {
 		settings := r.settings(object{
@@ -43,6 +44,7 @@ func aggregatorOf(chain *devl1.L1, light common.Address) program {
 		return []string{r.config(settings)}
 	}
 	return program{flags: flags, job: func(r *trial) []step {
-		return []step{checkpointed(chain, light, r.lane.net.nextRoot(r.workspace)+1)}
+		n := r.lane.net
+		return []step{checkpointed(chain, light, n.params.First(n.unknownEpoch(r.workspace))+1)}
 	}}
 }
