@@ -42,6 +42,7 @@ func (s *Service) NotePayload(h types.Height, data []byte, table []types.Namespa
 	if len(found) > 0 {
 		s.mu.Lock()
 		defer s.mu.Unlock()
+		s.noted = h
 		s.tagged[h] = found
 	}
 }
@@ -50,8 +51,18 @@ func (s *Service) NotePayload(h types.Height, data []byte, table []types.Namespa
 func (s *Service) NoteSkipped(h types.Height) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.height >= s.skipped {
+		s.beforeGap = s.noted
+	}
 	s.skipped = h
 	clear(s.tagged)
+}
+
+// Holds reports whether the service has lists or transactions that it would submit again if it missed their delivery.
+func (s *Service) Holds() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.ownBytes > 0 || len(s.heldBytes) > 0
 }
 
 // Height returns the last final block that the service has read.
@@ -91,7 +102,7 @@ func (s *Service) follow(ctx context.Context) {
 func (s *Service) skip(h types.Height) (last types.Height, skipped bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if h > s.skipped {
+	if h > s.skipped || h <= s.beforeGap {
 		return 0, false
 	}
 	s.height = s.skipped

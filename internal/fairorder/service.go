@@ -71,6 +71,8 @@ type Service struct {
 	tagged     map[types.Height][]types.NamespaceID // the namespaces with lists or cut-offs in each recent block
 	height     types.Height                         // the last block that was read
 	skipped    types.Height                         // the last block that was not passed to NotePayload
+	noted      types.Height                         // the last block that was added to tagged
+	beforeGap  types.Height                         // noted, as of the first gap that follow has not passed
 	changed    chan struct{}                        // closed and replaced when pending lists may have become final
 	heldBytes  map[types.Address]int                // the size of the pending lists, by sender
 	ownBytes   int                                  // the size of the accepted transactions that are not delivered

@@ -36,6 +36,7 @@ type chain struct {
 	leader  func(h types.Height, txs [][]byte) [][]byte
 	missing atomic.Uint64 // the last height whose payload the operator has not downloaded
 	behind  atomic.Bool   // whether the network is far ahead of tip
+	paused  atomic.Bool   // whether Await holds back the blocks
 
 	mu       sync.Mutex // guards the fields below
 	blocks   map[types.Height][][]byte
@@ -97,7 +98,7 @@ func (c *chain) Await(ctx context.Context, h types.Height) error {
 		c.mu.Lock()
 		tip, grown := c.tip, c.grown
 		c.mu.Unlock()
-		if h <= tip {
+		if h <= tip && !c.paused.Load() {
 			return nil
 		}
 		select {
@@ -117,11 +118,12 @@ func (c *chain) LastMissing(h types.Height) types.Height {
 }
 
 // Block implements Chain.
-func (c *chain) Block(h types.Height) (b *types.Block, _ error) {
+func (c *chain) Block(h types.Height) (b *types.Block, err error) {
 	if h >= c.first {
 		b = &types.Block{Words: types.Words{Height: h}}
+		_, b.Namespaces, err = c.Payload(c.t.Context(), b)
 	}
-	return b, nil
+	return b, err
 }
 
 // Payload implements Chain.
@@ -260,6 +262,32 @@ func TestServiceResubmitsOnlyAtTheTip(t *testing.T) {
 		c.decide(30)
 		if synctest.Wait(); !slices.Contains(c.released, "left out") {
 			t.Error("the operator did not submit the list again after it had caught up")
+		}
+	})
+}
+
+// The indexer passes the block that delivers a list, and skips later ones before the service has read that block.
+func TestServiceReadsTheBlocksBeforeAGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, lists := newChain(t, 1), 0
+		c.leader = func(_ types.Height, txs [][]byte) [][]byte {
+			if fair.IsList(txs[0]) {
+				lists++
+			} else if c.missing.Load() == 0 {
+				c.paused.Store(true)
+			}
+			return txs
+		}
+		c.isReleased("once", 30)
+		if !c.service.Holds() {
+			t.Error("the service does not report a transaction whose delivery it has not read")
+		}
+		c.missing.Store(40)
+		c.service.NoteSkipped(40)
+		c.paused.Store(false)
+		c.decide(60)
+		if synctest.Wait(); lists != 1 || c.service.Holds() {
+			t.Errorf("the transaction is in %d lists, want 1; still held: %t", lists, c.service.Holds())
 		}
 	})
 }
