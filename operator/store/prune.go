@@ -83,9 +83,13 @@ func (s *Store) Retain(ctx context.Context, r Retention) (Pruned, error) {
 	if r.L1Blocks == 0 {
 		return Pruned{}, errors.New("the retention period must be at least one L1 block")
 	}
+	first, firstErr := s.First()
 	keep, err := s.Horizon(r)
-	if err != nil {
+	if err := errors.Join(firstErr, err); err != nil {
 		return Pruned{}, fmt.Errorf("find the oldest block of the last %d L1 blocks: %w", r.L1Blocks, err)
+	}
+	if keep <= first {
+		keep = 0 // No stored block has expired, and Prepend may be adding earlier ones that have not either.
 	}
 	return s.Prune(ctx, keep)
 }

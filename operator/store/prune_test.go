@@ -217,3 +217,14 @@ func losePower(t *testing.T, rounds, shareBytes, payloadBytes int) {
 	}
 	t.Logf("%d late payloads of %d bytes survived", kept, payloadBytes)
 }
+
+// The transaction stands for a block that is added and indexed after Retain has found the first stored height.
+func TestRetainKeepsHistoryThatIsBeingFilledIn(t *testing.T) {
+	chain, s := linkedBlocks(10), openDir(t, t.TempDir())
+	defer closeStore(t, s)
+	must(t, s.Begin(chain[6].Tree, chain[7:]))
+	must(t, s.PutTransactions(6, []Tx{{Hash: types.Hash{1}}}))
+	if p, err := s.Retain(t.Context(), Retention{L1Blocks: 100}); err != nil || p != (Pruned{}) {
+		t.Errorf("pruned %+v (%v), although no block has expired", p, err)
+	}
+}
