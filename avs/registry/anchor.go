@@ -19,6 +19,7 @@ type Anchor struct {
 	Table, NextTable types.Hash
 	// Expired is set if the stake table of the checkpoint's epoch has expired, so its stake may no longer be slashable.
 	Expired bool
+	Expires uint64 // The last L1 block at which that table is valid.
 }
 
 // LatestAnchor reads the latest checkpoint from the current light client, as of the finalized L1 block. It needs no old
@@ -73,7 +74,7 @@ func (a *Anchor) readTables(ctx context.Context, r *contracts) (err error) {
 		return err
 	}
 	age, err := r.light.EpochAge(options(ctx), uint64(a.Epoch))
-	a.Expired = age.Expires < a.At.Number
+	a.Expired, a.Expires = age.Expires < a.At.Number, age.Expires
 	return err
 }
 

@@ -26,7 +26,7 @@ type savedCheckpoint struct {
 }
 
 // awaitCheckpoint reads the latest finalized checkpoint of a deployment file, and keeps a recent one in dataDir until
-// ctx ends. If L1 is unreachable or behind, it returns the saved one, or waits if there is none.
+// ctx ends. If L1 is unreachable or behind, it returns the saved one, or waits if that is missing or too old.
 func awaitCheckpoint(ctx context.Context, log zerolog.Logger, dataDir, deployment string,
 	urls []string) (*l1.Checkpoint, error) {
 	d, err := deploy.Load(deployment)
@@ -37,7 +37,7 @@ func awaitCheckpoint(ctx context.Context, log zerolog.Logger, dataDir, deploymen
 	saved := file.load()
 	anchor, err := Await(ctx, log, ethereumDependency, func() (*registry.Anchor, error) {
 		anchor, err := saveCheckpoint(ctx, file, urls)
-		if err == nil || saved == nil || !isTemporary(ctx, err) {
+		if err == nil || !saved.isUsable() || !isTemporary(ctx, err) {
 			return anchor, err
 		}
 		log.Warn().Err(err).Time("saved", saved.Time).Uint64("height", uint64(saved.Anchor.Height)).

@@ -3,6 +3,7 @@ package daemon
 import (
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/espresso-avs/espresso/internal/avstest"
 )
@@ -18,7 +19,7 @@ func TestStaleEndpointDoesNotReplaceANewerSavedCheckpoint(t *testing.T) {
 	f.must(t, err)
 	newer.At.Number += 1000
 	newer.Height += 5
-	file.save(&savedCheckpoint{Anchor: *newer})
+	file.save(&savedCheckpoint{*newer, time.Now()})
 
 	got, err := awaitCheckpoint(ctx, log, f.dir, deployment, urls)
 	f.must(t, err)

@@ -89,6 +89,7 @@ func TestServicesRestartFromVerifiedData(t *testing.T) {
 		}
 	}
 	f.checkOperator(t, down)
+	f.checkOldCheckpoints(t, deployment, down)
 
 	other := *f.Deployment
 	other.LightClient = common.Address{1}
@@ -104,6 +105,25 @@ func TestServicesRestartFromVerifiedData(t *testing.T) {
 	f.must(t, os.WriteFile(path, bytes.Replace(raw, []byte(`"Window":`), []byte(`"Window":1`), 1), 0o600))
 	if _, err := f.start(t, syncing, f.Deployment); !errors.Is(err, context.Canceled) {
 		t.Errorf("a damaged file gives %v", err)
+	}
+}
+
+// checkOldCheckpoints checks that a saved checkpoint is only used until its stake table expires.
+func (f startFixture) checkOldCheckpoints(t *testing.T, deployment, down string) {
+	file := verifiedFile[savedCheckpoint]{filepath.Join(f.dir, "checkpoint.verified.json"), f.Deployment, zerolog.Nop()}
+	saved := file.load()
+	if saved.Anchor.Expires <= saved.Anchor.At.Number {
+		t.Errorf("the saved checkpoint expires at block %d", saved.Anchor.Expires)
+	}
+	saved.Anchor.Height, saved.Anchor.At.Number, saved.Anchor.Expires = 7, 1_000_000, 1_050_400 // Seven days are left.
+	for days, usable := range map[int]bool{0: true, 6: true, 8: false} {
+		saved.Time = time.Now().AddDate(0, 0, -days)
+		file.save(saved)
+		ctx, log := withoutWaiting(t)
+		got, err := awaitCheckpoint(ctx, log, f.dir, deployment, []string{down})
+		if usable != (err == nil) || usable && got.Anchor.Height != saved.Anchor.Height {
+			t.Errorf("after %d days, the checkpoint is %+v (%v)", days, got, err)
+		}
 	}
 }
 
