@@ -53,6 +53,7 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		// certificate that shows that a quorum stores it.
 		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
+		Epoch:  n.tip.Slot.Epoch,
 	}, n.tables.Newest().N())
 	if err != nil {
 		return nil, err

@@ -92,6 +92,7 @@ type Config struct {
 	Payload int
 	Bytes   int           // maximum batch size, at most batch.MaxBytes (the default)
 	Linger  time.Duration // minimum interval between this node's batches (default 20 ms)
+	Epoch   types.Epoch   // the epoch of the newest decided block at startup
 	Gather  time.Duration // how long to hold a partial batch while an earlier one is pending (default 0)
 	Making  int           // maximum number of this node's uncertified batches (default 4)
 	Backlog int           // pending bytes at which this node stops batching (default 3 MiB)
@@ -205,6 +206,9 @@ func New(cfg Config, operators int) (*Exchange, error) {
 // restoreBatch makes a batch from the previous run pending again, and notes which of its transactions have been
 // finalized since.
 func (ex *Exchange) restoreBatch(k storedBatch) error {
+	if k.batch.Author.Epoch+2 < ex.cfg.Epoch { // It expired before the restart, and may be older than the index.
+		return ex.disk.drop(k.digest)
+	}
 	if _, err := ex.noteDecided(k.batch.Hashes()); err != nil {
 		return err
 	}
@@ -327,6 +331,7 @@ func (ex *Exchange) Run(ctx context.Context) error {
 		group.Go(func() error { return ex.assemble(ctx) })
 	}
 	group.Go(func() error { return ex.expirePieces(ctx) })
+	group.Go(func() error { return ex.disk.rotateRegularly(ctx) })
 	return errors.Join(group.Wait(), ex.disk.close())
 }
 
