@@ -37,7 +37,7 @@ type absence struct {
 	settled types.Height
 }
 
-// noteAbsent records that the node has been absent until now.
+// noteAbsent records that an absence has begun, and lasts until now.
 func (n *Node) noteAbsent() {
 	a := &absence{until: n.deps.Now()}
 	pending, _ := n.pool.Size()
@@ -49,10 +49,14 @@ func (n *Node) noteAbsent() {
 
 // watchAbsence records when the node has no peer, until ctx ends.
 func (n *Node) watchAbsence(ctx context.Context) error {
-	for clock.Sleep(ctx, absencePoll) == nil {
-		if n.network.Connected() == 0 {
+	for wasAbsent := true; clock.Sleep(ctx, absencePoll) == nil; {
+		isAbsent := n.network.Connected() == 0
+		if isAbsent && wasAbsent { // No peer has the transactions that the node has accepted meanwhile.
+			n.indexer.absence.Store(&absence{until: n.deps.Now(), settled: n.indexer.absence.Load().settled})
+		} else if isAbsent {
 			n.noteAbsent()
 		}
+		wasAbsent = isAbsent
 	}
 	return ctx.Err()
 }
@@ -94,7 +98,7 @@ func (i *indexer) checkAttempts(b *types.Block) error {
 		return err
 	}
 	a := i.absence.Load()
-	if i.stride > 0 || b.Height > a.settled && proposedAt(b).Before(a.until) ||
+	if (i.stride > 0 || b.Height > a.settled) && proposedAt(b).Before(a.until) ||
 		proposedAt(tip).Sub(proposedAt(b)) > duplicateWindow {
 		return errSkipped
 	}
@@ -102,10 +106,19 @@ func (i *indexer) checkAttempts(b *types.Block) error {
 }
 
 // skipUnavailable skips the block at height h. If the previous payload was unavailable too, peers have probably pruned
-// both, so it skips twice as many blocks as the last time.
+// both, so it skips twice as many blocks as the last time. It never skips an untried block from after the absence.
 func (i *indexer) skipUnavailable(h types.Height) error {
 	i.ahead.reset()
 	i.stride = min(max(2*i.stride, 1), i.disk.Tip().Height-h+1)
+	for ; i.stride > 1; i.stride /= 2 {
+		last, err := i.disk.BlockAt(h + i.stride - 1)
+		if err != nil {
+			return err
+		}
+		if proposedAt(last).Before(i.absence.Load().until) {
+			break
+		}
+	}
 	return i.skip(h + i.stride - 1)
 }
 
