@@ -101,6 +101,9 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 func (n *Node) Run(ctx context.Context) error {
 	n.pruneIfDiskIsLow(ctx)
 	group, ctx := errgroup.WithContext(ctx)
+	if remote, ok := n.signer.(interface{ StopWaiting() }); ok {
+		context.AfterFunc(ctx, remote.StopWaiting) // An offline signer must not keep the node from exiting.
+	}
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
