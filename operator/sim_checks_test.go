@@ -14,7 +14,7 @@ import (
 // docs/simulation.md explains these limits.
 const (
 	simDeliveryLimit = 30 * time.Second // From acceptance to delivery, if nothing else happens.
-	simRecoveryLimit = 90 * time.Second // From the beginning or the end of a fault to normal service.
+	simRecoveryLimit = 90 * time.Second // From the beginning or the end of any fault to normal service.
 	simHealthLimit   = 2*time.Minute + 5*time.Second
 	simRunLimit      = 30 * time.Minute
 	simRepeatBlocks  = 64 // An operator may repeat a fair list for this many blocks after its delivery.
@@ -27,11 +27,20 @@ func errorIf(failed bool, format string, args ...any) error {
 	return nil
 }
 
+// exceeds reports whether a wait is over its limit. If an operator that every quorum needs has timed out an era, the
+// others follow after 20 view timeouts (Rule R7(b)), which extends the limit once.
+func (s *sim) exceeds(waited, limit time.Duration) bool {
+	if time.Since(time.Unix(s.eraTimedOut.Load(), 0)) < 2*simRecoveryLimit {
+		limit += 20 * s.operators[0].cfg.Consensus.ViewTimeout
+	}
+	return waited > limit
+}
+
 // expect fails the run unless check succeeds within the limit. It then never returns.
 func (s *sim) expect(limit time.Duration, check func() error) {
 	began := time.Now()
 	for err := check(); err != nil; err = check() {
-		if time.Since(began) > limit {
+		if s.exceeds(time.Since(began), limit) {
 			s.failf("%v", err)
 		}
 		s.sleep(time.Second)
@@ -71,13 +80,17 @@ func (o *simOperator) canSync() bool {
 	e.change(func() { table, _ = s.simLedger.Committee(e.blocks[e.finalized].checkpoint.Epoch) })
 	first := s.operators[0]
 	fromGenesis := o.cfg.StartFrom == FromGenesis || o.cfg.Storage.Archive
-	return !s.isEthereumImpaired() && (!fromGenesis || !first.cfg.Storage.Archive || first.isOn() &&
-		first.zone == o.zone) && s.stakeOf(table, o.zone, func(p *simOperator) bool { return p.synced }) >= table.Blocking()
+	hasHistory := !fromGenesis || !first.cfg.Storage.Archive || first.isOn() && first.zone == o.zone
+	return !s.isEthereumImpaired() && hasHistory &&
+		s.stakeOf(table, o.zone, func(p *simOperator) bool { return p.synced }) >= table.Blocking()
 }
 
 // hasQuorum reports whether one side of a partition has a quorum of the current epoch. Near the end of an epoch, it
 // also needs one of the next epoch.
 func (s *sim) hasQuorum(zone int, counts func(*simOperator) bool) bool {
+	if s.currentTable().Protocol() < 3 && s.isEthereumImpaired() {
+		return false // Before protocol 3, an epoch root needs Ethereum's state.
+	}
 	for _, h := range []types.Height{s.height(), s.height() + 4} {
 		table, known := s.simLedger.Committee(s.start.Params.EpochOf(h))
 		if known && s.stakeOf(table, zone, counts) < table.Quorum() {
@@ -99,6 +112,7 @@ func (s *sim) checkProgress() {
 		}
 		s.checkOperator(o)
 	}
+	clear(s.healthChecked)
 	for hash, tx := range s.pending {
 		if tx.process != nil && tx.process.stopping.Load() {
 			delete(s.pending, hash) // The mempool is only in memory.
@@ -109,7 +123,8 @@ func (s *sim) checkProgress() {
 }
 
 func (s *sim) checkOperator(o *simOperator) {
-	p, due := o.serving(), time.Since(o.excused) > simRecoveryLimit && time.Since(s.began) > simDeliveryLimit
+	p := o.serving()
+	due := s.exceeds(time.Since(o.excused), simRecoveryLimit) && time.Since(s.began) > simDeliveryLimit
 	if p == nil {
 		if due {
 			s.failf("node %d has not started", o.index)
@@ -125,7 +140,7 @@ func (s *sim) checkOperator(o *simOperator) {
 		p.voted.Store(time.Now().Unix())
 	}
 	switch age := time.Since(s.blocks[min(p.tip, s.height())].at); {
-	case due && age > simDeliveryLimit:
+	case due && s.exceeds(age, simDeliveryLimit):
 		s.failf("the newest block of node %d is %.0f s old, although it can reach a quorum", o.index, age.Seconds())
 	case due && withoutVote > simRecoveryLimit:
 		s.failf("node %d does not vote, although it can reach a quorum", o.index)
@@ -141,6 +156,10 @@ func (s *sim) checkOperator(o *simOperator) {
 }
 
 func (s *sim) checkUnhealthy(o *simOperator, why string) {
+	if s.healthChecked[o] {
+		return
+	}
+	s.healthChecked[o] = true
 	if s.counts["failing health checks"]++; len(o.process.problems()) == 0 {
 		s.failf("node %d is healthy, although for two minutes it %s", o.index, why)
 	}
@@ -148,7 +167,7 @@ func (s *sim) checkUnhealthy(o *simOperator, why string) {
 
 func (s *sim) checkPending(tx *simTx) {
 	waited := time.Since(tx.accepted)
-	if waited < simDeliveryLimit {
+	if !s.exceeds(waited, simDeliveryLimit) {
 		return
 	}
 	for _, o := range s.operators {
@@ -156,7 +175,7 @@ func (s *sim) checkPending(tx *simTx) {
 		if tx.kind == simFair || tx.kind == simEncrypted {
 			excused = o.excusedProtected
 		}
-		if (tx.entry == nil || tx.entry == o) && time.Since(excused) > simRecoveryLimit {
+		if (tx.entry == nil || tx.entry == o) && s.exceeds(time.Since(excused), simRecoveryLimit) {
 			s.failf("%v was not delivered", tx)
 		}
 	}

@@ -147,6 +147,9 @@ func (s *sim) deliver(delivered payload.Transaction, h types.Height) {
 	tx.delivered = h
 	delete(s.pending, delivered.Hash())
 	s.counts[tx.kind+" transactions"]++
+	if time.Since(tx.accepted) > simDeliveryLimit && !tx.accepted.IsZero() {
+		s.counts["transactions delayed by faults"]++
+	}
 	if tx.plaintext != nil { // Readers drop a ciphertext that has missed its epochs.
 		scope := encrypted.Scope{Separator: s.start.Domain.Separator(), Namespace: tx.Namespace}
 		if _, err := encrypted.Identify(scope, s.start.Params.EpochOf(h), tx.Data); err == nil {

@@ -93,7 +93,8 @@ func (o *simOperator) supervise() {
 		o.process = p
 		var err error
 		s.withoutTurn(func() { err = o.runProcess(ctx, p) })
-		if stop(); !p.stopping.Load() && o.member.Key.Equal(o.key.Public()) {
+		replaced := !o.member.Key.Equal(o.key.Public()) && errors.Is(err, ErrKeyReplaced)
+		if stop(); !p.stopping.Load() && !replaced {
 			s.failf("node %d ended by itself: %v", o.index, err)
 		}
 		if o.process = nil; !p.stopping.Swap(true) || o.diskFull.Load() {
@@ -146,26 +147,26 @@ func (s *sim) dialEthereum(log zerolog.Logger) *chain.Chain {
 
 // historyHeight returns the height before which a new node needs no payload for its work at the tip.
 func (s *sim) historyHeight() types.Height {
-	const recentBlocks, recentTime = 330, 70 * time.Second
-	h := s.height() - min(s.height(), recentBlocks)
-	for h > 0 && time.Since(s.blocks[h].at) < recentTime {
+	h := s.height() - min(s.height(), windowBlocks)
+	for h > 0 && time.Since(s.blocks[h].at) < duplicateWindow {
 		h--
 	}
-	return h
+	return h - min(h, minSkip)
 }
 
 // indexBrake returns the function that delays the indexing of a block. The short history of a scenario stands for
-// weeks, so a new node does not get through it until the run ends. After a slow-indexer event, a node catches up slowly.
+// weeks, so each of its blocks takes seconds. After a slow-indexer event, a node catches up slowly.
 func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Block) {
 	var released atomic.Int64
 	return func(ctx context.Context, b *types.Block) {
-		for b.Height < p.history && !o.s.historyDue.Load() && clock.Sleep(ctx, time.Second) == nil {
+		if b.Height < p.history && !o.s.historyDue.Load() {
+			_ = clock.Sleep(ctx, 5*time.Second) // The indexer notices by itself that the node stops.
 		}
 		for o.slow.Load() && clock.Sleep(ctx, time.Second) == nil {
 			released.Store(time.Now().Unix())
 		}
 		if time.Since(time.Unix(released.Load(), 0)) < 15*time.Second {
-			_ = clock.Sleep(ctx, 50*time.Millisecond) // The indexer notices by itself that the node stops.
+			_ = clock.Sleep(ctx, 50*time.Millisecond)
 		}
 	}
 }

@@ -152,7 +152,7 @@ func (g *simGenerator) addFaults() {
 		if e.Do == "restart" || e.Do == "lose-store" {
 			e.At, e.For = e.At+g.IntN(40), 1
 		} else if g.chance(long) { // The fault outlasts the limits for recovery and for the health check.
-			e.For = 150 + g.IntN(20)
+			e.For = 160 + g.IntN(20)
 		}
 		g.add(e)
 		if g.faultsEnd = max(g.faultsEnd, e.At+e.For); g.chance(50) {
@@ -165,10 +165,10 @@ func (g *simGenerator) addFaults() {
 func (g *simGenerator) aggravate(fault simEvent) {
 	switch {
 	case strings.HasPrefix(fault.Do, "l1-"):
-		g.add(simEvent{At: fault.At + fault.For/4, Do: "restart", For: 1, Nodes: g.someNodes(g.n)})
+		g.add(simEvent{At: fault.At + min(fault.For/2, 28), Do: "restart", For: 1, Nodes: g.someNodes(g.n)})
 	case fault.Do == "lose-store":
-		g.add(simEvent{At: fault.At - 5, Do: "crash", For: 130, Nodes: g.someNodes(1)})
-		g.faultsEnd = max(g.faultsEnd, fault.At+130)
+		g.add(simEvent{At: fault.At - 5, Do: "crash", For: 160, Nodes: g.someNodes(1)})
+		g.faultsEnd = max(g.faultsEnd, fault.At+160)
 	case fault.Do == "slow-indexer":
 		g.add(simEvent{At: fault.At, Do: "load", For: min(fault.For, 40), Nodes: g.someNodes(1), Rate: 12, Bytes: 500})
 	}

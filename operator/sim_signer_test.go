@@ -83,6 +83,9 @@ func (k simSigner) Sign(statement types.Statement) (types.Signature, error) {
 		k.p.voted.Store(time.Now().Unix())
 	}
 	s := k.o.s
+	if timeout, ok := statement.(types.Timeout); ok && timeout.View == types.ViewEra {
+		s.eraTimedOut.Store(time.Now().Unix())
+	}
 	if earlier := s.audit.record(k.Public().Hash(), s.start.Domain.Digest(statement), statement); earlier != nil {
 		s.failf("operator %d can be slashed for signing %+v and %+v", k.o.index, earlier, statement)
 	}

@@ -42,20 +42,22 @@ var SimDaemon struct {
 type sim struct {
 	*wan
 	simLedger
-	turn       chan struct{}
-	scenario   *simScenario
-	random     *rand.Rand
-	began      time.Time
-	ethereum   *simEthereum
-	audit      simAudit
-	operators  []*simOperator
-	readers    []*simReader
-	users      *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.
-	local      sync.Map       // The *pipetest.Listener of each server that is reached without delay, by address.
-	active     map[string]int // The number of events of each kind that are in progress.
-	counts     map[string]int
-	quiet      bool        // If set, users submit no more transactions.
-	historyDue atomic.Bool // If set, history is no longer slow.
+	turn          chan struct{}
+	scenario      *simScenario
+	random        *rand.Rand
+	began         time.Time
+	ethereum      *simEthereum
+	audit         simAudit
+	operators     []*simOperator
+	readers       []*simReader
+	users         *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.
+	local         sync.Map       // The *pipetest.Listener of each server that is reached without delay, by address.
+	active        map[string]int // The number of events of each kind that are in progress.
+	counts        map[string]int
+	quiet         bool                  // If set, users submit no more transactions.
+	historyDue    atomic.Bool           // If set, history is no longer slow.
+	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
+	eraTimedOut   atomic.Int64          // When an operator last signed an era timeout, in Unix seconds.
 }
 
 // simHostKey is the key of the context value that holds the host from which a service connects.
@@ -64,7 +66,7 @@ type simHostKey struct{}
 func newSim(t *testing.T, scenario *simScenario) *sim {
 	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
 		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
-		counts: map[string]int{}}
+		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}}
 	s.turn <- struct{}{}
 	if len(scenario.Operators) != len(s.hosts) {
 		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
