@@ -177,8 +177,9 @@ func (t transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		return nil, fmt.Errorf("encode the response: %w", err)
 	}
 	return &http.Response{
-		Status: "200 OK", StatusCode: http.StatusOK, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Request: request,
+		Status: "200 OK", StatusCode: http.StatusOK, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: http.Header{"Content-Type": {"application/json"}},
 		Body:   io.NopCloser(bytes.NewReader(out)), ContentLength: int64(len(out)),
+		Request: request, //nolint:forbidigo // This is a field, not the type.
 	}, nil
 }

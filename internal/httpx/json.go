@@ -6,8 +6,8 @@ import (
 	"net/http"
 )
 
-// WriteJSON sends v as JSON, followed by a newline. It encodes v before it sends the status. If encoding fails, it sends
-// status 500 instead and returns the error.
+// WriteJSON sends v as JSON, followed by a newline. It encodes v before it sends the status. If encoding fails, it
+// sends status 500 instead and returns the error.
 func WriteJSON(w http.ResponseWriter, status int, v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {

@@ -130,8 +130,8 @@ func (d *decidedBlocks) stream(ctx context.Context, node *builderSource) error {
 	if d.nextPayload == 0 {
 		d.nextHeader, d.nextPayload = tip, max(1, tip-min(tip, lookBack))
 	}
-	if len(node.broken) > 0 { // It is from an earlier stream.
-		<-node.broken
+	if len(node.broken) > 0 {
+		<-node.broken //nolint:errcheck // The error is from an earlier stream.
 	}
 	stalled := time.NewTimer(headerTimeout)
 	defer stalled.Stop()
