@@ -77,7 +77,7 @@ func TestTheRESTInterfacesAreWhatWasOffered(t *testing.T) {
 	now := slices.Concat(d.routes(), d.fields(), compat.Fields("aggregator GET /stats", aggregator.Stats{}, "json"))
 	// servers maps each package that registers routes to the service that serves them.
 	servers := map[string]string{
-		"aggregator": "aggregator", "avs/posting": "aggregator", "operator/builders": "builder",
+		"aggregator": "aggregator", "internal/health": "aggregator", "operator/builders": "builder",
 		"operator/cocoa": "relay",
 	}
 	x := load(t, slices.Collect(maps.Keys(servers))...)
