@@ -41,7 +41,7 @@ type absence struct {
 func (n *Node) noteAbsent() {
 	a := &absence{until: n.deps.Now()}
 	pending, _ := n.pool.Size()
-	if held, _, _ := n.batches.Size(); pending+held > 0 {
+	if held, _, _ := n.batches.Size(); pending+held > 0 || n.fairOrder != nil && n.fairOrder.Holds() {
 		a.settled = n.disk.Tip().Height + settleBlocks
 	}
 	n.indexer.absence.Store(a)
