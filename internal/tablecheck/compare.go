@@ -12,8 +12,8 @@ import (
 
 const (
 	// maxAhead is the number of L1 blocks by which a table may be ahead of a recent head without being false. It is a
-	// margin for chains that finalize faster than Ethereum, which can have one block in every second of maxHeadAge.
-	maxAhead = uint64(maxHeadAge / time.Second)
+	// margin for chains that finalize faster than Ethereum. They get one more for each second of the head's age.
+	maxAhead = 64
 	// maxHeadAge is less than the time that Ethereum needs to finalize a block. An endpoint with such a recent head
 	// therefore has every block that an operator can have seen as finalized.
 	maxHeadAge = 5 * time.Minute
@@ -37,7 +37,7 @@ func (c *Checker) compare(ctx context.Context, t Table, work *comparison) (Resul
 	}
 	if t.L1Block > final.Number {
 		// Honest operators only name finalized blocks. A light client on a second chain cannot check that.
-		if head, err := c.recentHead(ctx, work); err == nil && t.L1Block > head+maxAhead {
+		if head, age, err := c.recentHead(ctx, work); err == nil && t.L1Block > head+maxAhead+age {
 			return False, nil
 		}
 		return Unchecked, fmt.Errorf("the endpoints have only finalized L1 block %d", final.Number)
@@ -46,7 +46,7 @@ func (c *Checker) compare(ctx context.Context, t Table, work *comparison) (Resul
 	if result == False && !t.Exact {
 		result = Unchecked
 		if work.last == 0 {
-			work.last, err = c.recentHead(ctx, work)
+			work.last, _, err = c.recentHead(ctx, work)
 		}
 		if err == nil {
 			result, err = c.scan(ctx, t, work, work.last)
@@ -80,19 +80,20 @@ func (c *Checker) scan(ctx context.Context, t Table, work *comparison, last uint
 
 // recentHead returns the number of the L1 head. It returns an error if the head is much older than the table's
 // certificate.
-func (c *Checker) recentHead(ctx context.Context, work *comparison) (uint64, error) {
+func (c *Checker) recentHead(ctx context.Context, work *comparison) (number, ageSeconds uint64, err error) {
 	head, err := c.cfg.Chain.Head(ctx)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	header, err := c.cfg.Chain.Header(ctx, head.Hash)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	if work.seenAt.Sub(time.Unix(int64(header.Time), 0)) > maxHeadAge {
-		return 0, errors.New("the table may be from a later L1 block, and the endpoints are behind")
+	age := work.seenAt.Sub(time.Unix(int64(header.Time), 0))
+	if age > maxHeadAge {
+		return 0, 0, errors.New("the table may be from a later L1 block, and the endpoints are behind")
 	}
-	return head.Number, nil
+	return head.Number, uint64(max(0, age/time.Second)), nil
 }
 
 // commitmentAt returns the commitment to EigenLayer's table at an L1 block, or zero if there is no valid table. The
