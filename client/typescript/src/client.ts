@@ -239,7 +239,7 @@ export class Client {
       try {
         return await try_();
       } catch (err) {
-        if (err instanceof TooLargeError || (err instanceof NodeError && err.status === 400)) throw err;
+        if (err instanceof TooLargeError || isRejection(err)) throw err;
         this.options.notice(err);
         await pause(this.options.pauseMs, signal);
       }
@@ -257,7 +257,7 @@ export class Client {
         this.prefer = at;
         return out;
       } catch (err) {
-        if (err instanceof NodeError && err.status === 400) throw err;
+        if (isRejection(err)) throw err;
         if (!(worst instanceof TooLargeError) && !(worst instanceof ProofError)) worst = err;
       }
     }
@@ -285,4 +285,10 @@ export class Client {
       scrub(String(failure.error ?? response.statusText), url),
     );
   }
+}
+
+// Reports whether a node rejected the request itself. A response without a reason may be from a proxy, so another node
+// could still accept the request.
+function isRejection(err: unknown): boolean {
+  return err instanceof NodeError && err.status === 400 && err.reason !== "unknown";
 }
