@@ -16,6 +16,7 @@ const (
 	simDeliveryLimit = 30 * time.Second // From acceptance to delivery, if nothing else happens.
 	simRecoveryLimit = 90 * time.Second // From the beginning or the end of any fault to normal service.
 	simHealthLimit   = 2*time.Minute + 5*time.Second
+	simStartLimit    = time.Minute
 	simRunLimit      = 30 * time.Minute
 	simRepeatBlocks  = 64 // An operator may repeat a fair list for this many blocks after its delivery.
 )
@@ -126,7 +127,9 @@ func (s *sim) checkOperator(o *simOperator) {
 	p := o.serving()
 	due := s.exceeds(time.Since(o.excused), simRecoveryLimit) && time.Since(s.began) > simDeliveryLimit
 	if p == nil {
-		if due {
+		// A node that has its data needs neither peers nor Ethereum in order to start.
+		if due || o.process != nil && o.synced && o.isOn() && o.member.Key.Equal(o.key.Public()) &&
+			time.Since(o.process.began) > simStartLimit {
 			s.failf("node %d has not started", o.index)
 		}
 		return
@@ -201,10 +204,16 @@ func (s *sim) checkEndState() {
 		}
 		return nil
 	})
-	s.historyDue.Store(true)
 	end, ended := s.height(), time.Now()
 	for _, o := range running {
-		s.expect(simRecoveryLimit, func() error { return s.checkIdleOperator(o, end, ended) })
+		s.expect(simRecoveryLimit, func() error {
+			p := o.serving()
+			return errorIf(p == nil || p.view.Tip() < end, "node %d does not reach height %d", o.index, end)
+		})
+	}
+	s.historyDue.Store(true)
+	for _, o := range running {
+		s.expect(simRecoveryLimit, func() error { return s.checkIdleOperator(o, ended) })
 	}
 	for _, r := range s.readers {
 		s.expect(simRecoveryLimit, func() error {
@@ -221,8 +230,8 @@ func (s *sim) checkEndState() {
 	})
 }
 
-// checkIdleOperator checks a node after the last transaction, which was delivered at height end.
-func (s *sim) checkIdleOperator(o *simOperator, end types.Height, ended time.Time) error {
+// checkIdleOperator checks a node after the last transaction was delivered.
+func (s *sim) checkIdleOperator(o *simOperator, ended time.Time) error {
 	p := o.serving()
 	if p == nil {
 		return fmt.Errorf("node %d has not started", o.index)
@@ -231,7 +240,6 @@ func (s *sim) checkIdleOperator(o *simOperator, end types.Height, ended time.Tim
 	held, _, _ := p.node.batches.Size()
 	size := wanNodeResult{Disk: diskUsage(o.cfg.DataDir)}.diskMB()
 	if err := errors.Join(
-		errorIf(p.view.Tip() < end, "it is at height %d of %d", p.view.Tip(), end),
 		errorIf(o.isMember() && p.voted.Load() < ended.Unix(), "it does not vote"),
 		errorIf(o.isMember() && len(p.problems()) > 0, "it is unhealthy: %q", p.problems()),
 		errorIf(pending > 0 || held > 32, "it still holds %d transactions and %d batches", pending, held),

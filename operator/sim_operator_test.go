@@ -44,6 +44,7 @@ type simOperator struct {
 type simProcess struct {
 	node     *Node // Nil until the node has started.
 	view     *apiView
+	began    time.Time
 	stop     context.CancelFunc
 	stopping atomic.Bool // Set once the simulation has caused the node to end.
 	killed   atomic.Bool
@@ -86,7 +87,7 @@ func (o *simOperator) supervise() {
 			continue
 		}
 		ctx, stop := context.WithCancel(context.WithValue(s.t.Context(), simHostKey{}, s.hosts[o.index]))
-		p := &simProcess{stop: stop}
+		p := &simProcess{stop: stop, began: time.Now()}
 		if !o.synced && s.scenario.SlowHistory {
 			p.history = s.historyHeight()
 		}
