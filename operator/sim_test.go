@@ -24,7 +24,7 @@ import (
 // The files sim_*_test.go are the randomized simulation of whole nodes, which docs/simulation.md describes.
 
 // simFixedSeeds run with TEST_SIZE=full. Together they use every event.
-var simFixedSeeds = []uint64{25, 5, 13, 20, 21, 23, 26, 27}
+var simFixedSeeds = []uint64{25, 5, 6, 11, 13, 15, 20, 21, 23, 26, 27, 30, 115}
 
 const (
 	simSeedsVariable    = "NODE_SEEDS"
