@@ -98,7 +98,7 @@ func (o *Operator) waitUntil(ctx context.Context, s *Step) error {
 		return errors.New("the end of this wait is unknown until the previous step has been sent")
 	}
 	each := o.blockTime(ctx)
-	for reported, poll := uint64(0), backoff.New(pollFirst, pollLast); ; {
+	for last, poll := uint64(0), backoff.New(pollFirst, pollLast); ; {
 		head, err := o.chain.BlockNumber(ctx)
 		if err != nil {
 			return fmt.Errorf("read the latest block number: %w", err)
@@ -108,21 +108,13 @@ func (o *Operator) waitUntil(ctx context.Context, s *Step) error {
 			o.cfg.Observe(Event{State: Done, Step: *s})
 			return nil
 		}
-		if remaining := s.Until - head; isReportDue(reported, remaining) {
-			reported = remaining
-			o.cfg.Observe(Event{State: Waiting, Step: *s, Remaining: remaining, Left: durationOf(remaining, each)})
+		if head != last {
+			last = head
+			o.cfg.Observe(Event{State: Waiting, Step: *s, Remaining: s.Until - head,
+				Left: durationOf(s.Until-head, each)})
 		}
 		if err := poll.Wait(ctx); err != nil {
 			return fmt.Errorf("%d blocks remain; run the command again to continue: %w", s.Until-head, err)
 		}
 	}
-}
-
-// blocksPerReport is the most L1 blocks between two progress reports, which is one day.
-const blocksPerReport = 7_200
-
-// isReportDue reports whether a wait has halved, or advanced by blocksPerReport, since the last report. Both arguments
-// count remaining blocks, and reported is 0 before the first report.
-func isReportDue(reported, remaining uint64) bool {
-	return reported == 0 || remaining <= reported/2 || remaining+blocksPerReport <= reported
 }

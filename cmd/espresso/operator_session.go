@@ -119,20 +119,34 @@ func runOperatorAction(c *cli.Context,
 // note prints progress or a warning to standard error. It ignores write errors.
 func note(c *cli.Context, text string, a ...any) { _, _ = fmt.Fprintf(c.App.ErrWriter, text, a...) }
 
+// blocksPerReport is the most L1 blocks between two progress reports, which is one day.
+const blocksPerReport = 7_200
+
+// isReportDue reports whether a wait has halved, or advanced by blocksPerReport, since the last report. Both arguments
+// count remaining blocks, and reported is 0 before the first report.
+func isReportDue(reported, remaining uint64) bool {
+	return reported == 0 || remaining <= reported/2 || remaining+blocksPerReport <= reported
+}
+
 // observer returns a function that prints the progress of each transaction to standard error.
 func observer(c *cli.Context) func(enroll.Event) {
+	var reported uint64
 	return func(e enroll.Event) {
 		switch e.State {
 		case enroll.Sending:
 			note(c, "%-16s %s …\n", e.Step.Kind, e.Step.Text)
 		case enroll.Waiting:
-			if e.Remaining > 0 {
+			if !isReportDue(reported, e.Remaining) {
+				return
+			}
+			if reported = e.Remaining; e.Remaining > 0 {
 				note(c, "%-16s %d blocks remain%s, %s\n", e.Step.Kind, e.Remaining,
 					aboutSeconds(uint64(e.Left/time.Second)), e.Step.Text)
 			} else {
 				note(c, "%-16s %s\n", e.Step.Kind, e.Step.Text)
 			}
 		case enroll.Done:
+			reported = 0
 			if e.Step.Tx != nil {
 				note(c, "%-16s done in block %d with %d gas, %s\n", e.Step.Kind, e.Step.Block, e.Step.GasUsed,
 					e.Step.Tx)

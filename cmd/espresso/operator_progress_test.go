@@ -1,4 +1,4 @@
-package enroll
+package main
 
 import "testing"
 
