@@ -16,6 +16,7 @@ import (
 
 const (
 	soakOperators = 4
+	soakRate      = 2 // Transactions per second.
 	soakGrowth    = 1.2
 	soakScrapes   = 6 // The number of readings in one sample. Their median hides the garbage collector's cycle.
 )
@@ -32,6 +33,7 @@ var soakMetrics = []struct {
 	{"go_goroutines", "goroutines", 1, false},
 	{"process_cpu_seconds_total", "CPU seconds", 1, false},
 	{"consensus_votes_total", "votes", 1, false},
+	{"consensus_decided_transactions", "transactions", 1, false},
 }
 
 // soakSample holds the readings of each operator by metric.
@@ -49,8 +51,10 @@ func TestSoak(t *testing.T) {
 	}
 	duration, err := time.ParseDuration(os.Getenv("SOAK_TEST"))
 	must(t, err)
-	n := startNetwork(t, "--operators", fmt.Sprint(soakOperators), "--load", "2", "--tx-bytes", "16384",
-		"--min-block-interval", "900ms", "--epoch-blocks", "128", "--retention-l1-blocks", "300",
+	// Otherwise a node changes GOGC with its load, and its heap varies by a factor of four for the same live data.
+	t.Setenv("GOGC", "100")
+	n := startNetwork(t, "--operators", fmt.Sprint(soakOperators), "--load", fmt.Sprint(soakRate),
+		"--tx-bytes", "16384", "--min-block-interval", "900ms", "--epoch-blocks", "128", "--retention-l1-blocks", "300",
 		"--checkpoint-time", "10s")
 	interval := min(time.Minute, duration/5)
 	var early, last *soakSample
@@ -70,6 +74,11 @@ func TestSoak(t *testing.T) {
 		if last.median(i, "consensus_votes_total") <= early.median(i, "consensus_votes_total") {
 			t.Errorf("operator-%d has stopped voting", i)
 		}
+		// The devnet cannot verify the transactions itself, because the operators have pruned most of them.
+		ordered := last.median(i, "consensus_decided_transactions") - early.median(i, "consensus_decided_transactions")
+		if sent := soakRate * (duration * 4 / 5).Seconds(); ordered < 0.9*sent {
+			t.Errorf("operator-%d has ordered %.0f of about %.0f transactions", i, ordered, sent)
+		}
 		for _, m := range soakMetrics {
 			before, after := early.median(i, m.name)/m.unit, last.median(i, m.name)/m.unit
 			if m.limited && after > before*soakGrowth {
@@ -77,7 +86,6 @@ func TestSoak(t *testing.T) {
 			}
 		}
 	}
-	n.finish()
 }
 
 // sample reads the metrics of all operators soakScrapes times within interval.
