@@ -44,6 +44,16 @@ type trader struct {
 	kept     *market.Preconfirmation
 }
 
+// currentNode reports a recent decision, although the test's clock runs in the past. A slasher whose only source is
+// stale fails its health check.
+type currentNode struct{ *apitest.Node }
+
+func (n currentNode) Status() api.Status {
+	status := n.Node.Status()
+	status.LastDecide = time.Now()
+	return status
+}
+
 func marketplaceSpending() spendingGroup {
 	m := new(trader)
 	status := "marketplace status --group 1 $ON"
@@ -103,7 +113,7 @@ func (m *trader) startNetwork(w *spendingWorld) {
 	m.table = table
 	chain := apitest.Start(w.group, w.d.Domain(), table, []*bls.SecretKey{m.key})
 	m.node = apitest.NewNode(chain, mempool.DefaultLimits())
-	server, err := api.New(m.node, prometheus.NewRegistry(), zerolog.Nop(), time.Now, api.DefaultLimits())
+	server, err := api.New(currentNode{m.node}, prometheus.NewRegistry(), zerolog.Nop(), time.Now, api.DefaultLimits())
 	w.check(err)
 	w.vars["NODE"] = w.serve(server.Handler())
 	w.fails("marketplace status $ON", "names no marketplace")

@@ -233,6 +233,7 @@ func (s *spendingService) run(ctx context.Context, w *spendingWorld, line string
 		out, err = w.runContext(ctx, line)
 	}()
 	var unhealthy error
+	var lastBody string
 	w.until("the service has shown the expected behavior", func() bool {
 		select {
 		case <-ended:
@@ -240,6 +241,10 @@ func (s *spendingService) run(ctx context.Context, w *spendingWorld, line string
 		default:
 		}
 		status, body := getText("http://" + w.vars["LISTEN"] + "/healthz")
+		if body != lastBody {
+			w.t.Logf("/healthz: %s", body)
+			lastBody = body
+		}
 		// This chain's clock runs in the past, so the age of its blocks alone does not count as a problem.
 		if strings.HasPrefix(body, "no Ethereum endpoint has a recent block") && strings.Count(body, "\n") <= 1 {
 			status = http.StatusOK
