@@ -116,6 +116,9 @@ func runOutage(t *testing.T, o outage) {
 	w, l1 := newOutageCluster(t, o)
 	w.runAll()
 	params := &w.start.Params
+	// Nodes save the operator set of the block that is final at their start, and a root that names it needs no L1.
+	w.await(0, 2)
+	l1.finalized.Add(1)
 	w.eventually("the outage begins", l1.offline.Load)
 
 	// The outage lasts until it has affected the block that needs a stake table from L1 (the epoch root). The nodes
