@@ -98,7 +98,7 @@ func (i *indexer) checkAttempts(b *types.Block) error {
 		return err
 	}
 	a := i.absence.Load()
-	if (i.stride > 0 || b.Height > a.settled) && proposedAt(b).Before(a.until) ||
+	if i.stride > 0 || b.Height > a.settled && proposedAt(b).Before(a.until) ||
 		proposedAt(tip).Sub(proposedAt(b)) > duplicateWindow {
 		return errSkipped
 	}
@@ -106,19 +106,10 @@ func (i *indexer) checkAttempts(b *types.Block) error {
 }
 
 // skipUnavailable skips the block at height h. If the previous payload was unavailable too, peers have probably pruned
-// both, so it skips twice as many blocks as the last time. It never skips an untried block from after the absence.
+// both, so it skips twice as many blocks as the last time.
 func (i *indexer) skipUnavailable(h types.Height) error {
 	i.ahead.reset()
 	i.stride = min(max(2*i.stride, 1), i.disk.Tip().Height-h+1)
-	for ; i.stride > 1; i.stride /= 2 {
-		last, err := i.disk.BlockAt(h + i.stride - 1)
-		if err != nil {
-			return err
-		}
-		if proposedAt(last).Before(i.absence.Load().until) {
-			break
-		}
-	}
 	return i.skip(h + i.stride - 1)
 }
 
