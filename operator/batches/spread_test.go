@@ -270,7 +270,9 @@ func TestTwoHopsSendLargestBatchesWithoutInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newSlowCluster(t, 1, equalStakes(7), nil)
 		synctest.Wait()
+		w.nodes[0].x.mu.Lock() // The node takes this lock before it reads the window.
 		w.nodes[0].x.window = twohop.NewWindow(90_000)
+		w.nodes[0].x.mu.Unlock()
 		for _, letter := range []string{"a", "b", "c", "d"} {
 			must(t, w.nodes[0].submit(tx(1, strings.Repeat(letter, 29_000))))
 		}
