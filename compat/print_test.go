@@ -9,7 +9,13 @@ import (
 const module = "github.com/espresso-avs/espresso"
 
 // place returns a package's import path, without the module prefix for packages of this module.
-func place(p *types.Package) string { return strings.TrimPrefix(p.Path(), module+"/") }
+func place(p *types.Package) string {
+	// Other modules cannot name an internal package, so its folder is not part of the promise.
+	if strings.HasPrefix(p.Path(), module+"/internal/") {
+		return "internal/" + p.Name()
+	}
+	return strings.TrimPrefix(p.Path(), module+"/")
+}
 
 func ours(p *types.Package) bool { return p != nil && strings.HasPrefix(p.Path(), module) }
 
