@@ -91,7 +91,7 @@ TCP ?= n=6,epoch=600,mbit=8,entry=2;for=5,kB=150;for=10,kB=150;for=15,kB=800,tx=
 bench-tcp: build ## compare bench-wan with processes over real TCP (needs Linux, unshare, ip, tc and /dev/net/tun)
 	rm -f bin/simulated.json
 	WAN_JSON=$(CURDIR)/bin/simulated.json $(MAKE) bench-wan WAN='$(TCP)'
-	go test -c -o bin/tcpbench.test ./internal/tcpbench
+	go test -c -o bin/tcpbench.test ./internal/testutil/tcpbench
 	TCP_BINARY=$(CURDIR)/bin/espresso WAN_JSON=bin/simulated.json \
 	  unshare --map-root-user --net bin/tcpbench.test -test.v -test.timeout 15m
 
@@ -99,7 +99,7 @@ bench-preconfer: ## measure the latency of preconfirmed receipts at PRECONFER_RA
 	go test -run '^$$' -bench PreconfirmationLatency -benchtime 1x ./cmd/espresso
 
 plot: ## regenerate docs/images/scaling.svg from docs/images/scaling.csv
-	go test ./internal/plot -update
+	go test ./internal/testutil/plot -update
 
 contracts: ## compile and test the contracts, and regenerate artifacts and bindings (needs npm)
 	contracts/build.sh
@@ -114,15 +114,15 @@ devnet: ## run four restaked operators on a private L1
 
 launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
 	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
-	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run TestLaunchGuide ./internal/launchtest
+	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run TestLaunchGuide ./internal/testutil/launchtest
 
 rollup-test: ## run docs/rollups.md on a devnet, with every service in its own process
-	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/launchtest
+	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest
 
 TRIALS ?= .
 
 services-test: ## run every service against faulty dependencies; select with TRIALS=regexp, or TRIALS=ci
-	SERVICES_TEST='$(TRIALS)' go test -v -count 1 -timeout 0 -run TestServices ./internal/servicetest
+	SERVICES_TEST='$(TRIALS)' go test -v -count 1 -timeout 0 -run TestServices ./internal/testutil/servicetest
 
 preconfer-test: ## test a preconfer's process with wallets, and kill it PRECONFER_KILLS times (default 3; needs npm)
 	test -e rollup/testdata/wallets/node_modules/.bin/cast || npm ci --prefix rollup/testdata/wallets
@@ -134,16 +134,16 @@ market-test: ## run docs/devnet-market.md, with every participant in its own pro
 encryption-test: ## decrypt on a devnet with churn, kills and offline stake, and compare all readers (needs npm)
 	test -d client/typescript/node_modules || npm ci --prefix client/typescript
 	npm run build --prefix client/typescript
-	ENCRYPTION_TEST=1 go test -v -count 1 -timeout 20m -run TestEncryptionSurvivesFaults ./internal/launchtest
+	ENCRYPTION_TEST=1 go test -v -count 1 -timeout 20m -run TestEncryptionSurvivesFaults ./internal/testutil/launchtest
 
 SOAK ?= 50m
 
 soak-test: ## run a devnet under load for SOAK (default 50m), and check that memory and open files stay bounded
-	SOAK_TEST=$(SOAK) go test -v -count 1 -timeout 0 -run TestSoak ./internal/launchtest
+	SOAK_TEST=$(SOAK) go test -v -count 1 -timeout 0 -run TestSoak ./internal/testutil/launchtest
 
 replace-test: ## replace the light client and the slasher of a devnet that the binary OLD creates
 	@test -x "$(OLD)" || { echo "set OLD to the binary of an older release" >&2; exit 1; }
-	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/launchtest
+	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/testutil/launchtest
 
 # The sources and the binary of version 0.3.0.
 RELEASED ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/d7212b97
@@ -154,16 +154,16 @@ $(RELEASED)/espresso:
 	go build -C "$(@D)" -o espresso ./cmd/espresso
 
 upgrade-test: $(RELEASED)/espresso ## run docs/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
-	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/launchtest
+	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/testutil/launchtest
 
 released-test: $(RELEASED)/espresso ## run the programs of 0.3.0 on the contracts of this release
-	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/launchtest
+	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/testutil/launchtest
 
 reasons: ## regenerate docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
 
 reference: reasons ## regenerate docs/reference from the code and the sample configurations
-	go test ./cmd/espresso ./internal/doccheck -run ReferenceIsCurrent -update
+	go test ./cmd/espresso ./internal/testutil/doccheck -run ReferenceIsCurrent -update
 
 offered: ## record the public API of a new release in compat/offered
 	go test ./compat ./cmd/espresso ./aggregator ./operator ./operator/cocoa -run WasOffered -update

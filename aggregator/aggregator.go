@@ -20,8 +20,8 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
 	"github.com/espresso-avs/espresso/internal/failover"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // checkpointJobs is the replacement key (poster.Job.Lane) that lets a newer checkpoint take the nonce of a pending one.

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/fundgas"
+	"github.com/espresso-avs/espresso/internal/eth/fundgas"
 )
 
 // fundTerms are the defaults of `espresso fund deploy`, with an interval of 20 L1 blocks.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // transferPrice is the gas price of the test's own transfers.

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/eth/certparts"
 )
 
 // largePost is a checkpoint whose certificate has too many non-signers for one transaction. The non-signers are

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
 )
 
 // Approximate gas costs, from contracts/testdata/gas.json. They are used to compare a checkpoint's cost with

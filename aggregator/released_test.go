@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 // This release must read the state file of every earlier release. It must also write the same bytes, so that a

@@ -20,9 +20,9 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/eth/certparts"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
 	"github.com/espresso-avs/espresso/internal/failover"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // Recovery resumes a light client whose stake tables have all expired, which happens if no checkpoint is posted for

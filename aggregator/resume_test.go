@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // Resumption returns the statement of where an expired light client should resume on the test chain, with the

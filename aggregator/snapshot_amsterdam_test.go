@@ -10,8 +10,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Under Ethereum's Amsterdam fork, the first stake snapshot of 50 operators needs more than 2^24 gas. The fixture takes

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
 )
 
 // newChecker returns a checker whose endpoint retains the state of this many blocks, or of all if it is 0.

@@ -21,8 +21,8 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // epochBlocks is the minimum epoch length, so that a test can cover several epochs.

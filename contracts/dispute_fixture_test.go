@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	avs "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/dispute"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/dispute"
 )
 
 const coverGwei = 1e6

@@ -17,8 +17,8 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	avs "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/dispute"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/dispute"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func testContradictionCostsHalfTheBond(t *testing.T, p *promises) {

@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/market"
-	"github.com/espresso-avs/espresso/internal/dispute"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/dispute"
 )
 
 func position(key dispute.Key, number uint32) marketplace.Position {

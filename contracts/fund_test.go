@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/fundgas"
+	"github.com/espresso-avs/espresso/internal/eth/fundgas"
 )
 
 // announceLightClient upgrades EspressoAVS to an implementation that names the fixture's light client.

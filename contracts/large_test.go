@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/eth/certparts"
 )
 
 // largeCost is the cost of one operation that spans several transactions.

@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	avs "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // startBidder returns a bidder for the first buyer, whose transaction manager runs until the test ends.

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/eth/certparts"
 )
 
 // deployCode deploys a contract. If released is set, it uses the creation code of version 0.2.0 with that name.

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/internal/encryptedtest"
+	"github.com/espresso-avs/espresso/internal/testutil/encryptedtest"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 	"github.com/espresso-avs/espresso/operator/api/apitest"

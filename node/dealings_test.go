@@ -8,7 +8,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/encryptedtest"
+	"github.com/espresso-avs/espresso/internal/testutil/encryptedtest"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/operator/api"
 )

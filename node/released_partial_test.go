@@ -8,7 +8,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"

@@ -18,7 +18,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/damagetest"
+	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api/apitest"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // haltIn runs operator 1 next to operator 0 until a few views into epoch e. Every decision needs both, so the chain

@@ -13,7 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // TestMain runs several test networks in parallel, because they mostly wait for timeouts. It runs fewer under the race

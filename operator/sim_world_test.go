@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/internal/httpx"
-	"github.com/espresso-avs/espresso/internal/simnet"
+	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/fairorder"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 

@@ -18,9 +18,9 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/simnet"
-	"github.com/espresso-avs/espresso/internal/testsize"
-	"github.com/espresso-avs/espresso/internal/twohop"
+	"github.com/espresso-avs/espresso/internal/testutil/simnet"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 

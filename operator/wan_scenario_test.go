@@ -10,7 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/simnet"
+	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 )
 
 // wanSettings describes a simulated network and one phase of its load. It is written as "n=16,mbit=50", and

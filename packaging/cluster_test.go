@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 const chart = "helm/espresso-operator"

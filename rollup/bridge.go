@@ -18,7 +18,7 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 

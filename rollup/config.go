@@ -5,7 +5,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/configfile"
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/ethdb"
 
-	"github.com/espresso-avs/espresso/internal/evmnode"
-	"github.com/espresso-avs/espresso/internal/statesync"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
+	"github.com/espresso-avs/espresso/rollup/internal/statesync"
 )
 
 // accountSlots is the number of pending transactions per account. go-ethereum drops further ones silently.

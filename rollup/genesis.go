@@ -12,7 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 

@@ -21,8 +21,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
-	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 func TestNodeRestartsOnAProviderWithoutOldLogs(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 )
 
 // Sources are the services that a node uses.

@@ -16,7 +16,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 

@@ -23,8 +23,8 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/encryptedtest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/encryptedtest"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )

@@ -12,8 +12,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/evmnode"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 	"github.com/espresso-avs/espresso/rollup/preconf"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/internal/health"
-	"github.com/espresso-avs/espresso/internal/statesync"
 	"github.com/espresso-avs/espresso/rollup/derive"
+	"github.com/espresso-avs/espresso/rollup/internal/statesync"
 )
 
 // These are the keys under which a state sync records its status in the database of the node's own chain.

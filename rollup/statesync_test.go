@@ -28,8 +28,8 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/avstest"
 	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 

@@ -10,7 +10,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/rpc"
 
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // Logs returns the logs of a range of finalized blocks, or of one block by hash, without their block timestamps.

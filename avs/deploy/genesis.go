@@ -16,7 +16,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/gaslimit"
+	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
 )
 
 // maxChunk is the highest number of operators in one call to a contract.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/avs/simulate"
-	"github.com/espresso-avs/espresso/internal/gaslimit"
+	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
 )
 
 // Simulate runs the steps on the Ethereum node without sending them, and fills in their gas limits. It returns an error

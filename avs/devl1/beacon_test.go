@@ -11,7 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 // stake deposits 32 ETH of account 0 through the deposit contract.

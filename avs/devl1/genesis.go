@@ -17,7 +17,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 )
 
 // genesisInputs are the values from which the genesis block is derived. They must be the same at every start with one

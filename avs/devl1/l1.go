@@ -13,7 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/ethclient"
 
-	"github.com/espresso-avs/espresso/internal/evmnode"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 )
 
 // L1 is a running chain.

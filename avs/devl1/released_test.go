@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 // The devnet chain of each release must resume with the same genesis, rules and contracts.

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // Only an event shows that an allocation delay is pending. Setting the delay again would restart the wait, which takes

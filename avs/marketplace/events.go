@@ -12,7 +12,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // The kinds of a DisputeEvent. They are the names of the contract's events.

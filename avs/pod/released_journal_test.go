@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 func TestReadJournalFindsTheMinedDepositOfARelease(t *testing.T) {

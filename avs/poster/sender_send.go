@@ -14,7 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/internal/gaslimit"
+	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/internal/gaslimit"
+	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
 	status "github.com/espresso-avs/espresso/internal/health"
 )
 

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // TestMain runs more tests in parallel, because the tests with faulty providers mostly wait.

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // node is a process that reads stake tables, with its own RPC providers, cache and stored finalized block.

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/espresso-avs/espresso/avs/restaking"
-	"github.com/espresso-avs/espresso/internal/sidecartest"
+	"github.com/espresso-avs/espresso/internal/testutil/sidecartest"
 )
 
 const entry = `{"earner": "0x00000000000000000000000000000000000000aa",

@@ -13,7 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // MaxSplit is the largest part of the rewards that an operator can keep, which is 100%, in basis points.

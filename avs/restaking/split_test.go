@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/avs/restaking"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // Only an event shows that a change to the operator's part of the rewards (its split) is pending. Without the event, a

@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
-	"github.com/espresso-avs/espresso/internal/sidecartest"
+	"github.com/espresso-avs/espresso/internal/testutil/sidecartest"
 )
 
 const day = 86_400

@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/sidecartest"
+	"github.com/espresso-avs/espresso/internal/testutil/sidecartest"
 )
 
 // lastDay returns rewards for the day that ends at midnight, in which every operator signed once with its weight.

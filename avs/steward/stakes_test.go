@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/steward"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 func (c *rewardsChain) deallocate(account, set int, magnitude uint64) {

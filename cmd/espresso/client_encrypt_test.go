@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/encryptedtest"
+	"github.com/espresso-avs/espresso/internal/testutil/encryptedtest"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // A case that expects no completions means that the shell offers file names instead.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func TestDevnetBotProfitsOnlyOnAnOrdinaryRollup(t *testing.T) {

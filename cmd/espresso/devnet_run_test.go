@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )

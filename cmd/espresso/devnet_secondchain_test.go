@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // The devnet itself checks that the contract returns the submitted transaction, that the stake tables on both chains

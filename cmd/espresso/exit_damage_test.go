@@ -12,7 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/internal/damagetest"
+	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
 	"github.com/espresso-avs/espresso/node/archive"
 )
 

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/remote"
-	"github.com/espresso-avs/espresso/internal/fundgas"
+	"github.com/espresso-avs/espresso/internal/eth/fundgas"
 )
 
 const fundHelp = `A checkpoint fund reimburses aggregators for the first checkpoint of a recent block after an

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/client/l1"
 	"github.com/espresso-avs/espresso/core/market"
-	"github.com/espresso-avs/espresso/internal/dispute"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/dispute"
 )
 
 const challengeHelp = `Compares a preconfirmation with the sequencer's chain, and takes the next step to have its cover

@@ -9,7 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // The node's status counts down the waiting periods on Ethereum that the operator's commands have started.

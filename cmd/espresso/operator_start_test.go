@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 const (

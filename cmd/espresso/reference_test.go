@@ -12,7 +12,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/compat"
-	"github.com/espresso-avs/espresso/internal/doccheck"
+	"github.com/espresso-avs/espresso/internal/testutil/doccheck"
 )
 
 // commandHelp returns the help of a command and of all its subcommands as sections of a page.

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 func TestClientVerifiesAProofThatAReleaseSaved(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/sidecartest"
+	"github.com/espresso-avs/espresso/internal/testutil/sidecartest"
 )
 
 // claimShell has a chain and a mock of EigenLayer's sidecar, the service that serves reward proofs. The keystore N.json

@@ -19,7 +19,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/rollup"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 const attestersStallDelay, attestersReplacementDelay = 2, 5

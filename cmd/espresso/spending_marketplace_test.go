@@ -28,7 +28,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/marketview"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/marketview"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )

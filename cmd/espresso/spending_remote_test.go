@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/remote"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 func init() { registerSpending(remoteSpending()) }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/internal/sidecartest"
+	"github.com/espresso-avs/espresso/internal/testutil/sidecartest"
 )
 
 func init() { registerSpending(rewardsSpending()) }

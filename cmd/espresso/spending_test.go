@@ -11,7 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // spendingGroup is a sequence of commands that send transactions, in which each one creates the state that the next one

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // newTimelockShell returns a shell with the keystores proposer.json and anyone.json, and the flags for its chain.

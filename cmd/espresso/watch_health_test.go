@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 func TestSlasherWatchIsUnhealthyWithoutEthereumOrAnyOperator(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/coin"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/encryptedtest"
+	"github.com/espresso-avs/espresso/internal/testutil/encryptedtest"
 )
 
 var scope = encrypted.Scope{Separator: types.Domain{ChainID: 1, AVS: types.Address{1}}.Separator(), Namespace: 42}

@@ -18,5 +18,5 @@
 // a later one, and then publish only the profitable one. docs/encryption.md explains how to combine it with
 // encryption.
 //
-// The package does no I/O and reads no clock. The operators' side is in internal/fairorder.
+// The package does no I/O and reads no clock. The operators' side is in operator/internal/fairorder.
 package fair

@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // skipped returns a schedule in which operator 0 votes for the operators' chains (lanes) in fallback era 1, and then

@@ -3,7 +3,7 @@ package model
 import (
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // exploreUnordered explores all states without the two shortcuts of Explore, which fixes the order of the signing steps

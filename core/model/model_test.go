@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // instance returns an instance of the given size with n = 4 and one Byzantine replica.

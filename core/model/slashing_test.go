@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // half returns an instance in which two of four replicas are Byzantine, so a quorum needs one honest replica.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/sim"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // With the vote aggregation tree, a leader receives one aggregate per inner node instead of two votes per operator, and

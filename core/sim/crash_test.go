@@ -5,7 +5,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // TestCrashAtEveryEffect crashes a node immediately before and after each Persist, Sign, Send and Broadcast in turn.

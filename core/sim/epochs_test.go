@@ -5,7 +5,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // changingCommittee returns a configuration that starts with six of eight operators, and changes in every 16-block

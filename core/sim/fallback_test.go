@@ -7,7 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // delayed is a Config.Drop function that drops every proposal by a leader, but none of the leaderless fallback.

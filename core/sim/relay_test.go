@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // relayNetwork returns a configuration in which proposals and timeouts use the tree, and every tenth operator is

@@ -6,7 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func newOperators(t testing.TB, weights ...types.Weight) *sim.Operators {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // filler generates random well-formed values of every message kind.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/marketview"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/marketview"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/operator/explorer"

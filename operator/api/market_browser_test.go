@@ -11,7 +11,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/internal/marketview"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/marketview"
 )
 
 func TestMarketPageInBrowser(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
-	"github.com/espresso-avs/espresso/internal/marketview"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/marketview"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // For the long run in docs/verification.md, use `go test ./operator/availability -run TestClaim1 -timeout 0 -blocks

@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 // Kind is the type of a request between operators.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 // This release reads every batch that earlier releases signed for, and encodes it to the same bytes.

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/twohop"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/internal/twohop"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 // tally collects the signatures for one batch of this node.

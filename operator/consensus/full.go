@@ -3,7 +3,7 @@ package consensus
 import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/fullcert"
+	"github.com/espresso-avs/espresso/operator/internal/fullcert"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 )
 
 // BenchmarkOrdinaryBlock measures what encryption and fair ordering cost an operator if no rollup uses them. The block

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/coin"
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // searchScript runs the page's search against a node that cannot read the new block 11 in its first responses.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/twohop"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/damagetest"
+	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
 )
 
 func must(t *testing.T, errs ...error) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 // This release must read the store of every earlier release. It must also encode every row exactly as that release did,

@@ -8,7 +8,7 @@ import (
 	"sort"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/hashsort"
+	"github.com/espresso-avs/espresso/operator/internal/hashsort"
 )
 
 // A run lists a decided block's transactions, sorted by hash. It is a version byte followed by entries of the form:

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // stride reduces the number of crash points and seeds by default. With TEST_SIZE=full, the tests cover all of them.

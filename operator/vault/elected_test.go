@@ -6,7 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // A faulty node requests votes for second blocks, and timeouts that name arbitrary lanes. In between, the journal is

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 // This release must read the operator's and the slasher's store of each release, and encode every record identically.

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/committee"
 	etypes "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 

@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/offense"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 	"github.com/espresso-avs/espresso/slashing/slasher"

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/klauspost/reedsolomon"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func rowsOf(n, size int) [][]byte {

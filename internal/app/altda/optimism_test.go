@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // loseTwoAttesters makes account 1 queue the deallocation of its stake, and account 2 leave the operator set.

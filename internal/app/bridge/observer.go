@@ -11,7 +11,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 func TestHistoryOfAReleaseRejectsADifferentRoot(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
 	"github.com/espresso-avs/espresso/internal/httpx"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
 )
 
 // Aggregator runs an aggregator with the configuration file at path config, until ctx ends or an error occurs.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // The test chain's latest block is about an hour old.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/client/l1"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/dispute"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/dispute"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/internal/marketview"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/marketview"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/api"
 )

@@ -20,10 +20,10 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
-	"github.com/espresso-avs/espresso/internal/avstest"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/httpx/httpxtest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )

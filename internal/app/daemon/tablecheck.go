@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/posting"
-	"github.com/espresso-avs/espresso/internal/tablecheck"
+	"github.com/espresso-avs/espresso/internal/eth/tablecheck"
 )
 
 const (

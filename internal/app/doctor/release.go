@@ -8,7 +8,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // releaseBlocks is the number of recent L1 blocks that are searched for a release announcement. It is one week, as in

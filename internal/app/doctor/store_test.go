@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/damagetest"
+	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 

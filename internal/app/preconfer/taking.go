@@ -7,7 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
 // ReadTaking returns the account and the URL of the Ethereum proposer that bought a round, or the zero address. It

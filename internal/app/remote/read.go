@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/certparts"
+	"github.com/espresso-avs/espresso/internal/eth/certparts"
 )
 
 // Reading is a namespace of a final block that the contracts on the second chain have verified.

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
-	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // newOldNetwork deploys EspressoAVS, the light client and the slasher of version 0.2.0.

@@ -5,7 +5,7 @@ package pgtest
 import (
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Server is a placeholder on platforms other than Unix.

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // poolerPort only names PgBouncer's Unix socket in the server's directory. No TCP port is opened.

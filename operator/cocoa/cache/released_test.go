@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
 func TestCacheOpensDataOfEveryRelease(t *testing.T) {

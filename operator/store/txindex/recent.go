@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/hashsort"
+	"github.com/espresso-avs/espresso/operator/internal/hashsort"
 )
 
 // recent is a chained hash table of the entries that are not in a segment yet, in insertion order. An insertion does
