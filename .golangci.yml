@@ -1,4 +1,4 @@
-# Enforces the import rules of docs/architecture.md and the coding conventions.
+# Enforces the import rules of docs/internals/architecture.md and the coding conventions.
 version: "2"
 run:
   timeout: 20m

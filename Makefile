@@ -34,7 +34,7 @@ race: ## run all Go tests with the race detector (needs a C compiler)
 lint: ## check formatting, coding conventions and import rules
 	$(TOOL) golangci-lint run ./...
 
-# The randomized tests that `make hunt` runs (docs/verification.md). Each entry is PACKAGE:PATTERN, for `go test -run`.
+# The randomized tests that `make hunt` runs (docs/internals/verification.md). Each entry is PACKAGE:PATTERN, for `go test -run`.
 LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos \
   core/sim:TooManyTwins core/sim:CrashAtEvery core/sim:ChainStaysLive core/sim:FallbackErasCommit \
   core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed core/sim:ProviderFaults \
@@ -57,7 +57,7 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 	  done; \
 	done
 
-bench: ## run the benchmarks for docs/performance.md; select them with BENCH=regexp
+bench: ## run the benchmarks for docs/internals/performance.md; select them with BENCH=regexp
 	go test -run '^$$' -bench '$(BENCH)' -benchtime 2s ./core/... ./operator/... ./avs/enroll ./avs/deploy
 	go test -run '^$$' -bench Gas -benchtime 1x ./contracts
 
@@ -78,7 +78,7 @@ bench-consensus: ## benchmark operator nodes against CometBFT, alternating ROUND
 	  run operator FullBlocks 150x || exit 1; \
 	done
 
-# The scenarios of `make bench-wan`, separated by spaces. docs/performance.md explains the settings.
+# The scenarios of `make bench-wan`, separated by spaces. docs/internals/performance.md explains the settings.
 WAN_LOAD := for=3,kB=1000;for=5,kB=1000;for=5,kB=8000,tx=16384;for=8,kB=8000,tx=16384
 WAN ?= $(foreach n,16 32 64,$(foreach entry,1 4,n=$(n),entry=$(entry);$(WAN_LOAD)))
 
@@ -112,11 +112,11 @@ contract-mutants: ## check that the Foundry invariants find each removed safegua
 devnet: ## run four restaked operators on a private L1
 	go run ./cmd/espresso devnet
 
-launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
+launch-test: ## run docs/admin/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
 	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
 	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run TestLaunchGuide ./internal/testutil/launchtest
 
-rollup-test: ## run docs/rollups.md on a devnet, with every service in its own process
+rollup-test: ## run docs/rollups/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest
 
 TRIALS ?= .
@@ -128,7 +128,7 @@ preconfer-test: ## test a preconfer's process with wallets, and kill it PRECONFE
 	test -e rollup/testdata/wallets/node_modules/.bin/cast || npm ci --prefix rollup/testdata/wallets
 	PRECONFER_TEST=1 go test -v -count 1 -timeout 30m -run '^TestPreconfer' ./cmd/espresso
 
-market-test: ## run docs/devnet-market.md, with every participant in its own process
+market-test: ## run docs/start/devnet-market.md, with every participant in its own process
 	MARKET_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetMarket ./cmd/espresso
 
 encryption-test: ## decrypt on a devnet with churn, kills and offline stake, and compare all readers (needs npm)
@@ -153,13 +153,13 @@ $(RELEASED)/espresso:
 	git archive d7212b97 | tar x -C "$(@D)"
 	go build -C "$(@D)" -o espresso ./cmd/espresso
 
-upgrade-test: $(RELEASED)/espresso ## run docs/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
+upgrade-test: $(RELEASED)/espresso ## run docs/running/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/testutil/launchtest
 
 released-test: $(RELEASED)/espresso ## run the programs of 0.3.0 on the contracts of this release
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/testutil/launchtest
 
-reasons: ## regenerate docs/reasons.md from the code
+reasons: ## regenerate docs/reference/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
 
 reference: reasons ## regenerate docs/reference from the code and the sample configurations

@@ -70,7 +70,7 @@ type Decision struct {
 // Decide determines whether this aggregator should post a checkpoint now. Epoch roots, the blocks that fix future stake
 // tables, are posted first, and then the highest final block. A block is never posted unless it is higher than
 // everything sent before. A closing block, which only serves to finalize the last block of an epoch, is not posted
-// either, because it is not part of the chain (Rule R12 in docs/protocol.md).
+// either, because it is not part of the chain (Rule R12 in docs/internals/protocol.md).
 func Decide(p Policy, s Situation) Decision {
 	due, why := s.due(p)
 	switch {

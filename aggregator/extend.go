@@ -20,7 +20,7 @@ var ErrConflict = errors.New("conflicting final blocks")
 
 func conflictError(height types.Height, onChain, certified types.Hash) error {
 	return fmt.Errorf("%w: the light client's chain has block %s at height %d, but the nodes' chain has %s; notify "+
-		"the AVS admin, and see EspressoLightClientConflict in docs/troubleshooting.md",
+		"the AVS admin, and see EspressoLightClientConflict in docs/running/troubleshooting.md",
 		ErrConflict, onChain, height, certified)
 }
 

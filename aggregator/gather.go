@@ -134,7 +134,8 @@ func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) 
 	return err
 }
 
-// verifyCheckpoint verifies that a checkpoint proves a block final under the commit rule (R6 in docs/protocol.md).
+// verifyCheckpoint verifies that a checkpoint proves a block final under the commit rule (R6 in
+// docs/internals/protocol.md).
 func (a *Aggregator) verifyCheckpoint(ctx context.Context, c *types.Checkpoint) error {
 	table, err := a.tables.Committee(ctx, c.Child.Slot.Epoch)
 	if err != nil {

@@ -26,8 +26,8 @@ import (
 )
 
 // Recovery resumes a light client whose stake tables have all expired, which happens if no checkpoint is posted for
-// half of the slashable window (see docs/deploying.md). It takes a new snapshot of the operators' stake, and then posts
-// a statement of the chain's position that a quorum of that snapshot has signed. Anyone can run it, because the
+// half of the slashable window (see docs/admin/deploying.md). It takes a new snapshot of the operators' stake, and then
+// posts a statement of the chain's position that a quorum of that snapshot has signed. Anyone can run it, because the
 // contract verifies both steps.
 type Recovery struct {
 	Deployment *deploy.Deployment

@@ -15,7 +15,7 @@
 // The last step is necessary because a namespace proof only shows that some bytes are under the commitment. A dishonest
 // proposer can commit to data that is not a valid erasure codeword. The protocol treats such a payload as empty, and a
 // bad-encoding proof is then the valid result. If the verifier has no certificate, no complete payload and no
-// bad-encoding proof, it returns ErrNotYetKnown. See "Soundness certificate" in docs/tiramisu.md.
+// bad-encoding proof, it returns ErrNotYetKnown. See "Soundness certificate" in docs/internals/tiramisu.md.
 //
 // A Verifier starts from the latest checkpoint on Ethereum (package client/l1), or from a stake table in a file
 // (TrustFile). This package does not connect to Ethereum. Clients and Verifiers are safe for concurrent use.

@@ -11,7 +11,8 @@ import (
 )
 
 // Encrypter encrypts transactions for one namespace, so that they are ordered before anyone can read them. This feature
-// is experimental. Read docs/encryption.md for what it protects against. An Encrypter is safe for concurrent use.
+// is experimental. Read docs/rollups/encryption.md for what it protects against. An Encrypter is safe for concurrent
+// use.
 type Encrypter struct {
 	// MaxAge is the greatest accepted age of a node's latest block. It keeps a dishonest node from presenting a past
 	// epoch as the current one, whose operators may no longer have any stake. The default is one hour, and zero turns

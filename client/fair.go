@@ -14,7 +14,7 @@ import (
 )
 
 // Protection selects how a namespace protects its transactions against front-running. All senders and readers of the
-// namespace must use the same value. Both features are experimental. See docs/encryption.md.
+// namespace must use the same value. Both features are experimental. See docs/rollups/encryption.md.
 type Protection struct {
 	// Encrypted means that transactions may be encrypted, and are decrypted after their position is final.
 	Encrypted bool

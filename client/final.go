@@ -28,7 +28,7 @@ type Ground = FinalityLevel
 // FinalByProof or FinalByEthereum.
 //
 // A fork that needs honest votes gets more than one third of the stake slashed, unless its stake table has expired.
-// More than two thirds of the stake can fork without being slashed. See docs/security.md.
+// More than two thirds of the stake can fork without being slashed. See docs/start/security.md.
 var (
 	ByServer = FinalityLevel{"server", "one consensus decision",
 		"the responding node, whose response is not verified"}

@@ -147,8 +147,8 @@ func TestVerifierRejectsUnlinkedProofParts(t *testing.T) {
 }
 
 // A closing block is an empty block that only serves to finalize an epoch's last block. It is not part of the chain,
-// even if a quorum certified it (rule R12 in docs/protocol.md). A finality proof must be rejected if it has one as the
-// proven block, in the header path or as the checkpoint's parent.
+// even if a quorum certified it (rule R12 in docs/internals/protocol.md). A finality proof must be rejected if it has
+// one as the proven block, in the header path or as the checkpoint's parent.
 func TestVerifierRejectsClosingBlocks(t *testing.T) {
 	c := chain(t)
 	closing := c.Blocks[1].Words

@@ -15,14 +15,14 @@ import (
 // finalized L1 blocks.
 type Holders func(ctx context.Context, tenure uint64) (types.Address, error)
 
-// Ordered is like Follow, for a rollup that auctions the right to order its namespace (docs/market.md). It applies the
-// auction winner's ordering, so all of the rollup's nodes get the same order. The tenure argument is the length of an
-// auction period in L1 blocks.
+// Ordered is like Follow, for a rollup that auctions the right to order its namespace (docs/markets/market.md). It
+// applies the auction winner's ordering, so all of the rollup's nodes get the same order. The tenure argument is the
+// length of an auction period in L1 blocks.
 //
 // Start t.Patience + t.Window blocks before the first height that you need. Earlier deliveries can be incomplete,
 // because transactions from before the starting height may still have been waiting for an ordering.
 //
-// Deprecated: Sell the right in the marketplace instead (docs/market.md). This function keeps working.
+// Deprecated: Sell the right in the marketplace instead (docs/markets/market.md). This function keeps working.
 func (c *Client) Ordered(ctx context.Context, v *Verifier, from types.Height, t market.Terms, tenure uint64,
 	holders Holders, deliver func(*Namespace) error) error {
 	if tenure == 0 || t.Patience == 0 || t.Window == 0 {

@@ -21,9 +21,9 @@ type SoldSecond struct {
 	Transactions []payload.Transaction
 }
 
-// Sold streams the order that the buyers of sequencing rights have given to a namespace (docs/preconfer.md). It calls
-// deliver for each second that has preconfirmed transactions, in order, once they are final. Public transactions are
-// not included. Read those with Follow. Sold runs until ctx ends or deliver fails, and returns that error.
+// Sold streams the order that the buyers of sequencing rights have given to a namespace (docs/markets/preconfer.md). It
+// calls deliver for each second that has preconfirmed transactions, in order, once they are final. Public transactions
+// are not included. Read those with Follow. Sold runs until ctx ends or deliver fails, and returns that error.
 //
 // The result is the same for all callers, starting with the round that begins market.AnnounceAhead+1 rounds after the
 // one of height from. Earlier rounds can be missing, because their announcements may precede that height.

@@ -156,7 +156,7 @@ func (v *Verifier) followHeaders(block *types.Words, path []schema.Header) (*typ
 }
 
 // Checkpoint verifies that c.Parent is final, from a single quorum certificate for its child (rule R6 in
-// docs/protocol.md).
+// docs/internals/protocol.md).
 func (v *Verifier) Checkpoint(c *types.Checkpoint) error {
 	if c.Parent.Closing() {
 		return unproven("a closing block is not part of the chain")
@@ -230,7 +230,7 @@ func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 }
 
 // checkBadEncoding verifies that a finalized block counts as empty, because its erasure-coded shards do not decode to a
-// payload that matches the header's commitment (docs/tiramisu.md).
+// payload that matches the header's commitment (docs/internals/tiramisu.md).
 func (v *Verifier) checkBadEncoding(block *types.Words, c *types.Checkpoint, p *schema.NamespaceProof) error {
 	table := schema.Table(p.Table)
 	if err := payload.Check(&block.Header, table); err != nil {

@@ -73,7 +73,7 @@ peers:
   # fifth of every.time.
   turn: 12s
 
-# A contract that reimburses useful checkpoints. See docs/checkpoint-fund.md.
+# A contract that reimburses useful checkpoints. See docs/services/checkpoint-fund.md.
 fund:
   # The fund's address, on the chain that this aggregator posts to. Leave it empty to post directly.
   address: ""
@@ -82,7 +82,7 @@ fund:
   post_unpaid: false
 
 # These keys make the aggregator post to a light client on a second chain instead of Ethereum. The account then pays on
-# that chain, and l1_rpc is only used to read the network's genesis. See docs/second-chain.md.
+# that chain, and l1_rpc is only used to read the network's genesis. See docs/rollups/second-chain.md.
 remote:
   # The second chain's JSON-RPC endpoints. Transactions are sent to all of them.
   rpc: []
@@ -96,7 +96,7 @@ poll: 2s
 timeout: 5s
 
 # The address of a light client that the network has replaced, to keep it current for the contracts that still read it
-# (docs/replacing.md). Leave it empty to post to the network's current light client and to follow a replacement.
+# (docs/admin/replacing.md). Leave it empty to post to the network's current light client and to follow a replacement.
 light_client: ""
 
 # The address of /healthz, /stats and /metrics. Leave it empty to disable them.

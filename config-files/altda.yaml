@@ -1,4 +1,4 @@
-# An alt-DA server for an OP Stack chain (docs/op-stack.md). Start it with
+# An alt-DA server for an OP Stack chain (docs/rollups/op-stack.md). Start it with
 #   espresso altda --config altda.yaml
 # Relative paths are relative to this file. The server holds no key. An unknown key is an error.
 

@@ -11,7 +11,7 @@
 # listen address.
 url: ""
 
-# The address of the relay's API. Put a TLS proxy in front of it before you make it public (docs/cocoa.md).
+# The address of the relay's API. Put a TLS proxy in front of it before you make it public (docs/services/cocoa.md).
 listen: 127.0.0.1:8790
 
 # The directory of the payload cache. You can delete it whenever the relay is stopped.

@@ -1,4 +1,4 @@
-# Configuration of `espresso deploy` on a private EigenLayer core (`espresso deploy core`). See docs/deploying.md.
+# Configuration of `espresso deploy` on a private EigenLayer core (`espresso deploy core`). See docs/admin/deploying.md.
 # deploy.yaml explains every key. This file lists no strategies, so the AVS uses the core's test strategies, each with
 # a weight of 1 ETH per token.
 
@@ -17,11 +17,11 @@ minimum_stake: "32"
 # The fraction of its allocation that an operator loses for one offense. A fork costs the entire allocation.
 share: "0.1"
 
-# Whether to also deploy the marketplace for sequencing rights with its default parameters (docs/market.md). Versions
-# 0.1.0 and 0.2.0 then reject the deployment file. `espresso marketplace deploy` can also add it later.
+# Whether to also deploy the marketplace for sequencing rights with its default parameters (docs/markets/market.md).
+# Versions 0.1.0 and 0.2.0 then reject the deployment file. `espresso marketplace deploy` can also add it later.
 marketplace: true
 
-# Whether the light client requires each checkpoint to extend the previous one (docs/deploying.md). The chain then
+# Whether the light client requires each checkpoint to extend the previous one (docs/admin/deploying.md). The chain then
 # starts with protocol 4, so programs of version 0.3.0 and earlier cannot run it. It is false if the key is missing.
 strict_checkpoints: true
 

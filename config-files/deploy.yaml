@@ -1,5 +1,5 @@
-# Configuration of `espresso deploy` on mainnet. See docs/deploying.md. For a private core, use deploy-private.yaml. The
-# file contains no secrets. An unknown key is an error.
+# Configuration of `espresso deploy` on mainnet. See docs/admin/deploying.md. For a private core, use
+# deploy-private.yaml. The file contains no secrets. An unknown key is an error.
 #   espresso deploy --config deploy.yaml --deployment deployments/mainnet.json --rpc https://… \
 #       --ecdsa-keystore keys/deployer.json
 
@@ -39,11 +39,11 @@ ejection_delay: 7200
 # An HTTPS URL that serves a completed copy of metadata/metadata.json. It may be empty only on a local chain.
 metadata_uri: ""
 
-# Whether to also deploy the marketplace for sequencing rights with its default parameters (docs/market.md). Versions
-# 0.1.0 and 0.2.0 then reject the deployment file. `espresso marketplace deploy` can also add it later.
+# Whether to also deploy the marketplace for sequencing rights with its default parameters (docs/markets/market.md).
+# Versions 0.1.0 and 0.2.0 then reject the deployment file. `espresso marketplace deploy` can also add it later.
 marketplace: true
 
-# Whether the light client requires each checkpoint to extend the previous one (docs/deploying.md). The chain then
+# Whether the light client requires each checkpoint to extend the previous one (docs/admin/deploying.md). The chain then
 # starts with protocol 4, so programs of version 0.3.0 and earlier cannot run it. It is false if the key is missing.
 strict_checkpoints: true
 

@@ -50,15 +50,15 @@ da_draws: 20
 # "committee" (the DA committee; both require for). Requires processes.
 kill: ""
 
-# Run a builder, sell the sequencing rights of three rollups, and dispute broken promises (docs/devnet-market.md).
+# Run a builder, sell the sequencing rights of three rollups, and dispute broken promises (docs/start/devnet-market.md).
 market: false
 
-# The URL of a block builder that you run yourself. The operators request offers from it (docs/builders.md).
+# The URL of a block builder that you run yourself. The operators request offers from it (docs/markets/builders.md).
 builder: ""
 # The price that the operators charge builders for each KiB, in gwei.
 data_price_gwei: 0
 
-# Run an EVM rollup with its attesters (docs/rollups.md).
+# Run an EVM rollup with its attesters (docs/rollups/rollups.md).
 rollup: false
 
 # Kill all operators for a while, and show that the rollup continues through Ethereum. Requires rollup.

@@ -1,5 +1,5 @@
 # Configuration of a full node, which follows the chain without stake and serves the same API as an operator
-# (docs/clients.md). Start it with:
+# (docs/rollups/clients.md). Start it with:
 #   espresso node --config node.yaml
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
@@ -25,9 +25,9 @@ l1_rpc:
 operators:
   - http://127.0.0.1:8770
 
-# Where a node with an empty database starts (docs/syncing.md). With checkpoint, it starts at the latest finalized
-# checkpoint on Ethereum, or earlier if keep.from or keep.blocks selects earlier blocks. With genesis, it downloads the
-# whole history. If this key is omitted, it is checkpoint, unless the file has the key keep.from.
+# Where a node with an empty database starts (docs/operators/syncing.md). With checkpoint, it starts at the latest
+# finalized checkpoint on Ethereum, or earlier if keep.from or keep.blocks selects earlier blocks. With genesis, it
+# downloads the whole history. If this key is omitted, it is checkpoint, unless the file has the key keep.from.
 start_from: checkpoint
 
 # These keys select the payloads that the node stores. If you widen the selection later, the change applies to new
@@ -45,7 +45,7 @@ keep:
   # Whether to also delete the blocks that are older than `blocks`, and not only their payloads.
   prune_blocks: false
 
-# Storage in PostgreSQL instead of data_dir, which allows SQL queries (docs/postgres.md).
+# Storage in PostgreSQL instead of data_dir, which allows SQL queries (docs/services/postgres.md).
 postgres:
   # Whether to use PostgreSQL.
   enabled: false

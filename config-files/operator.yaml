@@ -32,12 +32,12 @@ key:
   # vote. Never copy it, delete it or restore it from a backup. Keep it outside data_dir, so that deleting one does not
   # delete the other.
   vault: vault
-  # How long a starting node listens for another instance that uses its key, before it signs anything (docs/keys.md).
-  # Use at least twice consensus.view_timeout.
+  # How long a starting node listens for another instance that uses its key, before it signs anything
+  # (docs/operators/keys.md). Use at least twice consensus.view_timeout.
   doppelganger: 5s
 
-# A remote signer, instead of key.keystore, key.password_file and key.vault (docs/keys.md). The node then holds no BLS
-# key. `espresso signer certs` generates the certificates.
+# A remote signer, instead of key.keystore, key.password_file and key.vault (docs/operators/keys.md). The node then
+# holds no BLS key. `espresso signer certs` generates the certificates.
 # signer:
 #   address: 127.0.0.1:9480 # The host and port of the signer.
 #   certificate: keys/node.crt # This node's TLS certificate.
@@ -53,15 +53,16 @@ p2p:
   # The interval at which the node checks Ethereum for operators that have joined, left or changed their socket.
   refresh: 30s
   # The upload speed in Mbit/s that the node may use. The node sends bulk data at 95% of it, so that votes and proposals
-  # do not wait. With 0, the node estimates the speed. Set it to leave bandwidth for other programs (docs/operator.md).
+  # do not wait. With 0, the node estimates the speed. Set it to leave bandwidth for other programs
+  # (docs/operators/operator.md).
   uplink_mbit: 0
 
-# The URLs of Cocoa relays, in order of preference (docs/cocoa.md). They save upload bandwidth when this node is the
-# leader, and are not trusted. If there are none or they fail, operators send the data to each other directly.
+# The URLs of Cocoa relays, in order of preference (docs/services/cocoa.md). They save upload bandwidth when this node
+# is the leader, and are not trusted. If there are none or they fail, operators send the data to each other directly.
 relays: []
 
-# External builders, which pay this operator for space in its blocks (docs/builders.md). If no builder makes an offer,
-# the node builds its own payload.
+# External builders, which pay this operator for space in its blocks (docs/markets/builders.md). If no builder makes an
+# offer, the node builds its own payload.
 builders:
   # The URLs of the builders that the node queries when it is the leader.
   urls: []
@@ -115,8 +116,8 @@ payload:
   # looked up on disk. A value that exceeds the CPU cache slows down a busy node.
   remember_decided: 8192
 
-# Where a node with an empty store starts (docs/syncing.md): checkpoint for the latest finalized checkpoint on Ethereum,
-# which is the default, or genesis for the whole history. An archive always starts at genesis.
+# Where a node with an empty store starts (docs/operators/syncing.md): checkpoint for the latest finalized checkpoint on
+# Ethereum, which is the default, or genesis for the whole history. An archive always starts at genesis.
 # start_from: checkpoint
 
 # The block store.

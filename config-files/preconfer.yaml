@@ -1,5 +1,5 @@
-# Configuration of a preconfer, which buys sequencing rights and signs preconfirmations (docs/preconfer.md). Start it
-# with
+# Configuration of a preconfer, which buys sequencing rights and signs preconfirmations (docs/markets/preconfer.md).
+# Start it with
 #   espresso preconfer run --config preconfer.yaml
 # Relative paths are relative to this file. An unknown key is an error.
 

@@ -1,4 +1,4 @@
-# Configuration of an EVM rollup node (docs/rollup-node.md). Start the node with
+# Configuration of an EVM rollup node (docs/rollups/rollup-node.md). Start the node with
 #   espresso rollup run --config rollup.yaml
 # Relative paths are relative to this file. An unknown key is an error.
 
@@ -51,7 +51,7 @@ rpc:
 # File with the addresses of the sequencer's contracts (see deployments/).
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints (docs/ethereum.md). At its first start, the node needs all logs since the rollup's
+# Ethereum JSON-RPC endpoints (docs/running/ethereum.md). At its first start, the node needs all logs since the rollup's
 # genesis.
 l1_rpc:
   - http://127.0.0.1:8545
@@ -83,7 +83,7 @@ sync_from: []
 # JSON-RPC URL of a submitter's node. Set it if the genesis lists submitters and this node is not one of them.
 gateway: ""
 
-# Settings for a rollup that sells sequencing rights (docs/preconfer.md).
+# Settings for a rollup that sells sequencing rights (docs/markets/preconfer.md).
 preconfirmations:
   # Address of a second JSON-RPC port, on which wallets get receipts before they are final, such as 127.0.0.1:8745. The
   # settings under `rpc` apply to it too. If it is empty, the node only derives final blocks.

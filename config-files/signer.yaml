@@ -1,5 +1,5 @@
 # Configuration of a remote signer, which holds the BLS key and its slashing protection database outside the operator's
-# node (docs/keys.md). Start it with:
+# node (docs/operators/keys.md). Start it with:
 #   espresso signer run --config signer.yaml
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
@@ -21,7 +21,8 @@ vault: vault
 # node only.
 listen: 127.0.0.1:9480
 
-# Address that serves /healthz and /metrics over plain HTTP (docs/monitoring.md). Leave it empty to disable them.
+# Address that serves /healthz and /metrics over plain HTTP (docs/running/monitoring.md). Leave it empty to disable
+# them.
 health_listen: 127.0.0.1:9481
 
 # The TLS files, which `espresso signer certs` generates.

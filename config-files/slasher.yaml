@@ -2,7 +2,7 @@
 #   espresso slasher run --config slasher.yaml --broadcast
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #
-# Anyone can run a slasher, because the contract only checks signatures. docs/slasher.md lists the offenses.
+# Anyone can run a slasher, because the contract only checks signatures. docs/services/slasher.md lists the offenses.
 
 # The directory of the evidence store (the file "docket") and the transaction journal. Do not delete it.
 data_dir: data/slasher
@@ -56,7 +56,7 @@ broadcast: false
 # immediately.
 reward: true
 
-# Disputes about preconfirmations (docs/market.md). They are handled if the deployment file names a marketplace.
+# Disputes about preconfirmations (docs/markets/market.md). They are handled if the deployment file names a marketplace.
 marketplace:
   # The lowest cover that the slasher claims for a user, in gwei. It also ignores preconfers whose bond is less than
   # twice this amount. The slasher pays the gas, so raise this if gas is expensive. The sample is 0.0001 ETH.

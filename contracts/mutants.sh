@@ -1,6 +1,7 @@
 #!/bin/sh
 # Removes one safeguard at a time from the contracts, and fails unless the coalition's invariants (C15 to C17 in
-# docs/verification.md) find the resulting fault. Run `build.sh --check` first, because it writes the initial state.
+# docs/internals/verification.md) find the resulting fault. Run `build.sh --check` first, because it writes the initial
+# state.
 set -eu
 cd "$(dirname "$0")"
 forge=$(echo "$PWD"/node_modules/@foundry-rs/forge-*/bin/forge)

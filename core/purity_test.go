@@ -24,9 +24,9 @@ var impure = []string{
 var mathematics = []string{"github.com/consensys/gnark-crypto/", "github.com/klauspost/reedsolomon",
 	"golang.org/x/crypto/"}
 
-// TestCoreIsPure enforces the layering in docs/architecture.md. Packages in core do not use goroutines, clocks,
-// sockets, disks, loggers, L1 or global randomness, and only import other core packages and mathematical libraries. The
-// same inputs must give the same outputs on every machine.
+// TestCoreIsPure enforces the layering in docs/internals/architecture.md. Packages in core do not use goroutines,
+// clocks, sockets, disks, loggers, L1 or global randomness, and only import other core packages and mathematical
+// libraries. The same inputs must give the same outputs on every machine.
 func TestCoreIsPure(t *testing.T) {
 	files := 0
 	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {

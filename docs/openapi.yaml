@@ -702,7 +702,7 @@ paths:
     get:
       tags: [search]
       summary: 'Search a namespace''s transactions by prefix and time, in pages'
-      description: 'Only full nodes that use PostgreSQL support this (docs/clients.md). Other nodes return 501. If a rollup starts each transaction with its sender, this searches by sender.'
+      description: 'Only full nodes that use PostgreSQL support this (docs/rollups/clients.md). Other nodes return 501. If a rollup starts each transaction with its sender, this searches by sender.'
       operationId: search_transactions
       parameters:
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
@@ -3074,7 +3074,7 @@ components:
         upgrade: {$ref: '#/components/schemas/Upgrade'}
     Upgrade:
       type: object
-      description: 'The software and protocol versions of the network, as seen by this node (docs/upgrading.md)'
+      description: 'The software and protocol versions of the network, as seen by this node (docs/running/upgrading.md)'
       required: [protocol, speaks, next, from_epoch, outdated, release, programs]
       properties:
         protocol: {type: integer, description: The protocol version of the current epoch}
@@ -3107,7 +3107,7 @@ components:
       required: [at, reason, detail]
       properties:
         at: {type: string, description: 'RFC 3339'}
-        reason: {type: string, description: A reason code from docs/reasons.md}
+        reason: {type: string, description: A reason code from docs/reference/reasons.md}
         detail: {type: string}
     Health:
       type: object

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 }
 
 // The node syncs into an empty PostgreSQL database while the chain grows. Run this with NODE_BLOCKS=10000 to reproduce
-// the measurement in docs/performance.md.
+// the measurement in docs/internals/performance.md.
 func TestANodeKilledTwiceCatchesUpAndServes(t *testing.T) {
 	count := int(testsize.Of(t, "NODE_BLOCKS", 600, 100))
 	database := pgtest.Start(t).New(t)

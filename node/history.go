@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// This file decides where a new node's chain starts, and handles the blocks before that (docs/syncing.md).
+// This file decides where a new node's chain starts, and handles the blocks before that (docs/operators/syncing.md).
 
 // These are the values of Config.StartFrom.
 const (

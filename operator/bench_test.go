@@ -26,7 +26,7 @@ func saturated(c *Config) {
 
 // BenchmarkViews runs all replicas in one process, with small blocks and real sockets, TLS, BLS and fsync. It reports
 // views per second, the commit latency from a proposer's timestamp to the decision, and the CPU time of a view as a
-// multiple of its cryptography. See docs/performance.md.
+// multiple of its cryptography. See docs/internals/performance.md.
 func BenchmarkViews(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	for _, n := range []int{4, 7, 16} {
@@ -44,7 +44,7 @@ func BenchmarkViews(b *testing.B) {
 	}
 }
 
-// BenchmarkThroughput submits as many 512-byte transactions as the chain accepts. See docs/performance.md.
+// BenchmarkThroughput submits as many 512-byte transactions as the chain accepts. See docs/internals/performance.md.
 func BenchmarkThroughput(b *testing.B) {
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
@@ -62,7 +62,7 @@ func BenchmarkThroughput(b *testing.B) {
 
 // BenchmarkPayload measures 5 MB blocks that are encoded, dispersed, decided, retrieved and indexed by every node. It
 // reports payload bytes per second of wall-clock time, and per CPU-second of all nodes together. With one core for each
-// of n nodes, the throughput would be n times the second figure. See docs/performance.md.
+// of n nodes, the throughput would be n times the second figure. See docs/internals/performance.md.
 func BenchmarkPayload(b *testing.B) {
 	const size, tx = 5_000_000, 248_000
 	for _, n := range []int{4, 10} {

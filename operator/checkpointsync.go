@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// This file starts a node with an empty store from the latest checkpoint on Ethereum (docs/syncing.md).
+// This file starts a node with an empty store from the latest checkpoint on Ethereum (docs/operators/syncing.md).
 
 // These are the values of Config.StartFrom.
 const (
@@ -145,7 +145,7 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 		for clock.Sleep(running, syncNotice) == nil {
 			log.Warn().Int("peers", len(n.connectedPeers())).Msg("still waiting for operators with more than one " +
 				"third of the stake to confirm the state at the checkpoint; check that this node can reach them, or " +
-				"see docs/troubleshooting.md")
+				"see docs/running/troubleshooting.md")
 		}
 		return nil
 	})

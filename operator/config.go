@@ -56,8 +56,8 @@ type P2P struct {
 	UplinkMbit float64 `yaml:"uplink_mbit,omitempty"`
 }
 
-// Builders lists the block builders that this node requests payloads from when it leads (docs/builders.md). Without
-// builders, the node builds its own payloads.
+// Builders lists the block builders that this node requests payloads from when it leads (docs/markets/builders.md).
+// Without builders, the node builds its own payloads.
 type Builders struct {
 	URLs     []string      `yaml:"urls"`
 	Patience time.Duration `yaml:"patience"` // The timeout for offers, and separately for the payload.

@@ -137,7 +137,8 @@ func (v *apiView) admitCiphertext(tx payload.Transaction, fair bool) error {
 	case errors.Is(err, decryption.ErrBacklog):
 		return api.Overloaded("Slow down and retry, or use another node.", "%v", err)
 	default:
-		return api.BadRequest("Encrypt the transaction again for this network and namespace (docs/encryption.md).",
+		return api.BadRequest(
+			"Encrypt the transaction again for this network and namespace (docs/rollups/encryption.md).",
 			"%v", err)
 	}
 }

@@ -160,9 +160,9 @@ func (n *Node) meetsThreshold(t *epochs.Tables, operators []types.Address,
 	return err == nil && enough(com)
 }
 
-// recoverRecord recovers from a lost or outdated safety record, which is the saved voting state (docs/protocol.md,
-// section 7). It asks peers how far the key may have signed, and passes the result to the signer and then to the state
-// machine. The node does not vote until enough peers have responded.
+// recoverRecord recovers from a lost or outdated safety record, which is the saved voting state
+// (docs/internals/protocol.md, section 7). It asks peers how far the key may have signed, and passes the result to the
+// signer and then to the state machine. The node does not vote until enough peers have responded.
 func (n *Node) recoverRecord(ctx context.Context) error {
 	select {
 	case <-ctx.Done():

@@ -19,7 +19,7 @@ import (
 // BenchmarkFullBlocks measures blocks full of 512-byte transactions, which every node batches, decides, stores and
 // indexes. It reports the CPU time of all nodes per committed MB, the lower bound from blockProbe, and the bytes that a
 // node writes to disk per committed byte. If FULL_PROFILE names a file, a CPU profile is written to it. See
-// docs/performance.md.
+// docs/internals/performance.md.
 func BenchmarkFullBlocks(b *testing.B) {
 	const tx = 512
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.

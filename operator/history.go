@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// This file manages the old end of the stored chain (docs/syncing.md).
+// This file manages the old end of the stored chain (docs/operators/syncing.md).
 
 const (
 	historyPoll = 250 * time.Millisecond

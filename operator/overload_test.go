@@ -17,7 +17,7 @@ import (
 
 // BenchmarkOverload sends about twice the chain's capacity to all operators for b.N seconds. It reports the time from
 // accepting a transaction to indexing it, and fails if an accepted transaction is never indexed. See
-// docs/performance.md.
+// docs/internals/performance.md.
 func BenchmarkOverload(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	for _, n := range []int{4, 16} {

@@ -22,7 +22,7 @@ var protoResume = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(t
 	Timeout: 3 * time.Second, Concurrent: 16, PerPeer: 1, Rate: 2}
 
 // resumptionSigner signs the Resume statement that restarts the light client after all of its stake tables have expired
-// (docs/deploying.md).
+// (docs/admin/deploying.md).
 //
 // A node signs one statement per epoch, built only from its own decided chain, so all honest nodes sign the same one
 // regardless of the requester. It contains the epoch's first block, the stake tables of this epoch and the next, and

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// This file implements storage.shares_only (docs/tiramisu.md, "What an operator keeps").
+// This file implements storage.shares_only (docs/internals/tiramisu.md, "What an operator keeps").
 
 // maxTrimInterval is the longest time between two deletions of old payloads.
 const maxTrimInterval = 10 * time.Second

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// docs/simulation.md explains these limits.
+// docs/internals/simulation.md explains these limits.
 const (
 	simDeliveryLimit = 30 * time.Second // From acceptance to delivery, if nothing else happens.
 	simRecoveryLimit = 90 * time.Second // From the beginning or the end of any fault to normal service.
@@ -70,8 +70,8 @@ func (s *sim) stakeOf(table *committee.Committee, zone int, counts func(*simOper
 	return weight
 }
 
-// canSync reports whether the node has reached the tip before, or has what docs/syncing.md requires: Ethereum, a third
-// of the checkpoint's committee, and an archive if it needs the whole history.
+// canSync reports whether the node has reached the tip before, or has what docs/operators/syncing.md requires:
+// Ethereum, a third of the checkpoint's committee, and an archive if it needs the whole history.
 func (o *simOperator) canSync() bool {
 	s, e := o.s, o.s.ethereum
 	if o.synced {

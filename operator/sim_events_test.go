@@ -143,8 +143,8 @@ func (o *simOperator) restart(e simEvent) {
 	o.switchOn()
 }
 
-// loseStore follows "Remove the store" in docs/storage.md. It skips an operator with a third of the stake, because the
-// protocol does not promise to survive the loss of that much data.
+// loseStore follows "Remove the store" in docs/operators/storage.md. It skips an operator with a third of the stake,
+// because the protocol does not promise to survive the loss of that much data.
 func (o *simOperator) loseStore(e simEvent) {
 	table := o.s.currentTable()
 	if i, in := table.Index(o.member.Operator); in && table.Member(i).Weight >= table.Blocking() {

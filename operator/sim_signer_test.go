@@ -134,7 +134,7 @@ func (a *simAudit) record(key, digest types.Hash, statement types.Statement) typ
 	return nil
 }
 
-// areSlashable applies the offenses of docs/protocol.md, except for those that depend on the common coin.
+// areSlashable applies the offenses of docs/internals/protocol.md, except for those that depend on the common coin.
 func areSlashable(a, b types.Statement) bool {
 	vote, isVote := a.(types.Vote)
 	switch b := b.(type) {

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
-// The files sim_*_test.go are the randomized simulation of whole nodes, which docs/simulation.md describes.
+// The files sim_*_test.go are the randomized simulation of whole nodes, which docs/internals/simulation.md describes.
 
 // simFixedSeeds run with TEST_SIZE=full. Together they use every event.
 var simFixedSeeds = []uint64{25, 5, 6, 11, 13, 15, 20, 21, 23, 26, 27, 30, 115}

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// This file decides which blocks the indexer leaves for later (docs/syncing.md, "Catching up").
+// This file decides which blocks the indexer leaves for later (docs/operators/syncing.md, "Catching up").
 
 const (
 	// A node indexes the duplicate window before it proposes transactions. The window starts duplicateWindow before

@@ -378,7 +378,8 @@ func (w *wan) floodWithCiphertexts(rejected *atomic.Int64) {
 	}
 }
 
-// This measures the delay that encryption adds, for docs/encryption.md. WAN_ENCRYPTED holds the network's settings.
+// This measures the delay that encryption adds, for docs/rollups/encryption.md. WAN_ENCRYPTED holds the network's
+// settings.
 func TestWideAreaDecryptionDelay(t *testing.T) {
 	settings := os.Getenv("WAN_ENCRYPTED")
 	if settings == "" {

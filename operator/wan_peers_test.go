@@ -25,7 +25,7 @@ import (
 )
 
 // One real node accepts transactions in a committee of WAN_OPERATORS, of which WAN_OFFLINE are offline. All others are
-// simulated peers. docs/performance.md has the results for 1,000 operators.
+// simulated peers. docs/internals/performance.md has the results for 1,000 operators.
 func TestWideAreaNodeAmongSimulatedPeers(t *testing.T) {
 	t.Parallel()
 	c := &crowd{n: int(testsize.Of(t, "WAN_OPERATORS", 30, 30)), offline: int(testsize.Of(t, "WAN_OFFLINE", 0, 0))}

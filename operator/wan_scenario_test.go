@@ -14,7 +14,8 @@ import (
 )
 
 // wanSettings describes a simulated network and one phase of its load. It is written as "n=16,mbit=50", and
-// docs/performance.md lists the keys. Faults always affect the last operators, and the entry nodes are the first ones.
+// docs/internals/performance.md lists the keys. Faults always affect the last operators, and the entry nodes are the
+// first ones.
 type wanSettings struct {
 	// These settings only take effect when the network is created.
 	operators   int
@@ -125,8 +126,8 @@ func (s *wanSettings) stake(i int) types.Weight {
 	return types.Weight(1e6 * math.Pow(float64(i+1), -math.Abs(s.stakeSkew)))
 }
 
-// limitKB returns the highest throughput that two-hop batches allow on these uplinks, in kB/s. docs/performance.md
-// derives the formula.
+// limitKB returns the highest throughput that two-hop batches allow on these uplinks, in kB/s.
+// docs/internals/performance.md derives the formula.
 func (s *wanSettings) limitKB(maxPayload int) float64 {
 	const (
 		pacing          = 0.95 // The fraction of the uplink that a node uses.

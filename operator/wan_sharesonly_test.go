@@ -35,7 +35,7 @@ func (w *wan) payloadHashes(i int, until types.Height) (hashes [][32]byte, size 
 	return hashes, size
 }
 
-// This is the measurement of 64 operators that keep only shares in docs/performance.md. It takes minutes.
+// This is the measurement of 64 operators that keep only shares in docs/internals/performance.md. It takes minutes.
 func TestWideAreaSharesOnly(t *testing.T) {
 	if os.Getenv("WAN_SHARES") == "" {
 		t.Skip("set WAN_SHARES=1")

@@ -10,7 +10,7 @@ import (
 
 // TestWideAreaBenchmark runs the scenarios in the variable WAN (`make bench-wan`). It is a test function because
 // testing/synctest does not support benchmarks. If WAN_JSON names a file, every phase appends a line to it. See
-// docs/performance.md.
+// docs/internals/performance.md.
 func TestWideAreaBenchmark(t *testing.T) {
 	scenarios := strings.Fields(os.Getenv("WAN"))
 	if len(scenarios) == 0 {

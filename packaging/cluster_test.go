@@ -54,7 +54,7 @@ func TestChartInstallsAndUpgradesOnAnAPIServer(t *testing.T) {
 }
 
 // upgradeFromOrderedReady installs the chart without podManagementPolicy, as versions up to 0.2.0 shipped it, and
-// follows the steps in docs/upgrading.md.
+// follows the steps in docs/running/upgrading.md.
 func upgradeFromOrderedReady(t *testing.T, values []string) {
 	t.Helper()
 	old := t.TempDir()

@@ -1,6 +1,6 @@
 // Package enroll manages an operator's lifecycle on EigenLayer. It registers the operator, deposits and allocates
 // stake, registers the BLS key with a proof of possession, joins the operator set with a socket, and leaves it again
-// (see docs/eigenlayer.md).
+// (see docs/internals/eigenlayer.md).
 //
 // Each operation reads the chain, computes the missing steps with the pure function plan, performs the first one, and
 // repeats. Operations are therefore idempotent. An interrupted run continues where it stopped, and a run with nothing

@@ -22,7 +22,7 @@ type TableSource interface {
 
 // Tables provides the committee of each epoch. Epochs 0 and 1 use the genesis stake table. Later tables are fetched
 // from operators, and verified against the commitment that the light client took from the final block that fixed them
-// (Rule R12 in docs/protocol.md).
+// (Rule R12 in docs/internals/protocol.md).
 type Tables struct {
 	genesis    func(types.Epoch) (*committee.Committee, error)
 	commitment func(context.Context, types.Epoch) (types.Hash, error)

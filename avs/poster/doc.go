@@ -1,5 +1,5 @@
 // Package poster is the transaction manager. Every command and service sends its Ethereum transactions through it
-// (docs/transactions.md).
+// (docs/running/transactions.md).
 //
 // It estimates gas, checks the balance, signs, writes the transaction to a journal, and only then broadcasts it. After
 // a restart it sends the same bytes again, or a replacement with the same nonce, so a call is never executed twice. A

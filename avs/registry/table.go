@@ -17,7 +17,7 @@ import (
 )
 
 // Table is the stake table after one L1 block. Every node that reads that block gets an identical table (see
-// docs/protocol.md). A Reader returns the same Table to several callers, so it must not be modified.
+// docs/internals/protocol.md). A Reader returns the same Table to several callers, so it must not be modified.
 type Table struct {
 	L1 types.L1Ref
 	// Members is sorted by operator address. If it is empty, committee.Successor reuses the previous epoch's table.

@@ -3,5 +3,5 @@
 // treasury, which anyone may send.
 //
 // The package returns transactions (deploy.Step) without gas limits, and sends none. The caller, `espresso steward`,
-// simulates, prints and sends them. docs/rewards.md explains how rewards are divided.
+// simulates, prints and sends them. docs/operators/rewards.md explains how rewards are divided.
 package steward

@@ -1,7 +1,7 @@
 // Package consensus benchmarks CometBFT under the same conditions as BenchmarkViews and BenchmarkThroughput in package
 // operator. Complete nodes run in one process, with encrypted loopback connections, and with signing state and
 // write-ahead logs on disk. The same process generates the load. CometBFT's timeouts are tuned for its best result in
-// this setup. `make bench-consensus` runs both benchmarks. See docs/performance.md.
+// this setup. `make bench-consensus` runs both benchmarks. See docs/internals/performance.md.
 package consensus
 
 import (

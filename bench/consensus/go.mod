@@ -1,4 +1,4 @@
-// CometBFT beside our own nodes (docs/performance.md): a module of its own, so that the product's go.mod stays clean.
+// CometBFT beside our own nodes (docs/internals/performance.md): a module of its own, so that the product's go.mod stays clean.
 module github.com/espresso-avs/espresso/bench/consensus
 
 go 1.26.8

@@ -1,4 +1,4 @@
-// The rivals of docs/performance.md: a module of its own, so that the product's go.mod stays clean.
+// The rivals of docs/internals/performance.md: a module of its own, so that the product's go.mod stays clean.
 module github.com/espresso-avs/espresso/bench/rivals
 
 go 1.26.8

@@ -1,6 +1,6 @@
 // Package rivals compares Savoiardi with other data availability codes that have Go implementations: PeerDAS blobs
 // (go-eth-kzg) and Celestia's two-dimensional squares (rsmt2d). Run it with `make bench-rivals`, and see
-// docs/performance.md.
+// docs/internals/performance.md.
 //
 // Every library runs on one core. Throughput counts payload bytes, not encoded bytes. MB/core-s is based on the CPU
 // time of the best round, which is the one least disturbed by other processes. The schemes differ in their expansion

@@ -1,4 +1,5 @@
-// Package bundles pays a block builder to get transactions included, even while blocks are full (docs/builders.md).
+// Package bundles pays a block builder to get transactions included, even while blocks are full
+// (docs/markets/builders.md).
 //
 // A bundle is a list of transactions that are included in one block, either all or none. Its bid is only charged if the
 // builder pays a leader for it and it is included. Otherwise, the bid stays with the builder as credit for later
@@ -35,7 +36,7 @@ const (
 // ErrLimit means that a bid would raise the total paid to the builder above Config.LimitGwei.
 var ErrLimit = errors.New("the spending limit for the builder is reached")
 
-// Error is a builder's rejection of a request. docs/builders.md lists the reasons.
+// Error is a builder's rejection of a request. docs/markets/builders.md lists the reasons.
 type Error struct {
 	Status int    `json:"-"` // The HTTP status.
 	Reason string `json:"reason"`

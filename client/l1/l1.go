@@ -1,5 +1,5 @@
-// Package l1 starts a client's verification at the latest checkpoint on Ethereum (docs/syncing.md). It is separate from
-// package client, so that programs which trust a stake table file do not depend on an Ethereum client.
+// Package l1 starts a client's verification at the latest checkpoint on Ethereum (docs/operators/syncing.md). It is
+// separate from package client, so that programs which trust a stake table file do not depend on an Ethereum client.
 package l1
 
 import (

@@ -28,7 +28,7 @@ func (h *Hex) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// Finality proves that a block is final with a single quorum certificate (rule R6 in docs/protocol.md).
+// Finality proves that a block is final with a single quorum certificate (rule R6 in docs/internals/protocol.md).
 //
 //	block ◄─ path[0] ◄─ … ◄─ checkpoint.parent ◄─ checkpoint.child ◄─ certificate
 //

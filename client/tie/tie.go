@@ -1,6 +1,6 @@
 // Package tie builds tied transactions: transactions on partner rollups that either all succeed or have no effect.
 //
-// Only rollups that sell sequencing rights enforce a tie (docs/preconfer.md). Any other chain executes a tied
+// Only rollups that sell sequencing rights enforce a tie (docs/markets/preconfer.md). Any other chain executes a tied
 // transaction like an ordinary one.
 package tie
 

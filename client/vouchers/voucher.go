@@ -1,5 +1,5 @@
 // Package vouchers implements payments for data that are too small for an Ethereum transaction each
-// (docs/builders.md).
+// (docs/markets/builders.md).
 //
 // A voucher is a signed running total of what a payer owes a payee. The payer's deposit in the Vouchers contract backs
 // it, and the payee only has to redeem the newest one. A Payer signs vouchers, and a Payee accepts them. Both write to

@@ -15,7 +15,7 @@ import (
 func encryptFlags() []cli.Flag {
 	return append([]cli.Flag{&cli.BoolFlag{Name: "encrypt", Usage: "Encrypt the transaction, so that it can only be " +
 		"read once its position is final; needs --deployment and --rpc, or --table (experimental, see " +
-		"docs/encryption.md)"}}, trustFlags()...)
+		"docs/rollups/encryption.md)"}}, trustFlags()...)
 }
 
 // submittedEncrypted is the JSON output of `client submit --encrypt`.

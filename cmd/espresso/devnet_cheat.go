@@ -15,7 +15,7 @@ import (
 
 const cheatHelp = `A preconfer never breaks a promise on purpose, so these commands act as a dishonest buyer. They cost
 the account a part of its bond, and only work if the deployment uses the test token, as a devnet does.
-See docs/devnet-market.md.`
+See docs/start/devnet-market.md.`
 
 func cheatCommand() *cli.Command {
 	return &cli.Command{

@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Following the commands in docs/eigenpods.md, a validator with 32 ETH restakes through a real EigenPod, votes, signs
-// twice and loses the configured share of its stake.
+// Following the commands in docs/operators/eigenpods.md, a validator with 32 ETH restakes through a real EigenPod,
+// votes, signs twice and loses the configured share of its stake.
 func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -73,8 +73,8 @@ func validatorScript(t *testing.T, rpc, api string) []string {
 	run := script[len(script)-1]
 	// Hold back the last command, which runs the node, until the operator has been registered.
 	script = script[:len(script)-1]
-	for _, command := range slices.Concat(commandsIn(t, "eigenpods.md", "## Before you start"),
-		commandsIn(t, "eigenpods.md", "## Restake a validator")) {
+	for _, command := range slices.Concat(commandsIn(t, "operators/eigenpods.md", "## Before you start"),
+		commandsIn(t, "operators/eigenpods.md", "## Restake a validator")) {
 		switch {
 		case strings.Contains(command, "https://…"), strings.Contains(command, ":5052"):
 			continue // This command is for a public chain.
@@ -133,10 +133,10 @@ func beside(t *testing.T, network string, change *strings.Replacer) string {
 	return home
 }
 
-// commandsUnder returns the commands that docs/operator.md shows under a heading.
+// commandsUnder returns the commands that docs/operators/operator.md shows under a heading.
 func commandsUnder(t *testing.T, heading string) []string {
 	t.Helper()
-	return commandsIn(t, "operator.md", heading)
+	return commandsIn(t, "operators/operator.md", heading)
 }
 
 // commandsIn returns the commands that a page in docs shows under a heading.

@@ -30,7 +30,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// These are the exit codes of every command. See docs/exit-codes.md.
+// These are the exit codes of every command. See docs/reference/exit-codes.md.
 const (
 	// exitRejected means that the input was invalid or the action was rejected. A restart does not help.
 	exitRejected = 1

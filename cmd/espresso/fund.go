@@ -27,7 +27,7 @@ import (
 const fundHelp = `A checkpoint fund reimburses aggregators for the first checkpoint of a recent block after an
 interval, and for every epoch root. Anyone can deploy one and anyone can fill it. Its owner can change
 the terms and withdraw the ETH. Commands that send a transaction are dry runs unless --broadcast is
-given. See docs/checkpoint-fund.md.`
+given. See docs/services/checkpoint-fund.md.`
 
 func fundCommand() *cli.Command {
 	rpc := &cli.StringSliceFlag{Name: "rpc", Required: true,

@@ -28,7 +28,7 @@ signer first. Pass --keystore, --vault and --deployment to both commands:
   espresso keys protect import … --from protection.json --nothing-signed-since --write
 
 An import never removes a restriction from an existing database. Without --write, it only shows what
-would change. See docs/keys.md for the full procedure.`
+would change. See docs/operators/keys.md for the full procedure.`
 
 func protectCommand() *cli.Command {
 	key := func() []cli.Flag {

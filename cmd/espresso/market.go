@@ -25,7 +25,7 @@ import (
 const marketHelp = `Two markets run alongside the sequencer, and both settle on Ethereum. Builders pay leaders a fee
 to propose their payloads, and back these offers with a deposit. Rollups auction the right to order
 their namespace for a period of L1 blocks. That auction is deprecated: use "espresso marketplace".
-See docs/market.md.
+See docs/markets/market.md.
 
 Without --broadcast, a command only simulates its transaction and prints the gas. With --json, it also
 prints the calldata.`

@@ -24,7 +24,7 @@ import (
 )
 
 const marketplaceHelp = `Rollups sell the right to order their transactions, alone or together. A buyer backs its
-preconfirmations with a bond, which pays the user if a promise is broken. See docs/market.md.
+preconfirmations with a bond, which pays the user if a promise is broken. See docs/markets/market.md.
 
 Without --broadcast, a command only simulates its transactions. With --json, it also prints their
 calldata.`

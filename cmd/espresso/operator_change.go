@@ -77,7 +77,7 @@ func blsPasswordFlag() cli.Flag {
 // attesterWarning is for the commands that reduce an operator's weight. They cannot check the bridges themselves,
 // because the AVS has no list of them.
 const attesterWarning = "If the operator attests for a rollup's bridge, its weight there drops immediately, " +
-	"which can stop withdrawals. Have it replaced first (docs/bridge.md)."
+	"which can stop withdrawals. Have it replaced first (docs/rollups/bridge.md)."
 
 // warnAttesters prints attesterWarning if one of the steps reduces the operator's weight.
 func warnAttesters(c *cli.Context, steps []enroll.Step) {

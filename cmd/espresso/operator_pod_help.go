@@ -20,7 +20,7 @@ kilobytes, if its "proof" API namespace is enabled. Proofs are saved to a file, 
 your key can generate them: run the same command there with --owner instead of a keystore.
 
 Every command is a dry run unless you add --broadcast. If a command is interrupted, run it again to
-complete it. See docs/eigenpods.md.`
+complete it. See docs/operators/eigenpods.md.`
 
 const podStakeHelp = `Ethereum's deposit contract accepts invalid deposits, and their ETH is lost. This command first
 checks that each deposit is signed for this network, withdraws to your pod and has a valid amount,

@@ -71,7 +71,7 @@ func (s *podShell) mineEpochs(n int) {
 	}
 }
 
-// The test runs the commands that docs/eigenpods.md shows for a validator that is already restaked.
+// The test runs the commands that docs/operators/eigenpods.md shows for a validator that is already restaked.
 func TestPodCommandsFollowTheManual(t *testing.T) {
 	t.Parallel()
 	s := newPodShell(t)
@@ -89,7 +89,7 @@ func TestPodCommandsFollowTheManual(t *testing.T) {
 		"$validator", validator, "$other", other, "pod checkpoint", "pod checkpoint --proofs @checkpoint.json")
 	var printed string
 	for _, heading := range []string{"## EigenPod checkpoints", "## Compounding and consolidation", "## Withdraw"} {
-		for _, command := range commandsIn(t, "eigenpods.md", heading) {
+		for _, command := range commandsIn(t, "operators/eigenpods.md", heading) {
 			printed += s.must(expand.Replace(command))
 			if s.mineEpochs(2); strings.Contains(command, "--amount all") {
 				s.mineEpochs(5) // the rest of the withdrawal delay

@@ -17,7 +17,7 @@ import (
 const rewardsHelp = `EigenLayer calculates the rewards of all earners, and posts the root of a Merkle tree over them
 to Ethereum. These commands fetch the amounts and proofs from EigenLayer's sidecar (--sidecar URL), or
 build them from a file that was downloaded from it (--earnings FILE). They only trust a proof that the
-RewardsCoordinator contract accepts. See docs/rewards.md.`
+RewardsCoordinator contract accepts. See docs/operators/rewards.md.`
 
 const claimHelp = `Claims all unclaimed rewards, including those from other AVSs. If the transfer of a token fails,
 that token is skipped and named in the output. This is a dry run unless --broadcast is given.`
@@ -142,7 +142,7 @@ func parseClaimRequest(c *cli.Context) (r claimRequest, err error) {
 		r.tokens = append(r.tokens, common.HexToAddress(text))
 	}
 	if r.source, err = openProofSource(c); err == nil && r.source == nil {
-		err = errors.New("either --sidecar URL or --earnings FILE is required; see docs/rewards.md")
+		err = errors.New("either --sidecar URL or --earnings FILE is required; see docs/operators/rewards.md")
 	}
 	return r, err
 }

@@ -9,7 +9,7 @@ import (
 
 // The test runs the arguments of each `docker run` example directly, because the image's entry point is the binary.
 func TestPluginExamplesJoinUpdateAndLeave(t *testing.T) {
-	page, err := os.ReadFile("../../docs/operator-plugin.md")
+	page, err := os.ReadFile("../../docs/operators/operator-plugin.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ The service bids up to the configured prices, settles the sales, announces its r
 rollups. It spends ETH from its account as soon as it starts.
 
 Never run two preconfers with the same key. Their signatures contradict each other, which costs half of the bond.
-docs/preconfer.md is the complete guide.`
+docs/markets/preconfer.md is the complete guide.`
 
 func preconferCommand() *cli.Command {
 	return &cli.Command{

@@ -14,7 +14,7 @@ const operatorHelp = `To become an operator, create your keys, register, check t
   espresso operator doctor --config operator.yaml
   espresso operator run --config operator.yaml
 
-Commands that send transactions are dry runs unless you add --broadcast. See docs/operator.md.`
+Commands that send transactions are dry runs unless you add --broadcast. See docs/operators/operator.md.`
 
 func operatorCommand() *cli.Command {
 	return &cli.Command{
@@ -63,7 +63,8 @@ func cocoaCommand() *cli.Command {
 		Usage: "Run a Cocoa relay, which delivers payloads to operators",
 		Description: "Receives payloads from leaders, sends each operator its share, and serves payloads and " +
 			"namespaces over HTTP. Anyone can run a relay. It holds no key and is not trusted, because all data is " +
-			"verified against its commitment. See docs/cocoa.md for the API and the nginx setup.\n\n  espresso cocoa " +
+			"verified against its commitment. See docs/services/cocoa.md for the API and " +
+			"the nginx setup.\n\n  espresso cocoa " +
 			"--config config-files/cocoa.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/cocoa.yaml",
 			Usage: "Configuration `FILE` of the relay"}},
@@ -81,7 +82,7 @@ func builderCommand() *cli.Command {
 			Name: "run", Usage: "Accept transactions and bundles, and serve offers until interrupted",
 			Description: "Anyone can run a builder, and leaders do not need to trust it. Its Ethereum account signs " +
 				"the offers, and its deposit pays their fees (see \"espresso vouchers deposit\"). See " +
-				"docs/builders.md for the API.\n\n  espresso builder run --config config-files/builder.yaml",
+				"docs/markets/builders.md for the API.\n\n  espresso builder run --config config-files/builder.yaml",
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/builder.yaml",
 				Usage: "Configuration `FILE` of the builder"}},
 			Action: withExitCode(untilStopped(func(c *cli.Context) error {
@@ -96,7 +97,8 @@ func nodeCommand() *cli.Command {
 		Name:  "node",
 		Usage: "Run a full node, which stores the chain and serves the query API",
 		Description: "Anyone can run a full node. It needs no key or stake, and verifies all data from operators, " +
-			"starting from the genesis stake table. See docs/clients.md for its storage options and API.\n\n  " +
+			"starting from the genesis stake table. See docs/rollups/clients.md for its storage " +
+			"options and API.\n\n  " +
 			"espresso node --config config-files/node.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/node.yaml",
 			Usage: "Configuration `FILE` of the full node"}},

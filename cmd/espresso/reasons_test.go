@@ -31,7 +31,8 @@ func explained() map[string]string {
 	return out
 }
 
-// docs/reasons.md is generated from the constants in the code. Each code must be unique and have a description.
+// docs/reference/reasons.md is generated from the constants in the code. Each code must be unique and have a
+// description.
 func TestReasonsDocument(t *testing.T) {
 	sentences, seen := explained(), map[string]string{}
 	var doc bytes.Buffer
@@ -65,14 +66,14 @@ func TestReasonsDocument(t *testing.T) {
 			doc.WriteString(listItem("`" + c.code + "`: " + sentences[c.code]))
 		}
 	}
-	path := filepath.Join("..", "..", "docs", "reasons.md")
+	path := filepath.Join("..", "..", "docs", "reference", "reasons.md")
 	if compat.Updating() {
 		if err := os.WriteFile(path, doc.Bytes(), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if have, err := os.ReadFile(path); err != nil || !bytes.Equal(have, doc.Bytes()) {
-		t.Fatalf("docs/reasons.md is not what the code says (%v): run `make reasons`", err)
+		t.Fatalf("docs/reference/reasons.md is not what the code says (%v): run `make reasons`", err)
 	}
 }
 

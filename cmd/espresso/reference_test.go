@@ -33,7 +33,7 @@ func commandHelp(t *testing.T, name string, c *cli.Command) string {
 
 func TestCommandReferenceIsCurrent(t *testing.T) {
 	index := doccheck.Generated + "# Commands\n\nEach page has the help of a command and of its subcommands. " +
-		"See also the [exit codes](../exit-codes.md).\n\n"
+		"See also the [exit codes](exit-codes.md).\n\n"
 	for _, c := range newApp().Commands {
 		if help := commandHelp(t, c.Name, c); help != "" {
 			index += doccheck.ListItem(fmt.Sprintf("[`%[1]s`](commands/%[1]s.md): %s", c.Name, c.Usage))

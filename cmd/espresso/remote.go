@@ -22,7 +22,7 @@ import (
 
 const remoteHelp = `A rollup that settles on an EVM chain other than Ethereum needs a light client on that chain. It
 starts from a checkpoint that is final on Ethereum, and an aggregator then keeps it current. See
-docs/second-chain.md for what it trusts and when it expires.`
+docs/rollups/second-chain.md for what it trusts and when it expires.`
 
 const remoteDeployHelp = `Reads the latest checkpoint in Ethereum's finalized block, and deploys a light client that
 starts from it, together with a contract that verifies namespace proofs. The second chain cannot check

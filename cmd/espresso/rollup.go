@@ -22,7 +22,7 @@ const rollupRunHelp = `Anyone can run a rollup node, and it trusts no operator. 
 Ethereum account to post checkpoints or to submit batches as one of the rollup's submitters.
 
 Wallets, Foundry, Hardhat and ethers can use its JSON-RPC address. 'espresso rollup new' writes a genesis
-and a configuration file. See docs/rollup-node.md.`
+and a configuration file. See docs/rollups/rollup-node.md.`
 
 func rollupCommand() *cli.Command {
 	run := &cli.Command{

@@ -20,7 +20,7 @@ func attestCommand() *cli.Command {
 		Description: "Only use a rollup node that you run yourself. If enough operators attest to an incorrect root, " +
 			"funds can be stolen from the bridge.\nWith --every and --broadcast, this is a service that agrees with " +
 			"the other attesters on the blocks, retries after errors, and runs until it is stopped. Without --every, " +
-			"it attests once. See docs/bridge.md.\n" + bridgeDryRun,
+			"it attests once. See docs/rollups/bridge.md.\n" + bridgeDryRun,
 		Flags: append([]cli.Flag{
 			attesterFlag(),
 			&cli.DurationFlag{Name: "every", Usage: "Run as a service that attests at this interval, e.g. 1h"},

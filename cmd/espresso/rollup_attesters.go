@@ -39,7 +39,7 @@ func attestersCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "attesters",
 		Usage:       "Show or replace a rollup's attesters",
-		Description: "docs/bridge.md explains the procedures and their delays.",
+		Description: "docs/rollups/bridge.md explains the procedures and their delays.",
 		Subcommands: []*cli.Command{
 			{
 				Name:   "show",

@@ -30,7 +30,7 @@ checkpoint interval and the slashable window, derives a default for each delay f
 attesters and the guardian can be changed later.
 
 Durations are written like 90s, 4h or 14d. If the command is interrupted, run it again with the same flags: it
-continues without deploying a second contract. docs/rollups.md is the complete guide.`
+continues without deploying a second contract. docs/rollups/rollups.md is the complete guide.`
 
 func rollupNewCommand() *cli.Command {
 	delay := func(name, usage string) cli.Flag {
@@ -62,9 +62,9 @@ func rollupNewCommand() *cli.Command {
 			&cli.StringSliceFlag{Name: "partner", Usage: "Also create a partner: a rollup that can exchange ETH with " +
 				"this one within one block, as CHAIN-ID[:NAMESPACE]"},
 			&cli.BoolFlag{Name: "encrypted", Usage: "Use an encrypted mempool: nodes encrypt transactions, which are " +
-				"decrypted after their order is final (experimental, see docs/encryption.md)"},
+				"decrypted after their order is final (experimental, see docs/rollups/encryption.md)"},
 			&cli.BoolFlag{Name: "fair-order", Usage: "Order transactions by the time at which a quorum of operators " +
-				"received them (experimental, see docs/encryption.md)"},
+				"received them (experimental, see docs/rollups/encryption.md)"},
 			&cli.Uint64Flag{Name: "gas-limit", Value: rollup.DefaultGasLimit, Usage: "`GAS` limit of a rollup block"},
 			delay("deadline", "`DURATION` after which the rollup must execute a deposit or transaction that was sent "+
 				"through Ethereum"),

@@ -17,7 +17,8 @@ func simCostCommand() *cli.Command {
 		Name:  "cost",
 		Usage: "Compare the cost per block of the three ways to deliver votes", Action: simCost,
 		Description: "Simulates a fault-free network of operators with equal stake, using the CPU times measured in " +
-			"docs/performance.md. It prints the messages, bytes and CPU time of the leader, an inner node of the " +
+			"docs/internals/performance.md. It prints the messages, bytes and CPU time of the leader, " +
+			"an inner node of the " +
 			"aggregation tree and every operator.\n\nPayload shares are excluded, because they cost the same in " +
 			"every mode. Votes are only broadcast to all operators if a view takes at least 80 ms.",
 		Flags: []cli.Flag{

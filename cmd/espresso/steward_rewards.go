@@ -21,7 +21,7 @@ import (
 const stewardRewardsHelp = `Samples the certificates of a period that has ended, and verifies them against the stake
 tables. Divides the amount between the operators by the weight they signed with, and each operator's
 amount between the two operator sets by its stake in them. Submits the result to EigenLayer, which
-pays the operators and their stakers. Reading past stake requires an archive node. See docs/rewards.md.`
+pays the operators and their stakers. Reading past stake requires an archive node. See docs/operators/rewards.md.`
 
 const stewardRefundHelp = `EigenLayer refunds rewards that it could not pay, for example to an operator that was not a
 member of the set. The refunds are earnings of the AVS, and only the AVS admin can claim them. The dry

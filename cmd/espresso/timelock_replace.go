@@ -24,7 +24,7 @@ successor of a strict light client is strict even without --strict-checkpoints.
 
 Deploying changes nothing on the network, and any account can do it. If the account has deployed the
 contracts within its last 64 transactions, the command only prints their addresses again.
-docs/replacing.md has the procedure for each contract.`
+docs/admin/replacing.md has the procedure for each contract.`
 
 const anchorHelp = `Prints the first block of an epoch and the stake tables at that block, as JSON for --anchor. The
 command verifies them from the genesis stake table, and does not trust the current light client.
@@ -141,7 +141,7 @@ func replacementText(r timelock.Replacement) string {
 	case r.Slasher != none:
 		fmt.Fprintf(b, "\nNext, propose the change with --slasher %s\n", r.Slasher)
 	default:
-		b.WriteString("\nNext, publish a deployment file with this address, as docs/replacing.md describes.\n")
+		b.WriteString("\nNext, publish a deployment file with this address, as docs/admin/replacing.md describes.\n")
 	}
 	return b.String()
 }

@@ -25,7 +25,7 @@ import (
 
 const vouchersHelp = `Submitters pay builders, and builders pay operators, with vouchers. A voucher is a signed
 running total of what a payer owes a payee. The payer's deposit backs it, and the payee redeems it on Ethereum. See
-docs/builders.md.
+docs/markets/builders.md.
 
 Without --broadcast, a command only simulates its transactions and prints the gas. With --json, it also prints the
 calldata.`

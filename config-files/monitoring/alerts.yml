@@ -1,4 +1,4 @@
-# Prometheus alerts for all Espresso programs (docs/monitoring.md). Every alert has a test in alerts_test.yml.
+# Prometheus alerts for all Espresso programs (docs/running/monitoring.md). Every alert has a test in alerts_test.yml.
 groups:
   - name: espresso-services
     rules:
@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: "The operator node {{ $labels.instance }} is down"
           description: >-
-            Check its exit code and the last line of its log (docs/exit-codes.md). Never start a second machine with the
+            Check its exit code and the last line of its log (docs/reference/exit-codes.md). Never start a second machine with the
             same key.
       - alert: EspressoServiceDown
         expr: up{job=~"espresso-.+", job!="espresso-operator"} == 0
@@ -18,7 +18,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.instance }} is down"
           description: >-
-            Prometheus cannot reach the service. Check its exit code and the last line of its log (docs/exit-codes.md).
+            Prometheus cannot reach the service. Check its exit code and the last line of its log (docs/reference/exit-codes.md).
       - alert: EspressoUnhealthy
         expr: espresso_healthy == 0
         for: 10m
@@ -26,7 +26,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} on {{ $labels.instance }} cannot do its job"
           description: >-
-            Its health check has failed for 10 minutes. Request /healthz for the reason (docs/monitoring.md).
+            Its health check has failed for 10 minutes. Request /healthz for the reason (docs/running/monitoring.md).
   - name: espresso-operator
     rules:
       - alert: EspressoChainStalled
@@ -44,14 +44,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not support the announced protocol version"
-          description: "Install the announced release before its deadline (docs/upgrading.md)."
+          description: "Install the announced release before its deadline (docs/running/upgrading.md)."
       - alert: EspressoEraTimeouts
         expr: increase(consensus_eras_given_up_total[15m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} timed out of {{ $value | humanize }} eras in 15 minutes"
           description: >-
-            Leaders are offline or are censoring transactions. The cause is "{{ $labels.reason }}" (docs/reasons.md).
+            Leaders are offline or are censoring transactions. The cause is "{{ $labels.reason }}" (docs/reference/reasons.md).
             If only this node is affected, run `espresso operator doctor`.
       - alert: EspressoFewPeers
         expr: espresso_p2p_connected_operators < 2
@@ -97,7 +97,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} misses more votes than it casts"
           description: >-
-            The label "reason" of consensus_votes_missed_total has the causes (docs/reasons.md). `espresso operator
+            The label "reason" of consensus_votes_missed_total has the causes (docs/reference/reasons.md). `espresso operator
             doctor` detects a slow disk, a wrong clock and network problems.
       - alert: EspressoEthereumStale
         expr: espresso_l1_lag_seconds > 1500
@@ -146,7 +146,7 @@ groups:
           summary: "{{ $labels.instance }} leaves the stake table in {{ $value }} epochs"
           description: >-
             The operator has deregistered, or was ejected because it was unresponsive or had too little stake. `espresso
-            operator status` shows which (docs/operator.md).
+            operator status` shows which (docs/operators/operator.md).
   - name: espresso-storage
     rules:
       - alert: EspressoDiskFull
@@ -163,7 +163,7 @@ groups:
           summary: "The store of {{ $labels.instance }} is damaged"
           description: >-
             The node cannot repair its database. /healthz and `espresso operator doctor` name the directory to remove
-            (docs/storage.md). Never remove the vault.
+            (docs/operators/storage.md). Never remove the vault.
       - alert: EspressoStoreRepairStalled
         expr: espresso_store_pending_repairs > 0
         for: 30m
@@ -171,7 +171,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot repair {{ $value }} damaged payloads"
           description: >-
-            No reachable peer has provided them for 30 minutes. Check the node's log and its peers (docs/storage.md).
+            No reachable peer has provided them for 30 minutes. Check the node's log and its peers (docs/operators/storage.md).
       # increase() would miss damage that is found before the first scrape.
       - alert: EspressoStoreDamageFound
         expr: |-
@@ -191,7 +191,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports failures to decrypt transactions"
           description: >-
-            A decryption key was not ordered in time, or the signer failed. Check the node's log (docs/encryption.md).
+            A decryption key was not ordered in time, or the signer failed. Check the node's log (docs/rollups/encryption.md).
   - name: espresso-aggregator
     rules:
       - alert: EspressoCheckpointsFailing
@@ -211,7 +211,7 @@ groups:
           summary: "No checkpoint has reached Ethereum for an hour"
           description: >-
             Check the aggregator's /healthz. If the stake table on Ethereum has expired, run `espresso aggregator
-            resume` (docs/aggregator.md).
+            resume` (docs/services/aggregator.md).
       - alert: EspressoCheckpointFundLow
         expr: espresso_aggregator_fund_payments_left < 200
         for: 30m
@@ -275,7 +275,7 @@ groups:
           summary: "The bridge has accepted a state root that {{ $labels.instance }} cannot confirm"
           description: >-
             Check that the attester's rollup node is in sync. If it is, funds are at risk: ask the other attesters to
-            retract the root before its exit delay ends (docs/bridge.md).
+            retract the root before its exit delay ends (docs/rollups/bridge.md).
       - alert: EspressoBridgeStalling
         expr: espresso_attester_stall_ratio > 0.5
         for: 10m
@@ -284,7 +284,7 @@ groups:
           summary: "No state root has settled on the bridge for half of its stall delay"
           description: >-
             Find out which attesters have stopped. At the end of the delay, deposits close and recovery opens
-            (docs/bridge.md).
+            (docs/rollups/bridge.md).
       - alert: EspressoBridgeWeightLow
         expr: espresso_attester_remaining_weight_ratio > 0 < 0.8
         for: 10m
@@ -293,7 +293,7 @@ groups:
           summary: "The bridge's attesters have only {{ $value | humanizePercentage }} of their weight left"
           description: >-
             Withdrawals stop at two thirds. Run `espresso rollup attesters show`, and replace the attesters that have
-            lost their stake (docs/bridge.md).
+            lost their stake (docs/rollups/bridge.md).
       - alert: EspressoBridgeProposalPending
         expr: espresso_attester_proposal_pending == 1
         for: 1m
@@ -302,7 +302,7 @@ groups:
           summary: "New attesters have been proposed for the bridge"
           description: >-
             They will control the bridge's funds. Review them with `espresso rollup attesters show`, and run `espresso
-            rollup attesters veto` if you did not expect this proposal (docs/bridge.md).
+            rollup attesters veto` if you did not expect this proposal (docs/rollups/bridge.md).
   - name: espresso-accounts
     rules:
       - alert: EspressoBalanceLow
@@ -331,7 +331,7 @@ groups:
           summary: "The rollup node {{ $labels.instance }} needs sequencer blocks that the operators have pruned"
           description: >-
             Add an archive node to `operators`, or set `sync_from` and start with an empty data directory
-            (docs/rollup-node.md).
+            (docs/rollups/rollup-node.md).
       - alert: EspressoRollupSequencerOutage
         expr: espresso_rollup_outage == 1
         for: 2m
@@ -373,7 +373,7 @@ groups:
           summary: "The rollup node {{ $labels.instance }} has discarded preconfirmed receipts"
           description: >-
             A preconfer broke its promises, so users may have seen results that have changed. Check that a slasher
-            claims their covers (docs/preconfer.md).
+            claims their covers (docs/markets/preconfer.md).
   - name: espresso-preconfer
     rules:
       - alert: EspressoPreconferLosingCovers
@@ -411,4 +411,4 @@ groups:
           summary: "The alt-DA server {{ $labels.instance }} keeps answering reads with status {{ $labels.code }}"
           description: >-
             op-node cannot continue past an input that it cannot read. The server's log has the cause. If the block is
-            pruned, add a full node that keeps your namespace to `operators` (docs/op-stack.md).
+            pruned, add a full node that keeps your namespace to `operators` (docs/rollups/op-stack.md).

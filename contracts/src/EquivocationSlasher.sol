@@ -14,10 +14,11 @@ import {Offences} from "./slashing/Offences.sol";
 import {Punishment} from "./slashing/Punishment.sol";
 
 /// @title EquivocationSlasher
-/// @notice The AVS's slasher in EigenLayer (docs/protocol.md, section 8). Anyone can submit two conflicting signatures
-/// of an operator, which slashes a fixed share of its allocation. The offenses are two votes for one slot (E1), two
-/// proposals for one slot (E2), and a timeout that under-reports the high QC (E3). `Cases` handles offenses that are
-/// proven by certificates, and forks, which cost the entire allocation. `Bounties` handles the reporter's reward.
+/// @notice The AVS's slasher in EigenLayer (docs/internals/protocol.md, section 8). Anyone can submit two conflicting
+/// signatures of an operator, which slashes a fixed share of its allocation. The offenses are two votes for one slot
+/// (E1), two proposals for one slot (E2), and a timeout that under-reports the high QC (E3). `Cases` handles offenses
+/// that are proven by certificates, and forks, which cost the entire allocation. `Bounties` handles the reporter's
+/// reward.
 /// @dev The contract has no owner, veto, pause or upgrade. It relies only on signatures and does not trust the caller:
 /// the key must be the one that EspressoAVS recorded, and the strategies are read from AllocationManager. A slash that
 /// would take nothing reverts, so that the offense is not recorded as punished and can be submitted again.

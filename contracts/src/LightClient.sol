@@ -72,7 +72,7 @@ contract LightClient is Checkpoints, Ownable {
     /// @notice Emitted when this contract takes over a running chain at a block. `entry` is its index in the history.
     event TookOver(address indexed predecessor, uint64 indexed height, bytes32 indexed blockHash, uint256 entry);
 
-    /// @dev The fields of a Resume statement, in the order of its EIP-712 type (docs/protocol.md, section 2).
+    /// @dev The fields of a Resume statement, in the order of its EIP-712 type (docs/internals/protocol.md, section 2).
     struct Resumption {
         uint64 epoch;
         uint64 height;

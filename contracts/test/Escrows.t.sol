@@ -85,7 +85,7 @@ contract EscrowHandler is Check {
     }
 }
 
-/// @notice Checks the invariant C14 (docs/verification.md).
+/// @notice Checks the invariant C14 (docs/internals/verification.md).
 contract EscrowInvariantsTest is Check {
     EscrowHandler private handler;
 

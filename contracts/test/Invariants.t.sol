@@ -9,7 +9,7 @@ import {OperatorSet} from "../src/interfaces/EigenLayer.sol";
 /// @notice Combines the actions of all handlers in test/invariant, which the fuzzer calls in random order.
 contract Handler is Replacing {}
 
-/// @notice Checks the invariants C1 to C13 (docs/verification.md) against the real EigenLayer core.
+/// @notice Checks the invariants C1 to C13 (docs/internals/verification.md) against the real EigenLayer core.
 contract InvariantsTest is World {
     Handler private handler;
 

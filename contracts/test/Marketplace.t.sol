@@ -216,7 +216,7 @@ contract MarketplaceHandler is Check {
     }
 }
 
-/// @notice Checks the invariants M1 to M3 (docs/verification.md).
+/// @notice Checks the invariants M1 to M3 (docs/internals/verification.md).
 contract MarketplaceInvariantsTest is Check {
     MarketplaceHandler private handler;
 

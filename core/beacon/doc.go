@@ -1,6 +1,6 @@
 // Package beacon implements the randomness beacon, which derives the leader seed of epoch e+2 from the QC of epoch e's
 // root. It uses a verifiable delay function (VDF), so a proposer that can choose among several QCs must do so before it
-// can learn the resulting seed. See docs/protocol.md, and docs/adr/0003-beacon.md for the alternatives.
+// can learn the resulting seed. See docs/internals/protocol.md, and docs/adr/0003-beacon.md for the alternatives.
 //
 //	input --hash--> x ==== T sequential squarings ====> y = x^(2^T) --keccak--> header, seed
 //	                       proof π = x^(2^T div l), l = prime(x, T, y);  π^l · x^(2^T mod l) = y

@@ -4,7 +4,7 @@
 // Digests are mapped to the curve by try-and-increment, exactly as in EigenLayer's BN254 library, so the same signature
 // works in consensus, in the L1 light client and in the slashing contract. Every parsed point must have canonical
 // coordinates, lie on the curve and in the subgroup, and not be the identity. Aggregation is only secure for keys with
-// a proof of possession, which KeyRegistrar requires at registration (see docs/eigenlayer.md).
+// a proof of possession, which KeyRegistrar requires at registration (see docs/internals/eigenlayer.md).
 //
 // The package does not interpret digests, has no state and starts no goroutines. All values except AggregateKey are
 // immutable and safe for concurrent use.

@@ -7,10 +7,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This file implements leader suspension (see docs/protocol.md). If the chain skips a view, that view's leader is
-// suspended, and leader election passes to the next draw until a header includes a later vote from the suspended
-// operator. The inputs (slots, timestamps and reinstatements) are all hashed fields, so every operator that can vote
-// for a block or extend it computes the same leader.
+// This file implements leader suspension (see docs/internals/protocol.md). If the chain skips a view, that view's
+// leader is suspended, and leader election passes to the next draw until a header includes a later vote from the
+// suspended operator. The inputs (slots, timestamps and reinstatements) are all hashed fields, so every operator that
+// can vote for a block or extend it computes the same leader.
 //
 // Safety does not depend on leader election. Rule R3 allows one vote per view regardless of the proposer, and
 // core/model lets any operator propose any block in any view. A slot can have two leaders on top of two different

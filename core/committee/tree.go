@@ -8,11 +8,11 @@ import (
 
 // TreeFrom is the smallest committee size at which votes use an aggregation tree. At this size, processing every vote
 // would take more than a quarter of a leader's core, which justifies the tree's extra message delay (see
-// docs/performance.md).
+// docs/internals/performance.md).
 const TreeFrom = 1000
 
 // ExchangeUpTo is the largest committee size at which votes are broadcast to all operators on high-latency links. Up to
-// this size, doing so takes less than 5% of a core (see docs/performance.md).
+// this size, doing so takes less than 5% of a core (see docs/internals/performance.md).
 const ExchangeUpTo = 100
 
 // Tree is the vote aggregation tree for one slot (Rule R3). About √n inner nodes each aggregate the votes of about √n

@@ -1,6 +1,6 @@
 // Package encrypted implements transactions that the sequencer orders without reading them, and that are decrypted once
-// their position is final. It is experimental: no cryptographer has reviewed it. docs/encryption.md describes what it
-// protects against.
+// their position is final. It is experimental: no cryptographer has reviewed it. docs/rollups/encryption.md describes
+// what it protects against.
 //
 // The scheme is the threshold encryption of Boneh, Boyen and Halevi (Chosen Ciphertext Secure Public Key Threshold
 // Encryption Without Random Oracles, 2006). That is Boneh-Boyen identity-based encryption with a shared master key, in

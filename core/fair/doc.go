@@ -15,7 +15,7 @@
 // honest operator that waits for that list.
 //
 // Fair ordering alone does not prevent front-running. An attacker can obtain timestamps for several transactions, read
-// a later one, and then publish only the profitable one. docs/encryption.md explains how to combine it with
+// a later one, and then publish only the profitable one. docs/rollups/encryption.md explains how to combine it with
 // encryption.
 //
 // The package does no I/O and reads no clock. The operators' side is in operator/internal/fairorder.

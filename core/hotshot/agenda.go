@@ -50,7 +50,7 @@ func FirstAgenda(genesis *types.Block, p types.Protocol) Agenda {
 }
 
 // NextSeed returns the leader election seed that the next epoch would have if the current one ended at this block
-// (docs/protocol.md, section 5).
+// (docs/internals/protocol.md, section 5).
 func (a *Agenda) NextSeed() types.Hash {
 	switch {
 	case a.Next.Epoch == 1:

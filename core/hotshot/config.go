@@ -53,7 +53,7 @@ func (c *Config) Validate() error {
 // DiskState is the state that a node loads at startup. For a new key, set only Record, to the result of NewRecord.
 type DiskState struct {
 	// Record is nil if the safety record, which shows what the key has signed, is lost or corrupt. The machine then
-	// signs nothing until it has recovered (docs/protocol.md, section 7).
+	// signs nothing until it has recovered (docs/internals/protocol.md, section 7).
 	Record *Record
 	Tip    *Decided // last decided block, or nil for the genesis block
 	// Blocks are the stored blocks above Tip, in any order. The machine fetches any that are missing.

@@ -1,6 +1,6 @@
 // Package hotshot implements the consensus protocol as a pure state machine. The protocol is HotStuff-2's two-chain
-// commit with timeout certificates, plus an asynchronous fallback and epochs with changing committees. docs/protocol.md
-// is the specification, and comments cite its rules by number.
+// commit with timeout certificates, plus an asynchronous fallback and epochs with changing committees.
+// docs/internals/protocol.md is the specification, and comments cite its rules by number.
 //
 // [Machine.Step] takes one verified input and returns an ordered list of effects for the caller to perform. The machine
 // uses no goroutine, clock, disk, socket or key, so the same inputs always give the same effects. The operator runs it

@@ -17,7 +17,7 @@ type Store struct {
 }
 
 // Persist asks the caller to write and sync the safety record, which prevents conflicting signatures, before it
-// performs any later effect (docs/protocol.md, section 7).
+// performs any later effect (docs/internals/protocol.md, section 7).
 type Persist struct{ Record *Record }
 
 // Sign requests this node's signature, which the caller returns as a Signed event. The preceding Persist has recorded
@@ -152,8 +152,8 @@ type Decided struct {
 	Agenda Agenda     // epoch schedule after this block (see EncodeAgenda)
 }
 
-// Accuse reports two messages that together may prove a slashable offense (docs/protocol.md, section 8). For E1, each
-// is a *types.VoteMsg or *types.QCMsg. For E2, both are a *types.ProposalMsg. For E3, A is a *types.VoteMsg or
+// Accuse reports two messages that together may prove a slashable offense (docs/internals/protocol.md, section 8). For
+// E1, each is a *types.VoteMsg or *types.QCMsg. For E2, both are a *types.ProposalMsg. For E3, A is a *types.VoteMsg or
 // *types.QCMsg, and B is a *types.TimeoutMsg or *types.TCMsg.
 //
 // The signatures of votes have not been checked, so the caller must call evidence.Verify before it stores anything.
@@ -166,7 +166,7 @@ type Accuse struct {
 	Lanes types.ElectedLanes
 }
 
-// Offence is a kind of slashable offense (docs/protocol.md, section 8).
+// Offence is a kind of slashable offense (docs/internals/protocol.md, section 8).
 type Offence uint8
 
 // The offenses that a single node can detect.

@@ -16,7 +16,8 @@ const (
 )
 
 // evidenceWindow retains recently signed messages in order to detect slashable offenses: two different messages for one
-// slot (E1 and E2), and a timeout that under-reports the signer's high QC (E3). See docs/protocol.md, section 8.
+// slot (E1 and E2), and a timeout that under-reports the signer's high QC (E3). See docs/internals/protocol.md, section
+// 8.
 type evidenceWindow struct {
 	votes     map[types.OperatorIndex]map[types.Slot][]*types.VoteMsg
 	proposals map[types.Slot][]hashedProposal

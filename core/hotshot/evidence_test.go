@@ -126,7 +126,7 @@ func TestEvidenceWindowDropsOldViews(t *testing.T) {
 }
 
 // A timeout that reports an older QC than its signer's vote implies (offense E3) must be detected in either order, from
-// votes or certificates. The combinations that docs/protocol.md allows must not be reported.
+// votes or certificates. The combinations that docs/internals/protocol.md allows must not be reported.
 func TestEvidenceAccusesTimeoutThatUnderReportsHighQC(t *testing.T) {
 	slot := func(view types.View) types.Slot { return types.Slot{View: view} }
 	type vote struct {

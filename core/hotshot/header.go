@@ -5,7 +5,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxAheadMs is how far a block's timestamp may be ahead of a voter's clock (docs/protocol.md, section 5).
+// maxAheadMs is how far a block's timestamp may be ahead of a voter's clock (docs/internals/protocol.md, section 5).
 const maxAheadMs = 12_000
 
 // checkHeader validates a block against its parent, and returns "" if it is valid. These checks depend on neither the

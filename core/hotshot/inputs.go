@@ -62,7 +62,7 @@ type Signed struct {
 }
 
 // SharesAvailable reports that this node's erasure-coded shares of a block's payload are verified and synced to disk.
-// The node may only vote for the block after that (docs/protocol.md, section 6).
+// The node may only vote for the block after that (docs/internals/protocol.md, section 6).
 type SharesAvailable struct{ Block types.Hash }
 
 // Payload is the response to BuildPayload. This node's own erasure-coded shares of the payload must already be on disk.
@@ -143,8 +143,8 @@ type WaitingTransactions struct{ Transactions []types.Hash }
 const MaxWaiting = 64
 
 // RecordRecovery gives a node that has lost its record of what it has signed the highest rank (epoch, era and view)
-// that a quorum of peers reported having signed (docs/protocol.md, section 7). The node resumes signing only at a rank
-// that its key cannot have reached.
+// that a quorum of peers reported having signed (docs/internals/protocol.md, section 7). The node resumes signing only
+// at a rank that its key cannot have reached.
 type RecordRecovery struct{ Max types.Rank }
 
 func (Start) event()               {}

@@ -89,7 +89,7 @@ func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 // behind a block that this node has seen finalized for twice L1DelayMs.
 //
 // It returns false if this node's own proposal of a newer L1 block has failed. Too many operators may then have lost
-// their connection to Ethereum, and that must not stop the chain (docs/protocol.md, section 5).
+// their connection to Ethereum, and that must not stop the chain (docs/internals/protocol.md, section 5).
 func (m *Machine) namesStaleL1(b *types.Block) bool {
 	named, waited := b.Header.L1.Number, min(2*m.cfg.L1DelayMs, m.nowMs)
 	return b.Slot.Era.Steady() && m.l1.failed <= named && m.l1.seenBy(named+m.cfg.Params.RootLag+1, m.nowMs-waited)

@@ -38,7 +38,7 @@ func (m *Machine) propose() {
 }
 
 // preparePayload lets the next leader start building its payload when it votes for the likely parent block. Encoding
-// and dispersal then overlap with the voting (docs/tiramisu.md).
+// and dispersal then overlap with the voting (docs/internals/tiramisu.md).
 func (m *Machine) preparePayload(parent *blockNode) {
 	next := viewAfter(parent.block.Slot)
 	if m.leadsAfter(parent) && !m.atEpochEnd(parent) && !m.isTableExpired(parent.block.Header.L1) &&

@@ -9,14 +9,15 @@ import (
 )
 
 // ErrRecord is wrapped by every error of DecodeRecord. A node whose safety record cannot be read must go through
-// recovery (docs/protocol.md, section 7). Starting with a new record instead could get the operator slashed.
+// recovery (docs/internals/protocol.md, section 7). Starting with a new record instead could get the operator slashed.
 var ErrRecord = errors.New("bad safety record")
 
 // ErrNotCovered means that the persisted record does not contain a statement, so the statement must not be signed.
 var ErrNotCovered = errors.New("statement not covered by the safety record")
 
-// Record is the safety record: the state that prevents a key from signing conflicting messages (docs/protocol.md,
-// section 7). It is written and synced before every signature. The machine never changes a Record that it has returned.
+// Record is the safety record: the state that prevents a key from signing conflicting messages
+// (docs/internals/protocol.md, section 7). It is written and synced before every signature. The machine never changes a
+// Record that it has returned.
 type Record struct {
 	Epoch          types.Epoch
 	Era            types.Era

@@ -4,7 +4,7 @@ import "github.com/espresso-avs/espresso/core/types"
 
 // A node whose safety record is lost or corrupt only observes. It signs nothing, and it writes no record, because a new
 // record would wrongly appear to know what the key has signed. Its peers report how far consensus had advanced
-// (RecordRecovery), and the node resumes once it is safely past that point (docs/protocol.md, section 7).
+// (RecordRecovery), and the node resumes once it is safely past that point (docs/internals/protocol.md, section 7).
 
 // mayRecover reports whether the node has reached an era in which its key cannot have signed. m is the highest rank
 // that a quorum of peers reported.

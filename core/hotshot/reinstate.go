@@ -3,7 +3,8 @@ package hotshot
 import "github.com/espresso-avs/espresso/core/types"
 
 // A suspended operator becomes a leader again when a block includes one of its votes from after the view that it missed
-// (docs/protocol.md, section 5). A node that receives such a vote verifies it and includes it in its next block.
+// (docs/internals/protocol.md, section 5). A node that receives such a vote verifies it and includes it in its next
+// block.
 
 // signOfLife is a vote by an operator that is suspended as a leader, and shows that it is online again.
 type signOfLife struct {

@@ -25,7 +25,7 @@ type tableResult struct {
 }
 
 // roots is the state for proposing and checking the header fields about future epochs, such as their stake tables
-// (docs/protocol.md, section 5).
+// (docs/internals/protocol.md, section 5).
 type roots struct {
 	tables map[tableQuery]tableResult
 	// heldPayload is the payload of this node's block that fixes a future stake table. It waits until that table has
@@ -226,8 +226,8 @@ func (m *Machine) evaluateBeacons(a *Agenda) {
 }
 
 // isTableExpired reports whether half of the slashable window has passed since the stake table was read. From then on,
-// only empty blocks are allowed, because the stake may be withdrawn before it can be slashed (docs/protocol.md, section
-// 5).
+// only empty blocks are allowed, because the stake may be withdrawn before it can be slashed
+// (docs/internals/protocol.md, section 5).
 func (m *Machine) isTableExpired(l1 types.L1Ref) bool {
 	head, _ := m.l1.head()
 	return max(head, l1.Number) > m.committee.Expires()

@@ -2,7 +2,7 @@ package mempool
 
 import "fmt"
 
-// Reason is the reason code for a rejected transaction (see docs/reasons.md).
+// Reason is the reason code for a rejected transaction (see docs/reference/reasons.md).
 type Reason string
 
 // The reasons for rejecting a transaction.

@@ -1,11 +1,11 @@
-// Package model is an exhaustive model checker for the rules in docs/protocol.md. On small instances, it explores every
-// message order, every choice of every leader, and a Byzantine third that signs anything. It shares no code with
-// core/hotshot, and is an independent implementation that is small enough to explore completely. It checks the rules,
-// while the simulator (core/sim) checks the production code.
+// Package model is an exhaustive model checker for the rules in docs/internals/protocol.md. On small instances, it
+// explores every message order, every choice of every leader, and a Byzantine third that signs anything. It shares no
+// code with core/hotshot, and is an independent implementation that is small enough to explore completely. It checks
+// the rules, while the simulator (core/sim) checks the production code.
 //
 // Only tests use this package. TestRules visits every state and expects no violation. TestMutants breaks one rule at a
 // time and expects the corresponding invariant to fail. TestLayeredExplorationIsComplete checks the first reduction
-// below against an explorer without reductions. See docs/verification.md for how to run the larger instances.
+// below against an explorer without reductions. See docs/internals/verification.md for how to run the larger instances.
 //
 // # States
 //

@@ -2,9 +2,9 @@ package model
 
 import "slices"
 
-// This file is an independent model of leader suspension (see docs/protocol.md). The safety rules do not depend on
-// leaders, so Explore lets any replica propose any block. Leader election only affects liveness: all replicas must
-// agree on the leader, and must not keep waiting for offline operators.
+// This file is an independent model of leader suspension (see docs/internals/protocol.md). The safety rules do not
+// depend on leaders, so Explore lets any replica propose any block. Leader election only affects liveness: all replicas
+// must agree on the leader, and must not keep waiting for offline operators.
 
 // Turn is one block of a modeled chain, with the data that leader suspension depends on.
 type Turn struct {

@@ -176,7 +176,7 @@ func (nd *node) post(to *node, bytes []byte) {
 }
 
 // BenchmarkViews finalizes b.N blocks with real signatures, with all nodes in one process on an in-memory network (see
-// docs/performance.md).
+// docs/internals/performance.md).
 func BenchmarkViews(b *testing.B) {
 	for _, n := range []int{4, 7, 16} {
 		for _, disk := range []bool{false, true} {

@@ -9,7 +9,7 @@ import (
 )
 
 // These tests reproduce bugs that have occurred in other implementations of this protocol family. The test names number
-// them. Bugs in the transport and the contracts are tested next to that code. See docs/verification.md.
+// them. Bugs in the transport and the contracts are tested next to that code. See docs/internals/verification.md.
 
 // dropFirstCopies drops the first message for each combination of sender, receiver and statement.
 func dropFirstCopies(of func(types.Message) (types.Statement, bool)) func(sim.Delivery) bool {

@@ -12,7 +12,7 @@ import (
 
 // BenchmarkThousandOperators runs the state machines of 1,000 operators with 50 Mbit/s uplinks, delays of 10 to 90 ms
 // and the processing costs of sim.Measured. Operator 1 is another 40 ms away from all others. Payloads are not
-// simulated. The results are in virtual time, and do not depend on the machine. See docs/performance.md.
+// simulated. The results are in virtual time, and do not depend on the machine. See docs/internals/performance.md.
 func BenchmarkThousandOperators(b *testing.B) {
 	const n, blocks, far = 1000, 30, 1
 	for _, offline := range []int{2, 10} {

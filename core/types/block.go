@@ -13,7 +13,7 @@ const FlagClosing uint64 = 1
 // Header holds the fields of a block other than its position in the chain. Fields that do not apply are zero.
 type Header struct {
 	Flags       uint64
-	Payload     Hash   // Payload commitment (see docs/tiramisu.md).
+	Payload     Hash   // Payload commitment (see docs/internals/tiramisu.md).
 	PayloadSize uint64 // Payload size in bytes.
 	DACert      Hash   // Hash of the DA certificate, or zero if there is none.
 	L1          L1Ref  // An L1 block that the proposer has seen finalized.
@@ -103,7 +103,7 @@ type Block struct {
 // MaxBeacon is the maximum length of Block.Beacon in bytes.
 const MaxBeacon = 1024
 
-// GenesisParams determines block 0. The light client on L1 starts from the same values (see docs/deploying.md).
+// GenesisParams determines block 0. The light client on L1 starts from the same values (see docs/admin/deploying.md).
 type GenesisParams struct {
 	L1           L1Ref // Parent of the L1 block that fixed the initial operators' stake.
 	TimestampMs  uint64

@@ -17,8 +17,8 @@ func Keccak(parts ...[]byte) Hash {
 	return out
 }
 
-// The EIP-712 types (see docs/protocol.md). As EIP-712 requires, nested struct types are appended in alphabetical order
-// to the type that uses them.
+// The EIP-712 types (see docs/internals/protocol.md). As EIP-712 requires, nested struct types are appended in
+// alphabetical order to the type that uses them.
 const (
 	rankType = "Rank(uint64 epoch,uint64 era,uint64 view)"
 	slotType = "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)"
@@ -123,7 +123,7 @@ type Dealing struct {
 	Secret Hash
 }
 
-// Resume authorizes the L1 light client to restart from a snapshot of the operator set (see docs/deploying.md).
+// Resume authorizes the L1 light client to restart from a snapshot of the operator set (see docs/admin/deploying.md).
 type Resume struct {
 	Epoch     Epoch
 	Height    Height

@@ -1,5 +1,5 @@
-// Package types defines the data types of the protocol (see docs/protocol.md), such as ranks, slots, blocks, votes and
-// certificates, together with their encodings.
+// Package types defines the data types of the protocol (see docs/internals/protocol.md), such as ranks, slots, blocks,
+// votes and certificates, together with their encodings.
 //
 // The package is the only implementation of two encodings. Digests (digest.go, block.go) are keccak256 hashes over
 // abi.encode of static fields, so that a contract can recompute them. The test vectors in

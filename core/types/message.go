@@ -120,7 +120,7 @@ type CoinMsg struct {
 	Best *QC
 }
 
-// AvailabilityMsg is one operator's signature that a payload is correctly encoded (see docs/tiramisu.md).
+// AvailabilityMsg is one operator's signature that a payload is correctly encoded (see docs/internals/tiramisu.md).
 type AvailabilityMsg struct{ Signed[Availability] }
 
 // Kind implements Message.

@@ -15,7 +15,7 @@ func (c *check) proposal(m *types.ProposalMsg) error {
 }
 
 // block performs the checks that need only the block itself. Package hotshot checks everything that depends on the
-// parent, the clock or L1 (docs/protocol.md, section 5).
+// parent, the clock or L1 (docs/internals/protocol.md, section 5).
 func (c *check) block(b *types.Block) error {
 	if err := c.shape(b.Slot); err != nil {
 		return err
@@ -60,8 +60,8 @@ func (c *check) payload(b *types.Block) error {
 	return Namespaces(b.Namespaces, h.PayloadSize)
 }
 
-// da checks the DA committee's certificate against the hash in the header (docs/tiramisu.md). A block is also valid
-// without such a certificate.
+// da checks the DA committee's certificate against the hash in the header (docs/internals/tiramisu.md). A block is also
+// valid without such a certificate.
 func (c *check) da(b *types.Block) error {
 	switch {
 	case b.DA == nil && b.Header.DACert.IsZero():
@@ -88,8 +88,8 @@ func (c *check) da(b *types.Block) error {
 }
 
 // Namespaces checks a namespace table. The ids must be ascending, and the ranges must be non-empty and cover the
-// payload without gaps (docs/tiramisu.md). Whether the table matches the payload commitment is checked together with
-// the payload's erasure-coded shares.
+// payload without gaps (docs/internals/tiramisu.md). Whether the table matches the payload commitment is checked
+// together with the payload's erasure-coded shares.
 func Namespaces(table []types.Namespace, size uint64) error {
 	if len(table) > types.MaxNamespaces {
 		return rejectf(BadNamespaces, "%d rows, limit %d", len(table), types.MaxNamespaces)

@@ -52,8 +52,8 @@ func (c *check) voteMsg(m *types.VoteMsg) error {
 	return c.signed(m.Body, m.Body.Slot.Epoch, m.Signer, m.Sig)
 }
 
-// tc checks a timeout certificate (docs/protocol.md, section 2). Its groups must have ascending ranks and disjoint
-// signers that add up to a quorum. It must include a QC of exactly the highest rank.
+// tc checks a timeout certificate (docs/internals/protocol.md, section 2). Its groups must have ascending ranks and
+// disjoint signers that add up to a quorum. It must include a QC of exactly the highest rank.
 //
 // The next leader must extend that QC. Without the QC as proof, a Byzantine signer could report a rank that does not
 // exist, and no leader could ever satisfy the TC. Without disjoint groups, it could count its stake several times and

@@ -6,7 +6,7 @@ import (
 )
 
 // shape checks that a slot can exist. An era with leaders has views from 1 and no lanes. A fallback era has views 1 and
-// 2 in each member's own chain (lane) (docs/protocol.md, section 1).
+// 2 in each member's own chain (lane) (docs/internals/protocol.md, section 1).
 func (c *check) shape(s types.Slot) error {
 	if s.Era.Steady() {
 		if s.Lane != 0 || s.View == 0 || s.View == types.ViewEra {

@@ -27,7 +27,7 @@ type Committee interface {
 	Prepared(types.Bitmap) (*bls.PreparedKey, error)
 	// Protocol returns the version of the rules that apply in this epoch.
 	Protocol() types.Protocol
-	// Expires returns the last L1 block at which the stake table is valid (docs/protocol.md, section 5).
+	// Expires returns the last L1 block at which the stake table is valid (docs/internals/protocol.md, section 5).
 	Expires() uint64
 	// Dealt returns the common coin that the operators generated jointly for the epoch, or nil if there is none (Rule
 	// R10).

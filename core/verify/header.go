@@ -7,8 +7,8 @@ import (
 )
 
 // header checks that the fields for a future stake table and for the VDF's input and output appear only at the heights
-// where they belong, and that a closing block, which only finalizes an epoch, is empty (docs/protocol.md, section 5).
-// Package hotshot checks the values that depend on the parent.
+// where they belong, and that a closing block, which only finalizes an epoch, is empty (docs/internals/protocol.md,
+// section 5). Package hotshot checks the values that depend on the parent.
 func (c *check) header(b *types.Block) error {
 	p, h := &c.v.cfg.Params, &b.Header
 	if !h.FlagsKnown() {

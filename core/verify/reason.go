@@ -2,7 +2,8 @@ package verify
 
 import "fmt"
 
-// Reason is a stable code for why a message was rejected. It appears in logs, as a metric label and in docs/reasons.md.
+// Reason is a stable code for why a message was rejected. It appears in logs, as a metric label and in
+// docs/reference/reasons.md.
 type Reason string
 
 // The reasons for rejecting a message. This package returns the first group. Package hotshot, which knows the current
@@ -93,7 +94,8 @@ var explained = []Explained{
 	{HeaderFee, "The builder did not sign the header's fee for this payload, slot and proposer."},
 }
 
-// Reasons returns all reasons with their descriptions, in a fixed order. docs/reasons.md is generated from it.
+// Reasons returns all reasons with their descriptions, in a fixed order. docs/reference/reasons.md is generated from
+// it.
 func Reasons() []Explained { return append([]Explained(nil), explained...) }
 
 // Error describes why a message was rejected.

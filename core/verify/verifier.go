@@ -97,7 +97,7 @@ func (v *Verifier) QC(q *types.QC) (Verified[*types.QC], error) {
 }
 
 // Soundness verifies a payload's soundness certificate, which needs availability signatures from more than one third of
-// the stake. At least one honest operator has then checked the whole encoding (docs/tiramisu.md).
+// the stake. At least one honest operator has then checked the whole encoding (docs/internals/tiramisu.md).
 func (v *Verifier) Soundness(a *types.AvailabilityCert) error {
 	return v.run(func(c *check) error {
 		com, err := c.committee(a.Epoch)

@@ -1,6 +1,6 @@
 // Command example shows how a rollup uses the sequencer. It submits a transaction, waits until it is final, and then
 // reads its namespace starting with that block. Everything that it reads is verified against the stake table in
-// table.json. docs/clients.md explains how to run it.
+// table.json. docs/rollups/clients.md explains how to run it.
 package main
 
 import (

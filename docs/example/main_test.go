@@ -73,7 +73,7 @@ func TestTheDocumentShowsTheExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	document, err := os.ReadFile(filepath.Join("..", "clients.md"))
+	document, err := os.ReadFile(filepath.Join("..", "rollups", "clients.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,6 +81,6 @@ func TestTheDocumentShowsTheExample(t *testing.T) {
 	_, body, _ = strings.Cut(body, "{\n")
 	shown := strings.ReplaceAll("\n"+strings.TrimSuffix(body, "}\n"), "\n\t", "\n")
 	if !strings.Contains(string(document), "```go"+shown+"```") {
-		t.Errorf("docs/clients.md should have:%s", shown)
+		t.Errorf("docs/rollups/clients.md should have:%s", shown)
 	}
 }

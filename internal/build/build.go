@@ -26,7 +26,7 @@ type Info struct {
 	Modified  bool             `json:"modified,omitempty"` // Whether the source had uncommitted changes.
 	Go        string           `json:"go"`
 	Platform  string           `json:"platform"`
-	Protocols []types.Protocol `json:"protocols"` // The supported versions. See docs/upgrading.md.
+	Protocols []types.Protocol `json:"protocols"` // The supported versions. See docs/running/upgrading.md.
 }
 
 // This returns the Info of the running binary.

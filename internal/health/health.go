@@ -1,5 +1,5 @@
 // Package health implements what the health checks of all long-running programs have in common: the response of
-// /healthz, the espresso_healthy metric, and the detection of stalled progress (docs/monitoring.md).
+// /healthz, the espresso_healthy metric, and the detection of stalled progress (docs/running/monitoring.md).
 package health
 
 import (

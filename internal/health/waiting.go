@@ -17,8 +17,9 @@ func OnWaiting(ctx context.Context, report func(Problem)) context.Context {
 	})
 }
 
-// Waiting reports that the service of ctx cannot start yet because of cause. reason is a name from docs/monitoring.md,
-// such as "ethereum". Each call replaces the previous report. Outside a service, it does nothing.
+// Waiting reports that the service of ctx cannot start yet because of cause. reason is a name from
+// docs/running/monitoring.md, such as "ethereum". Each call replaces the previous report. Outside a service, it does
+// nothing.
 func Waiting(ctx context.Context, reason string, cause error) {
 	if report, ok := ctx.Value(waitingKey{}).(func(Problem)); ok {
 		report(Problem{Reason: reason, Detail: "starting: " + cause.Error()})

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Partial is an Archive that does not have to hold the chain from the genesis block on (docs/syncing.md). Disk and
-// postgres.Archive implement it.
+// Partial is an Archive that does not have to hold the chain from the genesis block on (docs/operators/syncing.md).
+// Disk and postgres.Archive implement it.
 type Partial interface {
 	Archive
 	// Begin is like Append for an empty archive, but the first entry can have any height. The argument before is the

@@ -56,7 +56,7 @@ func httpErrorOf(err error) (*httpError, error) {
 			"body is larger than %d bytes", large.Limit)), nil
 	case errors.As(err, &before):
 		return asRefusal(httpErrorf(http.StatusGone, schema.ReasonPruned,
-			"Use a node that has the whole history (docs/syncing.md).", "%s", before)), nil
+			"Use a node that has the whole history (docs/operators/syncing.md).", "%s", before)), nil
 	case errors.Is(err, ErrNotFound):
 		return asRefusal(notFound("It may not be final yet. Retry, or use another node.", "not found")), nil
 	case errors.Is(err, ErrPruned):
@@ -65,7 +65,7 @@ func httpErrorOf(err error) (*httpError, error) {
 			"older than what this node keeps")), nil
 	case errors.Is(err, ErrNoIndex):
 		return asRefusal(httpErrorf(http.StatusNotImplemented, schema.ReasonNoIndex,
-			"Use an `espresso node` with PostgreSQL (docs/clients.md).", "no index for this query")), nil
+			"Use an `espresso node` with PostgreSQL (docs/rollups/clients.md).", "no index for this query")), nil
 	case errors.Is(err, ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
 			"Retry shortly, or use another node.", 1,

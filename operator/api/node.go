@@ -42,10 +42,10 @@ type Node interface {
 	Block(ctx context.Context, height types.Height) (*types.Block, error)
 	// HeightOf returns the height of the finalized block with this hash.
 	HeightOf(ctx context.Context, block types.Hash) (types.Height, error)
-	// Checkpoint returns the finality proof for the block at height (rule R6 in docs/protocol.md). Parent is that
-	// block, Child is its child in the next view, and Cert certifies Child. It returns ErrNotFound if the child is from
-	// a later view, or if the height is above the tip. The tip's child is not final yet, so the tip's proof is the one
-	// that consensus reported when it finalized the tip.
+	// Checkpoint returns the finality proof for the block at height (rule R6 in docs/internals/protocol.md). Parent is
+	// that block, Child is its child in the next view, and Cert certifies Child. It returns ErrNotFound if the child is
+	// from a later view, or if the height is above the tip. The tip's child is not final yet, so the tip's proof is the
+	// one that consensus reported when it finalized the tip.
 	Checkpoint(ctx context.Context, height types.Height) (*types.Checkpoint, error)
 	// Path returns the Merkle path of the block at height in the tree that the header at anchor commits to. It returns
 	// ErrNotFound unless anchor is above height and at most the tip.
@@ -57,8 +57,8 @@ type Node interface {
 	// Prove returns the proof for one namespace of a finalized block, or for its absence. The error is ErrBadEncoding
 	// if the payload was encoded incorrectly, and ErrPruned if the node no longer stores it.
 	Prove(ctx context.Context, height types.Height, namespace types.NamespaceID) (*payload.Proof, error)
-	// Soundness returns the certificate that a payload is correctly erasure-coded (docs/tiramisu.md, "Soundness
-	// certificate"), or nil if the node does not have it yet.
+	// Soundness returns the certificate that a payload is correctly erasure-coded (docs/internals/tiramisu.md,
+	// "Soundness certificate"), or nil if the node does not have it yet.
 	Soundness(ctx context.Context, epoch types.Epoch, commitment types.Hash) (*types.AvailabilityCert, error)
 	// BadEncoding returns the proof that a payload was encoded incorrectly, or nil if there is none.
 	BadEncoding(ctx context.Context, epoch types.Epoch, commitment types.Hash) ([]byte, error)
@@ -102,7 +102,7 @@ type Resumption struct {
 
 // Evidence is the proof of one slashable offense.
 type Evidence struct {
-	ID       types.Hash // derived from the kind, the operator and the consensus position (docs/protocol.md, section 8)
+	ID       types.Hash // derived from the kind, operator and position (docs/internals/protocol.md, section 8)
 	Kind     string     // "E1" (double vote), "E2" (double proposal) or "E3" (timeout that hides a newer certificate)
 	Operator types.Address
 	Slot     types.Slot
@@ -141,7 +141,7 @@ type Status struct {
 	Upgrade      schema.Upgrade
 }
 
-// Fault is a recent error on the node, with its reason code (docs/reasons.md).
+// Fault is a recent error on the node, with its reason code (docs/reference/reasons.md).
 type Fault struct {
 	At     time.Time
 	Reason string

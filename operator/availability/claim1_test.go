@@ -14,8 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
-// For the long run in docs/verification.md, use `go test ./operator/availability -run TestClaim1 -timeout 0 -blocks
-// 1000000`.
+// For the long run in docs/internals/verification.md, use
+// `go test ./operator/availability -run TestClaim1 -timeout 0 -blocks 1000000`.
 var (
 	blocks = flag.Int("blocks", testsize.Choose(1000, 200), "blocks of TestClaim1")
 	seed   = flag.Uint64("seed", 1, "seed of TestClaim1")
@@ -63,10 +63,10 @@ func pick(rng *rand.Rand, weights []types.Weight, spare map[int]bool) map[int]bo
 }
 
 // This checks with random committees, payloads and faults that final payloads can be recovered and wrong data is never
-// accepted (claims 1 and 3 in docs/tiramisu.md). The relay is offline or dishonest, and the DA committee can be faulty.
-// Every honest operator must retrieve exactly the payload that a quorum voted for, while less than a third of the stake
-// crashes, hangs or lies. Once operators have restored their missing shares, that much stake again may fail. No
-// operator may return wrong data or report an honest operator.
+// accepted (claims 1 and 3 in docs/internals/tiramisu.md). The relay is offline or dishonest, and the DA committee can
+// be faulty. Every honest operator must retrieve exactly the payload that a quorum voted for, while less than a third
+// of the stake crashes, hangs or lies. Once operators have restored their missing shares, that much stake again may
+// fail. No operator may return wrong data or report an honest operator.
 func TestClaim1EveryDecidedPayloadIsRetrieved(t *testing.T) {
 	for begin := 0; begin < *blocks; begin += 10 {
 		synctest.Test(t, func(t *testing.T) { // each run simulates one epoch

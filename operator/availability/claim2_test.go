@@ -6,9 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This checks claim 2 in docs/tiramisu.md by counting bytes sent: a leader's upload does not grow with the number of
-// operators. Without a relay, it is at most 3.9 payloads plus proofs. With a relay, it is one payload plus a few
-// hundred bytes per member of the DA committee.
+// This checks claim 2 in docs/internals/tiramisu.md by counting bytes sent: a leader's upload does not grow with the
+// number of operators. Without a relay, it is at most 3.9 payloads plus proofs. With a relay, it is one payload plus a
+// few hundred bytes per member of the DA committee.
 func TestClaim2UploadIsIndependentOfN(t *testing.T) {
 	const size = 400_000
 	for _, n := range []int{4, 16, 64} {

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This checks claim 3 in docs/tiramisu.md for voters: any corrupted share, table, size or commitment is rejected with
-// the matching reason.
+// This checks claim 3 in docs/internals/tiramisu.md for voters: any corrupted share, table, size or commitment is
+// rejected with the matching reason.
 func TestClaim3CorruptionIsRejectedWithItsReason(t *testing.T) {
 	w := newCluster(t, 3, 4, 5, 6)
 	b, d, _ := w.propose(0, 20_000)

@@ -10,9 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This checks the bandwidth bounds in docs/tiramisu.md (claim 2). A leader sends at most 3.9 payloads plus proofs with
-// its proposal, for any number of operators. Before it votes, an operator with weight w of the total W downloads at
-// most (3 w/W + 3/M) of the payload plus its proof, with M as defined there.
+// This checks the bandwidth bounds in docs/internals/tiramisu.md (claim 2). A leader sends at most 3.9 payloads plus
+// proofs with its proposal, for any number of operators. Before it votes, an operator with weight w of the total W
+// downloads at most (3 w/W + 3/M) of the payload plus its proof, with M as defined there.
 func TestClaim2SharesAreBounded(t *testing.T) {
 	const size = 600_000
 	for n, granularity := range map[int]float64{4: 32, 16: 128, 40: 217, 100: 800} {

@@ -48,9 +48,9 @@ type DispatcherConfig struct {
 }
 
 // Dispatcher sends payloads before their blocks are proposed, and acts as a member of the DA committee, which stores
-// whole payloads (docs/tiramisu.md, "Mascarpone"). The next leader prepares its payload during the previous view, so
-// that the shares and the DA certificate are ready when it proposes. Shares that were not delivered in time are sent
-// with the proposal, and a proposal is valid without a DA certificate. Dispatcher is safe for concurrent use.
+// whole payloads (docs/internals/tiramisu.md, "Mascarpone"). The next leader prepares its payload during the previous
+// view, so that the shares and the DA certificate are ready when it proposes. Shares that were not delivered in time
+// are sent with the proposal, and a proposal is valid without a DA certificate. Dispatcher is safe for concurrent use.
 type Dispatcher struct {
 	cfg       DispatcherConfig
 	layer     *Layer

@@ -1,5 +1,5 @@
 // Package availability distributes payloads among operators. It adds storage and networking to core/tiramisu
-// (docs/tiramisu.md and docs/protocol.md, section 6).
+// (docs/internals/tiramisu.md and docs/internals/protocol.md, section 6).
 //
 // A payload passes through three steps:
 //   - Dispersal: the leader encodes and stores the payload, and sends each operator its share with the proposal.

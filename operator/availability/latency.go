@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// tier is a kind of data source, ordered from fastest to slowest (docs/tiramisu.md, "Retrieval").
+// tier is a kind of data source, ordered from fastest to slowest (docs/internals/tiramisu.md, "Retrieval").
 type tier int
 
 const (
@@ -40,7 +40,7 @@ func (l *Layer) sample(from tier, d time.Duration) {
 }
 
 // hedge returns how long to wait for one kind of data source before also trying the next kind. It is that kind's recent
-// p95 latency (docs/tiramisu.md, "Retrieval").
+// p95 latency (docs/internals/tiramisu.md, "Retrieval").
 func (l *Layer) hedge(from tier) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()

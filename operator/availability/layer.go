@@ -228,8 +228,8 @@ func (l *Layer) Check(b *types.Block) error {
 }
 
 // Accept verifies and stores this node's erasure-coded share of a proposed block's payload. If it returns nil, the node
-// may vote for the block (rule R3 in docs/protocol.md). If share is nil, Accept uses a share that arrived earlier
-// (AcceptUnproposed) or is on disk. The empty payload needs no share. Invalid input results in a *Refusal.
+// may vote for the block (rule R3 in docs/internals/protocol.md). If share is nil, Accept uses a share that arrived
+// earlier (AcceptUnproposed) or is on disk. The empty payload needs no share. Invalid input results in a *Refusal.
 func (l *Layer) Accept(ctx context.Context, b *types.Block, share []byte) error {
 	e, err := l.admit(b)
 	if err != nil || b.Header.PayloadSize == 0 {

@@ -107,7 +107,7 @@ func TestEmptyPayloadNeedsNoShare(t *testing.T) {
 	wantReason(t, "a table without bytes", w.layers[1].Accept(t.Context(), b, nil), BadTable)
 }
 
-// A proposal can be resent after a restart (docs/protocol.md, section 7), so its shares must be the same.
+// A proposal can be resent after a restart (docs/internals/protocol.md, section 7), so its shares must be the same.
 func TestDispersedReturnsSameSharesAfterRestart(t *testing.T) {
 	w := newCluster(t, 1, 2, 3, 4)
 	b, d, _ := w.propose(3, 30_000)

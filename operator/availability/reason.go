@@ -9,7 +9,7 @@ import (
 )
 
 // Reason is a code for why data was rejected. It is used as a log field and a metric label, and is listed in
-// docs/reasons.md.
+// docs/reference/reasons.md.
 type Reason string
 
 // These are the reason codes. Reasons returns their descriptions.
@@ -34,7 +34,8 @@ type Explained struct {
 	Sentence string
 }
 
-// Reasons returns all reason codes with their descriptions, in a fixed order. docs/reasons.md is generated from it.
+// Reasons returns all reason codes with their descriptions, in a fixed order. docs/reference/reasons.md is generated
+// from it.
 func Reasons() []Explained {
 	return []Explained{
 		{Malformed, "The data is not a valid share, request or response in this wire format version."},

@@ -6,9 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Relay is a fast, untrusted source of payloads that is tried before the operators (docs/tiramisu.md, "Cocoa"). Its
-// data is re-encoded and compared with the commitment, so a dishonest relay can only cause delays. Implementations must
-// be safe for concurrent use.
+// Relay is a fast, untrusted source of payloads that is tried before the operators (docs/internals/tiramisu.md,
+// "Cocoa"). Its data is re-encoded and compared with the commitment, so a dishonest relay can only cause delays.
+// Implementations must be safe for concurrent use.
 //
 // A document is an encoded payload with its namespace table: version u8 ‖ rows u32 ‖ (id u64 ‖ end u32 ‖ count u32) ‖
 // payload. Operators use the same format to send each other whole payloads.

@@ -20,7 +20,7 @@ const (
 	maxPayloadRequests = 3
 	// wholeBudget is the most that a proposer should upload if all operators request the whole payload from it. Larger
 	// payloads come from the relay, the DA committee or shares. The proposer's upload therefore does not grow with the
-	// number of operators (docs/tiramisu.md, claim 2), and each operator serves about one payload.
+	// number of operators (docs/internals/tiramisu.md, claim 2), and each operator serves about one payload.
 	wholeBudget = 8 << 20
 )
 

@@ -18,7 +18,8 @@ type Data struct {
 	Namespaces []types.Namespace // the table that the commitment binds
 	Roots      []types.Hash      // the roots of all shards, for namespace proofs
 	// Sound is true if the payload was erasure-coded correctly, so that this node may sign a statement that says so.
-	// Otherwise no payload matches the commitment, and all operators treat it as empty (docs/tiramisu.md, "Recover").
+	// Otherwise no payload matches the commitment, and all operators treat it as empty (docs/internals/tiramisu.md,
+	// "Recover").
 	Sound bool
 
 	hashes atomic.Pointer[[]types.Hash] // cached transaction hashes

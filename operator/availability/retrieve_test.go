@@ -14,8 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This checks claim 1 in docs/tiramisu.md. If any f of the stake crashes or hangs, including the proposer, all other
-// operators recover the payload from shares.
+// This checks claim 1 in docs/internals/tiramisu.md. If any f of the stake crashes or hangs, including the proposer,
+// all other operators recover the payload from shares.
 func TestRetrieveToleratesAnyThirdOffline(t *testing.T) {
 	weights := []types.Weight{3, 3, 2, 2, 2, 1, 1} // the total is 14, so at most 4 may be offline
 	for subset := 1; subset < 1<<len(weights); subset++ {
@@ -77,7 +77,7 @@ func TestRetrievalRepairsTheOwnShare(t *testing.T) {
 	})
 }
 
-// Dishonest peers can only cause delays, and are reported (claim 3 in docs/tiramisu.md).
+// Dishonest peers can only cause delays, and are reported (claim 3 in docs/internals/tiramisu.md).
 func TestRetrieveReportsLyingPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)
@@ -104,7 +104,7 @@ func TestRetrieveReportsLyingPeers(t *testing.T) {
 }
 
 // If a payload has invalid parity shards, every operator finds it empty, whichever shards it uses, and none builds a
-// namespace proof (claim 3 in docs/tiramisu.md).
+// namespace proof (claim 3 in docs/internals/tiramisu.md).
 func TestRetrieveTreatsBadEncodingAsEmpty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)

@@ -163,7 +163,7 @@ func (ex *Exchange) NoteDecided(block types.Hash, txs []types.Hash) error {
 }
 
 // Waiting returns up to limit transactions of certified batches that are not final, oldest first. Consensus detects
-// censorship by counting the views in which leaders omit them (rule R7(c) in docs/protocol.md).
+// censorship by counting the views in which leaders omit them (rule R7(c) in docs/internals/protocol.md).
 func (ex *Exchange) Waiting(limit int) ([]types.Hash, error) {
 	for {
 		ex.mu.Lock()

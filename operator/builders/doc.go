@@ -11,7 +11,7 @@
 //
 // A leader can also sell only the space that its pending transactions leave, at its own price (sell.go). The builder
 // buys that space for bundles whose submitters have made a bid (bids.go, space.go). Both payments are vouchers, and the
-// leader composes the payload itself (docs/builders.md).
+// leader composes the payload itself (docs/markets/builders.md).
 //
 // A builder reveals a payload only to the leader of its slot. The leader signs each request, including the builder's
 // URL, with its BLS key from the stake table.

@@ -43,8 +43,8 @@ func (c countingWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// This checks claim 2 in docs/tiramisu.md with a relay. The leader uploads the payload, its table, its login and a few
-// headers, regardless of the number of operators. The relay sends the shares.
+// This checks claim 2 in docs/internals/tiramisu.md with a relay. The leader uploads the payload, its table, its login
+// and a few headers, regardless of the number of operators. The relay sends the shares.
 func TestUploadSizeIsIndependentOfN(t *testing.T) {
 	for _, n := range []int{4, 16, 64} {
 		weights := make([]types.Weight, n)

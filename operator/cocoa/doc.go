@@ -1,5 +1,5 @@
-// Package cocoa implements the relay of the Tiramisu data availability layer (docs/tiramisu.md, "Cocoa"). A relay is an
-// untrusted, content-addressed HTTP server that anyone can run.
+// Package cocoa implements the relay of the Tiramisu data availability layer (docs/internals/tiramisu.md, "Cocoa"). A
+// relay is an untrusted, content-addressed HTTP server that anyone can run.
 //
 // A leader uploads its payload once. The relay encodes it, rejects it if the commitment differs, and pushes each
 // subscribed operator its share. The leader's upload therefore does not grow with the committee. The relay also caches

@@ -48,8 +48,8 @@ func lyingProxy(t *testing.T, honest *cocoa.Server, change func(b []byte) []byte
 	return s.URL
 }
 
-// This checks claim 3 in docs/tiramisu.md for relays. The client never returns wrong data, and returns the right data
-// if one relay is honest.
+// This checks claim 3 in docs/internals/tiramisu.md for relays. The client never returns wrong data, and returns the
+// right data if one relay is honest.
 func TestClientNeverReturnsDataFromLyingRelay(t *testing.T) {
 	w := newFixture(t, 10, 20, 30, 40)
 	honest, _ := w.relay(config(t.TempDir()))

@@ -34,7 +34,7 @@ func newMetrics(reg prometheus.Registerer,
 	m := &metrics{
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "cocoa",
 			Name: "refused_total",
-			Help: "Rejected requests, by reason (docs/reasons.md)."}, []string{"reason"}),
+			Help: "Rejected requests, by reason (docs/reference/reasons.md)."}, []string{"reason"}),
 		logins:      counter("logins_total", "Sessions opened."),
 		uploads:     counter("uploads_total", "Payloads accepted, encoded and pushed."),
 		uploadBytes: counter("upload_bytes_total", "Total size of accepted uploads, in bytes."),

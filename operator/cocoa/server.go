@@ -139,7 +139,8 @@ func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler 
 	mux.Handle("GET "+wire.PathHealth, check)
 	mux.Handle("GET "+wire.PathMetrics, promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		s.writeError(w, newError(http.StatusNotFound, NotFound, "no such path; see docs/cocoa.md for the routes"))
+		s.writeError(w, newError(http.StatusNotFound, NotFound,
+			"no such path; see docs/services/cocoa.md for the routes"))
 	})
 	return mux
 }

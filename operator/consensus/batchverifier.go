@@ -16,7 +16,7 @@ const batchDelay = 10 * time.Millisecond
 
 // batchVerifier verifies the messages that all operators send at about the same time: timeouts and timeout certificates
 // when a view fails, and shares of a drawn coin when an era ends. Verifying them individually would cost one pairing
-// check per operator (docs/protocol.md, section 2), as the tosses of a dealt coin do.
+// check per operator (docs/internals/protocol.md, section 2), as the tosses of a dealt coin do.
 //
 // Each caller blocks until its message is verified. A peer therefore has at most one message here, and an invalid one
 // is attributed to its connection. One of the waiting callers verifies the whole batch.

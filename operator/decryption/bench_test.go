@@ -12,7 +12,7 @@ import (
 
 // BenchmarkOrdinaryBlock measures what encryption and fair ordering cost an operator if no rollup uses them. The block
 // has 8,000 transactions of 512 bytes. For comparison, it also measures hashing them, which is one part of the work
-// that every operator does for every block. See docs/encryption.md.
+// that every operator does for every block. See docs/rollups/encryption.md.
 func BenchmarkOrdinaryBlock(b *testing.B) {
 	random, txs := rand.NewChaCha8([32]byte{}), make([]payload.Transaction, 8000)
 	for i := range txs {

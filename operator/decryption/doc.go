@@ -1,4 +1,5 @@
-// Package decryption is the operator's part of encrypted transactions (package core/encrypted, docs/encryption.md).
+// Package decryption is the operator's part of encrypted transactions (package core/encrypted,
+// docs/rollups/encryption.md).
 //
 // The service reads every final block once its payload is known to be encoded correctly (scan.go). It groups each
 // namespace's ciphertexts into runs, and sends its key shares for a run to a collector, an operator that is drawn by

@@ -160,8 +160,8 @@ func (t *Tally) Add(from types.Address, asked Question, answer []byte) error {
 	return nil
 }
 
-// Max returns the rank m from section 7 of docs/protocol.md, or false if there are not enough answers yet. It is the
-// lowest rank such that the answers up to m hold a quorum in both m's epoch and the next one.
+// Max returns the rank m from section 7 of docs/internals/protocol.md, or false if there are not enough answers yet. It
+// is the lowest rank such that the answers up to m hold a quorum in both m's epoch and the next one.
 //
 // Suppose that this key had signed beyond the eras that the vault excludes for m. A quorum of one of those two
 // committees would then have signed in a later era than m. That quorum shares an honest operator with the quorum that

@@ -146,7 +146,7 @@ func (h *history) table(e types.Epoch) (Committee, bool) {
 }
 
 // maySign reports whether a key that lost its voting state may sign in the view at, if its peers have signed up to m
-// (docs/protocol.md, section 7).
+// (docs/internals/protocol.md, section 7).
 func maySign(m, at types.Rank) bool {
 	switch {
 	case at.Epoch < m.Epoch:

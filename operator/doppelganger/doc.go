@@ -9,11 +9,11 @@
 // effort, because an instance that has not signed yet is invisible.
 //
 // A Recovery determines how far a key with a lost record may have signed, so that it can resume beyond that point
-// (docs/protocol.md, section 7). It cannot rely on what peers have seen from the key, because the key's last messages
-// may only have reached nodes that are now offline. It relies on how far the peers have signed themselves. Entering an
-// era requires a certificate from a quorum in the previous era, and entering an epoch requires a handover from a quorum
-// in the previous epoch. The answers of a quorum therefore bound the key's last era (see Tally.Max). Peers that have
-// lost their own record do not count.
+// (docs/internals/protocol.md, section 7). It cannot rely on what peers have seen from the key, because the key's last
+// messages may only have reached nodes that are now offline. It relies on how far the peers have signed themselves.
+// Entering an era requires a certificate from a quorum in the previous era, and entering an epoch requires a handover
+// from a quorum in the previous epoch. The answers of a quorum therefore bound the key's last era (see Tally.Max).
+// Peers that have lost their own record do not count.
 //
 // The vault then rejects everything up to that bound. The key resumes signing two eras later, in era 2 or later of the
 // next epoch, or in the epoch after that.

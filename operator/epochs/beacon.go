@@ -36,7 +36,8 @@ var evaluationSlots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
 
 // beaconEvaluator computes the randomness beacon by evaluating the verifiable delay function (VDF) in the background,
 // one input at a time. It saves its progress, so that it can resume after a restart. Consensus never waits for it,
-// because any operator's result will do, and an epoch without one uses a fallback seed (docs/protocol.md, section 5).
+// because any operator's result will do, and an epoch without one uses a fallback seed (docs/internals/protocol.md,
+// section 5).
 type beaconEvaluator struct {
 	dir    string
 	delay  beacon.Squarings

@@ -17,7 +17,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// This file starts an empty store at the first block of the epoch that contains a checkpoint (docs/syncing.md).
+// This file starts an empty store at the first block of the epoch that contains a checkpoint
+// (docs/operators/syncing.md).
 
 // Checkpoint is a block that the light client on Ethereum has accepted as final.
 type Checkpoint struct {

@@ -24,9 +24,9 @@ import (
 // requestInterval is the retry interval for data that the state machine needs from L1 or from peers.
 const requestInterval = 500 * time.Millisecond
 
-// Epochs provides the committees of upcoming epochs (docs/protocol.md, section 5). It reads and stores the stake table
-// that a block near the end of each epoch (the epoch root) commits to. It loads an epoch once its table and random seed
-// are fixed, and serves this data to peers.
+// Epochs provides the committees of upcoming epochs (docs/internals/protocol.md, section 5). It reads and stores the
+// stake table that a block near the end of each epoch (the epoch root) commits to. It loads an epoch once its table and
+// random seed are fixed, and serves this data to peers.
 type Epochs struct {
 	params      types.Params
 	window      uint64 // How long stake stays slashable after an operator leaves, in L1 blocks.

@@ -27,7 +27,7 @@ func fan(b *testing.B, n int) ([]*replica, *sync.WaitGroup) {
 }
 
 // BenchmarkFanOut measures the time until the last peer has received a leader's frame. All nodes run on one machine.
-// See docs/performance.md.
+// See docs/internals/performance.md.
 func BenchmarkFanOut(b *testing.B) {
 	for _, c := range []struct{ size, peers int }{{200, 3}, {200, 9}, {32 << 10, 9}, {1 << 20, 9}} {
 		b.Run(fmt.Sprintf("%dB-%dpeers", c.size, c.peers), func(b *testing.B) {

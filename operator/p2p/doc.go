@@ -4,8 +4,8 @@
 // # Admission
 //
 // Peers are authenticated by their BLS key in the stake table. On every connection, each side signs a PeerAuth
-// statement over its libp2p identity and the other side's fresh challenge (docs/protocol.md, section 2). A peer that
-// fails is disconnected or, if Config.Public is set, limited to public requests.
+// statement over its libp2p identity and the other side's fresh challenge (docs/internals/protocol.md, section 2). A
+// peer that fails is disconnected or, if Config.Public is set, limited to public requests.
 //
 // Admitted operators are not limited by IP address, because many may share one (limits.go). Operators that cannot dial
 // each other connect through a third one, with end-to-end TLS and admission (circuit.go).

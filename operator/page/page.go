@@ -1,4 +1,4 @@
-// Package page serves the explorer, which is the web page at the root of a node's API (docs/explorer.md).
+// Package page serves the explorer, which is the web page at the root of a node's API (docs/running/explorer.md).
 //
 // It is one document without a framework, a build step or a request to anybody but the node: the files of the directory
 // parts are joined once, at the first request, without their indentation and comments. It asks nothing but the API that

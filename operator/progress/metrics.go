@@ -22,7 +22,7 @@ type Metrics struct {
 func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 	m := &Metrics{refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "consensus_refused_total", Help: "Messages and data that were rejected, by reason code " +
-			"(docs/reasons.md)."},
+			"(docs/reference/reasons.md)."},
 		[]string{"reason"}),
 		erasGivenUp: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "consensus_eras_given_up_total", Help: "Era timeouts that this node signed (Rule R7), by reason."},

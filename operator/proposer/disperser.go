@@ -34,7 +34,7 @@ const (
 
 // payloadDisperser distributes large payloads before they are proposed. It sends shares to all operators, directly or
 // through a relay, and the full payload to the DA committee. That committee's certificate goes into the header if it
-// arrives in time (docs/tiramisu.md).
+// arrives in time (docs/internals/tiramisu.md).
 type payloadDisperser struct {
 	dispatcher         *availability.Dispatcher
 	layer              *availability.Layer

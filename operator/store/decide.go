@@ -168,9 +168,9 @@ func (s *Store) HeightOf(hash types.Hash) (types.Height, error) {
 }
 
 // Checkpoint returns a proof, with a single certificate, that the block at height h is final (rule R6 in
-// docs/protocol.md). It returns ErrNotFound unless the block's child is from the next view of the same leader-based
-// period (steady era). A later checkpoint then proves the block as an ancestor. For the last block of an epoch, the
-// child and its certificate come from the proof that ended the epoch (the handover, rule R12).
+// docs/internals/protocol.md). It returns ErrNotFound unless the block's child is from the next view of the same
+// leader-based period (steady era). A later checkpoint then proves the block as an ancestor. For the last block of an
+// epoch, the child and its certificate come from the proof that ended the epoch (the handover, rule R12).
 func (s *Store) Checkpoint(h types.Height) (*types.Checkpoint, error) {
 	tip := s.tip.Load()
 	if tip == nil || h > tip.Height {

@@ -35,7 +35,7 @@ func (s *Store) Table(e types.Epoch) ([]byte, error) {
 }
 
 // PutHandOver durably stores a handover, the proof that an epoch's last block is final, which starts the next epoch.
-// Handovers are never pruned, because nodes that catch up need them (rule R12 in docs/protocol.md).
+// Handovers are never pruned, because nodes that catch up need them (rule R12 in docs/internals/protocol.md).
 func (s *Store) PutHandOver(m *types.HandOverMsg) error {
 	if err := s.db.Set(epochKey(kindHandOver, m.Into), encodeData(types.EncodeHandOver(m)), pebble.Sync); err != nil {
 		return fmt.Errorf("store hand-over into epoch %d: %w", m.Into, err)

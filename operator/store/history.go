@@ -12,7 +12,7 @@ import (
 )
 
 // This file handles a chain that does not start at the genesis block, because the node started from a checkpoint or
-// has pruned old blocks (docs/syncing.md).
+// has pruned old blocks (docs/operators/syncing.md).
 
 var metaFirst = metaKey("first")
 

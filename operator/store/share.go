@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// PutShare durably stores this node's shares of a payload, as a vote requires (docs/protocol.md, section 6).
+// PutShare durably stores this node's shares of a payload, as a vote requires (docs/internals/protocol.md, section 6).
 func (s *Store) PutShare(e types.Epoch, commitment types.Hash, share []byte) error {
 	return s.putData(kindShare, e, commitment, pebble.Sync, share)
 }

@@ -36,8 +36,8 @@ func (s *Store) WantedSoundness(last types.Availability, limit int) ([]types.Ava
 	return out, nil
 }
 
-// PutSoundness stores the certificate that a payload is correctly erasure-coded (docs/tiramisu.md), and removes the
-// payload from the list of those that need one.
+// PutSoundness stores the certificate that a payload is correctly erasure-coded (docs/internals/tiramisu.md), and
+// removes the payload from the list of those that need one.
 func (s *Store) PutSoundness(c *types.AvailabilityCert) error {
 	b := s.db.NewBatch()
 	err := errors.Join(

@@ -1,5 +1,5 @@
-// Package upgrade coordinates changes to the consensus protocol of a running network (docs/upgrading.md). An upgrade
-// has four steps:
+// Package upgrade coordinates changes to the consensus protocol of a running network (docs/running/upgrading.md). An
+// upgrade has four steps:
 //
 //   - The AVS admin announces a release on L1.
 //   - After its deadline, each operator that supports the new protocol signs a Ready statement.

@@ -4,7 +4,7 @@
 //
 // # What is slashable
 //
-// A statement is a message that the key signs. Section 8 of docs/protocol.md defines three offenses:
+// A statement is a message that the key signs. Section 8 of docs/internals/protocol.md defines three offenses:
 //
 //   - E1: two different votes for the same slot.
 //   - E2: two different proposals for the same slot.

@@ -94,7 +94,8 @@ func bindsSlot(s types.Statement) bool {
 	return true
 }
 
-// enter advances the journal to the given epoch and era. It rejects earlier ones (docs/protocol.md, section 4).
+// enter advances the journal to the given epoch and era. It rejects earlier ones (docs/internals/protocol.md, section
+// 4).
 //
 // This check is what makes it safe to discard the marks of earlier eras. Without it, an attacker could replay a
 // proposal from an old era, and the journal could not tell that the key had already voted in that slot.
@@ -127,8 +128,8 @@ func (j journal) advanceTo(epoch types.Epoch, era types.Era) journal {
 	return j
 }
 
-// canSignIn reports whether an era is beyond everything that a lost record can have contained (docs/protocol.md,
-// section 7). It is always true if no record was lost.
+// canSignIn reports whether an era is beyond everything that a lost record can have contained
+// (docs/internals/protocol.md, section 7). It is always true if no record was lost.
 //
 // Let m be lostAt, the highest rank that a quorum of peers reported having signed. Entering an era requires a
 // certificate from a quorum, and any two quorums share an honest operator. The key can therefore have been at most one
@@ -250,9 +251,9 @@ func (j journal) coin(c types.Coin) (journal, bool, error) {
 	return next, err == nil && next.epoch == j.epoch && next.era == j.era, err
 }
 
-// resume applies the rules for Resume statements (docs/deploying.md). The epoch, the height and the L1 block never
-// decrease, so an attacker cannot obtain a signature that restarts the light client from an older snapshot. Only one
-// block may be signed for each height, so the key cannot endorse two different chains.
+// resume applies the rules for Resume statements (docs/admin/deploying.md). The epoch, the height and the L1 block
+// never decrease, so an attacker cannot obtain a signature that restarts the light client from an older snapshot. Only
+// one block may be signed for each height, so the key cannot endorse two different chains.
 //
 // A newer L1 block at the same height is allowed, so that a Resume that expired before it was submitted can be
 // replaced. The same L1 block is allowed for a later epoch, because the first two epochs share one, and because an

@@ -29,8 +29,8 @@ func (p Protection) Retired() bool { return p.journal.retired }
 func (p Protection) Top() (top types.Rank, signed bool) { return p.journal.top() }
 
 // Comeback reports whether the key is recovering from a lost signing history, and returns the epoch, era and view at
-// which it was lost. The state machine needs them to decide when it can sign again (docs/protocol.md, section 7).
-// Recovery ends when the key signs its next vote or other statement that could conflict.
+// which it was lost. The state machine needs them to decide when it can sign again (docs/internals/protocol.md, section
+// 7). Recovery ends when the key signs its next vote or other statement that could conflict.
 func (p Protection) Comeback() (types.Rank, bool) {
 	j := &p.journal
 	if j.lostAt == nil || j.epoch != j.lostAt.Epoch || j.era != j.lostAt.Era {

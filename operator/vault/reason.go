@@ -37,8 +37,8 @@ func refuse(reason Reason, format string, args ...any) error {
 
 var (
 	// ErrNoRecord means that the signing history is missing or corrupt, although the key may have signed. The node must
-	// either recover with the help of its peers before it votes (docs/protocol.md, section 7), or import slashing
-	// protection data.
+	// either recover with the help of its peers before it votes (docs/internals/protocol.md, section 7), or import
+	// slashing protection data.
 	ErrNoRecord = errors.New("the safety record is missing or corrupt")
 	// ErrVersion means that the slashing protection file has a format that this release cannot read. It may be intact,
 	// so it is left unchanged.

@@ -169,10 +169,10 @@ func (v *Vault) publish() {
 	v.published.Store(&Protection{v.separator, v.journal, v.recordFile == nil})
 }
 
-// Return starts recovery from a lost record (docs/protocol.md, section 7). The argument is the highest rank that a
-// quorum of peers reported. Return writes a journal that rejects everything that the lost record may have contained,
-// and an empty safety record. The caller must give the same rank to the state machine. A corrupt file is kept as
-// record.torn.
+// Return starts recovery from a lost record (docs/internals/protocol.md, section 7). The argument is the highest rank
+// that a quorum of peers reported. Return writes a journal that rejects everything that the lost record may have
+// contained, and an empty safety record. The caller must give the same rank to the state machine. A corrupt file is
+// kept as record.torn.
 //
 // Return also handles an intact record that has turned out to be an outdated copy. It returns ErrExists if the vault is
 // already recovering from at least that rank.

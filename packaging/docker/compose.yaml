@@ -1,7 +1,8 @@
 # Runs an operator node with Prometheus and Grafana (http://127.0.0.1:3000). Run these commands in this directory:
 #   docker compose create operator && docker compose cp operator:/etc/espresso etc
 #   mkdir keys && sudo chown 65532 keys
-# Edit etc/operator.yaml. Put bls.json and bls.password in keys, readable by user 65532 (docs/operator.md). Then run:
+# Edit etc/operator.yaml. Put bls.json and bls.password in keys, readable by user 65532 (docs/operators/operator.md).
+# Then run:
 #   docker compose up -d
 # Never scale this service or run another node with the same keystore, because the operator can then be slashed.
 name: espresso

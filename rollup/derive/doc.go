@@ -2,7 +2,7 @@
 // that read the same two chains derive the same blocks, without talking to each other.
 //
 // The genesis selects one of two versions of the rules. Version 1 belongs to rollups that release 0.2.0 created, and
-// its results must never change. docs/derivation.md explains both. These are the rules of version 2:
+// its results must never change. docs/internals/derivation.md explains both. These are the rules of version 2:
 //
 //  1. A boundary is a sequencer block whose timestamp is in a later second than that of the previous boundary. The
 //     rollup's starting height counts as a boundary at second 0. A group consists of the sequencer blocks after one

@@ -1,5 +1,5 @@
 // Package evidence represents and verifies proofs of slashable offenses. A proof consists of two statements that the
-// same key signed, and that an honest operator never signs together (see docs/protocol.md).
+// same key signed, and that an honest operator never signs together (see docs/internals/protocol.md).
 //
 // Each offense is a predicate over two signed statements, defined in verify.go. The consensus state machine detects
 // offenses and reports them with its Accuse effect. Evidence is transmitted in a canonical encoding, and Verify needs

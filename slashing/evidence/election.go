@@ -11,7 +11,7 @@ import (
 )
 
 // The second block of a lane only matters if the common coin elects that lane. The contract cannot verify a coin, so
-// evidence uses the lanes that later timeouts name as elected (Rule R14 in docs/protocol.md).
+// evidence uses the lanes that later timeouts name as elected (Rule R14 in docs/internals/protocol.md).
 
 const (
 	maxElectionPath = 20  // Covers a million fallback eras in one epoch.

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Kind is a kind of slashable offense, as defined in docs/protocol.md. The numbers must not change, because the
-// evidence ID and the contract use them.
+// Kind is a kind of slashable offense, as defined in docs/internals/protocol.md. The numbers must not change, because
+// the evidence ID and the contract use them.
 type Kind uint8
 
 // The slashable offenses.

@@ -89,7 +89,7 @@ func signedStatements(m types.Message) ([]SignedStatement, error) {
 }
 
 // certificate returns the statement that the signers of a QC signed. The placeholder QC that starts a new epoch has no
-// signers and yields nothing (Rule R12 in docs/protocol.md).
+// signers and yields nothing (Rule R12 in docs/internals/protocol.md).
 func certificate(q *types.QC) []SignedStatement {
 	if q.Signers.Count() == 0 {
 		return nil

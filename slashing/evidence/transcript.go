@@ -17,8 +17,8 @@ const MaxStatements = 1 << 16
 var ErrTranscriptFull = errors.New("transcript is full")
 
 // Transcript collects the statements that operators have signed, from any number of nodes. After a fork, the
-// certificates in the two branches are enough to identify the offenders (see docs/protocol.md). A transcript only
-// stores statements with valid signatures, so a forged message cannot displace a real one. It is not safe for
+// certificates in the two branches are enough to identify the offenders (see docs/internals/protocol.md). A transcript
+// only stores statements with valid signatures, so a forged message cannot displace a real one. It is not safe for
 // concurrent use.
 type Transcript struct {
 	domain   types.Domain

@@ -24,7 +24,8 @@ const (
 	NoQuorum       verify.Reason = "evidence_no_quorum"
 )
 
-// Reasons returns every reason code of this package with its explanation. docs/reasons.md is generated from it.
+// Reasons returns every reason code of this package with its explanation. docs/reference/reasons.md is generated from
+// it.
 func Reasons() []verify.Explained {
 	return []verify.Explained{
 		{Reason: Malformed,

@@ -16,7 +16,7 @@ import (
 var errBlocked = errors.New("blocked")
 
 var errOutdated = fmt.Errorf("%w: this version of the slasher contract does not accept the evidence. The case is "+
-	"submitted once the contract is replaced (see docs/replacing.md)", errBlocked)
+	"submitted once the contract is replaced (see docs/admin/replacing.md)", errBlocked)
 
 // postpone records why a case is blocked, and skips the case until the current L1 block is finalized.
 func (s *Slasher) postpone(ctx context.Context, c cases.Case, why error) (err error) {

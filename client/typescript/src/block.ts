@@ -1,4 +1,4 @@
-// Block hashes, and the statements that operators sign (docs/protocol.md, section 2).
+// Block hashes, and the statements that operators sign (docs/internals/protocol.md, section 2).
 import { keccak_256 } from "@noble/hashes/sha3";
 import { concat, fromHex, fromTagged, uint, type Integer } from "./bytes.js";
 import type { Header, Rank, Slot } from "./types.js";

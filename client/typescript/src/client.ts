@@ -175,7 +175,7 @@ export class Client {
   /**
    * Returns a ciphertext to pass to `submit`. It can only be read once its position is final, and is valid for the
    * current epoch and usually the next one. Throws a NoEncryptionKeyError if the current epoch has no key. This feature
-   * is experimental (docs/encryption.md).
+   * is experimental (docs/rollups/encryption.md).
    */
   async encrypt(v: Verifier, namespace: Integer | bigint, plaintext: Uint8Array): Promise<Uint8Array> {
     const epoch = await this.ask(async (url) => {

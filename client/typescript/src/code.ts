@@ -1,6 +1,6 @@
-// The Reed-Solomon erasure code, in which any k of n shards determine the rest (docs/tiramisu.md, "Savoiardi"). A
-// codeword consists of the values of a polynomial. Up to 256 shards, the field is GF(2^8) and values are computed by
-// Lagrange interpolation. Above that, it is GF(2^16) and values are computed with FFTs.
+// The Reed-Solomon erasure code, in which any k of n shards determine the rest (docs/internals/tiramisu.md,
+// "Savoiardi"). A codeword consists of the values of a polynomial. Up to 256 shards, the field is GF(2^8) and values
+// are computed by Lagrange interpolation. Above that, it is GF(2^16) and values are computed with FFTs.
 
 /** An erasure code. Any k of the n shards recover a payload, and the first k contain its bytes. */
 export interface Code {

@@ -1,4 +1,4 @@
-// Verification of complete payloads and of bad-encoding proofs (docs/tiramisu.md, "Recover").
+// Verification of complete payloads and of bad-encoding proofs (docs/internals/tiramisu.md, "Recover").
 import { equal, FormError, Reader } from "./bytes.js";
 import { complete } from "./code.js";
 import type { Claim } from "./payload.js";

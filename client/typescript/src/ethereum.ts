@@ -1,4 +1,4 @@
-// Reads the latest finalized checkpoint from the light client contract on Ethereum (docs/syncing.md).
+// Reads the latest finalized checkpoint from the light client contract on Ethereum (docs/operators/syncing.md).
 import { keccak } from "./block.js";
 import { concat, fromHex, toBigInt, toHex, uint, type Integer } from "./bytes.js";
 import { scrub, send } from "./http.js";

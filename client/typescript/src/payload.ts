@@ -1,5 +1,5 @@
-// Namespace tables, the assignment of shards to operators, and namespace proofs (docs/tiramisu.md). The erasure code is
-// systematic, so verifying a namespace proof does not require decoding.
+// Namespace tables, the assignment of shards to operators, and namespace proofs (docs/internals/tiramisu.md). The
+// erasure code is systematic, so verifying a namespace proof does not require decoding.
 import { sha256 } from "@noble/hashes/sha2";
 import { concat, equal, FormError, fromTagged, Reader, uint, type Integer } from "./bytes.js";
 import type { Code } from "./code.js";

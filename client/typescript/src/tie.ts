@@ -1,4 +1,4 @@
-// Tied transactions execute on partner rollups together or not at all (docs/preconfer.md).
+// Tied transactions execute on partner rollups together or not at all (docs/markets/preconfer.md).
 
 import { keccak_256 } from "@noble/hashes/sha3";
 import { concat, FormError, fromHex, toHex, uint } from "./bytes.js";

@@ -4,8 +4,8 @@ pragma solidity ^0.8.30;
 import {Slot, Rank} from "./Words.sol";
 
 /// @title Statements
-/// @notice Computes the EIP-712 digests that operators sign (docs/protocol.md, section 2). They must match those of
-/// core/types, and both implementations are tested against testdata/vectors.json.
+/// @notice Computes the EIP-712 digests that operators sign (docs/internals/protocol.md, section 2). They must match
+/// those of core/types, and both implementations are tested against testdata/vectors.json.
 library Statements {
     // The types are string literals, so that the compiler hashes them.
     bytes32 private constant DOMAIN_TYPE =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-/// @dev The position for which an operator signs: a rank and a lane (docs/protocol.md, section 1).
+/// @dev The position for which an operator signs: a rank and a lane (docs/internals/protocol.md, section 1).
 struct Slot {
     uint64 epoch;
     uint64 era;

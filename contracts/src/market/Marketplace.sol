@@ -8,10 +8,10 @@ import {Lookahead} from "./Lookahead.sol";
 import {Preconfirmations} from "./Preconfirmations.sol";
 
 /// @title Marketplace
-/// @notice Sells the right to order the transactions of rollups, one period at a time (docs/market.md). A lot consists
-/// of all rollups whose genesis names the same seller. Up to eight sellers form a group, and buyers bid for any bundle
-/// of the group's lots. Sellers choose their group, because a bidder that could add its own lot to a bundle would
-/// outbid everyone with ETH that is paid back to it.
+/// @notice Sells the right to order the transactions of rollups, one period at a time (docs/markets/market.md). A lot
+/// consists of all rollups whose genesis names the same seller. Up to eight sellers form a group, and buyers bid for
+/// any bundle of the group's lots. Sellers choose their group, because a bidder that could add its own lot to a bundle
+/// would outbid everyone with ETH that is paid back to it.
 /// @dev The contract has no owner and is not upgradeable. Invalid input reverts with a custom error.
 contract Marketplace is Preconfirmations {
     using Allocation for Allocation.Sale;

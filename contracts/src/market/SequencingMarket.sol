@@ -9,9 +9,9 @@ import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 /// of L1 blocks. Each ascending auction closes when its period begins. Every sequencer header names a finalized L1
 /// block, so all readers of the chain find the same period and the same winner.
 /// Deprecated: use Marketplace. This contract keeps working.
-/// @dev The rollup's own nodes enforce the right (docs/market.md). They only follow the seller named in their genesis,
-/// so an offer by another account has no effect, and namespaces need no registry. The contract has no owner and is not
-/// upgradeable. Invalid input reverts with a custom error.
+/// @dev The rollup's own nodes enforce the right (docs/markets/market.md). They only follow the seller named in their
+/// genesis, so an offer by another account has no effect, and namespaces need no registry. The contract has no owner
+/// and is not upgradeable. Invalid input reverts with a custom error.
 contract SequencingMarket {
     error NotForSale(address seller, uint64 namespace);
     error Closed(uint64 tenure, uint64 current);

@@ -8,7 +8,8 @@ import {RemoteNamespaceReader} from "./RemoteNamespaceReader.sol";
 
 /// @title RemoteLightClient
 /// @notice Records which sequencer blocks are final on an EVM chain other than Ethereum. It starts from a trusted
-/// checkpoint, and then accepts the same checkpoints as LightClient. docs/second-chain.md explains what it trusts.
+/// checkpoint, and then accepts the same checkpoints as LightClient. docs/rollups/second-chain.md explains what it
+/// trusts.
 /// @dev The contract cannot read Ethereum, so stake tables expire by time. `expires` is a Unix time in its storage, its
 /// events and its errors, and `l1Block` in `finalized` and `isLagging` counts the blocks of this chain.
 contract RemoteLightClient is Checkpoints {

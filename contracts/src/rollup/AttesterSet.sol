@@ -5,7 +5,8 @@ import {IPermissionController} from "../interfaces/EigenLayer.sol";
 import {IEspressoAVS} from "../interfaces/IEspressoAVS.sol";
 
 /// @title AttesterSet
-/// @notice Stores the attesters of a bridge and their weights, and replaces them after a delay (docs/bridge.md).
+/// @notice Stores the attesters of a bridge and their weights, and replaces them after a delay
+/// (docs/rollups/bridge.md).
 ///
 /// - A replacement needs more than two thirds of the weight.
 /// - A recovery is possible only while the bridge is stalled. It needs the guardian, or more than one third of the

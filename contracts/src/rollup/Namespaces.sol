@@ -15,7 +15,7 @@ interface IVerifierSource {
 /// @title Namespaces
 /// @notice Proves to a contract on L1 what a sequencer block contains for a rollup. It checks that the block is final,
 /// that its payload is a codeword, and that the namespace's bytes are complete and match the payload commitment
-/// (docs/tiramisu.md).
+/// (docs/internals/tiramisu.md).
 library Namespaces {
     using Words for BlockWords;
 

@@ -13,7 +13,7 @@ import {Inbox} from "./Inbox.sol";
 /// @title RollupBridge
 /// @notice A rollup's contract on Ethereum. It holds the inbox, the accepted state roots and the deposited ETH. A root
 /// is accepted when attesters with more than two thirds of the weight agree on it. The attesters are trusted, and are
-/// not slashed for an incorrect root. The contract cannot be upgraded. See docs/bridge.md.
+/// not slashed for an incorrect root. The contract cannot be upgraded. See docs/rollups/bridge.md.
 /// @dev The functions and events for deposits, attestations and withdrawals have the same ABI as those of Rollup.
 contract RollupBridge is Inbox, AttesterSet {
     error InvalidChainId(uint64 chainId);

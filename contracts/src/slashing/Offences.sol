@@ -7,8 +7,8 @@ import {Statements} from "../lib/Statements.sol";
 import {Rank, Slot} from "../lib/Words.sol";
 
 /// @title Offences
-/// @notice Checks whether two statements form a slashable offense (docs/protocol.md, section 8), and finds the
-/// operators that signed both of two certificates.
+/// @notice Checks whether two statements form a slashable offense (docs/internals/protocol.md, section 8), and finds
+/// the operators that signed both of two certificates.
 library Offences {
     using Statements for Slot;
     using Statements for Rank;

@@ -4,8 +4,8 @@ pragma solidity ^0.8.30;
 import {Check} from "../Vm.sol";
 import {Forks} from "./Forks.sol";
 
-/// @notice Checks the invariants C15 to C17 (docs/verification.md) against a coalition of any size, on the real
-/// EigenLayer core. An action reverts if it finds a violation.
+/// @notice Checks the invariants C15 to C17 (docs/internals/verification.md) against a coalition of any size, on the
+/// real EigenLayer core. An action reverts if it finds a violation.
 contract CoalitionTest is Check {
     Forks private handler;
 

@@ -254,7 +254,7 @@ contract RemoteHandler is Check {
     }
 }
 
-/// @notice Checks the invariants of RemoteLightClient and CheckpointFund (docs/verification.md).
+/// @notice Checks the invariants of RemoteLightClient and CheckpointFund (docs/internals/verification.md).
 contract RemoteInvariantsTest is Check {
     uint256 private constant START = 1_800_000_000;
     uint256 private constant NEXT_BLOCK = 1 + (39 << 8) + (200 << 16); // Seeds of valid checkpoints.

@@ -1,6 +1,6 @@
 package batch
 
-// Reason is the reason code for a rejected batch (see docs/reasons.md).
+// Reason is the reason code for a rejected batch (see docs/reference/reasons.md).
 type Reason string
 
 // The reasons for rejecting a batch.

@@ -1,5 +1,5 @@
 // Package mascarpone implements the data availability (DA) committee, a small group of operators that store complete
-// payloads (see docs/tiramisu.md). Its members are drawn by stake from the epoch's seed. A certificate needs
+// payloads (see docs/internals/tiramisu.md). Its members are drawn by stake from the epoch's seed. A certificate needs
 // Availability signatures from members that account for a threshold number of the draws.
 //
 // The DA committee only improves performance. Its certificate shows that a payload can be retrieved quickly from these

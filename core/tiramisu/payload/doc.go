@@ -1,5 +1,5 @@
 // Package payload implements the contents of a block: the transactions of many rollups, grouped into namespaces (see
-// docs/tiramisu.md).
+// docs/internals/tiramisu.md).
 //
 // A payload is the concatenation of its namespaces in ascending order of ID. A namespace is a list of transactions,
 // each with a 32-bit big-endian length prefix. The namespace table (id, end, count) is part of the block rather than

@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The forms of a bad-encoding proof (see docs/tiramisu.md). Both prove that the commitment covers shards that are not
-// part of any valid encoding.
+// The forms of a bad-encoding proof (see docs/internals/tiramisu.md). Both prove that the commitment covers shards that
+// are not part of any valid encoding.
 const (
 	formColumn = 1 // k+1 shards' chunks at one offset, where decoding the first k contradicts the last.
 	// formShares consists of k shards that re-encode to a different commitment. It is used if no available column is

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// benchCommittees lists the committee sizes in docs/performance.md. With equal stake, the number of shards is 128, 512,
-// 1000 and 2048.
+// benchCommittees lists the committee sizes in docs/internals/performance.md. With equal stake, the number of shards is
+// 128, 512, 1000 and 2048.
 var benchCommittees = []int{16, 64, 125, 256}
 
 // benchSizes runs a benchmark for each committee and payload size. It also reports the throughput per CPU second in the

@@ -16,9 +16,9 @@ var (
 	seed   = flag.Uint64("seed", 1, "seed of TestClaimsHoldForManyBlocks")
 )
 
-// The test checks the three guarantees in docs/tiramisu.md for random committees, payloads and faults. A payload is
-// recoverable without any f of the stake, dispersal sends at most 3.9 times its size, and corrupted shares are
-// rejected.
+// The test checks the three guarantees in docs/internals/tiramisu.md for random committees, payloads and faults. A
+// payload is recoverable without any f of the stake, dispersal sends at most 3.9 times its size, and corrupted shares
+// are rejected.
 func TestClaimsHoldForManyBlocks(t *testing.T) {
 	rng := rand.New(rand.NewPCG(*seed, 11))
 	var d *dispersed

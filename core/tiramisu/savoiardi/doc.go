@@ -1,7 +1,7 @@
-// Package savoiardi implements verifiable information dispersal (see docs/tiramisu.md). It erasure-codes a payload into
-// N shards, any k of which recover it, and commits to them with a Merkle tree. Each operator receives a share of
-// consecutive shards in proportion to its stake, so any set with more than one third of the stake holds at least k
-// shards.
+// Package savoiardi implements verifiable information dispersal (see docs/internals/tiramisu.md). It erasure-codes a
+// payload into N shards, any k of which recover it, and commits to them with a Merkle tree. Each operator receives a
+// share of consecutive shards in proportion to its stake, so any set with more than one third of the stake holds at
+// least k shards.
 //
 // A share proves that the commitment covers its bytes, but not that the commitment is a valid encoding (a codeword).
 // Recovery therefore re-encodes the payload and compares the commitments. If they differ, all nodes treat the payload

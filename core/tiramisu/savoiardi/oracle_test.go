@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This file is a slow, recursive reference implementation of docs/tiramisu.md and RFC 9162. It shares no code with the
-// package.
+// This file is a slow, recursive reference implementation of docs/internals/tiramisu.md and RFC 9162. It shares no code
+// with the package.
 
 func slowNode(level []types.Hash) types.Hash {
 	if len(level) == 1 {

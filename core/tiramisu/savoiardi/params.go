@@ -94,7 +94,8 @@ func NewParams(weights []types.Weight) (*Params, error) {
 	return p, p.Check()
 }
 
-// granularity returns M in docs/tiramisu.md, the number of units into which the stake of n operators is divided.
+// granularity returns M in docs/internals/tiramisu.md, the number of units into which the stake of n operators is
+// divided.
 func granularity(n int) int {
 	switch {
 	case n <= 28:

@@ -2,10 +2,10 @@
 // time with SHA-256 and 8 with Keccak-256. With AVX2 only, it hashes 4 with Keccak-256, and with SHA extensions it
 // hashes 2 with SHA-256. On other processors, it uses the standard libraries. The digests are the same everywhere.
 //
-// Hashing accounts for more than half of the time to disperse a payload (see docs/tiramisu.md), because the chunks of
-// all shards add up to three times the payload. The chunks are numerous, independent and equally long, which suits
-// SIMD. By comparison, crypto/sha256 is about ten times slower without SHA extensions, and half as fast with them.
-// Small batches are still faster without AVX-512, and the threshold depends on the processor.
+// Hashing accounts for more than half of the time to disperse a payload (see docs/internals/tiramisu.md), because the
+// chunks of all shards add up to three times the payload. The chunks are numerous, independent and equally long, which
+// suits SIMD. By comparison, crypto/sha256 is about ten times slower without SHA extensions, and half as fast with
+// them. Small batches are still faster without AVX-512, and the threshold depends on the processor.
 //
 // A Queue hashes prefix ‖ message, and only supports messages whose length is a multiple of 64 bytes. It is used for
 // the chunks and tree nodes in core/tiramisu/savoiardi, and for runs of hashes in core/mempool/batch. It is not safe

@@ -1,5 +1,5 @@
 // Package altda implements the server side of the OP Stack's alt-DA protocol on top of the verifying client
-// (docs/op-stack.md).
+// (docs/rollups/op-stack.md).
 //
 // op-batcher sends each input to POST /put and posts the returned commitment to Ethereum. op-node reads the commitment
 // there and requests the input with GET /get/0x…. op-node does not check the response for a generic commitment, so this

@@ -43,7 +43,8 @@ func (s *Session) checkPayable(ctx context.Context, to common.Address, wei *big.
 	if wei.Cmp(available) > 0 {
 		return fmt.Errorf("the bridge cannot pay %s ETH: it holds %s ETH, of which %s ETH is not needed for earlier "+
 			"withdrawals. Nothing was burned. ETH from the rollup's genesis may not be backed, and ETH from a partner "+
-			"is backed only once that partner has paid (docs/bridge.md)", inETH(wei), inETH(status.Balance.ToInt()),
+			"is backed only once that partner has paid (docs/rollups/bridge.md)", inETH(wei),
+			inETH(status.Balance.ToInt()),
 			inETH(available))
 	}
 	if status.Stalled() {

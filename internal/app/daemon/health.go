@@ -33,7 +33,7 @@ func signerProblems(s remote.Status, idle time.Duration) (out []health.Problem) 
 	switch {
 	case s.State.Observing():
 		out = append(out, health.Problem{Reason: "signing",
-			Detail: "the safety record is lost, so no votes are signed; see docs/keys.md"})
+			Detail: "the safety record is lost, so no votes are signed; see docs/operators/keys.md"})
 	case s.State.Retired():
 		out = append(out, health.Problem{Reason: "signing",
 			Detail: "the key was exported to another machine, so no votes are signed"})

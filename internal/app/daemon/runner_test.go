@@ -195,11 +195,11 @@ func TestJobIsHealthyOnlyAfterARecentSuccess(t *testing.T) {
 }
 
 func TestManualStatesTheJobOfEveryService(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/monitoring.md")
+	page, err := os.ReadFile("../../../docs/running/monitoring.md")
 	must(t, err)
 	for _, s := range Services {
 		if row := "| `" + s.Command + "` | " + s.Job + " |"; !strings.Contains(string(page), row) {
-			t.Errorf("docs/monitoring.md lacks the row %s", row)
+			t.Errorf("docs/running/monitoring.md lacks the row %s", row)
 		}
 	}
 }

@@ -28,7 +28,7 @@ const (
 type Service struct {
 	Command string // The words after "espresso".
 	Setting string // The key or flag with the address of /healthz.
-	Job     string // What the service must have done recently to be healthy. docs/monitoring.md repeats it.
+	Job     string // What the service must have done recently to be healthy. docs/running/monitoring.md repeats it.
 }
 
 // Services lists every long-running command. The runner cannot start any other.

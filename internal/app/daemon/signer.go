@@ -91,7 +91,7 @@ func runSigner(ctx context.Context, r *Runner, cfg *SignerConfig) (err error) {
 	}
 	if v.Observing() {
 		log.Error().Msg("safety record not found; not signing votes, proposals or timeouts until it is recovered " +
-			"(see docs/keys.md)")
+			"(see docs/operators/keys.md)")
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	server, err := remote.NewServer(remote.ServerConfig{Authority: v, Certificate: own, Client: node,

@@ -14,8 +14,8 @@ import (
 const (
 	censoredTxs = 3 // number of transactions, which are submitted one at a time
 	// maxCensoredEras limits how many fallback eras (periods of leaderless consensus) a censored transaction may need
-	// to become final. Under an adversary, 95% need at most three (see docs/verification.md), and the devnet delays no
-	// message.
+	// to become final. Under an adversary, 95% need at most three (see docs/internals/verification.md), and the devnet
+	// delays no message.
 	maxCensoredEras = 5
 )
 
@@ -52,7 +52,7 @@ func (d *Network) nodeOverrides(o *Operator) []func(*operator.Dependencies) {
 }
 
 // runBribedLeaders submits transactions that every leader censors, and checks that each is final after a few fallback
-// eras, in which all operators propose at once (Rule R7(c) in docs/protocol.md).
+// eras, in which all operators propose at once (Rule R7(c) in docs/internals/protocol.md).
 func (d *Network) runBribedLeaders(ctx context.Context) error {
 	d.events.emit("bribed", nil, "every leader proposes empty blocks on time, and ignores pending transactions")
 	for n := range censoredTxs {
@@ -93,7 +93,7 @@ func (d *Network) runBribedLeaders(ctx context.Context) error {
 }
 
 // waitForProofs waits until every operator has a finality proof for a block. A block from the leaderless fallback mode
-// only gets one from the first leader-based blocks after it (Rule R6 in docs/protocol.md).
+// only gets one from the first leader-based blocks after it (Rule R6 in docs/internals/protocol.md).
 func (d *Network) waitForProofs(ctx context.Context, h types.Height) error {
 	for i, node := range d.nodes {
 		if err := waitUntil(ctx, waitTimeout, func() (bool, error) {

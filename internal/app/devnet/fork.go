@@ -29,8 +29,8 @@ import (
 
 // These constants assign the roles in the fork scenario. Three of seven operators are Byzantine and hold more than one
 // third of the stake. Each of them runs two nodes with the same key and separate slashing protection, which
-// docs/operator.md warns against. The network is partitioned so that each half of the honest operators sees one node of
-// each pair, and both halves have a quorum.
+// docs/operators/operator.md warns against. The network is partitioned so that each half of the honest operators sees
+// one node of each pair, and both halves have a quorum.
 const (
 	forkOperators   = 7
 	firstIsolated   = 2 // operators 0 and 1 are on the side whose checkpoints reach L1

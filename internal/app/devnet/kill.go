@@ -78,8 +78,8 @@ func (d *Network) chooseKillTargets(ctx context.Context) (*killTargets, error) {
 }
 
 // killMidRun kills the relay or the DA committee halfway through the run, and restarts it at the end. It prints the
-// performance before and after. Both only speed the chain up (docs/tiramisu.md), so it returns an error if a running
-// leader lost its view.
+// performance before and after. Both only speed the chain up (docs/internals/tiramisu.md), so it returns an error if a
+// running leader lost its view.
 func (d *Network) killMidRun(ctx context.Context, end <-chan struct{}, group *errgroup.Group) error {
 	v, err := d.chooseKillTargets(ctx)
 	if err != nil {

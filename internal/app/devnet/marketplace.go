@@ -35,9 +35,9 @@ const (
 	marketPeriods = 8
 )
 
-// marketScenario shows the marketplace for sequencing rights (docs/devnet-market.md). Participants only act through the
-// commands and services of this binary. The scenario funds their accounts, starts their commands and checks the
-// results.
+// marketScenario shows the marketplace for sequencing rights (docs/start/devnet-market.md). Participants only act
+// through the commands and services of this binary. The scenario funds their accounts, starts their commands and checks
+// the results.
 type marketScenario struct {
 	*Network
 	contract *marketplace.Contract

@@ -175,7 +175,7 @@ func (d *Network) deploy(ctx context.Context) error {
 		return err
 	}
 	// Mine blocks in advance, because slashing reverts until the block number is above the withdrawal delay
-	// (docs/eigenlayer.md).
+	// (docs/internals/eigenlayer.md).
 	chosen := d.cfg.chain()
 	deposits, err := d.l1.Client().CodeAt(ctx, devl1.DepositContract, nil)
 	if err != nil {

@@ -58,7 +58,7 @@ func (c *checker) checkRecord() {
 	case errors.Is(err, vault.ErrOtherKey):
 		c.record(check, Fault, err.Error(), "set key.vault to this key's own slashing protection database")
 	default:
-		c.record(check, Fault, err.Error(), "read docs/keys.md before you change anything in that directory")
+		c.record(check, Fault, err.Error(), "read docs/operators/keys.md before you change anything in that directory")
 	}
 }
 
@@ -68,7 +68,7 @@ func (c *checker) checkSigner(ctx context.Context) {
 	cfg, err := c.cfg.Signer.Load(c.deployment.Domain(), zerolog.Nop())
 	if err != nil {
 		c.record(check, Fault, err.Error(),
-			"set the keys under signer to the files that `espresso signer certs` created; see docs/keys.md")
+			"set the keys under signer to the files that `espresso signer certs` created; see docs/operators/keys.md")
 		return
 	}
 	cfg.Patience = signerTimeout

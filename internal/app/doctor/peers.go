@@ -18,7 +18,8 @@ import (
 
 const (
 	maxVisits = 8
-	// expansion is the maximum number of bytes that a leader uploads per byte of payload. See docs/tiramisu.md.
+	// expansion is the maximum number of bytes that a leader uploads per byte of payload. See
+	// docs/internals/tiramisu.md.
 	expansion = 3.9
 )
 

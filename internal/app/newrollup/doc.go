@@ -2,5 +2,5 @@
 //
 // Measure reads the timing of Ethereum and of the sequencer's checkpoints. NewPlan derives the delays from that timing,
 // and rejects values that contradict it or each other. Plan.Simulate and Plan.Deploy create the bridge contracts, and
-// Output writes the genesis and configuration files. docs/rollups.md explains how to choose the parameters.
+// Output writes the genesis and configuration files. docs/rollups/rollups.md explains how to choose the parameters.
 package newrollup

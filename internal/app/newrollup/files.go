@@ -180,7 +180,7 @@ func (o *Output) listenAddress(position int) (string, error) {
 
 const configTemplate = `# A node of rollup %[1]d. Start it with
 #   espresso rollup run --config %[2]s
-# Relative paths are relative to this file. docs/rollup-node.md describes all keys.
+# Relative paths are relative to this file. docs/rollups/rollup-node.md describes all keys.
 
 # The rollup's definition. Every node must use the same file, so do not edit it.
 genesis: %[3]s

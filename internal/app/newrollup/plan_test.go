@@ -36,11 +36,11 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// The default delays must match those that docs/rollups.md lists.
+// The default delays must match those that docs/rollups/rollups.md lists.
 func TestNewPlanDefaultsOnMainnet(t *testing.T) {
 	plan, err := NewPlan(validParams(), mainnetTiming())
 	must(t, err)
-	guide, err := os.ReadFile("../../../docs/rollups.md")
+	guide, err := os.ReadFile("../../../docs/rollups/rollups.md")
 	must(t, err)
 	for i, want := range []string{"1h", "5h", "1d", "4d", "14d"} {
 		d := plan.Delays.List()[i]
@@ -50,7 +50,7 @@ func TestNewPlanDefaultsOnMainnet(t *testing.T) {
 		}
 		row := "| `--" + d.Flag + "` | " + got + " | " + FormatDuration(plan.Network.Duration(d.MinBlocks)) + " |"
 		if !strings.Contains(string(guide), row) {
-			t.Errorf("docs/rollups.md lacks the row %q", row)
+			t.Errorf("docs/rollups/rollups.md lacks the row %q", row)
 		}
 		if text := plan.Explain(); !strings.Contains(text, d.Meaning) || !strings.Contains(text, d.Rule) {
 			t.Errorf("the plan does not explain --%s:\n%s", d.Flag, text)

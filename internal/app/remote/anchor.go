@@ -1,5 +1,5 @@
 // Package remote deploys, inspects and queries a RemoteLightClient, which verifies the sequencer's checkpoints on an
-// EVM chain other than Ethereum. docs/second-chain.md explains what that contract trusts.
+// EVM chain other than Ethereum. docs/rollups/second-chain.md explains what that contract trusts.
 package remote
 
 import (

@@ -26,7 +26,7 @@ const rowsPerBudget = 40
 
 // ErrUnsupported means that a call needs parts, but the contract has no verifier.
 var ErrUnsupported = errors.New("the certificate does not fit into one transaction, and this version of the contract " +
-	"cannot verify it in parts: the contract must be replaced (see docs/replacing.md)")
+	"cannot verify it in parts: the contract must be replaced (see docs/admin/replacing.md)")
 
 // Certificate points to a certificate among the arguments of a call.
 type Certificate struct {

@@ -1,4 +1,5 @@
-// Package fundgas chooses the gas terms of a checkpoint fund for the size of a committee (docs/checkpoint-fund.md).
+// Package fundgas chooses the gas terms of a checkpoint fund for the size of a committee
+// (docs/services/checkpoint-fund.md).
 package fundgas
 
 const (

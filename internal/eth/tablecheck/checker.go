@@ -1,5 +1,5 @@
 // Package tablecheck compares certified stake tables with the stake on EigenLayer. A quorum can certify any table, and
-// the light client cannot detect that, so the aggregator and the slasher do (docs/aggregator.md).
+// the light client cannot detect that, so the aggregator and the slasher do (docs/services/aggregator.md).
 //
 // A table is only false if a quorum of the Ethereum endpoints has returned a different one for every L1 block at which
 // honest operators could have read it. If that cannot be established, the table is unchecked.
@@ -69,7 +69,7 @@ func OfResume(r types.Resume) []Table {
 
 func (t Table) falseError() error {
 	return fmt.Errorf("%w: the certified table %s of epoch %d differs from EigenLayer's at L1 block %d; notify the "+
-		"AVS admin, and see EspressoFalseStakeTable in docs/troubleshooting.md",
+		"AVS admin, and see EspressoFalseStakeTable in docs/running/troubleshooting.md",
 		ErrFalse, t.Commitment, t.Epoch, t.L1Block)
 }
 

@@ -51,20 +51,20 @@ func TestLinksLeadToExistingFilesAndHeadings(t *testing.T) {
 }
 
 func TestTroubleshootingCoversEveryAlertAndHealthReason(t *testing.T) {
-	page := read(t, "docs/troubleshooting.md")
+	page := read(t, "docs/running/troubleshooting.md")
 	alerts := regexp.MustCompile(`alert: (\w+)`).FindAllStringSubmatch(read(t, "config-files/monitoring/alerts.yml"),
 		-1)
 	for _, alert := range alerts {
 		if !hasHeading(page, strings.ToLower(alert[1])) {
-			t.Errorf("docs/troubleshooting.md has no heading for the alert %s", alert[1])
+			t.Errorf("docs/running/troubleshooting.md has no heading for the alert %s", alert[1])
 		}
 	}
-	_, section, _ := strings.Cut(read(t, "docs/reasons.md"), "\n## Health")
+	_, section, _ := strings.Cut(read(t, "docs/reference/reasons.md"), "\n## Health")
 	section, _, _ = strings.Cut(section, "\n## ")
 	reasons := regexp.MustCompile("(?m)^- (`.*?`)").FindAllStringSubmatch(section, -1)
 	for _, reason := range reasons {
 		if !strings.Contains(page, reason[1]) {
-			t.Errorf("docs/troubleshooting.md does not explain the health reason %s", reason[1])
+			t.Errorf("docs/running/troubleshooting.md does not explain the health reason %s", reason[1])
 		}
 	}
 	if len(alerts) == 0 || len(reasons) == 0 {

@@ -179,7 +179,7 @@ func TestMetricsReferenceIsCurrent(t *testing.T) {
 		}
 	}
 	page := doccheck.Generated + "# Metrics\n\nEach service serves these Prometheus metrics at `/metrics`. " +
-		"[Monitoring](../monitoring.md) explains how to collect them.\n"
+		"[Monitoring](../running/monitoring.md) explains how to collect them.\n"
 	for _, program := range slices.Sorted(maps.Keys(sections)) {
 		slices.Sort(sections[program])
 		page += "\n## " + program + "\n\n" + strings.Join(sections[program], "")

@@ -1,5 +1,6 @@
-// Package launchtest runs the commands of docs/launch.md, docs/rollups.md and docs/replacing-devnet.md with the built
-// binary, and checks their output and their effect on Ethereum. It contains only tests. Run them with
-// `make launch-test`, `make rollup-test` and `make replace-test`. `make encryption-test` uses the same binary to test
-// encrypted transactions while processes fail, and `make soak-test` checks that operators do not leak resources.
+// Package launchtest runs the commands of docs/admin/launch.md, docs/rollups/rollups.md and
+// docs/start/replacing-devnet.md with the built binary, and checks their output and their effect on Ethereum. It
+// contains only tests. Run them with `make launch-test`, `make rollup-test` and `make replace-test`.
+// `make encryption-test` uses the same binary to test encrypted transactions while processes fail, and `make soak-test`
+// checks that operators do not leak resources.
 package launchtest

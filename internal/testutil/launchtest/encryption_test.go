@@ -98,7 +98,7 @@ func accountFlags(prefix string) []string {
 	return []string{"--ecdsa-keystore", prefix + ".json", "--ecdsa-password-file", prefix + ".password", "--broadcast"}
 }
 
-// joinOperator registers and starts a new operator, as docs/operator.md does.
+// joinOperator registers and starts a new operator, as docs/operators/operator.md does.
 func (r *encryptionRun) joinOperator() {
 	r.write("bls.password", "a password for a test")
 	r.espresso("keys", "new", "--kind", "bls", "--keystore", "bls.json", "--password-file", "bls.password",

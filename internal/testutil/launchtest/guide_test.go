@@ -80,7 +80,7 @@ func TestMissingLineComparesLinesInOrder(t *testing.T) {
 }
 
 func TestGuideDoesNotUseTheDevnet(t *testing.T) {
-	steps := readGuide(t, "launch.md")
+	steps := readGuide(t, "admin/launch.md")
 	if len(steps) == 0 {
 		t.Fatal("the guide has no commands")
 	}

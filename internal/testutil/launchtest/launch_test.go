@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// window is the number of L1 blocks for which stake stays slashable in the deployment of docs/launch.md.
+// window is the number of L1 blocks for which stake stays slashable in the deployment of docs/admin/launch.md.
 const window = 1000
 
 func TestLaunchGuide(t *testing.T) {
@@ -58,7 +58,7 @@ func followGuide(t *testing.T, bin string, l1 *ethereum) {
 	repository, err := filepath.Abs("../../..")
 	must(t, err)
 	l := newLaunch(t, bin, repository, l1)
-	runSteps(t, l.sh, readGuide(t, "launch.md"), l.prepare)
+	runSteps(t, l.sh, readGuide(t, "admin/launch.md"), l.prepare)
 	l.checkContracts()
 }
 

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestReplacementGuide follows docs/replacing-devnet.md, with the older release whose binary REPLACE_TEST names.
+// TestReplacementGuide follows docs/start/replacing-devnet.md, with the older release whose binary REPLACE_TEST names.
 func TestReplacementGuide(t *testing.T) {
 	if os.Getenv("REPLACE_TEST") == "" {
 		t.Skip("takes several minutes: run `make replace-test OLD=/path/to/binary`")
@@ -41,7 +41,7 @@ func TestReplacementGuide(t *testing.T) {
 		"exits with code 1":                      func() {},
 		"check the contracts":                    r.checkContracts,
 	}
-	runSteps(t, sh, readGuide(t, "replacing-devnet.md"), func(note string) {
+	runSteps(t, sh, readGuide(t, "start/replacing-devnet.md"), func(note string) {
 		if checks[note] == nil {
 			t.Fatalf("unknown test comment in the guide: %q", note)
 		}

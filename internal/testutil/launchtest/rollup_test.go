@@ -20,8 +20,8 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// TestRollupGuide follows docs/rollups.md. The guide starts the network itself, so the test only chooses the ports and
-// checks the results.
+// TestRollupGuide follows docs/rollups/rollups.md. The guide starts the network itself, so the test only chooses the
+// ports and checks the results.
 func TestRollupGuide(t *testing.T) {
 	if os.Getenv("ROLLUP_TEST") == "" {
 		t.Skip("takes several minutes: run `make rollup-test`")
@@ -32,7 +32,7 @@ func TestRollupGuide(t *testing.T) {
 		"HOME=" + t.TempDir(), "XDG_STATE_HOME=", fmt.Sprint("L1_PORT=", port), fmt.Sprint("API_PORT=", port+1),
 		fmt.Sprint("RPC_PORT=", port+10)})
 	checked := false
-	runSteps(t, sh, readGuide(t, "rollups.md"), func(note string) {
+	runSteps(t, sh, readGuide(t, "rollups/rollups.md"), func(note string) {
 		if note != "check the results" {
 			t.Fatalf("unknown test comment in the guide: %q", note)
 		}

@@ -50,8 +50,8 @@ func TestReleasedProgramsUseNewContracts(t *testing.T) {
 	l.checkContracts()
 }
 
-// Version 0.3.0 launches a network, which is upgraded under load as docs/upgrading.md describes. Two of its four
-// operators then fork it.
+// Version 0.3.0 launches a network, which is upgraded under load as docs/running/upgrading.md describes. Two of its
+// four operators then fork it.
 func TestUpgradedNetworkSlashesAFork(t *testing.T) {
 	old := releasedCheckout(t, "upgrade-test")
 	u := &upgrade{bin: buildBinary(t)}
@@ -73,7 +73,7 @@ func TestUpgradedNetworkSlashesAFork(t *testing.T) {
 	u.load = startLoad(t, u.nodes(1, 2, 3, 4), u.verifier())
 	u.load.moveTo(u.nodes(1))
 	u.run("Choose the guide's values", "MIN_TOTAL=100 RELEASE=v0.4.0 DEADLINE=$(date -u +%%F)")
-	runSteps(t, u.sh, readGuide(t, "upgrading.md"), u.prepareUpgrade)
+	runSteps(t, u.sh, readGuide(t, "running/upgrading.md"), u.prepareUpgrade)
 	u.checkUpgrade()
 	count := u.load.moveTo(nil)
 	if u.load.stop(); count < loadPerSecond {
@@ -83,7 +83,7 @@ func TestUpgradedNetworkSlashesAFork(t *testing.T) {
 	u.checkForkIsSlashed()
 }
 
-// upgrade is one run of the procedure in docs/upgrading.md.
+// upgrade is one run of the procedure in docs/running/upgrading.md.
 type upgrade struct {
 	*launch
 	bin    string // the directory of this release's binary

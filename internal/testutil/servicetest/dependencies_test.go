@@ -49,7 +49,7 @@ const (
 )
 
 var (
-	// Two of three Ethereum endpoints must agree (docs/ethereum.md).
+	// Two of three Ethereum endpoints must agree (docs/running/ethereum.md).
 	ethereum     = dependency{name: "ethereum", redundant: 3, connect: connectEthereum}
 	secondChain  = dependency{name: "second-chain", redundant: 2, connect: connectSecondChain}
 	privateRelay = dependency{name: "private-relay", need: never, connect: connectEthereum}

@@ -262,7 +262,7 @@ func (c *Chain) transactions(h types.Height) iter.Seq[payload.Transaction] {
 }
 
 // Tip returns the height of the last final block. A block is final once it and its child are certified in consecutive
-// views (rule R6 in docs/protocol.md).
+// views (rule R6 in docs/internals/protocol.md).
 func (c *Chain) Tip() types.Height {
 	for h := len(c.Blocks) - 2; h >= 0; h-- {
 		if c.consecutive(h) {

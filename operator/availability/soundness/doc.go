@@ -1,6 +1,6 @@
-// Package soundness creates soundness certificates (docs/tiramisu.md, "Soundness certificate"). In such a certificate,
-// operators with more than one third of an epoch's stake confirm that a payload was encoded correctly. A namespace
-// proof is inconclusive without one, because voters only check their own shares.
+// Package soundness creates soundness certificates (docs/internals/tiramisu.md, "Soundness certificate"). In such a
+// certificate, operators with more than one third of an epoch's stake confirm that a payload was encoded correctly. A
+// namespace proof is inconclusive without one, because voters only check their own shares.
 //
 // A quorum of operators signs right after re-encoding the payload, and sends the signatures to that payload's few
 // collectors. The other operators only sign if no certificate appears. The first collector aggregates the signatures

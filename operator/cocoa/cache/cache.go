@@ -1,4 +1,5 @@
-// Package cache is the size-limited, content-addressed file store of a Cocoa relay (docs/tiramisu.md, "Cocoa").
+// Package cache is the size-limited, content-addressed file store of a Cocoa relay (docs/internals/tiramisu.md,
+// "Cocoa").
 //
 // Every item has an owner. When the cache is full, it picks the owner that uses the most space relative to its weight,
 // and evicts that owner's least recently used item. One owner therefore cannot push out the others' data. This state

@@ -1,6 +1,6 @@
-// Package client is an operator's client for Cocoa relays (docs/tiramisu.md, "Cocoa"). It uploads payloads and
-// proposals, fetches payloads and namespaces, and subscribes to the shares and proposals that relays push. A document
-// is an encoded payload with its namespace table (package wire).
+// Package client is an operator's client for Cocoa relays (docs/internals/tiramisu.md, "Cocoa"). It uploads payloads
+// and proposals, fetches payloads and namespaces, and subscribes to the shares and proposals that relays push. A
+// document is an encoded payload with its namespace table (package wire).
 //
 // Relays are not trusted. A payload is verified by re-encoding it, and a namespace or share by its proof, either here
 // or in the data availability layer. A dishonest relay can therefore only cause delays, and is then used less.

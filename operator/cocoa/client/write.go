@@ -13,8 +13,8 @@ import (
 )
 
 // Upload sends a payload to one relay, which pushes each subscribed operator its share. It tries the next relay only if
-// one fails, so it uploads the payload once regardless of the number of operators (docs/tiramisu.md, claim 2). It
-// returns when a relay has accepted the payload.
+// one fails, so it uploads the payload once regardless of the number of operators (docs/internals/tiramisu.md, claim
+// 2). It returns when a relay has accepted the payload.
 func (c *Client) Upload(ctx context.Context, e types.Epoch, commitment types.Hash, d *wire.Document) error {
 	head := wire.Head(d.Namespaces)
 	return c.upload(ctx, e, commitment, d.Len(), func() io.Reader {

@@ -1,5 +1,5 @@
-// Package wire defines the messages between a Cocoa relay and its clients (docs/tiramisu.md, "Cocoa"): documents,
-// namespace proofs, the frames of the push stream, and the login.
+// Package wire defines the messages between a Cocoa relay and its clients (docs/internals/tiramisu.md, "Cocoa"):
+// documents, namespace proofs, the frames of the push stream, and the login.
 //
 // A document is an encoded payload with its namespace table. The commitment covers both, so the same bytes are
 // uploaded, stored and downloaded. All encodings are canonical, and every length is checked before memory is allocated.

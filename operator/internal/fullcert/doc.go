@@ -1,4 +1,5 @@
-// Package fullcert adds late votes to the certificates of regular blocks (docs/protocol.md, "Full certificates").
+// Package fullcert adds late votes to the certificates of regular blocks (docs/internals/protocol.md, "Full
+// certificates").
 //
 // Consensus closes a certificate at two thirds of the stake, so the slowest third of the operators is always missing
 // from it. That makes checkpoints expensive on Ethereum, and rewards unfair. For every 32nd height and for each epoch

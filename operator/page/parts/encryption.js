@@ -1,4 +1,4 @@
-// Encrypted transactions and the transactions with their keys start with these tags (docs/encryption.md).
+// Encrypted transactions and the transactions with their keys start with these tags (docs/rollups/encryption.md).
 const hasTag = (bytes, tag) => String.fromCharCode(...bytes.slice(0, 16)) === `espresso/${tag}\x01`
 const encryptionLabel = bytes => hasTag(bytes, 'cipher') ? 'Encrypted transaction'
   : hasTag(bytes, 'deckey') && 'Decryption keys'

@@ -35,9 +35,9 @@ type ServerConfig struct {
 	Authority   Authority
 	Certificate tls.Certificate // The signer's certificate and key.
 	Client      []byte          // The node's certificate, in DER.
-	// AllowReturn lets the node start recovery from a lost signing history (docs/protocol.md, section 7). It is
-	// optional because the signer cannot verify the node's report of how far the key may have signed, and a report that
-	// is too low would allow double signing.
+	// AllowReturn lets the node start recovery from a lost signing history (docs/internals/protocol.md, section 7). It
+	// is optional because the signer cannot verify the node's report of how far the key may have signed, and a report
+	// that is too low would allow double signing.
 	AllowReturn bool
 	Timeout     time.Duration // The timeout of a handshake, and of a frame after its first byte. The default is 5 s.
 	Log         zerolog.Logger

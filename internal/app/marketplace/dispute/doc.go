@@ -1,5 +1,5 @@
 // Package dispute finds broken preconfirmations and proves them to the Marketplace contract, and answers challenges
-// against preconfirmations that were kept (docs/market.md).
+// against preconfirmations that were kept (docs/markets/market.md).
 //
 // A Record collects what one preconfer signed for one round, and when each message reached the sequencer. Judging it
 // gives a Case if a promise was broken. A Prover reads records from the sequencer and builds the transactions that

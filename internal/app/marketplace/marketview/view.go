@@ -1,4 +1,4 @@
-// Package marketview serves the state of the marketplace for a node's web page (docs/explorer.md).
+// Package marketview serves the state of the marketplace for a node's web page (docs/running/explorer.md).
 //
 // It reads finalized Ethereum blocks, and only while the page is being viewed. Anyone can view the page and create
 // groups, so a request covers one group, and the viewer pauses after each read in proportion to its requests.

@@ -1,4 +1,4 @@
-# Controls the services that docs/launch.md has started in this shell, as a supervisor would.
+# Controls the services that docs/admin/launch.md has started in this shell, as a supervisor would.
 
 api() { echo "http://127.0.0.1:$((API_PORT + $1))"; }
 
