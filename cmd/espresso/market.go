@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 const marketHelp = `Two markets run alongside the sequencer, and both settle on Ethereum. Builders pay leaders a fee
@@ -105,7 +105,7 @@ func runMarketCall(c *cli.Context, act func(*cli.Context, *marketCall) (*gethtyp
 }
 
 // sendCall simulates one contract call, sends it if --broadcast is given, and prints the result.
-func sendCall(c *cli.Context, on payer.Account, encode payer.Encoder) error {
+func sendCall(c *cli.Context, on txplan.Account, encode txplan.Encoder) error {
 	call, err := on.Plan(c.Context, "call", encode)
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 const marketplaceHelp = `Rollups sell the right to order their transactions, alone or together. A buyer backs its
@@ -108,7 +108,7 @@ type marketplacePlan struct {
 }
 
 type marketplaceStep struct {
-	payer.Call
+	txplan.Call
 	// Dependent is set if the call only succeeds after the earlier ones, so that it was not simulated.
 	Dependent bool         `json:"dependent,omitempty"`
 	Tx        *common.Hash `json:"tx,omitempty"`
@@ -126,7 +126,7 @@ func (p *marketplacePlan) add(name string) func(poster.Call, error) error {
 			value = call.Value
 		}
 		p.Steps = append(p.Steps,
-			marketplaceStep{Call: payer.Call{Name: name, To: *call.To, Value: (*hexutil.Big)(value), Data: call.Data}})
+			marketplaceStep{Call: txplan.Call{Name: name, To: *call.To, Value: (*hexutil.Big)(value), Data: call.Data}})
 		return nil
 	}
 }
@@ -200,7 +200,7 @@ func runMarketplacePlan(c *cli.Context, steps marketplaceSteps) error {
 	return plan.print(c)
 }
 
-func (s *marketplaceSession) plan(c *cli.Context, on payer.Account, planner marketplacePlanner) (*marketplacePlan,
+func (s *marketplaceSession) plan(c *cli.Context, on txplan.Account, planner marketplacePlanner) (*marketplacePlan,
 	error) {
 	plan := &marketplacePlan{Steps: []marketplaceStep{}}
 	if err := s.readHead(c); err != nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/internal/app/safe"
+	"github.com/espresso-avs/espresso/internal/app/txplan/safe"
 )
 
 // contractAccount acts as a multisig: one account proposes its transactions, and another executes them. It is

@@ -6,7 +6,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/espresso-avs/espresso/internal/app/safe"
+	"github.com/espresso-avs/espresso/internal/app/txplan/safe"
 )
 
 // writeSafe writes batch files for a Safe multisig, with the calls that come before the first waiting period. The first

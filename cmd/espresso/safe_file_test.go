@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/espresso-avs/espresso/internal/app/safe"
+	"github.com/espresso-avs/espresso/internal/app/txplan/safe"
 )
 
 // writeSafeFiles writes the calls as Safe multisig batches to batch.json in the shell's directory, and returns all

@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 const vouchersHelp = `Submitters pay builders, and builders pay operators, with vouchers. A voucher is a signed
@@ -87,15 +87,15 @@ func withVouchers(act func(*cli.Context, *voucherSession) error) cli.ActionFunc 
 	})
 }
 
-func (s *voucherSession) account(c *cli.Context) (payer.Account, error) {
+func (s *voucherSession) account(c *cli.Context) (txplan.Account, error) {
 	w, err := openWallet(c, broadcast(c))
 	if err != nil {
-		return payer.Account{}, err
+		return txplan.Account{}, err
 	}
 	return newPayer(c, s.client, w, s.cfg.Deployment.Vouchers.Hex())
 }
 
-func (s *voucherSession) send(c *cli.Context, encode payer.Encoder) error {
+func (s *voucherSession) send(c *cli.Context, encode txplan.Encoder) error {
 	on, err := s.account(c)
 	if err != nil {
 		return err
@@ -234,7 +234,7 @@ func showVouchers(c *cli.Context, s *voucherSession) (err error) {
 // redemption is one transaction of `vouchers redeem`.
 type redemption struct {
 	receivedVoucher
-	Call payer.Call   `json:"call"`
+	Call txplan.Call  `json:"call"`
 	Tx   *common.Hash `json:"tx,omitempty"`
 }
 
@@ -245,7 +245,7 @@ type redemptions struct {
 }
 
 // planRedemptions simulates a call for each voucher in --dir that pays at least --min.
-func (s *voucherSession) planRedemptions(c *cli.Context, on payer.Account) ([]redemption, error) {
+func (s *voucherSession) planRedemptions(c *cli.Context, on txplan.Account) ([]redemption, error) {
 	least, err := ethers(c, "min")
 	if err != nil {
 		return nil, err

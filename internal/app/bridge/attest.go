@@ -15,7 +15,7 @@ import (
 	"github.com/ethereum/go-ethereum/ethclient"
 
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 // attestationSlots is the number of storage slots that the contract fills when an attestation completes the quorum: one
@@ -60,7 +60,7 @@ func (a *attestor) header(ctx context.Context, number uint64) (*gethtypes.Header
 
 // encode returns the call that attests to a finalized block's state root. The returned function checks the root against
 // the operator's earlier attestations, and adds it to the local record of them.
-func (a *attestor) encode(ctx context.Context, block *gethtypes.Header) payer.Encoder {
+func (a *attestor) encode(ctx context.Context, block *gethtypes.Header) txplan.Encoder {
 	return func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
 		number := block.Number.Uint64()
 		if err := a.checkHistory(ctx, number); err != nil {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/rollup"
@@ -64,7 +64,7 @@ type AttesterConfig struct {
 //     that it can make the others spend.
 type Attester struct {
 	cfg     AttesterConfig
-	account payer.Account
+	account txplan.Account
 	metrics *metrics
 	problem atomic.Pointer[error] // the result of the last round
 
@@ -97,7 +97,7 @@ func NewAttester(cfg AttesterConfig) *Attester {
 	})
 	a := &Attester{
 		cfg:      cfg,
-		account:  payer.Account{Chain: cfg.L1, Address: cfg.Signer.Address, Sender: sender},
+		account:  txplan.Account{Chain: cfg.L1, Address: cfg.Signer.Address, Sender: sender},
 		metrics:  newMetrics(),
 		finality: health.NewProgress(cfg.Now),
 		joined:   map[common.Address]time.Time{},

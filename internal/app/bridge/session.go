@@ -13,7 +13,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -21,10 +21,10 @@ import (
 type Session struct {
 	// Bridge and OnRollup are not needed to replace attesters.
 	Bridge   *rollup.Bridge
-	OnRollup payer.Account
+	OnRollup txplan.Account
 	// Contract and OnL1 are not needed for Move, which sends ETH to another rollup without using Ethereum.
 	Contract *Contract
-	OnL1     payer.Account
+	OnL1     txplan.Account
 	// Signer signs the rollup transaction that ForceTransfer submits through Ethereum.
 	Signer poster.Signer
 	// Note receives progress messages and warnings.
@@ -65,7 +65,7 @@ type transaction struct {
 	// the field what.
 	name   string
 	value  *big.Int
-	encode payer.Encoder
+	encode txplan.Encoder
 	// gasLimit is optional. It computes the gas limit from the estimate.
 	gasLimit func(estimate uint64) uint64
 	// showData adds the calldata to the result.
@@ -77,7 +77,7 @@ type transaction struct {
 //
 // If the account sends another transaction between the simulation and this one, send simulates again. That is normal
 // for an attester, whose service keeps running while it votes.
-func (s *Session) send(ctx context.Context, on payer.Account, t transaction) (receipt *gethtypes.Receipt, err error) {
+func (s *Session) send(ctx context.Context, on txplan.Account, t transaction) (receipt *gethtypes.Receipt, err error) {
 	const attempts = 10
 	for range attempts {
 		if receipt, err = s.sendOnce(ctx, on, t); !errors.Is(err, poster.ErrNonceUsed) {
@@ -87,7 +87,7 @@ func (s *Session) send(ctx context.Context, on payer.Account, t transaction) (re
 	return receipt, err
 }
 
-func (s *Session) sendOnce(ctx context.Context, on payer.Account,
+func (s *Session) sendOnce(ctx context.Context, on txplan.Account,
 	t transaction) (receipt *gethtypes.Receipt, err error) {
 	if t.name == "" {
 		t.name = t.what

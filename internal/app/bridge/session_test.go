@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -65,7 +65,7 @@ func (w *world) withdrawalSession() *Session {
 	w.mined(tx, err)
 	s.Bridge.Node, s.Bridge.Outbox, s.Bridge.Status.L1Chain = w.L1.Client(), outbox, 0
 	s.OnL1.Sender = nil
-	s.OnRollup = payer.Account{Chain: w.L1.Client(), Address: s.Signer.Address}
+	s.OnRollup = txplan.Account{Chain: w.L1.Client(), Address: s.Signer.Address}
 	return s
 }
 

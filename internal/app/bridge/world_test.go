@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -120,7 +120,7 @@ func (w *world) session(account int) *Session {
 	ok(w.t, err)
 	signer := w.signer(account)
 	return &Session{Bridge: b, Contract: w.contract, Signer: signer, Note: func(string) {},
-		OnL1: payer.Account{Chain: w.L1.Client(), Address: signer.Address,
+		OnL1: txplan.Account{Chain: w.L1.Client(), Address: signer.Address,
 			Sender: poster.NewSender(w.L1.Client(), signer, poster.SenderConfig{})}}
 }
 

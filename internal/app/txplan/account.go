@@ -1,5 +1,5 @@
-// Package payer simulates and sends contract calls for command-line commands, one call at a time.
-package payer
+// Package txplan simulates and sends contract calls for command-line commands, one call at a time.
+package txplan
 
 import (
 	"context"
