@@ -11,7 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
 
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/upgrade"
 )
@@ -83,7 +83,7 @@ func (e Ethereum) CheckSlashers(ctx context.Context, at types.L1Ref) error {
 		if id > 0 && slasher == (common.Address{}) {
 			continue // The AVS has no such set.
 		}
-		current, err := deploy.HasAuditor(opts, view, slasher)
+		current, err := deployment.HasAuditor(opts, view, slasher)
 		if err != nil {
 			return err
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -27,11 +27,11 @@ type finalizedChain interface {
 type Ethereum struct {
 	*chain.Chain
 	reader     *registry.Reader
-	deployment *deploy.Deployment
+	deployment *deployment.Deployment
 }
 
 // NewEthereum returns a reader for deployment d on chain c.
-func NewEthereum(c *chain.Chain, d *deploy.Deployment) Ethereum {
+func NewEthereum(c *chain.Chain, d *deployment.Deployment) Ethereum {
 	return Ethereum{c, registry.NewReader(c, d), d}
 }
 

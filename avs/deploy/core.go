@@ -28,20 +28,6 @@ import (
 // CoreVersion is the release of eigenlayer-contracts that Core deploys.
 const CoreVersion = "1.13.0"
 
-// CoreAddresses are the addresses of the EigenLayer core contracts. For an upgradeable contract, it is that of the
-// proxy.
-type CoreAddresses struct {
-	AllocationManager    common.Address `json:"allocation_manager"`
-	DelegationManager    common.Address `json:"delegation_manager"`
-	StrategyManager      common.Address `json:"strategy_manager"`
-	EigenPodManager      common.Address `json:"eigen_pod_manager"`
-	AVSDirectory         common.Address `json:"avs_directory"`
-	RewardsCoordinator   common.Address `json:"rewards_coordinator"`
-	PermissionController common.Address `json:"permission_controller"`
-	KeyRegistrar         common.Address `json:"key_registrar"`
-	StrategyFactory      common.Address `json:"strategy_factory"`
-}
-
 // Delays are EigenLayer's delays in blocks, which are constructor arguments. On mainnet, they are 100,800, 126,000 and
 // 100,800.
 type Delays struct {

@@ -1,4 +1,4 @@
-// Package deploy deploys the contracts, and reads and writes the deployment file that lists their addresses.
+// Package deploy deploys the contracts. Package deployment reads and writes the file that lists their addresses.
 //
 // Deployer.PrivateCore deploys a private copy of the EigenLayer core v1.13.0 from the bytecode in EigenLayer's Go
 // module. Deployer.AVS deploys this project's contracts on a core, and Deployer.Start seals the first stake table and

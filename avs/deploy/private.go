@@ -14,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/crypto"
 
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
@@ -27,9 +28,6 @@ const (
 	MaxWindow = 1_008_000
 )
 
-// mainnetID is the chain id of Ethereum's mainnet.
-const mainnetID = 1
-
 // CoreConfig describes a private copy of the EigenLayer core.
 type CoreConfig struct {
 	// Window is the number of blocks for which stake stays slashable after it is deallocated or withdrawn.
@@ -40,7 +38,7 @@ type CoreConfig struct {
 
 // Check returns an error if a private copy of EigenLayer with this configuration must not be deployed on a chain.
 func (c CoreConfig) Check(chainID uint64) error {
-	if chainID == mainnetID {
+	if chainID == deployment.MainnetID {
 		return errors.New("a private EigenLayer core cannot be deployed on mainnet (chain 1): it is for testing " +
 			"only. Use EigenLayer's own contracts, which are listed in config-files/deployments/mainnet.json")
 	}
@@ -52,14 +50,6 @@ func (c CoreConfig) Check(chainID uint64) error {
 
 // PrivateCoreNotice is what programs print when they load a deployment that runs on a private copy of EigenLayer.
 const PrivateCoreNotice = "this deployment uses a private EigenLayer core for testing; its stake has no value"
-
-// PrivateCore reports whether the deployment runs on a private copy of the EigenLayer core, whose stake has no value.
-//
-// The marker is the test token, which only a private core has. A separate key would stop releases 0.1.0 and 0.2.0 from
-// loading the file, because they reject unknown keys. A file for mainnet never counts as private.
-func (d *Deployment) PrivateCore() bool {
-	return d.Token != (common.Address{}) && d.ChainID != mainnetID
-}
 
 // PlanPrivateCore returns the addresses of a private copy of the EigenLayer core, and the steps that are left to deploy
 // it. It sends nothing and does not simulate the steps.
@@ -168,7 +158,7 @@ func PlanMint(ctx context.Context, backend Backend, d *Deployment, to common.Add
 		return nil, nil, fmt.Errorf("read the code of the test token: %w", err)
 	}
 	if len(testCode) == 0 {
-		return nil, nil, wrongFilef("there is no contract at %s (token): check the deployment file", d.Token)
+		return nil, nil, fmt.Errorf("%w: there is no contract at %s (token)", ErrWrongFile, d.Token)
 	}
 	opts := &bind.CallOpts{Context: ctx}
 	for _, strategy := range slices.Concat(d.Strategies, d.Redistributing) {

@@ -8,21 +8,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/poster"
 )
-
-// Backend is the part of an Ethereum client that deployment needs; *ethclient.Client is one.
-type Backend interface {
-	bind.ContractBackend
-	ethereum.TransactionReader
-	ethereum.ChainIDReader
-	BlockNumber(ctx context.Context) (uint64, error)
-}
 
 // DefaultWaitLimit is how long a Deployer waits for one transaction to be mined.
 const DefaultWaitLimit = 15 * time.Minute

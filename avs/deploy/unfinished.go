@@ -9,10 +9,13 @@ import (
 	"io/fs"
 	"math/big"
 	"os"
+	"path/filepath"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/crypto"
+
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 // ErrCannotResume means that a deployment can never be completed. Its contracts refer to each other by addresses that
@@ -49,7 +52,10 @@ func Begin(ctx context.Context, backend Backend, file string, chainID uint64, fr
 	if err != nil {
 		return nil, err
 	}
-	if err := writeFile(UnfinishedFile(file), append(raw, '\n')); err != nil {
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return nil, fmt.Errorf("create the directory of the deployment file: %w", err)
+	}
+	if err := atomicfile.Write(UnfinishedFile(file), append(raw, '\n'), 0o644); err != nil {
 		return nil, fmt.Errorf("record the start of the deployment: %w", err)
 	}
 	return u, nil

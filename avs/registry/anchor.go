@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -25,7 +25,7 @@ type Anchor struct {
 // LatestAnchor reads the latest checkpoint from the current light client, as of the finalized L1 block. It needs no old
 // state, and only reads logs if the finalized state has been pruned. It returns ErrNotStarted until the light client's
 // start is finalized.
-func LatestAnchor(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Anchor, error) {
+func LatestAnchor(ctx context.Context, c *chain.Chain, d *deployment.Deployment) (*Anchor, error) {
 	a, err := readFinalized(ctx, c, func(state, final types.L1Ref) (a *Anchor, err error) {
 		a = &Anchor{At: final}
 		if a.Finality, err = LightClient(ctx, c, d, state); err != nil {
@@ -80,7 +80,7 @@ func (a *Anchor) readTables(ctx context.Context, r *contracts) (err error) {
 
 // TableCommitment returns the current light client's commitment to the stake table of an epoch, as of the finalized L1
 // block. It returns zero if the light client does not know that table.
-func TableCommitment(ctx context.Context, c *chain.Chain, d *deploy.Deployment, e types.Epoch) (types.Hash, error) {
+func TableCommitment(ctx context.Context, c *chain.Chain, d *deployment.Deployment, e types.Epoch) (types.Hash, error) {
 	at, err := c.Finalized(ctx)
 	var r *contracts
 	if err == nil {

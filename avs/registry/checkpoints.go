@@ -9,7 +9,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
@@ -29,7 +29,7 @@ type CheckpointCursor struct {
 // Checkpoints returns the accepted checkpoints in a range of L1 blocks up to a finalized one, oldest first. It returns
 // an error if the logs are incomplete. If the light client was replaced, the result has the predecessor's checkpoints
 // up to the transaction of the takeover, and the successor's after it.
-func Checkpoints(ctx context.Context, c *chain.Chain, d *deploy.Deployment, from uint64,
+func Checkpoints(ctx context.Context, c *chain.Chain, d *deployment.Deployment, from uint64,
 	to types.L1Ref) ([]Checkpoint, error) {
 	found, _, err := CheckpointsAfter(ctx, c, d, CheckpointCursor{Next: from}, to)
 	return found, err
@@ -37,7 +37,7 @@ func Checkpoints(ctx context.Context, c *chain.Chain, d *deploy.Deployment, from
 
 // CheckpointsAfter is like Checkpoints, but also verifies that no checkpoint is missing between the previous call and
 // this one. It returns the cursor for the next call.
-func CheckpointsAfter(ctx context.Context, c *chain.Chain, d *deploy.Deployment, cursor CheckpointCursor,
+func CheckpointsAfter(ctx context.Context, c *chain.Chain, d *deployment.Deployment, cursor CheckpointCursor,
 	to types.L1Ref) (found []Checkpoint, next CheckpointCursor, err error) {
 	r, err := openCurrent(ctx, c, d, to)
 	if err == nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -41,7 +41,7 @@ var operatorSets = []uint32{0, 1}
 // ReadDelays returns an operator's delays at a block, sorted by their end. Withdrawals and ejections are listed until
 // they are completed. DelayConfiguration and DelayLeaving have no view function, so they are taken from history, which
 // should have been advanced to the same block.
-func ReadDelays(ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, at types.L1Ref,
+func ReadDelays(ctx context.Context, c *chain.Chain, d *deployment.Deployment, operator types.Address, at types.L1Ref,
 	history *History) ([]Delay, error) {
 	r, err := open(ctx, c, d, at)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -36,7 +36,7 @@ type Ejection struct {
 // ReadNews reads the checkpoints and slashes in a range of L1 blocks up to a finalized one, and whether the operator is
 // being ejected at that block.
 func ReadNews(
-	ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, from uint64, to types.L1Ref,
+	ctx context.Context, c *chain.Chain, d *deployment.Deployment, operator types.Address, from uint64, to types.L1Ref,
 ) (*News, error) {
 	r, err := openCurrent(ctx, c, d, to)
 	if err != nil {
@@ -57,7 +57,7 @@ func ReadNews(
 }
 
 // PendingEjection returns the operator's pending ejection at an L1 block, or nil if there is none.
-func PendingEjection(ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address,
+func PendingEjection(ctx context.Context, c *chain.Chain, d *deployment.Deployment, operator types.Address,
 	at types.L1Ref) (pending *Ejection, err error) {
 	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, c.At(at))
 	if err != nil {
@@ -84,7 +84,7 @@ func (c *contracts) slashes(ctx context.Context, from, to uint64) ([]Slash, erro
 		seen[slasher] = true
 		found, err := c.slashesBy(ctx, slasher, from, to)
 		if err == nil && slasher != c.d.Slasher {
-			slasher, err = deploy.PreviousSlasher(options(ctx), c.view, slasher)
+			slasher, err = deployment.PreviousSlasher(options(ctx), c.view, slasher)
 		}
 		if err != nil {
 			return nil, err

@@ -10,7 +10,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
@@ -49,7 +49,7 @@ func (s *Start) Committee(epoch types.Epoch) (*committee.Committee, error) {
 }
 
 // Genesis rebuilds the chain's genesis from L1 like LoadStart, but neither reads nor saves a local copy.
-func Genesis(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Start, error) {
+func Genesis(ctx context.Context, c *chain.Chain, d *deployment.Deployment) (*Start, error) {
 	return LoadStart(ctx, c, d)
 }
 
@@ -57,7 +57,7 @@ func Genesis(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Start,
 // genesis (see Record) matches the light client's state. If there is none, it reads the light client's events, which
 // most nodes prune eventually. It then saves the record to the other files, and ignores write errors. It returns
 // ErrNotStarted until the light client's start is finalized. It also works if the finalized state has been pruned.
-func LoadStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, files ...string) (*Start, error) {
+func LoadStart(ctx context.Context, c *chain.Chain, d *deployment.Deployment, files ...string) (*Start, error) {
 	start, err := readFinalized(ctx, c, func(state, final types.L1Ref) (*Start, error) {
 		o, err := openStart(ctx, c, d, state)
 		if err != nil {
@@ -98,7 +98,7 @@ type startContext struct {
 	expires  uint64
 }
 
-func openStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (*startContext, error) {
+func openStart(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) (*startContext, error) {
 	r, err := open(ctx, c, d, at)
 	if err != nil {
 		return nil, err

@@ -15,7 +15,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -45,7 +45,7 @@ type History struct {
 	Rewards []Reward // The most recent rewards, newest first.
 
 	chain     *chain.Chain
-	d         *deploy.Deployment
+	d         *deployment.Deployment
 	operator  common.Address
 	head      types.L1Ref // The last L1 block that was read.
 	leftAt    uint64      // Block in which the operator last left an operator set, or 0 if not in the range.
@@ -53,7 +53,7 @@ type History struct {
 }
 
 // NewHistory returns an empty History for an operator.
-func NewHistory(c *chain.Chain, d *deploy.Deployment, operator types.Address) *History {
+func NewHistory(c *chain.Chain, d *deployment.Deployment, operator types.Address) *History {
 	return &History{chain: c, d: d, operator: common.Address(operator)}
 }
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -28,7 +28,7 @@ type Checkpoint struct {
 
 // LightClient reads the latest finalized block of the light client that the network uses at an L1 block. It returns
 // ErrNotStarted if the light client had not started by then.
-func LightClient(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (Finality, error) {
+func LightClient(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) (Finality, error) {
 	f, err := lightClient(ctx, c, d, at)
 	if err != nil {
 		return Finality{}, fmt.Errorf("read the light client at L1 block %d: %w", at.Number, err)
@@ -36,7 +36,7 @@ func LightClient(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at t
 	return f, nil
 }
 
-func lightClient(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (Finality, error) {
+func lightClient(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) (Finality, error) {
 	r, err := openCurrent(ctx, c, d, at)
 	if err != nil {
 		return Finality{}, err

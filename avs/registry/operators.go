@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -42,7 +42,7 @@ type Stake struct {
 }
 
 // Operators reads all members of operator set 0 at a block, in ascending order of address.
-func Operators(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) ([]Operator, error) {
+func Operators(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) ([]Operator, error) {
 	out, err := operators(ctx, c, d, at)
 	if err != nil {
 		return nil, fmt.Errorf("read the operators at L1 block %d: %w", at.Number, err)
@@ -50,7 +50,7 @@ func Operators(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at typ
 	return out, nil
 }
 
-func operators(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) ([]Operator, error) {
+func operators(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) ([]Operator, error) {
 	r, err := open(ctx, c, d, at)
 	if err != nil {
 		return nil, err

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
@@ -32,7 +32,7 @@ const (
 // one stopped. It is safe for concurrent use, and concurrent requests for the same table share the work.
 type Reader struct {
 	chain *chain.Chain
-	d     *deploy.Deployment
+	d     *deployment.Deployment
 
 	mu       sync.Mutex      // Guards the fields below.
 	readings []*tableReading // At most tablesKept, oldest first.
@@ -51,7 +51,7 @@ type tableReading struct {
 }
 
 // NewReader returns a Reader with an empty cache. It makes no requests.
-func NewReader(c *chain.Chain, d *deploy.Deployment) *Reader {
+func NewReader(c *chain.Chain, d *deployment.Deployment) *Reader {
 	return &Reader{chain: c, d: d, keys: make(map[types.Hash]*bls.PublicKey)}
 }
 

@@ -12,7 +12,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -30,7 +30,7 @@ const logRange = 5_000
 type contracts struct {
 	chain *chain.Chain
 	view  chain.View
-	d     *deploy.Deployment
+	d     *deployment.Deployment
 	avs   *bindings.EspressoAVSCaller
 	light *bindings.LightClientCaller
 	// lightAddress is the address of light.
@@ -38,7 +38,7 @@ type contracts struct {
 }
 
 // open returns the bindings at a block. It checks that the deployment is for this chain and that the contracts exist.
-func open(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (*contracts, error) {
+func open(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) (*contracts, error) {
 	if c.ChainID() != d.ChainID {
 		return nil, fmt.Errorf("the deployment file is for chain %d, but the RPCs serve chain %d: use a file and "+
 			"RPCs for the same chain", d.ChainID, c.ChainID())
@@ -60,7 +60,7 @@ func open(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1
 
 // openCurrent is like open, but binds the light client that the network uses at that block. open binds the first one,
 // which holds the chain's genesis.
-func openCurrent(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (*contracts, error) {
+func openCurrent(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) (*contracts, error) {
 	r, err := open(ctx, c, d, at)
 	if err != nil {
 		return nil, err

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -49,7 +49,7 @@ func protocolOf(version string) types.Protocol {
 }
 
 // Releases returns the release notices in a range of finalized L1 blocks, oldest first.
-func Releases(ctx context.Context, c *chain.Chain, d *deploy.Deployment, from, to uint64) ([]Release, error) {
+func Releases(ctx context.Context, c *chain.Chain, d *deployment.Deployment, from, to uint64) ([]Release, error) {
 	id, err := eventID(bindings.EspressoAVSMetaData, "ReleaseNotice")
 	if err != nil {
 		return nil, err

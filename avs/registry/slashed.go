@@ -8,14 +8,14 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // SlashedPart returns the fraction of an operator's stake that any AVS has slashed, from 0 to 1. Of all strategies in
 // the AVS's operator sets, it uses the one that lost the most. It makes three requests.
 func SlashedPart(
-	ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, at types.L1Ref,
+	ctx context.Context, c *chain.Chain, d *deployment.Deployment, operator types.Address, at types.L1Ref,
 ) (float64, error) {
 	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, c.At(at))
 	if err != nil {

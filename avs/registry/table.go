@@ -11,7 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -35,13 +35,13 @@ type LeftOut struct {
 
 // ReadTable reads the stake table at an L1 block, which should be finalized. Errors that wrap chain.ErrUnavailable are
 // temporary. To read many tables, or to resume after a failure, use a Reader.
-func ReadTable(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (*Table, error) {
+func ReadTable(ctx context.Context, c *chain.Chain, d *deployment.Deployment, at types.L1Ref) (*Table, error) {
 	return NewReader(c, d).Table(ctx, at)
 }
 
 // window returns the slashable window, which is the number of L1 blocks for which stake stays slashable after its owner
 // starts to remove it.
-func window(ctx context.Context, v chain.View, d *deploy.Deployment) (uint64, error) {
+func window(ctx context.Context, v chain.View, d *deployment.Deployment) (uint64, error) {
 	am, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, v)
 	if err != nil {
 		return 0, err
@@ -62,7 +62,7 @@ func window(ctx context.Context, v chain.View, d *deploy.Deployment) (uint64, er
 }
 
 // membersOf returns the members of operator set 0, sorted by address.
-func membersOf(ctx context.Context, v chain.View, d *deploy.Deployment) ([]common.Address, error) {
+func membersOf(ctx context.Context, v chain.View, d *deployment.Deployment) ([]common.Address, error) {
 	am, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, v)
 	if err != nil {
 		return nil, err

@@ -6,7 +6,7 @@ import (
 	"context"
 
 	"github.com/espresso-avs/espresso/avs/chain"
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
@@ -29,7 +29,7 @@ func (c *Checkpoint) Verifier() *client.Verifier { return client.NewFollower(c.C
 
 // Read reads the latest finalized checkpoint of a deployment. The verifiers that are made from it use ethereum to look
 // up the commitments to old stake tables, so it must stay open.
-func Read(ctx context.Context, ethereum *chain.Chain, d *deploy.Deployment) (*Checkpoint, error) {
+func Read(ctx context.Context, ethereum *chain.Chain, d *deployment.Deployment) (*Checkpoint, error) {
 	a, err := registry.LatestAnchor(ctx, ethereum, d)
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func Read(ctx context.Context, ethereum *chain.Chain, d *deploy.Deployment) (*Ch
 // Dial is like Read for a deployment file and Ethereum JSON-RPC URLs. If there are several URLs, a majority of them
 // must agree. It leaves no connection open, and connects again if the commitment to an old stake table is needed.
 func Dial(ctx context.Context, deploymentFile string, rpcURLs ...string) (*Checkpoint, error) {
-	d, err := deploy.Load(deploymentFile)
+	d, err := deployment.Load(deploymentFile)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func Dial(ctx context.Context, deploymentFile string, rpcURLs ...string) (*Check
 }
 
 // FromAnchor is like Dial for a checkpoint that the caller has already read from Ethereum. It makes no request.
-func FromAnchor(a *registry.Anchor, d *deploy.Deployment, rpcURLs ...string) *Checkpoint {
+func FromAnchor(a *registry.Anchor, d *deployment.Deployment, rpcURLs ...string) *Checkpoint {
 	return newCheckpoint(a, d, func(ctx context.Context, e types.Epoch) (types.Hash, error) {
 		again, err := chain.New(chain.Config{URLs: rpcURLs, ChainID: d.ChainID})
 		if err != nil {
@@ -70,7 +70,7 @@ func FromAnchor(a *registry.Anchor, d *deploy.Deployment, rpcURLs ...string) *Ch
 	})
 }
 
-func newCheckpoint(a *registry.Anchor, d *deploy.Deployment,
+func newCheckpoint(a *registry.Anchor, d *deployment.Deployment,
 	oldTable func(context.Context, types.Epoch) (types.Hash, error)) *Checkpoint {
 	table := func(ctx context.Context, e types.Epoch) (types.Hash, error) {
 		switch e {

@@ -1,4 +1,8 @@
-package deploy
+// Package deployment reads and writes the deployment file, which lists the addresses of a network's contracts. It also
+// verifies the file against the chain, and finds the contracts that have replaced the listed ones.
+//
+// It sends no transactions, so nodes and clients can import it. Package deploy creates the contracts.
+package deployment
 
 import (
 	"context"
@@ -10,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/rpc"
@@ -48,6 +53,31 @@ type Deployment struct {
 	Vouchers    common.Address `json:"vouchers,omitzero"`
 
 	unknown map[string]json.RawMessage // Keys from a later release, which Encode preserves.
+}
+
+// CoreAddresses are the addresses of the EigenLayer core contracts. For an upgradeable contract, it is that of the
+// proxy.
+type CoreAddresses struct {
+	AllocationManager    common.Address `json:"allocation_manager"`
+	DelegationManager    common.Address `json:"delegation_manager"`
+	StrategyManager      common.Address `json:"strategy_manager"`
+	EigenPodManager      common.Address `json:"eigen_pod_manager"`
+	AVSDirectory         common.Address `json:"avs_directory"`
+	RewardsCoordinator   common.Address `json:"rewards_coordinator"`
+	PermissionController common.Address `json:"permission_controller"`
+	KeyRegistrar         common.Address `json:"key_registrar"`
+	StrategyFactory      common.Address `json:"strategy_factory"`
+}
+
+// MainnetID is the chain id of Ethereum's mainnet.
+const MainnetID = 1
+
+// PrivateCore reports whether the deployment runs on a private copy of the EigenLayer core, whose stake has no value.
+//
+// The marker is the test token, which only a private core has. A separate key would stop releases 0.1.0 and 0.2.0 from
+// loading the file, because they reject unknown keys. A file for mainnet never counts as private.
+func (d *Deployment) PrivateCore() bool {
+	return d.Token != (common.Address{}) && d.ChainID != MainnetID
 }
 
 // Domain returns the EIP-712 domain of all signatures on this deployment.
@@ -132,6 +162,15 @@ func (w wrongFile) Error() string        { return string(w) }
 func (w wrongFile) Is(target error) bool { return target == ErrWrongFile }
 
 func wrongFilef(text string, a ...any) error { return wrongFile(fmt.Sprintf(text, a...)) }
+
+// Backend is the part of an Ethereum client that is needed to deploy the contracts and to verify them.
+// *ethclient.Client implements it.
+type Backend interface {
+	bind.ContractBackend
+	ethereum.TransactionReader
+	ethereum.ChainIDReader
+	BlockNumber(ctx context.Context) (uint64, error)
+}
 
 // Verify checks the deployment against the chain. The chain ID must match, every address must have code, and the
 // contracts must refer to each other. It returns ErrWrongFile if they do not.

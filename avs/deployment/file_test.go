@@ -1,4 +1,4 @@
-package deploy_test
+package deployment_test
 
 import (
 	"encoding/json"
@@ -9,7 +9,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 )
 
 func TestEncodeWritesOnlyKeysThatOlderReleasesKnow(t *testing.T) {
@@ -17,7 +17,7 @@ func TestEncodeWritesOnlyKeysThatOlderReleasesKnow(t *testing.T) {
 		deployed_at_block eigen_pod_manager espresso_avs key_registrar light_client permission_controller redistributing
 		rewards_coordinator sequencing_market slasher strategies strategy_factory strategy_manager timelock token
 		treasury`)
-	private := deploy.Deployment{Token: common.Address{1}, Redistributing: []common.Address{{2}}}
+	private := deployment.Deployment{Token: common.Address{1}, Redistributing: []common.Address{{2}}}
 	raw, err := private.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -29,18 +29,18 @@ func TestEncodeWritesOnlyKeysThatOlderReleasesKnow(t *testing.T) {
 	if got := slices.Sorted(maps.Keys(keys)); !slices.Equal(got, released) {
 		t.Errorf("releases 0.1.0 and 0.2.0 cannot load a file with the keys %v", got)
 	}
-	if read, err := deploy.Decode(raw); err != nil || !read.PrivateCore() {
+	if read, err := deployment.Decode(raw); err != nil || !read.PrivateCore() {
 		t.Errorf("the marker of the private core was lost: %v", err)
 	}
 }
 
 func TestDecodeKeepsTheKeysOfALaterRelease(t *testing.T) {
-	core, err := deploy.Decode([]byte(`{"chain_id": 7, "slasher": "0x0000000000000000000000000000000000000001",
+	core, err := deployment.Decode([]byte(`{"chain_id": 7, "slasher": "0x0000000000000000000000000000000000000001",
 		"slasher2": "0x0000000000000000000000000000000000000002", "successors": [{"from": 5}]}`))
 	if err != nil || core.ChainID != 7 || core.Slasher != common.HexToAddress("0x01") || core.PrivateCore() {
 		t.Fatalf("%+v, %v", core, err)
 	}
-	var next deploy.Deployment
+	var next deployment.Deployment
 	next.Inherit(core)
 	raw, err := next.Encode()
 	if err != nil || !json.Valid(raw) || !strings.Contains(string(raw), `"slasher2": "0x00`) ||
@@ -59,7 +59,7 @@ func TestDecodeNamesTheLineOfAMistake(t *testing.T) {
 		`"chain_id": 2`:         "chain_id",
 		`"strategies": [,]`:     "invalid",
 	} {
-		_, err := deploy.Decode([]byte("{\n\"chain_id\": 1,\n" + line + "\n}"))
+		_, err := deployment.Decode([]byte("{\n\"chain_id\": 1,\n" + line + "\n}"))
 		if err == nil || !strings.HasPrefix(err.Error(), "line 3") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want line 3 and %q", line, err, want)
 		}
