@@ -25,7 +25,7 @@ const maxSourceLag = 16
 func (a *Aggregator) pollOperators(ctx context.Context, l1 *l1State) error {
 	limited, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
-	responses := failover.All(limited, a.sources, a.sources.Available(),
+	responses := failover.Poll(limited, a.sources,
 		func(ctx context.Context, s Source) (*types.Checkpoint, error) { return s.Latest(ctx) })
 	var errs []error
 	for _, got := range responses {

@@ -139,10 +139,8 @@ type transport struct{ to executor }
 
 // newClient returns a go-ethereum client whose requests go to an executor. The host in name appears in its errors.
 func newClient(name string, to executor) (*rpc.Client, error) {
-	_, host, _ := strings.Cut(name, "://")
-	host, _, _ = strings.Cut(host, "/")
 	now := context.Background() //nolint:forbidigo // no connection is opened here
-	client, err := ethdial.Over(now, "http://"+host, transport{to})
+	client, err := ethdial.Over(now, name, transport{to})
 	if err != nil {
 		return nil, fmt.Errorf("create a client for %s: %w", name, err)
 	}

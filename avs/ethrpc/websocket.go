@@ -46,7 +46,7 @@ func (w *socketWire) connect(ctx context.Context) (*rpc.Client, error) {
 	if client := w.current(); client != nil {
 		return client, nil
 	}
-	client, err := ethdial.RPC(ctx, w.url, 0)
+	client, err := ethdial.Socket(ctx, w.url)
 	if err != nil {
 		return nil, err
 	}

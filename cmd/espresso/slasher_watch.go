@@ -93,7 +93,7 @@ func watchAccusations(
 			}
 		}
 		found, l1Err := slashingsOf(c.Context, eth, accused, &seen)
-		responses := failover.All(c.Context, nodes, nodes.Available(),
+		responses := failover.Poll(c.Context, nodes,
 			func(ctx context.Context, n watchedNode) ([]accusation, error) {
 				return n.accusations(ctx, cfg, eth, accused)
 			})

@@ -21,6 +21,7 @@ type Member[T any] struct {
 	// The group's mutex guards the following fields.
 	timedOut time.Time
 	behind   bool
+	height   uint64 // The height in the last call of Highest.
 }
 
 // DefaultSkip is a value for Options.Skip that suits a service that polls every few seconds.
@@ -66,7 +67,8 @@ func (g *Group[T]) Ordered() []*Member[T] {
 	return g.without(func(*Member[T]) bool { return false })
 }
 
-// Available is like Ordered, but leaves out the members that timed out recently, unless all did.
+// Available is like Ordered, but leaves out the members that timed out recently, unless all did. To query all
+// sources repeatedly, use Poll instead.
 func (g *Group[T]) Available() []*Member[T] { return g.without(g.skipped) }
 
 // Current is like Ordered, but leaves out the members that are behind, unless all are. Use it if an outdated response
@@ -119,4 +121,10 @@ func (g *Group[T]) SetBehind(m *Member[T], behind bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	m.behind = behind
+}
+
+func (g *Group[T]) isBehind(m *Member[T]) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return m.behind
 }

@@ -118,3 +118,24 @@ func TestHighestPutsStaleAndInvalidSourcesLast(t *testing.T) {
 		heights["a"]++
 	}
 }
+
+func TestPollOnlySkipsASourceThatTimedOutIfAnotherIsGood(t *testing.T) {
+	for others, want := range map[uint64]uint64{0: 10, 3: 10, 9: 9} { // The others are down, behind or good.
+		n := newNetwork(Options{Skip: time.Hour, MaxLag: 2}, nil)
+		var best uint64
+		for _, failure := range []error{nil, context.DeadlineExceeded, nil} {
+			best, _ = Highest(t.Context(), n.Group, func(_ context.Context, name string) (uint64, error) {
+				switch {
+				case name == "a":
+					return 10, failure
+				case others == 0:
+					return 0, errors.New("connection refused")
+				}
+				return others, nil
+			}, func(h uint64) uint64 { return h })
+		}
+		if best != want {
+			t.Errorf("with the others at height %d: got height %d, want %d", others, best, want)
+		}
+	}
+}

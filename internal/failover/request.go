@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 )
@@ -71,13 +72,25 @@ func All[T, R any](ctx context.Context, g *Group[T], members []*Member[T], reque
 	return responses
 }
 
-// Highest sends the request to all available sources, and returns the result with the greatest height. It marks the
-// sources that failed or are more than MaxLag lower as behind. The request must verify its result, because a source
-// could otherwise win by claiming to be ahead.
+// Poll is like All for the available members. If each of them fails or is behind, it also sends the request to those
+// that timed out recently, because one of those may be the only good source.
+func Poll[T, R any](ctx context.Context, g *Group[T], request Request[T, R]) []Response[T, R] {
+	available := g.Available()
+	responses := All(ctx, g, available, request)
+	if slices.ContainsFunc(responses, func(r Response[T, R]) bool { return r.Err == nil && !g.isBehind(r.From) }) {
+		return responses
+	}
+	skipped := slices.DeleteFunc(g.Ordered(), func(m *Member[T]) bool { return slices.Contains(available, m) })
+	return append(responses, All(ctx, g, skipped, request)...)
+}
+
+// Highest calls Poll, and returns the result with the greatest height. It marks the sources that failed or are more
+// than MaxLag lower as behind, at least until their height changes. The request must verify its result, because a
+// source could otherwise win by claiming to be ahead.
 func Highest[T, R any](ctx context.Context, g *Group[T], request Request[T, R], height func(R) uint64) (R, error) {
 	var best *R
 	var failures []error
-	responses := All(ctx, g, g.Available(), request)
+	responses := Poll(ctx, g, request)
 	for _, got := range responses {
 		if got.Err != nil {
 			failures = append(failures, got.Err)
@@ -89,8 +102,14 @@ func Highest[T, R any](ctx context.Context, g *Group[T], request Request[T, R], 
 		var none R
 		return none, join(failures)
 	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	for _, got := range responses {
-		g.SetBehind(got.From, got.Err != nil || height(*best)-height(got.Value) > g.options.MaxLag)
+		m, h := got.From, uint64(0)
+		if got.Err == nil {
+			h = height(got.Value)
+		}
+		m.behind, m.height = got.Err != nil || height(*best)-h > g.options.MaxLag || m.behind && h == m.height, h
 	}
 	return *best, nil
 }

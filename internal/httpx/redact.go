@@ -17,11 +17,22 @@ func Redact(raw string) string {
 	if err != nil || u.Host == "" {
 		return "(unreadable URL)"
 	}
+	if isAmbiguous(raw) {
+		return "(URL that needs percent-encoding)"
+	}
 	shown := u.Scheme + "://" + u.Host
 	if u.User != nil || len(u.Path) > 1 || u.RawQuery != "" {
 		shown += "/…"
 	}
 	return shown
+}
+
+// isAmbiguous reports whether a URL has an @ after its host. If a password has an unescaped /, ? or #, the parser takes
+// the text before that character for the host and the port.
+func isAmbiguous(raw string) bool {
+	_, rest, _ := strings.Cut(raw, "//")
+	end := strings.IndexAny(rest, "/?#")
+	return end >= 0 && strings.Contains(rest[end:], "@")
 }
 
 // RedactAll applies Redact to each URL.
@@ -47,8 +58,14 @@ func Scrub(text string, urls ...string) string {
 		if err != nil || u.Host == "" {
 			continue
 		}
-		// The host stays readable, even if it contains the user name or a word of the path.
-		pairs = append(pairs, [2]string{u.String(), shown}, [2]string{u.Redacted(), shown}, [2]string{u.Host, u.Host})
+		pairs = append(pairs, [2]string{u.String(), shown}, [2]string{u.Redacted(), shown})
+		if isAmbiguous(raw) {
+			for part := range strings.FieldsSeq(u.Hostname() + " " + u.Port()) {
+				pairs = append(pairs, [2]string{part, "…"})
+			}
+		} else { // The host stays readable, even if it contains the user name or a word of the path.
+			pairs = append(pairs, [2]string{u.Host, u.Host})
+		}
 		for _, secret := range secretsOf(u) {
 			if len(secret) >= minSecret {
 				pairs = append(pairs, [2]string{secret, "…"})

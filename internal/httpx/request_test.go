@@ -118,3 +118,24 @@ func TestFetchLimitsSizeAndTime(t *testing.T) {
 		}
 	})
 }
+
+func TestFetchHidesPasswordsWithUnescapedCharacters(t *testing.T) {
+	client := &http.Client{Transport: transport(func(r *http.Request) (*http.Response, error) {
+		return nil, fmt.Errorf("dial port %s: lookup %s: no such host", r.URL.Port(), r.URL.Hostname())
+	})}
+	for _, start := range []string{"user:4711", "user:x4711", "user:x@4711", "x4711", "x4711:"} {
+		for _, character := range "/?#@" {
+			raw := fmt.Sprintf("http://%s%c4711@host/v0", start, character)
+			_, err := httpx.Parse(raw)
+			if err == nil {
+				_, err = httpx.Fetch(t.Context(), client, httpx.Request{URL: httpx.NodeBase(raw)}, 1024)
+			}
+			if err == nil || strings.Contains(err.Error()+httpx.Redact(raw), "4711") {
+				t.Errorf("%s: got %v and %s", raw, err, httpx.Redact(raw))
+			}
+		}
+	}
+	if _, err := httpx.Parse("https://host:8443/logo@2x.png?from=a@b"); err != nil {
+		t.Errorf("a valid URL: %v", err)
+	}
+}

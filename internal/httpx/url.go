@@ -20,6 +20,10 @@ func Parse(raw string, schemes ...string) (*url.URL, error) {
 		return nil, errors.New("want a single URL without spaces")
 	}
 	u, err := url.Parse(raw)
+	// An @ is valid in a path or a query. Fragments are dropped, so Redact would not see one there.
+	if isAmbiguous(raw) && (err != nil || strings.Contains(u.Fragment, "@")) {
+		return nil, errors.New("percent-encode the characters /, ?, # and @ in the user name and the password")
+	}
 	if err != nil || u.Host == "" || !slices.Contains(schemes, u.Scheme) {
 		return nil, fmt.Errorf("want %s://host, with an optional port and path", strings.Join(schemes, "://host or "))
 	}

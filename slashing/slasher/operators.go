@@ -54,7 +54,7 @@ func newOperators(set Settings, d Deps) *operators {
 // network. It only records a success if a node would have the evidence of a new offense.
 func (o *operators) poll(ctx context.Context) (reports []report, reached []*failover.Member[operator]) {
 	var failures []error
-	responses := failover.All(ctx, o.group, o.group.Available(), readEvidence)
+	responses := failover.Poll(ctx, o.group, readEvidence)
 	for _, got := range responses {
 		if got.Err != nil {
 			o.log.Debug().Err(got.Err).Msg("failed to get evidence from operator")

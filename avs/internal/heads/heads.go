@@ -62,7 +62,7 @@ func (t *Tracker[T]) Compare(ctx context.Context) (head *types.Header, err error
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	responses := failover.All(ctx, t.group, t.group.Available(), t.header(nil))
+	responses := failover.Poll(ctx, t.group, t.header(nil))
 	reference := t.reference(ctx, responses)
 	for _, got := range responses {
 		if got.Err == nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
-// maxResponseBytes limits the size of one response over HTTP.
+// maxResponseBytes limits the size of one response.
 const maxResponseBytes = 128 << 20
 
 // Client is like RPC with the default timeout, but returns a typed client.
@@ -31,7 +31,8 @@ func Client(ctx context.Context, url string) (*ethclient.Client, error) {
 }
 
 // RPC returns a client for an http, https, ws or wss URL, or for the path of an IPC socket. The timeout limits each
-// HTTP request. If it is zero, the request's deadline applies, or else httpx.DefaultTimeout.
+// request to a URL. If it is zero, the request's deadline applies, or else httpx.DefaultTimeout. The client of a URL
+// connects at its first request, and does not support subscriptions.
 func RPC(ctx context.Context, url string, timeout time.Duration) (*rpc.Client, error) {
 	if !strings.Contains(url, ":") {
 		client, err := rpc.DialIPC(ctx, url)
@@ -41,21 +42,23 @@ func RPC(ctx context.Context, url string, timeout time.Duration) (*rpc.Client, e
 	if err != nil {
 		return nil, fmt.Errorf("invalid URL: %w", err)
 	}
-	if strings.HasPrefix(u.Scheme, "http") {
-		client := httpx.NewClient(httpx.ClientOptions{Timeout: timeout, Transport: httpx.SharedTransport})
-		return Over(ctx, u.Scheme+"://"+u.Host, forwarder{url, client})
+	options := httpx.ClientOptions{Timeout: timeout, Transport: httpx.SharedTransport}
+	if secure, ok := strings.CutPrefix(u.Scheme, "ws"); ok {
+		options.Transport = newSocketTransport(*u)
+		u.Scheme = "http" + secure
+		url = u.String()
 	}
-	ctx, cancel := context.WithTimeout(ctx, httpx.DefaultTimeout)
-	defer cancel()
-	client, err := rpc.DialWebsocket(ctx, u.String(), "")
-	return client, httpx.ScrubError(err, url)
+	return Over(ctx, url, forwarder{url, httpx.NewClient(options)})
 }
 
-// Over returns a client that passes its requests to the transport. The HTTP URL only names the server in errors, and
-// must not contain credentials.
+// Over returns a client that passes its requests to the transport. The URL only names the server in errors.
 func Over(ctx context.Context, url string, transport http.RoundTripper) (*rpc.Client, error) {
+	scheme, host, _ := strings.Cut(httpx.Redact(url), "://")
+	if host, _, _ = strings.Cut(host, "/"); scheme != "https" {
+		scheme = "http"
+	}
 	client := httpx.NewClient(httpx.ClientOptions{Transport: transport, CheckRedirect: httpx.NoRedirects})
-	return rpc.DialOptions(ctx, url, rpc.WithHTTPClient(client))
+	return rpc.DialOptions(ctx, scheme+"://"+host, rpc.WithHTTPClient(client))
 }
 
 // forwarder sends requests to a URL that go-ethereum never sees, and therefore cannot print.

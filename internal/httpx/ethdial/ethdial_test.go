@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/gorilla/websocket"
+
 	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 )
 
@@ -36,5 +38,43 @@ func TestClientSendsCredentialsAndHidesThemInErrors(t *testing.T) {
 				t.Errorf("%s over %s: sent %d of 3 credentials, and the error is %v", name, scheme, n, err)
 			}
 		}
+	}
+}
+
+func TestClientHidesCredentialsInWebSocketMessages(t *testing.T) {
+	var requests atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		conn, err := new(websocket.Upgrader).Upgrade(w, r, nil)
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		_, password, _ := r.BasicAuth()
+		echo := "rejected " + password + r.RequestURI
+		for call := (struct{ ID int }{}); password == "s3cret/a" && conn.ReadJSON(&call) == nil; {
+			switch requests.Add(1) {
+			case 1:
+				failure := map[string]any{"message": echo}
+				conn.WriteJSON(map[string]any{"jsonrpc": "2.0", "id": call.ID, "error": failure})
+			case 2:
+				conn.WriteMessage(websocket.CloseMessage, websocket.FormatCloseMessage(4000, echo))
+			default:
+				conn.WriteJSON(map[string]any{"jsonrpc": "2.0", "id": call.ID, "result": "0x7"})
+			}
+		}
+	}))
+	defer server.Close()
+	client, err := ethdial.Client(t.Context(), fmt.Sprintf("ws://user:s3cret%%2Fa@%s/s3cret-b", server.Listener.Addr()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		_, err := client.BlockNumber(t.Context())
+		if text := fmt.Sprint(err); !strings.Contains(text, "rejected") || strings.Contains(text, "s3cret") {
+			t.Errorf("the error is %v", err)
+		}
+	}
+	if number, err := client.BlockNumber(t.Context()); number != 7 {
+		t.Errorf("after the connection was closed: %d, %v", number, err)
 	}
 }
