@@ -1,5 +1,5 @@
 # Configuration of a full node, which follows the chain without stake and serves the same API as an operator
-# (docs/rollups/clients.md). Start it with:
+# (docs/services/full-node.md). Start it with:
 #   espresso node --config node.yaml
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
@@ -45,7 +45,7 @@ keep:
   # Whether to also delete the blocks that are older than `blocks`, and not only their payloads.
   prune_blocks: false
 
-# Storage in PostgreSQL instead of data_dir, which allows SQL queries (docs/services/postgres.md).
+# Storage in PostgreSQL instead of data_dir, which allows SQL queries (docs/services/full-node.md).
 postgres:
   # Whether to use PostgreSQL.
   enabled: false

@@ -702,7 +702,7 @@ paths:
     get:
       tags: [search]
       summary: 'Search a namespace''s transactions by prefix and time, in pages'
-      description: 'Only full nodes that use PostgreSQL support this (docs/rollups/clients.md). Other nodes return 501. If a rollup starts each transaction with its sender, this searches by sender.'
+      description: 'Only full nodes that use PostgreSQL support this (docs/services/full-node.md). Other nodes return 501. If a rollup starts each transaction with its sender, this searches by sender.'
       operationId: search_transactions
       parameters:
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
