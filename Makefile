@@ -167,3 +167,16 @@ reference: reasons ## regenerate docs/reference from the code and the sample con
 
 offered: ## record the public API of a new release in compat/offered
 	go test ./compat ./cmd/espresso ./aggregator ./operator ./operator/cocoa -run WasOffered -update
+
+# The generators of the site. Without micromamba, install them with `cargo install --locked NAME@VERSION`.
+SITE_TOOLS := mdbook=0.5.2 mdbook-mermaid=0.17.0
+SITE_PATH := PATH="$(CURDIR)/bin/site-tools/bin:$$PATH"
+
+.PHONY: site
+site: ## build the manual as a searchable site in dist/site, and check its links (needs micromamba, or mdBook)
+	@for tool in $(SITE_TOOLS); do \
+	  $(SITE_PATH) $${tool%=*} --version 2>/dev/null | grep -q "[ v]$${tool#*=}$$" || \
+	    micromamba create -qy -p "$(CURDIR)/bin/site-tools" -c conda-forge $(SITE_TOOLS) || \
+	    { echo "install micromamba, or run: cargo install --locked $(subst =,@,$(SITE_TOOLS))" >&2; exit 1; }; \
+	done
+	$(SITE_PATH) go run ./docs/site
