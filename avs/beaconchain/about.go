@@ -89,6 +89,9 @@ func (n *Node) multiproof(ctx context.Context, state string, wanted []position) 
 		&reply); err != nil {
 		return nil, err
 	}
+	if reply.Version == "" {
+		return nil, errors.New("the proof does not name its fork")
+	}
 	if err := CheckFork(reply.Version); err != nil {
 		return nil, err
 	}
@@ -105,7 +108,7 @@ func (n *Node) multiproof(ctx context.Context, state string, wanted []position) 
 
 // ByIndex returns the validators with the given indices at the node's head. It omits unknown indices.
 func (n *Node) ByIndex(ctx context.Context, indices ...int) (out []Listed, err error) {
-	for batch := range slices.Chunk(indices, 10*idsAtOnce) {
+	for batch := range slices.Chunk(indices, idsAtOnce) {
 		ids := make([]string, len(batch))
 		for k, i := range batch {
 			ids[k] = strconv.Itoa(i)

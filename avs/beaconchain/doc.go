@@ -6,7 +6,8 @@
 // before any ETH is sent.
 //
 // Every state is verified against the beacon block root in the execution layer (EIP-4788), so a beacon node can
-// withhold a state but cannot forge one. States of forks that the deployed EigenPods do not support are rejected.
+// withhold a state but cannot forge one. The package parses Electra, Fulu and Gloas states. A Gloas state can prove a
+// proposer (ProveProposer), but provides no proofs for EigenPods, which cannot verify its Merkle trees.
 //
 // The package implements SSZ hashing itself, because the proofs only need a few Merkle branches. General libraries
 // first decode two million validators into objects, which takes gigabytes of memory.

@@ -52,16 +52,17 @@ func (n *Node) Block(ctx context.Context, root Root) (Header, *State, error) {
 		return h, nil, err
 	}
 	s, err := n.state(ctx, "0x"+hex.EncodeToString(h.State[:]))
-	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-		return h, nil, fmt.Errorf("download the beacon state of slot %d: %w", h.Slot, err)
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled) {
+		// Some nodes only find a state by its slot. The root check below still applies.
+		s, err = n.state(ctx, strconv.FormatUint(h.Slot, 10))
+	}
+	if errors.Is(err, errStatus) {
+		return h, nil, fmt.Errorf("the beacon node has no state of slot %d (%w). Most nodes prune a state once a "+
+			"later one is final, after 13 to 19 minutes. For an older state, use an archive beacon node, such as "+
+			"Lodestar with --serveHistoricalState. Some nodes also need their debug API enabled", h.Slot, err)
 	}
 	if err != nil {
-		// Some nodes only find a state by its slot. The root check below still applies.
-		var bySlot error
-		if s, bySlot = n.state(ctx, strconv.FormatUint(h.Slot, 10)); bySlot != nil {
-			return h, nil, fmt.Errorf("the beacon node has no state of slot %d (nodes prune states after a few "+
-				"hours, and some only serve them if the debug API is enabled): %w", h.Slot, errors.Join(err, bySlot))
-		}
+		return h, nil, fmt.Errorf("read the beacon state of slot %d: %w", h.Slot, err)
 	}
 	if s.Root() != h.State {
 		return h, nil, errOtherBlock

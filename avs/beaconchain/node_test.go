@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -138,5 +139,66 @@ func TestAboutReportsTheFallbackToAWholeState(t *testing.T) {
 	if _, _, err := node.About(t.Context(), n.header.Root(), 5); err != nil ||
 		!strings.Contains(message, "--rest.namespace") {
 		t.Errorf("message %q, error %v", message, err)
+	}
+}
+
+func TestValidatorQueriesNameAtMost20IDs(t *testing.T) {
+	var total atomic.Int64
+	node := serve(t, "", func(w http.ResponseWriter, r *http.Request) {
+		ids := strings.Split(r.URL.Query().Get("id"), ",")
+		if total.Add(int64(len(ids))); len(ids) > 20 {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+		fmt.Fprint(w, `{"data":[]}`)
+	})
+	_, byKey := node.Validators(t.Context(), make([]beaconchain.Pubkey, 21)...)
+	_, byIndex := node.ByIndex(t.Context(), make([]int, 65)...)
+	if err := errors.Join(byKey, byIndex); err != nil || total.Load() != 21+65 {
+		t.Errorf("%d IDs were requested: %v", total.Load(), err)
+	}
+}
+
+// serveState starts a beacon node with one block. It omits the version header if fork is empty.
+func serveState(t *testing.T, h beaconchain.Header, fork string, state []byte) *beaconchain.Node {
+	return serve(t, "", func(w http.ResponseWriter, r *http.Request) {
+		if !strings.Contains(r.URL.Path, "/debug/") {
+			(&nodeOf{header: h}).ServeHTTP(w, r)
+			return
+		}
+		if fork != "" {
+			w.Header().Set("Eth-Consensus-Version", fork)
+		}
+		w.Header().Set("Content-Type", "application/octet-stream")
+		w.Write(state)
+	})
+}
+
+func TestNodeDetectsTheForkWithoutTheVersionHeader(t *testing.T) {
+	for _, fork := range []string{"fulu", "gloas"} {
+		raw := fixtureOf(t, fork)
+		want, err := beaconchain.ParseState(fork, raw)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h := beaconchain.Header{State: want.Root()}
+		node := serveState(t, h, "", raw)
+		if _, got, err := node.Block(t.Context(), h.Root()); err != nil || got.Fork() != fork {
+			t.Errorf("%s: %v", fork, err)
+		}
+		if err := node.Ready(t.Context()); (err == nil) != (fork == "fulu") {
+			t.Errorf("%s: Ready returned %v", fork, err)
+		}
+	}
+}
+
+func TestBlockDoesNotReportAnUnreadableStateAsPruned(t *testing.T) {
+	var h beaconchain.Header
+	for fork, want := range map[string]string{"": "Eth-Consensus-Version", "heze": "update it", "fulu": "damaged"} {
+		for _, size := range []int{10, 1 << 20} {
+			_, _, err := serveState(t, h, fork, make([]byte, size)).Block(t.Context(), h.Root())
+			if err == nil || strings.Count(err.Error(), want) != 1 || strings.Contains(err.Error(), "prune") {
+				t.Errorf("fork %q with %d bytes: %v", fork, size, err)
+			}
+		}
 	}
 }

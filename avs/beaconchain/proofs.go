@@ -31,8 +31,11 @@ func ProveState(h Header) StateProof {
 }
 
 // ProveValidators returns proofs of the validators' fields, which include the key, the withdrawal credentials and the
-// slashed flag. h must be the state's block.
+// slashed flag. h must be the state's block. It returns an error if EigenPods do not support the state's fork.
 func (s *State) ProveValidators(h Header, indices ...int) ([]ValidatorProof, error) {
+	if err := CheckFork(s.fork); err != nil {
+		return nil, err
+	}
 	root, toRoot := merkleize(s.fields, stateDepth, validatorsField)
 	if root != h.State {
 		return nil, errOtherBlock
@@ -65,8 +68,12 @@ type BalanceProof struct {
 	Proof      []byte
 }
 
-// ProveBalances returns proofs of the validators' balances. h must be the state's block.
+// ProveBalances returns proofs of the validators' balances. h must be the state's block. It returns an error if
+// EigenPods do not support the state's fork.
 func (s *State) ProveBalances(h Header, indices ...int) (BalancesProof, []BalanceProof, error) {
+	if err := CheckFork(s.fork); err != nil {
+		return BalancesProof{}, nil, err
+	}
 	root, toRoot := merkleize(s.fields, stateDepth, balancesField)
 	if root != h.State {
 		return BalancesProof{}, nil, errOtherBlock

@@ -22,6 +22,7 @@ type ProposerProof struct {
 	ProposersPath   []Root
 	Credentials     Root
 	CredentialsPath []Root
+	Progressive     bool // Whether the paths lead through the progressive trees of Gloas.
 }
 
 // LookaheadEnd returns the first slot whose proposer the state does not name.
@@ -48,26 +49,47 @@ func (s *State) ProveProposer(h Header, slot uint64) (*ProposerProof, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := s.ProveValidators(h, proposer.Index)
+	root, inState := s.proveField(lookaheadField)
+	if root != h.State {
+		return nil, errOtherBlock
+	}
+	toState, err := s.validatorBranch(proposer.Index)
 	if err != nil {
 		return nil, err
 	}
 	const fieldsDepth, credentialsField = 3, 1
 	list, leaf := chunks(s.parts[lookaheadField]), s.placeOf(slot)/4
 	_, inList := merkleize(list, lookaheadDepth, leaf)
-	_, inState := merkleize(s.fields, stateDepth, lookaheadField)
-	_, inValidator := merkleize(found[0].Fields[:], fieldsDepth, credentialsField)
+	fields := proposer.fields()
+	_, inValidator := merkleize(fields[:], fieldsDepth, credentialsField)
 	_, inHeader := merkleize(h.leaves(), headerDepth, stateInHeader)
 	return &ProposerProof{
 		Header:          [3]Root{uintRoot(h.Proposer), h.Parent, inHeader[0][headerDepth-1]},
 		Proposers:       list[leaf],
-		ProposersPath:   slices.Concat(inList[0], inState[0]),
-		Credentials:     found[0].Fields[credentialsField],
-		CredentialsPath: slices.Concat(inValidator[0], chunks(found[0].Proof)),
+		ProposersPath:   slices.Concat(inList[0], inState),
+		Credentials:     proposer.Credentials,
+		CredentialsPath: slices.Concat(inValidator[0], toState),
+		Progressive:     s.progressive(),
 	}, nil
 }
 
-// WithProposersInTurn returns a copy of a Fulu state in which validator s mod n proposes in slot s, where n is the
+// validatorBranch returns the Merkle branch from a validator to the state's root.
+func (s *State) validatorBranch(index int) (branch []Root, err error) {
+	leaves, err := validatorSchema.leaves(s.parts[validatorsField])
+	if err != nil {
+		return nil, err
+	}
+	if s.progressive() {
+		_, branch = merkleizeProgressive(leaves, 0, index)
+	} else {
+		_, branches := merkleize(leaves, validatorDepth, index)
+		branch = branches[0]
+	}
+	_, inState := s.proveField(validatorsField)
+	return slices.Concat(branch, []Root{lengthRoot(len(leaves))}, inState), nil
+}
+
+// WithProposersInTurn returns a copy of the state in which validator s mod n proposes in slot s, where n is the
 // number of validators. It is meant for development chains.
 func (s *State) WithProposersInTurn() (*State, error) {
 	if len(s.parts) <= lookaheadField {

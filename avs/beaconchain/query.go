@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -101,7 +102,8 @@ func (n *Node) validatorsByKey(ctx context.Context, state string, keys []Pubkey)
 	return out, nil
 }
 
-const idsAtOnce = 30 // Servers limit a URL to about 4 KB.
+// idsAtOnce is the number of validators in one query. The API allows 64, but Lodestar 1.44 rejects more than 20.
+const idsAtOnce = 20
 
 func (n *Node) validators(ctx context.Context, state, query string) ([]Listed, error) {
 	var reply struct {
@@ -155,6 +157,23 @@ func (n *Node) Ready(ctx context.Context) error {
 		return fmt.Errorf("request a state from the beacon node (some nodes only serve states if the debug API is "+
 			"enabled): %w", err)
 	}
-	defer func() { _ = resp.Body.Close() }() // only the headers are needed
-	return CheckFork(resp.Header.Get("Eth-Consensus-Version"))
+	defer func() { _ = resp.Body.Close() }() // only the beginning is needed
+	fork, _, err := forkOf(resp)
+	if err != nil {
+		return err
+	}
+	return CheckFork(fork)
+}
+
+// ServesHistory reports whether the node serves a state from before its finalized block. By default, Lodestar and
+// Lighthouse do not. It returns false if the node does not respond in time.
+func (n *Node) ServesHistory(ctx context.Context) bool {
+	final, _, err := n.headerByID(ctx, "finalized")
+	if err != nil || final.Slot < 3*epochSlots {
+		return false
+	}
+	// A pruning node may still have the state at the start of an epoch.
+	slot := final.Slot - final.Slot%epochSlots - 2*epochSlots - 1
+	_, err = n.validators(ctx, strconv.FormatUint(slot, 10), "id=0")
+	return err == nil
 }

@@ -26,7 +26,8 @@ const (
 )
 
 var (
-	errNotFound = errors.New("HTTP 404 Not Found")
+	errStatus   = errors.New("HTTP") // The node responded with a status other than 200.
+	errNotFound = fmt.Errorf("%w 404 Not Found", errStatus)
 	errNoData   = errors.New(`the response has no "data" field`)
 )
 
@@ -60,7 +61,7 @@ func (n *Node) get(ctx context.Context, path, accept string) (*http.Response, er
 	if resp.StatusCode == http.StatusNotFound {
 		return nil, fmt.Errorf("%w: %.200q", errNotFound, text)
 	}
-	return nil, fmt.Errorf("HTTP %d %s: %.200q", resp.StatusCode, http.StatusText(resp.StatusCode), text)
+	return nil, fmt.Errorf("%w %d %s: %.200q", errStatus, resp.StatusCode, http.StatusText(resp.StatusCode), text)
 }
 
 // state downloads and parses a beacon state. It fails with context.DeadlineExceeded if the node stops sending.
@@ -92,18 +93,35 @@ func (n *Node) download(ctx context.Context, id string, progress func(int64, int
 		return "", nil, err
 	}
 	defer func() { _ = resp.Body.Close() }()
-	fork := strings.ToLower(resp.Header.Get("Eth-Consensus-Version"))
-	if err := CheckFork(fork); err != nil {
-		return "", nil, err
-	}
 	if kind := resp.Header.Get("Content-Type"); !strings.HasPrefix(kind, "application/octet-stream") {
 		return "", nil, fmt.Errorf("the response is %q instead of SSZ", kind)
 	}
-	raw, err := readAll(resp.Body, max(resp.ContentLength, 0), progress)
+	fork, body, err := forkOf(resp)
+	if err != nil {
+		return "", nil, err
+	}
+	raw, err := readAll(body, max(resp.ContentLength, 0), progress)
 	if err != nil {
 		return "", nil, fmt.Errorf("download the beacon state: %w", err)
 	}
 	return fork, raw, nil
+}
+
+// forkOf returns the fork of the state in a response, and a reader for the whole state. If a proxy has dropped the
+// header with the fork's name, it detects the fork from the beginning of the state.
+func forkOf(resp *http.Response) (fork string, body io.Reader, err error) {
+	if fork = strings.ToLower(resp.Header.Get("Eth-Consensus-Version")); fork != "" {
+		return fork, resp.Body, checkReadable(fork)
+	}
+	prefix := make([]byte, forkPrefix)
+	if _, err = io.ReadFull(resp.Body, prefix); err == nil {
+		if fork = detectFork(prefix); fork != "" {
+			return fork, io.MultiReader(bytes.NewReader(prefix), resp.Body), nil
+		}
+		err = errors.New("its content is not a state of a known fork")
+	}
+	return "", nil, fmt.Errorf("the beacon node's response has no Eth-Consensus-Version header (if you use a proxy, "+
+		"let it forward that header): %w", err)
 }
 
 // readAll reads a state and reports the progress after every read.

@@ -88,6 +88,14 @@ func list(element schema, limit uint64) schema {
 }
 
 func container(fields ...schema) schema {
+	return containerWith(fields, func(roots []Root) Root {
+		r, _ := merkleize(roots, depthOf(uint64(len(roots))))
+		return r
+	})
+}
+
+// containerWith returns the schema of a container. hash computes its root from the roots of its fields.
+func containerWith(fields []schema, hash func(roots []Root) Root) schema {
 	size := 0
 	for _, f := range fields {
 		if f.size == 0 {
@@ -105,8 +113,7 @@ func container(fields ...schema) schema {
 		if err != nil {
 			return Root{}, err
 		}
-		r, _ := merkleize(roots, depthOf(uint64(len(fields))))
-		return r, nil
+		return hash(roots), nil
 	}}
 }
 

@@ -11,6 +11,9 @@ const maxShape = 1 << 14
 // Multiproof returns the nodes for a request to GET /eth/v0/beacon/proof/state/{id}?format=…. It is for development
 // chains, and can only prove validators, balances and the roots of the state's fields.
 func (s *State) Multiproof(format []byte) ([]Root, error) {
+	if s.progressive() {
+		return nil, errors.New("multiproofs of Gloas states are not supported")
+	}
 	given, err := givenIn(format)
 	if err != nil {
 		return nil, err

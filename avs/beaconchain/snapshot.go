@@ -79,7 +79,7 @@ func (s *Snapshot) PendingWithdrawal(index uint64) (gwei uint64) {
 // leaves a queue between two requests for "head" would be counted twice or not at all.
 func (n *Node) Snapshot(ctx context.Context, slot uint64, keys ...Pubkey) (s *Snapshot, err error) {
 	s, state := &Snapshot{Slot: slot}, strconv.FormatUint(slot, 10)
-	if s.Spec, err = n.spec(ctx); err != nil {
+	if s.Spec, err = n.Spec(ctx); err != nil {
 		return nil, err
 	}
 	if s.Validators, err = n.validatorsByKey(ctx, state, keys); err != nil {
@@ -97,8 +97,8 @@ func (n *Node) Snapshot(ctx context.Context, slot uint64, keys ...Pubkey) (s *Sn
 	return s, nil
 }
 
-// spec reads the node's parameters. Clients omit different ones, and those keep their mainnet values.
-func (n *Node) spec(ctx context.Context) (Spec, error) {
+// Spec reads the node's parameters. Clients omit different ones, and those keep their mainnet values.
+func (n *Node) Spec(ctx context.Context) (Spec, error) {
 	reply := struct {
 		Data Spec `json:"data"`
 	}{MainnetSpec()}

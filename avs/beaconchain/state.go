@@ -42,7 +42,7 @@ type State struct {
 // ParseState parses and hashes the SSZ response to GET /eth/v2/debug/beacon/states/{id}. fork is the response's
 // Eth-Consensus-Version header. Hashing a mainnet state takes a few seconds.
 func ParseState(fork string, raw []byte) (*State, error) {
-	if err := CheckFork(fork); err != nil {
+	if err := checkReadable(fork); err != nil {
 		return nil, err
 	}
 	parts, err := split(forks[fork], raw)
@@ -67,8 +67,20 @@ func (s *State) Slot() uint64 { return binary.LittleEndian.Uint64(s.parts[slotFi
 
 // Root returns the state's hash tree root.
 func (s *State) Root() Root {
-	r, _ := merkleize(s.fields, stateDepth)
+	r, _ := s.proveField(slotField)
 	return r
+}
+
+// progressive reports whether the state and its validator registry are progressive Merkle trees.
+func (s *State) progressive() bool { return s.fork == "gloas" }
+
+// proveField returns the state's root and the Merkle branch of a field.
+func (s *State) proveField(field int) (Root, []Root) {
+	if s.progressive() {
+		return merkleizeFields(s.fields, field)
+	}
+	root, branches := merkleize(s.fields, stateDepth, field)
+	return root, branches[0]
 }
 
 // Indexed is a validator with its index and its balance in gwei.
@@ -129,17 +141,31 @@ func (s *State) WithPendingDeposits(deposits []Deposit) (*State, error) {
 	return out, nil
 }
 
-// emptyState is the template for new states. Its payload header has a variable-size field, so it cannot be all zeros.
-var emptyState = sync.OnceValue(func() *State {
-	parts := emptyOf(fulu)
-	parts[payloadHeaderField] = join(payloadHeader, emptyOf(payloadHeader))
-	fields, _ := rootsOf(fulu, parts) // This cannot fail, which a test of ParseState confirms.
-	return &State{"fulu", parts, fields}
-})
+// The templates for new states.
+var (
+	emptyFulu  = sync.OnceValue(func() *State { return emptyState("fulu", payloadHeaderField, payloadHeader) })
+	emptyGloas = sync.OnceValue(func() *State { return emptyState("gloas", payloadBidField, payloadBid) })
+)
+
+// emptyState returns a state without content. The given field is a container with an offset, so it cannot be all zeros.
+func emptyState(fork string, field int, nested []schema) *State {
+	parts := emptyOf(forks[fork])
+	parts[field] = join(nested, emptyOf(nested))
+	fields, _ := rootsOf(forks[fork], parts) // This cannot fail, which a test of ParseState confirms.
+	return &State{fork, parts, fields}
+}
 
 // NewState returns a Fulu state that only has a slot, validators and balances. It is meant for development chains.
 func NewState(slot uint64, validators []Validator, balances []uint64) (*State, error) {
-	empty := emptyState()
+	return newState(emptyFulu(), slot, validators, balances)
+}
+
+// NewGloasState is like NewState, but returns a Gloas state.
+func NewGloasState(slot uint64, validators []Validator, balances []uint64) (*State, error) {
+	return newState(emptyGloas(), slot, validators, balances)
+}
+
+func newState(empty *State, slot uint64, validators []Validator, balances []uint64) (*State, error) {
 	out := &State{fork: empty.fork, parts: slices.Clone(empty.parts), fields: slices.Clone(empty.fields)}
 	var registry, gwei []byte
 	for k := range validators {
@@ -156,7 +182,7 @@ func NewState(slot uint64, validators []Validator, balances []uint64) (*State, e
 			continue
 		}
 		var err error
-		if out.fields[field], err = fulu[field].root(part); err != nil {
+		if out.fields[field], err = forks[out.fork][field].root(part); err != nil {
 			return nil, err
 		}
 		out.parts[field] = part

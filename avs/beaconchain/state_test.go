@@ -14,9 +14,9 @@ import (
 // fuluRoot is the root of testdata/fulu.ssz.zst according to an independent library.
 const fuluRoot = "5d1fa107b4d656e99f057804d4278d7aa3846c2fa3d74fceefe5965fa9d328d8"
 
-func fixture(t testing.TB) []byte {
+func fixtureOf(t testing.TB, fork string) []byte {
 	t.Helper()
-	packed, err := os.ReadFile("testdata/fulu.ssz.zst")
+	packed, err := os.ReadFile("testdata/" + fork + ".ssz.zst")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,7 +33,7 @@ func fixture(t testing.TB) []byte {
 }
 
 func TestParseStateMatchesReferenceRoot(t *testing.T) {
-	raw := fixture(t)
+	raw := fixtureOf(t, "fulu")
 	s, err := beaconchain.ParseState("fulu", raw)
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func TestNewStateRoundTrips(t *testing.T) {
 }
 
 func TestParseStateRejectsTruncatedState(t *testing.T) {
-	raw := fixture(t)
+	raw := fixtureOf(t, "fulu")
 	for name, bad := range map[string][]byte{"nothing": nil, "half": raw[:len(raw)/2],
 		"one byte less": raw[:len(raw)-1]} {
 		if _, err := beaconchain.ParseState("fulu", bad); err == nil {
@@ -76,11 +76,10 @@ func TestParseStateRejectsTruncatedState(t *testing.T) {
 	}
 }
 
-// The deployed EigenPods support two forks. The error for any other fork must name it and give advice.
+// The error for a fork without a schema must name it and give advice.
 func TestParseStateRejectsUnsupportedForks(t *testing.T) {
-	for fork, want := range map[string]string{"gloas": "published no EigenPod", "deneb": "caught up",
-		"heze": "update it"} {
-		_, err := beaconchain.ParseState(fork, fixture(t))
+	for fork, want := range map[string]string{"deneb": "caught up", "heze": "update it"} {
+		_, err := beaconchain.ParseState(fork, fixtureOf(t, "fulu"))
 		if err == nil || !strings.Contains(err.Error(), fork) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", fork, err)
 		}

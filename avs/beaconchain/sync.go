@@ -19,8 +19,9 @@ var (
 // they have no peers, and a healthy network does not miss a whole epoch of blocks.
 const maxSyncDistance = 32
 
-// SyncedHead returns the slot of the node's head, if that head includes the effects of a given execution block. parent
-// is the parent beacon block root in that execution block's header.
+// SyncedHead returns the slot of the node's head, if the node has reached a given execution block. parent is the parent
+// beacon block root in that execution block's header. Before Gloas, the state at that slot includes the execution
+// block's deposits and requests. Since Gloas, only a later beacon block applies them.
 //
 // It returns ErrSyncing or ErrBehind otherwise. Such a node omits recent deposits and exits from its responses without
 // any error, so its responses must not be used to decide whether to send ETH.

@@ -45,6 +45,7 @@ func (s *Schedule) Prove(slot uint64, pod bool) (bindings.LookaheadProof, error)
 		Timestamp:       s.Timestamp,
 		StateSlot:       s.Header.Slot,
 		Header:          p.Header,
+		Progressive:     p.Progressive,
 		Proposers:       p.Proposers,
 		ProposersPath:   p.ProposersPath,
 		Credentials:     p.Credentials,
