@@ -14,7 +14,10 @@ l1_finality: 2
 l1_port: 0
 
 # Run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka. The choice is stored in data_dir.
+# The beacon chain forks to Gloas once the first operators have registered.
 amsterdam: false
+# Serve only the state of 128 L1 blocks and of 64 beacon blocks, as Ethereum's clients do by default.
+l1_prune: false
 
 # API port of the first operator. The others use the following ports. 0 uses 8770 if those ports are free, and otherwise
 # any free ports.

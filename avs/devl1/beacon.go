@@ -1,6 +1,7 @@
 package devl1
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"sort"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core"
@@ -34,8 +36,11 @@ const (
 // and states are derived from the execution blocks and from the validator registry, so it only stores the registry, and
 // only when the registry changes. beaconrules.go contains the state transition.
 type beaconChain struct {
-	chain *core.BlockChain
-	file  string // Empty if the chain is only kept in memory.
+	chain   *core.BlockChain
+	file    string // Empty if the chain is only kept in memory.
+	inputs  genesisInputs
+	pruning bool
+	gloas   atomic.Uint64 // The first block of the Gloas fork, or 0.
 
 	mu       sync.Mutex
 	stakings []staking // Sorted by block number. mu guards this field and the following ones.
@@ -58,6 +63,8 @@ type staking struct {
 	Deposits       []pendingDeposit                `json:"pending_deposits,omitempty"`
 	Withdrawals    []beaconchain.PartialWithdrawal `json:"pending_withdrawals,omitempty"`
 	Consolidations []beaconchain.Consolidation     `json:"pending_consolidations,omitempty"`
+	// Deferred holds the block's requests under Gloas, where the next block applies them.
+	Deferred [][]byte `json:"deferred_requests,omitempty"`
 
 	slot uint64 // The block's slot. It is only set while the block is applied.
 }
@@ -80,7 +87,8 @@ func (s *staking) clone() staking {
 func (s *staking) sameAs(o *staking) bool {
 	return slices.Equal(s.Validators, o.Validators) && slices.Equal(s.Balances, o.Balances) &&
 		slices.Equal(s.Due, o.Due) && slices.Equal(s.Deposits, o.Deposits) &&
-		slices.Equal(s.Withdrawals, o.Withdrawals) && slices.Equal(s.Consolidations, o.Consolidations)
+		slices.Equal(s.Withdrawals, o.Withdrawals) && slices.Equal(s.Consolidations, o.Consolidations) &&
+		slices.EqualFunc(s.Deferred, o.Deferred, bytes.Equal)
 }
 
 func (s *staking) queuedDeposits() []beaconchain.Deposit {
@@ -93,12 +101,19 @@ func (s *staking) queuedDeposits() []beaconchain.Deposit {
 
 const beaconFile = "beacon.json"
 
-func openBeaconChain(chain *core.BlockChain, dataDir string) (*beaconChain, error) {
-	b := &beaconChain{chain: chain, gains: map[beaconchain.Pubkey]int64{}, slashed: map[beaconchain.Pubkey]bool{}}
-	if dataDir == "" {
+func openBeaconChain(chain *core.BlockChain, cfg Config, inputs *genesisInputs) (*beaconChain, error) {
+	b := &beaconChain{
+		chain:   chain,
+		inputs:  *inputs,
+		pruning: cfg.Prune,
+		gains:   map[beaconchain.Pubkey]int64{},
+		slashed: map[beaconchain.Pubkey]bool{},
+	}
+	b.gloas.Store(inputs.GloasBlock)
+	if cfg.DataDir == "" {
 		return b, nil
 	}
-	b.file = filepath.Join(dataDir, beaconFile)
+	b.file = filepath.Join(cfg.DataDir, beaconFile)
 	raw, err := os.ReadFile(b.file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return b, nil
@@ -156,8 +171,11 @@ func (b *beaconChain) lastOf(slot uint64) *types.Header {
 
 // block returns the beacon block that contains an execution block, and the state after it.
 func (b *beaconChain) block(execution *types.Header) (h beaconchain.Header, s *beaconchain.State, err error) {
-	state := b.at(execution)
-	if s, err = beaconchain.NewState(b.slotOf(execution), state.Validators, state.Balances); err != nil {
+	state, newState := b.at(execution), beaconchain.NewState
+	if b.isGloas(execution.Number.Uint64()) {
+		newState = beaconchain.NewGloasState
+	}
+	if s, err = newState(b.slotOf(execution), state.Validators, state.Balances); err != nil {
 		return h, nil, err
 	}
 	if len(state.Deposits) > 0 {
@@ -185,6 +203,9 @@ func (b *beaconChain) extend(parent *types.Header, block *types.Block, requests 
 	next := before.clone()
 	next.Number, next.Block, next.slot = block.NumberU64(), block.Hash(), b.slotOf(block.Header())
 	next.applyWithdrawals()
+	if b.isGloas(next.Number) {
+		requests, next.Deferred = before.Deferred, requests
+	}
 	for _, r := range requests {
 		next.applyRequests(r[0], r[1:], b.depositDelay)
 	}

@@ -15,6 +15,11 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
+const (
+	maxIDs     = 20                // The number of validators that one query may name, as in Lodestar 1.44.
+	statesKept = 2 * slotsPerEpoch // On Ethereum, the finalized block is at least this many slots old.
+)
+
 // api returns a handler for the part of the standard beacon node API that deposits and proofs need.
 func (b *beaconChain) api() http.Handler {
 	mux := http.NewServeMux()
@@ -33,7 +38,7 @@ func (b *beaconChain) api() http.Handler {
 		respond(w, map[string]any{"head_slot": decimal(b.slotOf(b.chain.CurrentBlock())), "sync_distance": "0",
 			"is_syncing": false, "is_optimistic": false, "el_offline": false})
 	})
-	mux.HandleFunc("GET /eth/v1/config/spec", func(w http.ResponseWriter, _ *http.Request) { respond(w, beaconSpec()) })
+	mux.HandleFunc("GET /eth/v1/config/spec", func(w http.ResponseWriter, _ *http.Request) { respond(w, b.spec()) })
 	mux.HandleFunc("GET /eth/v1/beacon/states/{id}/{queue}", b.serveQueue)
 	mux.HandleFunc("GET /eth/v1/beacon/headers/{id}", b.serveHeader)
 	mux.HandleFunc("GET /eth/v2/debug/beacon/states/{id}", b.serveState)
@@ -76,8 +81,18 @@ func (b *beaconChain) find(id string) *types.Header {
 	return nil
 }
 
+// findState is like find, but returns nil if the block's state is pruned.
+func (b *beaconChain) findState(id string) *types.Header {
+	block := b.find(id)
+	if b.pruning && block != nil && block.Number.Cmp(b.chain.CurrentFinalBlock().Number) < 0 &&
+		block.Number.Uint64()+statesKept < b.chain.CurrentBlock().Number.Uint64() {
+		return nil
+	}
+	return block
+}
+
 func (b *beaconChain) serveHeader(w http.ResponseWriter, r *http.Request) {
-	h, _, ok := b.serve(w, r)
+	h, _, ok := b.serve(w, b.find(r.PathValue("id")))
 	if !ok {
 		return
 	}
@@ -88,7 +103,7 @@ func (b *beaconChain) serveHeader(w http.ResponseWriter, r *http.Request) {
 }
 
 func (b *beaconChain) serveState(w http.ResponseWriter, r *http.Request) {
-	if _, s, ok := b.serve(w, r); ok {
+	if _, s, ok := b.serve(w, b.findState(r.PathValue("id"))); ok {
 		w.Header().Set("Eth-Consensus-Version", s.Fork())
 		w.Header().Set("Content-Type", "application/octet-stream")
 		_, _ = w.Write(s.Encode())
@@ -97,7 +112,7 @@ func (b *beaconChain) serveState(w http.ResponseWriter, r *http.Request) {
 
 // serveMultiproof serves a multiproof in Lodestar's format.
 func (b *beaconChain) serveMultiproof(w http.ResponseWriter, r *http.Request) {
-	_, s, ok := b.serve(w, r)
+	_, s, ok := b.serve(w, b.findState(r.PathValue("id")))
 	if !ok {
 		return
 	}
@@ -119,10 +134,10 @@ func (b *beaconChain) serveMultiproof(w http.ResponseWriter, r *http.Request) {
 		"data": map[string]any{"leaves": leaves, "descriptor": "0x" + hex.EncodeToString(format)}})
 }
 
-// serve returns the block and state that a request refers to. If there is none, it responds with 404.
-func (b *beaconChain) serve(w http.ResponseWriter, r *http.Request) (h beaconchain.Header, s *beaconchain.State,
+// serve returns the beacon block and state of an execution block. If that is nil, it responds with 404.
+func (b *beaconChain) serve(w http.ResponseWriter, block *types.Header) (h beaconchain.Header, s *beaconchain.State,
 	ok bool) {
-	if block := b.find(r.PathValue("id")); block != nil {
+	if block != nil {
 		var err error
 		if h, s, err = b.block(block); err == nil {
 			return h, s, true
@@ -136,7 +151,7 @@ func (b *beaconChain) serve(w http.ResponseWriter, r *http.Request) (h beaconcha
 
 // serveQueue serves the pending deposits, partial withdrawals or consolidations of a state.
 func (b *beaconChain) serveQueue(w http.ResponseWriter, r *http.Request) {
-	block := b.find(r.PathValue("id"))
+	block := b.findState(r.PathValue("id"))
 	if block == nil {
 		http.NotFound(w, r)
 		return
@@ -160,13 +175,17 @@ func (b *beaconChain) serveQueue(w http.ResponseWriter, r *http.Request) {
 }
 
 func (b *beaconChain) serveValidators(w http.ResponseWriter, r *http.Request) {
-	block := b.find(r.PathValue("id"))
+	block := b.findState(r.PathValue("id"))
 	if block == nil {
 		http.NotFound(w, r)
 		return
 	}
 	state, out, query := b.at(block), []any{}, r.URL.Query()
 	ids, statuses := strings.Split(query.Get("id"), ","), strings.Split(query.Get("status"), ",")
+	if len(ids) > maxIDs {
+		http.Error(w, "too many validator IDs", http.StatusBadRequest)
+		return
+	}
 	for k, v := range state.Validators {
 		key := "0x" + hex.EncodeToString(v.Pubkey[:])
 		status := statusOf(&v, state.Balances[k], b.slotOf(block)/slotsPerEpoch)

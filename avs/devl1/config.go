@@ -40,12 +40,16 @@ type Config struct {
 	Age       time.Duration // How far in the past a new chain starts. The default is GenesisAge.
 	DataDir   string        // Where the chain is stored and resumed from, or empty to keep it in memory.
 	// Amsterdam runs a new chain under the Amsterdam (Glamsterdam) rules instead of Osaka. The choice is stored in
-	// DataDir, so a resumed chain keeps its fork.
+	// DataDir, so a resumed chain keeps its fork. The beacon chain stays at Fulu until L1.ForkToGloas is called, so
+	// that validators can be restaked first.
 	Amsterdam bool
 	// SlotSeconds makes the beacon chain's slots follow the clock, and gives its states a list of upcoming proposers,
 	// in which all validators take turns. Several blocks can then be in one slot. If it is 0, each block is a slot. It
 	// only applies to a new chain, because it changes all beacon block roots.
 	SlotSeconds uint8
+	// Prune hides old state, as Ethereum's clients do by default. JSON-RPC then serves the state of 128 blocks. The
+	// beacon node API serves the states since the finalized block, and at least those of 64 blocks.
+	Prune bool
 }
 
 // Validate returns all problems with the configuration in one error.

@@ -32,6 +32,8 @@ type genesisInputs struct {
 	Amsterdam bool `json:"amsterdam,omitempty"`
 	// SlotSeconds is the length of a beacon chain slot, or 0 if each block is a slot.
 	SlotSeconds uint8 `json:"slot_seconds,omitempty"`
+	// GloasBlock is the first block of the Gloas fork. It is added when the chain forks.
+	GloasBlock uint64 `json:"gloas_block,omitempty"`
 }
 
 const genesisInputsFile = "l1.json"
@@ -46,12 +48,14 @@ const (
 	versionAmsterdam = 3
 	// versionSlots adds beacon chain slots that follow the clock.
 	versionSlots = 4
+	// versionGloas adds the beacon chain's fork to Gloas.
+	versionGloas = 5
 	// genesisInputsVersion is the highest version that this release reads.
-	genesisInputsVersion = versionSlots
+	genesisInputsVersion = versionGloas
 )
 
-// loadGenesis returns the genesis of the chain in the data directory. For a new chain, it stores the inputs first.
-func loadGenesis(cfg Config) (*core.Genesis, error) {
+// loadGenesis returns the inputs of the chain in the data directory. For a new chain, it stores them first.
+func loadGenesis(cfg Config) (*genesisInputs, error) {
 	fresh := genesisInputs{Version: versionDeposits, ChainID: cfg.ChainID, Seed: cfg.Seed, Accounts: cfg.Accounts,
 		Time: uint64(time.Now().Add(-cfg.Age).Unix())}
 	if cfg.Amsterdam {
@@ -61,12 +65,12 @@ func loadGenesis(cfg Config) (*core.Genesis, error) {
 		fresh.Version, fresh.SlotSeconds = versionSlots, cfg.SlotSeconds
 	}
 	if cfg.DataDir == "" {
-		return fresh.genesis(), nil
+		return &fresh, nil
 	}
 	path := filepath.Join(cfg.DataDir, genesisInputsFile)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fresh.genesis(), fresh.write(path)
+		return &fresh, fresh.write(path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the devnet's genesis settings: %w", err)
@@ -89,7 +93,7 @@ func loadGenesis(cfg Config) (*core.Genesis, error) {
 		return nil, fmt.Errorf("%s holds a chain with the Osaka rules, and the fork of an existing chain cannot be "+
 			"changed: use another data directory for Amsterdam", cfg.DataDir)
 	}
-	return kept.genesis(), nil
+	return &kept, nil
 }
 
 func (g genesisInputs) write(path string) error {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
-	"github.com/ethereum/go-ethereum/core"
 	"github.com/ethereum/go-ethereum/core/txpool/legacypool"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/ethclient"
@@ -33,7 +32,7 @@ func Start(ctx context.Context, cfg Config) (*L1, error) {
 		return nil, err
 	}
 	cfg = cfg.withDefaults()
-	genesis, err := loadGenesis(cfg)
+	inputs, err := loadGenesis(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +40,7 @@ func Start(ctx context.Context, cfg Config) (*L1, error) {
 	if err != nil {
 		return nil, err
 	}
-	l, err := open(cfg, genesis)
+	l, err := open(cfg, inputs)
 	if err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
@@ -67,9 +66,9 @@ func listen(ctx context.Context, port uint16) (net.Listener, error) {
 }
 
 // open creates the node and the block producer without starting them.
-func open(cfg Config, genesis *core.Genesis) (*L1, error) {
+func open(cfg Config, inputs *genesisInputs) (*L1, error) {
 	chain, err := evmnode.Open(evmnode.Settings{Name: "l1", Version: "espresso-devnet", DataDir: cfg.DataDir,
-		Genesis: genesis, Change: func(c *ethconfig.Config) {
+		Genesis: inputs.genesis(), Prune: cfg.Prune, Change: func(c *ethconfig.Config) {
 			// Each block is built only once. Geth's default of 2 seconds would omit transactions on a busy machine.
 			c.Miner.Recommit = time.Minute
 			c.TxPool = legacypool.DefaultConfig
@@ -79,7 +78,7 @@ func open(cfg Config, genesis *core.Genesis) (*L1, error) {
 		return nil, fmt.Errorf("open the devnet's Ethereum: %w", err)
 	}
 	l := &L1{cfg: cfg, node: chain, done: make(chan struct{})}
-	if l.producer, err = newBlockProducer(chain.Ethereum, cfg); err != nil {
+	if l.producer, err = newBlockProducer(chain.Ethereum, cfg, inputs); err != nil {
 		return nil, errors.Join(err, chain.Close())
 	}
 	chain.Server.Handle("/eth/", l.producer.beacon.api())

@@ -35,9 +35,10 @@ type blockProducer struct {
 	ended    chan struct{}
 }
 
-// request tells the block producer's goroutine to reorg, to mine blocks, and to turn immediate mining (fast mode) on or
-// off, in that order.
+// request tells the block producer's goroutine to fork to Gloas, to reorg, to mine blocks, and to turn immediate mining
+// (fast mode) on or off, in that order.
 type request struct {
+	gloas      bool
 	reorgDepth int
 	blocks     int
 	gap        uint64 // The number of seconds between the mined blocks, if it is more than one.
@@ -45,8 +46,8 @@ type request struct {
 	reply      chan error
 }
 
-func newBlockProducer(backend *eth.Ethereum, cfg Config) (*blockProducer, error) {
-	beacon, err := openBeaconChain(backend.BlockChain(), cfg.DataDir)
+func newBlockProducer(backend *eth.Ethereum, cfg Config, inputs *genesisInputs) (*blockProducer, error) {
+	beacon, err := openBeaconChain(backend.BlockChain(), cfg, inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -119,6 +120,11 @@ func (b *blockProducer) listen(ctx context.Context, arrived chan<- struct{}) {
 }
 
 func (b *blockProducer) handle(o request) error {
+	if o.gloas {
+		if err := b.beacon.forkToGloas(); err != nil {
+			return err
+		}
+	}
 	if o.reorgDepth > 0 {
 		if err := b.fork(o.reorgDepth); err != nil {
 			return err

@@ -30,7 +30,7 @@ func TestStartResumesChainOfEveryRelease(t *testing.T) {
 func TestStartRejectsChainOfNewerRelease(t *testing.T) {
 	dir := t.TempDir()
 	origin := filepath.Join(dir, "l1.json")
-	if err := os.WriteFile(origin, []byte(`{"version":5,"chain_id":31337,"forks":"other"}`), 0o600); err != nil {
+	if err := os.WriteFile(origin, []byte(`{"version":6,"chain_id":31337,"forks":"other"}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	_, err := devl1.Start(t.Context(), devl1.Config{BlockTime: -1, DataDir: dir})

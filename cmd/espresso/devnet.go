@@ -48,8 +48,9 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.DurationFlag{Name: "l1-block-time", Value: d.BlockTime, Usage: "Block time of the private Ethereum"},
 		&cli.Uint64Flag{Name: "l1-finality", Value: d.Finality,
 			Usage: "Number of blocks until an L1 block is final (64 to 96 on mainnet)"},
+		&cli.BoolFlag{Name: "l1-prune", Usage: "Serve only recent L1 and beacon states, as real clients do by default"},
 		&cli.BoolFlag{Name: "amsterdam",
-			Usage: "Run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka; stored in " +
+			Usage: "Run the private Ethereum under the Amsterdam and Gloas rules instead of Osaka; stored in " +
 				"--data-dir"},
 		&cli.IntFlag{Name: "l1-port", Usage: "Ethereum JSON-RPC port; 0 uses 8545 if it is free, or any free port"},
 		&cli.IntFlag{Name: "api-port",
@@ -165,6 +166,7 @@ func applyDevnetFlags(c *cli.Context, cfg *devnet.Config) {
 	set("operators", func() { cfg.Operators = c.Int("operators") })
 	set("l1-block-time", func() { cfg.BlockTime = c.Duration("l1-block-time") })
 	set("l1-finality", func() { cfg.Finality = c.Uint64("l1-finality") })
+	set("l1-prune", func() { cfg.L1Prune = c.Bool("l1-prune") })
 	set("amsterdam", func() { cfg.Amsterdam = c.Bool("amsterdam") })
 	set("l1-port", func() { cfg.L1Port = c.Int("l1-port") })
 	set("api-port", func() { cfg.APIPort = c.Int("api-port") })

@@ -20,6 +20,7 @@ type Config struct {
 	BlockTime  time.Duration `yaml:"l1_block_time"`
 	Finality   uint64        `yaml:"l1_finality"` // number of blocks until an L1 block is final
 	Amsterdam  bool          `yaml:"amsterdam"`   // run L1 under the Amsterdam rules instead of Osaka
+	L1Prune    bool          `yaml:"l1_prune"`    // hide old state, as Ethereum's clients do by default
 	L1Port     int           `yaml:"l1_port"`
 	APIPort    int           `yaml:"api_port"`
 	Load       float64       `yaml:"load"`

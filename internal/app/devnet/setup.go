@@ -114,7 +114,7 @@ func setUp(
 	}
 	var err error
 	d.l1, err = devl1.Start(ctx, devl1.Config{BlockTime: cfg.BlockTime, Finality: cfg.Finality, Fast: true,
-		Port: uint16(cfg.L1Port), Amsterdam: cfg.Amsterdam, SlotSeconds: cfg.slotSeconds(),
+		Port: uint16(cfg.L1Port), Amsterdam: cfg.Amsterdam, SlotSeconds: cfg.slotSeconds(), Prune: cfg.L1Prune,
 		DataDir: filepath.Join(dir, "l1"), Age: cfg.l1Age(),
 		Accounts: accountOperators + cfg.operatorDirs() + 1}) // the last account is the builder's
 	if err != nil {
@@ -143,6 +143,11 @@ func setUp(
 	}
 	if err := d.genesis(ctx); err != nil {
 		return d, err
+	}
+	if cfg.Amsterdam { // As on the public testnets, validators were restaked before the fork.
+		if err := d.l1.ForkToGloas(); err != nil {
+			return d, err
+		}
 	}
 	d.enrolled = time.Now()
 	return d, d.l1.Fast(false)

@@ -23,6 +23,8 @@ type Settings struct {
 	Change   func(*ethconfig.Config) // changes further go-ethereum settings
 	// PrivatePool keeps pending transactions off the disk, and hides them from JSON-RPC clients.
 	PrivatePool bool
+	// Prune rejects reads of state that go-ethereum would have pruned with its default settings.
+	Prune bool
 }
 
 // Node is a running chain. Its owner inserts the blocks, and closes it.

@@ -30,6 +30,7 @@ type Server struct {
 	access   *access
 	gate     *gate // nil: no limits
 	metrics  *metrics
+	archive  *rpc.Client // nil unless old state is hidden
 }
 
 // Handle serves another API at a path, or below a path that ends with a slash, such as /eth/.
@@ -56,8 +57,14 @@ func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
 	if out.access, err = newAccess(&endpoint, s.AnyHost); err != nil {
 		return nil, fmt.Errorf("rpc.proxies: %w", err)
 	}
-	for _, api := range out.apis(backend, s.Version) {
+	apis := out.apis(backend, s.Version)
+	for _, api := range apis {
 		if err := out.Offer(api.Namespace, api.Service); err != nil {
+			return nil, err
+		}
+	}
+	if s.Prune {
+		if err := out.hideOldState(backend, apis); err != nil {
 			return nil, err
 		}
 	}
@@ -153,6 +160,9 @@ func (s *Server) Client() *rpc.Client { return rpc.DialInProc(s.rpc) }
 func (s *Server) Close() error {
 	err := s.http.Close()
 	s.rpc.Stop()
+	if s.archive != nil {
+		s.archive.Close()
+	}
 	return err
 }
 
