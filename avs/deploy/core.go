@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/big"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AVSDirectory"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
@@ -21,6 +22,7 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/StrategyManager"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
@@ -48,8 +50,13 @@ func Core(ctx context.Context, backend Backend, signer *bind.TransactOpts) (Core
 // CoreWith deploys EigenLayer with the given delays. All addresses are computed from the signer's nonce in advance, so
 // contracts that refer to each other need no separate setup step.
 func CoreWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, delays Delays) (CoreAddresses, error) {
+	id, err := backend.ChainID(ctx)
+	if err != nil {
+		return CoreAddresses{}, fmt.Errorf("read the chain id: %w", err)
+	}
 	var a CoreAddresses
-	if err := DeployerFor(backend, signer).createAll(ctx, coreCreations(&a, signer.From, delays)); err != nil {
+	all := coreCreations(&a, signer.From, depositContractOf(id), delays)
+	if err := DeployerFor(backend, signer).createAll(ctx, all); err != nil {
 		return CoreAddresses{}, fmt.Errorf("deploy EigenLayer core: %w", err)
 	}
 	return a, nil
@@ -58,8 +65,13 @@ func CoreWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, d
 // NativeETH is the placeholder address that EigenLayer uses as the strategy for natively restaked ETH.
 var NativeETH = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
 
-// depositContract is the address of Ethereum's staking deposit contract, on mainnet and on devl1's chains.
-var depositContract = common.HexToAddress("0x00000000219ab540356cBB839Cbe05303d7705Fa")
+// depositContractOf returns the address of a chain's staking deposit contract. Hoodi and devl1 use that of mainnet.
+func depositContractOf(chainID *big.Int) common.Address {
+	if chainID.Cmp(params.SepoliaChainConfig.ChainID) == 0 {
+		return params.SepoliaChainConfig.DepositContractAddress
+	}
+	return params.MainnetChainConfig.DepositContractAddress
+}
 
 // implementations holds the addresses of EigenLayer's implementation contracts, and of the beacons through which beacon
 // proxies find them.
@@ -70,7 +82,7 @@ type implementations struct {
 
 // coreCreations returns EigenLayer's core contracts in the order of their creation: implementations, upgrade beacons,
 // and then the proxies, which are initialized on creation.
-func coreCreations(a *CoreAddresses, owner common.Address, d Delays) []creation {
+func coreCreations(a *CoreAddresses, owner, depositContract common.Address, d Delays) []creation {
 	zero, none := common.Address{}, common.Big0
 	i := new(implementations)
 	return []creation{

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/crypto"
@@ -52,7 +51,7 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 	// The token of operator set 1 is deployed after the AVS, so that the AVS keeps the address that existing keys and
 	// files refer to. The AVS needs the address of that token's strategy now, so it is predicted from the factory's
 	// nonce.
-	second := crypto.CreateAddress(core.StrategyFactory, secondStrategyNonce)
+	second := crypto.CreateAddress(core.StrategyFactory, firstStrategyNonce+1)
 	p, strategies := ChainParameters(cfg.Params), []common.Address{strategy}
 	if cfg.Native {
 		strategies = append(strategies, NativeETH)
@@ -71,15 +70,15 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 	if created != second {
 		return nil, fmt.Errorf("the strategy of operator set 1 was created at %s instead of %s", created, second)
 	}
-	if cfg.Native {
-		err = enablePods(ctx, backend, signer, core.EigenPodManager)
+	if !cfg.Native {
+		return d, nil
 	}
-	return d, err
+	steps, err := planPods(ctx, backend, core.EigenPodManager, signer.From, true)
+	if err != nil {
+		return nil, err
+	}
+	return d, Send(ctx, backend, signer, steps)
 }
-
-// secondStrategyNonce is the nonce at which a new strategy factory creates its second strategy. It uses nonce 1 for its
-// ProxyAdmin, and nonce 2 for the first strategy.
-const secondStrategyNonce = 3
 
 // devStake deploys a token that anyone can mint, and its strategy.
 func devStake(ctx context.Context, backend Backend, signer *bind.TransactOpts, factory common.Address,
@@ -90,16 +89,6 @@ func devStake(ctx context.Context, backend Backend, signer *bind.TransactOpts, f
 	}
 	strategy, err = Strategy(ctx, backend, signer, factory, token)
 	return token, strategy, err
-}
-
-// enablePods sets the timestamp of the Pectra fork in EigenPodManager, without which EigenPods reject every proof. A
-// development chain has Pectra from the start.
-func enablePods(ctx context.Context, backend Backend, signer *bind.TransactOpts, manager common.Address) error {
-	s, meta := DeployerFor(backend, signer), EigenPodManager.EigenPodManagerMetaData
-	if err := s.sendCall(ctx, manager, meta, "setProofTimestampSetter", signer.From); err != nil {
-		return err
-	}
-	return s.sendCall(ctx, manager, meta, "setPectraForkTimestamp", uint64(1))
 }
 
 // ChainParameters converts chain parameters to the light client's constructor argument.

@@ -8,6 +8,7 @@ import (
 	"math/big"
 	"slices"
 
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/StrategyBase"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/StrategyFactory"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -71,8 +72,9 @@ func PlanPrivateCore(ctx context.Context, backend Backend, from common.Address,
 	// As on mainnet, the configuration delay, which also applies to replacing an AVS's slasher, is 25% longer than the
 	// slashable window.
 	delays := Delays{Deallocation: window, Configuration: window + window/4, Withdrawal: window}
+	core := coreCreations(&d.CoreAddresses, from, depositContractOf(id), delays)
 	// Each operator set gets a token of its own, because the sets have different strategies on mainnet too.
-	all, err := creations(from, cfg.Begun.Nonce, append(coreCreations(&d.CoreAddresses, from, delays),
+	all, err := creations(from, cfg.Begun.Nonce, append(core,
 		creation{&d.Token, "test token of operator set 0", bindings.DevTokenMetaData, args{"Test Stake 0", "TEST0"}},
 		creation{&second, "test token of operator set 1", bindings.DevTokenMetaData, args{"Test Stake 1", "TEST1"}}))
 	if err != nil {
@@ -87,8 +89,41 @@ func PlanPrivateCore(ctx context.Context, backend Backend, from common.Address,
 		return nil, nil, err
 	}
 	d.Strategies, d.Redistributing = strategies[:1:1], strategies[1:]
-	return d, append(steps, calls...), nil
+	pods, err := planPods(ctx, backend, d.EigenPodManager, from, len(steps) == 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	return d, slices.Concat(steps, calls, pods), nil
 }
+
+// planPods returns the missing calls that set the timestamp of the Pectra fork, without which EigenPods reject every
+// proof. Any past timestamp works, because the pods are newer than that fork.
+func planPods(ctx context.Context, backend Backend, manager, owner common.Address, exists bool) ([]Step, error) {
+	meta := EigenPodManager.EigenPodManagerMetaData
+	appoint, appointErr := call("allow the owner to configure EigenPods", manager, meta, "setProofTimestampSetter",
+		owner)
+	enable, enableErr := call("enable EigenPod proofs", manager, meta, "setPectraForkTimestamp", uint64(1))
+	contract, err := EigenPodManager.NewEigenPodManagerCaller(manager, backend)
+	if err := errors.Join(appointErr, enableErr, err); err != nil || !exists {
+		return []Step{appoint, enable}, err
+	}
+	setter, setterErr := contract.ProofTimestampSetter(&bind.CallOpts{Context: ctx})
+	timestamp, err := contract.PectraForkTimestamp(&bind.CallOpts{Context: ctx})
+	switch err := errors.Join(setterErr, err); {
+	case err != nil:
+		return nil, fmt.Errorf("read the settings of EigenPodManager: %w", err)
+	case timestamp != 0:
+		return nil, nil
+	case setter == owner:
+		return []Step{enable}, nil
+	default:
+		return []Step{appoint, enable}, nil
+	}
+}
+
+// firstStrategyNonce is the nonce at which a new strategy factory creates its first strategy. It uses nonce 1 for its
+// ProxyAdmin.
+const firstStrategyNonce = 2
 
 // planStrategies returns the strategy of each token, and the calls that create the missing ones. The address of a
 // missing strategy is a prediction, because anyone may use the factory first.
@@ -111,7 +146,7 @@ func planStrategies(ctx context.Context, backend Backend, factory common.Address
 			if err != nil {
 				return nil, nil, err
 			}
-			strategy, steps = crypto.CreateAddress(factory, uint64(set)+1), append(steps, step)
+			strategy, steps = crypto.CreateAddress(factory, firstStrategyNonce+uint64(set)), append(steps, step)
 		}
 		strategies = append(strategies, strategy)
 	}

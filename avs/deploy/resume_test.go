@@ -107,7 +107,7 @@ func TestDeployerStopsWaitingAndResumesWithThePendingTransaction(t *testing.T) {
 	if err != nil || again.CoreAddresses != d.CoreAddresses || again.Redistributing[0] != d.Redistributing[0] {
 		t.Fatalf("a finished deployment resumed as %+v, %v", again, err)
 	}
-	if sent, err := l1.Client().NonceAt(t.Context(), signer.From, nil); err != nil || sent != 30 {
-		t.Errorf("%d transactions, %v; want 26 for the core, 2 tokens and 2 strategies", sent, err)
+	if sent, err := l1.Client().NonceAt(t.Context(), signer.From, nil); err != nil || sent != 32 {
+		t.Errorf("%d transactions, %v; want 26 for the core, 2 tokens, 2 strategies and 2 for the pods", sent, err)
 	}
 }
