@@ -13,22 +13,22 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
 )
 
 const (
 	// lagTolerance is how long a beacon node may take to import a block that the RPC endpoint already has.
 	lagTolerance = 4 * time.Second
-	// confirmTimeout is how long failed requests are retried while the effect of a mined transaction is checked.
-	confirmTimeout = 2 * time.Minute
+	// deferredBlocks is how many execution blocks must follow a block under Gloas before its requests are known to be
+	// applied. The beacon block of the first one has applied them, and the second one contains the root of that beacon
+	// block or of a descendant. Counting slots would not be enough, because a slot may have no block, and a beacon
+	// block may leave out its parent's payload.
+	deferredBlocks = 2
+	// deferredTimeout is how long to wait for those blocks.
+	deferredTimeout = 5 * time.Minute
 )
 
-// Errors for transactions that were mined, but whose effect on the beacon chain is not known or is missing.
-var (
-	ErrUnconfirmed = errors.New("the transaction was mined, but its effect could not be checked")
-	ErrNoEffect    = errors.New("the transaction was mined, but the beacon chain does not show its effect")
-)
-
-// syncedHead returns the newest execution block, and the slot of a beacon state that includes that block. It returns
+// syncedHead returns the newest execution block, and the slot of a beacon head that has reached it. It returns
 // ErrRefused if the beacon node is syncing or behind.
 func syncedHead(ctx context.Context, chain enroll.Chain, node *beaconchain.Node) (*types.Header, uint64, error) {
 	head, err := chain.HeaderByNumber(ctx, nil)
@@ -72,6 +72,9 @@ func (p *Pod) viewBeacon(ctx context.Context, node *beaconchain.Node, keys []bea
 		return nil, fmt.Errorf("the RPC endpoint is at block %s, before block %d with the last transaction",
 			head.Number, p.last)
 	}
+	if slot, err = p.appliedSlot(ctx, node, head, slot); err != nil {
+		return nil, err
+	}
 	snapshot, err := node.Snapshot(ctx, slot, keys...)
 	if err != nil {
 		return nil, err
@@ -79,25 +82,38 @@ func (p *Pod) viewBeacon(ctx context.Context, node *beaconchain.Node, keys []bea
 	return &beaconView{snapshot, head.Number.Uint64()}, nil
 }
 
-// viewAfterSending is like viewBeacon, but retries for a while, and returns ErrUnconfirmed if it does not succeed.
-func (p *Pod) viewAfterSending(ctx context.Context, node *beaconchain.Node,
-	keys []beaconchain.Pubkey) (view *beaconView, err error) {
-	p.cfg.Notify("checking the result on the beacon chain")
-	deadline := time.Now().Add(confirmTimeout)
-	err = poll(ctx, func() (_ bool, err error) {
-		if view, err = p.viewBeacon(ctx, node, keys); err != nil && time.Now().Before(deadline) {
-			return false, nil
+// appliedSlot returns the slot of a beacon state that has applied the deposits and requests of an execution block. slot
+// is what syncedHead returned for that block. Under Gloas, it waits for further blocks.
+func (p *Pod) appliedSlot(ctx context.Context, node *beaconchain.Node, block *types.Header,
+	slot uint64) (uint64, error) {
+	fork, err := gloasAt(ctx, node, slot)
+	if err != nil || !fork.active() && !gaslimit.IsAmsterdam(block) {
+		return slot, err
+	}
+	want := block.Number.Uint64() + deferredBlocks
+	p.cfg.Notify(fmt.Sprintf("waiting for block %d, because the beacon chain applies requests with a delay", want))
+	ctx, cancel := context.WithTimeout(ctx, deferredTimeout)
+	defer cancel()
+	err = poll(ctx, func() (bool, error) {
+		if number, err := p.chain.BlockNumber(ctx); err != nil || number < want {
+			return false, err
 		}
-		return true, err
+		head, at, err := syncedHead(ctx, p.chain, node)
+		slot = at
+		return err == nil && head.Number.Uint64() >= want, err
 	})
 	if err != nil {
-		return nil, unconfirmed(err)
+		return 0, fmt.Errorf("wait until the beacon chain has applied block %s: %w", block.Number, err)
 	}
-	return view, nil
-}
-
-func unconfirmed(err error) error {
-	return fmt.Errorf("%w (run the same command again to check it): %w", ErrUnconfirmed, err)
+	// After a reorg, the block's transactions may be in a later block that is not applied yet.
+	now, err := p.chain.HeaderByNumber(ctx, block.Number)
+	if err != nil {
+		return 0, fmt.Errorf("read block %s: %w", block.Number, err)
+	}
+	if now.Hash() != block.Hash() {
+		return 0, fmt.Errorf("a reorg has replaced block %s: run the command again", block.Number)
+	}
+	return slot, nil
 }
 
 // checkSameChain returns an error if the beacon node follows a different deposit contract than the EigenPodManager.

@@ -25,7 +25,9 @@ func (p *Pod) Checkpoint(ctx context.Context, from Source, send bool) (done []St
 	}
 	// The plan is saved in the transaction journal, so that a run that was interrupted after its last balance proof
 	// does not start another EigenPod checkpoint.
-	start, err := poster.Plan(ctx, sender, "checkpoint", func() ([]Step, error) { return p.planStart(ctx, from.Node) })
+	start, err := poster.Plan(ctx, sender, "checkpoint", func() ([]Step, error) {
+		return p.planStart(ctx, from.Node, send)
+	})
 	if err != nil {
 		return start, err
 	}
@@ -37,7 +39,7 @@ func (p *Pod) Checkpoint(ctx context.Context, from Source, send bool) (done []St
 }
 
 // planStart returns the step that starts an EigenPod checkpoint, or no step if one is open.
-func (p *Pod) planStart(ctx context.Context, node *beaconchain.Node) ([]Step, error) {
+func (p *Pod) planStart(ctx context.Context, node *beaconchain.Node, send bool) ([]Step, error) {
 	begun, err := p.pod.CurrentCheckpointTimestamp(&bind.CallOpts{Context: ctx})
 	if err != nil {
 		return nil, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
@@ -45,23 +47,76 @@ func (p *Pod) planStart(ctx context.Context, node *beaconchain.Node) ([]Step, er
 	if begun != 0 {
 		return nil, nil
 	}
-	if node == nil {
-		return nil, refused("--beacon is missing: the pod has no open checkpoint, and the proofs for a new one must " +
-			"be generated within hours")
+	validators, err := p.pod.ActiveValidatorCount(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return nil, fmt.Errorf("read the number of the pod's validators: %w", revert.Explain(err))
 	}
-	// An EigenPod checkpoint cannot be canceled, so first check that the beacon node can serve the proofs that complete
-	// it.
-	if _, _, err := syncedHead(ctx, p.chain, node); err != nil {
-		return nil, err
+	if validators.Sign() > 0 { // Otherwise, the checkpoint needs no proofs, so it also works under Gloas.
+		if err := p.checkCompletable(ctx, node, send); err != nil {
+			return nil, err
+		}
 	}
-	if err := node.Ready(ctx); err != nil {
-		return nil, err
-	}
-	p.warnOfQueuedExcess(ctx, node)
 	b := new(builder)
 	b.call(StartCheckpoint, p.Address, EigenPod.EigenPodMetaData, nil, "startCheckpoint", []any{false},
 		"start an EigenPod checkpoint; the validators' balances are proven afterward")
 	return p.simulate(ctx, b)
+}
+
+// checkCompletable checks that the proofs for a new EigenPod checkpoint can be generated, because a checkpoint cannot
+// be canceled. It reports how much time there is for that.
+func (p *Pod) checkCompletable(ctx context.Context, node *beaconchain.Node, send bool) error {
+	if node == nil {
+		return refused("--beacon is missing: the pod has no open checkpoint, and the proofs for a new one must be " +
+			"generated within minutes")
+	}
+	fork, err := p.needProofs(ctx, node)
+	if err == nil {
+		err = node.Ready(ctx)
+	}
+	if err == nil && (!send || fork.near()) { // A multisig may execute the planned step at any later time.
+		err = p.confirmLock(fork, "A checkpoint that starts after the fork can be neither completed nor canceled")
+	}
+	if err != nil {
+		return err
+	}
+	if !node.ServesHistory(ctx) {
+		p.cfg.Notify("warning: this beacon node serves no old states, so the proofs must be generated within 13 " +
+			"minutes of the checkpoint's start. If a multisig starts it, first run this command with --wait, " +
+			"which saves them in time")
+	}
+	p.warnOfQueuedExcess(ctx, node)
+	return nil
+}
+
+// AwaitCheckpoint waits until another account, such as a multisig, starts an EigenPod checkpoint. It returns at once if
+// one is open. Otherwise, it first checks that node can provide proofs. Call FinishCheckpoint next, which saves them.
+func (p *Pod) AwaitCheckpoint(ctx context.Context, node *beaconchain.Node) error {
+	if err := p.needPod(); err != nil {
+		return err
+	}
+	before, err := p.latestCheckpoint(ctx)
+	if err != nil {
+		return err
+	}
+	if open, err := p.pod.CurrentCheckpointTimestamp(&bind.CallOpts{Context: ctx}); err != nil || open != 0 {
+		return err
+	}
+	if _, err := p.needProofs(ctx, node); err != nil {
+		return err
+	}
+	if err := node.Ready(ctx); err != nil {
+		return err
+	}
+	p.cfg.Notify("waiting for the checkpoint to start: execute that transaction now")
+	failing := false
+	return poll(ctx, func() (bool, error) {
+		latest, err := p.latestCheckpoint(ctx)
+		if err != nil && !failing && ctx.Err() == nil { // The wait can take days, so it must survive an outage.
+			p.cfg.Notify(fmt.Sprintf("warning: %v; retrying", err))
+		}
+		failing = err != nil
+		return latest > before, nil
+	})
 }
 
 // warnOfQueuedExcess warns if a switch to compounding credentials has moved part of a balance into the deposit queue,
@@ -163,7 +218,7 @@ func (p *Pod) unproven(ctx context.Context, all []Provable, begun uint64) (out [
 }
 
 // ProveBalances generates the proofs that the open EigenPod checkpoint needs. It saves them, because beacon nodes prune
-// the state after a few hours and a checkpoint cannot be canceled.
+// the state within minutes and a checkpoint cannot be canceled.
 func (p *Pod) ProveBalances(ctx context.Context, from Source) (*Proofs, error) {
 	opts := &bind.CallOpts{Context: ctx}
 	begun, err := p.pod.CurrentCheckpointTimestamp(opts)

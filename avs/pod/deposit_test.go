@@ -12,6 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/enroll"
@@ -188,4 +189,15 @@ func TestDepositIsNotRepeatedIfTheBeaconNodeOmitsIt(t *testing.T) {
 	w.rejects("is not sent again")(p.Deposit(ctx, d, true))
 	d.Node = w.node
 	w.skips("already in the beacon chain's queue")(p.Deposit(ctx, d, true))
+}
+
+func TestDepositRejectsACoreWhosePodsAcceptNoProofs(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	signer, err := w.l1.Signer(0)
+	must(t, err)
+	w.cfg.Deployment.CoreAddresses, err = deploy.Core(t.Context(), w.l1.Client(), signer)
+	must(t, err)
+	p := w.open()
+	w.rejects("setPectraForkTimestamp")(p.Deposit(t.Context(), w.file(p, 1, 32e9, 1), true))
 }

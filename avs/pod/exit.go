@@ -59,8 +59,10 @@ func (p *Pod) exitUnchecked(ctx context.Context, keys []beaconchain.Pubkey, gwei
 			}
 			plan.Requested = append(plan.Requested, requested{Pubkey: key, Balance: known.RestakedBalanceGwei})
 		}
-		plan.Steps, err = p.requestSteps(ctx, exitRequest{p, gwei}, keys)
-		return plan, err
+		if plan.Steps, err = p.requestSteps(ctx, exitRequest{p, gwei}, keys); err != nil {
+			return plan, err
+		}
+		return plan, p.confirmExit(ctx, nil)
 	})
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ const owner = 1 // The index of the owner's account. Account 0 deploys the contr
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "pods", Accounts: 8})
+	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "pods", Accounts: 8, Prune: true})
 	signer, err := l1.Signer(0)
 	must(t, err)
 	delays := deploy.Delays{Deallocation: 200, Configuration: 1, Withdrawal: 200}

@@ -18,12 +18,16 @@ func (w *world) mineEpochs(n int) {
 	must(w, w.l1.Mine(32*n+1))
 }
 
+// forward returns a handler that passes requests to the devnet's beacon node.
+func (w *world) forward() http.Handler {
+	target, _ := url.Parse(w.l1.Beacon())
+	return httputil.NewSingleHostReverseProxy(target)
+}
+
 // proxy returns the devnet's beacon node, except that handler serves the paths that contain part.
 func (w *world) proxy(part string, handler http.HandlerFunc) *beaconchain.Node {
 	w.Helper()
-	target, err := url.Parse(w.l1.Beacon())
-	must(w, err)
-	forward := httputil.NewSingleHostReverseProxy(target)
+	forward := w.forward()
 	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, part) {
 			handler(rw, r)

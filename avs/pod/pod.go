@@ -12,6 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -42,6 +43,11 @@ type Config struct {
 	// Sender sends the wallet's transactions. The caller must call its Finish method after each operation that
 	// succeeds. If it is nil, each operation uses its own Sender, whose journal does not survive an interruption.
 	Sender *poster.Sender
+	// ConfirmLock is called with a warning before an operation that can lock ETH in the pod, because Ethereum's Gloas
+	// fork is active or scheduled. If it returns an error, nothing is sent. If it is nil, Notify gets the warning.
+	ConfirmLock func(warning string) error
+	// Node lets Withdraw detect a scheduled fork. If it is nil, Withdraw only detects an active one.
+	Node *beaconchain.Node
 }
 
 // Pod is an owner's EigenPod. It may not exist yet, because its address is known in advance.

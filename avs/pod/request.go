@@ -66,16 +66,22 @@ func (p *Pod) request(ctx context.Context, node *beaconchain.Node, kind requestT
 	if err != nil {
 		return result, err
 	}
-	all := slices.Concat(keys, extra)
-	plan, err := poster.Plan(ctx, sender, "requests", func() (requestPlan, error) {
+	read := func() (*beaconView, error) {
 		if err := p.awaitQueue(ctx, kind.queue()); err != nil {
-			return requestPlan{}, err
+			return nil, err
 		}
-		view, err := p.viewBeacon(ctx, node, all)
+		return p.viewBeacon(ctx, node, slices.Concat(keys, extra))
+	}
+	plan, err := poster.Plan(ctx, sender, "requests", func() (requestPlan, error) {
+		view, err := read()
 		if err != nil {
 			return requestPlan{}, err
 		}
-		return p.planRequests(ctx, view, kind, keys)
+		plan, err := p.planRequests(ctx, view, kind, keys)
+		if err == nil && len(plan.Steps) > 0 && plan.Steps[0].Kind == Exit {
+			err = p.confirmExit(ctx, node)
+		}
+		return plan, err
 	})
 	if err != nil {
 		return result, err
@@ -84,10 +90,7 @@ func (p *Pod) request(ctx context.Context, node *beaconchain.Node, kind requestT
 	if result.Steps, err = p.sendAll(ctx, sender, plan.Steps, "request"); err != nil || !send || len(plan.Steps) == 0 {
 		return result, err
 	}
-	if err := p.awaitQueue(ctx, kind.queue()); err != nil {
-		return result, unconfirmed(err)
-	}
-	view, err := p.viewAfterSending(ctx, node, all)
+	view, err := p.viewAfterSending(ctx, sender, result.Steps, read)
 	if err != nil {
 		return result, err
 	}

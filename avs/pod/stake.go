@@ -86,7 +86,7 @@ func (p *Pod) Deposit(ctx context.Context, d Deposits, send bool) (result Result
 	if result.Steps, err = p.sendDeposits(ctx, sender, journal, plan, result.Steps); err != nil {
 		return result, err
 	}
-	confirmed, err := p.confirmDeposits(ctx, &d, plan, result.Steps)
+	confirmed, err := p.confirmDeposits(ctx, sender, &d, plan, result.Steps)
 	if errors.Is(err, ErrNoEffect) {
 		err = errors.Join(err, sender.Finish(ctx))
 	}
@@ -148,7 +148,7 @@ func (p *Pod) planDeposits(ctx context.Context, d *Deposits, journal *journal) (
 		}
 	}
 	if d.Node != nil && len(plan.due) > 0 {
-		err = p.checkProvable(ctx, d.Node, plan.before)
+		err = p.checkProvable(ctx, d.Node)
 	}
 	return plan, err
 }
@@ -173,16 +173,18 @@ func (p *Pod) checkNotMined(ctx context.Context, e *beaconchain.DepositEntry, tx
 		"not sent again. Use a different node for --beacon", short(e.Pubkey), tx)
 }
 
-// checkProvable returns an error if the pod could not verify a new balance, because it does not support the beacon
-// chain's current fork.
-func (p *Pod) checkProvable(ctx context.Context, node *beaconchain.Node, view *beaconView) error {
-	if err := node.Ready(ctx); err != nil {
+// checkProvable returns an error if the pod could not verify a new balance.
+func (p *Pod) checkProvable(ctx context.Context, node *beaconchain.Node) error {
+	fork, err := p.needProofs(ctx, node)
+	if err == nil {
+		err = node.Ready(ctx)
+	}
+	if err != nil {
 		return fmt.Errorf("no deposit was sent, because its ETH could not be restaked: %w", err)
 	}
-	if fork := view.Spec.GloasEpoch; fork != beaconchain.Never {
-		p.cfg.Notify(fmt.Sprintf("warning: the Gloas fork is scheduled for epoch %d (the current epoch is %d), and "+
-			"EigenPods cannot verify its states. Deposits that are not verified by then cannot be restaked until "+
-			"EigenLayer upgrades its pods", fork, view.Epoch()))
+	if fork.scheduled() {
+		p.cfg.Notify(fmt.Sprintf("warning: %s. Deposits that are not verified by then cannot be restaked until "+
+			"EigenLayer upgrades its pods, and ETH that returns to the pod may be locked for as long", fork))
 	}
 	return nil
 }
@@ -239,8 +241,11 @@ func (p *Pod) sendDeposits(ctx context.Context, sender *poster.Sender, journal *
 }
 
 // confirmDeposits checks that the beacon chain has credited or queued each deposit for a validator of the pod.
-func (p *Pod) confirmDeposits(ctx context.Context, d *Deposits, plan *depositPlan, steps []Step) ([]Standing, error) {
-	after, err := p.viewAfterSending(ctx, d.Node, d.keys())
+func (p *Pod) confirmDeposits(ctx context.Context, sender *poster.Sender, d *Deposits, plan *depositPlan,
+	steps []Step) ([]Standing, error) {
+	after, err := p.viewAfterSending(ctx, sender, steps, func() (*beaconView, error) {
+		return p.viewBeacon(ctx, d.Node, d.keys())
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -30,6 +30,7 @@ type Status struct {
 	Last        uint64          `json:"last_checkpoint,omitempty"` // Unix time of the last EigenPod checkpoint.
 	Block       uint64          `json:"block"`
 	OnBeacon    []Standing      `json:"validators,omitempty"` // Only set if a beacon node was used.
+	Warning     string          `json:"warning,omitempty"`    // Set if a fork limits what the pod can do.
 }
 
 // Status reads the pod's state. If node is not nil, it also downloads a beacon state to list the pod's validators.
@@ -54,6 +55,14 @@ func (p *Pod) Status(ctx context.Context, node *beaconchain.Node) (*Status, erro
 			return nil, fmt.Errorf("read the pod %s: %w", p.Address, revert.Explain(err))
 		}
 	}
+	fork, err := p.readGloas(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	if fork.scheduled() {
+		s.Warning = fork.String() + ". After the fork, no validator or balance can be proven until EigenLayer " +
+			"upgrades its pods"
+	}
 	if node != nil {
 		now, err := p.newProofs(ctx, node, Verify)
 		if err != nil {
@@ -67,9 +76,12 @@ func (p *Pod) Status(ctx context.Context, node *beaconchain.Node) (*Status, erro
 		if err != nil {
 			return nil, err
 		}
+		text := "not restaked yet: run `espresso operator pod verify`"
+		if fork.active() {
+			text = "not restaked"
+		}
 		for _, v := range ready {
-			s.OnBeacon = append(s.OnBeacon, Standing{Index: &v.Index, Pubkey: v.Pubkey[:], Gwei: v.Balance,
-				Text: "not restaked yet: run `espresso operator pod verify`"})
+			s.OnBeacon = append(s.OnBeacon, Standing{Index: &v.Index, Pubkey: v.Pubkey[:], Gwei: v.Balance, Text: text})
 		}
 		s.OnBeacon = append(append(s.OnBeacon, others...), found.others...)
 	}
@@ -137,6 +149,9 @@ func (s *Status) String() string {
 		} else {
 			line("withdrawal", "%s is due: `espresso operator pod withdraw` pays it out", ether(w.Wei))
 		}
+	}
+	if s.Warning != "" {
+		line("warning", "%s", s.Warning)
 	}
 	b.WriteString(Describe(s.OnBeacon))
 	return b.String()

@@ -136,6 +136,9 @@ func (p *Pod) unlistedValidator(ctx context.Context, from Source, proofs *Proofs
 
 // ProveValidators generates and saves proofs for all validators that the pod can verify and has not verified yet.
 func (p *Pod) ProveValidators(ctx context.Context, from Source) (*Proofs, error) {
+	if _, err := p.needProofs(ctx, from.Node); err != nil {
+		return nil, err
+	}
 	if err := p.awaitBlockAfterCheckpoint(ctx); err != nil {
 		return nil, err
 	}

@@ -157,6 +157,13 @@ func Report(ctx context.Context, chain enroll.Chain, cfg Config, node *beaconcha
 	}
 	var done []Step
 	if begun == 0 {
+		fork, err := p.needProofs(ctx, node)
+		if err != nil {
+			return nil, err
+		}
+		if fork.near() {
+			return nil, refused("%s. A checkpoint that starts now might never be completed", fork)
+		}
 		proofs, err := p.newProofs(ctx, node, ReportSlash)
 		if err != nil {
 			return nil, err

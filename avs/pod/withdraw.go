@@ -131,5 +131,5 @@ func (p *Pod) planQueue(ctx context.Context, b *builder, amount *big.Int) error 
 			DepositShares: []*big.Int{deposited}}}},
 		"queue a withdrawal of %s ETH, which no longer counts as stake and can be paid after the withdrawal delay",
 		enroll.FormatUnits(amount, 18))
-	return nil
+	return p.confirmQueue(ctx, amount)
 }

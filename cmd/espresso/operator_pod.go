@@ -41,8 +41,10 @@ func podCommand() *cli.Command {
 			{
 				Name: "checkpoint", Usage: "Update the restaked balance with rewards, penalties and the pod's ETH",
 				Description: podCheckpointHelp,
-				Flags:       podFlags(beaconFlag("that provides the proofs"), proofsFlag("pod-checkpoint.json")),
-				Action:      withJSONError(podCheckpoint),
+				Flags: podFlags(beaconFlag("that provides the proofs"), proofsFlag("pod-checkpoint.json"),
+					allowLockedFlag(), &cli.BoolFlag{Name: "wait",
+						Usage: "Wait until a multisig starts the checkpoint, and then save its proofs"}),
+				Action: withJSONError(podCheckpoint),
 			},
 			{
 				Name: "status", Usage: "Show the pod's balances and withdrawals; needs no password",
@@ -56,7 +58,8 @@ func podCommand() *cli.Command {
 				Name: "withdraw", Usage: "Queue a withdrawal from EigenLayer, and complete those that are due",
 				Description: podWithdrawHelp,
 				Flags: podFlags(&cli.StringFlag{Name: "amount",
-					Usage: "`ETH` to withdraw, or all (default: only complete withdrawals that are due)"}),
+					Usage: "`ETH` to withdraw, or all (default: only complete withdrawals that are due)"},
+					beaconFlag("that warns of a scheduled fork"), allowLockedFlag()),
 				Action: withJSONError(podWithdraw),
 			},
 			{
@@ -116,7 +119,7 @@ func openPod(c *cli.Context) (*podSession, error) {
 // newPodSession reads the flags that do not need a connection.
 func newPodSession(c *cli.Context) (*podSession, error) {
 	notify := func(message string) { note(c, "%s\n", message) }
-	s := &podSession{cfg: pod.Config{Observe: podObserver(c), Notify: notify}}
+	s := &podSession{cfg: pod.Config{Observe: podObserver(c), Notify: notify, ConfirmLock: confirmLock(c)}}
 	var err error
 	if s.cfg.MaxRequestFee, err = requestFeeLimit(c); err != nil {
 		return nil, err
@@ -134,6 +137,7 @@ func newPodSession(c *cli.Context) (*podSession, error) {
 			return nil, fmt.Errorf("--beacon: %w", err)
 		}
 		s.node = s.node.WithNotify(notify)
+		s.cfg.Node = s.node
 	}
 	return s, nil
 }

@@ -143,7 +143,17 @@ func podCheckpoint(c *cli.Context) error {
 		return err
 	}
 	defer s.client.Close()
-	steps, err := s.pod.Checkpoint(c.Context, s.source(c), broadcast(c))
+	run := s.pod.Checkpoint
+	if c.Bool("wait") {
+		if s.node == nil {
+			return errNoBeacon
+		}
+		if err := s.pod.AwaitCheckpoint(c.Context, s.node); err != nil {
+			return err
+		}
+		run = s.pod.FinishCheckpoint
+	}
+	steps, err := run(c.Context, s.source(c), broadcast(c))
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,10 @@ with a different withdrawal address cannot be restaked, because that address can
 Run pod checkpoint about once a month to update your stake with rewards and penalties. To leave, run
 pod exit, then pod checkpoint, then pod withdraw.
 
+EigenPods cannot verify the states of Ethereum's Gloas fork, which is active on Sepolia and Hoodi.
+There, you cannot restake validators or prove their balances, and ETH that exits is locked in the
+pod until EigenLayer upgrades its pods.
+
 --beacon must be a synced beacon node that serves the standard API and the debug API. Proofs need a
 whole beacon state, about 280 MB on mainnet. Lodestar can instead prove known validators in a few
 kilobytes, if its "proof" API namespace is enabled. Proofs are saved to a file, so a machine without
@@ -42,9 +46,12 @@ With --beacon, proofs that are no longer valid are replaced.
       --beacon http://127.0.0.1:5052 --ecdsa-keystore keys/ethereum.json --broadcast`
 
 const podCheckpointHelp = `An EigenPod checkpoint counts the ETH in the pod and proves the balance of each validator.
-It cannot be canceled, and no other one can start until it is complete. Beacon nodes only store the
-state that it needs for a few hours, so the proofs are saved to a file immediately. A second run
-continues from that file.`
+It cannot be canceled, and no other one can start until it is complete. Most beacon nodes prune the
+state that it needs after 13 to 19 minutes, so the proofs are saved to a file immediately. A second
+run continues from that file. Without the file, a later run needs an archive beacon node.
+
+If a multisig starts the checkpoint, run this command with --wait before the multisig executes that
+transaction. Any account can then send the proofs.`
 
 const podExitHelp = `Requests the exit of validators on behalf of the pod (EIP-7002). Their keys are not needed. With
 --amount, it withdraws part of the balance of compounding (0x02) validators instead.
@@ -54,7 +61,8 @@ checks the result after sending. Without --beacon, it can only send a full exit,
 whether that had any effect.
 
 Keep a validator running until its exit epoch, or it is penalized. The ETH arrives in the pod at
-least a day later. Then run pod checkpoint and pod withdraw.`
+least a day later. Then run pod checkpoint and pod withdraw. That checkpoint is not possible after
+Ethereum's Gloas fork, so the command requires --allow-locked if that fork is active or scheduled.`
 
 const podCompoundHelp = `Changes the withdrawal credentials of restaked validators from 0x01 to 0x02 (EIP-7251). Up to
 2,048 ETH then count for each validator instead of 32, and rewards are no longer paid out to the pod
@@ -73,7 +81,8 @@ pod checkpoint.`
 const podWithdrawHelp = `--amount queues a withdrawal from EigenLayer. That ETH no longer counts as stake, but it can be
 slashed until the withdrawal delay has passed (14 days on mainnet). After that, run the command again
 without --amount, and the pod pays its owner. The pod can only pay ETH that it holds, so run pod exit
-and pod checkpoint first.`
+and pod checkpoint first. If Ethereum's Gloas fork is active or scheduled, queuing more than the pod
+can pay requires --allow-locked.`
 
 const podWatchHelp = `If the beacon chain slashes a validator, its operator keeps the same stake until someone proves
 the loss to EigenLayer. This command finds such validators among those that back this AVS's

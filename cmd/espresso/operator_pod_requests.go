@@ -15,7 +15,7 @@ func podExitCommand() *cli.Command {
 		Name:        "exit",
 		Usage:       "Exit validators, or withdraw part of their balance to the pod",
 		Description: podExitHelp,
-		Flags: requestFlags(validatorsFlag("validator", "a validator"),
+		Flags: requestFlags(validatorsFlag("validator", "a validator"), allowLockedFlag(),
 			&cli.StringFlag{Name: "amount", Usage: "`ETH` to withdraw from each validator instead of exiting"}),
 		Action: withJSONError(podExit),
 	}
@@ -53,6 +53,22 @@ func requestFlags(more ...cli.Flag) []cli.Flag {
 		Value: enroll.FormatUnits(big.NewInt(pod.DefaultMaxRequestFee), 9),
 		Usage: "Highest fee for one request to the beacon chain, in `GWEI`; this is paid in addition to gas",
 	})...)
+}
+
+func allowLockedFlag() cli.Flag {
+	return &cli.BoolFlag{Name: "allow-locked",
+		Usage: "Continue even if Ethereum's Gloas fork can lock the ETH until EigenLayer upgrades its pods"}
+}
+
+// confirmLock returns a pod.Config.ConfirmLock that requires --allow-locked to send or export transactions.
+func confirmLock(c *cli.Context) func(string) error {
+	return func(warning string) error {
+		if !c.Bool("allow-locked") && (broadcast(c) || printsCalldata(c)) {
+			return fmt.Errorf("%w: %s. To accept that, add --allow-locked", pod.ErrRefused, warning)
+		}
+		note(c, "warning: %s\n", warning)
+		return nil
+	}
 }
 
 // requestFeeLimit returns --max-request-fee in wei, or nil if the command has no such flag.

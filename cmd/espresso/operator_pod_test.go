@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
@@ -124,4 +125,31 @@ func TestPodExitWithoutABeaconNodeDoesNotReportSuccess(t *testing.T) {
 		!strings.Contains(out, "NOT confirmed") {
 		t.Errorf("printed %s", out)
 	}
+}
+
+func TestPodCommandsExplainSmallLossesAndLockedETH(t *testing.T) {
+	t.Parallel()
+	s := newPodShell(t)
+	on := s.on + s.beacon
+	validator := s.writeDeposit("one.json", 1, 1, 32e9)
+	s.must("operator pod stake --deposit-data @one.json --broadcast" + on)
+	s.must("operator pod verify --proofs @verify.json --broadcast" + on)
+	s.must("keys new --kind bls --keystore @bls.json --password-file @password")
+	s.must("operator register --broadcast --bls-keystore @bls.json --bls-password-file @password --socket " +
+		"127.0.0.1:9470 --strategy " + pod.Strategy.Hex() + s.on)
+	s.l1.SlashValidator(beaconchain.Pubkey(common.FromHex(validator)), 32e9/4096)
+	s.mineEpochs(1)
+	s.prints("operator pod watch"+on, "its loss of 0.0078125 ETH is below --min-loss")
+
+	if err := s.l1.ForkToGloas(); err != nil {
+		t.Fatal(err)
+	}
+	withdraw := "operator pod withdraw --amount 1" + on
+	if _, errs, err := s.run(withdraw); err != nil || !strings.Contains(errs, "is locked") {
+		t.Errorf("the dry run printed %q: %v", errs, err)
+	}
+	s.refused(withdraw+" --broadcast", "add --allow-locked")
+	s.refused(withdraw+" --calldata", "add --allow-locked")
+	s.must(withdraw + " --broadcast --allow-locked")
+	s.prints("operator pod status"+on, "restaked     31 ETH", "Gloas fork is active", "slashed by the beacon chain")
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"math/big"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -115,9 +116,18 @@ func (s *podSession) watchRounds(c *cli.Context, eth *daemon.Ethereum, least uin
 // reportStale checks once for validators that the beacon chain has slashed, and proves their losses to EigenLayer.
 func (s *podSession) reportStale(c *cli.Context, least uint64) error {
 	// An error for one validator must not stop the proofs for the others.
-	found, failed := pod.FindStale(c.Context, s.client, s.cfg, s.node, least)
+	found, failed := pod.FindStale(c.Context, s.client, s.cfg, s.node, 1)
 	var steps []pod.Step
-	for i := range found {
+	nothing := "no operator has an unproven loss from a beacon chain slashing"
+	var small []pod.Standing
+	for i, v := range found {
+		if loss := v.CountsGwei - v.HasGwei; loss < least {
+			nothing = "nothing to send: every unproven loss is below --min-loss"
+			small = append(small, pod.Standing{Index: new(int(v.Index)), Pubkey: v.Pubkey[:], Gwei: v.HasGwei,
+				Text: fmt.Sprintf("slashed, but its loss of %s ETH is below --min-loss (operator %s)",
+					enroll.FormatUnits(new(big.Int).SetUint64(loss), 9), v.Operator)})
+			continue
+		}
 		done, err := pod.Report(c.Context, s.client, s.cfg, s.node, &found[i], broadcast(c))
 		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("validator %d of operator %s: %w", found[i].Index,
@@ -128,5 +138,5 @@ func (s *podSession) reportStale(c *cli.Context, least uint64) error {
 	if failed != nil && len(steps) == 0 {
 		return failed
 	}
-	return errors.Join(s.report(c, steps, nil, "no operator has an unproven loss from a beacon chain slashing"), failed)
+	return errors.Join(s.report(c, steps, small, nothing), failed)
 }
