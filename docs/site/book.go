@@ -37,6 +37,8 @@ func bookFiles(repository fs.FS) (map[string]string, error) {
 	b.files["src/SUMMARY.md"] = "[Overview](README.md)\n[Contents](" + contentsPage + ")\n" + b.list(contentsPage, "")
 	b.files["book.toml"] = b.read("docs/site/book.toml") + b.redirects()
 	b.files["site.css"] = b.read("docs/site/site.css")
+	// The plugin's own script fails, because it looks for the theme buttons of an older mdBook.
+	b.files["mermaid-init.js"] = "mermaid.initialize({startOnLoad: true});\n"
 	for _, page := range b.pages {
 		b.files["src/"+page] = codeOrLink.ReplaceAllStringFunc(b.read(page), func(match string) string {
 			if !strings.HasPrefix(match, "](") {
