@@ -186,7 +186,7 @@ func (c *Chain) oldHeader(ctx context.Context, from source, at types.Height) (*t
 // caller must have verified b. A node that starts at b needs the frontier to extend the tree.
 func (c *Client) TreeBefore(ctx context.Context, b *types.Words) (types.Tree, error) {
 	var tree types.Tree
-	err := c.tryNodes(ctx, func(base nodeURL) error {
+	err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
 		// The Merkle path of the last leaf of a tree consists of the frontier before that leaf, in reverse order.
 		var proof schema.Ancestry
 		if err := (source{c, base}).get(ctx, &proof, "/v0/checkpoint/%d/below/%d", b.Height, b.Height+1); err != nil {

@@ -32,7 +32,7 @@ func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Heig
 		return nil, fmt.Errorf("empty height range [%d, %d)", from, until)
 	}
 	var out *Blocks
-	err := c.tryNodes(ctx, func(base nodeURL) (err error) {
+	err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) (err error) {
 		leaves, err := c.leaves(ctx, base, from, until)
 		if err != nil {
 			return err

@@ -99,7 +99,9 @@ func (c *Chain) Resume(before, last *committee.Committee) {
 // Reach fetches and verifies the stake table of epoch to, and the earlier ones that are needed to prove it. If a node
 // is unreachable or its proof is invalid, Reach tries the next node.
 func (c *Chain) Reach(ctx context.Context, nodes *Client, to types.Epoch) error {
-	return nodes.tryNodes(ctx, func(base nodeURL) error { return c.reach(ctx, source{nodes, base}, to) })
+	return nodes.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
+		return c.reach(ctx, source{nodes, base}, to)
+	})
 }
 
 // Reached calls Reach and then returns the stake table of epoch e.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -27,7 +28,8 @@ type Client struct {
 	retryInterval time.Duration // initial retry interval
 	idle          time.Duration // a stream without data or heartbeats for this long is closed
 	notice        func(error)
-	decrypt       bool // whether Follow delivers plaintexts
+	decrypt       bool     // whether Follow delivers plaintexts
+	verdicts      sync.Map // the last verdict of isStale for each nodeURL
 }
 
 // Option configures a Client.
@@ -99,6 +101,8 @@ const maxResponseBytes = 192 << 20
 // Submit sends a transaction to a node and returns its hash. The hash is computed locally and compared with the node's.
 // It is safe to submit again, because a transaction that the node already knows counts as submitted. Success only means
 // that the node accepted the transaction. Use FinalByProof to wait until it is final.
+//
+// If the client has several nodes, Submit prefers those with a block of the last 30 seconds.
 func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data []byte) (types.Hash, error) {
 	tx := payload.Transaction{Namespace: namespace, Data: data}
 	body, err := json.Marshal(schema.NewTransaction(tx))
@@ -107,7 +111,7 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 	}
 	want := tx.Hash()
 	var got schema.TxHash
-	err = c.tryNodes(ctx, func(base nodeURL) error {
+	err = c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) error {
 		got = schema.TxHash{}
 		err := c.do(ctx, http.MethodPost, base, "/v0/submit/submit", body, &got)
 		var known *Error
@@ -218,7 +222,9 @@ func (c *Client) Status(ctx context.Context) (*schema.Status, error) {
 
 // Get sends a GET request for path to one node after another, and decodes the first successful JSON response into out.
 func (c *Client) Get(ctx context.Context, path string, out any) error {
-	return c.tryNodes(ctx, func(base nodeURL) error { return c.do(ctx, http.MethodGet, base, path, nil, out) })
+	return c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
+		return c.do(ctx, http.MethodGet, base, path, nil, out)
+	})
 }
 
 func (c *Client) do(ctx context.Context, method string, base nodeURL, path string, body []byte, out any) error {

@@ -55,7 +55,7 @@ func (e *Encrypter) Encrypt(ctx context.Context, plaintext []byte) ([]byte, erro
 
 // currentEpoch returns the epoch of the block after the latest final one.
 func (e *Encrypter) currentEpoch(ctx context.Context) (epoch types.Epoch, err error) {
-	err = e.nodes.tryNodes(ctx, func(base nodeURL) error {
+	err = e.nodes.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
 		block, err := provenBlock(ctx, source{e.nodes, base}, e.verifier, "latest")
 		if err != nil {
 			return err

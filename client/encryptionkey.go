@@ -55,14 +55,14 @@ func (c *Client) EncryptionKey(ctx context.Context, v *Verifier, e types.Epoch) 
 
 // encryptionKey implements EncryptionKey. try selects the nodes.
 func (c *Client) encryptionKey(ctx context.Context, v *Verifier, e types.Epoch,
-	try func(context.Context, func(base nodeURL) error) error) (*encrypted.PublicKey, error) {
+	try func(context.Context, nodeRequest) error) (*encrypted.PublicKey, error) {
 	if e < firstKeyEpoch {
 		return nil, fmt.Errorf("%w: this is epoch %d, and the first key is for epoch %d", ErrNoEncryptionKey, e,
 			firstKeyEpoch)
 	}
 	key, known := v.encryptionKeys.get(e)
 	if !known {
-		err := try(ctx, func(base nodeURL) (err error) {
+		err := try(ctx, func(ctx context.Context, base nodeURL) (err error) {
 			key, err = fetchEncryptionKey(ctx, source{c, base}, v, e)
 			return err
 		})

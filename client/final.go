@@ -100,7 +100,7 @@ func (c *Client) FinalByExecution(ctx context.Context, v *Verifier, tx types.Has
 func (c *Client) FinalByProof(ctx context.Context, v *Verifier, tx types.Hash) (*Final, error) {
 	start, out := time.Now(), (*Namespace)(nil)
 	err := c.until(ctx, func() error {
-		return c.tryNodes(ctx, func(base nodeURL) (err error) {
+		return c.tryNodes(ctx, func(ctx context.Context, base nodeURL) (err error) {
 			out, err = c.locate(ctx, base, v, tx)
 			return err
 		})
@@ -128,7 +128,9 @@ func (c *Client) FinalByEthereum(ctx context.Context, v *Verifier, tx types.Hash
 			return fmt.Errorf("block %d is final, but the last checkpoint on Ethereum is at height %d", out.Height,
 				anchor)
 		}
-		return c.tryNodes(ctx, func(base nodeURL) error { return c.checkAncestry(ctx, base, out, anchor, hash) })
+		return c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
+			return c.checkAncestry(ctx, base, out, anchor, hash)
+		})
 	})
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns type
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	var out *Namespace
 	var proof *schema.NamespaceProof
-	err := c.tryNodes(ctx, func(base nodeURL) (err error) {
+	err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) (err error) {
 		out, proof, err = c.proveVia(ctx, base, v, h, ns, whole)
 		return err
 	})

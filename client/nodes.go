@@ -21,12 +21,19 @@ type nodeURL string
 
 func (u nodeURL) String() string { return httpx.Redact(string(u)) }
 
-// tryNodes calls request with each node's base URL until one call succeeds, starting with the best node. It stops early
-// on an error that every node would return. If no call succeeds, it returns all errors.
-func (c *Client) tryNodes(ctx context.Context, request func(base nodeURL) error) error {
-	// A call is not limited as a whole, because it can consist of many requests. Each has its own timeout.
-	_, err := failover.First(ctx, c.group, func(_ context.Context, base nodeURL) (struct{}, error) {
-		err := request(base)
+// nodeRequest is work for one node. It can consist of many HTTP requests, each with its own timeout.
+type nodeRequest func(ctx context.Context, base nodeURL) error
+
+// tryNodes calls request with each node's base URL until one call succeeds, starting with the best node. Each call gets
+// a share of the time until ctx's deadline. It stops early on an error that every node would return. If no call
+// succeeds, it returns all errors.
+func (c *Client) tryNodes(ctx context.Context, request nodeRequest) error {
+	return c.tryAmong(ctx, c.group.Ordered(), request)
+}
+
+func (c *Client) tryAmong(ctx context.Context, nodes []*failover.Member[nodeURL], request nodeRequest) error {
+	_, err := failover.FirstOf(ctx, c.group, nodes, func(ctx context.Context, base nodeURL) (struct{}, error) {
+		err := request(ctx, base)
 		if apiErr, ok := errors.AsType[*Error](err); ok && isPermanent(apiErr) {
 			err = failover.Stop(err)
 		}
@@ -36,8 +43,8 @@ func (c *Client) tryNodes(ctx context.Context, request func(base nodeURL) error)
 }
 
 // tryPreferred is like tryNodes, but only tries the best node.
-func (c *Client) tryPreferred(_ context.Context, request func(base nodeURL) error) error {
-	return request(c.group.Ordered()[0].Endpoint)
+func (c *Client) tryPreferred(ctx context.Context, request nodeRequest) error {
+	return request(ctx, c.group.Ordered()[0].Endpoint)
 }
 
 // isPermanent reports whether the request itself is invalid, so that neither a retry nor another node can help. A

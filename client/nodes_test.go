@@ -123,3 +123,39 @@ func TestClientLeavesAServerThatRejectsEveryRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestClientSharesItsDeadlineAmongNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		listener := pipetest.New()
+		go httpx.Serve(t.Context(), listener, http.HandlerFunc(serveByHost), httpx.ServerOptions{})
+		c, err := client.New([]string{"http://hung", "http://good"}, client.WithHTTP(listener.Client()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		var host string
+		if err := c.Get(ctx, "/v0/status", &host); host != "good" {
+			t.Errorf("the response came from %q: %v", host, err)
+		}
+		synctest.Wait()
+	})
+}
+
+func TestSubmitOnlyUsesAStaleNodeIfNoOtherResponds(t *testing.T) {
+	recent := chain(t)
+	stale, current := node(chain(t)), node(recent)
+	recent.Wait(time.Since(current.Status().LastDecide) + time.Hour)
+	for range 4 {
+		recent.Append()
+	}
+	server := serve(t, current)
+	c := dial(t, serve(t, stale).URL, server.URL)
+	if hash, err := c.Submit(t.Context(), 9, []byte("a")); err != nil || stale.Waits(hash) || !current.Waits(hash) {
+		t.Errorf("the transaction did not go to the current node only (%v)", err)
+	}
+	server.Close()
+	if hash, err := c.Submit(t.Context(), 9, []byte("b")); err != nil || !stale.Waits(hash) {
+		t.Errorf("the transaction did not go to the remaining node (%v)", err)
+	}
+}

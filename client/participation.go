@@ -107,7 +107,9 @@ func (c *Client) countSigners(ctx context.Context, full *fullSigners, p *Partici
 	if err != nil {
 		return err
 	}
-	if err := c.tryNodes(ctx, func(base nodeURL) error { return v.fetchTables(ctx, c, base, proof) }); err != nil {
+	if err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
+		return v.fetchTables(ctx, c, base, proof)
+	}); err != nil {
 		return err
 	}
 	if _, err := v.Finality(proof); err != nil {

@@ -40,7 +40,7 @@ func (p *Parts) known() bool { return p.Proofs != nil || p.BadEncoding != nil }
 func (c *Client) Parts(ctx context.Context, v *Verifier, b *Blocks, ids []types.NamespaceID) ([]Parts, error) {
 	f := &partsFetch{client: c, verifier: v, Blocks: b, ids: slices.Compact(slices.Sorted(slices.Values(ids))),
 		got: make([]Parts, len(b.Blocks)), params: map[types.Epoch]*savoiardi.Params{}}
-	return f.got, c.tryUntilUnpruned(ctx, func(base nodeURL) error {
+	return f.got, c.tryUntilUnpruned(ctx, func(ctx context.Context, base nodeURL) error {
 		f.base = base
 		return f.fetchAll(ctx)
 	}, func() int { return slices.IndexFunc(f.got, func(p Parts) bool { return p.Pruned }) }, b.Blocks)
@@ -49,11 +49,11 @@ func (c *Client) Parts(ctx context.Context, v *Verifier, b *Blocks, ids []types.
 // tryUntilUnpruned calls fetch for one node after another, until no block is missing because of pruning. The function
 // pruned returns the index of such a block, or a negative number. The result is also nil if every node responded and
 // some blocks are pruned on all of them.
-func (c *Client) tryUntilUnpruned(ctx context.Context, fetch func(base nodeURL) error, pruned func() int,
+func (c *Client) tryUntilUnpruned(ctx context.Context, fetch nodeRequest, pruned func() int,
 	blocks []*types.Block) error {
 	responded := 0
-	err := c.tryNodes(ctx, func(base nodeURL) error {
-		if err := fetch(base); err != nil {
+	err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
+		if err := fetch(ctx, base); err != nil {
 			return err
 		}
 		responded++

@@ -38,7 +38,7 @@ const (
 func (c *Client) Payloads(ctx context.Context, v *Verifier, blocks []*types.Block) ([]Payload, error) {
 	f := &payloadFetch{client: c, verifier: v, blocks: blocks, got: make([]Payload, len(blocks)),
 		encoders: map[types.Epoch]*savoiardi.Encoder{}}
-	return f.got, c.tryUntilUnpruned(ctx, func(base nodeURL) error {
+	return f.got, c.tryUntilUnpruned(ctx, func(ctx context.Context, base nodeURL) error {
 		f.base = base
 		return f.fetchAll(ctx)
 	}, func() int { return slices.IndexFunc(f.got, func(p Payload) bool { return p.Pruned }) }, blocks)

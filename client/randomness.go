@@ -38,7 +38,7 @@ func (c *Client) Randomness(ctx context.Context, v *Verifier, after types.Height
 		return nil, fmt.Errorf("%w: verifying randomness spans two epochs, so it requires the genesis table", ErrTable)
 	}
 	var out *Randomness
-	err := c.tryNodes(ctx, func(base nodeURL) (err error) {
+	err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) (err error) {
 		search := beaconSearch{nodes: c, verifier: v, base: base}
 		if out, err = search.first(ctx, after); err != nil {
 			return fmt.Errorf("%s: randomness after height %d: %w", base, after, err)

@@ -18,6 +18,9 @@ function decode(text: string): string {
   }
 }
 
+// If a password has an unescaped /, ? or #, the parser takes the text before that character for the host and the port.
+const isAmbiguous = (u: URL) => (u.pathname + u.search + u.hash).includes("@");
+
 const login = (u: URL) => toBase64(new TextEncoder().encode(`${decode(u.username)}:${decode(u.password)}`));
 
 /** Returns a node's base URL, which may be written with or without /v0. */
@@ -32,6 +35,7 @@ export function nodeBase(url: string): string {
 export function redact(url: string): string {
   const u = parse(url);
   if (!u) return "(unreadable URL)";
+  if (isAmbiguous(u)) return "(URL that needs percent-encoding)";
   return u.origin + (u.href === `${u.origin}/` ? "" : "/…");
 }
 
@@ -43,6 +47,7 @@ export function scrub(text: string, url: string): string {
   return parts
     .flatMap((part) => [part, decode(part)])
     .filter((part) => part.length >= 4)
+    .concat(u && isAmbiguous(u) ? [u.hostname, u.port].filter(Boolean) : [])
     .sort((a, b) => b.length - a.length)
     .reduce((out, part) => out.replaceAll(part, "…"), text);
 }

@@ -24,5 +24,8 @@ test("Client sends a URL's credentials, and hides them if the server echoes them
 test("Client hides credentials if the URL is invalid or fetch quotes it", async () => {
   assert.throws(() => new Client([withSecrets("node.invalid:port")]), hidesSecrets);
   const fetch = async (url) => Promise.reject(new Error("fetch failed", { cause: new Error(url) }));
-  await assert.rejects(new Client([withSecrets("node.invalid")], { fetch }).get("/v0/status"), hidesSecrets);
+  const unescaped = [..."/?#@"].map((character) => `http://user:a@s3cret${character}s3cret@node.invalid`);
+  for (const url of [withSecrets("node.invalid"), ...unescaped]) {
+    await assert.rejects(new Client([url], { fetch }).get("/v0/status"), hidesSecrets);
+  }
 });
