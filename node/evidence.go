@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -101,22 +102,26 @@ func (r *evidenceReader) poll(ctx context.Context) error {
 	if err := r.from.nodes.Get(ctx, "/v0/evidence", &list); err != nil {
 		return err
 	}
+	var unverified error
 	rejected := 0
 	for _, c := range slices.Backward(list[max(0, len(list)-maxRelayed):]) {
-		if err := r.add(ctx, c.Bytes); err != nil && !errors.Is(err, archive.ErrNotFound) {
+		if err := r.add(ctx, c.Bytes); errors.Is(err, evidencesource.ErrUnverified) {
+			unverified = err
+		} else if err != nil && !errors.Is(err, archive.ErrNotFound) {
 			if rejected++; rejected == maxRejected {
 				return err
 			}
 		}
 	}
 	age, err := r.from.probe.Age(ctx)
-	if err == nil {
+	if err = errors.Join(err, unverified); err == nil {
 		r.view.relay.markRead(began.Add(-age))
 	}
 	return err
 }
 
-// add verifies and keeps one case. The error wraps archive.ErrNotFound if its stake table is unavailable.
+// add verifies and keeps one case. The error wraps archive.ErrNotFound if its stake table is unavailable, and also
+// evidencesource.ErrUnverified if that epoch exists.
 func (r *evidenceReader) add(ctx context.Context, raw []byte) error {
 	relay, hash := r.view.relay, types.Keccak(raw)
 	if relay.verified.Contains(hash) {
@@ -127,6 +132,9 @@ func (r *evidenceReader) add(ctx context.Context, raw []byte) error {
 		return err
 	}
 	table, err := r.table(ctx, e.Epoch())
+	if _, last, _ := r.view.state(); err != nil && e.Epoch() <= last.Slot.Epoch+1 {
+		err = fmt.Errorf("%w: %w", evidencesource.ErrUnverified, err)
+	}
 	if err != nil {
 		return err
 	}

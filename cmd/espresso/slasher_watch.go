@@ -11,7 +11,6 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
 
-	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/offense"
@@ -50,7 +49,18 @@ func watchOperator(c *cli.Context) error {
 		return err
 	}
 	defer eth.Close()
-	return watchAccusations(c, cfg, eth, accused, func(error) {})
+	if err := watchAccusations(c, cfg, eth, accused, func(error) {}); err != nil {
+		return err
+	}
+	return inconclusive(eth.Check(c.Context))
+}
+
+// inconclusive gives a failed check a different exit code than evidence has. It returns nil if err is nil.
+func inconclusive(err error) error {
+	if err == nil || errors.Is(err, ethlogs.ErrPruned) { // Only a different endpoint fixes that.
+		return err
+	}
+	return daemon.RuntimeError{Err: fmt.Errorf("cannot rule out evidence against the operator: %w", err)}
 }
 
 func runSlasherWatch(c *cli.Context, accused common.Address) error {
@@ -85,7 +95,7 @@ func watchAccusations(
 	defer tick.Stop()
 	printed, offences := map[string]bool{}, map[types.Hash]bool{} // L1 and several operators can report the same case.
 	var seen uint64
-	nodes := watchedNodes(cfg, eth.Start.Domain, !c.Bool("once"))
+	nodes := watchedNodes(cfg, eth.Start.Domain)
 	for poll := 1; ; poll++ {
 		if poll%daemon.PollsPerAddressCheck == 0 {
 			if err := eth.UpdateContracts(c.Context); err != nil {
@@ -126,7 +136,7 @@ func watchAccusations(
 				return fmt.Errorf("operator %s is accused of %d offenses: stop its node, preserve its disk, and "+
 					"check whether its key is in use elsewhere", accused, len(offences))
 			}
-			return err
+			return inconclusive(err)
 		}
 		select {
 		case <-c.Context.Done():
@@ -175,17 +185,13 @@ func slashingsOf(
 // watchedNode is a source of evidence.
 type watchedNode struct {
 	source slasher.Source
-	probe  *evidencesource.Probe // This is nil if every response counts as complete.
+	probe  *evidencesource.Probe
 }
 
-func watchedNodes(cfg *slasher.Config, domain types.Domain, probed bool) *failover.Group[watchedNode] {
+func watchedNodes(cfg *slasher.Config, domain types.Domain) *failover.Group[watchedNode] {
 	var nodes []watchedNode
 	for _, n := range cfg.Nodes() {
-		node := watchedNode{source: slasher.Node{Node: n}}
-		if probed {
-			node.probe = evidencesource.NewProbe(n.URL, n.Client, domain)
-		}
-		nodes = append(nodes, node)
+		nodes = append(nodes, watchedNode{slasher.Node{Node: n}, evidencesource.NewProbe(n.URL, n.Client, domain)})
 	}
 	return failover.Of(failover.Options{}, nodes, nil) // Each request has the configured timeout.
 }
@@ -198,16 +204,14 @@ func (n watchedNode) accusations(ctx context.Context, cfg *slasher.Config, eth *
 	if err != nil {
 		return nil, err
 	}
-	if n.probe != nil {
-		_, incomplete = n.probe.Age(ctx)
-	}
+	_, incomplete = n.probe.Age(ctx)
 	for _, e := range cases {
 		switch j, err := offense.Verify(ctx, cfg, eth, offense.Proof{Single: e}); {
 		case err == nil && common.Address(j.Operators[0]) == accused:
 			out = append(out, accusation{ID: j.ID, Offence: j.Offence, Slot: j.Slot, Source: n.source.String(),
 				Note: "the evidence is valid, and any slasher can submit it"})
-		case n.probe != nil && incomplete == nil && errors.Is(err, operatorapi.ErrNoTable):
-			incomplete = fmt.Errorf("verify the evidence of %s: %w", n.source, err)
+		case incomplete == nil && errors.Is(err, evidencesource.ErrUnverified):
+			incomplete = fmt.Errorf("%s: %w", n.source, err)
 		}
 	}
 	return out, incomplete

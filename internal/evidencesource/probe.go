@@ -6,12 +6,14 @@
 package evidencesource
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -29,17 +31,20 @@ const maxStatusBytes = 1 << 20
 // ErrOtherNetwork means that a node follows a different network.
 var ErrOtherNetwork = errors.New("the node belongs to another network")
 
+// ErrUnverified means that evidence may be valid, but its stake table or the offender's key could not be read.
+var ErrUnverified = errors.New("cannot verify the evidence at the moment")
+
 // Probe checks one node.
 type Probe struct {
 	url    string
 	client *http.Client
 	domain types.Domain
-	height *health.Progress
+	newest atomic.Int64 // The timestamp of the last header that was read, in Unix milliseconds.
 }
 
 // NewProbe returns a probe for the node at a URL. The client may be nil.
 func NewProbe(url string, client *http.Client, domain types.Domain) *Probe {
-	return &Probe{url: httpx.NodeBase(url), client: client, domain: domain, height: health.NewProgress(time.Now)}
+	return &Probe{url: httpx.NodeBase(url), client: client, domain: domain}
 }
 
 // Age returns how long ago the node's evidence was read from an operator, which is 0 if the node is one. It returns an
@@ -49,14 +54,14 @@ func (p *Probe) Age(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	age, err := p.judge(response)
+	age, err := p.judge(ctx, response)
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w", httpx.Redact(p.url), err)
 	}
 	return age, nil
 }
 
-func (p *Probe) judge(response *httpx.Response) (time.Duration, error) {
+func (p *Probe) judge(ctx context.Context, response *httpx.Response) (time.Duration, error) {
 	var status schema.Status
 	if response.StatusCode != http.StatusOK || json.Unmarshal(response.Body, &status) != nil {
 		return 0, fmt.Errorf("the response (%s) is not the status of a node", response.Status)
@@ -64,9 +69,8 @@ func (p *Probe) judge(response *httpx.Response) (time.Duration, error) {
 	if (types.Domain{ChainID: status.ChainID, AVS: status.AVS}) != p.domain {
 		return 0, fmt.Errorf("%w: chain %d, AVS %s", ErrOtherNetwork, status.ChainID, status.AVS)
 	}
-	p.height.Set(status.Height)
-	if idle := max(p.height.Idle().Seconds(), status.SinceLastDecide); idle >= health.ChainTimeout.Seconds() {
-		return 0, fmt.Errorf("the node has no block of the last %.0f seconds", idle)
+	if err := p.checkNewest(ctx, &status); err != nil {
+		return 0, err
 	}
 	if status.Member || status.Operator != (types.Address{}) {
 		return 0, nil
@@ -77,4 +81,32 @@ func (p *Probe) judge(response *httpx.Response) (time.Duration, error) {
 	}
 	return 0, errors.New("this full node relays no evidence, because it reaches no operator or runs version 0.3.0 " +
 		"or earlier")
+}
+
+// checkNewest returns an error unless the node has a recent block. The status does not show that, because an operator
+// that is syncing also decides blocks. The header is read again early, so that one failed request does no harm.
+func (p *Probe) checkNewest(ctx context.Context, status *schema.Status) (err error) {
+	age := func() time.Duration { return time.Since(time.UnixMilli(p.newest.Load())) }
+	if age() >= health.ChainTimeout/4 {
+		err = p.readHeader(ctx, status.Height)
+	}
+	idle := max(age().Seconds(), status.SinceLastDecide)
+	if idle < health.ChainTimeout.Seconds() {
+		return nil
+	}
+	return cmp.Or(err, fmt.Errorf("the node has no block of the last %.0f seconds", idle))
+}
+
+func (p *Probe) readHeader(ctx context.Context, height uint64) error {
+	request := httpx.Request{URL: p.url, Path: fmt.Sprintf("/v0/availability/header/%d", height)}
+	response, err := httpx.Fetch(ctx, p.client, request, maxStatusBytes)
+	if err != nil {
+		return err
+	}
+	var header schema.Header
+	if response.StatusCode != http.StatusOK || json.Unmarshal(response.Body, &header) != nil {
+		return fmt.Errorf("the response (%s) is not the node's newest header", response.Status)
+	}
+	p.newest.Store(min(int64(header.Fields.TimestampMillis), time.Now().UnixMilli()))
+	return nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
@@ -125,4 +126,42 @@ func TestSubmitAndServiceReportFalseTable(t *testing.T) {
 	}
 	stop()
 	w.must(<-done)
+}
+
+// The offense happens during an outage of the endpoint, which then lacks the state of the finalized block.
+func TestServiceRestartsAndSlashesWithoutFinalizedState(t *testing.T) {
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, EpochBlocks: 16, Window: 120}))
+	w.Mine(t, 10)
+	path, cfg := w.configure(w.laterTable())
+	eth, err := daemon.OpenEthereum(t.Context(), &cfg.Config, true, zerolog.Nop())
+	w.must(err)
+	eth.Close()
+
+	list := []schema.Evidence{{Bytes: w.twoVotes(1, 5).Encode()}}
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(list)
+	}))
+	defer node.Close()
+	provider := rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{Down: 1})
+	text, err := os.ReadFile(path)
+	w.must(err)
+	changes := strings.NewReplacer(w.L1.HTTP()+"]", provider.URL+"]", cfg.Operators[0]+"]", node.URL+"]",
+		"listen: "+cfg.Listen, "reward: false")
+	w.must(os.WriteFile(path, []byte(changes.Replace(string(text))), 0o600))
+	ctx, stop := contextUntil(t)
+	defer stop()
+	full, done := w.magnitude(0), make(chan error, 1)
+	go func() { done <- daemon.Slasher(ctx, path, true) }()
+	avstest.Until(t, func() bool { return len(done) > 0 || provider.MethodCounts()["eth_chainId"] > 3 })
+	provider.SetBehaviour(rpctest.Behaviour{Finality: 8, StateKept: 4})
+	avstest.Until(t, func() bool {
+		pending, err := w.L1.Client().PendingNonceAt(ctx, w.L1.Account(w.payer).Address)
+		if w.must(err); pending > w.Nonce(t, w.payer) {
+			w.Mine(t, 1)
+		}
+		return len(done) > 0 || w.magnitude(1) < full
+	})
+	stop()
+	w.must(<-done)
+	w.wantLeft(full, 100, 90, 100, 100)
 }

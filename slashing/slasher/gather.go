@@ -3,10 +3,12 @@ package slasher
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/evidencesource"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -26,8 +28,7 @@ func (s *Slasher) followOperator(ctx context.Context, from Source) error {
 	for {
 		rejected := 0
 		err := from.Follow(ctx, func(e *evidence.Evidence) error {
-			good, err := s.receiveEvidence(ctx, from, e, rejected)
-			if good || err != nil {
+			if err := s.receiveEvidence(ctx, from, e, rejected); err == nil || errors.Is(err, ErrDisk) {
 				return err
 			}
 			rejected++
@@ -46,18 +47,17 @@ func (s *Slasher) followOperator(ctx context.Context, from Source) error {
 	}
 }
 
-// receiveEvidence verifies and stores evidence from an operator, and reports whether it was valid. Only the first few
-// rejections are logged. It only returns an error if the evidence store cannot be written.
-func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.Evidence,
-	rejected int) (good bool, err error) {
-	_, err = s.Offer(ctx, e)
-	if err == nil || errors.Is(err, ErrDisk) {
-		return err == nil, err
-	}
-	if rejected < freeRejections {
+// receiveEvidence calls Offer, and logs the first few rejections of an operator's evidence.
+func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.Evidence, rejected int) error {
+	_, err := s.Offer(ctx, e)
+	switch {
+	case err == nil || errors.Is(err, ErrDisk) || rejected >= freeRejections:
+	case errors.Is(err, evidencesource.ErrUnverified):
+		s.d.Log.Warn().Err(err).Stringer("operator", from).Msg("failed to verify evidence; retrying at the next poll")
+	default:
 		s.d.Log.Warn().Err(err).Stringer("operator", from).Msg("rejected invalid evidence")
 	}
-	return false, nil
+	return err
 }
 
 // pollOperators requests the evidence of every operator once, in case a stream missed some, and then checks for forks.
@@ -65,21 +65,34 @@ func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.
 func (s *Slasher) pollOperators(ctx context.Context) error {
 	reports, reached := s.operators.poll(ctx)
 	for _, r := range reports {
-		// Certificates are counted separately, because a false stake table on Ethereum makes all of them fail.
-		rejected := map[bool]int{}
-		for _, e := range slices.Backward(r.cases) { // Process the newest cases first.
-			own := e.Provable()
-			if rejected[own] == freeRejections {
-				continue
-			}
-			good, err := s.receiveEvidence(ctx, r.from, e, rejected[own])
-			if err != nil {
-				return err
-			}
-			if !good {
-				rejected[own]++
-			}
+		if err := s.receiveReport(ctx, r); err != nil {
+			return err
 		}
 	}
+	s.operators.record(ctx, reports)
 	return s.findForks(ctx, reached)
+}
+
+// receiveReport stores a node's evidence, and marks the report as incomplete if some of it cannot be verified. That
+// only counts against this node, because any node can invent an epoch.
+func (s *Slasher) receiveReport(ctx context.Context, r *report) error {
+	// Certificates are counted separately, because a false stake table on Ethereum makes all of them fail.
+	rejected := map[bool]int{}
+	for _, e := range slices.Backward(r.cases) { // Process the newest cases first.
+		own := e.Provable()
+		if rejected[own] == freeRejections {
+			continue
+		}
+		err := s.receiveEvidence(ctx, r.from, e, rejected[own])
+		if errors.Is(err, ErrDisk) {
+			return err
+		}
+		if err != nil {
+			rejected[own]++
+		}
+		if r.incomplete == nil && errors.Is(err, evidencesource.ErrUnverified) {
+			r.incomplete = fmt.Errorf("%s: %w", r.from, err)
+		}
+	}
+	return nil
 }

@@ -30,8 +30,9 @@ type operator struct {
 
 // report is the result of polling one node.
 type report struct {
-	from  Source
-	cases []*evidence.Evidence
+	from       Source
+	cases      []*evidence.Evidence
+	incomplete error // Why a new offense could be missed, or nil.
 }
 
 func newOperators(set Settings, d Deps) *operators {
@@ -51,25 +52,30 @@ func newOperators(set Settings, d Deps) *operators {
 }
 
 // poll requests the evidence of all nodes at once. It returns what they have, and the nodes that may follow this
-// network. It only records a success if a node would have the evidence of a new offense.
-func (o *operators) poll(ctx context.Context) (reports []report, reached []*failover.Member[operator]) {
-	var failures []error
-	responses := failover.Poll(ctx, o.group, readEvidence)
-	for _, got := range responses {
-		if got.Err != nil {
-			o.log.Debug().Err(got.Err).Msg("failed to get evidence from operator")
-			failures = append(failures, got.Err)
-		}
+// network.
+func (o *operators) poll(ctx context.Context) (reports []*report, reached []*failover.Member[operator]) {
+	for _, got := range failover.Poll(ctx, o.group, readEvidence) {
 		if errors.Is(got.Err, evidencesource.ErrOtherNetwork) {
-			continue
-		}
-		reports = append(reports, report{got.From.Endpoint.source, got.Value})
-		if !errors.Is(got.Err, context.DeadlineExceeded) {
+			got.Value = nil
+		} else if !errors.Is(got.Err, context.DeadlineExceeded) {
 			reached = append(reached, got.From)
+		}
+		reports = append(reports, &report{got.From.Endpoint.source, got.Value, got.Err})
+	}
+	return reports, reached
+}
+
+// record updates the health check after a poll, which succeeded if one report is complete.
+func (o *operators) record(ctx context.Context, reports []*report) {
+	var failures []error
+	for _, r := range reports {
+		if r.incomplete != nil {
+			o.log.Debug().Err(r.incomplete).Msg("failed to get evidence from operator")
+			failures = append(failures, r.incomplete)
 		}
 	}
 	var err error
-	if len(failures) > 0 && len(failures) == len(responses) {
+	if len(failures) > 0 && len(failures) == len(reports) {
 		err = fmt.Errorf("none of the %d operators responds with current evidence; check `operators`: %w",
 			len(o.group.Ordered()), errors.Join(failures...))
 	}
@@ -78,7 +84,6 @@ func (o *operators) poll(ctx context.Context) (reports []report, reached []*fail
 	}
 	o.failing = err != nil
 	o.polls.Report(err)
-	return reports, reached
 }
 
 // readEvidence returns a node's evidence. It also returns an error if that evidence may be incomplete.

@@ -33,8 +33,8 @@ func (n modelNode) RoundTrip(r *http.Request) (*http.Response, error) {
 		w.WriteHeader(http.StatusNotFound)
 	case "stale":
 		status.Height = 7
-	case "syncing":
-		status.SinceLastDecide = 3600
+	case "syncing": // It keeps deciding old blocks.
+		status.Height -= 3600
 	case "other network":
 		status.ChainID = 2
 	case "released full node":
@@ -45,6 +45,9 @@ func (n modelNode) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	if strings.HasSuffix(r.URL.Path, "/status") {
 		json.NewEncoder(w).Encode(status)
+	} else if strings.Contains(r.URL.Path, "/header/") {
+		newest := types.Words{Header: types.Header{TimestampMs: 1000 * status.Height}}
+		json.NewEncoder(w).Encode(schema.NewHeader(&newest))
 	} else {
 		w.WriteString("[]")
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
@@ -96,7 +97,7 @@ func (t *StakeTables) find(ctx context.Context, e *evidence.Evidence,
 	check func(*committee.Committee) error) (*committee.Committee, error) {
 	c, err := t.Committee(ctx, e.Epoch())
 	if err != nil {
-		err = fmt.Errorf("find the stake table of epoch %d: %w", e.Epoch(), err)
+		err = fmt.Errorf("%w: find the stake table of epoch %d: %w", evidencesource.ErrUnverified, e.Epoch(), err)
 	} else if err = check(c); err == nil {
 		return c, nil
 	}
@@ -137,7 +138,7 @@ func (t *StakeTables) isReached(ctx context.Context, epoch types.Epoch) bool {
 func (t *StakeTables) checkKey(ctx context.Context, m committee.Member) error {
 	registered, err := t.avs.CurrentKey(&bind.CallOpts{Context: ctx}, common.Address(m.Operator))
 	if err != nil {
-		return fmt.Errorf("read the key of operator %s: %w", m.Operator, err)
+		return fmt.Errorf("%w: read the key of operator %s: %w", evidencesource.ErrUnverified, m.Operator, err)
 	}
 	k := calldata.Key(m.Key)
 	var encoded []byte
