@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"fmt"
 	"path/filepath"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/l1"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/health"
 )
 
 // checkpointRefresh is the interval at which a running service saves the latest checkpoint for its next start.
@@ -72,29 +70,18 @@ func saveCheckpoint(ctx context.Context, file verifiedFile[savedCheckpoint], url
 	if err != nil {
 		return nil, classifyStartError(ctx, ethereum, file.deployment, err)
 	}
+	// This machine's clock would make the checkpoint of a stalled endpoint look new.
+	at, err := blockTime(ctx, ethereum, anchor.At)
+	if err != nil {
+		return nil, err
+	}
 	// An endpoint that is current but has fewer blocks serves a development chain that was recreated.
-	if saved := file.load(); saved != nil && saved.Anchor.At.Number > anchor.At.Number {
-		if err := checkRecentHead(ctx, ethereum); err != nil {
+	read, saved := &savedCheckpoint{*anchor, at}, file.load()
+	if !read.isUsable() || saved != nil && saved.Anchor.At.Number > anchor.At.Number {
+		if _, err := currentHead(ctx, ethereum); err != nil {
 			return nil, err
 		}
 	}
-	file.save(&savedCheckpoint{*anchor, time.Now()})
+	file.save(read)
 	return anchor, nil
-}
-
-// checkRecentHead returns an error if the endpoints are syncing or have stalled.
-func checkRecentHead(ctx context.Context, ethereum *chain.Chain) error {
-	head, err := currentHead(ctx, ethereum)
-	if err != nil {
-		return err
-	}
-	header, err := ethereum.Header(ctx, head.Hash)
-	if err != nil {
-		return err
-	}
-	if at := time.Unix(int64(header.Time), 0); time.Since(at) > health.ChainTimeout {
-		return fmt.Errorf("the Ethereum node is behind: its latest block, %d, is from %s", head.Number,
-			at.UTC().Format(time.RFC3339))
-	}
-	return nil
 }

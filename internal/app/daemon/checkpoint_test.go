@@ -9,7 +9,7 @@ import (
 )
 
 // The test chain's latest block is about an hour old.
-func TestStaleEndpointDoesNotReplaceANewerSavedCheckpoint(t *testing.T) {
+func TestStaleEndpointNeitherRenewsNorReplacesASavedCheckpoint(t *testing.T) {
 	f := startFixture{avstest.New(t, avstest.Options{Operators: 1}), t.TempDir()}
 	deployment, urls := filepath.Join(f.dir, "deployment.json"), []string{f.L1.HTTP()}
 	f.must(t, f.Deployment.Save(deployment))
@@ -17,6 +17,9 @@ func TestStaleEndpointDoesNotReplaceANewerSavedCheckpoint(t *testing.T) {
 	file := verifiedFile[savedCheckpoint]{filepath.Join(f.dir, "checkpoint.verified.json"), f.Deployment, log}
 	newer, err := saveCheckpoint(ctx, file, urls)
 	f.must(t, err)
+	if age := time.Since(file.load().Time); age < 30*time.Minute {
+		t.Errorf("the stale endpoint's checkpoint was saved with an age of %v", age)
+	}
 	newer.At.Number += 1000
 	newer.Height += 5
 	file.save(&savedCheckpoint{*newer, time.Now()})

@@ -70,7 +70,7 @@ func classifyStartError(ctx context.Context, l1 *chain.Chain, d *deploy.Deployme
 	head, behind := currentHead(ctx, l1)
 	switch {
 	case behind != nil:
-		return behind
+		return fmt.Errorf("%w (reading the contracts failed: %s)", behind, err.Error())
 	case head.Number < d.DeployedAtBlock:
 		return fmt.Errorf("the Ethereum node is at block %d, before the deployment in block %d; it may still be "+
 			"syncing", head.Number, d.DeployedAtBlock)
@@ -89,8 +89,8 @@ func classifyStartError(ctx context.Context, l1 *chain.Chain, d *deploy.Deployme
 	return err
 }
 
-// currentHead returns the latest L1 block. It returns an error if an endpoint is syncing, because something that is
-// missing from its latest block may exist on Ethereum.
+// currentHead returns the latest L1 block. It returns an error if an endpoint is syncing or has stalled, because
+// something that is missing from its latest block may exist on Ethereum.
 func currentHead(ctx context.Context, l1 *chain.Chain) (types.L1Ref, error) {
 	head, err := l1.Head(ctx)
 	if err != nil {
@@ -105,7 +105,20 @@ func currentHead(ctx context.Context, l1 *chain.Chain) (types.L1Ref, error) {
 	if syncing {
 		return head, fmt.Errorf("the Ethereum node is still syncing, and is at block %d", head.Number)
 	}
-	return head, nil
+	at, err := blockTime(ctx, l1, head)
+	if err == nil && time.Since(at) > health.ChainTimeout {
+		err = fmt.Errorf("the Ethereum node is syncing or has stalled: its latest block, %d, is from %s", head.Number,
+			at.UTC().Format(time.RFC3339))
+	}
+	return head, err
+}
+
+func blockTime(ctx context.Context, l1 *chain.Chain, block types.L1Ref) (time.Time, error) {
+	header, err := l1.Header(ctx, block.Hash)
+	if err != nil {
+		return time.Time{}, err
+	}
+	return time.Unix(int64(header.Time), 0), nil
 }
 
 // AwaitNode creates the operator node. It needs no L1 if the store has blocks and knows the key. Otherwise, it waits
@@ -149,28 +162,15 @@ func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash
 		}
 		head, err := currentHead(ctx, l1.Chain)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("this BLS key is not registered as of L1 block %d: %w", final.Number, err)
 		}
 		if members, _, err = l1.Table(ctx, head); err != nil {
 			return nil, err
 		}
 		if !slices.ContainsFunc(members, hasKey) {
-			return nil, unregisteredError(ctx, l1.Chain, head)
+			return nil, InputError{operator.ErrNotMember}
 		}
 		checked = final
 		return nil, errPending
 	})
-}
-
-// unregisteredError returns the error for a key that is missing at head. It is only final if that block is recent.
-func unregisteredError(ctx context.Context, l1 *chain.Chain, head types.L1Ref) error {
-	header, err := l1.Header(ctx, head.Hash)
-	if err != nil {
-		return err
-	}
-	if at := time.Unix(int64(header.Time), 0); time.Since(at) > health.ChainTimeout {
-		return fmt.Errorf("this BLS key is not registered as of L1 block %d, but that block is from %s, so the "+
-			"Ethereum node may have stalled", head.Number, at.UTC().Format(time.RFC3339))
-	}
-	return InputError{operator.ErrNotMember}
 }

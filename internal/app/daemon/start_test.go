@@ -93,6 +93,10 @@ func TestServicesRestartFromVerifiedData(t *testing.T) {
 
 	other := *f.Deployment
 	other.LightClient = common.Address{1}
+	if _, err := f.start(t, f.L1.HTTP(), &other); !errors.Is(err, context.Canceled) {
+		t.Errorf("an endpoint that stalled before a contract was deployed gives %v", err)
+	}
+	f.must(t, f.L1.Skip(devl1.GenesisAge))
 	if _, err := f.start(t, f.L1.HTTP(), &other); !errors.As(err, new(InputError)) {
 		t.Errorf("a wrong deployment file gives %v", err)
 	}
