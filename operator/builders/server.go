@@ -32,7 +32,8 @@ const (
 
 // These are the server's limits.
 const (
-	clientRequests  = 64 // concurrent requests per client, above which it gets 503
+	clientRequests  = 64    // concurrent requests per client, above which it gets 503
+	clientRate      = 2_000 // requests per second and client, which may be a gateway for many users
 	allRequests     = 4 * clientRequests
 	clientConns     = 4 * clientRequests
 	shutdownGrace   = 2 * time.Second
@@ -45,11 +46,12 @@ type Server struct {
 	listener net.Listener
 	log      zerolog.Logger
 	check    health.Check
+	rate     float64
 }
 
 // NewServer returns a server for b. Run closes the listener when it returns.
 func NewServer(b *Builder, l net.Listener, log zerolog.Logger) *Server {
-	return &Server{builder: b, listener: l, log: log}
+	return &Server{builder: b, listener: l, log: log, rate: clientRate}
 }
 
 // Run serves until ctx ends.
@@ -62,7 +64,8 @@ func (s *Server) Run(ctx context.Context) error {
 	s.mountBids(mux)
 	mux.HandleFunc("GET "+PathHealth, s.healthz)
 	mux.Handle("GET /metrics", s.check.Metrics(s.builder.metrics()...))
-	limits := httpx.RequestLimits{Concurrent: clientRequests, AllConcurrent: allRequests, Reject: s.rejectBusy}
+	limits := httpx.RequestLimits{Rate: s.rate, Concurrent: clientRequests, AllConcurrent: allRequests,
+		Reject: s.rejectBusy}
 	options := httpx.ServerOptions{ClientConns: clientConns, Stall: progressTimeout, Grace: shutdownGrace}
 	if err := httpx.Serve(ctx, s.listener, httpx.Limit(mux, limits), options); err != nil {
 		return fmt.Errorf("serve builder: %w", err)
@@ -72,7 +75,7 @@ func (s *Server) Run(ctx context.Context) error {
 
 func (s *Server) rejectBusy(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Retry-After", "1")
-	s.writeError(w, http.StatusServiceUnavailable, ReasonFull, "too many concurrent requests")
+	s.writeError(w, http.StatusServiceUnavailable, ReasonFull, "too many requests")
 }
 
 func (s *Server) offer(w http.ResponseWriter, r *http.Request) {
