@@ -151,7 +151,9 @@ func (d *Detector) Respond(question []byte, from types.Address) ([]byte, error) 
 	d.mu.Unlock()
 	seen := d.seen
 	if r, ok := seen.Highest(from); ok && d.cfg.Retired != nil && d.cfg.Retired(from, r.Epoch) {
-		seen = NewSeenRanks() // The asker's new key has not been seen.
+		// The asker's new key has not been seen. An old backup with the retired key risks no stake, because the
+		// contracts only slash for the registered key. Prove also still sends it the signature.
+		seen = NewSeenRanks()
 	}
 	return Respond(question, from, known, seen)
 }

@@ -1,6 +1,7 @@
 package doppelganger
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -69,5 +70,23 @@ func TestDetectorNeverClearsWhileDisconnected(t *testing.T) {
 	case <-g.Cleared():
 		t.Error("cleared without a connection")
 	default:
+	}
+}
+
+func TestDetectorStillProvesSignaturesOfARetiredKey(t *testing.T) {
+	peer, signed := newTestDetector(protection(t), 0, true), timeoutOf(9, me)
+	peer.cfg.Retired = func(types.Address, types.Epoch) bool { return true }
+	peer.Remember(signed)
+	q := Question{Asker: types.Address{byte(me)}}
+	response, err := peer.Prove(q.Encode(), q.Asker)
+	if err != nil {
+		t.Fatal(err)
+	}
+	answer, proof, err := DecodeProven(response)
+	if err != nil || !bytes.Equal(proof, types.EncodeMessage(signed)) {
+		t.Errorf("an old backup gets the proof %x (%v)", proof, err)
+	}
+	if a, err := DecodeAnswer(answer); err != nil || a.Seen != nil {
+		t.Errorf("the new key is reported as seen at %v (%v)", a.Seen, err)
 	}
 }
