@@ -33,6 +33,7 @@ const FullPart = 8
 type eraProgress struct {
 	failedViews int
 	idleTicks   int
+	wasAlone    bool // whether idleTicks has passed its limit while too few other operators were timing out
 	hasDecided  bool // whether any block was committed in this era
 	waiting     map[types.Hash]waitStart
 }
@@ -71,10 +72,23 @@ func (e *eraProgress) addFailedViews(views types.View, now waitStart, tauMs uint
 // noteDecided records a commit. A full block resets the wait of pending transactions, because it had no space for them.
 func (m *Machine) noteDecided(blocks []Decided) {
 	m.progress.failedViews, m.progress.idleTicks, m.progress.hasDecided = 0, 0, true
+	m.progress.wasAlone = false
 	for i := range blocks {
 		if FullPart*blocks[i].Block.Header.PayloadSize >= m.cfg.Params.MaxPayload {
 			m.progress.resetWaiting(waitStart{m.view, m.nowMs})
 		}
+	}
+}
+
+// countIdleTick counts one view timeout without a commit (Rule R7(b)). A node that has waited alone through an outage
+// starts again when the others return, as they do after a restart. Otherwise their first timeouts would make it time
+// out the era alone, and it could not vote for the rest of the epoch.
+func (m *Machine) countIdleTick() {
+	switch p := &m.progress; {
+	case !p.wasAlone && p.idleTicks < maxIdleTaus, m.othersComplain(true):
+		p.idleTicks++
+	case !p.wasAlone:
+		p.idleTicks, p.wasAlone = 0, true
 	}
 }
 

@@ -153,6 +153,7 @@ var escalations = map[string]func(t *testing.T, h *cluster){
 	"others of blocking weight":           withOthersOfBlockingWeight,
 	"transactions that leaders leave out": whenLeadersLeaveOut,
 	"views that failed left nothing out":  failedViewsLeaveNothingOut,
+	"not at the end of an outage":         afterWaitingAlone,
 	"full blocks are a reason to wait":    fullBlocksLeaveNothingOut,
 }
 
@@ -204,6 +205,23 @@ func afterTwentyTau(t *testing.T, h *cluster) {
 	h.step(0, "", hotshot.Start{})
 	if got := h.nodes[0].signed[signed:]; len(got) != 1 || got[0] != h.nodes[0].signed[signed-1] {
 		t.Fatalf("signed %v", got)
+	}
+}
+
+func afterWaitingAlone(t *testing.T, h *cluster) {
+	for range 90 {
+		h.fire(0, hotshot.TimerView)
+	}
+	h.deliverTimeout(1, 0, 1)
+	h.deliverTimeout(2, 0, 1)
+	for tick := range 20 {
+		if len(eraTimeouts(h.nodes[0])) != 0 {
+			t.Fatalf("timed out the era %d ticks after the others returned, want 20", tick)
+		}
+		h.fire(0, hotshot.TimerView)
+	}
+	if n := len(eraTimeouts(h.nodes[0])); n != 1 {
+		t.Fatalf("got %d era timeouts, want 1", n)
 	}
 }
 

@@ -139,7 +139,7 @@ func (m *Machine) onTimer(t Timer) error {
 // onViewTimer times out the view, or resends the timeout if it has already done so (Rule R4).
 func (m *Machine) onViewTimer() error {
 	m.out.add(SetTimer{Timer{TimerView, m.slotOf(m.view)}, m.cfg.TauMs})
-	m.progress.idleTicks++
+	m.countIdleTick()
 	if !m.rec.Era.Steady() {
 		m.resendFallback()
 		m.onLaneReadTimeout()
