@@ -23,7 +23,8 @@ type Health struct {
 	l1Read       bool
 	l1Head       uint64
 	pace         epochPace
-	voteDueAt    time.Time // When this node entered the first view after its last vote. It is zero if no vote is due.
+	voteDue      bool      // Set if this node has entered a view as a member since its last vote.
+	votedAt      time.Time // When this node last voted, was last not a member, or entered its first view.
 	advice       string    // Replaces the usual explanation of why the node is not a member.
 }
 
@@ -34,10 +35,8 @@ const voteTimeout = 90 * time.Second
 func (h *Health) NoteVoteDue(due bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !due {
-		h.voteDueAt = time.Time{}
-	} else if h.voteDueAt.IsZero() {
-		h.voteDueAt = h.now()
+	if h.voteDue = due; !due || h.votedAt.IsZero() {
+		h.votedAt = h.now()
 	}
 }
 

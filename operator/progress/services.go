@@ -83,11 +83,11 @@ func (h *Health) signing(hasRecord bool) api.Service {
 	otherwise, reason := api.Initializing,
 		"this node has just started: it votes after checking its safety record with "+
 			"peers and listening for key.doppelganger"
-	overdue := !h.voteDueAt.IsZero() && h.now().Sub(h.voteDueAt) >= voteTimeout
+	overdue := h.voteDue && h.now().Sub(h.votedAt) >= voteTimeout
 	if overdue {
 		otherwise, reason = api.Down, fmt.Sprintf("this node is in the stake table, but has not voted for %s: it is "+
 			"catching up, receives no proposals that it can vote for, or waits for a later epoch because its safety "+
-			"record was lost", h.now().Sub(h.voteDueAt).Round(time.Second))
+			"record was lost", h.now().Sub(h.votedAt).Round(time.Second))
 	}
 	if !hasRecord {
 		otherwise, reason = api.Down,

@@ -14,10 +14,16 @@ func TestSigningIsDownIfAMemberDoesNotVote(t *testing.T) {
 	p.EnterRank(types.Rank{View: 1})
 	for i, step := range []struct {
 		due  bool
+		wait time.Duration
 		want api.ServiceStatus
-	}{{true, api.Up}, {true, api.Down}, {false, api.Up}, {false, api.Up}, {true, api.Up}} {
+	}{
+		{true, voteTimeout / 2, api.Up}, {true, voteTimeout / 2, api.Down},
+		{false, 0, api.Up}, {true, voteTimeout / 2, api.Up},
+		// After a halt of the chain, the node is only healthy once it has voted again.
+		{false, voteTimeout, api.Up}, {true, 0, api.Down}, {false, 0, api.Up},
+	} {
 		p.Health.NoteVoteDue(step.due)
-		now = now.Add(voteTimeout / 2)
+		now = now.Add(step.wait)
 		if got := p.Health.signing(true); got.Status != step.want {
 			t.Errorf("step %d: got %+v, want %v", i, got, step.want)
 		}
