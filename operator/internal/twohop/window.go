@@ -13,6 +13,9 @@ const (
 	windowStep = 2 << 10
 	// windowBatches is the number of full batches in a Window.
 	windowBatches = 3
+	// maxInFlight limits the number of smaller batches in a Window. If the author loses its store, they never get a
+	// certificate, and take up its quota at the other operators until their epoch expires.
+	maxInFlight = 24
 
 	// baseInterval is the time between an author's batches in a committee of up to 100 operators.
 	baseInterval = 100 * time.Millisecond
@@ -60,6 +63,7 @@ type Window struct {
 	mu       sync.Mutex // Guards the fields below.
 	size     int
 	inFlight int
+	batches  int           // The number of batches in flight.
 	latency  time.Duration // A moving average of the time to certify a batch without a retry.
 	// lastSent and lastDone are when the most recent batch that needed no retry was sent and was certified.
 	lastSent, lastDone time.Time
@@ -73,7 +77,7 @@ func NewWindow(limit int) *Window { return &Window{limit: limit, size: min(first
 func (w *Window) BatchBytes() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.inFlight >= w.size {
+	if w.inFlight >= w.size || w.batches >= maxInFlight {
 		return 0
 	}
 	return w.size / windowBatches
@@ -87,6 +91,7 @@ func (w *Window) Sent(size int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.inFlight += size
+	w.batches++
 }
 
 // Done records that a batch was certified or abandoned, and adjusts the window.
@@ -104,6 +109,7 @@ func (w *Window) Done(size int, sent, now time.Time, target time.Duration, retri
 		w.size = min(w.size+change+windowStep, w.limit)
 	}
 	w.inFlight -= size
+	w.batches--
 	if !retried {
 		w.latency += (took - w.latency) / 4
 		w.lastSent, w.lastDone = sent, now
