@@ -1,5 +1,6 @@
 # Configuration of an operator's node, which takes part in consensus and data availability. Start it with:
 #   espresso operator run --config operator.yaml
+# `espresso operator init` writes a short version of this file.
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
 # The node's name in logs and in /eigen/node.
@@ -15,7 +16,7 @@ evidence_file: evidence
 # The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints from independent providers. They must serve the state of about the last 200 blocks.
+# Ethereum JSON-RPC endpoints from independent providers. They must serve the state of the finalized block.
 #   1 endpoint:  fully trusted. Use this only with your own Ethereum node.
 #   2 endpoints: both must agree. A faulty one can stall L1 reads, but cannot make the node accept false data.
 #   3 endpoints: two must agree. The node keeps working if one is faulty or offline.
@@ -44,6 +45,13 @@ key:
 #   key: keys/node.key # The private key of this node's certificate.
 #   signer: keys/signer.crt # The signer's TLS certificate, which is the only one that the node accepts.
 
+# The operator's Ethereum account, for commands such as `espresso operator status`. The node does not use it.
+# account:
+#   address: "0x91a372EFFA3557871099b1AcF1c3c62b8B6A0A0c" # The operator's address.
+#   keystore: keys/operator.json # The account's keystore. It controls the stake, so prefer a different machine for it.
+#   password_file: keys/operator.password # The file with the keystore's password. Without it, commands prompt.
+#   beacon: http://127.0.0.1:5052 # The beacon node for `espresso operator pod`.
+
 # Connections to other operators.
 p2p:
   # The multiaddrs on which the node accepts connections (TCP with TLS). The socket that you register on Ethereum must
@@ -54,8 +62,10 @@ p2p:
   refresh: 30s
   # The upload speed in Mbit/s that the node may use. The node sends bulk data at 95% of it, so that votes and proposals
   # do not wait. With 0, the node estimates the speed. Set it to leave bandwidth for other programs
-  # (docs/operators/operator.md).
+  # (docs/operators/node.md).
   uplink_mbit: 0
+  # The public address with which `espresso operator register` joins. `espresso operator socket` changes it later.
+  # socket: node.example.org:9470
 
 # The URLs of Cocoa relays, in order of preference (docs/services/cocoa.md). They save upload bandwidth when this node
 # is the leader, and are not trusted. If there are none or they fail, operators send the data to each other directly.
@@ -100,6 +110,9 @@ consensus:
   # How long a leader must have seen an L1 block as finalized before it refers to that block in a header, so that the
   # voters have seen it too. They poll Ethereum every 12 seconds, so a value below 24s can make the chain wait for them.
   l1_delay: 30s
+  # Whether to send votes only to the leaders, instead of to all operators. It saves upload traffic on a metered link,
+  # and this node then sees each block become final one message delay later.
+  # no_vote_broadcast: false
 
 # Limits on payloads and pending transactions.
 payload:

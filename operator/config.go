@@ -36,6 +36,16 @@ type Config struct {
 	StartFrom string `yaml:"start_from,omitempty"`
 	// Traces exports traces of transactions and views to an OpenTelemetry collector.
 	Traces traces.Settings `yaml:"traces"`
+	// Account is only used by the operator commands. The node never opens its files.
+	Account Account `yaml:"account,omitempty"`
+}
+
+// Account describes the operator's Ethereum account. All fields are optional.
+type Account struct {
+	Address      string `yaml:"address,omitempty"`
+	Keystore     string `yaml:"keystore,omitempty"`
+	PasswordFile string `yaml:"password_file,omitempty"`
+	Beacon       string `yaml:"beacon,omitempty"` // The URL of the beacon node for the account's EigenPod.
 }
 
 // KeyFiles holds the paths of the BLS keystore, its password file and the slashing protection database.
@@ -54,6 +64,8 @@ type P2P struct {
 	Refresh time.Duration `yaml:"refresh"` // How often L1 is polled for operators that joined or changed their socket.
 	// UplinkMbit is the upload speed in Mbit/s that the node may use. If it is 0, the node estimates the speed.
 	UplinkMbit float64 `yaml:"uplink_mbit,omitempty"`
+	// Socket is the public address with which `espresso operator register` joins. The node does not use it.
+	Socket string `yaml:"socket,omitempty"`
 }
 
 // Builders lists the block builders that this node requests payloads from when it leads (docs/markets/builders.md).
@@ -92,6 +104,16 @@ type Timing struct {
 	MinBlockInterval time.Duration `yaml:"min_block_interval"`
 	// L1Delay is how long a leader must have seen an L1 block as finalized before it references that block.
 	L1Delay time.Duration `yaml:"l1_delay"`
+	// NoVoteBroadcast sends this node's votes only to the leaders, which saves upload traffic (Rule R3).
+	NoVoteBroadcast bool `yaml:"no_vote_broadcast,omitempty"`
+}
+
+// exchangeUpTo returns the value of hotshot.Config.ExchangeUpTo.
+func (t Timing) exchangeUpTo() int {
+	if t.NoVoteBroadcast {
+		return -1
+	}
+	return 0
 }
 
 // Payload limits the data that this node proposes and queues.
@@ -145,7 +167,7 @@ func DefaultConfig() Config {
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
 	if err := configfile.Load(path, "config-files/operator.yaml", &c, c.Validate, &c.DataDir, &c.Deployment,
-		&c.Key.Keystore, &c.Key.PasswordFile, &c.Key.Vault,
+		&c.Key.Keystore, &c.Key.PasswordFile, &c.Key.Vault, &c.Account.Keystore, &c.Account.PasswordFile,
 		&c.EvidenceFile, &c.Signer.Certificate, &c.Signer.Key, &c.Signer.Signer); err != nil {
 		return Config{}, err
 	}

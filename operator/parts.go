@@ -77,6 +77,7 @@ func (n *Node) openNetwork() error {
 		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 5120, Validate: n.receiveEvidence}},
 		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.network,
 		Uplink: int(n.cfg.P2P.UplinkMbit * 1e6 / 8),
+		Timing: p2p.Timing{ViewTimeout: n.cfg.Consensus.ViewTimeout, L1Delay: n.cfg.Consensus.L1Delay},
 	})
 	return err
 }
@@ -230,7 +231,7 @@ func (n *Node) openConsensus() (err error) {
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
 			Protocol: n.deps.Start.protocol(), Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
-			TreeFrom: n.deps.TreeFrom, HasOtherKey: n.hasOtherKey},
+			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.hasOtherKey},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,
 		Silent:       n.mustObserve,
 		FallbackFile: n.cfg.fallbackFile(),

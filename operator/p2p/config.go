@@ -73,6 +73,7 @@ type Config struct {
 	Public   bool           // Whether to serve public requests to peers outside the committees.
 	// Uplink is the speed of the node's uplink in bytes per second. If it is 0, the node estimates the speed.
 	Uplink int
+	Timing Timing // Published to visitors, unless it is zero.
 
 	Signer  Signer
 	Members Members

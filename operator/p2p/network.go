@@ -92,6 +92,7 @@ func New(cfg Config) (*Network, error) {
 	h.Network().Notify(&network.NotifyBundle{ConnectedF: n.connected, DisconnectedF: n.disconnected})
 	n.handle("hello", n.serveHello)
 	n.handle(reachName, n.serveReach())
+	n.handle(timingName, n.serveTiming)
 	n.Handle(protoProbe, n.serveProbe)
 	for c := range Class(allClasses) {
 		n.handle(c.String(), func(ctx context.Context, s network.Stream) { n.serveFrames(ctx, s, c) })

@@ -100,21 +100,9 @@ func (v *Visitor) Close() error { return v.host.Close() }
 func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error) {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	socket, err := ParseSocket(to.Socket)
+	id, err := v.connect(ctx, to)
 	if err != nil {
 		return Visit{}, err
-	}
-	if socket.ip().IsLinkLocalUnicast() { // Cloud metadata services use link-local addresses, and operators do not.
-		return Visit{}, fmt.Errorf("refusing to dial the link-local socket %s", socket)
-	}
-	id := socket.ID
-	if id == "" {
-		if id, err = learnID(ctx, &Config{Identity: v.identity}, socket.Addr); err != nil {
-			return Visit{}, &unreachableError{socket, err}
-		}
-	}
-	if err := v.host.Connect(ctx, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{socket.Addr}}); err != nil {
-		return Visit{}, &unreachableError{socket, err}
 	}
 	defer func() { _ = v.host.Network().ClosePeer(id) }() // The visit is over, so the error does not matter.
 	var out Visit
@@ -122,6 +110,27 @@ func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error)
 		return out, err
 	}
 	return out, v.checkReachability(ctx, id, own, &out)
+}
+
+// connect dials an operator's socket, and returns the ID of the peer that responds.
+func (v *Visitor) connect(ctx context.Context, to Peer) (peer.ID, error) {
+	socket, err := ParseSocket(to.Socket)
+	if err != nil {
+		return "", err
+	}
+	if socket.ip().IsLinkLocalUnicast() { // Cloud metadata services use link-local addresses, and operators do not.
+		return "", fmt.Errorf("refusing to dial the link-local socket %s", socket)
+	}
+	id := socket.ID
+	if id == "" {
+		if id, err = learnID(ctx, &Config{Identity: v.identity}, socket.Addr); err != nil {
+			return "", &unreachableError{socket, err}
+		}
+	}
+	if err := v.host.Connect(ctx, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{socket.Addr}}); err != nil {
+		return "", &unreachableError{socket, err}
+	}
+	return id, nil
 }
 
 // readClock starts an authentication handshake and abandons it after the operator's proof, whose expiry reveals the
