@@ -33,6 +33,7 @@ type checker struct {
 	cfg        operator.Config
 	deployment *deploy.Deployment
 	node       *schema.Status    // The status of the running node.
+	otherNode  bool              // A different operator's node is using the API address.
 	ethereum   *ethclient.Client // A client for the working endpoints.
 	l1         *chain.Chain      // The same endpoints, with their responses compared.
 	final      types.L1Ref       // The finalized L1 block.
@@ -57,7 +58,7 @@ func Run(ctx context.Context, o Options) *Report {
 	e.findNode(ctx)
 	for _, check := range []func(context.Context){
 		e.checkMachine, e.checkStore, e.checkEthereum, e.checkKey, e.checkRegistration, e.checkPeers, e.checkClock,
-		e.checkRelease, e.checkNode,
+		e.checkTiming, e.checkRelease, e.checkNode,
 	} {
 		if check(ctx); ctx.Err() != nil {
 			e.unknown("rest", "interrupted before all checks had run")
@@ -99,6 +100,7 @@ func (c *checker) checkFiles() bool {
 			"set `deployment` to your network's deployment file; see config-files/deployments")
 		return false
 	}
+	ResolveCredentials(c.Config, &c.cfg)
 	c.ok("configuration", c.Config)
 	return true
 }

@@ -113,7 +113,7 @@ func (f *fixture) serve(t *testing.T, account int, socket, dir string) {
 	members.Admit(f.Start.Table)
 	n, err := p2p.New(p2p.Config{Listen: []string{socket}, Identity: identity, Domain: f.Start.Domain,
 		Operator: operator, Signer: signer{f.Keys[operator], f.Start.Domain}, Members: members, Now: f.now,
-		Log: zerolog.Nop(), Limits: p2p.Limits{Visits: 1000},
+		Log: zerolog.Nop(), Limits: p2p.Limits{Visits: 1000}, Timing: p2p.Timing{ViewTimeout: time.Minute},
 		Handler: func(context.Context, types.Address, p2p.Class, []byte) error { return nil }})
 	if err != nil {
 		t.Fatal(err)
@@ -191,7 +191,7 @@ func TestRunReportsEachInjectedFaultWithItsRemedy(t *testing.T) {
 			m.OpenFiles = func() (uint64, error) { return 256, nil }
 		}, check: "open files", remedy: "LimitNOFILE"},
 		"an endpoint that is gone": {from: p.L1.HTTP(), to: "http://" + free(t), check: "ethereum", remedy: "l1_rpc"},
-		"an endpoint that forgets": {from: p.L1.HTTP(), to: provider(rpctest.Behaviour{StateKept: 3}),
+		"an endpoint that forgets": {from: p.L1.HTTP(), to: provider(rpctest.Behaviour{StateKept: 3, Finality: 8}),
 			check: "ethereum", remedy: "history"},
 		"another password": {from: "password_file: password", to: "password_file: other-password", check: "key",
 			remedy: "belong together"},
@@ -281,6 +281,13 @@ func TestRunLeavesARunningNodeAlone(t *testing.T) {
 	r := p.runDoctor(t, "{keystore: bls.json, password_file: password, vault: vault}",
 		"{keystore: none, password_file: none, vault: none}", nil)
 	if r.Grade != doctor.OK || !r.Running || r.Operator != p.L1.Account(1).Address.Hex() {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestRunWarnsOfAViewTimeoutThatDiffersFromTheNetwork(t *testing.T) {
+	r := newFixture(t).runDoctor(t, "view_timeout: 1m", "view_timeout: 2m", nil)
+	if r.Grade != doctor.Warning || !strings.Contains(fmt.Sprint(r.Findings), "set consensus.view_timeout to 1m0s") {
 		t.Errorf("%+v", r)
 	}
 }

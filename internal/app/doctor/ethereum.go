@@ -25,12 +25,14 @@ const (
 	rpcTimeout     = 5 * time.Second
 	rpcRetryWindow = 10 * time.Second // How long to keep retrying if an endpoint is rate limiting.
 	logTimeout     = 3 * time.Second
-	stateBlocks    = 200  // A node reads state that is up to this many blocks old.
+	stateBlocks    = 96   // The finalized block is normally up to this many blocks old.
 	logBlocks      = 1024 // A node reads logs in ranges of this size at its first start.
 	batchCalls     = 100
 	maxBehind      = 3 // The number of blocks by which healthy endpoints may differ.
 	stale          = 5 * time.Minute
 )
+
+const stateRemedy = "retain more state history (geth: --gcmode archive), or replace the endpoint in l1_rpc"
 
 // endpoint is one entry of l1_rpc with the result of probing it.
 type endpoint struct {
@@ -40,6 +42,7 @@ type endpoint struct {
 	took    time.Duration // The time that the request for the latest block took.
 	problem string        // The reason why a node cannot use the endpoint, if any.
 	remedy  string
+	shallow bool // The endpoint serves the finalized state now, but fewer than stateBlocks blocks.
 }
 
 func (c *checker) checkEthereum(ctx context.Context) {
@@ -116,6 +119,9 @@ func (c *checker) reportEndpoint(p *endpoint, best uint64, enough bool) {
 		c.record(check, Warning, fmt.Sprintf("%s, block is %s old", found, age.Round(time.Second)),
 			"the endpoint has stopped syncing, or this machine's clock is wrong: check the clock, or replace the "+
 				"endpoint in l1_rpc")
+	case p.shallow:
+		c.record(check, Warning, fmt.Sprintf("%s, does not serve the state from %d blocks ago", found, stateBlocks),
+			stateRemedy)
 	case limits != ethrpc.Limits{}:
 		c.ok(check, found+"; limited to "+describe(limits)+", which the node respects")
 	default:
@@ -164,16 +170,21 @@ func (c *checker) probe(ctx context.Context, url string) *endpoint {
 		return fail(err, "replace the endpoint in l1_rpc")
 	}
 	p.took = time.Since(began)
-	if _, err = client.HeaderByNumber(ctx, big.NewInt(int64(rpc.FinalizedBlockNumber))); err != nil {
+	final, err := client.HeaderByNumber(ctx, big.NewInt(int64(rpc.FinalizedBlockNumber)))
+	if err != nil {
 		return fail(fmt.Errorf("no finalized block: %w", err),
 			"wait until it has synced with its consensus client, or replace the endpoint in l1_rpc")
 	}
 	number := p.head.Number.Uint64()
-	old := new(big.Int).SetUint64(number - min(number, stateBlocks))
-	if _, err = client.BalanceAt(ctx, c.deployment.EspressoAVS, old); err != nil {
-		return fail(fmt.Errorf("does not serve the state from %d blocks ago: %w", stateBlocks, err),
-			"retain more state (geth: --history.state), or replace the endpoint in l1_rpc")
+	if _, err = client.BalanceAt(ctx, c.deployment.EspressoAVS, final.Number); err != nil {
+		age, remedy := number-min(number, final.Number.Uint64()), stateRemedy
+		if age > stateBlocks {
+			remedy = "Ethereum's finality is overdue: wait until it returns, " + remedy
+		}
+		return fail(fmt.Errorf("does not serve the state of the finalized block, %d blocks ago: %w", age, err), remedy)
 	}
+	_, err = client.BalanceAt(ctx, c.deployment.EspressoAVS, new(big.Int).SetUint64(number-min(number, stateBlocks)))
+	p.shallow = err != nil
 	p.learnLimits(ctx, client, c.deployment.EspressoAVS)
 	return p
 }

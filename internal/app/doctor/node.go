@@ -7,6 +7,8 @@ import (
 	"net"
 	"time"
 
+	"github.com/ethereum/go-ethereum/common"
+
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -17,9 +19,9 @@ const (
 	maxResponseBytes = 8 << 20 // This is large because a status lists every operator.
 )
 
-// api returns the URL at which this machine reaches the node's API. A wildcard listen address becomes loopback.
-func (c *checker) api() string {
-	host, port, _ := net.SplitHostPort(c.cfg.API.Listen) // The configuration has been validated.
+// APIURL returns the URL at which this machine reaches the API of api.listen. A wildcard address becomes loopback.
+func APIURL(listen string) string {
+	host, port, _ := net.SplitHostPort(listen) // The caller has validated it.
 	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
 		host = "127.0.0.1"
 	}
@@ -31,21 +33,37 @@ var directClient = httpx.NewClient(httpx.ClientOptions{Direct: true, NoKeepAlive
 	CheckRedirect: httpx.NoRedirects})
 
 // getJSON requests path from the node and decodes the response into out, regardless of the status code.
-func (c *checker) getJSON(ctx context.Context, path string, out any) error {
+func getJSON(ctx context.Context, listen, path string, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
-	response, err := httpx.Fetch(ctx, directClient, httpx.Request{URL: c.api(), Path: path}, maxResponseBytes)
+	response, err := httpx.Fetch(ctx, directClient, httpx.Request{URL: APIURL(listen), Path: path}, maxResponseBytes)
 	if err != nil {
 		return err
 	}
 	return json.Unmarshal(response.Body, out)
 }
 
-// findNode checks whether a node for this deployment is running at the configured API address.
-func (c *checker) findNode(ctx context.Context) {
+// NodeStatus returns the status of the node at api.listen, or nil if no node of the deployment responds there.
+func NodeStatus(ctx context.Context, listen string, domain types.Domain) *schema.Status {
 	status := new(schema.Status)
-	if err := c.getJSON(ctx, "/v0/status", status); err == nil && status.ChainID == c.deployment.ChainID &&
-		status.AVS == types.Address(c.deployment.EspressoAVS) {
+	if getJSON(ctx, listen, "/v0/status", status) != nil || status.ChainID != domain.ChainID ||
+		status.AVS != domain.AVS {
+		return nil
+	}
+	return status
+}
+
+// NodeHealth returns the result of the health check of the node at api.listen.
+func NodeHealth(ctx context.Context, listen string) (health schema.Checks, err error) {
+	err = getJSON(ctx, listen, "/healthz", &health)
+	return health, err
+}
+
+// findNode checks whether this operator's node is running at the configured API address.
+func (c *checker) findNode(ctx context.Context) {
+	status, account := NodeStatus(ctx, c.cfg.API.Listen, c.deployment.Domain()), c.cfg.Account.Address
+	c.otherNode = status != nil && account != "" && status.Operator != types.Address(common.HexToAddress(account))
+	if status != nil && !c.otherNode {
 		c.node, c.report.Running = status, true
 	}
 }
@@ -53,8 +71,12 @@ func (c *checker) findNode(ctx context.Context) {
 // checkNode reports the result of the running node's own health check. If the node is not running, it checks that the
 // API port is free.
 func (c *checker) checkNode(ctx context.Context) {
-	var health schema.Checks
-	err := c.getJSON(ctx, "/healthz", &health)
+	if c.otherNode {
+		c.record("node", Fault, "the node at api.listen does not belong to the operator in account.address",
+			"change api.listen, or correct account.address")
+		return
+	}
+	health, err := NodeHealth(ctx, c.cfg.API.Listen)
 	if c.node == nil && len(health.Reasons) == 0 { // A node that is still starting only serves its health check.
 		c.checkAPIPort()
 		return

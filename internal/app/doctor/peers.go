@@ -21,6 +21,9 @@ const (
 	// expansion is the maximum number of bytes that a leader uploads per byte of payload. See
 	// docs/internals/tiramisu.md.
 	expansion = 3.9
+	// homeUplink is the least that a 50 Mbit/s uplink is measured at, in bytes per second. It is enough for a loaded
+	// chain, whose transactions travel in batches instead of in the leader's upload.
+	homeUplink = 40e6 / 8
 )
 
 // visit is the result of probing one other operator.
@@ -167,7 +170,8 @@ func (c *checker) reportReachability(visits []p2p.Visit, want string) {
 	c.record(check, Fault, "other operators cannot connect to "+socket, remedy)
 }
 
-// reportBandwidth checks that the node, as leader, could upload a full block within half a view timeout.
+// reportBandwidth checks that the node has the recommended uplink, or could upload a full block within half a view
+// timeout.
 func (c *checker) reportBandwidth(visits []p2p.Visit) {
 	const check = "bandwidth"
 	var up, down float64
@@ -179,7 +183,7 @@ func (c *checker) reportBandwidth(visits []p2p.Visit) {
 		return
 	}
 	grade, block := OK, float64(c.cfg.Payload.MaxBytes)*expansion
-	if block/up > c.cfg.Consensus.ViewTimeout.Seconds()/2 {
+	if up < homeUplink && block/up > c.cfg.Consensus.ViewTimeout.Seconds()/2 {
 		grade = Warning
 	}
 	c.record(check, grade, fmt.Sprintf("%s up, %s down; uploading a full block takes %.1f s", megabits(up),
