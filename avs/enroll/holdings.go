@@ -77,12 +77,33 @@ func readHoldings(r *reader, c contracts, operator common.Address, set Allocatio
 	return out
 }
 
+// Stake is the stake in one strategy that an operator has allocated to one operator set.
+type Stake struct {
+	OperatorSet uint32         `json:"operator_set"`
+	Strategy    common.Address `json:"strategy"`
+	// TotalGwei is the value of all shares that are delegated to the operator, and AllocatedGwei is the set's part.
+	TotalGwei     uint64 `json:"total_gwei"`
+	AllocatedGwei uint64 `json:"allocated_gwei"`
+	MaxMagnitude  uint64 `json:"max_magnitude,string"` // Reduced by slashes.
+}
+
+func (h holding) stake(set uint32) Stake {
+	return Stake{
+		OperatorSet:   set,
+		Strategy:      h.strategy,
+		TotalGwei:     toGwei(h.value(h.shares, h.maximum)),
+		AllocatedGwei: toGwei(h.value(h.shares, h.allocation.CurrentMagnitude)),
+		MaxMagnitude:  h.maximum,
+	}
+}
+
 // slashableGwei returns the value that the AVS can slash in both sets. Unlike the voting weight, it includes queued
-// deallocations, queued withdrawals, and sets that the operator has left within the deallocation delay.
-func (o *Operator) slashableGwei(opts *bind.CallOpts) (uint64, error) {
+// deallocations, queued withdrawals, and sets that the operator has left within the deallocation delay. It also
+// returns the allocations.
+func (o *Operator) slashableGwei(opts *bind.CallOpts) (_ uint64, stakes []Stake, _ error) {
 	c, err := o.bind()
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	r, operator, sum := &reader{opts: opts}, o.cfg.operator(), new(big.Int)
 	delay := read(r, "DelegationManager.minWithdrawalDelayBlocks", c.delegation.MinWithdrawalDelayBlocks)
@@ -94,6 +115,9 @@ func (o *Operator) slashableGwei(opts *bind.CallOpts) (uint64, error) {
 		}
 		for _, h := range readHoldings(r, c, operator, o.setOf(id)) {
 			sum.Add(sum, h.value(h.shares, h.allocation.CurrentMagnitude))
+			if h.allocation.CurrentMagnitude > 0 {
+				stakes = append(stakes, h.stake(id))
+			}
 			// EigenLayer cannot read its withdrawal queue on a chain that is younger than the withdrawal delay.
 			if h.allocation.CurrentMagnitude == 0 || opts.BlockNumber.Uint64() <= uint64(delay) {
 				continue
@@ -103,10 +127,10 @@ func (o *Operator) slashableGwei(opts *bind.CallOpts) (uint64, error) {
 					return c.delegation.GetSlashableSharesInQueue(opts, operator, h.strategy)
 				})
 			if r.err != nil {
-				return 0, r.err
+				return 0, nil, r.err
 			}
 			sum.Add(sum, h.value(queued, h.allocation.CurrentMagnitude))
 		}
 	}
-	return toGwei(sum), r.err
+	return toGwei(sum), stakes, r.err
 }

@@ -48,29 +48,40 @@ func possessionDigest(chainID uint64, registrar common.Address, major string, op
 	return core.Keccak([]byte{0x19, 0x01}, domain, message)
 }
 
-// signPossession signs the proof of possession, after checking that the contract computes the same digest.
-func (o *Operator) signPossession(ctx context.Context) (core.Signature, error) {
-	d, key := o.cfg.Deployment, o.cfg.BLS.Public()
+// registrationDigest returns the digest of a proof of possession, after checking that the contract computes the same
+// digest.
+func (o *Operator) registrationDigest(ctx context.Context, key *bls.PublicKey) (core.Hash, error) {
+	d := o.cfg.Deployment
 	registrar, err := KeyRegistrar.NewKeyRegistrarCaller(d.KeyRegistrar, o.chain)
 	if err != nil {
-		return core.Signature{}, err
+		return core.Hash{}, err
 	}
 	opts := &bind.CallOpts{Context: ctx}
 	version, err := registrar.Version(opts)
 	if err != nil || version == "" {
-		return core.Signature{}, fmt.Errorf("read KeyRegistrar.version: %w", err)
+		return core.Hash{}, fmt.Errorf("read KeyRegistrar.version: %w", err)
 	}
 	digest := possessionDigest(d.ChainID, d.KeyRegistrar, version[:1], o.cfg.operator(), d.EspressoAVS, key)
 	onChain, err := registrar.GetBN254KeyRegistrationMessageHash(opts, o.cfg.operator(),
 		KeyRegistrar.OperatorSet(o.setOf(0)), keyData(key))
 	if err != nil {
-		return core.Signature{}, fmt.Errorf("read KeyRegistrar.getBN254KeyRegistrationMessageHash: %w", err)
+		return core.Hash{}, fmt.Errorf("read KeyRegistrar.getBN254KeyRegistrationMessageHash: %w", err)
 	}
 	if core.Hash(onChain) != digest {
-		return core.Signature{},
+		return core.Hash{},
 			fmt.Errorf("the proof of possession was not signed, because the chain expects the digest %x, but it "+
 				"should be %s: check that the deployment file is for this chain and that the RPC is trustworthy",
 				onChain, digest)
+	}
+	return digest, nil
+}
+
+// signPossession signs the proof of possession with the configured key.
+func (o *Operator) signPossession(ctx context.Context) (core.Signature, error) {
+	key := o.cfg.BLS.Public()
+	digest, err := o.registrationDigest(ctx, key)
+	if err != nil {
+		return core.Signature{}, err
 	}
 	signature := o.cfg.BLS.Sign(digest)
 	if err := bls.Verify(key, digest, signature); err != nil {

@@ -44,13 +44,13 @@ func TestStatusReportsLeavingStakeAsSlashable(t *testing.T) {
 			s, err := op.Status(t.Context())
 			noError(t, err)
 			if s.WeightGwei != weight || s.SlashableGwei != slashable ||
-				!strings.Contains(s.String(), fmt.Sprintf(text, slashable)) {
+				!strings.Contains(s.String(), fmt.Sprintf(text, slashable/1e9)) {
 				t.Errorf("got weight %d and %d slashable, want %d and %d:\n%s", s.WeightGwei, s.SlashableGwei, weight,
 					slashable, s)
 			}
 		}
 	}
-	const leaving = "%d gwei, which includes stake that is leaving"
+	const leaving = "%d ETH, which includes stake that is leaving"
 	_, err := first.Deallocate(t.Context(), enroll.FullMagnitude/2, true)
 	check(err, 150e9, 200e9, leaving)
 
@@ -65,8 +65,8 @@ func TestStatusReportsLeavingStakeAsSlashable(t *testing.T) {
 	_, err = second.Deregister(t.Context(), true)
 	check(err, 46e9, 200e9, leaving)
 	_, err = first.Deregister(t.Context(), true)
-	check(err, 0, 200e9, "no voting weight, but %d gwei can still be slashed")
-	check(w.l1.Mine(int(delays.Deallocation)+1), 0, 0, " %d gwei, the AVS requires")
+	check(err, 0, 200e9, "no voting weight, but %d ETH can still be slashed")
+	check(w.l1.Mine(int(delays.Deallocation)+1), 0, 0, " %d ETH, the AVS requires")
 }
 
 func TestDeallocateWarnsOfEjection(t *testing.T) {

@@ -71,8 +71,10 @@ type FirstVote struct {
 	Epoch uint64 `json:"epoch"`
 	// Certain is true if that table is already on Ethereum. Otherwise, Epoch is the earliest possible one.
 	Certain bool `json:"certain"`
-	// FromBlock is the estimated L1 block at which the epoch starts, or 0 if it is unknown.
+	// FromBlock is the estimated L1 block at which the epoch starts, or 0 if it is unknown or has begun.
 	FromBlock uint64 `json:"from_block,omitempty"`
+	// Begun is true if the chain has reached the epoch.
+	Begun bool `json:"begun"`
 }
 
 // newTables is the number of epochs that are searched for the first stake table with a new operator. Several may not
@@ -93,7 +95,15 @@ func (o *Operator) firstVote(opts *bind.CallOpts, joined, epoch uint64) (*FirstV
 		}
 	}
 	first := &FirstVote{Epoch: epoch, Certain: at >= joined && at > 0}
-	first.FromBlock = o.epochStart(opts, c, core.Epoch(epoch))
+	// Finalized reverts until the light client has started, and only a started one has stake tables.
+	reached := at > 0 && read(r, "LightClient.finalized", func(opts *bind.CallOpts) (bool, error) {
+		f, err := c.Finalized(opts)
+		return f.Epoch >= epoch, err
+	})
+	first.Begun = first.Certain && reached
+	if !reached {
+		first.FromBlock = o.epochStart(opts, c, core.Epoch(epoch))
+	}
 	return first, r.err
 }
 

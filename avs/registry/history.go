@@ -24,9 +24,11 @@ const (
 	// historyBlocks is how far back an operator's events are read. It is 30 days on mainnet, which is longer than any
 	// of EigenLayer's delays.
 	historyBlocks = 216_000
-	keptRewards   = 64
 	symbolBytes   = 20
 )
+
+// KeptRewards is the largest number of rewards that a History retains.
+const KeptRewards = 64
 
 // Reward is a payment that the AVS submitted to EigenLayer for an operator and its delegators.
 type Reward struct {
@@ -131,7 +133,7 @@ func (h *History) read(ctx context.Context, from, to uint64) error {
 		}
 	}
 	slices.SortStableFunc(h.Rewards, func(a, b Reward) int { return cmp.Compare(b.L1Block, a.L1Block) })
-	h.Rewards = h.Rewards[:min(keptRewards, len(h.Rewards))]
+	h.Rewards = h.Rewards[:min(KeptRewards, len(h.Rewards))]
 	return nil
 }
 

@@ -19,35 +19,13 @@ import (
 // votes, signs twice and loses the configured share of its stake.
 func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	out := &events{}
-	ready := make(chan struct{})
-	out.watch = func(e map[string]any) {
-		if e["event"] == "started" {
-			close(ready)
-		}
-	}
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() {
-		ended <- liveDevnet(ctx, testDevnet(func(c *devnet.Config) {
-			c.DataDir, c.Load, c.Epoch = dir, 20, types.MinEpochBlocks
-		}), out)
-	}()
-	defer func() { stop(); <-ended }()
-	select {
-	case <-ready:
-	case err := <-ended:
-		ended <- err
-		t.Fatalf("the devnet ended: %v", err)
-	}
-	rpc, api := out.last(t, "l1")["http"].(string), out.values("endpoint", "api")[0]
+	dir, rpc, api := devnetToJoin(t, 20)
 	ports := strings.NewReplacer("http://127.0.0.1:8545", rpc, "8760", freePort(t), "0.0.0.0", "127.0.0.1", "9470",
 		freePort(t))
-	home := beside(t, dir, ports)
+	home := beside(t, dir)
 
 	script := validatorScript(t, rpc, api)
-	limit, cancel := context.WithTimeout(ctx, 4*time.Minute)
+	limit, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	defer cancel()
 	shell := exec.CommandContext(limit, "bash", "-c", ports.Replace(strings.Join(script, "\n")))
 	shell.Dir = home
@@ -58,6 +36,36 @@ func TestTheDocumentedWayOfAValidator(t *testing.T) {
 			t.Fatalf("want %q: %v\n%s", want, err, said)
 		}
 	}
+}
+
+// devnetToJoin runs a devnet with short epochs until the test ends. It returns its directory and its URLs.
+func devnetToJoin(t *testing.T, load float64) (dir, rpc, api string) {
+	t.Helper()
+	dir = t.TempDir()
+	out := &events{}
+	ready := make(chan struct{})
+	out.watch = func(e map[string]any) {
+		if e["event"] == "started" {
+			close(ready)
+		}
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() {
+		ended <- devnet.Run(ctx, testDevnet(func(c *devnet.Config) {
+			c.DataDir, c.Load, c.Epoch = dir, load, types.MinEpochBlocks
+		}), thisProgram(out))
+	}()
+	t.Cleanup(func() { stop(); t.Log("the devnet ended:", <-ended) })
+	select {
+	case <-ready:
+	case err := <-ended:
+		ended <- err
+		t.Fatalf("the devnet ended: %v", err)
+	case <-time.After(4 * time.Minute):
+		t.Fatal("the devnet did not start")
+	}
+	return dir, out.last(t, "l1")["http"].(string), out.values("endpoint", "api")[0]
 }
 
 // validatorScript returns the lines of a shell script with the documented commands for a devnet.
@@ -105,12 +113,11 @@ func freePort(t *testing.T) string {
 	return strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
 }
 
-// beside prepares the working directory that README.md describes, with the config-files directory and the keys of a
-// devnet.
-func beside(t *testing.T, network string, change *strings.Replacer) string {
+// beside prepares the working directory of the operator guide, with the deployment files and the keys of a devnet.
+func beside(t *testing.T, network string) string {
 	t.Helper()
 	home := filepath.Join(t.TempDir(), "mine")
-	if err := os.CopyFS(home, os.DirFS("../../config-files")); err != nil {
+	if err := os.CopyFS(filepath.Join(home, "deployments"), os.DirFS("../../config-files/deployments")); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.CopyFS(filepath.Join(home, "keys"), os.DirFS(filepath.Join(network, "keys"))); err != nil {
@@ -121,14 +128,6 @@ func beside(t *testing.T, network string, change *strings.Replacer) string {
 		if err := os.Chmod(file, 0o600); err != nil {
 			t.Fatal(err)
 		}
-	}
-	file := filepath.Join(home, "operator.yaml")
-	raw, err := os.ReadFile(file)
-	if err == nil {
-		err = os.WriteFile(file, []byte(change.Replace(string(raw))), 0o600)
-	}
-	if err != nil {
-		t.Fatal(err)
 	}
 	return home
 }

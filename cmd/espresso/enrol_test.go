@@ -210,7 +210,7 @@ func TestOperatorCommandsRegisterAndDeregister(t *testing.T) {
 		!strings.Contains(told, "more blocks (until block") || !strings.Contains(told, attesterWarning) {
 		t.Fatalf("deregister told %s, %v", told, err)
 	}
-	s.prints("operator status"+on, "left; slashable for", "30000000000 gwei can still be slashed")
+	s.prints("operator status"+on, "left; slashable for", "30 ETH can still be slashed")
 	s.prints("operator deregister --broadcast"+on, "nothing to leave")
 }
 

@@ -29,7 +29,8 @@ const keysHelp = `An operator has two keys, each in its own encrypted keystore:
 
 ` + slashableHelp + `
 
-Create both keys, with the deployment file of the network that you want to join. A devnet writes
+"espresso operator init" creates the BLS key of a new node. To create the keys by hand, use
+the deployment file of the network that you want to join. A devnet writes
 such a file. The files in config-files/deployments only work after the AVS is deployed on that chain.
 
   espresso keys new --kind ecdsa --keystore keys/ethereum.json
@@ -90,6 +91,7 @@ func keysCommandAt(cost keystore.Cost) *cli.Command {
 						"this `DIR`"}, jsonFlag()},
 				Action: withExitCode(listKeys),
 			},
+			proveCommand(),
 			protectCommand(),
 		},
 	}

@@ -57,7 +57,7 @@ func changeCommands() []*cli.Command {
 				"operator sets, waits for the deallocation delay, permanently removes the old key, and joins set 0 "+
 				"with the new key. If it is interrupted, run it again to resume.\n\nThe new key needs its own "+
 				"slashing protection database. Keep the old database until the delay has passed.\n\n"+attesterWarning,
-			rotateKey, blsFlag(), blsPasswordFlag(), &cli.StringFlag{Name: "socket", Required: true,
+			rotateKey, blsFlag(), blsPasswordFlag(), proofFlag(), &cli.StringFlag{Name: "socket", Required: true,
 				Usage: "`HOST:PORT` or TCP multiaddr at which peers reach the node with the new key"}),
 	}
 }

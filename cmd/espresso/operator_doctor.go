@@ -7,6 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
+	"github.com/espresso-avs/espresso/internal/app/onboard"
 )
 
 func doctorCommand() *cli.Command {
@@ -20,13 +21,15 @@ func doctorCommand() *cli.Command {
 			"The problem must be fixed.\n  unknown  The check could not run, for the reason shown.\n\nExit codes: 0 " +
 			"no fault, 1 at least one fault, 2 interrupted.",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/operator.yaml",
-			Usage: "Configuration `FILE` of the node"}, jsonFlag()},
+			Usage: "Configuration `FILE` of the node; if the default is missing, operator.yaml in this directory or " +
+				"in /etc/espresso is used"}, jsonFlag()},
 		Action: runDoctor,
 	}
 }
 
 func runDoctor(c *cli.Context) error {
-	o := doctor.Options{Config: c.Path("config"), Version: daemon.Version(), Machine: doctor.ThisMachine()}
+	config := nodeConfigPath(c, onboard.FindConfig())
+	o := doctor.Options{Config: config, Version: daemon.Version(), Machine: doctor.ThisMachine()}
 	if !c.Bool("json") {
 		o.Observe = func(f doctor.Finding) { _, _ = io.WriteString(c.App.Writer, f.String()) }
 	}

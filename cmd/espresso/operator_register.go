@@ -2,22 +2,17 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"math/big"
 	"slices"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/operator/p2p"
-	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-const registerHelp = `Registers an operator with an Ethereum account and a BLS key (see "espresso keys new"). The
-steps are:
+const registerHelp = `Registers an operator with an Ethereum account and a BLS key (see "espresso operator init").
+The steps are:
 
   1. Register as an EigenLayer operator (DelegationManager.registerAsOperator).
   2. Approve and deposit --deposit tokens (StrategyManager.depositIntoStrategy). Omit the flag
@@ -43,16 +38,19 @@ For a multisig or a hardware wallet, pass --calldata --operator ADDRESS instead 
 the transactions, or --safe-file to write them for Safe. To use a remote key, pass --web3signer or
 --kms-key.
 
-  espresso operator register --rpc https://… --rpc https://… --deployment deployment.json \
-      --ecdsa-keystore keys/ethereum.json --bls-keystore keys/bls.json \
-      --socket node.example.org:9470 --deposit 32`
+On the node's machine, operator.yaml provides the network, the keys and the socket. On a different
+machine, pass the node's proof.json instead of the BLS key:
+
+  espresso operator register --deposit 32
+  espresso operator register --deposit 32 --proof proof.json --ecdsa-keystore keys/ethereum.json \
+      --deployment deployment.json --l1-rpc https://…`
 
 const socketUsage = "`HOST:PORT` at which peers reach the node, or a TCP multiaddr with an optional /p2p/<id>"
 
 // registerCommands returns the operator commands that read or change the operator's state on Ethereum.
 func registerCommands() []*cli.Command {
-	return slices.Concat(membershipCommands(), changeCommands(), rightsCommands(),
-		[]*cli.Command{withdrawalCommand(), rewardsCommand()})
+	return readOperatorConfig(slices.Concat(membershipCommands(), changeCommands(), rightsCommands(),
+		[]*cli.Command{withdrawalCommand(), rewardsCommand()}))
 }
 
 func membershipCommands() []*cli.Command {
@@ -60,7 +58,7 @@ func membershipCommands() []*cli.Command {
 		{
 			Name: "register", Usage: "Register an operator with its stake and BLS key",
 			Aliases: []string{"opt-in"}, Description: registerHelp + "\n\n" + slashableHelp,
-			Flags: append(append(chainFlags(), setFlag(), blsFlag(), blsPasswordFlag(),
+			Flags: append(append(chainFlags(), setFlag(), blsFlag(), blsPasswordFlag(), proofFlag(),
 				&cli.BoolFlag{Name: "replace-key",
 					Usage: "Permanently remove the operator's previous BLS key; the operator must have left the set, " +
 						"and the deallocation delay must have passed"},
@@ -90,7 +88,7 @@ func membershipCommands() []*cli.Command {
 			Action: withJSONError(contest),
 		},
 		{
-			Name: "status", Usage: "Show an operator's registration and stake; needs no password",
+			Name: "status", Usage: "Show whether an operator votes, and its stake, rewards and next steps",
 			Flags:  append(chainFlags(), setFlag(), operatorFlag()),
 			Action: withJSONError(status),
 		},
@@ -121,7 +119,7 @@ func register(c *cli.Context) error {
 			return err
 		}
 	}
-	for _, name := range []string{"socket", "bls-keystore", "replace-key"} {
+	for _, name := range []string{"socket", "bls-keystore", "proof", "replace-key"} {
 		if e.cfg.Set != 0 && c.IsSet(name) {
 			note(c,
 				"ignoring --%s, which only applies to operator set 0; run the command without --set to change it\n",
@@ -155,43 +153,8 @@ func printFirstVote(c *cli.Context, op *enroll.Operator) {
 	if err != nil || s.FirstVote == nil {
 		return // The registration succeeded, and `operator status` can show the rest.
 	}
-	note(c, "\nThe operator votes %s.\nStart the node now, so that it is in sync by then: espresso operator run "+
-		"--config …\nRun `espresso operator status` to see the remaining time.\n", s.VotesFrom())
-}
-
-// identity loads the BLS key and the network address (socket), which identify an operator in operator set 0.
-func (e *operatorSession) identity(c *cli.Context) error {
-	if c.Path("bls-keystore") == "" || c.String("socket") == "" {
-		return errors.New("--bls-keystore and --socket are required to join operator set 0")
-	}
-	password, err := askPassword(c, "bls-password-file", "Password for "+c.Path("bls-keystore"), false)
-	if err != nil {
-		return err
-	}
-	if e.cfg.BLS, err = keystore.LoadBLS(c.Path("bls-keystore"), password); err != nil {
-		return err
-	}
-	e.cfg.Socket, e.cfg.ReplaceKey = strings.TrimSpace(c.String("socket")), c.Bool("replace-key")
-	return checkSocket(c)
-}
-
-// checkSocket rejects a --socket that peers cannot dial, because an unreachable operator counts toward the total stake
-// without helping to reach a quorum. It warns about loopback and private addresses.
-func checkSocket(c *cli.Context) error {
-	socket, err := p2p.ParseSocket(c.String("socket"))
-	if err == nil {
-		err = socket.Dialable()
-	}
-	switch {
-	case err != nil:
-		return fmt.Errorf("--socket: %w", err)
-	case socket.Loopback():
-		note(c, "warning: --socket %s is only reachable from this machine, which only works on a devnet\n", socket)
-	case socket.Private():
-		note(c, "warning: --socket %s is only reachable from its private network; operators outside it need a public "+
-			"address or host name\n", socket)
-	}
-	return nil
+	note(c, "\nThe operator votes %s.\nStart the node now, so that it is in sync by then: espresso operator run\n"+
+		"Run `espresso operator status` to see the remaining time.\n", s.VotesFrom())
 }
 
 // amounts parses --deposit in the unit of the strategy's token, --magnitude and --allocation-delay.
@@ -240,28 +203,4 @@ func deregister(c *cli.Context) error {
 
 func contest(c *cli.Context) error {
 	return runOperatorAction(c, (*enroll.Operator).Contest, "nothing to contest: no ejection is pending")
-}
-
-func status(c *cli.Context) error {
-	e, err := openEnrolment(c)
-	if err != nil {
-		return err
-	}
-	defer e.client.Close()
-	if err := e.openOperator(c); err != nil {
-		return err
-	}
-	op, err := enroll.New(e.client, e.cfg)
-	if err != nil {
-		return err
-	}
-	s, err := op.Status(c.Context)
-	if err != nil {
-		return err
-	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, s)
-	}
-	_, err = io.WriteString(c.App.Writer, s.String())
-	return err
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"text/tabwriter"
 	"time"
@@ -10,6 +11,8 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/attendance"
+	"github.com/espresso-avs/espresso/internal/app/doctor"
+	"github.com/espresso-avs/espresso/internal/app/onboard"
 )
 
 func reportCommand() *cli.Command {
@@ -23,8 +26,24 @@ func reportCommand() *cli.Command {
 			&cli.StringFlag{Name: "operator", Usage: "Ethereum `ADDRESS` of the operator (default: the node's " +
 				"operator)"},
 			&cli.DurationFlag{Name: "last", Value: 24 * time.Hour, Usage: "Length of the period to report, ending now"},
+			&cli.PathFlag{Name: "config", Usage: "Operator's configuration `FILE`, whose api.listen replaces the " +
+				"default of --url (default: operator.yaml in this directory or in /etc/espresso)"},
 		),
+		Before: useConfiguredNode,
 		Action: report,
+	}
+}
+
+// useConfiguredNode sets an omitted --url to the operator's own node. It ignores an unreadable default configuration.
+func useConfiguredNode(c *cli.Context) error {
+	cfg, err := onboard.ReadConfig(cmp.Or(c.Path("config"), onboard.FindConfig()))
+	switch {
+	case err != nil && c.IsSet("config"):
+		return clientRefused("%w", err)
+	case err == nil && !c.IsSet("url"):
+		return c.Set("url", doctor.APIURL(cfg.API.Listen))
+	default:
+		return nil
 	}
 }
 

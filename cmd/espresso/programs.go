@@ -6,13 +6,11 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 )
 
-const operatorHelp = `To become an operator, create your keys, register, check the setup and start the node:
+const operatorHelp = `To become an operator, create the node's files, register, and start the node:
 
-  espresso keys new --kind ecdsa --keystore keys/ethereum.json
-  espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment deployment.json
-  espresso operator register --help
-  espresso operator doctor --config operator.yaml
-  espresso operator run --config operator.yaml
+  espresso operator init
+  espresso operator register --deposit 32 --broadcast
+  espresso operator run
 
 Commands that send transactions are dry runs unless you add --broadcast. See docs/operators/operator.md.`
 
@@ -21,18 +19,19 @@ func operatorCommand() *cli.Command {
 		Name:        "operator",
 		Usage:       "Register an operator, run its node and manage its stake",
 		Description: operatorHelp,
-		Subcommands: []*cli.Command{{
+		Subcommands: []*cli.Command{initCommand(), {
 			Name:  "run",
 			Usage: "Run the operator node",
 			Description: "Reads the configuration, unlocks the BLS key, loads the stake table from Ethereum and " +
 				"takes part in consensus. Without an intact safety record, the node follows the chain but does not " +
-				"sign. Stop it with Ctrl-C or SIGTERM.\n\n  espresso operator run --config config-files/operator.yaml",
+				"sign. Stop it with Ctrl-C or SIGTERM.\n\n  espresso operator run --config operator.yaml",
 			Flags: []cli.Flag{&cli.StringFlag{Name: "config", Value: "config-files/operator.yaml",
-				Usage: "Configuration `FILE` of the node"}, &cli.BoolFlag{Name: "stay",
+				Usage: "Configuration `FILE` of the node; if the default is missing, operator.yaml is used",
+			}, &cli.BoolFlag{Name: "stay",
 				Usage: "After an error with exit code 1, wait for SIGTERM instead of exiting, so that Docker or " +
 					"Kubernetes does not restart the node"}},
 			Action: withStay(untilStopped(func(c *cli.Context) error {
-				return daemon.Operator(c.Context, c.String("config"), endProgram)
+				return daemon.Operator(c.Context, nodeConfigPath(c, "operator.yaml"), endProgram)
 			})),
 		}},
 	}
@@ -97,7 +96,7 @@ func nodeCommand() *cli.Command {
 		Name:  "node",
 		Usage: "Run a full node, which stores the chain and serves the query API",
 		Description: "Anyone can run a full node. It needs no key or stake, and verifies all data from operators, " +
-			"starting from the genesis stake table. See docs/rollups/clients.md for its storage " +
+			"starting from the genesis stake table. See docs/services/full-node.md for its storage " +
 			"options and API.\n\n  " +
 			"espresso node --config config-files/node.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/node.yaml",

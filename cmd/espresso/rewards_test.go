@@ -131,6 +131,10 @@ func TestRewardsPaysEachDayOnce(t *testing.T) {
 		!strings.Contains(text, "done") {
 		t.Fatalf("paid: %s", text)
 	}
+	if err := l1.Mine(int(l1.Finality())); err != nil {
+		t.Fatal(err)
+	}
+	s.prints("operator status --ecdsa-keystore @eth.json"+l1At, "earned       5 STAKE since block")
 	s.refused(pay(1), "day is paid once")
 	s.refused(pay(2), "day is paid once")
 	if got, err := token.BalanceOf(nil, d.RewardsCoordinator); err != nil || got.Cmp(big.NewInt(5e18)) != 0 {

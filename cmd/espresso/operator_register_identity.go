@@ -1,0 +1,99 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/vault/keystore"
+)
+
+func proofFlag() cli.Flag {
+	return &cli.PathFlag{Name: "proof", Usage: "`FILE` with the BLS key's proof of possession, instead of " +
+		"--bls-keystore; \"espresso operator init\" and \"espresso keys prove\" write it"}
+}
+
+// identity loads the BLS key and the network address (socket), which identify an operator in operator set 0.
+func (e *operatorSession) identity(c *cli.Context) error {
+	op, err := enroll.New(e.client, e.cfg)
+	if err != nil {
+		return err
+	}
+	saved, err := e.loadKey(c, op)
+	if err != nil {
+		return err
+	}
+	if cfg := operatorConfig(c); cfg != nil {
+		saved = cmp.Or(cfg.P2P.Socket, saved)
+	}
+	if c.String("socket") == "" {
+		if err := defaultSocket(c, op, saved); err != nil {
+			return err
+		}
+	}
+	e.cfg.Socket, e.cfg.ReplaceKey = strings.TrimSpace(c.String("socket")), c.Bool("replace-key")
+	return checkSocket(c)
+}
+
+// loadKey reads --proof or --bls-keystore. It returns the socket in the proof, if there is one.
+func (e *operatorSession) loadKey(c *cli.Context, op *enroll.Operator) (socket string, err error) {
+	path := c.Path("bls-keystore")
+	if (path == "") == (c.Path("proof") == "") {
+		return "", errors.New("exactly one of --proof and --bls-keystore is required to join operator set 0")
+	}
+	if path == "" {
+		proof, err := enroll.LoadProof(c.Path("proof"))
+		if err != nil {
+			return "", err
+		}
+		e.cfg.BLS, err = op.ProvenKey(c.Context, proof)
+		return proof.Socket, err
+	}
+	password, err := askPassword(c, "bls-password-file", "Password for "+path, false)
+	if err != nil {
+		return "", err
+	}
+	e.cfg.BLS, err = keystore.LoadBLS(path, password)
+	return "", err
+}
+
+// defaultSocket sets --socket to the value that a file has saved. A member keeps its registered socket instead, because
+// the file may be older.
+func defaultSocket(c *cli.Context, op *enroll.Operator, saved string) error {
+	s, err := op.Status(c.Context)
+	if err != nil {
+		return err
+	}
+	if s.Member && s.Socket != saved {
+		note(c, "keeping the registered socket %s; pass --socket to change it\n", s.Socket)
+		saved = s.Socket
+	}
+	if saved == "" {
+		return errors.New("--socket is required to join operator set 0")
+	}
+	return c.Set("socket", saved)
+}
+
+// checkSocket rejects a --socket that peers cannot dial, because an unreachable operator counts toward the total stake
+// without helping to reach a quorum. It warns about loopback and private addresses.
+func checkSocket(c *cli.Context) error {
+	socket, err := p2p.ParseSocket(c.String("socket"))
+	if err == nil {
+		err = socket.Dialable()
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("--socket: %w", err)
+	case socket.Loopback():
+		note(c, "warning: --socket %s is only reachable from this machine, which only works on a devnet\n", socket)
+	case socket.Private():
+		note(c, "warning: --socket %s is only reachable from its private network; operators outside it need a public "+
+			"address or host name\n", socket)
+	}
+	return nil
+}

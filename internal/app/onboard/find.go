@@ -1,0 +1,45 @@
+package onboard
+
+import (
+	"path/filepath"
+
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/internal/app/doctor"
+	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/operator"
+)
+
+const sampleConfig = "config-files/operator.yaml"
+
+// FindConfig returns the path of the configuration in the working directory, or else that of the Debian package. It
+// returns "" if neither exists.
+func FindConfig() string {
+	for _, path := range []string{configName, filepath.Join(serviceDir, configName)} {
+		if !isMissing(path) {
+			return path
+		}
+	}
+	return ""
+}
+
+// ReadConfig reads a configuration for an operator command. Unlike the node, it does not require a BLS key, so a
+// workstation can have a file with only deployment, l1_rpc and account.
+func ReadConfig(path string) (*operator.Config, error) {
+	c := operator.DefaultConfig()
+	validate := func() error {
+		var errs configfile.Faults
+		errs.Deployment(c.Deployment)
+		errs.L1(c.L1RPC)
+		errs.Listen("api.listen", c.API.Listen, "127.0.0.1:8770")
+		errs.Check(c.Account.Address == "" || common.IsHexAddress(c.Account.Address),
+			"account.address: must be an Ethereum address")
+		return errs.Err()
+	}
+	if err := configfile.Load(path, sampleConfig, &c, validate, &c.Deployment, &c.Key.Keystore, &c.Key.PasswordFile,
+		&c.Account.Keystore, &c.Account.PasswordFile); err != nil {
+		return nil, err
+	}
+	doctor.ResolveCredentials(path, &c)
+	return &c, nil
+}
