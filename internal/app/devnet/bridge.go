@@ -2,7 +2,6 @@ package devnet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/big"
 	"time"
@@ -12,7 +11,6 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/ethereum/go-ethereum/params"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/rollup"
@@ -123,71 +121,6 @@ func (d *Network) withdrawFromRollup(ctx context.Context, b *rollup.Bridge, to c
 // outageTime returns the time without a sequencer checkpoint after which the rollup builds blocks from L1 deposits and
 // forced transactions alone.
 func (d *Network) outageTime() time.Duration { return time.Duration(d.outageBlocks) * d.cfg.BlockTime }
-
-// runHalt kills all operators, executes a rollup transaction through the inbox on Ethereum, and restarts the operators.
-func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
-	b, err := d.openBridge(ctx, "rollup")
-	if err != nil {
-		return err
-	}
-	defer b.Node.Close()
-	if err := d.stopCheckpoints(ctx, b); err != nil {
-		return err
-	}
-	for _, o := range d.operators[:d.cfg.Operators] {
-		d.end(d.running[o.name])
-	}
-	began := time.Now()
-	d.events.emit("halted", nil, "all operators are offline; after %d L1 blocks without a checkpoint, the rollup "+
-		"continues from its inbox on Ethereum", d.outageBlocks)
-	block, err := d.forceTransfer(ctx, b, accountSpare+1)
-	if err != nil {
-		return fmt.Errorf("force a transaction during the sequencer outage: %w", err)
-	}
-	forced := time.Since(began)
-	for _, o := range d.operators[:d.cfg.Operators] {
-		d.running[o.name] = d.launch(ctx, group, d.running[o.name].program)
-	}
-	d.running["aggregator"] = d.launch(ctx, group, d.running["aggregator"].program)
-	took, err := d.transferOnRollup(ctx, b.Node)
-	if err != nil {
-		return fmt.Errorf("transfer after the operators restarted: %w", err)
-	}
-	d.events.emit("outlasted", map[string]any{"forced_ms": forced.Milliseconds(), "block": block,
-		"back_ms": took.Milliseconds()},
-		"a forced transaction was executed in block %s after %.1f s without any operator; the next transaction was "+
-			"sequenced %.1f s after they restarted", block, forced.Seconds(), took.Seconds())
-	return nil
-}
-
-// runAggregatorOutage stops the aggregator. It checks that the rollup node posts checkpoints instead, before the rollup
-// concludes that the sequencer is down.
-func (d *Network) runAggregatorOutage(ctx context.Context, group *errgroup.Group) error {
-	b, err := d.openBridge(ctx, "rollup")
-	if err != nil {
-		return err
-	}
-	defer b.Node.Close()
-	aggregator := d.running["aggregator"]
-	d.end(aggregator)
-	began, before := time.Now(), b.Status.Checkpoint
-	if err := waitUntil(ctx, d.waitTimeout()+d.outageTime(), func() (bool, error) {
-		now, err := rollup.OpenBridge(ctx, b.Node, nil)
-		if err != nil {
-			return false, err
-		}
-		if now.Status.Silent {
-			return false, errors.New("the rollup node detected a sequencer outage")
-		}
-		return time.Since(began) > d.outageTime() && now.Status.Checkpoint > before, nil
-	}); err != nil {
-		return fmt.Errorf("the rollup node did not post checkpoints while the aggregator was offline: %w", err)
-	}
-	d.running["aggregator"] = d.launch(ctx, group, aggregator.program)
-	d.events.emit("spoken_for", map[string]any{"waited_ms": time.Since(began).Milliseconds()},
-		"while the aggregator was offline, the rollup node posted checkpoints, so no block was rolled back")
-	return nil
-}
 
 // forceTransfer sends a rollup transfer of 1 ETH to the inbox on Ethereum only. It returns the number of the rollup
 // block that executed it.

@@ -11,6 +11,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
+// bribedLeadersScenario makes all leaders propose empty blocks.
+var bribedLeadersScenario = scenario{
+	enabled:  func(c *Config) bool { return c.Bribed },
+	override: censorPayloads,
+	run:      (*session).runBribedLeaders,
+	finite:   true,
+}
+
 const (
 	censoredTxs = 3 // number of transactions, which are submitted one at a time
 	// maxCensoredEras limits how many fallback eras (periods of leaderless consensus) a censored transaction may need
@@ -21,7 +29,7 @@ const (
 
 // censorPayloads makes every leader propose empty blocks on time, so that only the leaderless fallback mode includes
 // transactions. It only works for nodes in this process, because an operator has no setting for it.
-func censorPayloads(d *operator.Dependencies) {
+func censorPayloads(_ *Network, _ *Operator, d *operator.Dependencies) {
 	d.Composer = func(own proposer.Composer) proposer.Composer { return censor{own} }
 }
 
@@ -34,21 +42,6 @@ func (c censor) Compose(ctx context.Context, r *hotshot.BuildPayload) (*proposer
 		return nil, false, nil
 	}
 	return c.Composer.Compose(ctx, r)
-}
-
-// nodeOverrides returns the changes that the selected scenarios make to an operator in this process.
-func (d *Network) nodeOverrides(o *Operator) []func(*operator.Dependencies) {
-	var out []func(*operator.Dependencies)
-	if d.cfg.Bribed {
-		out = append(out, censorPayloads)
-	}
-	if d.cfg.Censor {
-		out = append(out, d.censorAccount)
-	}
-	if d.cfg.FrontRun && o == d.operators[0] {
-		out = append(out, d.serveBot)
-	}
-	return out
 }
 
 // runBribedLeaders submits transactions that every leader censors, and checks that each is final after a few fallback

@@ -14,6 +14,13 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
+// censorScenario makes all operators censor one account of the rollup.
+var censorScenario = scenario{
+	enabled:  func(c *Config) bool { return c.Censor },
+	override: func(d *Network, _ *Operator, node *operator.Dependencies) { d.censorAccount(node) },
+	run:      (*session).runCensor,
+}
+
 // censorAccount makes an operator drop every sequencer transaction that contains a rollup transaction from the censored
 // account.
 func (d *Network) censorAccount(o *operator.Dependencies) {

@@ -8,27 +8,32 @@ import (
 	"path/filepath"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
+// chaosScenario keeps killing and restarting nodes and signers.
+var chaosScenario = scenario{
+	enabled:    func(c *Config) bool { return c.KillEvery > 0 },
+	background: (*session).killRandomly,
+	verify:     (*session).checkSurvival,
+}
+
 // stallLimit is the number of view timeouts that may pass between two blocks while programs are being killed. Each
 // killed leader costs one timeout, and several can lead in a row.
 const stallLimit = 8
 
-// killRandomly kills a random node or signer at each interval and restarts it immediately. It returns when until is
-// closed. The restarted programs run until ctx is canceled.
-func (d *Network) killRandomly(ctx context.Context, until <-chan struct{}, group *errgroup.Group) error {
+// killRandomly kills a random node or signer at each interval and restarts it immediately. It returns when the run
+// ends. The restarted programs run until ctx is canceled.
+func (d *session) killRandomly(ctx context.Context) error {
 	ticker := time.NewTicker(d.cfg.KillEvery)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-until:
+		case <-d.ending:
 			return nil
 		case <-ticker.C:
 		}
@@ -39,7 +44,7 @@ func (d *Network) killRandomly(ctx context.Context, until <-chan struct{}, group
 		victim := d.running[name]
 		victim.kill()
 		<-victim.ended
-		d.running[name] = d.launch(ctx, group, victim.program)
+		d.running[name] = d.launch(ctx, d.group, victim.program)
 	}
 }
 

@@ -21,6 +21,14 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
+// churnScenario changes the operator set over several epochs.
+var churnScenario = scenario{
+	enabled:    func(c *Config) bool { return c.Churn },
+	beforeLoad: (*session).awaitJoiner,
+	run:        (*session).runChurn,
+	finite:     true,
+}
+
 // Limits of the churn scenario. While the chain runs, one operator joins, one doubles its stake, one is slashed for
 // signing twice, and one leaves. Every change must appear in a later stake table without stalling the chain, and the
 // light client must learn the table of every epoch.
@@ -75,8 +83,8 @@ func (d *Network) stableOperators() []*client.Client {
 
 // runChurn makes each change, and checks that all of them appear in a stake table. It closes joined once the new
 // operator is ready to vote.
-func (d *Network) runChurn(ctx context.Context, group *errgroup.Group, joined chan<- struct{}) error {
-	changes := d.churnChanges(ctx, group)
+func (d *session) runChurn(ctx context.Context) error {
+	changes := d.churnChanges(ctx, d.group)
 	for _, c := range changes {
 		if err := d.awaitEpoch(ctx, c.epoch); err != nil {
 			return err
@@ -87,7 +95,7 @@ func (d *Network) runChurn(ctx context.Context, group *errgroup.Group, joined ch
 			return fmt.Errorf("%s %s: %w", d.operators[c.operator].name, c.what, err)
 		}
 		if c.operator == len(d.operators)-1 {
-			close(joined)
+			close(d.joined)
 		}
 	}
 	first, err := d.tables.Reached(ctx, d.stableOperators()[0], 0)
@@ -192,13 +200,14 @@ func (d *Network) joinOperator(ctx context.Context, group *errgroup.Group, index
 
 // awaitJoiner delays the load of a churn scenario with unusually short epochs until joined is closed. Under load, those
 // epochs would make the new operator a leader while its node still listens for a second instance.
-func (d *Network) awaitJoiner(ctx context.Context, joined <-chan struct{}) {
-	if d.cfg.Churn && d.cfg.Epoch > 0 && d.cfg.Epoch < churnLoadedEpoch {
+func (d *session) awaitJoiner(ctx context.Context) error {
+	if d.cfg.Epoch > 0 && d.cfg.Epoch < churnLoadedEpoch {
 		select {
 		case <-ctx.Done():
-		case <-joined:
+		case <-d.joined:
 		}
 	}
+	return ctx.Err()
 }
 
 // awaitCaughtUp waits until an operator has the block that a stable operator reported just before.

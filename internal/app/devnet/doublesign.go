@@ -16,6 +16,12 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
+// doubleSignScenario gets the last operator slashed.
+var doubleSignScenario = scenario{
+	enabled: func(c *Config) bool { return c.DoubleSign },
+	run:     func(d *session, ctx context.Context) error { return d.doubleSign(ctx, len(d.operators)-1) },
+}
+
 // redialTime is how long an operator's node may take to restore a connection that the compromised key took over.
 const redialTime = 2 * time.Second
 

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/registry"
@@ -26,6 +25,12 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
+
+// forkScenario lets three of seven operators fork the chain.
+var forkScenario = scenario{
+	enabled: func(c *Config) bool { return c.Fork },
+	alone:   (*session).runFork,
+}
 
 // These constants assign the roles in the fork scenario. Three of seven operators are Byzantine and hold more than one
 // third of the stake. Each of them runs two nodes with the same key and separate slashing protection, which
@@ -189,7 +194,7 @@ func (p *partition) runNodeOnce(ctx context.Context, s *Operator, otherSide bool
 
 // runFork waits until the two sides have finalized different chains. It then checks that the Byzantine operators lose
 // all their stake, that the chain known to L1 continues without them, and that the isolated honest operators rejoin it.
-func (d *Network) runFork(ctx context.Context, group *errgroup.Group) error {
+func (d *session) runFork(ctx context.Context) error {
 	if err := d.waitForForkEvidence(ctx); err != nil {
 		return err
 	}
@@ -209,7 +214,7 @@ func (d *Network) runFork(ctx context.Context, group *errgroup.Group) error {
 		if err := os.RemoveAll(filepath.Join(s.cfg.DataDir, "store")); err != nil {
 			return fmt.Errorf("delete the isolated side's chain: %w", err)
 		}
-		d.running[s.name] = d.launch(ctx, group, d.running[s.name].program)
+		d.running[s.name] = d.launch(ctx, d.group, d.running[s.name].program)
 	}
 	d.events.emit("healed", nil,
 		"the partition has ended; %s and %s deleted their chain, kept their safety records, and sync from the others",

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"math/big"
 	"os"
-	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -16,10 +15,22 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/newrollup"
+	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/rollup"
 )
+
+// frontRunScenario gives a trading bot control of the first operator.
+var frontRunScenario = scenario{
+	enabled: func(c *Config) bool { return c.FrontRun },
+	override: func(d *Network, o *Operator, node *operator.Dependencies) {
+		if o == d.operators[0] {
+			d.serveBot(node)
+		}
+	},
+	run:    (*session).runFrontRunning,
+	finite: true,
+}
 
 // The chain ids and namespaces of the two rollups in the front-running scenario. They differ from soldChains,
 // because both scenarios can run on one devnet.
@@ -43,10 +54,10 @@ const encryptedEpoch = 32
 
 // runFrontRunning lets a bot attack the same trades on an ordinary and on an encrypted rollup. It returns an error
 // unless the bot profits on the first and not on the second.
-func (d *Network) runFrontRunning(ctx context.Context, group *errgroup.Group) error {
+func (d *session) runFrontRunning(ctx context.Context) error {
 	for _, chain := range []uint64{ordinaryChain, encryptedChain} {
 		kind := map[uint64]string{ordinaryChain: "ordinary", encryptedChain: "encrypted"}[chain]
-		result, err := d.tradeAgainstBot(ctx, group, "rollup-"+kind, chain)
+		result, err := d.tradeAgainstBot(ctx, d.group, "rollup-"+kind, chain)
 		if err != nil {
 			return fmt.Errorf("front-running on the %s rollup: %w", kind, err)
 		}
@@ -198,25 +209,4 @@ func (d *Network) signCall(account int, chain, nonce uint64, to *common.Address,
 		Value:     new(big.Int).Mul(big.NewInt(eth), big.NewInt(params.Ether)),
 		Data:      data,
 	})
-}
-
-// awaitEncryption waits until the current epoch has an encryption key.
-func (d *Network) awaitEncryption(ctx context.Context) error {
-	announced := false
-	limit := d.waitTimeout() + 3*time.Duration(d.params.EpochBlocks)*d.cfg.Timeout
-	err := waitUntil(ctx, limit, func() (bool, error) {
-		status, err := d.nodes[0].Status(ctx)
-		if err == nil {
-			_, err = d.nodes[0].EncryptionKey(ctx, client.NewFollower(d.tables), status.Epoch)
-		}
-		if err != nil && !announced {
-			announced = true
-			d.events.emit("awaiting_encryption", nil, "waiting for the first encryption key, which epoch 2 has")
-		}
-		return err == nil, nil
-	})
-	if err != nil {
-		return fmt.Errorf("wait for an encryption key: %w", err)
-	}
-	return nil
 }

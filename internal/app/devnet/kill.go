@@ -1,13 +1,10 @@
 package devnet
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -17,8 +14,13 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/mascarpone"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/httpx"
 )
+
+// killScenario kills the relay or the DA committee.
+var killScenario = scenario{
+	enabled:    func(c *Config) bool { return c.Kill == killCocoa || c.Kill == killCommittee },
+	background: (*session).killMidRun,
+}
 
 // The values of --kill that name a service to kill halfway through the run.
 const (
@@ -80,7 +82,7 @@ func (d *Network) chooseKillTargets(ctx context.Context) (*killTargets, error) {
 // killMidRun kills the relay or the DA committee halfway through the run, and restarts it at the end. It prints the
 // performance before and after. Both only speed the chain up (docs/internals/tiramisu.md), so it returns an error if a
 // running leader lost its view.
-func (d *Network) killMidRun(ctx context.Context, end <-chan struct{}, group *errgroup.Group) error {
+func (d *session) killMidRun(ctx context.Context) error {
 	v, err := d.chooseKillTargets(ctx)
 	if err != nil {
 		return err
@@ -105,7 +107,7 @@ func (d *Network) killMidRun(ctx context.Context, end <-chan struct{}, group *er
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-end:
+	case <-d.ending:
 	}
 	late := time.NewTimer(nextBlockTimeouts * d.cfg.Timeout)
 	defer late.Stop()
@@ -116,7 +118,7 @@ func (d *Network) killMidRun(ctx context.Context, end <-chan struct{}, group *er
 		return fmt.Errorf("after %s was killed: %w", d.cfg.Kill, err)
 	}
 	for _, name := range v.names {
-		d.running[name] = d.launch(ctx, group, d.running[name].program)
+		d.running[name] = d.launch(ctx, d.group, d.running[name].program)
 	}
 	k := slices.IndexFunc(blocks, func(b observedBlock) bool { return b.proposed.After(at) })
 	if k < 1 {
@@ -229,26 +231,5 @@ func (k *killTargets) checkPace(blocks []observedBlock, tau time.Duration) error
 				now.height, gap, lost, tau)
 		}
 	}
-	return nil
-}
-
-// reportRelay prints how much data went through Cocoa, the relay that distributes payloads.
-func (d *Network) reportRelay(ctx context.Context) error {
-	resp, err := httpx.Open(ctx, nil, httpx.Request{URL: "http://" + d.relayAddress, Path: "/metrics"})
-	if err != nil {
-		return fmt.Errorf("read the relay's metrics: %w", err)
-	}
-	defer func() { _ = resp.Body.Close() }() // the body is only read
-	metrics := map[string]float64{}
-	for lines := bufio.NewScanner(resp.Body); lines.Scan(); {
-		name, value, _ := strings.Cut(lines.Text(), " ")
-		if f, err := strconv.ParseFloat(value, 64); err == nil {
-			metrics[strings.TrimPrefix(name, "espresso_cocoa_")] = f
-		}
-	}
-	d.events.emit("relayed", map[string]any{"uploads": metrics["uploads_total"],
-		"upload_bytes": metrics["upload_bytes_total"], "pushed_bytes": metrics["pushed_bytes_total"]},
-		"the relay received %.0f payloads (%.1f MB) and pushed %.1f MB of shares", metrics["uploads_total"],
-		metrics["upload_bytes_total"]/1e6, metrics["pushed_bytes_total"]/1e6)
 	return nil
 }

@@ -18,6 +18,12 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
+// builderScenario gets a bundle included through a block builder.
+var builderScenario = scenario{
+	enabled: func(c *Config) bool { return c.Market },
+	run:     (*session).runMarket,
+}
+
 // accountBuilder returns the index of the account from which the builder pays leaders to propose its payloads.
 func (d *Network) accountBuilder() int { return accountOperators + d.cfg.operatorDirs() }
 

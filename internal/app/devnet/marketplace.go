@@ -15,6 +15,12 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
+// marketplaceScenario sells sequencing rights.
+var marketplaceScenario = scenario{
+	enabled: func(c *Config) bool { return c.Market },
+	extend:  (*session).startMarketplace,
+}
+
 // The amounts of the marketplace scenario, in ETH. Prices are for one period.
 const (
 	reservePrice = "0.005"
@@ -61,11 +67,11 @@ type marketScenario struct {
 
 // startMarketplace runs the marketplace's scenario in the background. It returns a channel that fires once the scenario
 // has finished and end has fired.
-func (d *Network) startMarketplace(ctx context.Context, group *errgroup.Group, end <-chan time.Time) <-chan time.Time {
+func (d *session) startMarketplace(ctx context.Context, end <-chan time.Time) <-chan time.Time {
 	later := make(chan time.Time, 1)
 	d.selling.Store(true)
-	group.Go(func() error {
-		if err := d.runMarketplace(ctx, group); err != nil {
+	d.group.Go(func() error {
+		if err := d.runMarketplace(ctx, d.group); err != nil {
 			return err
 		}
 		d.selling.Store(false)

@@ -9,12 +9,17 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
+
+// offlineScenario measures the chain while some operators are offline.
+var offlineScenario = scenario{
+	enabled: func(c *Config) bool { return c.offlineCount() > 0 },
+	run:     (*session).runOffline,
+	finite:  true,
+}
 
 // Timing of the offline scenario, which measures the cost of crashed operators. It measures the block rate and the
 // latency, kills the last operators, measures again, and then restarts them.
@@ -48,7 +53,7 @@ type performance struct {
 
 // runOffline measures the chain with all operators and then without the last ones. It restarts those and checks that
 // they lead again.
-func (d *Network) runOffline(ctx context.Context, l *load, group *errgroup.Group) error {
+func (d *session) runOffline(ctx context.Context) error {
 	headers := d.followHeaders(ctx)
 	defer headers.stop()
 	whole, err := awaitWindow(ctx)
@@ -65,17 +70,17 @@ func (d *Network) runOffline(ctx context.Context, l *load, group *errgroup.Group
 		return err
 	}
 	for _, s := range gone {
-		d.running[s.name] = d.launch(ctx, group, d.running[s.name].program)
+		d.running[s.name] = d.launch(ctx, d.group, d.running[s.name].program)
 	}
 	led, err := d.awaitLeaders(ctx, headers, time.Now())
 	if err != nil {
 		return err
 	}
-	before, err := d.performanceIn(ctx, headers.list(), l, whole)
+	before, err := d.performanceIn(ctx, headers.list(), d.load, whole)
 	if err != nil {
 		return err
 	}
-	after, err := d.performanceIn(ctx, headers.list(), l, reduced)
+	after, err := d.performanceIn(ctx, headers.list(), d.load, reduced)
 	if err != nil {
 		return err
 	}

@@ -10,11 +10,16 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/params"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/rollup"
 )
+
+// partnerScenario moves ETH between two rollups.
+var partnerScenario = scenario{
+	enabled: func(c *Config) bool { return c.Partner },
+	run:     (*session).runPartner,
+}
 
 // rollupPrograms returns the nodes of the rollup and of its partner, a second rollup that exchanges ETH with it.
 func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error) {
@@ -34,7 +39,7 @@ func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error)
 
 // runPartner moves 1 ETH from the rollup directly to a second rollup, its partner. It first submits a similar
 // transaction to the partner's namespace only, which must have no effect.
-func (d *Network) runPartner(ctx context.Context, group *errgroup.Group) error {
+func (d *session) runPartner(ctx context.Context) error {
 	here, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -46,7 +51,7 @@ func (d *Network) runPartner(ctx context.Context, group *errgroup.Group) error {
 	}
 	defer there.Node.Close()
 	if !d.cfg.DemoAttesters {
-		if _, err := d.startAttesters(ctx, group, "partner"); err != nil {
+		if _, err := d.startAttesters(ctx, d.group, "partner"); err != nil {
 			return err
 		}
 	}

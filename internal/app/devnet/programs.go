@@ -318,7 +318,7 @@ func (d *Network) run(ctx context.Context, stop context.CancelFunc) error {
 		if err := d.launchAll(ctx, group, programs); err != nil {
 			return err
 		}
-		return d.scenario(ctx, group)
+		return d.runScenarios(ctx, group)
 	})
 	err = group.Wait()
 	if d.done && errors.Is(err, context.Canceled) {

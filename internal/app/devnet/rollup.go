@@ -12,13 +12,19 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/rollup"
 )
+
+// rollupScenario uses an EVM rollup and its bridge.
+var rollupScenario = scenario{
+	enabled: func(c *Config) bool { return c.Rollup },
+	run:     (*session).runRollup,
+	verify:  (*session).verifyRollup,
+}
 
 // The chain ids of the devnet's rollup and its partner, which are also their namespaces.
 const (
@@ -109,7 +115,7 @@ func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Cli
 }
 
 // runRollup makes a first transfer on the rollup, prints its address, starts the attesters and tests the bridge.
-func (d *Network) runRollup(ctx context.Context, group *errgroup.Group) error {
+func (d *session) runRollup(ctx context.Context) error {
 	bridge, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -131,7 +137,7 @@ func (d *Network) runRollup(ctx context.Context, group *errgroup.Group) error {
 		d.events.emit("test_account", map[string]any{"address": a.Address, "private_key": a.Key},
 			"funded test account on the rollup: %s, publicly known key %s", a.Address, a.Key)
 	}
-	attesters, err := d.startAttesters(ctx, group, "rollup")
+	attesters, err := d.startAttesters(ctx, d.group, "rollup")
 	if err != nil {
 		return err
 	}
@@ -162,15 +168,15 @@ func (d *Network) transferOnRollup(ctx context.Context, node *ethclient.Client) 
 
 // verifyRollup kills and restarts the rollup node, and starts a second node from the genesis. It returns an error
 // unless both have the same blocks.
-func (d *Network) verifyRollup(ctx context.Context, group *errgroup.Group) error {
+func (d *session) verifyRollup(ctx context.Context) error {
 	first := d.running["rollup"]
 	d.end(first)
-	d.running["rollup"] = d.launch(ctx, group, first.program)
+	d.running["rollup"] = d.launch(ctx, d.group, first.program)
 	other, err := d.rollupProgram("rollup-again", rollupChain, 0)
 	if err != nil {
 		return err
 	}
-	d.running[other.name] = d.launch(ctx, group, other)
+	d.running[other.name] = d.launch(ctx, d.group, other)
 	defer d.running[other.name].stop()
 	old, err := d.rollupClient(ctx, "rollup")
 	if err != nil {

@@ -28,6 +28,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
+// secondChainScenario posts checkpoints to a second EVM chain.
+var secondChainScenario = scenario{
+	enabled: func(c *Config) bool { return c.SecondChain },
+	run:     (*session).runSecondChain,
+}
+
 const (
 	secondChainID = devl1.DefaultChainID + 1
 	// secondChainEpoch is short, because the scenario waits for several epoch roots.
@@ -46,8 +52,8 @@ type secondChain struct {
 // runSecondChain starts a second EVM chain, deploys a light client and a checkpoint fund on it with the commands that a
 // user would run, and starts an aggregator for it. It then has a contract on that chain verify a transaction. The
 // second chain is not stored, so a resumed devnet starts a new one.
-func (d *Network) runSecondChain(ctx context.Context, group *errgroup.Group) (err error) {
-	s := &secondChain{Network: d, dir: d.path("second-chain")}
+func (d *session) runSecondChain(ctx context.Context) (err error) {
+	s := &secondChain{Network: d.Network, dir: d.path("second-chain")}
 	if err := os.RemoveAll(s.dir); err != nil {
 		return fmt.Errorf("remove the files of the previous second chain: %w", err)
 	}
@@ -63,7 +69,7 @@ func (d *Network) runSecondChain(ctx context.Context, group *errgroup.Group) (er
 	if err != nil {
 		return err
 	}
-	if err := s.startAggregator(ctx, group); err != nil {
+	if err := s.startAggregator(ctx, d.group); err != nil {
 		return err
 	}
 	if err := s.proveTransaction(ctx); err != nil {

@@ -26,6 +26,13 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
+// upgradeScenario upgrades a network that an older release started.
+var upgradeScenario = scenario{
+	enabled: func(c *Config) bool { return c.UpgradeFrom != "" },
+	run:     (*session).upgrade,
+	finite:  true,
+}
+
 // Settings of the upgrade scenario.
 const (
 	upgradeLoad = 100 // transactions per second
@@ -80,7 +87,7 @@ type downtime struct {
 
 // upgrade replaces the older release's programs with this binary, one at a time and under load. It then announces this
 // release, and waits until the network runs the newest protocol that its contracts allow.
-func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
+func (d *session) upgrade(ctx context.Context) error {
 	var before *schema.Status
 	if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
 		var err error
@@ -90,12 +97,12 @@ func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
 		return fmt.Errorf("read the status of the older release: %w", err)
 	}
 	for i, s := range d.operators[:d.cfg.Operators] {
-		if err := d.replaceOperator(ctx, group, i); err != nil {
+		if err := d.replaceOperator(ctx, d.group, i); err != nil {
 			return fmt.Errorf("replace %s: %w", s.name, err)
 		}
 	}
 	for _, name := range []string{"aggregator", "slasher"} {
-		d.replace(ctx, group, name)
+		d.replace(ctx, d.group, name)
 		d.events.emit("replaced", map[string]any{"program": name}, "%s now runs this release", name)
 	}
 	if err := d.changeProtocol(ctx); err != nil {
