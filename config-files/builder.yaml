@@ -26,7 +26,7 @@ operators:
   - http://127.0.0.1:8770
 
 # The Ethereum account that signs offers and vouchers, and receives the bids. Its deposits pay the leaders: see
-# `espresso vouchers deposit` for bundles with a bid, and `espresso market deposit` for whole payloads.
+# `espresso vouchers deposit` for bundles with a bid, and `espresso builder escrow deposit` for whole payloads.
 account:
   # The account's keystore, in geth's V3 format.
   keystore: keys/builder.json

@@ -79,7 +79,7 @@ func (a *Account) checkClaimOptions(p *Proof, o ClaimOptions) error {
 	d := a.Deployment
 	if o.Recipient == d.EspressoAVS {
 		return refused("the recipient is the EspressoAVS contract, which cannot pay tokens out; choose a different " +
-			"recipient, or claim the AVS's refunds with `espresso steward refund`")
+			"recipient, or claim the AVS's refunds with `espresso admin refund`")
 	}
 	if o.Recipient == (common.Address{}) || o.Recipient == d.RewardsCoordinator || hasEarned(o.Recipient) {
 		return refused("tokens that are sent to %s would be lost; choose a different recipient", o.Recipient)

@@ -46,7 +46,7 @@ var espressoMessages = map[string]string{
 	"OtherChain(address)": "the escrow {0} belongs to a different AVS, so it cannot be the predecessor",
 	"BalanceInPredecessor(address,uint256)": "the builder still has {1:eth} in the previous escrow {0}, which could " +
 		"charge the same fees again: withdraw that balance first, or accept losing it with " +
-		"`espresso market deposit --despite-old-balance`",
+		"`espresso builder escrow deposit --despite-old-balance`",
 	"NoFee(bytes32)":          "block {0} has no builder fee: there is nothing to settle",
 	"AlreadySettled(bytes32)": "the fee of block {0} has already been paid",
 	"NotFinal(bytes32)":       "the light client has not finalized block {0} yet: wait for the next checkpoint",
@@ -58,7 +58,8 @@ var espressoMessages = map[string]string{
 		"have the stake table of its epoch",
 	"NotCovered(address,uint256,uint256)": "builder {0} has {1} wei left and owes {2}: settle again when it has " +
 		"deposited more",
-	"NothingToWithdraw()": "this account has nothing to withdraw: check its balance with `espresso market show`",
+	"NothingToWithdraw()": "this account has nothing to withdraw: check its balance with " +
+		"`espresso builder escrow show`",
 	"NoticeRuns(uint256)": "the deposit is locked until block {0} to cover open offers: withdraw after that block",
 
 	// SequencingMarket

@@ -35,9 +35,9 @@ var commandGroups = map[string][]commandGroup{
 	"espresso": {
 		{"Development", "devnet sim"},
 		{"Operators and stakers", "keys operator signer delegator"},
-		{"Rollups and applications", "rollup client node altda marketplace market remote"},
+		{"Rollups and applications", "rollup client node altda marketplace remote"},
 		{"Services that anyone can run", "aggregator slasher cocoa builder preconfer vouchers fund"},
-		{"AVS administration", "deploy timelock steward"},
+		{"AVS administration", "deploy timelock admin"},
 		{"Utilities", "health version completion"},
 	},
 	"espresso operator": {
@@ -105,7 +105,10 @@ func helpText(c *cli.Command) string {
 
 // formatCommands lists commands with their summaries, under the titles of their groups.
 func formatCommands(commands []*cli.Command, groups []commandGroup) string {
-	row := func(c *cli.Command) string { return strings.Join(c.Names(), ", ") + "\t" + c.Usage }
+	row := func(c *cli.Command) string {
+		names := slices.DeleteFunc(c.Names(), func(name string) bool { return name == deprecatedAdminName })
+		return strings.Join(names, ", ") + "\t" + c.Usage
+	}
 	var blocks, others []string
 	listed := map[string]bool{}
 	for _, group := range groups {

@@ -24,8 +24,8 @@ func main() {
 	os.Exit(finish(explainCredentials(err)))
 }
 
-const appHelp = `Espresso orders transactions for rollups with HotShot consensus. It is an EigenLayer actively
-validated service (AVS): operators vote with restaked assets, and are slashed if they sign conflicting messages.
+const appHelp = `Espresso orders transactions for rollups with HotShot consensus. It is an EigenLayer Autonomous
+Verifiable Service (AVS): operators vote with restaked assets, and are slashed if they sign conflicting messages.
 
 To try it, start the devnet. It runs a private Ethereum chain with the EigenLayer contracts, four operators, an
 aggregator and a slasher. Then submit a transaction from a second terminal:
@@ -39,15 +39,7 @@ Exit codes: 0 success, 1 rejected (the error message explains what to change), 2
 
 // newApp returns the complete command tree.
 func newApp() *cli.App {
-	operator := operatorCommand()
-	operator.Subcommands = append(operator.Subcommands, registerCommands()...)
-	operator.Subcommands = append(operator.Subcommands, doctorCommand(), reportCommand())
-	commands := []*cli.Command{devnetCommand(), operator, deployCommand(), stewardCommand(), aggregatorCommand(),
-		slasherCommand(), cocoaCommand(), builderCommand(), marketCommand(), keysCommand(), signerCommand(),
-		clientCommand(), nodeCommand(), rollupCommand(), altDACommand(), simCommand(), healthCommand(),
-		versionCommand(), completionCommand(), timelockCommand(), delegatorCommand(), remoteCommand(), fundCommand(),
-		vouchersCommand()}
-	commands = append(commands, marketplaceCommand(), preconferCommand())
+	commands := commandTree()
 	enforceUsage(commands)
 	commands = append(commands, wordsCommand(commands, []cli.Flag{cli.VersionFlag}), manCommand())
 	return &cli.App{

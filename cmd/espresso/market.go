@@ -22,10 +22,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
-const marketHelp = `Two markets run alongside the sequencer, and both settle on Ethereum. Builders pay leaders a fee
-to propose their payloads, and back these offers with a deposit. Rollups auction the right to order
-their namespace for a period of L1 blocks. That auction is deprecated: use "espresso marketplace".
-See docs/markets/market.md.
+const marketHelp = `These commands are deprecated. Use "espresso builder escrow" for builders' deposits and fees, and
+"espresso marketplace" instead of the auction for ordering rights.
 
 Without --broadcast, a command only simulates its transaction and prints the gas. With --json, it also
 prints the calldata.`

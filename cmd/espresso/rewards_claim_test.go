@@ -141,7 +141,7 @@ func TestDelegatorAndAVSAdminClaimThroughTheSidecar(t *testing.T) {
 	s.prints("delegator rewards claim --broadcast"+earner+sidecar+s.as(2), "nothing is left to claim")
 
 	avs := s.d.EspressoAVS.Hex()
-	s.refused("operator rewards claim --broadcast --operator "+avs+sidecar+s.as(0), "espresso steward refund")
+	s.refused("operator rewards claim --broadcast --operator "+avs+sidecar+s.as(0), "espresso admin refund")
 	s.refused("steward refund --broadcast --recipient "+avs+sidecar+s.as(0), "cannot pay tokens out")
 	s.refused("steward refund --broadcast"+sidecar+s.as(1), "can claim for")
 	s.prints("steward refund"+sidecar+s.as(0), "Nothing was sent")

@@ -193,7 +193,7 @@ func actionOf(c *cli.Context) string {
 	}
 	slices.Sort(parts)
 	_, command, _ := strings.Cut(c.Command.HelpName, " ") // Drop the name of the binary.
-	return strings.Join(slices.Concat([]string{command}, parts, c.Args().Slice()), " ")
+	return strings.Join(slices.Concat([]string{releasedName(command)}, parts, c.Args().Slice()), " ")
 }
 
 var (

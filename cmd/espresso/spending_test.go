@@ -77,7 +77,7 @@ func TestSpendingTableHasEveryCommand(t *testing.T) {
 	missing := map[string]bool{}
 	walkCommands("", newApp().Commands, func(name string, c *cli.Command) {
 		if definesFlag(c, "broadcast") {
-			missing[name] = true
+			missing[releasedName(name)] = true
 		}
 	})
 	for _, group := range spendingTable {

@@ -35,7 +35,8 @@ func stewardCommand() *cli.Command {
 	}, signerFlags()...)
 	flags := func(more ...cli.Flag) []cli.Flag { return append(more, account...) }
 	return &cli.Command{
-		Name: "steward", Usage: "Administer rewards, releases and ejections", Description: stewardHelp,
+		Name: "admin", Aliases: []string{deprecatedAdminName},
+		Usage: "Administer rewards, releases and ejections", Description: stewardHelp,
 		Subcommands: []*cli.Command{
 			stewardRewardsCommand(account), stewardRefundCommand(account),
 			{

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/urfave/cli/v2"
 )
@@ -33,8 +32,11 @@ func showSubcommands(c *cli.Context) error {
 	if !c.Args().Present() {
 		return cli.ShowSubcommandHelp(c)
 	}
-	return cli.Exit(fmt.Sprintf("%s has no command %q. %s", c.Command.HelpName, c.Args().First(),
-		strings.TrimSpace(cli.SuggestCommand(c.Command.Subcommands, c.Args().First())+" See --help.")), exitRejected)
+	message := fmt.Sprintf("%s has no command %q.", c.Command.HelpName, c.Args().First())
+	if similar := similarCommand(c.Command, c.Args().First()); similar != "" {
+		message += fmt.Sprintf(" Did you mean %q?", similar)
+	}
+	return cli.Exit(message+" See --help.", exitRejected)
 }
 
 // rejectStrayArgs wraps action so that it rejects all arguments unless takesArgs is set. It also rejects flags after an
