@@ -13,7 +13,12 @@ import (
 
 // bribedLeadersScenario makes all leaders propose empty blocks.
 var bribedLeadersScenario = scenario{
-	enabled:  func(c *Config) bool { return c.Bribed },
+	enabled: func(c *Config) bool { return c.Bribed },
+	validate: func(c *Config, check func(bool, string)) {
+		check(!c.Processes, "bribed-leaders: cannot be combined with --processes")
+		check(c.Operators >= 4 && !c.Fork,
+			"bribed-leaders: requires at least 4 operators, and cannot be combined with --fork")
+	},
 	override: censorPayloads,
 	run:      (*session).runBribedLeaders,
 	finite:   true,

@@ -16,7 +16,12 @@ import (
 
 // censorScenario makes all operators censor one account of the rollup.
 var censorScenario = scenario{
-	enabled:  func(c *Config) bool { return c.Censor },
+	enabled: func(c *Config) bool { return c.Censor },
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Rollup && !c.Processes,
+			"censor: requires --rollup, and cannot be combined with --processes, "+
+				"because the operator binary cannot censor")
+	},
 	override: func(d *Network, _ *Operator, node *operator.Dependencies) { d.censorAccount(node) },
 	run:      (*session).runCensor,
 }

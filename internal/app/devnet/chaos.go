@@ -15,7 +15,10 @@ import (
 
 // chaosScenario keeps killing and restarting nodes and signers.
 var chaosScenario = scenario{
-	enabled:    func(c *Config) bool { return c.KillEvery > 0 },
+	enabled: func(c *Config) bool { return c.KillEvery > 0 },
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Processes && c.For > 0, "kill-every: requires --processes and --for")
+	},
 	background: (*session).killRandomly,
 	verify:     (*session).checkSurvival,
 }

@@ -23,7 +23,11 @@ import (
 
 // churnScenario changes the operator set over several epochs.
 var churnScenario = scenario{
-	enabled:    func(c *Config) bool { return c.Churn },
+	enabled: func(c *Config) bool { return c.Churn },
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Operators >= 4, "churn: requires at least 4 operators")
+		check(!c.DoubleSign, "churn: cannot be combined with --double-sign, which it includes")
+	},
 	beforeLoad: (*session).awaitJoiner,
 	run:        (*session).runChurn,
 	finite:     true,

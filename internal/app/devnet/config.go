@@ -106,8 +106,6 @@ func (c *Config) Validate() error {
 	check(c.TxBytes >= 16 && c.TxBytes <= 1<<20, "tx-bytes: must be between 16 and 1,048,576")
 	check(c.UntilFile == "" || c.For == 0 && !c.Fork, "until-file: cannot be combined with --for or --fork")
 	check(c.For >= 0, "for: must not be negative")
-	check(!c.DoubleSign || c.Operators >= 4,
-		"double-sign: requires at least 4 operators, so that the chain continues without the slashed one")
 	check(c.Payload >= 4<<20 && c.Payload <= int(types.DefaultParams().MaxPayload),
 		"payload-bytes: must be between 4 MiB and 16 MiB")
 	check(c.Kill == "" || c.Processes && (c.For > 0 || c.offlineCount() > 0),
@@ -115,33 +113,20 @@ func (c *Config) Validate() error {
 	check(c.Kill == "" || c.Kill == killCocoa && c.Cocoa || c.Kill == killCommittee ||
 		c.offlineCount() > 0 && c.offlineCount() <= (c.Operators-1)/3,
 		"kill: must be cocoa (with --cocoa), committee, or a number below one third of the operators")
-	check(c.offlineCount() == 0 || c.Load > 0, "kill: a number of operators requires --load")
 	check(!c.Signers || c.Processes, "signers: requires --processes")
-	check(c.KillEvery == 0 || c.Processes && c.For > 0, "kill-every: requires --processes and --for")
-	check(!c.Churn || c.Operators >= 4, "churn: requires at least 4 operators")
-	check(!c.Churn || !c.DoubleSign, "churn: cannot be combined with --double-sign, which it includes")
-	check(!c.Fork || c.Operators == forkOperators,
-		"fork: requires 7 operators: two honest ones on each side, and three Byzantine ones")
-	check(!c.Fork || !c.Processes && !c.Churn && !c.DoubleSign && c.Load == 0 && c.For == 0,
-		"fork: cannot be combined with --processes, --churn, --double-sign, --load or --for")
-	check(!c.Rollup || !c.Fork && c.UpgradeFrom == "", "rollup: cannot be combined with --fork or --upgrade-from")
-	check(!c.Halt || c.Rollup && c.BlockTime >= time.Second,
-		"halt: requires --rollup, and an --l1-block-time of at least 1s so that Ethereum's clock does not run ahead")
-	check(!c.Partner || c.Rollup, "partner: requires --rollup")
-	c.checkProtection(check)
-	check(!c.Censor || c.Rollup && !c.Processes,
-		"censor: requires --rollup, and cannot be combined with --processes, because the operator binary cannot censor")
-	check(!c.Bribed || !c.Processes, "bribed-leaders: cannot be combined with --processes")
-	check(!c.Bribed || c.Operators >= 4 && !c.Fork,
-		"bribed-leaders: requires at least 4 operators, and cannot be combined with --fork")
-	c.checkUpgrade(check)
+	check(!c.Encrypted && !c.FairOrder || c.Rollup && !c.Censor,
+		"encrypted and fair-order: require --rollup, and cannot be combined with --censor")
+	check(c.KillEvery >= 0, "kill-every: must not be negative")
+	for _, s := range c.selectedScenarios() {
+		if s.validate != nil {
+			s.validate(c, check)
+		}
+	}
 	if c.Builder != "" {
 		_, err := wire.Canonical(c.Builder)
 		check(err == nil, "builder: must be a URL such as http://127.0.0.1:8800")
 	}
 	check(c.DataPrice <= bundles.MaxGweiPerKiB, "data-price: must be at most 1000000000, which is 1 ETH")
-	check(!c.SecondChain || !c.Fork && c.UpgradeFrom == "",
-		"second-chain: cannot be combined with --fork or --upgrade-from")
 	params := c.params()
 	if err := params.Validate(); err != nil {
 		errs = append(errs, fmt.Errorf("epoch-blocks: %w", err))
@@ -152,26 +137,6 @@ func (c *Config) Validate() error {
 	check(c.L1Port >= 0 && c.L1Port < 65536 && c.APIPort >= 0 && c.APIPort+c.Operators < 65536,
 		"ports: must be between 0 and 65535")
 	return errors.Join(errs...)
-}
-
-// checkUpgrade validates the settings for a rolling upgrade.
-func (c *Config) checkUpgrade(check func(ok bool, text string)) {
-	check(c.UpgradeFrom == "" || c.Processes && c.Operators >= 4,
-		"upgrade-from: requires --processes, and at least 4 operators so that the chain continues while one restarts")
-	check(c.UpgradeFrom == "" || !c.Churn && !c.DoubleSign && !c.Fork && !c.Bribed && !c.Market && !c.Cocoa &&
-		c.KillEvery == 0 && c.Kill == "",
-		"upgrade-from: cannot be combined with --churn, --double-sign, --fork, --bribed-leaders, --market, --cocoa, "+
-			"--kill or --kill-every")
-	check(c.Builder == "" && c.DataPrice == 0 || c.UpgradeFrom == "",
-		"builder, data-price: cannot be combined with --upgrade-from")
-}
-
-// checkProtection validates the settings for encryption, fair ordering and the front-running scenario.
-func (c *Config) checkProtection(check func(ok bool, text string)) {
-	check(!c.Encrypted && !c.FairOrder || c.Rollup && !c.Censor,
-		"encrypted and fair-order: require --rollup, and cannot be combined with --censor")
-	check(!c.FrontRun || !c.Processes && !c.Censor && !c.Fork,
-		"front-run: cannot be combined with --processes, --censor or --fork")
 }
 
 // operatorsPerCore is the number of operators that one CPU core can run at the default speed. Each operator verifies

@@ -19,7 +19,11 @@ import (
 // doubleSignScenario gets the last operator slashed.
 var doubleSignScenario = scenario{
 	enabled: func(c *Config) bool { return c.DoubleSign },
-	run:     func(d *session, ctx context.Context) error { return d.doubleSign(ctx, len(d.operators)-1) },
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Operators >= 4,
+			"double-sign: requires at least 4 operators, so that the chain continues without the slashed one")
+	},
+	run: func(d *session, ctx context.Context) error { return d.doubleSign(ctx, len(d.operators)-1) },
 }
 
 // redialTime is how long an operator's node may take to restore a connection that the compromised key took over.

@@ -29,7 +29,13 @@ import (
 // forkScenario lets three of seven operators fork the chain.
 var forkScenario = scenario{
 	enabled: func(c *Config) bool { return c.Fork },
-	alone:   (*session).runFork,
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Operators == forkOperators,
+			"fork: requires 7 operators: two honest ones on each side, and three Byzantine ones")
+		check(!c.Processes && !c.Churn && !c.DoubleSign && c.Load == 0 && c.For == 0,
+			"fork: cannot be combined with --processes, --churn, --double-sign, --load or --for")
+	},
+	alone: (*session).runFork,
 }
 
 // These constants assign the roles in the fork scenario. Three of seven operators are Byzantine and hold more than one

@@ -23,6 +23,10 @@ import (
 // frontRunScenario gives a trading bot control of the first operator.
 var frontRunScenario = scenario{
 	enabled: func(c *Config) bool { return c.FrontRun },
+	validate: func(c *Config, check func(bool, string)) {
+		check(!c.Processes && !c.Censor && !c.Fork,
+			"front-run: cannot be combined with --processes, --censor or --fork")
+	},
 	override: func(d *Network, o *Operator, node *operator.Dependencies) {
 		if o == d.operators[0] {
 			d.serveBot(node)

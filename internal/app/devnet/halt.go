@@ -12,6 +12,11 @@ import (
 // haltScenario shows that the rollup survives an outage of the operators, and then one of the aggregator.
 var haltScenario = scenario{
 	enabled: func(c *Config) bool { return c.Halt },
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Rollup && c.BlockTime >= time.Second,
+			"halt: requires --rollup, and an --l1-block-time of at least 1s "+
+				"so that Ethereum's clock does not run ahead")
+	},
 	run: func(d *session, ctx context.Context) error {
 		if err := d.runHalt(ctx); err != nil {
 			return err

@@ -17,8 +17,11 @@ import (
 // offlineScenario measures the chain while some operators are offline.
 var offlineScenario = scenario{
 	enabled: func(c *Config) bool { return c.offlineCount() > 0 },
-	run:     (*session).runOffline,
-	finite:  true,
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Load > 0, "kill: a number of operators requires --load")
+	},
+	run:    (*session).runOffline,
+	finite: true,
 }
 
 // Timing of the offline scenario, which measures the cost of crashed operators. It measures the block rate and the

@@ -18,7 +18,10 @@ import (
 // partnerScenario moves ETH between two rollups.
 var partnerScenario = scenario{
 	enabled: func(c *Config) bool { return c.Partner },
-	run:     (*session).runPartner,
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Rollup, "partner: requires --rollup")
+	},
+	run: (*session).runPartner,
 }
 
 // rollupPrograms returns the nodes of the rollup and of its partner, a second rollup that exchanges ETH with it.

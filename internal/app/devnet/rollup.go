@@ -22,8 +22,11 @@ import (
 // rollupScenario uses an EVM rollup and its bridge.
 var rollupScenario = scenario{
 	enabled: func(c *Config) bool { return c.Rollup },
-	run:     (*session).runRollup,
-	verify:  (*session).verifyRollup,
+	validate: func(c *Config, check func(bool, string)) {
+		check(!c.Fork && c.UpgradeFrom == "", "rollup: cannot be combined with --fork or --upgrade-from")
+	},
+	run:    (*session).runRollup,
+	verify: (*session).verifyRollup,
 }
 
 // The chain ids of the devnet's rollup and its partner, which are also their namespaces.

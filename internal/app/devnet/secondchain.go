@@ -31,7 +31,11 @@ import (
 // secondChainScenario posts checkpoints to a second EVM chain.
 var secondChainScenario = scenario{
 	enabled: func(c *Config) bool { return c.SecondChain },
-	run:     (*session).runSecondChain,
+	validate: func(c *Config, check func(bool, string)) {
+		check(!c.Fork && c.UpgradeFrom == "",
+			"second-chain: cannot be combined with --fork or --upgrade-from")
+	},
+	run: (*session).runSecondChain,
 }
 
 const (

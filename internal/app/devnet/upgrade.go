@@ -29,8 +29,18 @@ import (
 // upgradeScenario upgrades a network that an older release started.
 var upgradeScenario = scenario{
 	enabled: func(c *Config) bool { return c.UpgradeFrom != "" },
-	run:     (*session).upgrade,
-	finite:  true,
+	validate: func(c *Config, check func(bool, string)) {
+		check(c.Processes && c.Operators >= 4,
+			"upgrade-from: requires --processes, and at least 4 operators "+
+				"so that the chain continues while one restarts")
+		check(!c.Churn && !c.DoubleSign && !c.Fork && !c.Bribed && !c.Market && !c.Cocoa &&
+			c.KillEvery == 0 && c.Kill == "",
+			"upgrade-from: cannot be combined with --churn, --double-sign, --fork, --bribed-leaders, "+
+				"--market, --cocoa, --kill or --kill-every")
+		check(c.Builder == "" && c.DataPrice == 0, "builder, data-price: cannot be combined with --upgrade-from")
+	},
+	run:    (*session).upgrade,
+	finite: true,
 }
 
 // Settings of the upgrade scenario.
