@@ -8,16 +8,27 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// NewLogger returns a logger that writes JSON lines, or human-readable lines if out is a terminal. It logs at the given
-// level until CycleLogLevel overrides that. An invalid level means info.
+// LogFormatVariable is the environment variable that selects human-readable logs if its value is "text".
+const LogFormatVariable = "ESPRESSO_LOG_FORMAT"
+
+// textLogs is set by UseTextLogs.
+var textLogs atomic.Bool
+
+// UseTextLogs has the effect of LogFormatVariable on the loggers that this process creates from now on.
+func UseTextLogs() { textLogs.Store(true) }
+
+// NewLogger returns a logger that writes JSON lines, or human-readable lines if out is a terminal or text was
+// requested. It logs at the given level until CycleLogLevel overrides that. An invalid level means info.
 func NewLogger(out *os.File, level string) zerolog.Logger {
 	parsed, err := zerolog.ParseLevel(level)
 	if err != nil {
 		parsed = zerolog.InfoLevel
 	}
 	log := zerolog.New(out)
-	if info, err := out.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
-		log = zerolog.New(zerolog.ConsoleWriter{Out: out, TimeFormat: time.TimeOnly})
+	info, err := out.Stat()
+	terminal := err == nil && info.Mode()&os.ModeCharDevice != 0
+	if terminal || textLogs.Load() || os.Getenv(LogFormatVariable) == "text" {
+		log = zerolog.New(zerolog.ConsoleWriter{Out: out, TimeFormat: time.TimeOnly, NoColor: !terminal})
 	}
 	return log.Level(zerolog.TraceLevel).Sample(levelFilter(parsed)).With().Timestamp().Logger()
 }

@@ -46,5 +46,17 @@ func (e *eventWriter) page(url string) {
 		"open %s in a browser to watch this network; the page is ready in a few seconds", url)
 }
 
+// nextSteps prints what a new user can do with the operator at url. It is only for text output.
+func (e *eventWriter) nextSteps(url string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.line(fmt.Sprintf(`
+  The devnet is running, and Ctrl-C stops it. Its web page is %s/
+  To submit a transaction, run this in another terminal:
+
+    espresso client submit --url %s --namespace 42 --text hello --wait 10s
+`, url, url))
+}
+
 // line prints one line. It ignores errors, because there is nowhere to report them if the output is closed.
 func (e *eventWriter) line(text string) { _, _ = fmt.Fprintln(e.out, text) }

@@ -170,6 +170,9 @@ func (d *Network) start(ctx context.Context, l *runningProgram) error {
 	}
 	cmd := exec.CommandContext(ctx, binary, p.args...)
 	cmd.Stderr = os.Stderr
+	if !d.cfg.JSON {
+		cmd.Env = append(os.Environ(), daemon.LogFormatVariable+"=text")
+	}
 	cmd.SysProcAttr = newProcessGroup()
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = 10 * time.Second
@@ -288,6 +291,9 @@ func (d *Network) printEndpoints() {
 // run starts all programs and the scenario. It returns when ctx is canceled, a program fails, or the scenario has
 // finished.
 func (d *Network) run(ctx context.Context, stop context.CancelFunc) error {
+	if !d.cfg.JSON {
+		daemon.UseTextLogs()
+	}
 	programs, err := d.programs(ctx)
 	if err != nil {
 		return err

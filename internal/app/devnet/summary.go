@@ -12,12 +12,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
+// idleSummaryEvery is the interval between the summaries in text output while no transactions are decided.
+const idleSummaryEvery = 10 * time.Second
+
 // watch prints a summary every second until end fires or ctx is canceled.
 func (d *Network) watch(ctx context.Context, end <-chan time.Time, load *load) error {
 	ticker := time.NewTicker(summaryEvery)
 	defer ticker.Stop()
 	var last snapshot
-	for n := 0; ; n++ {
+	for n := 0; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -31,9 +34,14 @@ func (d *Network) watch(ctx context.Context, end <-chan time.Time, load *load) e
 			if err != nil {
 				continue // a node may be restarting, so try again at the next tick
 			}
-			if last.at.IsZero() || !now.at.Before(last.at.Add(summaryEvery/2)) {
+			gap := summaryEvery / 2
+			if !d.cfg.JSON && last.status != nil && last.status.Transactions == now.status.Transactions {
+				gap = idleSummaryEvery
+			}
+			if last.at.IsZero() || !now.at.Before(last.at.Add(gap)) {
 				d.summary(&last, now, load, n)
 				last = *now
+				n++
 			}
 		}
 	}
@@ -85,7 +93,8 @@ func (d *Network) probeAggregator(ctx context.Context, out *aggregator.Stats) er
 	return json.Unmarshal(resp.Body, out)
 }
 
-// summary prints the state and the rates since the last summary. Every tenth call also prints the stakes.
+// summary prints the state and the rates since the last summary. Every tenth call also prints the stakes and what to
+// try next, so that those stay on the screen.
 func (d *Network) summary(last, now *snapshot, load *load, n int) {
 	s, seconds := now.status, now.at.Sub(last.at).Seconds()
 	var txs, bytes, views float64
@@ -111,6 +120,7 @@ func (d *Network) summary(last, now *snapshot, load *load, n int) {
 			d.events.emit("operator", nil, "    %s  stake %.3f  slashed %.1f %%", o.Address, float64(o.Weight)/1e9,
 				100*slashedPart(&o))
 		}
+		d.events.nextSteps(d.urls()[0])
 	}
 }
 
