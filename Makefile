@@ -57,6 +57,29 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 	  done; \
 	done
 
+.PHONY: extended-test extended-list exhaustive-test vulncheck
+
+# The parts of extended-test. They include every target named *-test that .ci/run does not run in full.
+ALL_TESTS := $(shell sed -n 's/^\([a-z0-9-]*-test\):.*/\1/p' Makefile)
+EXTENDED ?= vulncheck $(filter-out extended-test launch-test rollup-test,$(ALL_TESTS)) \
+  contract-mutants release-check race fuzz node-sim hunt
+
+extended-test: FOR = 10m
+extended-test: ## run all tests that .ci/run leaves out, which takes hours; select parts with EXTENDED='fuzz hunt'
+	.ci/install-tools
+	PATH="$$PATH:$(CURDIR)/bin/tools/bin" $(MAKE) --keep-going FOR=$(FOR) $(EXTENDED)
+
+extended-list: ## list the parts of extended-test
+	@echo $(EXTENDED)
+
+exhaustive-test: ## run the largest models (needs 8 GB), every Ethereum outage, and the optional wide-area tests
+	MODEL_FULL=1 go test -count 1 -timeout 2h ./core/model
+	L1_OUTAGES=all WAN_SHARES=1 WAN_ENCRYPTED=n=16 go test -count 1 -timeout 2h \
+	  -run 'AfterEthereumOutage|WideAreaSharesOnly|WideAreaDecryptionDelay' ./operator
+
+vulncheck: ## report known vulnerabilities in the Go code that this module calls (needs access to vuln.go.dev)
+	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
+
 bench: ## run the benchmarks for docs/internals/performance.md; select them with BENCH=regexp
 	go test -run '^$$' -bench '$(BENCH)' -benchtime 2s ./core/... ./operator/... ./avs/enroll ./avs/deploy
 	go test -run '^$$' -bench Gas -benchtime 1x ./contracts
@@ -141,10 +164,6 @@ SOAK ?= 50m
 soak-test: ## run a devnet under load for SOAK (default 50m), and check that memory and open files stay bounded
 	SOAK_TEST=$(SOAK) go test -v -count 1 -timeout 0 -run TestSoak ./internal/testutil/launchtest
 
-replace-test: ## replace the light client and the slasher of a devnet that the binary OLD creates
-	@test -x "$(OLD)" || { echo "set OLD to the binary of an older release" >&2; exit 1; }
-	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/testutil/launchtest
-
 # The sources and the binary of version 0.3.0.
 RELEASED ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/d7212b97
 
@@ -152,6 +171,11 @@ $(RELEASED)/espresso:
 	mkdir -p "$(@D)"
 	git archive d7212b97 | tar x -C "$(@D)"
 	go build -C "$(@D)" -o espresso ./cmd/espresso
+
+OLD ?= $(RELEASED)/espresso
+
+replace-test: $(OLD) ## replace the light client and the slasher of a devnet that the binary OLD creates (default 0.3.0)
+	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/testutil/launchtest
 
 upgrade-test: $(RELEASED)/espresso ## run docs/running/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/testutil/launchtest

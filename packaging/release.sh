@@ -14,6 +14,7 @@ SOURCE_DATE_EPOCH=$(git show -s --format=%ct HEAD)
 # The version is the tag, or Go's pseudo-version for an untagged commit.
 VERSION=$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null ||
   git show -s --format=v0.0.0-%cd-%H --date=format-local:%Y%m%d%H%M%S HEAD | cut -c 1-34)
+go test -count 1 -run TestVersionsOfAllArtifactsAreEqual ./packaging >&2
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
