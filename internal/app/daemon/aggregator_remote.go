@@ -61,6 +61,10 @@ func (e *Ethereum) secondChainID(ctx context.Context, url string, address common
 		if err := light.CheckNetwork(e.Deployment); err != nil {
 			return InputError{err}
 		}
+		// Other errors are ignored, because the aggregator works with an endpoint that rejects this kind of call.
+		if err := remote.CheckChain(ctx, one.Client); errors.Is(err, remote.ErrForeignBlockNumber) {
+			return InputError{fmt.Errorf("remote.rpc: %w", err)}
+		}
 		return nil
 	})
 }

@@ -101,6 +101,9 @@ func (t *Trusted) create(ctx context.Context, chain deploy.Backend, from, owner 
 		return nil, fmt.Errorf("the lifetime %v is out of range: it must be between 1s and %v, which is half the "+
 			"time for which stake stays slashable", lifetime, t.MaxLifetime())
 	}
+	if err := CheckChain(ctx, chain); err != nil {
+		return nil, err
+	}
 	return deploy.Standalone(ctx, chain, from, name, meta, t.Domain, t.Parameters, t.Window,
 		uint64(lifetime/time.Second), owner, t.Anchor)
 }
