@@ -32,6 +32,10 @@ func openWallet(c *cli.Context, sign bool) (enroll.Wallet, error) {
 
 // openAccount is like openWallet, but takes the address from the parameter from if --account is not given.
 func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Wallet, err error) {
+	if sign && printsCalldata(c) {
+		return w, errors.New("--calldata and --safe-file export the transactions for another wallet: leave " +
+			"--broadcast out")
+	}
 	if c.String("account") != "" {
 		if from, err = address(c, "account"); err != nil {
 			return w, err
@@ -55,6 +59,8 @@ func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Walle
 		return w, nil
 	case path != "":
 		w, err = openKeystore(c, path, sign)
+	case printsCalldata(c):
+		return w, errors.New("--account is missing: pass the address of the wallet that will send the transactions")
 	default:
 		return w, errors.New("--ecdsa-keystore is missing: pass the keystore of an Ethereum account (create one with " +
 			"`espresso keys new --kind ecdsa`), or use --web3signer or --kms-key")
@@ -97,14 +103,6 @@ func (e *operatorSession) openOperator(c *cli.Context) (err error) {
 	if c.String("operator") != "" {
 		if operator, err = address(c, "operator"); err != nil {
 			return err
-		}
-	}
-	if printsCalldata(c) {
-		switch {
-		case broadcast(c):
-			return errors.New("--calldata prints transactions instead of sending them: leave --broadcast out")
-		case operator == (common.Address{}) && c.String("account")+c.Path("ecdsa-keystore")+c.String("kms-key") == "":
-			return errors.New("--operator is missing: pass the address of the account that will send the transactions")
 		}
 	}
 	if e.cfg.Wallet, err = openAccount(c, broadcast(c), operator); err != nil {

@@ -21,6 +21,8 @@ import (
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/fees"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
@@ -176,7 +178,7 @@ func bidForBundle(c *cli.Context, builder *bundles.Client) error {
 	text := fmt.Sprintf("the bid is %d gwei for %d bytes, which covers the price of %d of %d operators\n", out.BidGwei,
 		size, out.Leaders, len(prices.Leaders))
 	if !out.Sent {
-		return printBuilderResult(c, out, text+nothingSent)
+		return printBuilderResult(c, out, text+txplan.NothingSent)
 	}
 	id, err := sendBid(c, txs, bid)
 	if err != nil {
@@ -200,7 +202,7 @@ func sendBid(c *cli.Context, txs []payload.Transaction, bid bundles.Bid) (id typ
 		return id, err
 	}
 	if d.Vouchers == (common.Address{}) {
-		return id, errNoVouchers
+		return id, fees.ErrNoVouchers
 	}
 	path := c.Path("ecdsa-keystore")
 	password, err := askPassword(c, "ecdsa-password-file", "Password for "+path, false)

@@ -24,7 +24,7 @@ func trustFlags() []cli.Flag {
 			Usage: "`FILE` with the stake table to trust, as printed by 'espresso client table'"},
 		&cli.StringFlag{Name: "deployment",
 			Usage: "Deployment `FILE` with the contract addresses, to verify against Ethereum"},
-		&cli.StringSliceFlag{Name: "rpc",
+		&cli.StringSliceFlag{Name: "rpc", Aliases: []string{"l1-rpc"},
 			Usage: "Ethereum JSON-RPC `URL`, for --deployment; repeat the flag to require a quorum of providers"},
 	}
 }

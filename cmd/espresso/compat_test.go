@@ -22,8 +22,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
+	"github.com/espresso-avs/espresso/internal/app/fees"
 	"github.com/espresso-avs/espresso/internal/app/offense"
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
+	"github.com/espresso-avs/espresso/internal/app/watch"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/builders"
@@ -41,12 +43,12 @@ func TestTheCommandsAreWhatWasOffered(t *testing.T) {
 		"client table": schema.StakeTable{}, "client verify": verifiedNamespace{}, "client watch": verifiedNamespace{},
 		"keys list": listedKey{}, "keys new": madeKey{}, "keys import": madeKey{},
 		"keys protect import": importedState{}, "keys protect show": vaultState{},
-		"market bid": marketResult{}, "market show": marketStatus{},
+		"market bid": callResult{}, "market show": fees.MarketStatus{},
 		"operator register": operatorReport{}, "operator status": enroll.Status{}, "operator doctor": doctor.Report{},
 		"operator report": attendance.Report{},
 		"sim run":         simSummary{}, "sim replay": sim.Result{}, "sim story": sim.StoryLine{},
 		"slasher list": cases.Case{}, "slasher verify": offense.Case{}, "slasher submit": offense.Case{},
-		"slasher watch": accusation{},
+		"slasher watch": watch.Accusation{},
 	} {
 		now = append(now, compat.Fields("espresso "+command+" prints", v, "json")...)
 	}
@@ -80,6 +82,10 @@ func flagsOf(command string, flags []cli.Flag) (out []compat.Entry) {
 		e := compat.Entry{Meaning: kind + ", needed"}
 		if needed, ok := f.(cli.RequiredFlag); !ok || !needed.IsRequired() {
 			e = compat.Entry{Meaning: fmt.Sprintf("%s, without it %s", kind, defaultOf(f)), Also: []string{e.Meaning}}
+		}
+		// A list accepts every command line that a single value with the same default accepted.
+		if list, ok := f.(*cli.StringSliceFlag); ok && !list.Required && list.Value != nil {
+			e.Also = append(e.Also, "string, without it "+list.GetValue())
 		}
 		for _, name := range f.Names() {
 			e.Name = command + " " + dashes(name)

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -36,27 +37,27 @@ func deployCommand() *cli.Command {
 	// No flag is marked Required, because the command line library would then also require the parent command's flags
 	// when a subcommand runs.
 	account := slices.Clip(append([]cli.Flag{
-		&cli.StringSliceFlag{Name: "rpc",
-			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
+		l1RPCFlag(false),
 		deploymentFlag(false),
 		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends and pays"},
 		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 		jsonFlag(), dryRunFlag(), broadcastFlag(),
 	}, signerFlags()...))
+	calling := slices.Concat(account, calldataFlags()) // for the commands that create no contract
 	return &cli.Command{
 		Name: "deploy", Usage: "Deploy the AVS contracts",
 		Description: deployHelp,
 		Flags: append([]cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/deploy.yaml",
 			Usage: "Configuration `FILE` of the deployment"}}, account...),
 		Action: withExitCode(deployAVS),
-		Subcommands: []*cli.Command{deployCoreCommand(account), deployMintCommand(account), {
+		Subcommands: []*cli.Command{deployCoreCommand(account), deployMintCommand(calling), {
 			Name:  "start",
 			Usage: "Start the light client with the registered operators",
 			Flags: append([]cli.Flag{&cli.StringFlag{Name: "min-total", Required: true,
 				Usage: "Start the chain only if the operators' total stake is worth at least this much `ETH`"}},
-				account...),
+				calling...),
 			Action: withExitCode(startChain),
-		}, deployViewCommand(account), deployRecordCommand(account)},
+		}, deployViewCommand(account), deployRecordCommand(calling)},
 	}
 }
 
@@ -214,5 +215,5 @@ func startChain(c *cli.Context) error {
 	case broadcast(c):
 		text = cmp.Or(text, "Completed the interrupted run") + ": the chain has started"
 	}
-	return reportSteps(c, client, steps, text+"\n")
+	return reportSteps(c, steps, txplan.Report{Chain: client, From: wallet.Address, Summary: text})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
@@ -161,29 +162,25 @@ func mintTestTokens(c *cli.Context) error {
 			return err
 		}
 	}
-	deployer, _, err := newDeployer(c, client, wallet)
+	on, err := settledAccount(c, client, wallet)
 	if err != nil {
 		return err
 	}
 	tokens, steps, err := deploy.PlanMint(c.Context, client, d, to, amount)
 	if err == nil {
-		err = simulateSteps(c, client, wallet.Address, steps)
-	}
-	if err == nil && broadcast(c) {
-		err = deployer.Send(c.Context, steps)
+		err = on.RunRemaining(c.Context, steps)
 	}
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, struct {
-			Sent   bool               `json:"sent"`
-			To     common.Address     `json:"to"`
-			Tokens []deploy.TestToken `json:"tokens"`
-			Steps  []deploy.Step      `json:"steps"`
-		}{broadcast(c), to, tokens, steps})
-	}
-	return reportSteps(c, client, steps, describeBalances(to, tokens, amount, broadcast(c)))
+	out := struct {
+		Sent   bool               `json:"sent"`
+		To     common.Address     `json:"to"`
+		Tokens []deploy.TestToken `json:"tokens"`
+		Steps  []deploy.Step      `json:"steps"`
+	}{broadcast(c), to, tokens, steps}
+	summary := describeBalances(to, tokens, amount, broadcast(c))
+	return reportSteps(c, steps, txplan.Report{Chain: client, From: wallet.Address, JSON: out, Summary: summary})
 }
 
 // describeBalances lists the balances after the tokens are minted.

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 func deployViewCommand(account []cli.Flag) *cli.Command {
@@ -51,7 +52,7 @@ func deployView(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return reportStep(c, steps, "LightClientView "+steps[0].At.Hex())
+	return reportSteps(c, steps, txplan.Report{Chain: eth, Summary: "LightClientView " + steps[0].At.Hex()})
 }
 
 func recordFinal(c *cli.Context) error {
@@ -78,7 +79,7 @@ func recordFinal(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return reportStep(c, steps, text)
+	return reportSteps(c, steps, txplan.Report{Chain: eth, From: wallet.Address, Summary: text})
 }
 
 // openStarted is like openDeployer, but also checks that the AVS contracts are deployed.
@@ -92,17 +93,4 @@ func openStarted(c *cli.Context) (*deploy.Deployment, *ethclient.Client, enroll.
 		return nil, nil, wallet, err
 	}
 	return d, eth, wallet, nil
-}
-
-// reportStep prints the result of a command that sends a single transaction.
-func reportStep(c *cli.Context, steps []deploy.Step, what string) error {
-	if c.Bool("json") {
-		return printSteps(c, steps)
-	}
-	end := ""
-	if !broadcast(c) {
-		end = fmt.Sprintf("gas up to %d. Nothing was sent. Add --broadcast to do it.\n", steps[0].Gas)
-	}
-	_, err := fmt.Fprintf(c.App.Writer, "%s\n%s", what, end)
-	return err
 }

@@ -38,7 +38,7 @@ func cheaterAction(name, usage string, act func(*cli.Context, *devnet.Cheater) e
 	return &cli.Command{
 		Name: name, Usage: usage, Description: cheatHelp,
 		Flags: append(flags, deploymentFlag(true), sequencerFlag(), jsonFlag(),
-			&cli.StringSliceFlag{Name: "rpc", Required: true, Usage: "Ethereum JSON-RPC `URL`"},
+			l1RPCFlag(true),
 			&cli.PathFlag{Name: "ecdsa-keystore", Required: true, Usage: "Keystore `FILE` of the buyer's account"},
 			&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"}),
 		Action: withExitCode(func(c *cli.Context) error { return runAsCheater(c, act) }),
@@ -57,8 +57,8 @@ func runAsCheater(c *cli.Context, act func(*cli.Context, *devnet.Cheater) error)
 	if err != nil {
 		return err
 	}
-	defer s.client.Close()
-	cheater := &devnet.Cheater{Contract: s.contract}
+	defer s.Chain.Close()
+	cheater := &devnet.Cheater{Contract: s.Contract}
 	if cheater.Sequencer, err = client.New(c.StringSlice("url")); err != nil {
 		return fmt.Errorf("--url: %w", err)
 	}

@@ -30,7 +30,8 @@ func signTwiceCommand() *cli.Command {
 		Name: "sign-twice", Usage: "Sign two votes for one slot on a test network, and wait for the slash",
 		Description: signTwiceHelp,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8545", Usage: "Ethereum JSON-RPC `URL`"},
+			&cli.StringSliceFlag{Name: "rpc", Aliases: []string{"l1-rpc"}, Usage: l1RPCUsage,
+				Value: cli.NewStringSlice("http://127.0.0.1:8545")},
 			&cli.StringFlag{Name: "url", Value: "http://127.0.0.1:8770",
 				Usage: "API `URL` of another operator, which receives the votes"},
 			deploymentFlag(true),
@@ -64,6 +65,6 @@ func signTwice(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return devnet.SignTwice(c.Context, devnet.DoubleSignConfig{Deployment: d, RPC: c.String("rpc"),
+	return devnet.SignTwice(c.Context, devnet.DoubleSignConfig{Deployment: d, RPC: c.StringSlice("rpc"),
 		API: c.String("url"), Key: key, Out: c.App.Writer, JSON: c.Bool("json")})
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/app/txplan/safe"
 )
 
@@ -66,7 +67,7 @@ func (a *contractAccount) mined(tx *types.Transaction, err error) {
 }
 
 // send executes the calls exactly as a command printed them.
-func (a *contractAccount) send(calls []plainCall) {
+func (a *contractAccount) send(calls []txplan.Transaction) {
 	a.t.Helper()
 	var to []common.Address
 	var values []*big.Int
@@ -113,7 +114,7 @@ func TestCalldataRegistersAMultisig(t *testing.T) {
 	if text := s.must(join); strings.Count(text, "\n   to     0x") != 6 || !strings.Contains(text, "value  0") {
 		t.Fatalf("register printed %s", text)
 	}
-	printed := decode[calldata](t, s.must(join+" --json --safe-file @safe.json"))
+	printed := decode[txplan.Calldata](t, s.must(join+" --json --safe-file @safe.json"))
 	if printed.From != multisig.at || printed.ChainID != "31337" || len(printed.Transactions) != 6 {
 		t.Fatalf("register printed %+v", printed)
 	}
@@ -131,8 +132,8 @@ func TestCalldataRegistersAMultisig(t *testing.T) {
 		"@password --operator " + multisig.at.Hex() + on
 	s.refused(move, "NotOperator")
 	account := decode[enroll.Status](t, s.must("operator status --json --ecdsa-keystore @hot.json"+on)).Operator
-	multisig.send(decode[calldata](t, s.must("operator appointee add --json --right socket --appointee "+account+
-		as)).Transactions)
+	multisig.send(decode[txplan.Calldata](t,
+		s.must("operator appointee add --json --right socket --appointee "+account+as)).Transactions)
 	s.must(move)
 	if st := decode[enroll.Status](t, s.must("operator status --json --operator "+multisig.at.Hex()+on)); !st.Member ||
 		st.Socket != "127.0.0.1:9471" {
@@ -156,9 +157,9 @@ func TestCalldataRestakesForAMultisig(t *testing.T) {
 
 	on := " --rpc " + l1.HTTP() + " --deployment @deployment.json --operator " + multisig.at.Hex()
 	beacon := on + " --beacon " + l1.Beacon()
-	printed := func(line string) []plainCall {
+	printed := func(line string) []txplan.Transaction {
 		t.Helper()
-		return decode[calldata](t, s.must(line+" --calldata --json")).Transactions
+		return decode[txplan.Calldata](t, s.must(line+" --calldata --json")).Transactions
 	}
 	multisig.send(printed("operator pod create" + on))
 	at := decode[pod.Status](t, s.must("operator pod status --json"+on)).Pod

@@ -3,17 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
-	"strconv"
-	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
-	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/pod"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 func podCommand() *cli.Command {
@@ -84,7 +81,7 @@ func podFlags(more ...cli.Flag) []cli.Flag {
 	return append(append(more, &cli.StringFlag{Name: "owner", Aliases: []string{"operator"},
 		Usage: "`ADDRESS` of the pod's owner (default: the keystore's account); with it, a dry run or --calldata " +
 			"needs no keystore"},
-		maxFeeFlag(), dryRunFlag(), broadcastFlag()), calldataFlags()...)
+		maxFeeFlag()), planFlags()...)
 }
 
 func beaconFlag(what string) cli.Flag {
@@ -123,9 +120,6 @@ func newPodSession(c *cli.Context) (*podSession, error) {
 	var err error
 	if s.cfg.MaxRequestFee, err = requestFeeLimit(c); err != nil {
 		return nil, err
-	}
-	if printsCalldata(c) && broadcast(c) {
-		return nil, errors.New("--calldata prints transactions instead of sending them: leave --broadcast out")
 	}
 	if c.String("owner") != "" {
 		if s.cfg.Owner, err = address(c, "owner"); err != nil {
@@ -203,17 +197,6 @@ type podReport struct {
 	Confirmed *bool `json:"confirmed,omitempty"`
 }
 
-// calldata converts the planned EigenPod calls to transactions for an external wallet.
-func (s *podSession) calldata(steps []pod.Step) calldata {
-	out := calldata{ChainID: strconv.FormatUint(s.cfg.Deployment.ChainID, 10), From: s.cfg.Wallet.Address,
-		Transactions: []plainCall{}}
-	for _, step := range steps {
-		out.Transactions = append(out.Transactions, plainCall{Step: string(step.Kind), Text: step.Text, To: step.To,
-			Value: step.Value.Int().String(), Data: step.Data, Gas: step.Gas})
-	}
-	return out
-}
-
 // report prints the transactions that were sent or would be sent, and the status of validators. If there are no
 // transactions, it prints the text in the parameter nothing.
 func (s *podSession) report(c *cli.Context, steps []pod.Step, others []pod.Standing, nothing string) error {
@@ -231,47 +214,27 @@ func (s *podSession) reportResult(c *cli.Context, r pod.Result, nothing string) 
 
 func (s *podSession) print(c *cli.Context, steps []pod.Step, others []pod.Standing, confirmed *bool,
 	nothing string) error {
-	if printsCalldata(c) {
-		note(c, "%s", pod.Describe(others))
-		return s.calldata(steps).report(c, nothing)
+	out := podReport{Sent: broadcast(c), Steps: append([]pod.Step{}, steps...), Validators: others,
+		Proofs: c.Path("proofs"), Confirmed: confirmed}
+	if s.pod != nil { // The pod watch command has no pod.
+		out.Pod = &s.pod.Address
 	}
-	if c.Bool("json") {
-		r := podReport{Sent: broadcast(c), Steps: append([]pod.Step{}, steps...), Validators: others,
-			Proofs: c.Path("proofs"), Confirmed: confirmed}
-		if s.pod != nil { // The pod watch command has no pod.
-			r.Pod = &s.pod.Address
-		}
-		return printJSON(c.App.Writer, r)
+	r := txplan.Report{
+		Chain:   s.client,
+		From:    s.cfg.Wallet.Address,
+		Steps:   txplan.PodSteps(steps),
+		JSON:    out,
+		Summary: pod.Describe(others),
+		Done:    fmt.Sprintf("done: %d steps", len(steps)),
+		Nothing: nothing,
 	}
-	b := new(strings.Builder)
-	for i, step := range steps {
-		if broadcast(c) {
-			break
-		}
-		fmt.Fprintf(b, "%d. %s\n   to: %s", i+1, step.Text, step.To)
-		if step.Value != nil {
-			fmt.Fprintf(b, "  with: %s ETH", enroll.FormatUnits(step.Value.Int(), 18))
-		}
-		if step.Simulated {
-			fmt.Fprintf(b, "  gas: %d (simulated)", step.Gas)
-		} else {
-			b.WriteString("  (not simulated, so it may fail)")
-		}
-		b.WriteString("\n")
+	if confirmed != nil && !*confirmed {
+		r.Done = "sent, but NOT confirmed: run the command again with --beacon to see whether it had an effect"
 	}
-	b.WriteString(pod.Describe(others))
-	switch {
-	case len(steps) == 0:
-		b.WriteString(nothing + "\n")
-	case confirmed != nil && !*confirmed:
-		b.WriteString("sent, but NOT confirmed: run the command again with --beacon to see whether it had an effect\n")
-	case broadcast(c):
-		fmt.Fprintf(b, "done: %d steps\n", len(steps))
-	default:
-		b.WriteString("\nNothing was sent. Add --broadcast to do it.\n")
+	if c.Command.Name == "watch" {
+		r.Next = "If this starts a checkpoint, first run `espresso operator pod checkpoint --wait` for that pod."
 	}
-	_, err := io.WriteString(c.App.Writer, b.String())
-	return err
+	return reportPlan(c, r)
 }
 
 // errNoBeacon is returned by the actions that require a beacon node.

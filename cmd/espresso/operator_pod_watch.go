@@ -3,18 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
-	"math/big"
 	"time"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/avs/pod"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/internal/app/watch"
 )
 
 func podWatchCommand() *cli.Command {
@@ -86,57 +82,27 @@ func runPodWatch(c *cli.Context, r *daemon.Runner, least uint64) error {
 	balance := r.MonitorBalance(c.Context, s.client, s.cfg.Wallet.Address)
 	job := r.AddJob("chain", "check of the beacon node's validators", c.Duration("every")+proofTimeout)
 	r.ServeHealth(balance)
-	return s.watchRounds(c, eth, least, job)
-}
-
-// watchRounds checks for slashed validators at every interval, and reports the result of each check to job.
-func (s *podSession) watchRounds(c *cli.Context, eth *daemon.Ethereum, least uint64, job *health.Job) error {
-	for retry := backoff.New(5*time.Second, c.Duration("every")); ; {
-		err := eth.Check(c.Context)
-		if err == nil {
-			err = s.reportStale(c, least)
-		}
-		if err == nil {
-			err = s.cfg.Sender.Finish(c.Context)
-		}
-		job.Report(err)
-		wait := c.Duration("every")
-		if err == nil {
-			retry.Reset()
-		} else if c.Context.Err() == nil { // The error may be temporary, such as a node restart.
-			wait = retry.Next()
-			note(c, "check failed, retrying in %s: %v\n", wait, err)
-		}
-		if err := clock.Sleep(c.Context, wait); err != nil {
+	return watch.Repeat(c.Context, c.Duration("every"), job, noteLines(c), func() error {
+		if err := eth.Check(c.Context); err != nil {
 			return err
 		}
-	}
+		if err := s.reportStale(c, least); err != nil {
+			return err
+		}
+		return s.cfg.Sender.Finish(c.Context)
+	})
 }
 
-// reportStale checks once for validators that the beacon chain has slashed, and proves their losses to EigenLayer.
+// reportStale checks once for validators that the beacon chain has slashed, and prints the proofs of their losses.
 func (s *podSession) reportStale(c *cli.Context, least uint64) error {
-	// An error for one validator must not stop the proofs for the others.
-	found, failed := pod.FindStale(c.Context, s.client, s.cfg, s.node, 1)
-	var steps []pod.Step
-	nothing := "no operator has an unproven loss from a beacon chain slashing"
-	var small []pod.Standing
-	for i, v := range found {
-		if loss := v.CountsGwei - v.HasGwei; loss < least {
-			nothing = "nothing to send: every unproven loss is below --min-loss"
-			small = append(small, pod.Standing{Index: new(int(v.Index)), Pubkey: v.Pubkey[:], Gwei: v.HasGwei,
-				Text: fmt.Sprintf("slashed, but its loss of %s ETH is below --min-loss (operator %s)",
-					enroll.FormatUnits(new(big.Int).SetUint64(loss), 9), v.Operator)})
-			continue
-		}
-		done, err := pod.Report(c.Context, s.client, s.cfg, s.node, &found[i], broadcast(c))
-		if err != nil {
-			failed = errors.Join(failed, fmt.Errorf("validator %d of operator %s: %w", found[i].Index,
-				found[i].Operator, err))
-		}
-		steps = append(steps, done...)
-	}
+	losses := watch.Losses{Chain: s.client, Config: s.cfg, Node: s.node, MinGwei: least, Send: broadcast(c)}
+	steps, small, failed := losses.Prove(c.Context)
 	if failed != nil && len(steps) == 0 {
 		return failed
+	}
+	nothing := "no operator has an unproven loss from a beacon chain slashing"
+	if len(small) > 0 {
+		nothing = "nothing to send: every unproven loss is below --min-loss"
 	}
 	return errors.Join(s.report(c, steps, small, nothing), failed)
 }

@@ -3,9 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
-	"math/big"
-	"strings"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -14,12 +11,12 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 func chainFlags() []cli.Flag {
 	return append([]cli.Flag{
-		&cli.StringSliceFlag{Name: "rpc", Required: true,
-			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
+		l1RPCFlag(true),
 		deploymentFlag(true),
 		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends"},
 		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
@@ -29,22 +26,21 @@ func chainFlags() []cli.Flag {
 	}, signerFlags()...)
 }
 
+// sendFlags returns the flags of every command that sends an operator's transactions.
+func sendFlags() []cli.Flag {
+	return append([]cli.Flag{
+		&cli.StringFlag{Name: "operator",
+			Usage: "`ADDRESS` of the operator, for --calldata or if an admin or appointee sends (default: the " +
+				"sending account)"},
+		maxFeeFlag(),
+	}, planFlags()...)
+}
+
 func setFlag() cli.Flag {
 	return &cli.UintFlag{Name: "set",
 		Usage: "Operator `SET`: 0, which every operator joins, or the optional set 1, whose slashed stake funds " +
 			"bounties"}
 }
-
-func dryRunFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "dry-run", Usage: "Only show what would be done; this is the default, and overrides " +
-		"--broadcast"}
-}
-
-func broadcastFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "broadcast", Usage: "Send the transactions; without this flag, the command is a dry run"}
-}
-
-func broadcast(c *cli.Context) bool { return c.Bool("broadcast") && !c.Bool("dry-run") }
 
 // operatorSession holds what the operator commands share: a connection to the verified deployment, and the
 // configuration that has been read from the flags so far.
@@ -141,7 +137,7 @@ func observer(c *cli.Context) func(enroll.Event) {
 			}
 			if reported = e.Remaining; e.Remaining > 0 {
 				note(c, "%-16s %d blocks remain%s, %s\n", e.Step.Kind, e.Remaining,
-					aboutSeconds(uint64(e.Left/time.Second)), e.Step.Text)
+					txplan.About(uint64(e.Left/time.Second)), e.Step.Text)
 			} else {
 				note(c, "%-16s %s\n", e.Step.Kind, e.Step.Text)
 			}
@@ -162,51 +158,14 @@ type operatorReport struct {
 }
 
 func (e *operatorSession) report(c *cli.Context, steps []enroll.Step, nothing string) error {
-	if printsCalldata(c) {
-		return e.calldata(steps).report(c, nothing)
-	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, operatorReport{Sent: broadcast(c), Steps: append([]enroll.Step{}, steps...)})
-	}
-	text := nothing + "\n"
-	switch {
-	case len(steps) > 0 && broadcast(c):
-		text = fmt.Sprintf("done: %d steps\n", len(steps))
-	case len(steps) > 0:
-		text = planText(c.Context, e.client, steps) + "\nNothing was sent. Add --broadcast to do it.\n"
-	}
-	_, err := io.WriteString(c.App.Writer, text)
-	return err
-}
-
-// notSimulatedWarning is printed after a plan in which some transactions were not simulated, because they follow a
-// waiting period or the Ethereum node cannot simulate.
-const notSimulatedWarning = "Steps marked \"about\" were not simulated, so they may fail. Their gas is typical for " +
-	"the Osaka rules, and is about three times as high under Amsterdam.\n"
-
-func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step) string {
-	b, total, warning := new(strings.Builder), uint64(0), ""
-	for i, s := range steps {
-		fmt.Fprintf(b, "%d. %s\n", i+1, s.Text)
-		switch {
-		case s.Kind == enroll.Wait && s.Until > 0:
-			fmt.Fprintf(b, "   wait: %d blocks, until block %d%s\n", s.Blocks, s.Until, aboutSeconds(s.Seconds))
-		case s.Kind == enroll.Wait:
-			fmt.Fprintf(b, "   wait: %d blocks after that%s\n", s.Blocks, aboutSeconds(s.Seconds))
-		case s.Simulated:
-			fmt.Fprintf(b, "   gas: %d (simulated)  to: %s\n", s.Gas, s.To)
-		default:
-			fmt.Fprintf(b, "   gas: about %d  to: %s\n", s.Gas, s.To)
-			warning = notSimulatedWarning
-		}
-		total += s.Gas
-	}
-	fmt.Fprintf(b, "\ntotal gas: %d", total)
-	if price, err := client.SuggestGasPrice(ctx); err == nil {
-		fmt.Fprintf(b, ", or %s ETH at the current gas price", enroll.FormatUnits(new(big.Int).Mul(price,
-			new(big.Int).SetUint64(total)), 18))
-	}
-	return b.String() + "\n" + warning
+	return reportPlan(c, txplan.Report{
+		Chain:   e.client,
+		From:    e.cfg.Wallet.Address,
+		Steps:   txplan.OperatorSteps(steps),
+		JSON:    operatorReport{Sent: broadcast(c), Steps: append([]enroll.Step{}, steps...)},
+		Done:    fmt.Sprintf("done: %d steps", len(steps)),
+		Nothing: nothing,
+	})
 }
 
 // unitOf returns the symbol and decimals of a strategy's token.

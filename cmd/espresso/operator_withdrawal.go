@@ -10,6 +10,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/restaking"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 const withdrawalHelp = `Withdrawing the operator's own stake takes two steps. First queue the withdrawal. Then complete
@@ -55,7 +56,7 @@ func withdrawals(c *cli.Context) error {
 			if !w.Ready {
 				left := w.FromBlock - head
 				when = fmt.Sprintf("in %d blocks (block %d%s)", left, w.FromBlock,
-					aboutSeconds(uint64(float64(left)*pace.Seconds())))
+					txplan.About(uint64(float64(left)*pace.Seconds())))
 			}
 			for _, p := range w.Parts {
 				unit, err := e.unitOf(c, p.Strategy)

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/remote"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 const remoteHelp = `A rollup that settles on an EVM chain other than Ethereum needs a light client on that chain. It
@@ -36,8 +37,7 @@ func remoteCommand() *cli.Command {
 		Usage: "JSON-RPC `URL` of the second chain; repeat the flag to compare independent providers"}
 	light := &cli.StringFlag{Name: "light-client", Required: true,
 		Usage: "`ADDRESS` of the light client on the second chain"}
-	chains := []cli.Flag{&cli.StringSliceFlag{Name: "rpc", Required: true,
-		Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
+	chains := []cli.Flag{l1RPCFlag(true),
 		deploymentFlag(true), second}
 	return &cli.Command{
 		Name: "remote", Usage: "Verify the sequencer's finality on a second chain", Description: remoteHelp,
@@ -55,7 +55,7 @@ func remoteCommand() *cli.Command {
 			Name: "anchor", Usage: "Restart an expired light client from Ethereum's latest checkpoint",
 			Description: "Only the owner that was named at the deployment can do this, and only after all stake " +
 				"tables have expired. This is a dry run unless --broadcast is given.",
-			Flags:  slices.Concat([]cli.Flag{light}, chains, payingFlags()),
+			Flags:  slices.Concat([]cli.Flag{light}, chains, payingFlags(), calldataFlags()),
 			Action: withExitCode(anchorRemote),
 		}, {
 			Name: "status", Usage: "Show the light client's height and expiry, and compare it with Ethereum's",
@@ -162,21 +162,24 @@ func openRemote(c *cli.Context, second *ethclient.Client) (*remote.LightClient, 
 }
 
 // sendTrusted reads the trusted checkpoint from Ethereum, and simulates or sends the steps that plan returns for it.
+// It also returns the sending account.
 func (t twoChains) sendTrusted(c *cli.Context,
-	plan func(trusted *remote.Trusted, from common.Address) ([]deploy.Step, error)) ([]deploy.Step, error) {
-	wallet, err := openWallet(c, broadcast(c))
+	plan func(trusted *remote.Trusted, from common.Address) ([]deploy.Step, error),
+) ([]deploy.Step, common.Address, error) {
+	on, err := openAccountOn(c, t.second, deployedContracts(c))
 	if err != nil {
-		return nil, err
+		return nil, on.Address, err
 	}
-	return executePlan(c, t.second, wallet, func() ([]deploy.Step, error) {
+	steps, err := on.RunSteps(c.Context, func() ([]deploy.Step, error) {
 		trusted, err := remote.ReadTrusted(c.Context, t.l1, t.d)
 		if err != nil {
 			return nil, err
 		}
 		note(c, "trusted checkpoint: height %d, block %s\n", trusted.Anchor.Height,
 			common.Hash(trusted.Anchor.BlockHash))
-		return plan(trusted, wallet.Address)
+		return plan(trusted, on.Address)
 	})
+	return steps, on.Address, err
 }
 
 func deployRemote(c *cli.Context) error {
@@ -185,7 +188,7 @@ func deployRemote(c *cli.Context) error {
 		return err
 	}
 	return withTwoChains(c, func(t twoChains) error {
-		steps, err := t.sendTrusted(c, func(trusted *remote.Trusted, from common.Address) ([]deploy.Step, error) {
+		steps, _, err := t.sendTrusted(c, func(trusted *remote.Trusted, from common.Address) ([]deploy.Step, error) {
 			lifetime := c.Duration("lifetime")
 			if lifetime == 0 {
 				lifetime = trusted.MaxLifetime()
@@ -200,28 +203,27 @@ func deployRemote(c *cli.Context) error {
 			return err
 		}
 		light, reader := *steps[0].At, remote.ReaderOf(*steps[0].At)
-		if c.Bool("json") {
-			return printJSON(c.App.Writer, struct {
-				Sent        bool           `json:"sent"`
-				LightClient common.Address `json:"light_client"`
-				Reader      common.Address `json:"namespace_reader"`
-				Steps       []deploy.Step  `json:"steps"`
-			}{broadcast(c), light, reader, steps})
-		}
-		return reportSteps(c, t.second, steps, fmt.Sprintf("light client      %s\nnamespace reader  %s\n", light,
-			reader))
+		out := struct {
+			Sent        bool           `json:"sent"`
+			LightClient common.Address `json:"light_client"`
+			Reader      common.Address `json:"namespace_reader"`
+			Steps       []deploy.Step  `json:"steps"`
+		}{broadcast(c), light, reader, steps}
+		summary := fmt.Sprintf("light client      %s\nnamespace reader  %s", light, reader)
+		return reportSteps(c, steps, txplan.Report{Chain: t.second, JSON: out, Summary: summary})
 	})
 }
 
 func anchorRemote(c *cli.Context) error {
 	return withTwoChains(c, func(t twoChains) error {
-		steps, err := t.sendTrusted(c, func(trusted *remote.Trusted, _ common.Address) ([]deploy.Step, error) {
+		steps, from, err := t.sendTrusted(c, func(trusted *remote.Trusted, _ common.Address) ([]deploy.Step, error) {
 			return trusted.Reanchor(t.light)
 		})
 		if err != nil {
 			return err
 		}
-		return reportSteps(c, t.second, steps, "The light client continues from the trusted checkpoint.\n")
+		const summary = "The light client continues from the trusted checkpoint."
+		return reportSteps(c, steps, txplan.Report{Chain: t.second, From: from, Summary: summary})
 	})
 }
 

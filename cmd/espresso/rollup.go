@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -14,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -40,14 +42,14 @@ func rollupCommand() *cli.Command {
 		Name:        "send",
 		Usage:       "Send ETH to an address on the rollup",
 		Description: "Without --broadcast, the command only prints the maximum cost of the transfer.",
-		Flags: append([]cli.Flag{
-			&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC `URL` of a rollup node"},
+		Flags: slices.Concat([]cli.Flag{
+			rollupRPCFlag(),
 			&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the sending account"},
 			&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 			&cli.StringFlag{Name: "to", Required: true, Usage: "`ADDRESS` of the recipient"},
 			&cli.StringFlag{Name: "amount", Required: true, Usage: "Amount in `ETH`, such as 0.5"},
-			jsonFlag(), dryRunFlag(), broadcastFlag(),
-		}, signerFlags()...),
+			jsonFlag(),
+		}, planFlags(), signerFlags()),
 		Action: withExitCode(sendOnRollup),
 	}
 	return &cli.Command{
@@ -97,6 +99,7 @@ func sendOnRollup(c *cli.Context) error {
 		return err
 	}
 	to := common.HexToAddress(c.String("to"))
+	step := txplan.Step{Text: "send ETH on the rollup", To: &to, Value: amount, Simulated: true}
 	out, err := poster.Plan(c.Context, sender, "transfer", func() (rollupTransfer, error) {
 		if err := poster.CheckFunds(c.Context, node, wallet.Address, []poster.Call{{Value: amount}}); err != nil {
 			return rollupTransfer{}, err
@@ -105,15 +108,18 @@ func sendOnRollup(c *cli.Context) error {
 		if err != nil {
 			return rollupTransfer{}, err
 		}
+		step.Gas = tx.Gas()
 		return rollupTransfer{From: wallet.Address, To: to, Value: (*hexutil.Big)(amount),
 			MaxCost: (*hexutil.Big)(tx.Cost())}, nil
 	})
 	if err != nil {
 		return err
 	}
+	r := txplan.Report{Chain: node, From: wallet.Address, Steps: []txplan.Step{step}, JSON: &out, OneLine: true}
 	if !broadcast(c) {
-		return showClient(c, out, "dry run: %s would pay at most %s ETH including fees; add --broadcast to send it",
-			out.From, enroll.FormatUnits(out.MaxCost.ToInt(), 18))
+		r.Summary = fmt.Sprintf("%s would pay at most %s ETH including fees.", out.From,
+			txplan.Ether(out.MaxCost.ToInt()))
+		return reportPlan(c, r)
 	}
 	receipt, err := transfer(c.Context, sender, poster.Call{ID: "transfer", To: &to, Value: amount,
 		OnSend: func(tx *gethtypes.Transaction) { out.MaxCost = (*hexutil.Big)(tx.Cost()) }})
@@ -121,8 +127,8 @@ func sendOnRollup(c *cli.Context) error {
 		return err
 	}
 	out.Sent, out.Tx, out.Block = true, &receipt.TxHash, receipt.BlockNumber.Uint64()
-	return showClient(c, out, "sent %s ETH to %s: transaction %s in block %d", c.String("amount"), out.To, out.Tx,
-		out.Block)
+	r.Done = fmt.Sprintf("sent %s ETH to %s: transaction %s in block %d", c.String("amount"), out.To, out.Tx, out.Block)
+	return reportPlan(c, r)
 }
 
 // transfer sends a transfer on the rollup. It retries if the nonce was used, because a rollup node that has just

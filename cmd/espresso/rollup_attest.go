@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -11,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 func attestCommand() *cli.Command {
@@ -51,7 +51,7 @@ func attestOnce(c *cli.Context, s *bridge.Session) error {
 		return err
 	}
 	var dir string
-	if broadcast(c) {
+	if broadcast(c) || printsCalldata(c) {
 		if dir, err = journalDir(c); err != nil {
 			return err
 		}
@@ -83,10 +83,10 @@ func runAttester(c *cli.Context) (err error) {
 		}
 		cfg.Signer = poster.Signer{Address: wallet.Address, Sign: wallet.Sign}
 		result := bridge.Result{Sent: true, From: wallet.Address, Value: new(hexutil.Big), Steps: []bridge.Step{}}
-		result.To, err = daemon.Attester(c.Context, r, cfg, c.String("rpc"), strings.Split(c.String("l1-rpc"), ","))
+		result.To, err = daemon.Attester(c.Context, r, cfg, c.String("rpc"), c.StringSlice("l1-rpc"))
 		if err != nil {
 			return err
 		}
-		return printBridgeResult(c, &result)
+		return reportPlan(c, txplan.Report{JSON: result})
 	})
 }

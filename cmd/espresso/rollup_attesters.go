@@ -44,7 +44,7 @@ func attestersCommand() *cli.Command {
 			{
 				Name:   "show",
 				Usage:  "Show the attesters and any pending proposal",
-				Flags:  []cli.Flag{contract, rollupRPCFlag(), bridgeL1Flag(), jsonFlag()},
+				Flags:  []cli.Flag{contract, rollupRPCFlag(), rollupL1Flag(), jsonFlag()},
 				Action: withExitCode(showAttesters),
 			},
 			command("replace", "Vote for a new set of attesters",
@@ -121,7 +121,7 @@ func dialBridgeContract(c *cli.Context) (*ethclient.Client, common.Address, erro
 		return nil, address, err
 	}
 	if address != (common.Address{}) {
-		chainID, err := bridge.ChainIDOf(c.Context, strings.Split(c.String("l1-rpc"), ","))
+		chainID, err := bridge.ChainIDOf(c.Context, c.StringSlice("l1-rpc"))
 		if err != nil {
 			return nil, address, fmt.Errorf("--l1-rpc: %w", err)
 		}
@@ -155,13 +155,13 @@ func changeAttesters(c *cli.Context, act bridgeAction) error {
 	if s.Contract, err = bridge.OpenContract(c.Context, l1, address); err != nil {
 		return err
 	}
-	if s.OnL1, err = newPayer(c, l1, wallet, address.Hex()); err != nil {
+	if s.OnL1, err = newAccount(c, l1, wallet, address.Hex()); err != nil {
 		return err
 	}
 	if err := act(c, s); err != nil {
 		return revert.Explain(err)
 	}
-	return printBridgeResult(c, &s.Result)
+	return reportBridge(c, s)
 }
 
 func showAttesters(c *cli.Context) error {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"strings"
+	"slices"
 
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -75,16 +75,11 @@ func rollupRPCFlag() cli.Flag {
 	return &cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC `URL` of a rollup node"}
 }
 
-func bridgeL1Flag() cli.Flag {
-	return &cli.StringFlag{Name: "l1-rpc", Value: "http://127.0.0.1:8545",
-		Usage: "Ethereum JSON-RPC `URL`; separate several with commas to fail over between them"}
-}
-
 func bridgeFlags() []cli.Flag {
-	return append([]cli.Flag{rollupRPCFlag(), bridgeL1Flag(),
+	return slices.Concat([]cli.Flag{rollupRPCFlag(), rollupL1Flag(),
 		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the account that pays"},
 		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
-		jsonFlag(), dryRunFlag(), broadcastFlag()}, signerFlags()...)
+		jsonFlag()}, planFlags(), signerFlags())
 }
 
 func showRollup(c *cli.Context) error {
@@ -109,6 +104,10 @@ func transferFlags(c *cli.Context, s *bridge.Session) (to common.Address, wei *b
 	if wei, err = ethers(c, "amount"); err != nil {
 		return to, nil, err
 	}
+	if printsCalldata(c) && c.String("to") == "" {
+		return to, nil, errors.New("--to is required with --calldata and --safe-file, because a multisig may not " +
+			"control its own address on the other chain")
+	}
 	to, err = addressFlag(c, "to", s.Signer.Address)
 	return to, wei, err
 }
@@ -128,6 +127,10 @@ func forceOnRollup(c *cli.Context, s *bridge.Session) error {
 			return fmt.Errorf("--transaction: %w", err)
 		}
 		return s.Force(c.Context, tx)
+	}
+	if printsCalldata(c) {
+		return errors.New("--transaction is required with --calldata and --safe-file, because an export does not " +
+			"sign the transfer")
 	}
 	if c.String("amount") == "" {
 		return errors.New("either --amount or --transaction is required")
@@ -178,7 +181,7 @@ func runBridgeCommand(c *cli.Context, act bridgeAction) error {
 		return err
 	}
 	status := s.Bridge.Status
-	if s.OnRollup, err = newPayer(c, node, wallet, status.Contract.Hex()); err != nil {
+	if s.OnRollup, err = newAccount(c, node, wallet, status.Contract.Hex()); err != nil {
 		return err
 	}
 	if c.Command.Name != "move" {
@@ -193,20 +196,20 @@ func runBridgeCommand(c *cli.Context, act bridgeAction) error {
 		if s.Contract, err = bridge.OpenContractOf(c.Context, s.Bridge); err != nil {
 			return err
 		}
-		if s.OnL1, err = newPayer(c, l1, wallet, status.Contract.Hex()); err != nil {
+		if s.OnL1, err = newAccount(c, l1, wallet, status.Contract.Hex()); err != nil {
 			return err
 		}
 	}
 	if err := act(c, s); err != nil {
 		return revert.Explain(err)
 	}
-	return printBridgeResult(c, &s.Result)
+	return reportBridge(c, s)
 }
 
 func newBridgeSession(c *cli.Context, wallet enroll.Wallet) *bridge.Session {
 	return &bridge.Session{
 		Signer: poster.Signer{Address: wallet.Address, Sign: wallet.Sign},
-		Note:   func(message string) { note(c, "%s\n", message) },
+		Note:   noteLines(c),
 	}
 }
 
@@ -219,7 +222,7 @@ func dialL1Of(c *cli.Context, status *rollup.Status) (*ethclient.Client, error) 
 }
 
 func dialBridgeL1(c *cli.Context, chainID uint64) (*ethclient.Client, error) {
-	l1, warnings, err := enroll.Dial(c.Context, strings.Split(c.String("l1-rpc"), ","), chainID)
+	l1, warnings, err := enroll.Dial(c.Context, c.StringSlice("l1-rpc"), chainID)
 	if err != nil {
 		return nil, fmt.Errorf("--l1-rpc: %w", err)
 	}
@@ -229,27 +232,10 @@ func dialBridgeL1(c *cli.Context, chainID uint64) (*ethclient.Client, error) {
 	return l1, nil
 }
 
-func printBridgeResult(c *cli.Context, r *bridge.Result) error {
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, r)
+func reportBridge(c *cli.Context, s *bridge.Session) error {
+	r := s.Report()
+	if s.Result.Status != nil {
+		r.Summary += describeAttesters(s.Result.Status)
 	}
-	var text strings.Builder
-	for _, step := range r.Steps {
-		if r.Sent {
-			fmt.Fprintf(&text, "%-36s block %-9d %8.1f s\n", step.What, step.Block, float64(step.Ms)/1000)
-		}
-	}
-	if r.Status != nil {
-		text.WriteString(describeAttesters(r.Status))
-	}
-	if !broadcast(c) {
-		fmt.Fprintf(&text, "to %s with %s ETH, gas %d (simulated)\n", r.To, enroll.FormatUnits(r.Value.ToInt(), 18),
-			r.Gas)
-		if r.Data != nil {
-			fmt.Fprintf(&text, "calldata %s\n", r.Data)
-		}
-		text.WriteString("Nothing was sent. Add --broadcast to do it.\n")
-	}
-	_, err := fmt.Fprint(c.App.Writer, text.String())
-	return err
+	return reportPlan(c, r)
 }

@@ -25,7 +25,7 @@ var transportFlags = []string{
 	"rpc", "l1-rpc", "url", "beacon", "proofs", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
 	"ecdsa-keystore", "ecdsa-password-file", "bls-password-file", "web3signer", "kms-key", "account",
 	"json", "broadcast", "dry-run", "calldata", "safe-file", "timeout", "wait", "help", "listen", "every",
-	"remote-rpc",
+	"remote-rpc", "config", "allow-locked",
 }
 
 // sendersKey is the context key of the transaction managers that a command has created.
@@ -100,7 +100,7 @@ func newSenderFor(c *cli.Context, chain poster.Client, wallet enroll.Wallet,
 	contracts string) (sender *poster.Sender, err error) {
 	cfg := poster.SenderConfig{
 		Action: actionOf(c) + " on " + contracts,
-		Note:   func(message string) { note(c, "%s\n", message) },
+		Note:   noteLines(c),
 	}
 	if cfg.MaxFee, err = feeLimit(c); err != nil || !broadcast(c) {
 		return nil, err

@@ -45,7 +45,7 @@ func slasherCommand() *cli.Command {
 			{
 				Name: "submit", Usage: "Submit an evidence file to slash the offender",
 				ArgsUsage: "FILE", Description: evidenceFileHelp,
-				Flags: []cli.Flag{config, broadcast, asJSON}, Action: withExitCode(submitEvidence),
+				Flags: []cli.Flag{config, dryRunFlag(), broadcast, asJSON}, Action: withExitCode(submitEvidence),
 			},
 			{Name: "list", Usage: "List the stored cases", Flags: []cli.Flag{config, asJSON},
 				Action: withExitCode(listCases)},

@@ -81,7 +81,7 @@ func verifyEvidence(c *cli.Context) error {
 func submitEvidence(c *cli.Context) error {
 	return withVerifiedFile(c, true, func(cfg *slasher.Config, eth *daemon.Ethereum, p offense.Proof,
 		j *offense.Case) error {
-		if c.Bool("broadcast") {
+		if broadcast(c) {
 			if err := offense.Submit(c.Context, cfg, eth, p, j); err != nil {
 				return err
 			}

@@ -66,6 +66,7 @@ func startBridgeChain(w *spendingWorld) *devl1.L1 {
 	chain := avstest.New(w.t, avstest.Options{Operators: 5})
 	w.l1 = chain.L1
 	w.check(w.l1.Fast(true))
+	w.check(chain.Deployment.Save(w.path("deployment.json")))
 	var first []common.Address
 	var next []string
 	for i := 1; i <= 4; i++ {

@@ -29,6 +29,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/marketplace/marketview"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/trade"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
@@ -299,9 +300,9 @@ func (m *trader) runFullNode(w *spendingWorld) {
 
 // sellByLottery sells a period to two buyers, of which neither reaches the reserve price alone.
 func (m *trader) sellByLottery(w *spendingWorld) {
-	run := func(line string) marketplacePlan {
+	run := func(line string) trade.Plan {
 		out := w.do("marketplace " + line + " --broadcast --json $ON")
-		return decode[marketplacePlan](w.t, out[strings.Index(out, "{"):])
+		return decode[trade.Plan](w.t, out[strings.Index(out, "{"):])
 	}
 	group := fmt.Sprint(" --group ", run("group --seller $ACCOUNT --bond 0 --lottery").Group)
 	run("join --reserve 3.5" + group)

@@ -24,6 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/resume"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/slashing/evidence"
@@ -171,7 +172,7 @@ func (n *soloNetwork) endorseRecovery(w *spendingWorld) {
 	l1, err := chain.New(chain.Config{URLs: []string{w.l1.HTTP()}, ChainID: w.d.ChainID})
 	w.check(err)
 	defer l1.Close()
-	table, err := currentTable(w.t.Context(), l1, w.d) // The slashes have changed the operator's weight.
+	table, err := resume.CurrentTable(w.t.Context(), l1, w.d) // The slashes have changed the operator's weight.
 	w.check(err)
 	anchor, err := registry.LatestAnchor(w.t.Context(), l1, w.d)
 	w.check(err)

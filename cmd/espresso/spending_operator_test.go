@@ -9,6 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/app/fees"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
@@ -92,7 +93,7 @@ func marketSpending() spendingGroup {
 			"market show --rpc $RPC --deployment @deployment.json --account $ACCOUNT", "deposit  2 ETH")},
 		{command: "market sell", args: "$ON --namespace 7"},
 		{command: "market bid", args: lot + " --amount 2", before: func(w *spendingWorld) {
-			w.vars["PERIOD"] = fmt.Sprint(decode[marketStatus](w.t, w.do("market show --json $ON")).Period + 3)
+			w.vars["PERIOD"] = fmt.Sprint(decode[fees.MarketStatus](w.t, w.do("market show --json $ON")).Period + 3)
 			w.do("market bid --broadcast --amount 1 " + lot)
 		}},
 		{command: "market refund", args: "$ON"},

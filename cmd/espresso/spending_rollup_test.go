@@ -26,6 +26,8 @@ import (
 // the first operator's.
 const devnetSpareAccount, devnetOperatorAccount = 6, 7
 
+var rollupRecipient = common.Address{0x22}
+
 func using(devnetAccount int) func(*spendingWorld) {
 	return func(w *spendingWorld) { w.use(devl1.NewAccount("", devnetAccount).Key) }
 }
@@ -33,11 +35,10 @@ func using(devnetAccount int) func(*spendingWorld) {
 func rollupSpending() spendingGroup {
 	const on = "--rpc $ROLLUP $KEY "
 	const both = on + "--l1-rpc $BROKEN,$RPC "
-	recipient := common.Address{0x22}
-	to := " --to " + recipient.Hex()
+	to := " --to " + rollupRecipient.Hex()
 	received := func(ether int64) func(*spendingWorld) {
 		return func(w *spendingWorld) {
-			got, err := w.rollupLink.direct.BalanceAt(w.t.Context(), recipient, nil)
+			got, err := w.rollupLink.direct.BalanceAt(w.t.Context(), rollupRecipient, nil)
 			if w.check(err); got.Cmp(big.NewInt(ether*params.Ether)) != 0 {
 				w.t.Errorf("the recipient has %v wei on the rollup, want %d ETH", got, ether)
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -91,8 +92,9 @@ func TestSpendingTableHasEveryCommand(t *testing.T) {
 	}
 }
 
-// Each command runs as a dry run, then from an account without ETH, and then with a tip that no block accepts. From
-// there on it is interrupted after each transaction that it sends and started again, until it succeeds.
+// Each command runs as a dry run, as an export, from an account without ETH, and then with a tip that no block accepts.
+// From there on it is interrupted after each transaction that it sends and started again, until it succeeds. The
+// executed transactions must be the exported ones.
 func TestSpendingCommandsActExactlyOnce(t *testing.T) {
 	t.Parallel()
 	shared := &sharedChain{t: t}
@@ -124,6 +126,7 @@ func (w *spendingWorld) exercise(row spendingRow, unfunded bool) {
 		}
 		return
 	}
+	exported := w.export(row)
 	if unfunded {
 		w.failWithoutEther(row)
 	}
@@ -133,6 +136,7 @@ func (w *spendingWorld) exercise(row spendingRow, unfunded bool) {
 		w.rollupLink.set(func() { w.rollupLink.firstNonce++ })
 	}
 	w.checkTransactions(row)
+	w.compareWithExport(row, exported)
 	if row.after != nil {
 		row.after(w)
 	}
@@ -157,7 +161,11 @@ func (w *spendingWorld) completeDespiteInterruptions(row spendingRow) {
 		link.misbehave(row.transactions)
 	}
 	for run := 1; ; run++ {
+		if run == 1 && row.service == nil {
+			w.binary = os.Getenv(earlierRelease)
+		}
 		out, err := w.runRow(row, "--broadcast", false)
+		w.binary = ""
 		interrupted := w.wasInterrupted()
 		switch {
 		case !interrupted && err == nil && run > 1:

@@ -9,6 +9,7 @@ import (
 	"math/big"
 	"net/http"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -75,6 +76,8 @@ type spendingWorld struct {
 	// and ON (the keystore flags with --rpc and --deployment).
 	vars map[string]string
 	key  *ecdsa.PrivateKey // key of the account that pays
+	// binary is the program that runs the commands. If it is empty, they run in this process.
+	binary string
 
 	shared             *sharedChain
 	l1Link, rollupLink *faultyLink
@@ -190,6 +193,14 @@ func (w *spendingWorld) expand(text string) string {
 }
 
 func (w *spendingWorld) runContext(ctx context.Context, line string) (string, error) {
+	var out strings.Builder
+	err := w.runWriting(ctx, line, &out, &out)
+	// The output includes standard error, whose note about the private copy of EigenLayer would break the parsing of
+	// JSON.
+	return strings.ReplaceAll(out.String(), "note: "+deploy.PrivateCoreNotice+"\n", ""), err
+}
+
+func (w *spendingWorld) runWriting(ctx context.Context, line string, stdout, stderr io.Writer) error {
 	args := []string{"espresso"}
 	for word := range strings.FieldsSeq(w.expand(line)) {
 		if name, ok := strings.CutPrefix(word, "@"); ok {
@@ -197,13 +208,14 @@ func (w *spendingWorld) runContext(ctx context.Context, line string) (string, er
 		}
 		args = append(args, word)
 	}
-	var out strings.Builder
+	if w.binary != "" {
+		process := exec.CommandContext(ctx, w.binary, args[1:]...)
+		process.Stdout, process.Stderr = stdout, stderr
+		return process.Run()
+	}
 	app := newApp()
-	app.Writer, app.ErrWriter = &out, &out
-	err := devl1test.Within(ctx, devl1test.Limit, func(ctx context.Context) error { return app.RunContext(ctx, args) })
-	// The output includes standard error, whose note about the private copy of EigenLayer would break the parsing of
-	// JSON.
-	return strings.ReplaceAll(out.String(), "note: "+deploy.PrivateCoreNotice+"\n", ""), err
+	app.Writer, app.ErrWriter = stdout, stderr
+	return devl1test.Within(ctx, devl1test.Limit, func(ctx context.Context) error { return app.RunContext(ctx, args) })
 }
 
 // until polls until the condition holds.

@@ -6,18 +6,17 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
-	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
 const stewardHelp = `The AVS admin (the steward) pays operators according to their signatures, announces releases,
@@ -25,14 +24,13 @@ and starts the ejection of unresponsive operators, which can contest it. The adm
 the rules. Every command is a dry run unless --broadcast is given.`
 
 func stewardCommand() *cli.Command {
-	account := append([]cli.Flag{
-		&cli.StringSliceFlag{Name: "rpc", Required: true,
-			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
+	account := slices.Concat([]cli.Flag{
+		l1RPCFlag(true),
 		deploymentFlag(true),
 		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the AVS admin's Ethereum account"},
 		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
-		jsonFlag(), dryRunFlag(), broadcastFlag(),
-	}, signerFlags()...)
+		jsonFlag(),
+	}, planFlags(), signerFlags())
 	flags := func(more ...cli.Flag) []cli.Flag { return append(more, account...) }
 	return &cli.Command{
 		Name: "admin", Aliases: []string{deprecatedAdminName},
@@ -73,9 +71,8 @@ func stewardCommand() *cli.Command {
 
 // adminSession holds the deployment, connection and account of an AVS admin command.
 type adminSession struct {
-	d      *deploy.Deployment
-	client *ethclient.Client
-	wallet enroll.Wallet
+	d *deploy.Deployment
+	txplan.Account
 }
 
 // runAdminCommand connects, calls plan, and simulates or sends the resulting transactions. If there are none, it prints
@@ -89,36 +86,20 @@ func runAdminCommand(c *cli.Context, nothing string, plan func(*adminSession) ([
 	if err := errors.Join(d.Validate(), d.Verify(c.Context, client)); err != nil {
 		return err
 	}
-	steps, err := executePlan(c, client, wallet, func() ([]deploy.Step, error) {
-		return plan(&adminSession{d, client, wallet})
-	})
+	on, err := newAccount(c, client, wallet, deployedContracts(c))
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return printSteps(c, steps)
+	steps, err := on.RunSteps(c.Context, func() ([]deploy.Step, error) { return plan(&adminSession{d, on}) })
+	if err != nil {
+		return err
 	}
-	b := new(strings.Builder)
+	done := new(strings.Builder)
 	for i, s := range steps {
-		fmt.Fprintf(b, "%d. %s (gas up to %d)\n", i+1, s.Name, s.Gas)
+		fmt.Fprintf(done, "%d. %s\n", i+1, s.Name)
 	}
-	switch {
-	case len(steps) == 0:
-		fmt.Fprintln(b, nothing)
-	case broadcast(c):
-		fmt.Fprintln(b, "done")
-	default:
-		fmt.Fprintln(b, "Nothing was sent. Add --broadcast to do it.")
-	}
-	_, err = io.WriteString(c.App.Writer, b.String())
-	return err
-}
-
-func address(c *cli.Context, flag string) (common.Address, error) {
-	if !common.IsHexAddress(c.String(flag)) {
-		return common.Address{}, fmt.Errorf("--%s %q is not a valid address", flag, c.String(flag))
-	}
-	return common.HexToAddress(c.String(flag)), nil
+	return reportSteps(c, steps,
+		txplan.Report{Chain: client, From: wallet.Address, Done: done.String() + "done", Nothing: nothing})
 }
 
 func day(c *cli.Context, flag string) (time.Time, error) {
@@ -170,13 +151,13 @@ func eject(c *cli.Context) error {
 	}
 	return runAdminCommand(c, "the ejection is pending, and the operator may still contest it",
 		func(s *adminSession) ([]deploy.Step, error) {
-			return steward.Eject(c.Context, s.client, s.d, operator, c.String("reason"))
+			return steward.Eject(c.Context, s.Chain, s.d, operator, c.String("reason"))
 		})
 }
 
 func collect(c *cli.Context) error {
 	return runAdminCommand(c, "nothing to transfer to the treasury", func(s *adminSession) ([]deploy.Step, error) {
-		steps, waiting, until, err := steward.Collect(c.Context, s.client, s.d)
+		steps, waiting, until, err := steward.Collect(c.Context, s.Chain, s.d)
 		if waiting > 0 {
 			note(c, "EigenLayer is still holding the funds of %d slashings; the next is released at block %d\n",
 				waiting, until)

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -34,8 +33,7 @@ To replace the light client, the slasher or another contract, start with deploy-
 
 func timelockCommand() *cli.Command {
 	chain := []cli.Flag{
-		&cli.StringSliceFlag{Name: "rpc", Required: true,
-			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare providers"},
+		l1RPCFlag(true),
 		deploymentFlag(true), jsonFlag(),
 	}
 	account := slices.Concat(chain, signerFlags(), []cli.Flag{
@@ -73,8 +71,7 @@ type timelockSession struct {
 	client     *ethclient.Client
 	lock       *timelock.Timelock
 	changes    timelock.Changes
-	wallet     enroll.Wallet    // zero for `timelock show` and `timelock anchor`, which need no account
-	deployer   *deploy.Deployer // nil without --broadcast
+	account    txplan.Account // It has no address in `timelock show` and `timelock anchor`.
 }
 
 func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error) (err error) {
@@ -82,14 +79,12 @@ func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error
 	if s.changes, err = readChanges(c); err != nil {
 		return err
 	}
-	if printsCalldata(c) && broadcast(c) {
-		return errors.New("--calldata and --safe-file print transactions for another sender; remove --broadcast")
-	}
 	if s.deployment, err = deploy.Load(c.Path("deployment")); err != nil {
 		return err
 	}
+	var wallet enroll.Wallet
 	if c.Command.Name != "show" && c.Command.Name != "anchor" {
-		if s.wallet, err = openWallet(c, broadcast(c)); err != nil {
+		if wallet, err = openWallet(c, broadcast(c)); err != nil {
 			return err
 		}
 	}
@@ -107,8 +102,7 @@ func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error
 	if s.lock, err = timelock.Open(c.Context, s.client, s.deployment); err != nil {
 		return err
 	}
-	// newDeployer first completes the transaction of an interrupted run, so that act plans from the resulting state.
-	if s.deployer, _, err = newDeployer(c, s.client, s.wallet); err != nil {
+	if s.account, err = settledAccount(c, s.client, wallet); err != nil {
 		return err
 	}
 	return act(c, s)
@@ -141,13 +135,13 @@ func proposeOperation(c *cli.Context, s *timelockSession) error {
 				return nil, err
 			}
 		}
-		return s.lock.Propose(c.Context, s.wallet.Address, s.changes, op)
+		return s.lock.Propose(c.Context, s.account.Address, s.changes, op)
 	})
 }
 
 func cancelOperation(c *cli.Context, s *timelockSession) error {
 	return s.advance(c, func(op *timelock.Operation) ([]deploy.Step, error) {
-		return s.lock.Cancel(c.Context, s.wallet.Address, op)
+		return s.lock.Cancel(c.Context, s.account.Address, op)
 	})
 }
 
@@ -172,13 +166,6 @@ func (s *timelockSession) advance(c *cli.Context, plan func(*timelock.Operation)
 	if err != nil {
 		return err
 	}
-	if printsCalldata(c) { // the balance does not matter, because a multisig does not pay for its own gas
-		if err := deploy.Simulate(c.Context, s.client, s.wallet.Address, steps); err != nil {
-			return err
-		}
-		note(c, "%s", operationText(op))
-		return s.calldata(steps).report(c, "Nothing to do.")
-	}
 	result, err := s.send(c, steps)
 	if err != nil {
 		return err
@@ -189,11 +176,11 @@ func (s *timelockSession) advance(c *cli.Context, plan func(*timelock.Operation)
 		}
 	}
 	result.Operation = op
-	return result.print(c, operationText(op))
+	return s.report(c, result.Steps, result, operationText(op))
 }
 
 func deployImplementation(c *cli.Context, s *timelockSession) error {
-	at, steps, err := s.lock.Implementation(c.Context, s.wallet.Address)
+	at, steps, err := s.lock.Implementation(c.Context, s.account.Address)
 	if err != nil {
 		return err
 	}
@@ -202,7 +189,7 @@ func deployImplementation(c *cli.Context, s *timelockSession) error {
 		return err
 	}
 	result.Implementation = &at
-	return result.print(c, fmt.Sprintf("EspressoAVS implementation %s\n", at))
+	return s.report(c, result.Steps, result, fmt.Sprintf("EspressoAVS implementation %s\n", at))
 }
 
 // timelockResult is the JSON output of the timelock commands that send.
@@ -216,35 +203,23 @@ type timelockResult struct {
 // send simulates the planned transactions, and sends them if --broadcast is given.
 func (s *timelockSession) send(c *cli.Context, steps []deploy.Step) (timelockResult, error) {
 	result := timelockResult{Sent: broadcast(c) && len(steps) > 0, Steps: append([]deploy.Step{}, steps...)}
-	if err := simulateSteps(c, s.client, s.wallet.Address, result.Steps); err != nil || !result.Sent {
-		return result, err
-	}
-	return result, s.deployer.Send(c.Context, result.Steps)
+	return result, s.account.RunRemaining(c.Context, result.Steps)
 }
 
-func (r timelockResult) print(c *cli.Context, text string) error {
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, r)
+// report prints the plan of a timelock command. result is its output for --json.
+func (s *timelockSession) report(c *cli.Context, steps []deploy.Step, result any, summary string) error {
+	r := txplan.Report{
+		Chain:   s.client,
+		From:    s.account.Address,
+		Steps:   txplan.DeploySteps(steps),
+		JSON:    result,
+		Summary: summary,
+		Nothing: "Nothing to do.",
 	}
-	switch {
-	case len(r.Steps) == 0:
-		text += "Nothing to do.\n"
-	case !r.Sent:
-		text += fmt.Sprintf("Would %s (gas up to %d).\nNothing was sent. Add --broadcast to do it.\n", r.Steps[0].Name,
-			r.Steps[0].Gas)
+	for i := range r.Steps {
+		r.Steps[i].Kind = "timelock"
 	}
-	_, err := io.WriteString(c.App.Writer, text)
-	return err
-}
-
-func (s *timelockSession) calldata(steps []deploy.Step) calldata {
-	out := calldata{ChainID: strconv.FormatUint(s.deployment.ChainID, 10), From: s.wallet.Address,
-		Transactions: []plainCall{}}
-	for _, step := range steps {
-		out.Transactions = append(out.Transactions,
-			plainCall{Step: "timelock", Text: step.Name, To: *step.To, Value: "0", Data: step.Data, Gas: step.Gas})
-	}
-	return out
+	return reportPlan(c, r)
 }
 
 func showOperations(c *cli.Context, s *timelockSession) error {

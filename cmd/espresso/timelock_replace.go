@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
 )
@@ -99,7 +97,7 @@ type replacementResult struct {
 
 func deployReplacement(c *cli.Context, s *timelockSession) error {
 	name := strings.ReplaceAll(strings.ToLower(strings.TrimSpace(c.String("contract"))), "_", "-")
-	r, steps, err := s.lock.Replace(c.Context, s.wallet.Address, name, c.Bool("strict-checkpoints"))
+	r, steps, err := s.lock.Replace(c.Context, s.account.Address, name, c.Bool("strict-checkpoints"))
 	if err != nil {
 		return err
 	}
@@ -113,14 +111,7 @@ func deployReplacement(c *cli.Context, s *timelockSession) error {
 	if err != nil {
 		return err
 	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, replacementResult{sent.Sent, sent.Steps, r})
-	}
-	text := replacementText(r)
-	if len(steps) == 0 {
-		text += "Nothing to do.\n"
-	}
-	return reportSteps(c, s.client, sent.Steps, text)
+	return s.report(c, sent.Steps, replacementResult{sent.Sent, sent.Steps, r}, replacementText(r))
 }
 
 // replacementText lists the new contracts and the step that puts them to use.
@@ -155,13 +146,9 @@ func printAnchor(c *cli.Context, s *timelockSession) error {
 	if err != nil {
 		return err
 	}
-	first, err := bindings.NewLightClientCaller(s.deployment.LightClient, s.client)
+	genesis, err := timelock.GenesisTable(c.Context, s.client, s.deployment, trusted.table.Commitment())
 	if err != nil {
 		return err
-	}
-	age, err := first.EpochAge(&bind.CallOpts{Context: c.Context}, 0)
-	if err != nil {
-		return fmt.Errorf("read the L1 block of the genesis stake table: %w", err)
 	}
 	epoch := types.Epoch(c.Uint64("epoch"))
 	if !c.IsSet("epoch") {
@@ -172,7 +159,6 @@ func printAnchor(c *cli.Context, s *timelockSession) error {
 		epoch = trusted.params.EpochOf(height)
 	}
 	verifier := client.Trust(trusted.domain, trusted.params, trusted.table)
-	genesis := timelock.AnchorTable{Commitment: common.Hash(trusted.table.Commitment()), L1Block: age.L1Block}
 	anchor, err := timelock.NewAnchor(trusted.params, genesis, epoch, func(h types.Height) (*types.Words, error) {
 		found, err := nodes.Blocks(c.Context, verifier, h, h+1)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
+	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
@@ -78,7 +79,7 @@ func TestTimelockCalldataWorksWithoutAKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	calls := decode[calldata](t,
+	calls := decode[txplan.Calldata](t,
 		s.must("timelock propose --capacity 9 --json --safe-file @safe.json --account "+proposer.From.Hex()+on))
 	call := calls.Transactions[0]
 	if !strings.Contains(s.read("safe.json"), call.Data.String()) {

@@ -20,7 +20,7 @@ func enforceUsage(commands []*cli.Command) {
 			c.Action = showSubcommands
 		} else {
 			journalTransactions(c)
-			c.Action = rejectStrayArgs(c.Action, c.ArgsUsage != "")
+			c.Action = rejectStrayArgs(warnOfIgnoredValues(c.Action), c.ArgsUsage != "")
 		}
 		enforceUsage(c.Subcommands)
 	}

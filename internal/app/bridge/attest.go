@@ -118,7 +118,7 @@ func (s *Session) Attest(ctx context.Context, operator common.Address, dir strin
 	if err != nil {
 		return err
 	}
-	a.readOnly = s.OnL1.Sender == nil
+	a.readOnly = s.isDryRun()
 	block, err := poster.Plan(ctx, s.OnL1.Sender, "state", func() (*gethtypes.Header, error) {
 		final, err := s.Bridge.Final(ctx, 1)
 		if err != nil {
@@ -176,11 +176,15 @@ func (s *Session) Retract(ctx context.Context, operator common.Address, number u
 	}); err != nil {
 		return err
 	}
-	if s.OnL1.Sender == nil {
+	if s.isDryRun() {
 		return nil
 	}
 	return a.history.remove(number)
 }
+
+// isDryRun reports whether the attestation history must stay unchanged. An export changes it, because another wallet
+// can send the transaction at any time.
+func (s *Session) isDryRun() bool { return s.OnL1.Sender == nil && !s.OnL1.Export }
 
 // settledBy reports whether a rollup block's state root is settled as of a given L1 block, which means that it was
 // accepted and the period for retracting it has ended.

@@ -23,7 +23,7 @@ import (
 
 var (
 	errFixedAttesters = errors.New("this rollup uses the Rollup contract, whose attesters cannot be replaced; see " +
-		"\"Moving from the Rollup contract\" in docs/rollups/bridge.md")
+		"\"Moving from the Rollup contract\" in docs/running/upgrading.md")
 	errNoQuorum = errors.New("the attesters no longer have enough stake to accept a state root, so the bridge " +
 		"cannot pay withdrawals; run `espresso rollup attesters show` for details")
 )

@@ -53,18 +53,11 @@ func (s *Session) Recover(ctx context.Context, operator common.Address, next Set
 			"then. To change working attesters, use `espresso rollup attesters replace`", status.StalledFrom)
 	}
 	if s.OnL1.Address != status.Guardian {
-		if err := s.vote(ctx, operator, next); err != nil {
-			return err
-		}
-		now, err := s.Contract.Status(ctx)
+		ready, err := s.voteForRecovery(ctx, operator, next)
 		if err != nil {
 			return err
 		}
-		votes, err := s.Contract.current.VotesFor(at(ctx), next.Attesters, next.Guardian)
-		if err != nil {
-			return fmt.Errorf("count the votes: %w", err)
-		}
-		if !s.Result.Sent || now.Proposal != nil || votes.Mul(votes, common.Big3).Cmp(now.TotalWeight) <= 0 {
+		if !ready {
 			return s.finishChange(ctx, next)
 		}
 	}
@@ -78,6 +71,34 @@ func (s *Session) Recover(ctx context.Context, operator common.Address, next Set
 		return err
 	}
 	return s.finishChange(ctx, next)
+}
+
+// voteForRecovery votes for a set of attesters, and reports whether the set can be proposed now. An export contains
+// the vote only while the set lacks votes, so that a later export reaches the proposal.
+func (s *Session) voteForRecovery(ctx context.Context, operator common.Address, next Set) (bool, error) {
+	if s.OnL1.Export {
+		if ready, err := s.canPropose(ctx, next); err != nil || ready {
+			return ready, err
+		}
+		s.plan.Next = "Once more than one third of the weight has voted, run the command again to export the proposal."
+	}
+	if err := s.vote(ctx, operator, next); err != nil || !s.Result.Sent {
+		return false, err
+	}
+	return s.canPropose(ctx, next)
+}
+
+// canPropose reports whether no proposal is pending, and more than one third of the weight has voted for the set.
+func (s *Session) canPropose(ctx context.Context, next Set) (bool, error) {
+	now, err := s.Contract.Status(ctx)
+	if err != nil {
+		return false, err
+	}
+	votes, err := s.Contract.current.VotesFor(at(ctx), next.Attesters, next.Guardian)
+	if err != nil {
+		return false, fmt.Errorf("count the votes: %w", err)
+	}
+	return now.Proposal == nil && votes.Mul(votes, common.Big3).Cmp(now.TotalWeight) > 0, nil
 }
 
 // Veto objects to the pending proposal to replace the attesters. If the proposal is for the recovery of a stalled

@@ -31,6 +31,22 @@ type Session struct {
 	Note func(message string)
 
 	Result Result
+	plan   txplan.Report // The command's last transaction, which in a dry run is also its first.
+}
+
+// Report returns what the command has simulated or sent.
+func (s *Session) Report() txplan.Report {
+	r := s.plan
+	r.From, r.JSON = s.Result.From, &s.Result
+	if r.Chain == nil {
+		r.Chain = s.OnL1.Chain
+	}
+	if s.Result.Sent {
+		for _, step := range s.Result.Steps {
+			r.Summary += fmt.Sprintf("%-36s block %-9d %8.1f s\n", step.What, step.Block, float64(step.Ms)/1000)
+		}
+	}
+	return r
 }
 
 // Result describes what a command has done. To, Value and Gas describe its last transaction.
@@ -99,6 +115,8 @@ func (s *Session) sendOnce(ctx context.Context, on txplan.Account,
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", t.what, err)
 	}
+	call.Text = t.what
+	s.plan.Chain, s.plan.Steps = on.Chain, []txplan.Step{call.Step()}
 	r := &s.Result
 	r.From, r.To, r.Value, r.Gas, r.Sent = on.Address, call.To, call.Value, call.Gas, on.Sender != nil
 	if t.showData {

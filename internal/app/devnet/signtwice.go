@@ -27,8 +27,8 @@ const slashPollInterval = time.Second
 // DoubleSignConfig selects the key that signs twice, and the running test network on which it does so.
 type DoubleSignConfig struct {
 	Deployment *deploy.Deployment
-	RPC        string // URL of the test network's Ethereum
-	API        string // API URL of another operator
+	RPC        []string // URLs of the test network's Ethereum
+	API        string   // API URL of another operator
 	Key        *bls.SecretKey
 	Out        io.Writer
 	JSON       bool
@@ -40,7 +40,7 @@ func SignTwice(ctx context.Context, t DoubleSignConfig) error {
 	if !t.Deployment.PrivateCore() {
 		return errors.New("this deployment does not use the test token, so signing twice would destroy real stake")
 	}
-	l1, err := chain.New(chain.Config{URLs: []string{t.RPC}, ChainID: t.Deployment.ChainID, Interval: time.Second})
+	l1, err := chain.New(chain.Config{URLs: t.RPC, ChainID: t.Deployment.ChainID, Interval: time.Second})
 	if err != nil {
 		return err
 	}

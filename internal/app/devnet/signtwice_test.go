@@ -40,7 +40,8 @@ func TestSignTwiceRejectsAChainThatIsShorterThanItsWindow(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := &deploy.Deployment{ChainID: l1.ChainID(), CoreAddresses: core, Token: common.Address{1}}
-	if err := SignTwice(t.Context(), DoubleSignConfig{Deployment: d, RPC: l1.HTTP(), Out: io.Discard}); err == nil ||
+	drill := DoubleSignConfig{Deployment: d, RPC: []string{l1.HTTP()}, Out: io.Discard}
+	if err := SignTwice(t.Context(), drill); err == nil ||
 		!strings.Contains(err.Error(), "more than 1000 blocks") {
 		t.Errorf("got %v", err)
 	}

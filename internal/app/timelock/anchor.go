@@ -1,12 +1,15 @@
 package timelock
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/configfile"
@@ -26,6 +29,21 @@ type Anchor struct {
 type AnchorTable struct {
 	Commitment common.Hash `json:"commitment"`
 	L1Block    uint64      `json:"l1_block"` // the L1 block at which the stake was read
+}
+
+// GenesisTable identifies the genesis stake table, which has the given commitment. It reads the table's L1 block from
+// the network's first light client.
+func GenesisTable(ctx context.Context, l1 bind.ContractCaller, d *deploy.Deployment,
+	commitment types.Hash) (AnchorTable, error) {
+	first, err := bindings.NewLightClientCaller(d.LightClient, l1)
+	if err != nil {
+		return AnchorTable{}, err
+	}
+	age, err := first.EpochAge(&bind.CallOpts{Context: ctx}, 0)
+	if err != nil {
+		return AnchorTable{}, fmt.Errorf("read the L1 block of the genesis stake table: %w", err)
+	}
+	return AnchorTable{Commitment: common.Hash(commitment), L1Block: age.L1Block}, nil
 }
 
 // NewAnchor returns the anchor at the first block of an epoch. genesis is the stake table of epochs 0 and 1, and block

@@ -1,9 +1,9 @@
-// Package txplan simulates and sends contract calls for command-line commands, one call at a time.
 package txplan
 
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -20,13 +20,17 @@ import (
 type Account struct {
 	Chain   *ethclient.Client
 	Address common.Address
-	Sender  *poster.Sender // nil in a dry run
+	Sender  *poster.Sender // nil in a dry run and in an export
+	// Export is set if another wallet, such as a multisig, will send the transactions and pay for their gas.
+	Export bool
+	// Note receives progress messages and warnings. It may be nil.
+	Note func(message string)
 }
 
 // Encoder calls one method of a contract binding with opts. The binding then only encodes the call.
 type Encoder func(opts *bind.TransactOpts) (*types.Transaction, error)
 
-// Call is a call that has passed simulation.
+// Call is one contract call of a plan.
 type Call struct {
 	// Name identifies the call in the transaction journal, from which an interrupted command resumes. A call without a
 	// name is not remembered once it has been mined.
@@ -35,6 +39,13 @@ type Call struct {
 	Value *hexutil.Big   `json:"value"`
 	Data  hexutil.Bytes  `json:"data"`
 	Gas   uint64         `json:"gas"`
+	// Dependent is set if the call only succeeds after the earlier ones of its plan, so that it is not simulated.
+	Dependent bool `json:"dependent,omitempty"`
+
+	// Text describes the call to the user. It defaults to Name.
+	Text string `json:"-"`
+	// Receipt is set once Run has sent the call.
+	Receipt *types.Receipt `json:"-"`
 	// GasLimit is optional. Set it if other accounts' transactions can make the call much more expensive than Gas.
 	GasLimit uint64 `json:"-"`
 }
@@ -51,6 +62,15 @@ func (a Account) Plan(ctx context.Context, name string, encode Encoder) (Call, e
 // Simulate encodes a call and estimates its gas. It returns an error if the call reverts or the account lacks its
 // value.
 func (a Account) Simulate(ctx context.Context, encode Encoder) (Call, error) {
+	call, err := a.Encode(ctx, encode)
+	if err == nil {
+		err = a.estimate(ctx, &call)
+	}
+	return call, err
+}
+
+// Encode returns the call that encode makes, without simulating it.
+func (a Account) Encode(ctx context.Context, encode Encoder) (Call, error) {
 	// These values are set so that the contract binding only encodes the call, and makes no RPC requests.
 	tx, err := encode(&bind.TransactOpts{
 		From:     a.Address,
@@ -64,15 +84,19 @@ func (a Account) Simulate(ctx context.Context, encode Encoder) (Call, error) {
 	if err != nil {
 		return Call{}, revert.Explain(err)
 	}
-	if tx.Value().Sign() > 0 {
-		if err := poster.CheckFunds(ctx, a.Chain, a.Address, []poster.Call{{Value: tx.Value()}}); err != nil {
-			return Call{}, err
+	return Call{To: *tx.To(), Value: (*hexutil.Big)(tx.Value()), Data: tx.Data()}, nil
+}
+
+func (a Account) estimate(ctx context.Context, call *Call) (err error) {
+	value := call.Value.ToInt()
+	if value.Sign() > 0 {
+		if err := poster.CheckFunds(ctx, a.Chain, a.Address, []poster.Call{{Value: value}}); err != nil {
+			return err
 		}
 	}
-	call := Call{To: *tx.To(), Value: (*hexutil.Big)(tx.Value()), Data: tx.Data()}
 	call.Gas, err = a.Chain.EstimateGas(ctx,
-		ethereum.CallMsg{From: a.Address, To: &call.To, Value: tx.Value(), Data: call.Data})
-	return call, revert.Explain(err)
+		ethereum.CallMsg{From: a.Address, To: &call.To, Value: value, Data: call.Data})
+	return revert.Explain(err)
 }
 
 // Send executes a call at most once, and returns its receipt. onSend may be nil.
@@ -95,4 +119,11 @@ func (a Account) Send(ctx context.Context, call Call, onSend func(*types.Transac
 // instead of resuming. Use it for errors that resuming could not fix.
 func (a Account) Fail(ctx context.Context, err error) error {
 	return errors.Join(err, a.Sender.Finish(ctx))
+}
+
+// Notef passes a formatted message to Note, if that is set.
+func (a Account) Notef(format string, args ...any) {
+	if a.Note != nil {
+		a.Note(fmt.Sprintf(format, args...))
+	}
 }
