@@ -63,7 +63,7 @@ func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Walle
 		return w, errors.New("--account is missing: pass the address of the wallet that will send the transactions")
 	default:
 		return w, errors.New("--ecdsa-keystore is missing: pass the keystore of an Ethereum account (create one with " +
-			"`espresso keys new --kind ecdsa`), or use --web3signer or --kms-key")
+			"`espresso keys new --kind ecdsa …`), or use --web3signer or --kms-key")
 	}
 	if err == nil && c.String("account") != "" && w.Address != from {
 		return w, fmt.Errorf("--account is %s, but the key belongs to %s", from, w.Address)

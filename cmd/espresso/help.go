@@ -41,7 +41,7 @@ var commandGroups = map[string][]commandGroup{
 		{"Utilities", "health version completion"},
 	},
 	"espresso operator": {
-		{"Node", "run doctor report"},
+		{"Node", "init run doctor report"},
 		{"Registration", "register status socket metadata rotate-key contest deregister"},
 		{"Stake and rewards", "stake allocations allocate deallocate allocation-delay withdrawal pod rewards"},
 		{"Permissions", "admin appointee"},

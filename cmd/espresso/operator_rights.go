@@ -22,7 +22,7 @@ its socket, and nothing else. It runs the usual commands with its own key and --
 You can also pass a contract address and a function selector, as 0x…:0x12345678.
 
   espresso operator appointee add --appointee 0x… --right socket --right metadata …
-  espresso operator socket --operator 0x… --ecdsa-keystore keys/appointee.json --socket …`
+  espresso operator socket --operator 0x… --ecdsa-keystore keys/appointee.json --socket HOST:PORT …`
 
 const adminHelp = `An admin can do everything for an operator except move its stake. That includes adding appointees
 and other admins. A proposed admin must accept the role. The operator's own account stays an admin

@@ -28,7 +28,7 @@ func (s *Session) Move(ctx context.Context, chain uint64, to common.Address, wei
 // Withdraw moves ETH from the rollup to an account on Ethereum. It burns nothing unless the contract can pay it.
 func (s *Session) Withdraw(ctx context.Context, to common.Address, wei *big.Int) error {
 	s.plan.Next = "This transaction is for the rollup. After it is mined, take the id from its Sent event, and run " +
-		"`espresso rollup withdraw --id ID` from any account."
+		"`espresso rollup withdraw --id ID …` from any account."
 	id, block, err := s.burn(ctx, s.Bridge.Status.L1Chain, to, wei)
 	if err != nil || id == nil {
 		return err

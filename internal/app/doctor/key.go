@@ -34,7 +34,7 @@ func (c *checker) checkKey(ctx context.Context) {
 	key, err := keystore.LoadBLS(c.cfg.Key.Keystore, password)
 	if err != nil {
 		c.record(check, Fault, err.Error(), "key.keystore and key.password_file must belong together, and only the "+
-			"node's user may be able to read them; to create a key, run `espresso keys new --kind bls`")
+			"node's user may be able to read them; to create a key, run `espresso keys new --kind bls …`")
 		return
 	}
 	c.key = key.Public()

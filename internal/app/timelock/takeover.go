@@ -84,7 +84,8 @@ func (t *Timelock) checkTakeover(ctx context.Context, c Changes) error {
 	}
 	if !valid {
 		return fmt.Errorf("%s is not an unused light client of this release for this deployment; run `espresso "+
-			"timelock deploy-replacement --contract light-client` and use the addresses that it prints", c.LightClient)
+			"timelock deploy-replacement --contract light-client …` and use the addresses that it prints",
+			c.LightClient)
 	}
 	return t.checkSlasherFollows(ctx, c)
 }

@@ -2,7 +2,9 @@ const inWindow = () => `in the latest ${plural(node.totals.blocks, 'block')}`
 
 views.namespaces = root => {
   const lead = el('p.lead')
-  const none = empty('No recent transactions', 'Send one with ', mono('espresso client submit --namespace 42 hello'))
+  const nodeURL = new URL('.', location.origin + location.pathname).href
+  const none = empty('No recent transactions', 'Send one with ',
+    mono(`espresso client submit --url ${nodeURL} --namespace 42 --text hello`))
   const rows = grid([
     ['Namespace', 'fold', n => link('namespace/' + n.id, el('bdi', namespaceTitle(n.id)))],
     ['Transactions', 'r', n => num(n.num_transactions)],

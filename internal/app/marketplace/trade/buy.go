@@ -202,7 +202,7 @@ func (s *Session) planRefunds(ctx context.Context, plan *Plan, from uint64, tota
 		}
 		buyer, amount, err := s.Contract.Ticket(ctx, nil, t)
 		if err == nil && buyer == s.on.Address && sale.SettledAt == 0 {
-			remark = fmt.Sprintf(" A bid waits for `espresso marketplace settle --group %d --period %d`.", t.Group,
+			remark = fmt.Sprintf(" A bid waits for `espresso marketplace settle --group %d --period %d …`.", t.Group,
 				t.Period)
 		} else if err == nil && buyer == s.on.Address {
 			total.Add(total, amount)
