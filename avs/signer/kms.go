@@ -10,6 +10,7 @@ import (
 
 	eigenkms "github.com/Layr-Labs/eigensdk-go/aws/kms"
 	"github.com/Layr-Labs/eigensdk-go/signerv2"
+	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/aws/arn"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/feature/ec2/imds"
@@ -17,6 +18,8 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // kmsTimeout is the timeout of one KMS request, including its retries.
@@ -31,10 +34,11 @@ func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 	if err != nil {
 		return common.Address{}, nil, err
 	}
+	endpoint := aws.ToString(service.Options().BaseEndpoint) // The SDK's errors quote this URL.
 	public, err := eigenkms.GetECDSAPublicKey(ctx, service, id)
 	if err != nil {
 		return common.Address{}, nil, fmt.Errorf("get the public key from KMS (this requires a key of type "+
-			"ECC_SECG_P256K1 and the permission kms:GetPublicKey): %w", markKMSOutage(err))
+			"ECC_SECG_P256K1 and the permission kms:GetPublicKey): %w", markKMSOutage(httpx.ScrubError(err, endpoint)))
 	}
 	account := crypto.PubkeyToAddress(*public)
 	return account, func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {
@@ -47,7 +51,7 @@ func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 		signed, err := sign(account, tx)
 		if err != nil {
 			return nil, fmt.Errorf("sign with KMS as %s (this requires the permission kms:Sign): %w", account,
-				markKMSOutage(err))
+				markKMSOutage(httpx.ScrubError(err, endpoint)))
 		}
 		return signed, check(tx, signed, chainID, account)
 	}, nil

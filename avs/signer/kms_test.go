@@ -1,7 +1,11 @@
 package signer
 
 import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/crypto"
@@ -56,6 +60,33 @@ func TestKMSNamesMissingConfiguration(t *testing.T) {
 		t.Setenv(c.unset, "")
 		if _, _, err := KMS(t.Context(), c.id); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s without %s: %v, want %q", c.id, c.unset, err, c.want)
+		}
+	}
+}
+
+func TestKMSErrorsOmitSecretOfEndpoint(t *testing.T) {
+	key, _ := newKey(t)
+	kmstest.Start(t, &key.PublicKey, key)
+	var closing atomic.Bool
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if closing.Load() {
+			panic(http.ErrAbortHandler)
+		}
+		kmstest.Handler(t, key).ServeHTTP(w, r)
+	}))
+	defer server.Close()
+	t.Setenv("AWS_ENDPOINT_URL", server.URL+"/s3cret")
+	t.Setenv("AWS_MAX_ATTEMPTS", "1")
+	_, sign, err := KMS(t.Context(), kmstest.Alias)
+	if err != nil {
+		t.Fatal(err)
+	}
+	closing.Store(true)
+	_, _, openErr := KMS(t.Context(), kmstest.Alias)
+	_, signErr := sign(t.Context(), chainID, transaction())
+	for _, err := range []error{openErr, signErr} {
+		if !errors.Is(err, ErrUnavailable) || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("got %v, want ErrUnavailable without the secret", err)
 		}
 	}
 }
