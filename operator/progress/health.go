@@ -22,6 +22,7 @@ type Health struct {
 	l1SeenAt     time.Time // When a finalized block was last read, or the start time until l1Read is set.
 	l1Read       bool
 	l1Head       uint64
+	l1AdvancedAt time.Time // When the latest L1 block last advanced. It is zero unless WatchL1Head runs.
 	pace         epochPace
 	voteDue      bool      // Set if this node has entered a view as a member since its last vote.
 	votedAt      time.Time // When this node last voted, was last not a member, or entered its first view.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -21,7 +22,7 @@ const (
 	Protocol   Reason = "protocol"
 	Membership Reason = "membership"  // This node is not in the stake table of the current epoch.
 	StakeTable Reason = "stake-table" // The epoch's stake table expires before the epoch is over.
-	Ethereum   Reason = "ethereum"    // No new finalized Ethereum block has been read for 20 minutes.
+	Ethereum   Reason = "ethereum"    // No new Ethereum block for 2 minutes, or no finalized one for 20 minutes.
 	// This node has timed out the current era, and votes again in the next one.
 	Era             Reason = "era"
 	Clock           Reason = "clock"            // This node's clock differs from the other operators' clocks.
@@ -99,16 +100,23 @@ func (h *Health) signing(hasRecord bool) api.Service {
 }
 
 // ethereum returns the status of the connection to Ethereum. It is initializing until the first finalized block is
-// read, and down if none was read within l1Timeout. The caller must hold mu.
+// read, and down if none was read within l1Timeout or the latest block has stalled. The caller must hold mu.
 func (h *Health) ethereum() api.Service {
 	elapsed, otherwise := h.now().Sub(h.l1SeenAt), api.Down
 	if !h.l1Read && elapsed < l1Timeout {
 		otherwise = api.Initializing
 	}
-	return service(Ethereum, "Ethereum",
+	s := service(Ethereum, "Ethereum",
 		"new finalized blocks are being read, which keeps the stake tables from expiring",
 		h.l1Read && elapsed < l1Timeout, otherwise,
 		fmt.Sprintf("no finalized block was read for %s: check the endpoints in l1_rpc", elapsed.Round(time.Second)))
+	idle := min(elapsed, h.now().Sub(h.l1AdvancedAt))
+	if s.Status == api.Up && !h.l1AdvancedAt.IsZero() && idle >= health.ChainTimeout {
+		s.Status, s.Advisory = api.Down, true // The node can still serve rollups.
+		s.Reason = fmt.Sprintf("no new Ethereum block was seen for %s: check the endpoints in l1_rpc",
+			idle.Round(time.Second))
+	}
+	return s
 }
 
 func service(id Reason, name, description string, up bool, otherwise api.ServiceStatus, reason string) api.Service {
@@ -122,17 +130,17 @@ func service(id Reason, name, description string, up bool, otherwise api.Service
 // Overall returns the node's overall health. It is unhealthy if the network service is not up, and partially healthy if
 // any other service is not.
 func Overall(services []api.Service) api.Health {
-	health := api.Healthy
+	overall := api.Healthy
 	for _, s := range services {
 		switch {
 		case s.Status == api.Up:
 		case s.ID == string(Network):
 			return api.Unhealthy
 		default:
-			health = api.PartiallyHealthy
+			overall = api.PartiallyHealthy
 		}
 	}
-	return health
+	return overall
 }
 
 // NoteServices records a problem for each service that has gone down since the previous call.

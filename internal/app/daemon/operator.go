@@ -94,8 +94,16 @@ func runOperator(ctx context.Context, r *Runner, cfg operator.Config, fatal func
 	if err != nil {
 		return err
 	}
-	log.Info().Str("api", "http://"+node.API()).Str("p2p", node.Socket()).Msg("operator started")
+	return serveOperator(ctx, r, node, l1)
+}
+
+func serveOperator(ctx context.Context, r *Runner, node *operator.Node, l1 *chain.Chain) error {
+	r.Log.Info().Str("api", "http://"+node.API()).Str("p2p", node.Socket()).Msg("operator started")
 	r.Started()
+	r.tasks.Go(func() error {
+		node.WatchL1Head(ctx, l1.HeadNumber)
+		return nil
+	})
 	return node.Run(ctx)
 }
 
