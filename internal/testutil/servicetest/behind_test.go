@@ -27,7 +27,8 @@ import (
 type behindRPC struct {
 	upstream    string
 	head, final hexutil.Uint64
-	syncing     any // the result of eth_syncing
+	syncing     any             // the result of eth_syncing
+	status      json.RawMessage // the result of espresso_status, which only a rollup node has
 }
 
 type rpcMessage struct {
@@ -43,6 +44,7 @@ func newBehindRPC(t *testing.T, upstream string, s state) *behindRPC {
 	b := &behindRPC{upstream: upstream, syncing: false}
 	b.final = b.numberOf(t.Context(), "eth_getBlockByNumber", "finalized")
 	b.head = b.numberOf(t.Context(), "eth_getBlockByNumber", "latest")
+	b.status = b.forward(t.Context(), rpcMessage{Version: "2.0", ID: encode(1), Method: "espresso_status"}).Result
 	if s == syncing {
 		b.syncing = object{"startingBlock": "0x0", "currentBlock": hexutil.Uint64(emptyBlocks), "highestBlock": b.head}
 		b.head, b.final = emptyBlocks, emptyBlocks-devl1.DefaultFinality
@@ -78,6 +80,8 @@ func (b *behindRPC) reply(ctx context.Context, call rpcMessage) rpcMessage {
 		return result(b.head)
 	case "eth_syncing":
 		return result(b.syncing)
+	case "espresso_status":
+		return result(b.status)
 	case "eth_sendRawTransaction": // The transaction never leaves this node's pool.
 		raw, _ := decode[hexutil.Bytes](call.Params[0], nil)
 		return result(crypto.Keccak256Hash(raw))

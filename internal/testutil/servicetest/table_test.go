@@ -8,6 +8,7 @@ import (
 	"os"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -26,8 +27,8 @@ type service struct {
 	dependencies []dependency
 }
 
-// lanesPerCore leaves enough processor time for good sources to respond within the services' timeouts.
-const lanesPerCore = 12
+// lanesPerCore limits the open lanes. On a busy machine, only some of them run a trial (see pace).
+const lanesPerCore = 16
 
 var table = []service{
 	{"operator run", openOperator, 4, []dependency{ethereum}},
@@ -152,20 +153,34 @@ func TestServicesWorkOrReportWhyNot(t *testing.T) {
 	t.Logf("running %d trials", len(all))
 	// This process plays dozens of servers. With few threads, the services' processes would starve it.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(max(runtime.NumCPU(), 8)))
-	w := newWorld(t, all)
+	defer debug.SetGCPercent(debug.SetGCPercent(300))
+	newWorld(t, all).runLanes(t, selected)
+}
+
+// runLanes runs the selected trials of each row. The rows take turns to open a lane, so that all of them start early.
+func (w *world) runLanes(t *testing.T, selected [][]plan) {
+	queues, rounds := make([]chan plan, len(table)), 0
+	for i, plans := range selected {
+		queues[i], rounds = make(chan plan, len(plans)), max(rounds, table[i].lanes)
+		for _, p := range plans {
+			queues[i] <- p
+		}
+		close(queues[i])
+	}
 	// The lanes mostly wait, so they do not use t.Parallel, which would run only one for each core.
 	var lanes errgroup.Group
 	lanes.SetLimit(lanesPerCore * runtime.NumCPU())
-	for i, s := range table {
-		queue := make(chan plan, len(selected[i]))
-		for _, p := range selected[i] {
-			queue <- p
-		}
-		close(queue)
-		for range min(s.lanes, len(queue)) {
+	for round := range rounds {
+		for i, s := range table {
+			if round >= min(s.lanes, len(selected[i])) || len(queues[i]) == 0 {
+				continue
+			}
+			w.awaitNewLane(t.Context())
+			w.pace.open.Add(1)
 			lanes.Go(func() error {
-				if len(queue) > 0 {
-					t.Run("lane", func(t *testing.T) { w.runLane(t, &s, queue) })
+				defer w.pace.open.Add(-1)
+				if len(queues[i]) > 0 {
+					t.Run("lane", func(t *testing.T) { w.runLane(t, &s, queues[i]) })
 				}
 				return nil
 			})

@@ -98,6 +98,8 @@ func (l *lane) runTrial(t *testing.T, p plan, program program) {
 	if err := r.process.stop(); err != nil {
 		t.Errorf("after SIGTERM: %v", err)
 	}
+	ended := r.process.cmd.ProcessState
+	t.Logf("the service used %.1fs of processor time", (ended.UserTime() + ended.SystemTime()).Seconds())
 }
 
 // expect gives the service work while a source is faulty. If the service cannot work without that source, it must

@@ -34,6 +34,8 @@ func newWorkspace(t *testing.T, binary string) *workspace {
 	w := &workspace{t: t, binary: binary, dir: t.TempDir()}
 	// The processes inherit no variables, so they cannot find the developer's credentials or proxies.
 	w.env = []string{"HOME=" + w.dir}
+	// Dozens of nearly idle processes would spend much of their time on waking threads and collecting small heaps.
+	w.env = append(w.env, "GOMAXPROCS=1", "GOGC=300")
 	return w
 }
 

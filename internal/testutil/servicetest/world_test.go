@@ -25,6 +25,7 @@ type world struct {
 	idle          chan *member // operators of the shared network that have little stake and no node
 	groups        sync.Mutex   // held while a group of sellers is formed, because groups are numbered in order
 	deploying     sync.Mutex   // held during a deployment, because many at once would slow down the running trials
+	pace          pace
 	groupCount    uint32
 	foreign       *network
 	foreignRollup *rollupChain
@@ -97,6 +98,7 @@ func (w *world) runLane(t *testing.T, s *service, queue <-chan plan) {
 	l.account = l.saveAccount(w.shared.newAccount()) // All chains fund the same accounts.
 	program := s.open(l)
 	for p := range queue {
+		w.awaitNextTrial(t.Context())
 		t.Run(p.String(), func(t *testing.T) { l.runTrial(t, p, program) })
 	}
 }
