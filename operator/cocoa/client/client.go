@@ -172,15 +172,22 @@ func (c *Client) maxShare() int {
 	return longest
 }
 
-// availableRelays returns the relays that are not in backoff, in order of preference.
+// availableRelays returns the relays that are not in backoff, in order of preference. Those whose push stream has
+// failed come last. A hanging relay would otherwise stay first, because the end of a view cancels a request before it
+// can time out.
 func (c *Client) availableRelays() (out []*relay) {
 	now := c.cfg.Now()
+	var last []*relay
 	for _, r := range c.relays {
-		if !r.inBackoff(now) {
+		switch {
+		case r.inBackoff(now):
+		case r.streamFailed.Load():
+			last = append(last, r)
+		default:
 			out = append(out, r)
 		}
 	}
-	return out
+	return append(out, last...)
 }
 
 // Up returns the number of relays that are not in backoff, and the total number of relays.

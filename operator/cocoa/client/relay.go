@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/backoff"
@@ -23,6 +24,8 @@ type relay struct {
 	cfg   *Config
 	http  *http.Client
 	login chan struct{} // one token, held while logging in
+
+	streamFailed atomic.Bool // set from a failure of the push stream until it is open again
 
 	mu       sync.Mutex // guards the fields below
 	token    string

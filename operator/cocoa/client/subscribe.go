@@ -56,6 +56,7 @@ func (c *Client) keepSubscribed(ctx context.Context, r *relay, sink Sink) error 
 		}
 		wait := c.cfg.RestTo
 		if !errors.Is(err, errObserver) { // it is not the relay's fault if this node has no stake yet
+			r.streamFailed.Store(true)
 			r.startBackoff(err)
 			wait = r.backoffLeft()
 		}
@@ -96,6 +97,7 @@ func (c *Client) readFrames(ctx context.Context, r *relay, body io.Reader, sink 
 	if version != wire.Version {
 		return fmt.Errorf("%w: push stream has version %d", ErrMismatch, version)
 	}
+	r.streamFailed.Store(false)
 	c.cfg.Log.Debug().Str("relay", httpx.Redact(r.url)).Msg("subscribed to the relay that distributes payloads")
 	frames, bytes := rate.NewLimiter(framesPerSecond, framesPerSecond), rate.NewLimiter(bytesPerSecond, bytesPerSecond)
 	for {
