@@ -71,6 +71,10 @@ func New(ctx context.Context, url string) (*Archive, error) {
 		return nil, errors.New("postgres: invalid connection string: use the form " +
 			"postgres://user:password@host:5432/database")
 	}
+	if hasUnescapedPassword(url) {
+		return nil, errors.New("postgres: invalid connection string: write / as %2F, ? as %3F and # as %23 in the " +
+			"password, and @ as %40 in the database's name")
+	}
 	// The driver's default mode creates named prepared statements. These belong to one server connection, so they break
 	// behind a pooler such as PgBouncer, which may use a different connection for each transaction.
 	if !strings.Contains(url, "default_query_exec_mode") {
@@ -84,6 +88,19 @@ func New(ctx context.Context, url string) (*Archive, error) {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
 	return &Archive{pool: pool, timeouts: defaultTimeouts}, nil
+}
+
+// hasUnescapedPassword reports whether a URL has an @ after its host, other than in a parameter's value. Parts of the
+// password would then be read as the port and the database, which errors quote.
+func hasUnescapedPassword(url string) bool {
+	scheme, rest, _ := strings.Cut(url, "://")
+	end := strings.IndexAny(rest, "/?#")
+	if scheme != "postgres" && scheme != "postgresql" || end < 0 || strings.Contains(rest[:end], "@") {
+		return false
+	}
+	path, query, _ := strings.Cut(rest[end:], "?")
+	key, _, _ := strings.Cut(query, "=")
+	return strings.Contains(rest[:end], ":") && strings.Contains(path+key, "@")
 }
 
 // prepare migrates the schema, unless this process has already done so.

@@ -120,7 +120,7 @@ func TestOpenRejectsNewerSchema(t *testing.T) {
 
 func TestOpenErrorsOmitPassword(t *testing.T) {
 	for _, url := range []string{"postgres://me:hunter2@/db?host=/nowhere&sslmode=disable",
-		"postgres://me:hunter2@%zz/db",
+		"postgres://me:hunter2@%zz/db", "postgres://me:1/hunter2@/db?host=/nowhere",
 		"host=/nowhere password=hunter2 port=x", "hunter2"} {
 		if _, err := postgres.Open(t.Context(), url); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%q: %v", url, err)

@@ -41,7 +41,10 @@ func (a *Archive) write(ctx context.Context, timeout time.Duration, f func(conte
 	begin := fmt.Sprintf("begin; set local application_name = '%s'; set local lock_timeout = %d; "+
 		"set local idle_in_transaction_session_timeout = %d", writerName, a.timeouts.lock.Milliseconds(),
 		a.timeouts.idle.Milliseconds())
-	err := pgx.BeginTxFunc(ctx, a.pool, pgx.TxOptions{BeginQuery: begin}, func(tx pgx.Tx) error { return f(ctx, tx) })
+	options := pgx.TxOptions{BeginQuery: begin}
+	err := a.unlessLost(ctx, func(ctx context.Context) error {
+		return pgx.BeginTxFunc(ctx, a.pool, options, func(tx pgx.Tx) error { return f(ctx, tx) })
+	})
 	if sqlState(err) == lockNotAvailable {
 		return errors.Join(err, a.endStalledWriters(ctx))
 	}
