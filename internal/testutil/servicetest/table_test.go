@@ -28,7 +28,7 @@ type service struct {
 }
 
 // lanesPerCore limits the open lanes. On a busy machine, only some of them run a trial (see pace).
-const lanesPerCore = 16
+const lanesPerCore = 28
 
 var table = []service{
 	{"operator run", openOperator, 4, []dependency{ethereum}},
@@ -157,30 +157,25 @@ func TestServicesWorkOrReportWhyNot(t *testing.T) {
 	newWorld(t, all).runLanes(t, selected)
 }
 
-// runLanes runs the selected trials of each row. The rows take turns to open a lane, so that all of them start early.
+// runLanes runs the selected trials of each row. It starts with the last rows, because their services cost more as the
+// shared network's history grows.
 func (w *world) runLanes(t *testing.T, selected [][]plan) {
-	queues, rounds := make([]chan plan, len(table)), 0
-	for i, plans := range selected {
-		queues[i], rounds = make(chan plan, len(plans)), max(rounds, table[i].lanes)
-		for _, p := range plans {
-			queues[i] <- p
-		}
-		close(queues[i])
-	}
+	go w.shared.watchLoad(t.Context())
 	// The lanes mostly wait, so they do not use t.Parallel, which would run only one for each core.
 	var lanes errgroup.Group
 	lanes.SetLimit(lanesPerCore * runtime.NumCPU())
-	for round := range rounds {
-		for i, s := range table {
-			if round >= min(s.lanes, len(selected[i])) || len(queues[i]) == 0 {
-				continue
-			}
-			w.awaitNewLane(t.Context())
-			w.pace.open.Add(1)
+	for i, s := range slices.Backward(table) {
+		queue := make(chan plan, len(selected[i]))
+		for _, p := range selected[i] {
+			queue <- p
+		}
+		close(queue)
+		for range min(s.lanes, len(queue)) {
+			w.pace.openLane(t.Context())
 			lanes.Go(func() error {
 				defer w.pace.open.Add(-1)
-				if len(queues[i]) > 0 {
-					t.Run("lane", func(t *testing.T) { w.runLane(t, &s, queues[i]) })
+				if len(queue) > 0 {
+					t.Run("lane", func(t *testing.T) { w.runLane(t, &s, queue) })
 				}
 				return nil
 			})

@@ -128,7 +128,8 @@ func (r *trial) expect(when string, faulty *front, needed bool) {
 
 func (r *trial) awaitUnhealthy(when string) (reason string) {
 	since := time.Now()
-	r.await(when+": a failing health check", func(ctx context.Context) error {
+	// Load does not excuse a late report, because the services measure their timeouts by the clock.
+	r.awaitWithGrace(when+": a failing health check", 0, func(ctx context.Context) error {
 		_, err := r.request(ctx, http.MethodGet, "/healthz", nil)
 		if reason = healthReason(err); reason == "" {
 			since = time.Now()

@@ -73,7 +73,7 @@ func (w *workspace) newCommand(ctx context.Context, args []string) *exec.Cmd {
 
 // espresso runs a command that must succeed, and returns its standard output.
 func (w *workspace) espresso(args ...string) []byte {
-	ctx, cancel := context.WithTimeout(w.t.Context(), waitLimit)
+	ctx, cancel := withWaitLimit(w.t.Context(), waitLimit)
 	defer cancel()
 	var messages bytes.Buffer
 	cmd := w.newCommand(ctx, args)
@@ -131,7 +131,13 @@ func (p *process) stop() error {
 // await repeats a step until it succeeds. It fails at once if one of the workspace's processes has exited.
 func (w *workspace) await(what string, s step) {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), waitLimit)
+	w.awaitWithGrace(what, waitLimit, s)
+}
+
+// awaitWithGrace is like await, with the given allowance for a busy machine.
+func (w *workspace) awaitWithGrace(what string, grace time.Duration, s step) {
+	w.t.Helper()
+	ctx, cancel := withWaitLimit(w.t.Context(), grace)
 	defer cancel()
 	for err := s(ctx); err != nil; err = s(ctx) {
 		for _, p := range w.processes {

@@ -98,7 +98,7 @@ func (w *world) runLane(t *testing.T, s *service, queue <-chan plan) {
 	l.account = l.saveAccount(w.shared.newAccount()) // All chains fund the same accounts.
 	program := s.open(l)
 	for p := range queue {
-		w.awaitNextTrial(t.Context())
+		w.pace.awaitNextTrial(t.Context())
 		t.Run(p.String(), func(t *testing.T) { l.runTrial(t, p, program) })
 	}
 }
