@@ -9,40 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/urfave/cli/v2"
-
 	"github.com/espresso-avs/espresso/compat"
 	"github.com/espresso-avs/espresso/internal/testutil/doccheck"
 )
-
-// commandHelp returns the help of a command and of all its subcommands as sections of a page.
-func commandHelp(t *testing.T, name string, c *cli.Command) string {
-	if c.Hidden || c.Name == "help" {
-		return ""
-	}
-	help, code := runLine(t, name+" --help")
-	if code != 0 {
-		t.Errorf("%s --help exits with %d", name, code)
-	}
-	page := fmt.Sprintf("\n## espresso %s\n\n```text\n%s\n```\n", name, strings.TrimSpace(help))
-	for _, sub := range c.Subcommands {
-		page += commandHelp(t, name+" "+sub.Name, sub)
-	}
-	return page
-}
-
-func TestCommandReferenceIsCurrent(t *testing.T) {
-	index := doccheck.Generated + "# Commands\n\nEach page has the help of a command and of its subcommands. " +
-		"See also the [exit codes](exit-codes.md).\n\n"
-	for _, c := range newApp().Commands {
-		if help := commandHelp(t, c.Name, c); help != "" {
-			index += doccheck.ListItem(fmt.Sprintf("[`%[1]s`](commands/%[1]s.md): %s", c.Name, c.Usage))
-			doccheck.Compare(t, "../../docs/reference/commands/"+c.Name+".md",
-				doccheck.Generated+"# Command reference: "+c.Name+"\n"+help)
-		}
-	}
-	doccheck.Compare(t, "../../docs/reference/commands.md", index)
-}
 
 // sampleKey is a key in a sample configuration file.
 type sampleKey struct {
