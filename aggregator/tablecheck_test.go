@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ethereum/go-ethereum/ethclient"
+
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
@@ -128,5 +130,22 @@ func (tc *testChain) recoverWithAFalseTable(t *testing.T, p *process, r *aggrega
 	}
 	if _, err := r.Run(t.Context()); !errors.Is(err, tablecheck.ErrFalse) || p.nonce() != paid {
 		t.Fatalf("a resume with a false table: %v, after %d transactions", err, p.nonce()-paid)
+	}
+}
+
+func TestAggregatorRestartsAndPostsWithoutFinalizedState(t *testing.T) {
+	w := newTestChain(t)
+	p := w.newProcess(t)
+	w.Mine(t, 10)
+	pruned, err := ethclient.Dial(rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{Finality: 8, StateKept: 4}).URL)
+	must(t, err)
+	for epoch, client := range []*ethclient.Client{w.L1.Client(), pruned} {
+		root := params.Root(types.Epoch(epoch))
+		w.growTo(t, root)
+		p.wire.Client = client
+		p.start()
+		p.steps(4)
+		w.wantFinal(t, root)
+		p.kill()
 	}
 }

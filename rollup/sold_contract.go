@@ -8,6 +8,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/types"
@@ -48,7 +49,27 @@ func SaleIn(c *marketplace.Contract, seller common.Address) *derive.Sale {
 		RoundSeconds: c.Round}
 }
 
+// holding falls back to the latest state, because geth prunes the finalized one while finality is overdue. The result
+// is the same, because a settled sale never changes and records the block of its settlement.
 func (s *contractSource) holding(ctx context.Context, round uint64, at types.L1Ref) (market.Holding, uint64, error) {
+	holding, period, err := s.holdingAt(ctx, round, at)
+	if !errors.Is(err, chain.ErrUnavailable) {
+		return holding, period, err
+	}
+	head, headErr := s.l1.chain.Head(ctx)
+	if headErr != nil || head.Number <= at.Number {
+		return holding, period, err
+	}
+	if ancestor, readErr := s.l1.chain.Number(ctx, at.Number); readErr != nil || ancestor != at {
+		return holding, period, err
+	}
+	if holding, period, err = s.holdingAt(ctx, round, head); holding.SettledAt > at.Number {
+		holding = market.Holding{}
+	}
+	return holding, period, err
+}
+
+func (s *contractSource) holdingAt(ctx context.Context, round uint64, at types.L1Ref) (market.Holding, uint64, error) {
 	c, err := s.at(ctx, at)
 	if err != nil {
 		return market.Holding{}, 0, err
