@@ -81,6 +81,7 @@ func newSlasherFixture(t *testing.T) *slasherFixture {
 	c.check(err)
 	c.check(deploy.Genesis(t.Context(), l1.Client(), owner, c.d, 0))
 	c.check(l1.Mine(int(l1.Finality()))) // Finalize the light client's start on L1.
+	c.check(l1.Skip(devl1.GenesisAge))   // The endpoint would otherwise count as stale.
 
 	c.check(c.d.Save(c.path("deployment.json")))
 	c.check(keystore.CreateECDSA(c.path("key.json"), l1.Account(7).Key, mustPassword(t), keystore.Light))

@@ -160,14 +160,18 @@ func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash
 		if err != nil || slices.ContainsFunc(members, hasKey) {
 			return members, err
 		}
-		head, err := currentHead(ctx, l1.Chain)
+		_, behind := currentHead(ctx, l1.Chain)
+		head, err := l1.Chain.Head(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("this BLS key is not registered as of L1 block %d: %w", final.Number, err)
+			return nil, err
 		}
 		if members, _, err = l1.Table(ctx, head); err != nil {
 			return nil, err
 		}
 		if !slices.ContainsFunc(members, hasKey) {
+			if behind != nil {
+				return nil, fmt.Errorf("this BLS key is not registered yet, but %w", behind)
+			}
 			return nil, InputError{operator.ErrNotMember}
 		}
 		checked = final
