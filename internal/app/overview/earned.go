@@ -51,6 +51,9 @@ func readEarned(ctx context.Context, urls []string, d *deploy.Deployment, self t
 	for err == nil && !history.Complete() {
 		err = history.Extend(ctx)
 	}
+	if err != nil && history.From == final.Number { // A single block is no evidence that nothing was earned.
+		return sumRewards(0, nil)
+	}
 	if len(history.Rewards) < registry.KeptRewards {
 		return sumRewards(history.From, history.Rewards)
 	}
