@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/IETHPOSDeposit"
@@ -255,11 +256,18 @@ func (m *trader) runSlasher(w *spendingWorld) {
 	defer w.use(m.account)
 	w.configure("slasher", "operators: [$NODE]\n")
 	w.l1Link.behave()
+	// The slasher is only healthy if its source has a recent block. That block must come last, because the slasher
+	// begins to read at the round of the newest block.
+	catchUp := sync.OnceFunc(func() { m.publish(uint64(time.Now().Unix()), 3) })
 	service := spendingService{done: func(w *spendingWorld) bool {
 		owed, err := m.contract.Owed(w.t.Context(), nil, common.Address{0xab})
 		w.check(err)
+		if owed.Int64() != 2e16 {
+			return false
+		}
+		catchUp()
 		_, metrics := getText("http://" + w.vars["LISTEN"] + "/metrics")
-		return owed.Int64() == 2e16 && strings.Contains(metrics, "espresso_marketplace_broken_rounds 0") &&
+		return strings.Contains(metrics, "espresso_marketplace_broken_rounds 0") &&
 			strings.Contains(metrics, `espresso_marketplace_transactions_total{action="contradict"} 1`)
 	}}
 	out, err := service.run(w.t.Context(), w, "slasher run --broadcast --config @slasher.yaml", false, false)

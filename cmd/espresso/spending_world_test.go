@@ -269,7 +269,7 @@ func (s *spendingService) run(ctx context.Context, w *spendingWorld, line string
 				w.t.Errorf("the metrics do not show the empty account:\n%s", metrics)
 			}
 		}
-		return unhealthy != nil || !wantUnhealthy && status == http.StatusOK && (dry || s.done(w))
+		return unhealthy != nil || !wantUnhealthy && (dry || s.done(w)) && status == http.StatusOK
 	})
 	stop()
 	<-ended
