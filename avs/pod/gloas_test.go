@@ -25,6 +25,35 @@ func (w *world) mineWhileDeferred(message string) {
 	}
 }
 
+// steppedChain mines exactly one block for each transaction. Fast mode may add an empty one, which would apply a
+// deferred request.
+type steppedChain struct {
+	*ethclient.Client
+	w      *world
+	polled func() // called whenever the block number is read
+}
+
+func (c steppedChain) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	if err := c.Client.SendTransaction(ctx, tx); err != nil {
+		return err
+	}
+	return c.w.l1.Mine(1)
+}
+
+func (c steppedChain) BlockNumber(ctx context.Context) (uint64, error) {
+	c.polled()
+	return c.Client.BlockNumber(ctx)
+}
+
+// openStepped turns fast mode off, and opens the pod on a steppedChain.
+func (w *world) openStepped() *pod.Pod {
+	w.Helper()
+	must(w, w.l1.Fast(false))
+	p, err := pod.Open(w.Context(), steppedChain{w.l1.Client(), w, func() {}}, w.cfg)
+	must(w, err)
+	return p
+}
+
 func TestRequestsActOnceUnderGloas(t *testing.T) {
 	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
@@ -33,14 +62,16 @@ func TestRequestsActOnceUnderGloas(t *testing.T) {
 	large, small := w.restake(p, 2, 100e9, 1), w.restake(p, 1, 32e9, 2, 3)
 	w.mineEpochs(2)
 	must(t, w.l1.ForkToGloas())
+	p = w.openStepped()
 	w.confirms("3 ETH is queued")(p.RequestExit(ctx, w.node, large, 3e9, true))
 
-	// A run is interrupted in its request's block, and is repeated at once without its journal.
-	w.interrupted(func(ctx context.Context, p *pod.Pod) error {
-		_, err := p.RequestExit(ctx, w.node, large, 5e9, true)
-		return err
-	}, pod.Exit)
-	w.skips("5 ETH is queued")(w.open().RequestExit(ctx, w.node, large, 5e9, true))
+	// The newest block has a request that no journal records.
+	planned, err := p.RequestExit(ctx, w.node, large, 5e9, false)
+	must(t, err)
+	step := planned.Steps[0]
+	w.submit(owner, 0, step.To, step.Value.Int(), step.Data)
+	must(t, w.l1.Mine(1))
+	w.skips("5 ETH is queued")(w.openStepped().RequestExit(ctx, w.node, large, 5e9, true))
 
 	// The request's payload is orphaned, and the transaction is mined again in the last block that the run waits for.
 	waits := 0
@@ -54,24 +85,13 @@ func TestRequestsActOnceUnderGloas(t *testing.T) {
 			w.mineWhileDeferred(message)
 		}
 	}
-	w.confirms("7 ETH is queued")(w.open().RequestExit(ctx, w.node, large, 7e9, true))
+	w.confirms("7 ETH is queued")(w.openStepped().RequestExit(ctx, w.node, large, 7e9, true))
 
 	w.confirms("now has compounding")(p.SwitchToCompounding(ctx, w.node, small[:1], true))
 	w.confirms("it exits in epoch")(p.RequestExit(ctx, w.node, small[:1], 0, true))
 	w.confirms("consolidation is queued")(p.Consolidate(ctx, w.node, small[1:], large[0], true))
 	w.mineEpochs(2)
 	w.wantBalance(large[0], (100-3-5-7+32)*1e9)
-}
-
-// polledChain calls a function whenever the block number is read.
-type polledChain struct {
-	*ethclient.Client
-	polled func()
-}
-
-func (c polledChain) BlockNumber(ctx context.Context) (uint64, error) {
-	c.polled()
-	return c.Client.BlockNumber(ctx)
 }
 
 // The beacon head advances, but no execution block follows the request, so nothing shows that it was applied.
@@ -101,7 +121,8 @@ func TestRequestStaysUnconfirmedWhilePayloadsAreWithheld(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	withheld := 0
-	p, err := pod.Open(ctx, polledChain{w.l1.Client(), func() {
+	must(t, w.l1.Fast(false))
+	p, err := pod.Open(ctx, steppedChain{w.l1.Client(), w, func() {
 		if slot.Load() != 0 {
 			slot.Add(2) // One slot is missed, and the next one has no payload.
 			if withheld++; withheld == 6 {
@@ -114,7 +135,7 @@ func TestRequestStaysUnconfirmedWhilePayloadsAreWithheld(t *testing.T) {
 		t.Fatalf("got %v", err)
 	}
 	w.cfg.Notify = w.mineWhileDeferred
-	w.skips("3 ETH is queued")(w.open().RequestExit(t.Context(), w.node, keys, 3e9, true))
+	w.skips("3 ETH is queued")(w.openStepped().RequestExit(t.Context(), w.node, keys, 3e9, true))
 }
 
 func TestGloasOnlyRestrictsWhatNeedsANewProof(t *testing.T) {
