@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -108,7 +109,7 @@ func (s *sim) checkProgress() {
 		if !o.isOn() || !isCurrent(o) || !o.isMember() || !o.member.Key.Equal(o.key.Public()) ||
 			!s.hasQuorum(o.zone, (*simOperator).canSync) {
 			o.excused, o.excusedProtected = time.Now(), time.Now()
-		} else if !s.hasQuorum(o.zone, isCurrent) { // Cut-offs and key shares need the payloads.
+		} else if !s.hasQuorum(o.zone, isCurrent) { // Cut-offs, key shares and purchases from builders need the payloads.
 			o.excusedProtected = time.Now()
 		}
 		s.checkOperator(o)
@@ -145,7 +146,7 @@ func (s *sim) checkOperator(o *simOperator) {
 	switch age := time.Since(s.blocks[min(p.tip, s.height())].at); {
 	case due && s.exceeds(age, simDeliveryLimit):
 		s.failf("the newest block of node %d is %.0f s old, although it can reach a quorum", o.index, age.Seconds())
-	case due && withoutVote > simRecoveryLimit:
+	case due && withoutVote > simRecoveryLimit && !p.sitsOutEra():
 		s.failf("node %d does not vote, although it can reach a quorum", o.index)
 	case max(time.Since(p.advanced), withoutVote) > simHealthLimit:
 		s.checkUnhealthy(o, "has not voted or has served no new block")
@@ -156,6 +157,12 @@ func (s *sim) checkOperator(o *simOperator) {
 	if _, pending := p.node.pool.Size(); pending > 4*o.cfg.Payload.MaxBytes {
 		s.failf("node %d has %d bytes in its mempool", o.index, pending)
 	}
+}
+
+// sitsOutEra reports whether the node's health check says that it has timed out the era. Rule R7 makes it unlikely that
+// the era then continues, but cannot exclude it.
+func (p *simProcess) sitsOutEra() bool {
+	return slices.ContainsFunc(p.problems(), func(reason string) bool { return strings.HasPrefix(reason, "era:") })
 }
 
 func (s *sim) checkUnhealthy(o *simOperator, why string) {
@@ -175,7 +182,7 @@ func (s *sim) checkPending(tx *simTx) {
 	}
 	for _, o := range s.operators {
 		excused := o.excused
-		if tx.kind == simFair || tx.kind == simEncrypted {
+		if tx.kind == simFair || tx.kind == simEncrypted || tx.kind == simPaid {
 			excused = o.excusedProtected
 		}
 		if (tx.entry == nil || tx.entry == o) && s.exceeds(time.Since(excused), simRecoveryLimit) {
@@ -239,9 +246,13 @@ func (s *sim) checkIdleOperator(o *simOperator, ended time.Time) error {
 	pending, _ := p.node.pool.Size()
 	held, _, _ := p.node.batches.Size()
 	size := wanNodeResult{Disk: diskUsage(o.cfg.DataDir)}.diskMB()
+	mustVote := o.isMember() && !p.sitsOutEra()
+	if p.sitsOutEra() {
+		s.counts["runs that end with a lone era timeout"] = 1
+	}
 	if err := errors.Join(
-		errorIf(o.isMember() && p.voted.Load() < ended.Unix(), "it does not vote"),
-		errorIf(o.isMember() && len(p.problems()) > 0, "it is unhealthy: %q", p.problems()),
+		errorIf(mustVote && p.voted.Load() < ended.Unix(), "it does not vote"),
+		errorIf(mustVote && len(p.problems()) > 0, "it is unhealthy: %q", p.problems()),
 		errorIf(pending > 0 || held > 32, "it still holds %d transactions and %d batches", pending, held),
 		errorIf(size > float64(40e6+6*s.orderedSize+20_000*len(s.blocks))/1e6, "it uses %.0f MB of disk", size),
 	); err != nil {

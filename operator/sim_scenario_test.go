@@ -208,4 +208,9 @@ func (g *simGenerator) chooseSettings() {
 			Config: fmt.Sprintf("{start_from: %s, storage: {%s}}",
 				pickOne(g.Rand, FromCheckpoint, FromCheckpoint, FromGenesis), strings.Join(storage, ", "))})
 	}
+	for i, o := range g.Operators {
+		if g.chance(20) {
+			g.Operators[i].Config = "{consensus: {no_vote_broadcast: true}, " + o.Config[1:]
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 	"syscall"
 	"testing"
@@ -56,6 +57,13 @@ func (o *simOperator) openSigner(p *simProcess) (_ Signer, closeAll func()) {
 	}
 }
 
+// signerPipe is a node's connection to its signer. A pipe has no buffer, so if both ends closed TLS at once, they would
+// wait for each other while the node holds a mutex, which stops virtual time.
+type signerPipe struct{ net.Conn }
+
+// SetWriteDeadline is only called when TLS is about to send its closing message.
+func (p signerPipe) SetWriteDeadline(time.Time) error { return p.Close() }
+
 // simSigner audits a node's signatures, and fails its writes while the disk is full.
 type simSigner struct {
 	simKeeper
@@ -86,6 +94,9 @@ func (k simSigner) Sign(statement types.Statement) (types.Signature, error) {
 	if timeout, ok := statement.(types.Timeout); ok && timeout.View == types.ViewEra {
 		s.eraTimedOut.Store(time.Now().Unix())
 	}
+	if !k.Public().Equal(k.o.member.Key) {
+		s.audit.doubtful.Store(s.start.Domain.Digest(statement), nil)
+	}
 	if earlier := s.audit.record(k.Public().Hash(), s.start.Domain.Digest(statement), statement); earlier != nil {
 		s.failf("operator %d can be slashed for signing %+v and %+v", k.o.index, earlier, statement)
 	}
@@ -95,7 +106,8 @@ func (k simSigner) Sign(statement types.Statement) (types.Signature, error) {
 // simAudit remembers what each key has signed in all its processes, independently of the vault.
 type simAudit struct {
 	verify.BLS
-	digests sync.Map
+	digests  sync.Map
+	doubtful sync.Map // The digests that a node has signed with a key that its operator has replaced.
 
 	mu     sync.Mutex // Guards signed.
 	signed map[types.Hash][]types.Statement
@@ -105,7 +117,8 @@ type simAudit struct {
 // CPU time. The clients and the full nodes verify every signature.
 func (a *simAudit) Verify(claims ...verify.Claim) error {
 	for _, claim := range claims {
-		if _, signed := a.digests.Load(claim.Digest); !signed {
+		_, doubtful := a.doubtful.Load(claim.Digest)
+		if _, signed := a.digests.Load(claim.Digest); !signed || doubtful {
 			return a.BLS.Verify(claims...)
 		}
 	}

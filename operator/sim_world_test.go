@@ -96,7 +96,11 @@ func (s *sim) listenLocally(address string) net.Listener {
 
 func (s *sim) dialSocket(ctx context.Context, network, address string) (net.Conn, error) {
 	if l, ok := s.local.Load(address); ok {
-		return l.(*pipetest.Listener).Client().Transport.(*http.Transport).DialContext(ctx, network, address)
+		conn, err := l.(*pipetest.Listener).Client().Transport.(*http.Transport).DialContext(ctx, network, address)
+		if err == nil && address != simL1Address {
+			conn = signerPipe{conn}
+		}
+		return conn, err
 	}
 	host, _ := ctx.Value(simHostKey{}).(*simnet.Host)
 	return cmp.Or(host, s.users).Dial(ctx, address)
