@@ -1,6 +1,5 @@
-# Configuration of a builder, which pays leaders to include transactions and bundles (docs/markets/builders.md). Start
-# it
-# with:
+# Configuration of a builder, which pays leaders to include transactions and bundles (docs/markets/builders.md).
+# Start it with:
 #   espresso builder run --config builder.yaml
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #

@@ -21,8 +21,8 @@ vault: vault
 # node only.
 listen: 127.0.0.1:9480
 
-# Address that serves /healthz and /metrics over plain HTTP (docs/running/monitoring.md). Leave it empty to disable
-# them.
+# Address that serves /healthz and /metrics over plain HTTP (docs/running/monitoring.md).
+# Leave it empty to disable them.
 health_listen: 127.0.0.1:9481
 
 # The TLS files, which `espresso signer certs` generates.

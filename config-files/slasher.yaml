@@ -2,7 +2,7 @@
 #   espresso slasher run --config slasher.yaml --broadcast
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #
-# Anyone can run a slasher, because the contract only checks signatures. docs/services/slasher.md lists the offenses.
+# Anyone can run a slasher, because the contract only checks signatures. docs/services/evidence.md lists the offenses.
 
 # The directory of the evidence store (the file "docket") and the transaction journal. Do not delete it.
 data_dir: data/slasher

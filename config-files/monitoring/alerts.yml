@@ -146,7 +146,7 @@ groups:
           summary: "{{ $labels.instance }} leaves the stake table in {{ $value }} epochs"
           description: >-
             The operator has deregistered, or was ejected because it was unresponsive or had too little stake. `espresso
-            operator status` shows which (docs/operators/operator.md).
+            operator status` shows which (docs/operators/stake.md).
   - name: espresso-storage
     rules:
       - alert: EspressoDiskFull
@@ -211,7 +211,7 @@ groups:
           summary: "No checkpoint has reached Ethereum for an hour"
           description: >-
             Check the aggregator's /healthz. If the stake table on Ethereum has expired, run `espresso aggregator
-            resume` (docs/services/aggregator.md).
+            resume` (docs/services/checkpoints.md).
       - alert: EspressoCheckpointFundLow
         expr: espresso_aggregator_fund_payments_left < 200
         for: 30m

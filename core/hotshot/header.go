@@ -63,8 +63,7 @@ func (m *Machine) isSuccessor(b *types.Block, parent *blockNode) bool {
 }
 
 // matchesLocalView reports whether a block agrees with this node's clock, view of L1, stake table and coins. If it does
-// not,
-// the node delays its vote instead of rejecting the block, because the node itself may be behind.
+// not, the node delays its vote instead of rejecting the block, because the node itself may be behind.
 func (m *Machine) matchesLocalView(n *blockNode) bool {
 	h := &n.block.Header
 	late := m.isTableExpired(h.L1)

@@ -1,5 +1,5 @@
 // Package tablecheck compares certified stake tables with the stake on EigenLayer. A quorum can certify any table, and
-// the light client cannot detect that, so the aggregator and the slasher do (docs/services/aggregator.md).
+// the light client cannot detect that, so the aggregator and the slasher do (docs/services/checkpoints.md).
 //
 // A table is only false if a quorum of the Ethereum endpoints has returned a different one for every L1 block at which
 // honest operators could have read it. If that cannot be established, the table is unchecked.
