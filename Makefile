@@ -142,6 +142,25 @@ launch-test: ## run docs/admin/launch.md on anvil and under the Amsterdam rules 
 rollup-test: ## run docs/rollups/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest
 
+ETHEREUM := internal/testutil/ethereumtest
+BEACON := $(ETHEREUM)/testdata/beacon
+
+$(BEACON)/node_modules/.package-lock.json: $(BEACON)/package-lock.json
+	npm ci --ignore-scripts --prefix $(BEACON)
+
+$(BEACON)/dist/main.js: $(BEACON)/node_modules/.package-lock.json $(wildcard $(BEACON)/src/*.ts)
+	npm run build --prefix $(BEACON)
+
+# Profile-guided optimization would recompile all packages that geth shares with this project.
+bin/ethereum/geth: $(ETHEREUM)/testdata/geth/go.mod
+	CGO_ENABLED=0 go build -C $(<D) -trimpath -pgo=off -o "$(CURDIR)/$@" github.com/ethereum/go-ethereum/cmd/geth
+
+.PHONY: ethereum-test
+ethereum-test: build bin/ethereum/geth $(BEACON)/dist/main.js ## run the operator guides on geth and Lodestar (needs npm)
+	rm -rf bin/ethereum/_artifacts
+	PATH="$(CURDIR)/bin:$(CURDIR)/bin/ethereum:$$PATH" ETHEREUM_TEST=1 \
+	  go test -v -count 1 -timeout 1h -artifacts -outputdir "$(CURDIR)/bin/ethereum" ./$(ETHEREUM)
+
 TRIALS ?= .
 
 services-test: ## run every service against faulty dependencies; select with TRIALS=regexp, or TRIALS=ci

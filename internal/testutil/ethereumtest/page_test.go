@@ -1,0 +1,75 @@
+package ethereumtest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// command is a line for bash.
+type command string
+
+// with returns the command with a value for a flag. It replaces the page's example value if there is one.
+func (c command) with(flag, value string) command {
+	words := strings.Fields(string(c))
+	if i := slices.Index(words, flag); i >= 0 {
+		words[i+1] = value
+	} else {
+		words = append(words, flag, value)
+	}
+	return command(strings.Join(words, " "))
+}
+
+// without returns the command without a flag that has no value.
+func (c command) without(flag string) command {
+	return command(strings.Replace(string(c), " "+flag, "", 1))
+}
+
+// page holds the commands of a page of the manual that the test has not used yet.
+type page struct {
+	t        *testing.T
+	name     string
+	commands []command
+}
+
+var commandLine = regexp.MustCompile(`(?m)^ *espresso (?:operator|marketplace) .*$`)
+
+func readPage(t *testing.T, name string) *page {
+	raw, err := os.ReadFile(filepath.Join("../../../docs", name))
+	must(t, err)
+	p := &page{t: t, name: name}
+	for _, line := range commandLine.FindAllString(strings.ReplaceAll(string(raw), "\\\n", ""), -1) {
+		p.commands = append(p.commands, command(strings.Join(strings.Fields(line), " ")))
+	}
+	return p
+}
+
+// next removes and returns the first command that starts with "espresso" and the given words.
+func (p *page) next(words string) command {
+	p.t.Helper()
+	for i, c := range p.commands {
+		if strings.HasPrefix(string(c)+" ", "espresso "+words+" ") {
+			p.commands = slices.Delete(p.commands, i, i+1)
+			return c
+		}
+	}
+	p.t.Fatalf("%s has no further command `espresso %s`", p.name, words)
+	return ""
+}
+
+// requireAllUsed fails if the page has a command that the test does not run.
+func (p *page) requireAllUsed() {
+	for _, c := range p.commands {
+		p.t.Errorf("the test does not run this command of %s: %s", p.name, c)
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
