@@ -67,7 +67,9 @@ EXTENDED ?= vulncheck $(filter-out extended-test launch-test rollup-test,$(ALL_T
 extended-test: FOR = 10m
 extended-test: ## run all tests that .ci/run leaves out, which takes hours; select parts with EXTENDED='fuzz hunt'
 	.ci/install-tools
-	PATH="$$PATH:$(CURDIR)/bin/tools/bin" $(MAKE) --keep-going FOR=$(FOR) $(EXTENDED)
+	go build -C internal/app/altda/testdata/opclient -o "$(CURDIR)/bin/opclient" .
+	REQUIRE_TOOLS=1 ESPRESSO_OP_CLIENT="$(CURDIR)/bin/opclient" PATH="$$PATH:$(CURDIR)/bin/tools/bin" \
+	  $(MAKE) --keep-going FOR=$(FOR) $(EXTENDED)
 
 extended-list: ## list the parts of extended-test
 	@echo $(EXTENDED)
