@@ -161,6 +161,8 @@ func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 			return hotshot.SharesAvailable{Block: r.Hash}, nil
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
+		case errors.Is(err, availability.ErrUnknownEpoch):
+			return nil, nil // The node has caught up by several epochs while it waited for the share.
 		case errors.As(err, &refused), errors.Is(err, availability.ErrUnavailable),
 			errors.Is(err, availability.ErrNotMember):
 			ex.log.Debug().Err(err).Stringer("slot", r.Block.Slot).Msg(

@@ -2,6 +2,7 @@ package proposer
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/availability"
 )
 
 // disperser erasure-codes a payload, and stores it with this node's shares. The other operators' shares are sent before
@@ -223,6 +225,9 @@ func (b *payloadBuilder) makePayload(ctx context.Context,
 	}
 	b.lastBuiltAt = b.now()
 	commitment, da, err := b.disperser.Disperse(ctx, r.Slot, d)
+	if errors.Is(err, availability.ErrUnknownEpoch) {
+		return nil, false, nil // The node has caught up by several epochs since the request.
+	}
 	if err != nil {
 		return nil, false, fmt.Errorf("disperse payload: %w", err)
 	}
