@@ -28,6 +28,11 @@ func TestOperatorCommandsUseTheConfigurationAndAProof(t *testing.T) {
 	s.refused(register+"edited.json", "invalid proof of possession")
 	s.refused(register+"foreign.json", "different network")
 	s.refused(register+"bls.json", "is not a proof of possession")
+	s.write("other.yaml", "deployment: deployment.json\nl1_rpc: ['"+rpc+"']\np2p: {socket: '127.0.0.1:9472'}\n"+
+		"account: {address: '"+other+"'}\nkey: {keystore: bls.json, password_file: password}\n")
+	const onOtherNode = "operator register --deposit 32 --config other.yaml --ecdsa-keystore eth.json"
+	s.refused(onOtherNode, "BLS key is for operator "+other)
+	s.refused(onOtherNode+" --proof proof.json", "--socket is required")
 	s.prints(register+"proof.json", "done: 6 steps") // The rejected runs have sent nothing.
 
 	s.must("operator socket --socket 127.0.0.1:9471 --broadcast")

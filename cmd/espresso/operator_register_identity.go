@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
@@ -24,20 +25,38 @@ func (e *operatorSession) identity(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	saved, err := e.loadKey(c, op)
+	configured, err := e.configuredSocket(c)
 	if err != nil {
 		return err
 	}
-	if cfg := operatorConfig(c); cfg != nil {
-		saved = cmp.Or(cfg.P2P.Socket, saved)
+	proven, err := e.loadKey(c, op)
+	if err != nil {
+		return err
 	}
 	if c.String("socket") == "" {
-		if err := defaultSocket(c, op, saved); err != nil {
+		if err := defaultSocket(c, op, cmp.Or(configured, proven)); err != nil {
 			return err
 		}
 	}
 	e.cfg.Socket, e.cfg.ReplaceKey = strings.TrimSpace(c.String("socket")), c.Bool("replace-key")
 	return checkSocket(c)
+}
+
+// configuredSocket returns the socket in operator.yaml, or "" if that file is for a different operator. It returns an
+// error if the command would register that other operator's BLS key, because a key can only be registered once.
+func (e *operatorSession) configuredSocket(c *cli.Context) (string, error) {
+	cfg, self := operatorConfig(c), cmp.Or(e.cfg.Operator, e.cfg.Wallet.Address)
+	switch {
+	case cfg == nil:
+		return "", nil
+	case cfg.Account.Address == "" || common.HexToAddress(cfg.Account.Address) == self:
+		return cfg.P2P.Socket, nil
+	case cfg.Key.Keystore != "" && c.Path("bls-keystore") == cfg.Key.Keystore:
+		return "", fmt.Errorf("the configuration's BLS key is for operator %s, not %s: use that account, name it "+
+			"with --operator if the sender acts for it, or change account.address", cfg.Account.Address, self)
+	default:
+		return "", nil
+	}
 }
 
 // loadKey reads --proof or --bls-keystore. It returns the socket in the proof, if there is one.
