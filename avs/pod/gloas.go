@@ -101,6 +101,14 @@ func (p *Pod) confirmLock(fork gloasFork, consequence string) error {
 	return nil
 }
 
+// warnOfRestaking warns that verifying a validator locks its ETH, if the fork is active or scheduled.
+func (p *Pod) warnOfRestaking(fork gloasFork) {
+	if fork.scheduled() {
+		p.cfg.Notify(fmt.Sprintf("warning: %s. After the fork, a pod with a restaked validator cannot complete a new "+
+			"checkpoint, so the ETH that reaches it is locked until EigenLayer upgrades its pods", fork))
+	}
+}
+
 // confirmExit confirms a request that moves ETH from validators into the pod. node may be nil.
 func (p *Pod) confirmExit(ctx context.Context, node *beaconchain.Node) error {
 	fork, err := p.readGloas(ctx, node)

@@ -14,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
 
+	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/pod"
 )
@@ -212,4 +213,28 @@ func TestGloasIsDetectedWithoutABeaconNode(t *testing.T) {
 		!errors.Is(withdraw, declined) {
 		t.Errorf("exit: %v; withdraw: %v", exit, withdraw)
 	}
+}
+
+func TestVerifyWarnsThatGloasLocksRestakedETH(t *testing.T) {
+	t.Parallel()
+	w, ctx, messages := newWorld(t), t.Context(), ""
+	w.cfg.Notify = func(message string) { messages += message }
+	p, file := w.open(), t.TempDir()+"/proofs.json"
+	_, err := p.Create(ctx, true)
+	must(t, err)
+	_, err = p.Deposit(ctx, w.file(p, 1, 32e9, 1), true)
+	must(t, errors.Join(err, w.l1.Mine(1)))
+	warns := func(p *pod.Pod, node *beaconchain.Node, fork string) {
+		t.Helper()
+		messages = ""
+		_, _, err := p.Verify(ctx, pod.Source{Node: node, File: file}, false)
+		if err != nil || !strings.Contains(messages, fork) || !strings.Contains(messages, "is locked") {
+			t.Fatalf("got %q, want a warning with %q: %v", messages, fork, err)
+		}
+	}
+	warns(p, w.proxy("/spec", respond(`{"data":{"SHARD_COMMITTEE_PERIOD":"0","GLOAS_FORK_EPOCH":"900"}}`)),
+		"scheduled for epoch 900")
+	forked, err := pod.Open(ctx, amsterdamChain{w.l1.Client()}, w.cfg)
+	must(t, err)
+	warns(forked, nil, "fork is active") // It uses the proofs that the first run has saved.
 }

@@ -60,7 +60,13 @@ func (p *Pod) Verify(ctx context.Context, from Source, send bool) (steps []Step,
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(missing) == 0 && from.Node != nil {
+	if len(missing) > 0 {
+		fork, err := p.readGloas(ctx, nil) // Saved proofs must work without a beacon node.
+		if err != nil {
+			return nil, nil, err
+		}
+		p.warnOfRestaking(fork)
+	} else if from.Node != nil {
 		if proofs, err = p.ProveValidators(ctx, from); err != nil {
 			return nil, nil, err
 		}
@@ -136,9 +142,11 @@ func (p *Pod) unlistedValidator(ctx context.Context, from Source, proofs *Proofs
 
 // ProveValidators generates and saves proofs for all validators that the pod can verify and has not verified yet.
 func (p *Pod) ProveValidators(ctx context.Context, from Source) (*Proofs, error) {
-	if _, err := p.needProofs(ctx, from.Node); err != nil {
+	fork, err := p.needProofs(ctx, from.Node)
+	if err != nil {
 		return nil, err
 	}
+	p.warnOfRestaking(fork)
 	if err := p.awaitBlockAfterCheckpoint(ctx); err != nil {
 		return nil, err
 	}
