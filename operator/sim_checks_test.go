@@ -109,7 +109,8 @@ func (s *sim) checkProgress() {
 		if !o.isOn() || !isCurrent(o) || !o.isMember() || !o.member.Key.Equal(o.key.Public()) ||
 			!s.hasQuorum(o.zone, (*simOperator).canSync) {
 			o.excused, o.excusedProtected = time.Now(), time.Now()
-		} else if !s.hasQuorum(o.zone, isCurrent) { // Cut-offs, key shares and purchases from builders need the payloads.
+		} else if !s.hasQuorum(o.zone, isCurrent) {
+			// Cut-offs, key shares and purchases from builders need the payloads.
 			o.excusedProtected = time.Now()
 		}
 		s.checkOperator(o)
