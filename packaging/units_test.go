@@ -29,7 +29,14 @@ func TestUnitsOfferEveryKeyFileWithoutRequiringIt(t *testing.T) {
 			t.Errorf("%s has a condition", program)
 		}
 		for _, match := range keyFile.FindAllStringSubmatch(readText(t, "../config-files/"+program+".yaml"), -1) {
-			if name := match[1]; !strings.Contains(unit, "\nLoadCredential="+name+":/etc/espresso/keys/"+name+"\n") ||
+			name := match[1]
+			if program == "operator" && (name == "operator.json" || name == "operator.password") {
+				if strings.Contains(unit, name) {
+					t.Errorf("the node receives %s, which controls the stake and is only for commands", name)
+				}
+				continue
+			}
+			if !strings.Contains(unit, "\nLoadCredential="+name+":/etc/espresso/keys/"+name+"\n") ||
 				!strings.Contains(unit, "\nSetCredential="+name+":") {
 				t.Errorf("%s does not load %s as an optional credential", program, name)
 			}
