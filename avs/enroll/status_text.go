@@ -12,7 +12,7 @@ import (
 type statusLines struct{ strings.Builder }
 
 func (l *statusLines) add(name, text string, a ...any) {
-	fmt.Fprintf(l, "%-12s %s\n", name, fmt.Sprintf(text, a...))
+	_, _ = fmt.Fprintf(l, "%-12s %s\n", name, fmt.Sprintf(text, a...))
 }
 
 // inETH formats a stake's value.
