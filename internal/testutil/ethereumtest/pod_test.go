@@ -104,7 +104,7 @@ func (s *scenario) forkToGloas() {
 	s.l1.finalize()
 	s.staker.expect(1, p.fullExit, "--allow-locked")
 	s.staker.expect(1, p.withdraw.with("--amount", "200"), "--allow-locked")
-	s.staker.expect(1, p.checkpoint)
+	s.staker.expect(1, p.checkpoint, "the beacon chain is at fork gloas")
 	if sent := s.stakerNonce() - nonce; sent != 0 {
 		s.t.Errorf("the rejected commands sent %d transactions", sent)
 	}

@@ -74,7 +74,7 @@ func (m *terminal) expect(code int, c command, want ...string) string {
 	output := strings.TrimSpace(stderr.String() + stdout.String())
 	m.t.Logf("%s$ %s (%v)\n%s", filepath.Base(m.dir), c, time.Since(began).Round(time.Second), output)
 	if got := cmd.ProcessState.ExitCode(); got != code && code != anyCode {
-		m.t.Fatalf("the command exited with code %d, want %d (%v)", got, code, err)
+		m.t.Errorf("the command exited with code %d, want %d (%v)", got, code, err)
 	}
 	for _, text := range want {
 		if !strings.Contains(strings.Join(strings.Fields(output), " "), text) {
