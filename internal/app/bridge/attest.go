@@ -163,8 +163,23 @@ func (s *Session) Retract(ctx context.Context, operator common.Address, number u
 	if err != nil {
 		return err
 	}
-	if settled {
-		s.Note(fmt.Sprintf("the root of block %d has settled, so only the local history can change", number))
+	// After an export, the history must keep the attester stopped until the other wallet has sent the transaction.
+	awaitsWallet := false
+	if s.OnL1.Export && !settled {
+		root, err := s.Contract.shared.Attested(at(ctx), number, operator)
+		if err != nil {
+			return fmt.Errorf("read the attestation for block %d: %w", number, err)
+		}
+		if awaitsWallet = root != (common.Hash{}); awaitsWallet {
+			s.Note("once this transaction has been mined, run the command again to update the local history")
+		}
+	}
+	if settled || s.OnL1.Export && !awaitsWallet {
+		reason := "your attestation for block %d is not in the contract"
+		if settled {
+			reason = "the root of block %d has settled"
+		}
+		s.Note(fmt.Sprintf(reason+", so only the local history can change", number))
 		s.Result = Result{From: s.OnL1.Address, To: s.Contract.address, Value: new(hexutil.Big), Steps: []Step{}}
 	} else if _, err = s.send(ctx, s.OnL1, transaction{
 		what: fmt.Sprintf("retract the attestation to block %d", number),
@@ -176,7 +191,7 @@ func (s *Session) Retract(ctx context.Context, operator common.Address, number u
 	}); err != nil {
 		return err
 	}
-	if s.isDryRun() {
+	if s.isDryRun() || awaitsWallet {
 		return nil
 	}
 	return a.history.remove(number)

@@ -127,7 +127,14 @@ func switchToAnotherChain(w *world) {
 	if w.Nonce(w.t, 1) != before {
 		w.t.Fatal("the attester sent a transaction")
 	}
-	ok(w.t, w.session(1).Retract(w.t.Context(), w.L1.Account(1).Address, 5, dir))
+	export, operator := w.session(1), w.L1.Account(1).Address
+	export.OnL1.Sender, export.OnL1.Export = nil, true
+	ok(w.t, export.Retract(w.t.Context(), operator, 5, dir))
+	w.wantProblem(running, errConflict) // Nobody has sent the exported transaction yet.
+	ok(w.t, w.session(1).Retract(w.t.Context(), operator, 5, dir))
+	if ok(w.t, export.Retract(w.t.Context(), operator, 5, dir)); len(export.Result.Steps) > 0 {
+		w.t.Error("a completed retraction is exported again")
+	}
 	w.healthyRound(running)
 	w.wantAttestation(1, 5, common.Hash{})
 	w.wantAttestation(1, 11, w.node.root(11))
