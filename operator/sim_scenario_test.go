@@ -81,6 +81,7 @@ func newSimScenario(seed uint64) *simScenario {
 		mbit: pickOne(r, 4, 10, 50, 1000), faultsAt: pickOne(r, 20, 60, 60, 220) + r.IntN(40)}
 	protocol := pickOne(r, 2, 3, types.ProtocolLatest, types.ProtocolLatest)
 	g.Seed, g.PrunedL1, g.Checkpoint = seed, g.chance(70), pickOne(r, 5, 20, 60)
+	g.PrunedL1 = g.PrunedL1 && protocol >= 3 // Protocol 2 can need an archive endpoint at an epoch root.
 	g.SlowHistory = g.chance(50)
 	g.Network = fmt.Sprintf("n=%d,epoch=%d,protocol=%d,skew=%v,mbit=%d,slow=%d,far=%d", g.n, g.epoch, protocol,
 		pickOne(r, 0, 0, 0.3, -0.3, 1), g.mbit, r.IntN(2), r.IntN(2))
