@@ -159,3 +159,32 @@ func TestSubmitOnlyUsesAStaleNodeIfNoOtherResponds(t *testing.T) {
 		t.Errorf("the transaction did not go to the remaining node (%v)", err)
 	}
 }
+
+func TestSubmitReachesAStaleNodeIfTheOtherOneHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		listener, posted := pipetest.New(), make(chan struct{}, 1)
+		go httpx.Serve(t.Context(), listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.Host == "hung":
+				<-r.Context().Done()
+			case r.Method == http.MethodPost:
+				posted <- struct{}{}
+			case strings.HasSuffix(r.URL.Path, "/block-height"):
+				fmt.Fprint(w, 1)
+			default:
+				fmt.Fprint(w, `{"version": {"Version": {"major": 1}}, "fields": {"height": 1}}`)
+			}
+		}), httpx.ServerOptions{})
+		c, err := client.New([]string{"http://stale", "http://hung"}, client.WithHTTP(listener.Client()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		began := time.Now()
+		if _, err := c.Submit(ctx, 9, []byte("a")); len(posted) == 0 || time.Since(began) == 0 {
+			t.Errorf("the stale node was not tried after the other one: %v", err)
+		}
+		synctest.Wait()
+	})
+}

@@ -28,12 +28,18 @@ func (c *Client) tryCurrent(ctx context.Context, request nodeRequest) error {
 	if len(c.urls) == 1 {
 		return c.tryNodes(ctx, request)
 	}
-	skipped, responded := map[nodeURL]bool{}, false
+	skipped, hasFallback, responded := map[nodeURL]bool{}, false, false
 	err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) (err error) {
+		if deadline, ok := ctx.Deadline(); ok && hasFallback { // A node that hangs must leave time for the stale ones.
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+			defer cancel()
+		}
 		if skipped[base], err = c.isStale(ctx, base); err != nil {
 			return err
 		}
 		if skipped[base] {
+			hasFallback = true
 			return fmt.Errorf("%s: the node has no block of the last %v", base, staleAge)
 		}
 		err = request(ctx, base)
