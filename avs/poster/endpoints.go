@@ -103,7 +103,7 @@ func (en *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
 	request := func(ctx context.Context, c Chain) (*big.Int, error) {
 		return c.ChainID(ctx)
 	}
-	for _, got := range failover.All(ctx, en.group, en.group.Available(), request) {
+	for _, got := range failover.Poll(ctx, en.group, request) {
 		switch {
 		case got.Err != nil:
 			errs = append(errs, got.Err)

@@ -164,7 +164,7 @@ func (c *Checker) readRoots(ctx context.Context) (tables []Table, err error) {
 
 // fetchRoots returns the table of each valid root that the nodes have for an epoch. It returns an error if all fail.
 func (c *Checker) fetchRoots(ctx context.Context, epoch types.Epoch) (found []Table, err error) {
-	responses := failover.All(ctx, c.nodes, c.nodes.Available(),
+	responses := failover.Poll(ctx, c.nodes,
 		func(ctx context.Context, n *operatorapi.Node) (*schema.Finality, error) {
 			return fetchFinal(ctx, n, c.cfg.Start.Params.Root(epoch))
 		})
