@@ -212,6 +212,7 @@ func (p *Preconfer) Problems() (out []schema.CheckReason) {
 			out = append(out, problem)
 		}
 	}
+	out = append(out, p.lagProblems()...)
 	if _, lost := p.covers(); !p.canCover(lost) {
 		out = append(out, schema.CheckReason{Reason: "preconfer", Detail: fmt.Sprintf("preconfirmations with covers "+
 			"of %d gwei may be broken, so the limit on losses allows no more; find the cause, then raise max_loss",
@@ -224,6 +225,18 @@ func (p *Preconfer) Problems() (out []schema.CheckReason) {
 			Detail: fmt.Sprintf("failed to %s: %v", task, p.failures[task])})
 	}
 	return out
+}
+
+// lagProblems reports a lag at which the preconfer signs nothing. Its nodes tolerate a much longer one.
+func (p *Preconfer) lagProblems() []schema.CheckReason {
+	for _, lot := range p.lots {
+		now, _ := lot.unannounced()
+		if age := p.settings.Now().Sub(time.Unix(int64(now), 0)); now > 0 && age > maxDraftAge {
+			return []schema.CheckReason{{Reason: "preconfer", Detail: fmt.Sprintf("not signing, because the newest "+
+				"sequencer block is %v old; check the operators and this machine's clock", age.Round(time.Second))}}
+		}
+	}
+	return nil
 }
 
 // Metrics returns the preconfer's metrics.

@@ -101,6 +101,17 @@ func TestPreconferSignsNothingThatReadersWouldReject(t *testing.T) {
 	ok(t, err)
 }
 
+func TestPreconferIsUnhealthyWhileItLagsTooFarToSign(t *testing.T) {
+	s := newOpenRound(t)
+	s.nowMs += 6000
+	if _, err := s.try(s.transfer(0, 21_000)); !errors.Is(err, errStale) || len(s.preconfer.Problems()) != 1 {
+		t.Fatalf("got %v, and the problems %v", err, s.preconfer.Problems())
+	}
+	if s.quietBlock(); len(s.preconfer.Problems()) > 0 {
+		t.Errorf("after a new block, got the problems %v", s.preconfer.Problems())
+	}
+}
+
 func TestPreconferKeepsItsLimitOnLossesAcrossRestarts(t *testing.T) {
 	s := newOpenRound(t)
 	const allowed = simMaxLossGwei / (2 * simCoverGwei)
