@@ -2359,7 +2359,7 @@ components:
       required: [error, reason, hint]
       properties:
         error: {type: string, description: A description of the error}
-        reason: {type: string, enum: [bad_request, not_found, method_not_allowed, unsupported_content_type, body_too_large, range_too_large, rate_exceeded, too_many_streams, unavailable, pruned, no_index, internal, tx_too_large, tx_duplicate, tx_decided, mempool_full, mempool_namespace_full, mempool_busy]}
+        reason: {type: string, enum: [bad_request, not_found, method_not_allowed, unsupported_content_type, body_too_large, range_too_large, rate_exceeded, too_many_streams, unavailable, pruned, no_index, internal, reservation_invalid, reservation_expired, reservation_replayed, reservation_unknown, reservation_sold_out, reservation_unpaid, reservation_deposit, tx_too_large, tx_duplicate, tx_decided, mempool_full, mempool_namespace_full, mempool_busy]}
         hint: {type: string, description: A suggested remedy}
     FoundHeaders:
       type: object
@@ -2904,6 +2904,58 @@ components:
         start: {type: integer, description: 'The start of the rewarded period, in Unix seconds'}
         duration_seconds: {type: integer}
         l1_block: {type: integer}
+    ReservationOffer:
+      type: object
+      description: 'The rate that an operator sells. A kB is 1,000 bytes.'
+      required: [chain_id, avs, operator, vouchers, now_millis, price_per_mb_gwei, total_kb_per_second, unsold_kb_per_second]
+      properties:
+        chain_id: {type: integer}
+        avs: {$ref: '#/components/schemas/Address'}
+        operator: {$ref: '#/components/schemas/Address', description: 'The seller, and the payee of the vouchers'}
+        vouchers: {$ref: '#/components/schemas/Address', description: 'The Vouchers contract, or zero if the operator accepts no payments'}
+        now_millis: {type: integer, description: 'The clock of the operator, to which all signed times refer'}
+        price_per_mb_gwei: {type: integer, description: 'The price of 1 kB/s for 1,000 seconds'}
+        total_kb_per_second: {type: integer, description: 'What the operator can deliver now'}
+        unsold_kb_per_second: {type: integer}
+    Reservation:
+      type: object
+      description: 'The state of one account at an operator'
+      required: [offer, account, kb_per_second, granted_kb_per_second, terms, received_gwei]
+      properties:
+        offer: {$ref: '#/components/schemas/ReservationOffer'}
+        account: {$ref: '#/components/schemas/Address'}
+        kb_per_second: {type: integer, description: 'The rate that applies now'}
+        granted_kb_per_second: {type: integer, description: 'The rate that is free'}
+        terms: {type: array, items: {$ref: '#/components/schemas/ReservationTerm'}, description: 'Earliest end and highest rate first'}
+        received_gwei: {type: integer, description: 'The total to which the next voucher adds'}
+        voucher: {$ref: '#/components/schemas/Voucher'}
+        secret: {$ref: '#/components/schemas/Hash', description: 'The key for the tags of headers. Only the response to a purchase has it.'}
+    ReservationTerm:
+      type: object
+      description: 'A rate that is held from now until a given time. Terms overlap, and do not add up.'
+      required: [kb_per_second, until]
+      properties:
+        kb_per_second: {type: integer}
+        until: {type: integer, description: 'In Unix seconds'}
+    ReservationPurchase:
+      type: object
+      description: 'A request for a term. Only the part that the account does not hold yet is charged.'
+      required: [account, kb_per_second, until, signed_millis, signature]
+      properties:
+        account: {$ref: '#/components/schemas/Address'}
+        kb_per_second: {type: integer, description: 'With 0, the purchase only fetches the secret'}
+        until: {type: integer, description: 'In Unix seconds, at most an hour from now'}
+        signed_millis: {type: integer}
+        voucher: {$ref: '#/components/schemas/Voucher'}
+        signature: {$ref: '#/components/schemas/Hex'}
+    Voucher:
+      type: object
+      description: 'A signed total of all that a payer has owed a payee'
+      required: [payee, total_gwei, signature]
+      properties:
+        payee: {$ref: '#/components/schemas/Address'}
+        total_gwei: {type: integer}
+        signature: {$ref: '#/components/schemas/Hex'}
     Ejection:
       type: object
       description: 'A pending ejection, which the operator can contest'

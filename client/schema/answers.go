@@ -27,13 +27,23 @@ const (
 	ReasonPruned      = "pruned"                   // The node no longer stores the data. Use an archive node.
 	ReasonNoIndex     = "no_index"                 // The node lacks the index that this search needs.
 	ReasonInternal    = "internal"                 // The node had an internal error, and has logged it.
+
+	ReasonReservationInvalid  = "reservation_invalid"  // The header or the purchase is malformed or wrongly signed.
+	ReasonReservationExpired  = "reservation_expired"  // The signature is too old, or its time is wrong. Sign again.
+	ReasonReservationReplayed = "reservation_replayed" // The header was already used. Sign a new one.
+	ReasonReservationUnknown  = "reservation_unknown"  // The account has no reservation at this node.
+	ReasonReservationSoldOut  = "reservation_sold_out" // The operator cannot deliver the requested rate.
+	ReasonReservationUnpaid   = "reservation_unpaid"   // The voucher is missing, invalid or too small.
+	ReasonReservationDeposit  = "reservation_deposit"  // The account's deposit does not cover the voucher.
 )
 
 // Reasons lists the API's own reasons.
 func Reasons() []string {
 	return []string{ReasonBadRequest, ReasonNotFound, ReasonMethod, ReasonContentType, ReasonBodyLarge, ReasonRange,
 		ReasonRate, ReasonStreams,
-		ReasonUnavailable, ReasonPruned, ReasonNoIndex, ReasonInternal}
+		ReasonUnavailable, ReasonPruned, ReasonNoIndex, ReasonInternal,
+		ReasonReservationInvalid, ReasonReservationExpired, ReasonReservationReplayed, ReasonReservationUnknown,
+		ReasonReservationSoldOut, ReasonReservationUnpaid, ReasonReservationDeposit}
 }
 
 // Transaction is a rollup transaction. In JSON, Payload is encoded as base64.

@@ -475,6 +475,48 @@ export type Reward = {
   l1_block: Integer;
 };
 
+export type ReservationOffer = {
+  chain_id: Integer;
+  avs: Address;
+  operator: Address;
+  vouchers: Address;
+  now_millis: Integer;
+  price_per_mb_gwei: Integer;
+  total_kb_per_second: Integer;
+  unsold_kb_per_second: Integer;
+};
+
+export type Reservation = {
+  offer: ReservationOffer;
+  account: Address;
+  kb_per_second: Integer;
+  granted_kb_per_second: Integer;
+  terms: Array<ReservationTerm>;
+  received_gwei: Integer;
+  voucher?: Voucher;
+  secret?: Hash;
+};
+
+export type ReservationTerm = {
+  kb_per_second: Integer;
+  until: Integer;
+};
+
+export type ReservationPurchase = {
+  account: Address;
+  kb_per_second: Integer;
+  until: Integer;
+  signed_millis: Integer;
+  voucher?: Voucher;
+  signature: Hex;
+};
+
+export type Voucher = {
+  payee: Address;
+  total_gwei: Integer;
+  signature: Hex;
+};
+
 export type Ejection = {
   after_l1_block: Integer;
   l1_block: Integer;
