@@ -433,6 +433,47 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+  /v0/submit/blob/{namespace}:
+    post:
+      tags: [submit]
+      summary: Submit a blob, and wait up to 25 seconds until its reference is final
+      operationId: submit_blob
+      parameters:
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The namespace of all its transactions}
+      requestBody:
+        required: true
+        description: One or more transactions, each after its 32-bit big-endian length. Content-Length is required.
+        content: {application/octet-stream: {schema: {type: string, format: binary}}}
+      responses:
+        '200': {description: The blob is final, content: {application/json: {schema: {$ref: '#/components/schemas/OrderedBlob'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '401': {$ref: '#/components/responses/Error'}
+        '403': {$ref: '#/components/responses/Error'}
+        '409': {$ref: '#/components/responses/Error'}
+        '413': {$ref: '#/components/responses/Error'}
+        '415': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '501': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+  /v0/availability/blob/{height}/{namespace}/{index}:
+    get:
+      tags: [availability]
+      summary: Get the blob that a transaction refers to
+      operationId: availability_blob
+      parameters:
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: A namespace}
+        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The reference's position in the namespace}
+      responses:
+        '200':
+          description: The byte 0 and the blob, or the byte 1 and a proof that the blob is badly encoded
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '410': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '501': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
   /v0/node/dealing/{epoch}:
     get:
       tags: [node]
@@ -2359,7 +2400,7 @@ components:
       required: [error, reason, hint]
       properties:
         error: {type: string, description: A description of the error}
-        reason: {type: string, enum: [bad_request, not_found, method_not_allowed, unsupported_content_type, body_too_large, range_too_large, rate_exceeded, too_many_streams, unavailable, pruned, no_index, internal, reservation_invalid, reservation_expired, reservation_replayed, reservation_unknown, reservation_sold_out, reservation_unpaid, reservation_deposit, tx_too_large, tx_duplicate, tx_decided, mempool_full, mempool_namespace_full, mempool_busy]}
+        reason: {type: string, enum: [bad_request, not_found, method_not_allowed, unsupported_content_type, body_too_large, range_too_large, rate_exceeded, too_many_streams, unavailable, pruned, no_index, blobs_disabled, blob_quota, internal, reservation_invalid, reservation_expired, reservation_replayed, reservation_unknown, reservation_sold_out, reservation_unpaid, reservation_deposit, tx_too_large, tx_duplicate, tx_decided, mempool_full, mempool_namespace_full, mempool_busy]}
         hint: {type: string, description: A suggested remedy}
     FoundHeaders:
       type: object
@@ -3057,6 +3098,15 @@ components:
         state: {type: string, enum: [decided, waiting, unknown],
           description: The state waiting means pending on this node. An unknown transaction may be pending on another node.}
         block_height: {type: integer, nullable: true, description: 'The height of the block that contains it, or null'}
+    OrderedBlob:
+      type: object
+      description: The position of a blob's reference in a final block
+      required: [height, index, hash, commitment]
+      properties:
+        height: {$ref: '#/components/schemas/Number'}
+        index: {type: integer, description: The position among the transactions of the namespace}
+        hash: {$ref: '#/components/schemas/TxHash'}
+        commitment: {$ref: '#/components/schemas/PayloadHash'}
     Dealing:
       type: object
       description: The result of an epoch's key generation. If the epoch has none, height is 0 and dealing is empty.

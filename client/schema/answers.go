@@ -25,6 +25,8 @@ const (
 	ReasonStreams     = "too_many_streams"         // Too many streams are open.
 	ReasonUnavailable = "unavailable"              // The data exists, but is still being retrieved. Retry later.
 	ReasonPruned      = "pruned"                   // The node no longer stores the data. Use an archive node.
+	ReasonBlobsOff    = "blobs_disabled"           // The network has not upgraded, or the node accepts no blobs.
+	ReasonBlobQuota   = "blob_quota"               // The entry node has used up its storage quota for blobs.
 	ReasonNoIndex     = "no_index"                 // The node lacks the index that this search needs.
 	ReasonInternal    = "internal"                 // The node had an internal error, and has logged it.
 
@@ -40,7 +42,7 @@ const (
 // Reasons lists the API's own reasons.
 func Reasons() []string {
 	return []string{ReasonBadRequest, ReasonNotFound, ReasonMethod, ReasonContentType, ReasonBodyLarge, ReasonRange,
-		ReasonRate, ReasonStreams,
+		ReasonRate, ReasonStreams, ReasonBlobsOff, ReasonBlobQuota,
 		ReasonUnavailable, ReasonPruned, ReasonNoIndex, ReasonInternal,
 		ReasonReservationInvalid, ReasonReservationExpired, ReasonReservationReplayed, ReasonReservationUnknown,
 		ReasonReservationSoldOut, ReasonReservationUnpaid, ReasonReservationDeposit}

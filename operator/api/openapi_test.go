@@ -67,7 +67,7 @@ func TestOpenAPIHasEveryField(t *testing.T) {
 		schema.Checkpoint{}, schema.Certificate{}, schema.Ancestry{}, schema.NamespaceProof{}, schema.Soundness{},
 		schema.StakeTable{}, schema.Member{}, schema.Transaction{},
 		schema.Block{}, schema.Payload{}, schema.Namespace{}, schema.PayloadData{}, schema.Leaf{},
-		schema.BlockParts{},
+		schema.BlockParts{}, schema.OrderedBlob{},
 		schema.NamespaceData{}, schema.StreamedNamespace{},
 		schema.TransactionData{}, schema.Limits{}, schema.Evidence{}, schema.Resumption{}, schema.Endorsement{},
 		schema.Status{}, schema.FullCertificates{},

@@ -3,6 +3,7 @@ package vault
 import (
 	"slices"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -77,7 +78,7 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 		return j.coin(types.Coin(s))
 	case types.Resume:
 		return j.resume(s, digest)
-	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, fair.Received, fair.Complete:
+	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, fair.Received, fair.Complete, blob.Receipt:
 		return j, true, nil
 	default:
 		return j, false, refuse(RefusedKind, "unsupported statement type %T", s)
@@ -88,7 +89,7 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 // statements of its type can conflict.
 func bindsSlot(s types.Statement) bool {
 	switch s.(type) {
-	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, fair.Received, fair.Complete:
+	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, fair.Received, fair.Complete, blob.Receipt:
 		return false
 	}
 	return true

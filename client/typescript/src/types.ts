@@ -601,6 +601,13 @@ export type TransactionState = {
   block_height: Integer;
 };
 
+export type OrderedBlob = {
+  height: Number;
+  index: Integer;
+  hash: TxHash;
+  commitment: PayloadHash;
+};
+
 export type Dealing = {
   epoch: Number;
   height: Number;

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
@@ -36,6 +37,7 @@ func everyKind() []types.Statement {
 			Secret: types.Hash{3}}, types.Vote{Slot: types.Slot{Era: 1, View: 1,
 			Lane: 3}, Justify: types.Rank{View: 2}},
 		fair.Received{Epoch: 9, Namespace: 2, Transactions: types.Hash{3}, TimeMs: 4},
+		blob.Receipt{Epoch: 9, From: 1, Namespace: 2, Commitment: types.Hash{3}, Size: 5, Count: 4},
 		fair.Complete{Epoch: 9, Namespace: 2, TimeMs: 3, WindowMs: 4},
 		types.Availability{Epoch: 9, Payload: types.Hash{1}}, types.Ready{Epoch: 9,
 			Protocol: 2}, types.PeerAuth{PeerIDHash: types.Hash{1}, Epoch: 2, Expiry: 3, Challenge: types.Hash{4}},

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/vault"
@@ -50,6 +51,7 @@ const (
 	// kindElectedReady is like kindReady, for protocol 4 and later. A signer that lacks kindElectedTimeout rejects it,
 	// so its node does not report readiness for a protocol in which it could not sign.
 	kindElectedReady = 14
+	kindBlobReceipt  = 15
 )
 
 const (
@@ -211,7 +213,7 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 		w.U64(s.Expiry)
 		w.Raw(s.Challenge[:])
 	default:
-		return writeFairStatement(w, s)
+		return writeDataStatement(w, s)
 	}
 	return nil
 }
@@ -234,9 +236,12 @@ func writeTimeout(w *types.Writer, t types.Timeout) {
 	w.Rank(t.High)
 }
 
-// writeFairStatement writes a statement of fair ordering, and rejects any other.
-func writeFairStatement(w *types.Writer, s types.Statement) error {
+// writeDataStatement writes a statement of fair ordering or a receipt for a blob, and rejects any other.
+func writeDataStatement(w *types.Writer, s types.Statement) error {
 	switch s := s.(type) {
+	case blob.Receipt:
+		w.U8(kindBlobReceipt)
+		s.Write(w)
 	case fair.Received:
 		w.U8(kindReceived)
 		w.U64(uint64(s.Epoch))
@@ -292,6 +297,8 @@ func readStatement(r *types.Reader) types.Statement {
 		return s
 	case kindPeerAuth:
 		return types.PeerAuth{PeerIDHash: r.Hash(), Epoch: types.Epoch(r.U64()), Expiry: r.U64(), Challenge: r.Hash()}
+	case kindBlobReceipt:
+		return blob.ReadReceipt(r)
 	case kindReceived:
 		return fair.Received{Epoch: types.Epoch(r.U64()), Namespace: types.NamespaceID(r.U64()),
 			Transactions: r.Hash(), TimeMs: r.U64()}

@@ -1,0 +1,144 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"io"
+	"math"
+	"net/http"
+	"time"
+
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
+)
+
+// Blobs is the part of a node that accepts and serves blobs (docs/internals/blobs.md).
+type Blobs interface {
+	// MaxBlob returns the size of the largest blob that the node accepts.
+	MaxBlob() int
+	// SubmitBlob returns once a valid reference to the blob is final. The data has passed blob.Count.
+	SubmitBlob(ctx context.Context, ns types.NamespaceID, data []byte) (schema.OrderedBlob, error)
+	// Blob returns the opening (see blob.Open) for a transaction of a final block. If that transaction is not a valid
+	// reference, the error wraps ErrNotFound.
+	Blob(ctx context.Context, h types.Height, ns types.NamespaceID, index int) ([]byte, error)
+}
+
+// SubmitBlob can return errors that wrap these. The client receives their whole text.
+var (
+	ErrBlobsOff  = errors.New("blobs are not enabled")
+	ErrBlobLarge = errors.New("the blob is too large")
+	ErrBlobQuota = errors.New("the storage quota for blobs is used up")
+	ErrBlobBusy  = errors.New("the blob is not final")
+)
+
+const (
+	binaryType = "application/octet-stream"
+	// blobTimeout limits the time from the end of a blob's upload until its reference is final.
+	blobTimeout = 25 * time.Second
+)
+
+// ServeBlobs enables the routes for blobs. Call it before Serve.
+func (s *Server) ServeBlobs(b Blobs) {
+	s.blobs, s.uploads = b, httpx.NewUnread(2*blob.MaxSize, 16*blob.MaxSize)
+}
+
+func (s *Server) submitBlob(w http.ResponseWriter, r *http.Request) {
+	ordered, err := s.orderBlob(r)
+	if err == nil {
+		err = writeJSON(w, http.StatusOK, ordered)
+	}
+	if err != nil {
+		s.writeError(w, r, blobError(err))
+	}
+}
+
+func (s *Server) orderBlob(r *http.Request) (none schema.OrderedBlob, err error) {
+	ns, err := namespaceOf(r)
+	if err != nil {
+		return none, err
+	}
+	size, err := s.uploadSize(r)
+	if err != nil {
+		return none, err
+	}
+	client := httpx.ClientOf(r.RemoteAddr)
+	if !s.uploads.TryAcquire(client, size) {
+		return none, ErrUnavailable
+	}
+	defer s.uploads.Release(client, size)
+	data := make([]byte, size)
+	if _, err := io.ReadFull(r.Body, data); err != nil {
+		return none, badRequest("Send the complete body.", "the body is truncated")
+	}
+	if _, err := blob.Count(data); err != nil {
+		return none, badRequest("Put a 32-bit big-endian length before each transaction.", "%v", err)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), blobTimeout)
+	defer cancel()
+	return s.blobs.SubmitBlob(ctx, ns, data)
+}
+
+// uploadSize checks a submission before its body is read, and returns the length of that body.
+func (s *Server) uploadSize(r *http.Request) (int64, error) {
+	switch kind := r.Header.Get("Content-Type"); {
+	case s.blobs == nil:
+		return 0, ErrBlobsOff
+	case kind != binaryType:
+		return 0, httpErrorf(http.StatusUnsupportedMediaType, schema.ReasonContentType,
+			"Send Content-Type: "+binaryType+".", "content type %q is not supported", clip(kind))
+	case r.ContentLength < 0:
+		return 0, badRequest("Send Content-Length.", "the length of the body is unknown")
+	case r.ContentLength > int64(s.blobs.MaxBlob()):
+		return 0, httpErrorf(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge, "Split the blob.",
+			"%v: %d bytes, and this node accepts %d", ErrBlobLarge, r.ContentLength, s.blobs.MaxBlob())
+	}
+	return r.ContentLength, nil
+}
+
+// blobError converts the errors of SubmitBlob to responses, and returns other errors unchanged.
+func blobError(err error) error {
+	switch {
+	case errors.Is(err, ErrBlobsOff):
+		return httpErrorf(http.StatusNotImplemented, schema.ReasonBlobsOff,
+			"Submit ordinary transactions, or use another node.", "%v", err)
+	case errors.Is(err, ErrBlobLarge):
+		return httpErrorf(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge, "Split the blob.", "%v", err)
+	case errors.Is(err, ErrBlobQuota):
+		return later(http.StatusTooManyRequests, schema.ReasonBlobQuota,
+			"Use another operator, or submit ordinary transactions.", 10, "%v", err)
+	case errors.Is(err, ErrBlobBusy):
+		return later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
+			"Submit the same blob again, to this node or to another one.", 1, "%v", err)
+	}
+	return err
+}
+
+func (s *Server) serveBlob(w http.ResponseWriter, r *http.Request) {
+	v, release, err := s.prepare(r, route{method: http.MethodGet, heavy: true, answer: s.opening})
+	defer release()
+	if err != nil {
+		s.writeError(w, r, err)
+		return
+	}
+	opening, _ := v.(encoded)
+	w.Header().Set("Content-Type", binaryType)
+	_, _ = w.Write(opening) // An error means that the client has disconnected.
+}
+
+func (s *Server) opening(r *http.Request) (any, error) {
+	h, badHeight := heightOf(r)
+	ns, badNamespace := namespaceOf(r)
+	index, badIndex := number(r, "index")
+	switch err := errors.Join(badHeight, badNamespace, badIndex); {
+	case err != nil:
+		return nil, err
+	case s.blobs == nil:
+		return nil, blobError(ErrBlobsOff)
+	case h > s.node.Tip():
+		return nil, s.notDecided(h)
+	}
+	opening, err := s.blobs.Blob(r.Context(), h, ns, int(min(index, math.MaxInt32)))
+	return encoded(opening), err
+}
