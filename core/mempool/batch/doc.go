@@ -26,8 +26,8 @@
 //     finalized yet, or that an earlier reference includes. It knows an ancestor's transactions if it proposed,
 //     resolved or retrieved that block, or if that block's leader sent the first eight bytes of each transaction hash.
 //     If it does not know an ancestor's transactions, it proposes none.
-//   - A leader takes batches from the authors in turn, and each author's batches in sequence. If a batch does not fit,
-//     it takes the part that does. Operators do not sign a batch with a transaction that is too large for any payload,
-//     because that transaction would wait forever and Rule R7(c) would end every era.
+//   - A leader divides a payload's bytes between the authors, and takes each author's batches in sequence. If a batch
+//     does not fit, it takes the part that does. Operators do not sign a batch with a transaction that is too large for
+//     any payload, because that transaction would wait forever and Rule R7(c) would end every era.
 //   - Each author has a quota of 256 batches and 512 MiB divided by the committee size, but at least 4 MiB.
 package batch

@@ -181,13 +181,21 @@ func (po *Pool) isInBlocks(undecided []types.Hash, tx types.Hash) bool {
 }
 
 // Propose selects certified batches for a payload of at most limit bytes on top of the unfinalized blocks in undecided.
-// It takes the authors in turn, and each author's batches in sequence. If a batch does not fit, it takes the part that
-// does and then nothing more from that author. It skips transactions that are finalized, are in one of those blocks or
-// have already been selected.
+// The authors take turns to go first. After that, the next batch is from the author that then has the fewest bytes in
+// the payload, so large batches do not displace small ones. Each author's batches are taken in sequence. If a batch
+// does not fit, Propose takes the part that does and then nothing more from that author. It skips transactions that are
+// finalized, are in one of those blocks or have already been selected.
 //
 // It returns nothing unless UnknownBlocks(undecided) is empty. The caller must verify the certificates that Unverified
 // returns for the result.
 func (po *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches []*Batch) {
+	return po.ProposeEarly(undecided, limit, func(types.Hash, *Batch) bool { return false })
+}
+
+// ProposeEarly is like Propose, but also selects batches without a certificate. It passes each author's uncertified
+// batches and their digests to allow, in sequence, until that returns false.
+func (po *Pool) ProposeEarly(undecided []types.Hash, limit int,
+	allow func(types.Hash, *Batch) bool) (refs []Ref, batches []*Batch) {
 	if len(po.UnknownBlocks(undecided)) > 0 {
 		return nil, nil
 	}
@@ -195,48 +203,65 @@ func (po *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches 
 	for _, b := range undecided {
 		p.below = append(p.below, po.blocks[b])
 	}
-	leftOut := false // Set once an author has had no space. The next proposal starts with it, or it could starve.
-	for queues := po.queues(); len(queues) > 0; {
-		next := queues[:0]
-		for _, q := range queues {
-			if len(refs) == MaxRefs {
-				return refs, batches
-			}
-			e := q[0]
-			skip, some, all := p.pick(po, e)
-			if some {
-				refs, batches = append(refs, Ref{e.digest, skip}), append(batches, e.batch)
-			}
-			if leftOut = leftOut || !some && !all && len(refs) > 0; some && !leftOut {
-				po.lastAuthor = e.batch.Author
-			}
-			if q = q[1:]; all && len(q) > 0 {
-				next = append(next, q)
-			}
+	turns := po.turns(allow)
+	for open := slices.Clone(turns); len(open) > 0 && len(refs) < MaxRefs; {
+		t := open[0]
+		if len(refs) > 0 {
+			t = slices.MinFunc(open, func(a, b *turn) int { return cmp.Compare(a.bytesWithNext(), b.bytesWithNext()) })
 		}
-		queues = next
+		e, before := t.left[0], p.capacity
+		skip, some, all := p.pick(po, e)
+		if some {
+			refs, batches = append(refs, Ref{e.digest, skip}), append(batches, e.batch)
+			t.bytes += max(before-p.capacity, limit/MaxRefs) // Tiny batches must not use up the references.
+		}
+		if all {
+			t.left = t.left[1:]
+		}
+		if !all || len(t.left) == 0 {
+			open = slices.DeleteFunc(open, func(o *turn) bool { return o == t })
+		}
 	}
+	po.rotate(turns)
 	return refs, batches
 }
 
-// queues returns each author's certified batches, starting with the author after lastAuthor.
-func (po *Pool) queues() [][]*entry {
+// turn is one author's part of a payload under construction.
+type turn struct {
+	author Author
+	left   []*entry // The batches that may be selected, and have not been selected completely.
+	bytes  int      // What the author's selected transactions count as.
+}
+
+func (t *turn) bytesWithNext() int { return t.bytes + len(t.left[0].batch.data) }
+
+// rotate makes the next proposal start with the next author whose batches did not all fit. An author whose transaction
+// only fits at the start of a payload could otherwise starve.
+func (po *Pool) rotate(turns []*turn) {
+	first := slices.IndexFunc(turns, func(t *turn) bool { return t.bytes > 0 })
+	for i := first; first >= 0 && i < len(turns) && (i == first || len(turns[i].left) == 0); i++ {
+		po.lastAuthor = turns[i].author
+	}
+}
+
+// turns returns each author's certified and allowed batches, starting with the author after lastAuthor.
+func (po *Pool) turns(allow func(types.Hash, *Batch) bool) []*turn {
 	authors := slices.SortedFunc(maps.Keys(po.authors), func(a, b Author) int {
 		if behind := cmp.Compare(afterLast(a, po.lastAuthor), afterLast(b, po.lastAuthor)); behind != 0 {
 			return behind
 		}
 		return compare(a, b)
 	})
-	out := make([][]*entry, 0, len(authors))
+	out := make([]*turn, 0, len(authors))
 	for _, a := range authors {
-		var q []*entry
+		t, allowed := &turn{author: a}, true
 		for _, e := range po.authors[a].waiting {
-			if e.cert != nil {
-				q = append(q, e)
+			if allowed = allowed && (e.cert != nil || allow(e.digest, e.batch)); allowed || e.cert != nil {
+				t.left = append(t.left, e)
 			}
 		}
-		if len(q) > 0 {
-			out = append(out, q)
+		if len(t.left) > 0 {
+			out = append(out, t)
 		}
 	}
 	return out
@@ -376,6 +401,14 @@ func (po *Pool) Digests() []types.Hash {
 func (po *Pool) Backlog(a Author) int {
 	if q := po.authors[a]; q != nil {
 		return q.bytes
+	}
+	return 0
+}
+
+// Count returns the number of an author's pending batches.
+func (po *Pool) Count(a Author) int {
+	if q := po.authors[a]; q != nil {
+		return len(q.waiting)
 	}
 	return 0
 }

@@ -328,3 +328,44 @@ func TestProposeDoesNotStarveAuthorOfLargeTransaction(t *testing.T) {
 	}
 	t.Error("three payloads have omitted one of three authors")
 }
+
+// Whatever the size of the other authors' batches, an author within its equal part is ordered in the next payload.
+func TestProposeCountsTurnsInBytes(t *testing.T) {
+	for _, flood := range []struct{ batches, size int }{{4, 25_000}, {200, 10}} {
+		l := NewPool(Limits{AuthorBytes: 1 << 20, AuthorCount: 256, Decided: 8, Blocks: 4})
+		add := func(a types.OperatorIndex, batches, size int) {
+			for i := range batches {
+				addCertified(t, l, newBatch(t, Author{0, a}, uint64(i), tx(1, fmt.Sprintf("%d %*d", a, size-6, i))))
+			}
+		}
+		for a := range types.OperatorIndex(7) {
+			add(a, flood.batches, flood.size)
+		}
+		add(7, 10, 1000)
+		for range 8 {
+			_, batches := l.Propose(nil, 100_000)
+			own := slices.DeleteFunc(batches, func(b *Batch) bool { return b.Author.Operator != 7 })
+			if len(own) != 10 {
+				t.Fatalf("among batches of %d bytes, %d of 10 were selected", flood.size, len(own))
+			}
+		}
+	}
+}
+
+func TestProposeEarlyStopsAtFirstBatchThatIsNotAllowed(t *testing.T) {
+	l := newTestPool()
+	for seq := range uint64(3) {
+		b := newBatch(t, Author{}, seq, tx(1, fmt.Sprint(seq)))
+		if err := l.Add(b.Digest(), b); err != nil {
+			t.Fatal(err)
+		}
+	}
+	addCertified(t, l, newBatch(t, Author{}, 3, tx(1, "certified")))
+	_, got := l.ProposeEarly(nil, 1000, func(_ types.Hash, b *Batch) bool { return b.Seq != 1 })
+	if len(got) != 2 || got[0].Seq != 0 || got[1].Seq != 3 {
+		t.Errorf("selected %d batches, want the first and the certified one", len(got))
+	}
+	if waiting, _ := l.Waiting(9); len(waiting) != 1 {
+		t.Errorf("%d transactions count toward censorship, but only one is certified", len(waiting))
+	}
+}
