@@ -29,6 +29,7 @@ type Client struct {
 	idle          time.Duration // a stream without data or heartbeats for this long is closed
 	notice        func(error)
 	decrypt       bool     // whether Follow delivers plaintexts
+	blobs         bool     // whether Follow delivers the transactions of blobs
 	verdicts      sync.Map // the last verdict of isStale for each nodeURL
 }
 

@@ -44,10 +44,7 @@ func (c *Client) NewDecrypter(v *Verifier, ns types.NamespaceID, fair bool) *Dec
 // fails only if it cannot fetch the encryption key of the block's epoch. Call it again with the same block in that
 // case.
 func (d *Decrypter) Next(ctx context.Context, b *Namespace) ([]*Decrypted, error) {
-	txs := make([][]byte, len(b.Transactions))
-	for i := range txs {
-		txs[i] = b.Transactions[i].Data
-	}
+	txs := dataOf(b)
 	var key *encrypted.PublicKey
 	if slices.ContainsFunc(txs, encrypted.IsCiphertext) {
 		var err error
@@ -88,6 +85,9 @@ func newDecrypted(ordered *Namespace, done encrypted.Block) *Decrypted {
 // namespaces without fair ordering. This feature is experimental.
 func (c *Client) FollowDecrypted(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
 	deliver func(*Decrypted) error) error {
+	if c.blobs {
+		return ErrBlobCombination
+	}
 	decrypter := c.NewDecrypter(v, ns, false)
 	return c.FollowRaw(ctx, v, from, ns, func(b *Namespace) error {
 		done, err := decrypter.Next(ctx, b)

@@ -14,15 +14,24 @@ const progressBytes = 512 << 10
 // download requests data of verified blocks. With one timeout for the whole response, a slow link would never finish a
 // large range. The sizes in the headers limit how long a node can prolong its response.
 func (c *Client) download(ctx context.Context, base nodeURL, path string, blocks []*types.Block, out any) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	p := &progressTimer{timeout: c.timeout}
-	p.timer = time.AfterFunc(c.timeout, func() { cancel(context.DeadlineExceeded) })
-	defer p.timer.Stop()
+	var expected uint64
 	for _, b := range blocks {
-		p.expected += 2 * b.Header.PayloadSize // This allows for the encoding.
+		expected += 2 * b.Header.PayloadSize // This allows for the encoding.
 	}
-	return c.exchange(ctx, base, httpx.Request{Path: path}, p, out)
+	ctx, progress, stop := c.whileProgressing(ctx, expected)
+	defer stop()
+	return c.exchange(ctx, base, httpx.Request{Path: path}, progress, out)
+}
+
+// whileProgressing returns a context that times out unless a response is written to the timer fast enough, and a
+// function that releases both.
+func (c *Client) whileProgressing(ctx context.Context, expected uint64) (context.Context, *progressTimer, func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	timer := time.AfterFunc(c.timeout, func() { cancel(context.DeadlineExceeded) })
+	return ctx, &progressTimer{timer: timer, timeout: c.timeout, expected: expected}, func() {
+		timer.Stop()
+		cancel(nil)
+	}
 }
 
 // progressTimer restarts a timer after each progressBytes, until the expected bytes have arrived.

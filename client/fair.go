@@ -36,6 +36,9 @@ func (c *Client) SubmitFair(ctx context.Context, ns types.NamespaceID, data []by
 // With encryption, a block is delivered with its plaintexts once their keys are final.
 func (c *Client) FollowProtected(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
 	p Protection, deliver func(*Namespace) error) error {
+	if c.blobs {
+		return ErrBlobCombination
+	}
 	reader := c.NewProtectedReader(v, from, ns, p)
 	return c.FollowRaw(ctx, v, reader.First(), ns, func(b *Namespace) error {
 		done, err := reader.Next(ctx, b)
@@ -109,10 +112,7 @@ func (r *ProtectedReader) Next(ctx context.Context, b *Namespace) ([]*Namespace,
 // place returns the transactions that the cut-offs in a block deliver. With encryption, it adds the block's decryption
 // keys, which are not in lists.
 func (r *ProtectedReader) place(ctx context.Context, b *Namespace) (out []payload.Transaction, err error) {
-	txs := make([][]byte, len(b.Transactions))
-	for i := range txs {
-		txs[i] = b.Transactions[i].Data
-	}
+	txs := dataOf(b)
 	if slices.ContainsFunc(txs, fair.IsTagged) {
 		var current, previous verify.Committee
 		if current, err = r.committee(ctx, b.Epoch); err == nil && hasListOfPreviousEpoch(b.Epoch, txs) {

@@ -79,7 +79,11 @@ func (c *Client) FinalByExecution(ctx context.Context, v *Verifier, tx types.Has
 	from types.Height, execute func(*Namespace) error) (*Final, error) {
 	start, out := time.Now(), (*Final)(nil)
 	found := errors.New("found")
-	err := c.FollowRaw(ctx, v, from, ns, func(n *Namespace) error {
+	follow := c.FollowRaw
+	if c.blobs {
+		follow = c.FollowBlobs
+	}
+	err := follow(ctx, v, from, ns, func(n *Namespace) error {
 		if err := execute(n); err != nil {
 			return err
 		}

@@ -111,9 +111,12 @@ func (c *Client) reencode(ctx context.Context, base nodeURL, v *Verifier, p *sch
 // each height, in order, including heights without transactions. If a node is offline, lagging or sends invalid data,
 // Follow fails over to the next one. It runs until ctx ends or deliver fails, and returns that error. To resume after a
 // restart, pass the last delivered height plus one. It only decrypts transactions if the client was created with
-// WithDecryption.
+// WithDecryption, and only reads blobs if it was created with WithBlobs.
 func (c *Client) Follow(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
 	deliver func(*Namespace) error) error {
+	if c.blobs {
+		return c.FollowBlobs(ctx, v, from, ns, deliver)
+	}
 	if c.decrypt {
 		return c.FollowDecrypted(ctx, v, from, ns, func(b *Decrypted) error { return deliver(&b.Namespace) })
 	}

@@ -25,6 +25,9 @@ type Holders func(ctx context.Context, tenure uint64) (types.Address, error)
 // Deprecated: Sell the right in the marketplace instead (docs/markets/market.md). This function keeps working.
 func (c *Client) Ordered(ctx context.Context, v *Verifier, from types.Height, t market.Terms, tenure uint64,
 	holders Holders, deliver func(*Namespace) error) error {
+	if c.blobs {
+		return ErrBlobCombination
+	}
 	if tenure == 0 || t.Patience == 0 || t.Window == 0 {
 		return fmt.Errorf("order namespace %d: tenure, patience and window must be positive", t.Namespace)
 	}

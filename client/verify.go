@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
@@ -48,9 +49,11 @@ func FixedTable(c *committee.Committee) Tables {
 type Verifier struct {
 	domain types.Domain
 	tables Tables
-	chain  *Chain // nil if the verifier cannot learn further tables
+	chain  *Chain       // nil if the verifier cannot learn further tables
+	epochs types.Params // zero if the length of an epoch is unknown
 
 	encryptionKeys encryptionKeys
+	blobEncoders   sync.Pool // of *epochEncoder
 }
 
 // NewVerifier returns a verifier that trusts the given stake tables, and checks signatures for the given domain.
@@ -60,13 +63,15 @@ func NewVerifier(domain types.Domain, tables Tables) *Verifier {
 
 // NewFollower returns a verifier that takes its stake tables from c. Client methods such as Verified, Prove and Follow
 // fetch and verify the tables of later epochs as they are needed.
-func NewFollower(c *Chain) *Verifier { return &Verifier{domain: c.domain, tables: c.Table, chain: c} }
+func NewFollower(c *Chain) *Verifier {
+	return &Verifier{domain: c.domain, tables: c.Table, chain: c, epochs: c.params}
+}
 
 // Trust returns a verifier that trusts one stake table. With a genesis table and a nonzero params.EpochBlocks, it can
 // verify blocks of any epoch. Otherwise it can only verify the table's own epoch.
 func Trust(domain types.Domain, params types.Params, table *committee.Committee) *Verifier {
 	if table.Epoch() > 0 || params.EpochBlocks == 0 {
-		return NewVerifier(domain, FixedTable(table))
+		return &Verifier{domain: domain, tables: FixedTable(table), epochs: params}
 	}
 	return NewFollower(NewChain(domain, params, table))
 }

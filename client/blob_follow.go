@@ -1,0 +1,239 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
+)
+
+// These constants limit how far a reader of blobs runs ahead of its callback.
+const (
+	parallelBlobs  = 32
+	readAheadParts = 256
+	readAheadBytes = 64 << 20
+	bytesPerEntry  = 64 // the memory that a transaction needs in addition to its data
+)
+
+// WithBlobs makes Follow deliver the transactions of blobs in place of their references, like FollowBlobs. All readers
+// of a namespace must make the same choice, or they get different transactions.
+func WithBlobs() Option { return func(c *Client) { c.blobs = true } }
+
+// FollowBlobs is like Follow, but replaces each reference by the transactions of its blob. It omits references that are
+// invalid or repeated, and blobs that are provably badly encoded. If no node provides a blob, it retries until ctx
+// ends. The result for a height does not depend on from. Namespace.Bytes still has the references.
+//
+// It holds all blobs of one block in memory. Use StreamBlobs if that can be too much.
+func (c *Client) FollowBlobs(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
+	deliver func(*Namespace) error) error {
+	var txs []payload.Transaction
+	return c.StreamBlobs(ctx, v, from, ns, BlobRules{}, func(p *BlockPart) error {
+		if txs = append(txs, p.Transactions...); !p.Last {
+			return nil
+		}
+		whole := *p.Block
+		whole.Transactions, txs = txs, nil
+		return deliver(&whole)
+	})
+}
+
+// BlobRules restrict what StreamBlobs reads. All readers of a namespace must use the same rules.
+type BlobRules struct {
+	// First is the height at which the rollup starts. Earlier blocks are not searched for repeated references.
+	First types.Height
+	// Select, if set, returns the entries of a block that are downloaded and delivered. It is called once for each
+	// block, in order, and concurrently with the delivery of earlier blocks.
+	Select func(b *Namespace, entries []blob.Entry) []blob.Entry
+}
+
+// BlockPart is one blob of a block, or the ordinary transactions between two blobs.
+type BlockPart struct {
+	Block        *Namespace // the block as it was ordered, which must not be modified
+	Transactions []payload.Transaction
+	Reference    *blob.Reference // nil for ordinary transactions
+	Last         bool            // Every block ends with such a part, which may be empty.
+}
+
+// StreamBlobs is like FollowBlobs, but delivers each block in parts. It downloads blobs in parallel, and reads at most
+// 64 MiB ahead however many blobs a block has. It can call the function of WithNotice concurrently.
+func (c *Client) StreamBlobs(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
+	rules BlobRules, deliver func(*BlockPart) error) error {
+	if c.decrypt {
+		return ErrBlobCombination
+	}
+	s := &blobStream{nodes: c, verifier: v, rules: rules, queue: make(chan *queuedPart, readAheadParts),
+		memory: semaphore.NewWeighted(readAheadBytes)}
+	s.tasks.SetLimit(1 + parallelBlobs)
+	defer func() { _ = s.tasks.Wait() }() // The queue carries the errors.
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	references, err := c.referenceVerifier(ctx, v)
+	if err != nil {
+		return err
+	}
+	s.tasks.Go(func() error {
+		defer close(s.queue)
+		return c.FollowRaw(ctx, v, from, ns, func(b *Namespace) error { return s.addBlock(ctx, references, b) })
+	})
+	for p := range s.queue {
+		close(p.due)
+		if p.fetched.Wait(); ctx.Err() != nil {
+			return ctx.Err()
+		} else if p.err != nil {
+			return p.err
+		}
+		if err := deliver(&p.BlockPart); err != nil {
+			return err
+		}
+		s.memory.Release(p.bytes)
+	}
+	return s.tasks.Wait()
+}
+
+// blobStream is the state of one call to StreamBlobs. One task reads blocks, and starts a task for each blob.
+type blobStream struct {
+	nodes    *Client
+	verifier *Verifier
+	rules    BlobRules
+	reader   blob.Reader
+	tasks    errgroup.Group
+	queue    chan *queuedPart    // Reading pauses while it is full.
+	memory   *semaphore.Weighted // the bytes of the queued parts
+	load     nodeLoad
+}
+
+type queuedPart struct {
+	BlockPart
+	bytes   int64
+	due     chan struct{}  // closed when all earlier parts have been delivered
+	fetched sync.WaitGroup // guards Transactions and err
+	err     error
+}
+
+// addBlock queues the parts of a block.
+func (s *blobStream) addBlock(ctx context.Context, references *blob.Verifier, b *Namespace) error {
+	var entries []blob.Entry
+	history := func(h types.Height) ([][]byte, error) { return s.history(ctx, h, b.ID) }
+	if err := s.retry(ctx, fmt.Sprint("check the blob references at height ", b.Height), func() (err error) {
+		entries, err = s.reader.Read(references, b.Height, b.ID, dataOf(b), history)
+		return err
+	}); err != nil {
+		return err
+	}
+	if s.rules.Select != nil {
+		entries = s.rules.Select(b, entries)
+	}
+	ordinary := BlockPart{Block: b}
+	for _, e := range entries {
+		if e.Reference == nil {
+			ordinary.Transactions = append(ordinary.Transactions, payload.Transaction{Namespace: b.ID, Data: e.Data})
+			continue
+		}
+		if len(ordinary.Transactions) > 0 {
+			if err := s.push(ctx, &queuedPart{BlockPart: ordinary}, 0, 0); err != nil {
+				return err
+			}
+			ordinary.Transactions = nil
+		}
+		if err := s.addBlob(ctx, b, e); err != nil {
+			return err
+		}
+	}
+	ordinary.Last = true
+	return s.push(ctx, &queuedPart{BlockPart: ordinary}, len(b.Bytes), len(b.Transactions))
+}
+
+// addBlob queues a blob, and starts its download.
+func (s *blobStream) addBlob(ctx context.Context, b *Namespace, e blob.Entry) error {
+	p := &queuedPart{BlockPart: BlockPart{Block: b, Reference: e.Reference}}
+	p.fetched.Add(1)
+	if err := s.push(ctx, p, int(e.Reference.Size), int(e.Reference.Count)); err != nil {
+		return err
+	}
+	fetch := func(ctx context.Context, base nodeURL) error {
+		got, err := s.nodes.fetchBlobVia(ctx, base, s.verifier, b.Height, e.Index, e.Reference.Receipt)
+		if err != nil {
+			return err
+		}
+		p.Transactions = make([]payload.Transaction, len(got.Transactions))
+		for i, tx := range got.Transactions {
+			p.Transactions[i] = payload.Transaction{Namespace: b.ID, Data: tx}
+		}
+		return nil
+	}
+	s.tasks.Go(func() error {
+		defer p.fetched.Done()
+		if s.load.spread(ctx, s.nodes, fetch) == nil {
+			return nil
+		}
+		select { // Retry one blob at a time, because parallel downloads can all time out on a slow link.
+		case <-p.due:
+		case <-ctx.Done():
+		}
+		p.err = s.retry(ctx, fmt.Sprint("fetch a blob at height ", b.Height), func() error {
+			return s.load.spread(ctx, s.nodes, fetch)
+		})
+		return nil
+	})
+	return nil
+}
+
+// push queues a part once there is enough memory for size bytes in count transactions.
+func (s *blobStream) push(ctx context.Context, p *queuedPart, size, count int) error {
+	p.bytes, p.due = int64(min(size+count*bytesPerEntry, readAheadBytes)), make(chan struct{})
+	if err := s.memory.Acquire(ctx, p.bytes); err != nil {
+		return err
+	}
+	select {
+	case s.queue <- p:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// history returns the transactions at a height before the start of the stream.
+func (s *blobStream) history(ctx context.Context, h types.Height, ns types.NamespaceID) ([][]byte, error) {
+	if h < s.rules.First {
+		return nil, nil
+	}
+	return failover.First(ctx, s.nodes.group, func(ctx context.Context, base nodeURL) ([][]byte, error) {
+		b, _, err := s.nodes.proveVia(ctx, base, s.verifier, h, ns, false)
+		if err != nil {
+			return nil, err
+		}
+		return dataOf(b), nil
+	})
+}
+
+// retry calls try until it succeeds or ctx ends. It also stops if the verifier can never get a stake table.
+func (s *blobStream) retry(ctx context.Context, action string, try func() error) error {
+	for backoff, attempt := s.nodes.newBackoff(), 0; ; attempt++ {
+		err := try()
+		if err == nil || s.verifier.chain == nil && errors.Is(err, ErrTable) {
+			return err
+		}
+		if attempt%maxBackoffFactor == 0 && ctx.Err() == nil {
+			s.nodes.notice(fmt.Errorf("%s: %w", action, err))
+		}
+		if err := backoff.Wait(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+func dataOf(b *Namespace) [][]byte {
+	txs := make([][]byte, len(b.Transactions))
+	for i := range txs {
+		txs[i] = b.Transactions[i].Data
+	}
+	return txs
+}
