@@ -24,6 +24,7 @@ const contracts = {
   SuccessorEscrow: "SuccessorEscrow.sol",
   SequencingMarket: "SequencingMarket.sol",
   Marketplace: "Marketplace.sol",
+  PaddedMarketplace: "PaddedMarketplace.sol",
   Lookahead: "Lookahead.sol",
   Vouchers: "Vouchers.sol",
   Rollup: "Rollup.sol",

@@ -23307,6 +23307,3884 @@ func (_Outbox *OutboxFilterer) ParseSent(log types.Log) (*OutboxSent, error) {
 	return event, nil
 }
 
+// PaddedMarketplaceMetaData contains all meta data concerning the PaddedMarketplace contract.
+var PaddedMarketplaceMetaData = &bind.MetaData{
+	ABI: "[{\"inputs\":[{\"components\":[{\"internalType\":\"address\",\"name\":\"avs\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"genesis\",\"type\":\"uint64\"},{\"internalType\":\"uint8\",\"name\":\"round\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"lead\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"dispute\",\"type\":\"uint64\"}],\"internalType\":\"structMarketplace.Parameters\",\"name\":\"p\",\"type\":\"tuple\"}],\"stateMutability\":\"nonpayable\",\"type\":\"constructor\"},{\"inputs\":[],\"name\":\"AVS\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"DEPLOYED_AT\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"DISPUTE\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"DOMAIN\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"GENESIS\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"GRACE\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"LAG\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"LEAD\",\"outputs\":[{\"internalType\":\"uint32\",\"name\":\"\",\"type\":\"uint32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"LOOKAHEAD\",\"outputs\":[{\"internalType\":\"contractLookahead\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"MAX_BODY\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"NAMESPACE\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"NOTICE\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"PERIOD\",\"outputs\":[{\"internalType\":\"uint32\",\"name\":\"\",\"type\":\"uint32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"ROUND\",\"outputs\":[{\"internalType\":\"uint8\",\"name\":\"\",\"type\":\"uint8\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"TAKE_AHEAD\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"VERIFIER\",\"outputs\":[{\"internalType\":\"contractCertificateVerifier\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"words\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"anchor\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structILightClient.BlockProof\",\"name\":\"below\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"root\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"total\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Table\",\"name\":\"table\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"member\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Row[]\",\"name\":\"nonSigners\",\"type\":\"tuple[]\"},{\"internalType\":\"bytes32[]\",\"name\":\"proof\",\"type\":\"bytes32[]\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"sigma\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256[2]\",\"name\":\"X\",\"type\":\"uint256[2]\"},{\"internalType\":\"uint256[2]\",\"name\":\"Y\",\"type\":\"uint256[2]\"}],\"internalType\":\"structG2Point\",\"name\":\"key\",\"type\":\"tuple\"},{\"internalType\":\"uint256[]\",\"name\":\"roots\",\"type\":\"uint256[]\"}],\"internalType\":\"structQuorum.Certificate\",\"name\":\"sound\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint8\",\"name\":\"code\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"k\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"bytes\",\"name\":\"table\",\"type\":\"bytes\"},{\"internalType\":\"uint256\",\"name\":\"row\",\"type\":\"uint256\"},{\"internalType\":\"bytes\",\"name\":\"covered\",\"type\":\"bytes\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structNamespaces.Opening\",\"name\":\"opening\",\"type\":\"tuple\"},{\"internalType\":\"uint32\",\"name\":\"from\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"length\",\"type\":\"uint32\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"earlier\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"earlierPath\",\"type\":\"bytes32[]\"}],\"internalType\":\"structPreconfirmations.Delivery\",\"name\":\"d\",\"type\":\"tuple\"}],\"name\":\"answer\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"operators\",\"type\":\"uint256\"}],\"name\":\"answerGas\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"pure\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"internalType\":\"uint8\",\"name\":\"bundle\",\"type\":\"uint8\"}],\"name\":\"bid\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"internalType\":\"uint8\",\"name\":\"bundle\",\"type\":\"uint8\"}],\"name\":\"bidsOf\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"total\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"tickets\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"bond\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"}],\"name\":\"bonded\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"}],\"name\":\"bonds\",\"outputs\":[{\"internalType\":\"uint128\",\"name\":\"amount\",\"type\":\"uint128\"},{\"internalType\":\"uint64\",\"name\":\"leavesAt\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"burned\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"uint8\",\"name\":\"second\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"internalType\":\"address\",\"name\":\"payee\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"coverGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"body\",\"type\":\"bytes32\"}],\"internalType\":\"structPreconfirmations.Preconfirmation\",\"name\":\"p\",\"type\":\"tuple\"},{\"internalType\":\"bytes\",\"name\":\"signature\",\"type\":\"bytes\"}],\"internalType\":\"structPreconfirmations.Signed\",\"name\":\"promised\",\"type\":\"tuple\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"components\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"words\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"anchor\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structILightClient.BlockProof\",\"name\":\"below\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"root\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"total\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Table\",\"name\":\"table\",\"type\":\"tuple\"}],\"internalType\":\"structPreconfirmations.RoundEnd\",\"name\":\"over\",\"type\":\"tuple\"}],\"name\":\"challenge\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"}],\"name\":\"challenges\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"challenger\",\"type\":\"address\"},{\"internalType\":\"uint96\",\"name\":\"stake\",\"type\":\"uint96\"},{\"internalType\":\"uint64\",\"name\":\"until\",\"type\":\"uint64\"},{\"internalType\":\"contractILightClient\",\"name\":\"lightClient\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"uint8\",\"name\":\"second\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"internalType\":\"address\",\"name\":\"payee\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"coverGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"body\",\"type\":\"bytes32\"}],\"internalType\":\"structPreconfirmations.Preconfirmation\",\"name\":\"p\",\"type\":\"tuple\"},{\"internalType\":\"bytes\",\"name\":\"signature\",\"type\":\"bytes\"}],\"internalType\":\"structPreconfirmations.Signed\",\"name\":\"s\",\"type\":\"tuple\"}],\"name\":\"compensate\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"uint8\",\"name\":\"second\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"internalType\":\"address\",\"name\":\"payee\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"coverGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"body\",\"type\":\"bytes32\"}],\"internalType\":\"structPreconfirmations.Preconfirmation\",\"name\":\"p\",\"type\":\"tuple\"},{\"internalType\":\"bytes\",\"name\":\"signature\",\"type\":\"bytes\"}],\"internalType\":\"structPreconfirmations.Signed\",\"name\":\"a\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"uint8\",\"name\":\"second\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"internalType\":\"address\",\"name\":\"payee\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"coverGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"body\",\"type\":\"bytes32\"}],\"internalType\":\"structPreconfirmations.Preconfirmation\",\"name\":\"p\",\"type\":\"tuple\"},{\"internalType\":\"bytes\",\"name\":\"signature\",\"type\":\"bytes\"}],\"internalType\":\"structPreconfirmations.Signed\",\"name\":\"b\",\"type\":\"tuple\"}],\"name\":\"contradict\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"}],\"name\":\"expire\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"}],\"name\":\"faults\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"broken\",\"type\":\"bool\"},{\"internalType\":\"bool\",\"name\":\"contradicted\",\"type\":\"bool\"},{\"internalType\":\"uint32\",\"name\":\"from\",\"type\":\"uint32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"internalType\":\"uint96\",\"name\":\"bond\",\"type\":\"uint96\"},{\"internalType\":\"bool\",\"name\":\"lottery\",\"type\":\"bool\"},{\"internalType\":\"uint16\",\"name\":\"premium\",\"type\":\"uint16\"},{\"internalType\":\"address[]\",\"name\":\"sellers\",\"type\":\"address[]\"}],\"internalType\":\"structMarketplace.Group\",\"name\":\"g\",\"type\":\"tuple\"}],\"name\":\"form\",\"outputs\":[{\"internalType\":\"uint32\",\"name\":\"id\",\"type\":\"uint32\"}],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"giveNotice\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"groupCount\",\"outputs\":[{\"internalType\":\"uint32\",\"name\":\"\",\"type\":\"uint32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"terms\",\"type\":\"bytes32\"}],\"name\":\"groupIds\",\"outputs\":[{\"internalType\":\"uint32\",\"name\":\"\",\"type\":\"uint32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"}],\"name\":\"groupOf\",\"outputs\":[{\"components\":[{\"internalType\":\"uint96\",\"name\":\"bond\",\"type\":\"uint96\"},{\"internalType\":\"bool\",\"name\":\"lottery\",\"type\":\"bool\"},{\"internalType\":\"uint16\",\"name\":\"premium\",\"type\":\"uint16\"},{\"internalType\":\"address[]\",\"name\":\"sellers\",\"type\":\"address[]\"}],\"internalType\":\"structMarketplace.Group\",\"name\":\"\",\"type\":\"tuple\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"seller\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"}],\"name\":\"holding\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"holder\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"settledAt\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"lightClient\",\"outputs\":[{\"internalType\":\"contractILightClient\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint96\",\"name\":\"reserve\",\"type\":\"uint96\"}],\"name\":\"offer\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"seller\",\"type\":\"address\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"}],\"name\":\"offerOf\",\"outputs\":[{\"components\":[{\"internalType\":\"uint32\",\"name\":\"from\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint96\",\"name\":\"reserve\",\"type\":\"uint96\"}],\"internalType\":\"structMarketplace.Offer\",\"name\":\"o\",\"type\":\"tuple\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"openPeriod\",\"outputs\":[{\"internalType\":\"uint32\",\"name\":\"\",\"type\":\"uint32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"internalType\":\"bytes32\",\"name\":\"endpoint\",\"type\":\"bytes32\"}],\"internalType\":\"structMarketplace.Announcement\",\"name\":\"a\",\"type\":\"tuple\"},{\"internalType\":\"bytes\",\"name\":\"signature\",\"type\":\"bytes\"}],\"name\":\"overridden\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"}],\"name\":\"owed\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"internalType\":\"bytes32\",\"name\":\"digest\",\"type\":\"bytes32\"}],\"name\":\"paid\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"}],\"name\":\"priceOf\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"holder\",\"type\":\"address\"},{\"internalType\":\"uint256\",\"name\":\"price\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"internalType\":\"uint8\",\"name\":\"bundle\",\"type\":\"uint8\"},{\"internalType\":\"uint256\",\"name\":\"ticket\",\"type\":\"uint256\"}],\"name\":\"refund\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"release\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"}],\"name\":\"sales\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"bundles\",\"type\":\"uint256\"},{\"internalType\":\"uint64\",\"name\":\"winners\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"settledAt\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"seed\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"}],\"name\":\"settle\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"internalType\":\"string\",\"name\":\"url\",\"type\":\"string\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"timestamp\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"stateSlot\",\"type\":\"uint64\"},{\"internalType\":\"bytes32[3]\",\"name\":\"header\",\"type\":\"bytes32[3]\"},{\"internalType\":\"bool\",\"name\":\"progressive\",\"type\":\"bool\"},{\"internalType\":\"bytes32\",\"name\":\"proposers\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32[]\",\"name\":\"proposersPath\",\"type\":\"bytes32[]\"},{\"internalType\":\"bytes32\",\"name\":\"credentials\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32[]\",\"name\":\"credentialsPath\",\"type\":\"bytes32[]\"},{\"internalType\":\"bool\",\"name\":\"pod\",\"type\":\"bool\"}],\"internalType\":\"structLookahead.Proof\",\"name\":\"proof\",\"type\":\"tuple\"}],\"name\":\"take\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"}],\"name\":\"takings\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"internalType\":\"uint96\",\"name\":\"price\",\"type\":\"uint96\"},{\"internalType\":\"string\",\"name\":\"url\",\"type\":\"string\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"internalType\":\"uint8\",\"name\":\"bundle\",\"type\":\"uint8\"},{\"internalType\":\"uint256\",\"name\":\"ticket\",\"type\":\"uint256\"}],\"name\":\"ticketOf\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"buyer\",\"type\":\"address\"},{\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"addresspayable\",\"name\":\"to\",\"type\":\"address\"}],\"name\":\"withdraw\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"}],\"name\":\"Answered\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"indexed\":true,\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"buyer\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint8\",\"name\":\"bundle\",\"type\":\"uint8\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"ticket\",\"type\":\"uint256\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Bid\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"leavesAt\",\"type\":\"uint256\"}],\"name\":\"BondChanged\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"uint32\",\"name\":\"from\",\"type\":\"uint32\"}],\"name\":\"Broken\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"indexed\":false,\"internalType\":\"address\",\"name\":\"challenger\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint64\",\"name\":\"until\",\"type\":\"uint64\"}],\"name\":\"Challenged\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"uint32\",\"name\":\"number\",\"type\":\"uint32\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"payee\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Compensated\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"address\",\"name\":\"reporter\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"penalty\",\"type\":\"uint256\"}],\"name\":\"Contradicted\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"components\":[{\"internalType\":\"uint96\",\"name\":\"bond\",\"type\":\"uint96\"},{\"internalType\":\"bool\",\"name\":\"lottery\",\"type\":\"bool\"},{\"internalType\":\"uint16\",\"name\":\"premium\",\"type\":\"uint16\"},{\"internalType\":\"address[]\",\"name\":\"sellers\",\"type\":\"address[]\"}],\"indexed\":false,\"internalType\":\"structMarketplace.Group\",\"name\":\"terms\",\"type\":\"tuple\"}],\"name\":\"Formed\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"seller\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"indexed\":false,\"internalType\":\"uint96\",\"name\":\"reserve\",\"type\":\"uint96\"},{\"indexed\":false,\"internalType\":\"uint32\",\"name\":\"fromPeriod\",\"type\":\"uint32\"}],\"name\":\"Offered\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"holder\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Overridden\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"},{\"indexed\":true,\"internalType\":\"uint32\",\"name\":\"period\",\"type\":\"uint32\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"seller\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint8\",\"name\":\"bundle\",\"type\":\"uint8\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Sold\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"right\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"round\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"preconfer\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"price\",\"type\":\"uint256\"}],\"name\":\"Taken\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"to\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"Withdrawn\",\"type\":\"event\"},{\"inputs\":[],\"name\":\"AlreadyChallenged\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"AlreadyPaid\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"AlreadySettled\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"AlreadyTaken\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"minimum\",\"type\":\"uint256\"}],\"name\":\"BidTooLow\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"minimum\",\"type\":\"uint256\"}],\"name\":\"BondTooLow\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"until\",\"type\":\"uint256\"}],\"name\":\"ChallengeRuns\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"until\",\"type\":\"uint256\"}],\"name\":\"ChallengeTooLate\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"DifferentChains\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"ECDSAInvalidSignature\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"length\",\"type\":\"uint256\"}],\"name\":\"ECDSAInvalidSignatureLength\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"s\",\"type\":\"bytes32\"}],\"name\":\"ECDSAInvalidSignatureS\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"FailedCall\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"balance\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"needed\",\"type\":\"uint256\"}],\"name\":\"InsufficientBalance\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidBundle\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidGroup\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidSchedule\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidSignature\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"MalformedPreconfirmation\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NoContradiction\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NoNotice\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotBroken\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotChallenged\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"}],\"name\":\"NotFinal\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotForSale\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"group\",\"type\":\"uint32\"}],\"name\":\"NotInGroup\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotInTime\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotOverridden\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotRefundable\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"agent\",\"type\":\"address\"}],\"name\":\"NotTheAgent\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"}],\"name\":\"NotUnderCommitment\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NothingOwed\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NothingPromised\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"until\",\"type\":\"uint256\"}],\"name\":\"NoticeNotOver\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"signed\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"quorum\",\"type\":\"uint256\"}],\"name\":\"QuorumMissing\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"RoundNotCheckpointed\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"segment\",\"type\":\"uint256\"}],\"name\":\"SegmentNotRecorded\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"minimum\",\"type\":\"uint256\"}],\"name\":\"StakeTooLow\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"until\",\"type\":\"uint256\"}],\"name\":\"TakeTooLate\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"UrlTooLong\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"WrongLength\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint32\",\"name\":\"open\",\"type\":\"uint32\"}],\"name\":\"WrongPeriod\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"price\",\"type\":\"uint256\"}],\"name\":\"WrongPrice\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"WrongRow\",\"type\":\"error\"}]",
+	Bin: "0x61020080604052346103725760e0816179e280380380916100208285610376565b833981010312610372576040519060e082016001600160401b038111838210176103015760405280516001600160a01b038116929083810361037257815261006a60208301610399565b80602083015261007c60408401610399565b93604083019185835260608501519060ff82169687830361037257606086019283526100aa608088016103ad565b976080870198895260c06100d2816100c460a08c016103ad565b9a60a08b019b8c5201610399565b970187815296600281901b6004600160401b038116906004600160421b0316810361035e576080526040516112808082016001600160401b03811183821017610301578291616762833903905ff09586156102f65760ff9661013430466103be565b60e05260c05260a0526001600160401b03908116610160526101409190915290811661012052166101005251161515918261034d575b82610339575b5081610324575b5015610315576040516108698082016001600160401b03811183821017610301578291615ef9833903905ff09182156102f657519051436001600160401b03166101e05263ffffffff9081166101c052166101a052610180526101e430196001600160a01b0316466103be565b60e052604051615a9a908161045f82396080518181816119760152611b67015260a0518181816109cc0152818161230b0152613d92015260c05181818161232d01526131df015260e051818181611286015261542e015261010051818181611a1b0152612368015261012051818181610b5f01528181613e0c015261539101526101405181818161043901528181610cd3015281816114c801528181612ac601528181613e36015261536001526101605181818161046901528181611ad101526152bf0152610180518181816111c9015261164c01526101a051818181610c9601528181613c8001528181613e900152613ef001526101c0518181816108e60152613e6301526101e051816111150152f35b6040513d5f823e3d90fd5b634e487b7160e01b5f52604160045260245ffd5b631b742d9d60e31b5f5260045ffd5b516001600160401b031642101590505f610177565b516001600160401b0316151591505f610170565b845163ffffffff161515925061016a565b634e487b7160e01b5f52601160045260245ffd5b5f80fd5b601f909101601f19168101906001600160401b0382119082101761030157604052565b51906001600160401b038216820361037257565b519063ffffffff8216820361037257565b906040519060208201927f8b73c3c69bb8fe3d512ecc4cf759cc79239f7b179b0ffacaa9a75d522b39400f84527f7960be8b80bc7d0f126d99391bb94a3ba3b2d51f53433aa69c8682156661dcf360408401527fc89efdaa54c0f20c7adf612882df0950f5a951637e0307cdcb4c672f298b8bc66060840152608083015260018060a01b031660a082015260a0815261045860c082610376565b5190209056fe60c0806040526004361015610012575f80fd5b5f3560e01c90816308c84e70146131cd575080630c3436c714612f875780630f28fef714612e13578063137d29d914612df85780631e256317146122905780631f191f0f146120b357806322ac8f2714612056578063251af35214611bc2578063320a72d914611af55780633a21453b14611ab257806343150ff414611a3f57806344ba1fca146119fc57806346157b9e1461199a5780634bfee686146119575780634c6d028f146119255780634f8efb18146114435780635105415b1461133557806351cff8d9146112a957806352a9674b1461126f57806355026b30146111f857806360956759146111b457806364c9ec6f146111395780636ebb8cd2146110f657806373f42561146110da578063778181b114610e8f57806386d1a69f14610db857806389f1117914610d9e5780638e84aab114610d6e5780638f23b32614610d4b578063a9fab59614610cf7578063b24ae1f814610cba578063b4d1d79514610c7a578063b51e502514610c5f578063b5700e6814610c33578063b69c39a314610b83578063b7dec1b714610b40578063b84e323d14610af7578063bb4368f114610a15578063d101b490146109fb578063d74a8b61146109b7578063dd39c90114610942578063df18e0471461090a578063e2a5aba5146108ca578063e48a50c014610883578063ea4e23ee14610865578063f19e2a211461083a578063f77b49421461081e578063f7a0572b14610804578063f9e7ae371461039b578063fb6e2170146102f9578063fe10d774146102a85763ffaad19714610258575f80fd5b346102a45760203660031901126102a4576004356001600160401b0381116102a457608060031982360301126102a4576102966020916004016143b5565b63ffffffff60405191168152f35b5f80fd5b346102a45760203660031901126102a4576001600160a01b036102c9613268565b165f5260016020526040805f20546001600160401b038251916001600160801b038116835260801c166020820152f35b346102a45760603660031901126102a457610312613268565b61031a613292565b610322613234565b9160018060a01b03165f5260046020526001600160401b0360405f2091165f5260205263ffffffff60405f2091165f52602052608060405f20600181549101546040519160018060a01b038116835260a01c60208301526001600160401b038116604083015260018060a01b039060401c166060820152f35b60603660031901126102a4576004356001600160401b0381116102a457806004019061010060031982360301126102a4576103d4613221565b90604435926001600160401b0384116102a457836004019361040060031982360301126102a457610404826135d3565b926001600160401b0361041960a483016135d3565b16151590816107e1575b50156107d25761045f6104358461534d565b60ff7f000000000000000000000000000000000000000000000000000000000000000016906134a5565b6001600160401b037f00000000000000000000000000000000000000000000000000000000000000001661049f61049682846134a5565b421191836134a5565b906107c057506104ad613d7e565b60405163b3f05b9760e01b8152909690916001600160a01b0388169190608084600481865afa938415610684575f9461076a575b506103e86001600160401b036104fa61020488016135d3565b160460028201809211610756576001600160401b031610159283610720575b508261068f575b826105fb575b5050156105ec5761054b63ffffffff610545610384610552940161352d565b1661400a565b48906135fb565b8034106105da575061056390615009565b5060018060a01b0381165f52600460205260405f206001600160401b0383165f5260205260405f2063ffffffff84165f5260205260405f20936001600160401b036001860154166105cb57336001600160a01b03193460a01b161785556105c994615288565b005b63f1082a9360e01b5f5260045ffd5b635bb471ff60e11b5f5260045260245ffd5b633f6d7d2160e01b5f5260045ffd5b602091925060246106136001600160401b03926135d3565b6040519485938492635f9225eb60e11b84521660048301525afa908115610684575f91610652575b5060a0604051816103648501823720148680610526565b90506020813d60201161067c575b8161066d60209383613466565b810103126102a457518661063b565b3d9150610660565b6040513d5f823e3d90fd5b915061069d608484016135d3565b602061034060405181868237206106b8610344870186613517565b926106d76040519485938493635937c7db60e11b855260048501614113565b0381855afa908115610684575f916106f1575b5091610520565b610713915060203d602011610719575b61070b8183613466565b81019061409b565b886106ea565b503d610701565b9092506001600160401b03610737608486016135d3565b169060208201809211610756576001600160401b031610159188610519565b634e487b7160e01b5f52601160045260245ffd5b9093506080813d6080116107b8575b8161078660809383613466565b810103126102a4576107b0606061079c83614087565b926107a960408201614087565b5001614087565b5092896104e1565b3d9150610779565b63144636fb60e21b5f5260045260245ffd5b6306d0a5c360e11b5f5260045ffd5b63ffffffff915060446107f4910161352d565b1663ffffffff8516111586610423565b346102a4575f3660031901126102a4576020604051818152f35b346102a4575f3660031901126102a45760206040516180008152f35b346102a45760203660031901126102a457602061085d610858613268565b61402c565b604051908152f35b346102a45760203660031901126102a457602061085d60043561400a565b346102a45760403660031901126102a4576108ad61089f6132a8565b6108a7613292565b90613eca565b604080516001600160a01b03939093168352602083019190915290f35b346102a4575f3660031901126102a457602060405163ffffffff7f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a45760203660031901126102a4576001600160a01b0361092b613268565b165f526002602052602060405f2054604051908152f35b346102a45760403660031901126102a45761095b613268565b610963613292565b9060018060a01b03165f5260036020526001600160401b0360405f2091165f52602052606060405f205463ffffffff6040519160ff81161515835260ff8160081c161515602084015260101c166040820152f35b346102a4575f3660031901126102a4576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b346102a4575f3660031901126102a4576020610296613df6565b346102a457610a55610a26366132ff565b81849363ffffffff8396979497165f52600860205260405f2063ffffffff82165f5260205260405f2094613b90565b91906001600160401b03600183015460401c16151580610ae6575b80610ad4575b15610ac557610ab49460029360ff9260018060a01b03165f5284602052610aa260405f209182546134a5565b9055165f520160205260405f206134c4565b5080546001600160a01b0319169055005b631ba168fb60e11b5f5260045ffd5b506001600160a01b0381161515610a76565b50610af18583615552565b15610a70565b346102a45760403660031901126102a4576001600160a01b03610b18613268565b165f52600560205260405f206024355f52602052602060ff60405f2054166040519015158152f35b346102a4575f3660031901126102a45760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a45760403660031901126102a457610b9c6132a8565b6001600160401b03610bac613292565b91165f5260096020526001600160401b0360405f2091165f526020526001608060405f20610bed815491610be66040518096819301613379565b0384613466565b602060405193849260018060a01b038116845260a01c82840152606060408401528051918291826060860152018484015e5f828201840152601f01601f19168101030190f35b346102a4575f3660031901126102a4576020610c4d613d7e565b6040516001600160a01b039091168152f35b346102a4575f3660031901126102a457602060405160088152f35b346102a4575f3660031901126102a457602060405163ffffffff7f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a4575f3660031901126102a457602060405160ff7f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a45760403660031901126102a45760606001600160401b0380610d2c610d1e613268565b610d26613292565b90613c73565b9193906040519460018060a01b03168552166020840152166040820152f35b346102a4575f3660031901126102a457602063ffffffff60065416604051908152f35b346102a45760203660031901126102a4576004355f526007602052602063ffffffff60405f205416604051908152f35b346102a4576108ad610daf366132ff565b92919091613b90565b346102a4575f3660031901126102a457335f52600160205260405f206001600160401b0360405191610de9836133fa565b546001600160801b038116835260801c16602082019080825215610e80576001600160401b0390511690814210610e6d576001600160801b0390335f5260016020525f60408120555116335f526002602052610e4a60405f209182546134a5565b90556040515f81525f60208201525f516020615a7a5f395f51905f5260403392a2005b506301e32ad960e71b5f5260045260245ffd5b6347812e2960e11b5f5260045ffd5b346102a457366003190160a081126102a4576080136102a4576084356001600160401b0381116102a457610ec79036906004016132d2565b90610edb610ed36135a7565b6108a76135bd565b50916001600160401b03610eed6135a7565b165f52600960205260405f206001600160401b03610f096135bd565b165f5260205260405f209260405160208101937fc37fe58189f6b1a59803814f75bae274585430a7dd320ddc908651d7254567e685526001600160401b03610f4f6132a8565b1660408301526001600160401b03610f65613292565b1660608301526044356001600160a01b038116949091908583036102a457610fc0610fc692610fb8610fcf99896080890152606435978860a082015260a08152610fb060c082613466565b51902061541c565b923691613571565b906156a3565b909691966156dd565b5084546001600160a01b03811693841491826110ad575b5060a01c9384151591826110a4575b508161108e575b501561107f5761100a6135a7565b916110136135bd565b9380600502906005820403610756576001600160401b03806110596020937fd9bcbb7a2bde21b4ca2b9242000838d3305e1af1bcd335db3589b579a4b052be95876150b7565b6040519081526001600160a01b039095169616941692a480546001600160a01b03169055005b6308058a8360e01b5f5260045ffd5b6001600160a01b03838116911614905085610ffc565b15915086610ff5565b9091506040516110cb816110c48160018b01613379565b0382613466565b60208151910120149086610fe6565b346102a4575f3660031901126102a45760205f54604051908152f35b346102a4575f3660031901126102a45760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b5f3660031901126102a457335f52600160205260405f208054906001600160801b0334166001600160801b03831601916001600160801b038311610756576001600160c01b0319166001600160801b03929092169182179055604080519182525f602083015233915f516020615a7a5f395f51905f529190a2005b346102a4575f3660031901126102a4576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b346102a45760403660031901126102a45761121161320e565b63ffffffff61121e613221565b91165f52600860205263ffffffff60405f2091165f52602052608060405f206001600160401b03600182549201546040519283528181166020840152818160401c166040840152831c166060820152f35b346102a4575f3660031901126102a45760206040517f00000000000000000000000000000000000000000000000000000000000000008152f35b346102a45760203660031901126102a4576004356001600160a01b038116908181036102a457335f52600260205260405f2054908115611326576105c992335f5260026020525f60408120556040518381527fd1c19fbcd4551a5edfb66d43d2e337c04837afda3482b42bdf569a8fccdae5fb60203392a36153b6565b631e5f6e9560e21b5f5260045ffd5b346102a45760203660031901126102a45763ffffffff61135361320e565b60608060405161136281613430565b5f81525f60208201525f60408201520152165f52600a60205260405f206040519061138c82613430565b8054916001600160601b03831681526113c46001602083019360ff8660601c161515855261ffff604085019660681c168652016136f3565b6060820190815261ffff604051948594602086526001600160601b0360a08701955116602087015251151560408601525116606084015251906080808401528151809152602060c084019201905f5b818110611421575050500390f35b82516001600160a01b0316845285945060209384019390920191600101611413565b60803660031901126102a4576114576132a8565b61145f613292565b906044356001600160401b0381116102a45761147f9036906004016132d2565b606492919235906001600160401b0382116102a457816004019361016060031984360301126102a45760ff8211611916576114ba8685613eca565b9590936114c68861534d565b7f00000000000000000000000000000000000000000000000000000000000000006107f89060031b168103908111150280421161190457506001600160401b03861695865f52600960205260405f206001600160401b038a165f5260205260405f2060018060a01b039054166118f55760209163ffffffff6001600160401b039260081c165f52600a835261155d60405f20614666565b6115668a6137ae565b90611640610144611639604051978896879663298fa64b60e21b8852166004870152604060248701526001600160401b036115a0826132be565b1660448701526001600160401b036115ba602487016132be565b16606487015260606044860160848801376115d760a48601613b10565b151560e487015260c48501356101048701526116266116106115fc60e4880184613b1d565b6101606101248b01526101a48a0191613b51565b9161010487013585890152610124870190613b1d565b8783036043190161016489015290613b51565b9201613b10565b151561018483015203817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa908115610684575f916118c6575b506001600160a01b03163381036118b457508434036118a1576001906117316001600160601b036116cf604051936116bb85613415565b3385526020850196838b1688523691613571565b60408481019182525f898152600960209081528282206001600160401b038e1683529052209351845496516001600160a01b0360a085811b99909916888a1b899003939093169290921791909116921690951b6001600160a01b031916178255565b0190518051906001600160401b03821161188d5781906117518454613341565b601f811161184a575b50602090601f83116001146117e7575f926117dc575b50508160011b915f199060031b1c19161790555b60018060a01b03165f52600260205260405f206117a28382546134a5565b90556040519182527f779d9f6efdfdf5492016e0dbd69ee45e8127eccf3dd8cf890dd090720c3efbbf60206001600160401b0333951693a4005b015190508780611770565b5f8581528281209350601f198516905b818110611832575090846001959493921061181a575b505050811b019055611784565b01515f1960f88460031b161c1916905587808061180d565b929360206001819287860151815501950193016117f7565b8281111561175a5761187f90855f5260205f2090601f850160051c9060208610611885575b601f82910160051c039101613b75565b8861175a565b5f915061186f565b634e487b7160e01b5f52604160045260245ffd5b8463028a40b960e51b5f5260045260245ffd5b630c6b381760e11b5f5260045260245ffd5b6118e8915060203d6020116118ee575b6118e08183613466565b810190613af1565b87611684565b503d6118d6565b630c0e5cf760e21b5f5260045ffd5b633707745360e11b5f5260045260245ffd5b63f84c63c760e01b5f5260045ffd5b346102a45760603660031901126102a4576105c9611941613268565b611949613292565b611951613234565b91613a27565b346102a4575f3660031901126102a45760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a45760403660031901126102a4576004356001600160401b0381116102a45761010060031982360301126102a457602435906001600160401b0382116102a45761010060031983360301126102a4576105c991600401906004016137fa565b346102a4575f3660031901126102a45760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a45760603660031901126102a4576040611a5a61320e565b611a62613221565b63ffffffff611a6f613258565b92165f52600860205263ffffffff835f2091165f52602052600260ff835f20921691611a9b8382614696565b925f5201602052815f205482519182526020820152f35b346102a4575f3660031901126102a45760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b346102a4575f3660031901126102a457335f52600160205260405f206001600160401b03815460801c1615611b5f575b54604080516001600160801b038316815260809290921c6001600160401b0316602083015233915f516020615a7a5f395f51905f529190a2005b611bbd611b957f00000000000000000000000000000000000000000000000000000000000000006001600160401b0342166137cc565b825467ffffffffffffffff60801b191660809190911b67ffffffffffffffff60801b16178255565b611b25565b346102a45760403660031901126102a457611bdb61320e565b63ffffffff611be8613221565b91611bff82611bf5613df6565b168385161061463c565b1690815f52600860205260405f2063ffffffff82165f5260205260405f20906001600160401b03600183015460401c1661204857825f52600a602052611c4a600160405f20016136f3565b92611c55845161375b565b915f5b8551811015611cbb57600190611c81836001600160a01b03611c7a848b61379a565b511661360e565b602081015163ffffffff168503611cb157604001516001600160601b03165b611caa828761379a565b5201611c58565b508160601b611ca0565b50939293600183511b805f1981011161075657611cd78161375b565b6080528554805b611efb5750611cfa6001600160401b03915f190160805161379a565b5160018701805467ffffffffffffffff60801b19164460801b67ffffffffffffffff60801b1617905516936001860180546001600160801b0319164360401b6fffffffffffffffff000000000000000016176001600160401b0387161790555f5b8151811015611d985780611d716001928761379a565b51611d7e83831b8a614696565b908180821191180218611d91828861379a565b5201611d5b565b508386918693945f915b80518310156105c9576001600160fd1b03831683036107565760ff868460031b1c16918215611eed57611dd58387614696565b975f985f985f915b8851831015611e3857600187841c1615611e2f57878314611e27575b611e0e90611e07848b61379a565b519061350a565b9a60018101809111610756576001909b925b0191611ddd565b8b9a50611df9565b91600190611e20565b9096939a611e6b9250611e6590611e606001979b98959c611e59888d61379a565b51946134a5565b613487565b906134a5565b90838060a01b03611e7c848a61379a565b51165f52600260205260405f20611e948382546134a5565b9055838060a01b03611ea6848a61379a565b5116916040519182526020820152897f75cd1ec07b2a219e9aae58261421459b096e02b3787ee16039c3ee3317b99506604063ffffffff8c1693a45b019194959093611da2565b969592600191959250611ee2565b611f0b819792939695949761563f565b60a052600160a0511b18611f2160a05183614696565b955f925f965f975b8751891015611f9357600160a0518a1c1615611f8957611f5490611f4d8a8a61379a565b51906134a5565b946001600160fd1b038916890361075657611f7f60019160a0518b60031b1b600160401b17906134a5565b985b019794611f29565b9497600190611f81565b909597509892989790959391978082105f14612035575050505f955b86156120275760a0515f198701189795885b60a0518117611ffe611fd58260805161379a565b51611fec8c611fe68660805161379a565b516134a5565b9081808211911802189160805161379a565b528015612017575f198101908111610756578916611fc1565b5092959194975092955080611cde565b929550929580949194611cde565b61203e9161350a565b60481b1795611faf565b62560ff960e81b5f5260045ffd5b346102a45760403660031901126102a4576060612082612074613268565b61207c613221565b9061360e565b6001600160601b03604080519263ffffffff815116845263ffffffff60208201511660208501520151166040820152f35b346102a45760203660031901126102a4576004356001600160401b0381116102a4578060040161010060031983360301126102a4576120f181615009565b909160018060a01b03831691825f52600360205260405f206001600160401b0361211a846135d3565b165f5260205260405f20604080519161213283613415565b549163ffffffff60ff841615159384835260ff8160081c161515602084015260101c16918291015281612274575b501561226557825f52600560205260405f20815f5260205260ff60405f20541661225657825f52600560205260405f20905f5260205260405f20600160ff1982541617905560848401926121b3846135e7565b916001600160401b036121c860a488016135d3565b1690633b9aca00820291808304633b9aca00149015171561075657612237612231604461222a6122246001600160401b03967f8c33c2015f4b6c0069d57e2b710d94af7e389bbe246d773aa9075d7b72ea1590996040996150b7565b946135d3565b990161352d565b966135e7565b9063ffffffff845197168752602087015260018060a01b0316951693a4005b630d70a0e360e41b5f5260045ffd5b637de5dbf360e01b5f5260045ffd5b905063ffffffff6122876044880161352d565b16101586612160565b346102a45760203660031901126102a4576001600160401b03600435116102a45760043536036107406003198201126102a4576122cb613d7e565b6122e061034460043501600435600401613517565b600435610364013591906101c21984018312156102a4576004612352938135010191600435600401907f0000000000000000000000000000000000000000000000000000000000000000907f000000000000000000000000000000000000000000000000000000000000000090614740565b60043561038401359060e219018112156102a4577f00000000000000000000000000000000000000000000000000000000000000006123966103a46004350161352d565b916123a66103c46004350161352d565b915f906123bd600480358501606481019101614c2b565b6004803586016084013594929085901b91906001600160fc1b03861686036107565760018601808711610756576001600160fc1b03811681036107565761240992849160041b9261353e565b919094826008116102a45761242d85873560c01c6001600160401b03821614614c07565b612d78575b50600c116102a45761246e926008013560e01c61245183828410614c07565b63ffffffff861615159182612d67575b5081612d47575b50614c07565b6124a56001600160401b03612488610184600435016135d3565b1663ffffffff61249e602485600435010161352d565b16906134a5565b5f198101908111610756576124d09063ffffffff6124c9602485600435010161352d565b1690613487565b603f8101809111610756578060061c80603f19831604604014901517156107565761250763ffffffff841663ffffffff86166134a5565b61251b603f19831663ffffffff8716613487565b90805f1981011161075657612537603f1984165f198301613487565b603f19841661040081019390841061075657603f1985166103ff0193841161075657612563818361350a565b600181018091116107565761257a9094929461375b565b9261258f603f19871663ffffffff8b16614c5d565b5f9586948492600a1c5b82841115612bae5750505050509063ffffffff6125e1926044886004350101946125c28661352d565b916125d7600480358c0160c4810191016142d3565b9490931691615751565b9092906125f860048035880160c4810191016142d3565b919050149081612b8d575b5015612b7e5760205f612620600480358801606481019101614c2b565b612650602160405183819488830196600360f81b885284840137810186838201520301601f198101835282613466565b604051918291518091835e8101838152039060025afa15610684576020915f91825191612682600488813501016137ec565b9261269c61269660248a600435010161352d565b9361352d565b6126ab610184600435016135d3565b604051600160f91b898201908152600160f81b602183015260f89790971b6001600160f81b031916602282015260e095861b6001600160e01b031990811660238301529290951b909116602785015260c01b6001600160c01b031916602b84015260338301526053808301919091528152612727607382613466565b604051918291518091835e8101838152039060025afa15610684575f516101646004350135809103612b6c575061279461278a6103ff61277661279a9763ffffffff8096603f19169116614c5d565b16936004803590910160a481019101614c2b565b92909416836134a5565b9261353e565b90611000821180612b60575b15612a4b5781611000116102a4576127bf611000613556565b6127cc6040519182613466565b611000815260208101906110008301923684116102a4576110009083375f6110208201525190206110206040516128038282613466565b61100081526020810191601f190136833751902003612a4b5761282b91610fff190190614c67565b91612834614e66565b9160be84101580612b54575b15612a4b57836018116102a4576010810135938060181015612b405780601d116102a4576019820135946001600160401b03602086019163ffffffff604088019860e01c168852601885013560f81c835260c01c16855281603d116102a457601d830135826051116102a457603d840135606090811c60808801528601908152605983106102a457605184013591836079116102a4576001600160401b0360598601359360c0890194855260c01c1660a0880152836010116102a4576f657370726573736f2f73747265616d0160801b85356001600160801b031916149283612b1b575b83612aed575b5082612abb575b82612a7a575b505015612a4b5760015b60ae8111156129e95750505061295c82600435600401614eaa565b156129da57602063ffffffff6001600160401b037fc65d8a11037d858642249b2bb6b8e89b7f5af516ae4f169c0f5f6b38828de13e9360018060a01b031694855f526004845260405f208280835116165f52845260405f208380895116165f5284526129cc60405f203390614fce565b5116945116604051908152a3005b63f5ca718360e01b5f5260045ffd5b6010810180821161075657612a009082848661353e565b6001600160801b031991359182169160108210612a5a575b50506001600160801b0319166f657370726573736f2f73747265616d0160801b14612a4b57612a4690614e9c565b612941565b632cde7f9f60e01b5f5260045ffd5b6001600160801b031960109290920360031b82901b161690508780612a18565b90915063ffffffff8751161591821592612a98575b50508680612937565b5115915081612aaa575b508680612a8f565b6001915060ff905116111586612aa2565b915060ff82511660ff7f0000000000000000000000000000000000000000000000000000000000000000161191612931565b9092508360be116102a457612b0a3660bd19860160be8801613571565b60208151910120905114918861292a565b925083607d116102a45760bd19840160798601358582116107565760e01c1492612924565b634e487b7160e01b5f52603260045260245ffd5b506180be841115612840565b506190be8211156127a6565b6327f8a83d60e11b5f5260045260245ffd5b6349552d5960e11b5f5260045ffd5b9050612ba360048035870160a481019101614c2b565b919050101587612603565b9395929391929091848403612d3d57865f1981011161075657612bd8603f198b165f198901614c5d565b600a1c6001810180911161075657905b612bfa612bf5828461350a565b61375b565b9181905b808210612c585750612c2f9392919050612c22600480358f0160c4810191016142d3565b92909186600a1c91615751565b9590612c44612c3e878761350a565b8961379a565b52612c4f5f94614e9c565b92919093612599565b909a600a8c901b906001600160f61b038d168d03610756578e918e610400612c8483603f19841661350a565b1015612d2c57612cb2612c9e6020935f93603f191661350a565b945b6004803590910160a481019101614c2b565b84818110158414612d1e575050815b858111612d17575b808560405193858553016001840137808603906001369184010137600185019060025afa156102a457600191612d0f918e612d09612c3e885f519361350a565b526134a5565b9b0190612bfe565b5084612cc9565b612d279161350a565b612cc1565b505060205f612cb261040094612ca0565b82600a1c90612be8565b9050612d5f63ffffffff861663ffffffff88166134a5565b111586612468565b63ffffffff88161015915087612461565b909150612d8f600480358701606481019101614c2b565b90919060071982019082821161075657600319830192831161075657612db49361353e565b6001600160e01b031991359182169160048210612dd8575b505060e01c9087612432565b6001600160e01b031960049290920360031b82901b161690508780612dcc565b346102a4575f3660031901126102a457602060405160028152f35b346102a45760403660031901126102a457612e2c61320e565b6024356001600160601b0381168091036102a45763ffffffff8216918215908115612f70575b5015612f5d57600163ffffffff612e67613df6565b160163ffffffff811161075657335f52600b60205260405f209063ffffffff60405191612e9383613415565b16918282526020820185815260408301918583528054600160401b81101561188d57612ec4916001820181556134c4565b939093612f4a57518354915192516001600160a01b031990921663ffffffff9190911617602092831b67ffffffff000000001617604091821b73ffffffffffffffffffffffff00000000000000001617909255815193845283019190915233917f30ecaca4a6d3632700009ffd36bae0ad4facb8e10103bbac948fd4cbabc0e7569190a3005b634e487b7160e01b5f525f60045260245ffd5b5063bd13e0af60e01b5f5260045260245ffd5b60089150612f7f9033906146db565b141583612e52565b60603660031901126102a457612f9b61320e565b612fa3613221565b63ffffffff612fb0613258565b9216805f52600a60205260ff60405f2093612fdd63ffffffff80612fd2613df6565b16951694851461463c565b1692831515806131bf575b156131b057612ff681614666565b815f52600860205260405f20835f5260205260405f20845f526002810160205260405f209160ff6130278784614696565b915460601c1680156131835760015b803410158061316d575b1561315b57508015613153575b156130f2576130656001600160601b039134906134a5565b1660405190613073826133fa565b3382526020820152825490600160401b82101561188d5761309d8260016130a394018655856134c4565b906134d9565b6001851b81541790555b545f1981019081116107565760405193845260208401523460408401527f4ce5380221a99d899f6d17f235412b84db2663de7f91eaf90bb33474108887f960603394a4005b90506130fd826134b2565b50546001600160a01b03165f90815260026020526040902080549091613122916134a5565b905561314e604051613133816133fa565b3381526001600160601b033416602082015261309d836134b2565b6130ad565b50801561304d565b6331173c6560e01b5f5260045260245ffd5b50600160601b61317d34856134a5565b10613040565b61319060148304836134a5565b600181018091111561303657634e487b7160e01b5f52601160045260245ffd5b63f363b67760e01b5f5260045ffd5b508360018201541c15612fe8565b346102a4575f3660031901126102a4577f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b6004359063ffffffff821682036102a457565b6024359063ffffffff821682036102a457565b6044359063ffffffff821682036102a457565b359063ffffffff821682036102a457565b6044359060ff821682036102a457565b600435906001600160a01b03821682036102a457565b35906001600160a01b03821682036102a457565b602435906001600160401b03821682036102a457565b600435906001600160401b03821682036102a457565b35906001600160401b03821682036102a457565b9181601f840112156102a4578235916001600160401b0383116102a457602083818601950101116102a457565b60809060031901126102a45760043563ffffffff811681036102a4579060243563ffffffff811681036102a4579060443560ff811681036102a4579060643590565b90600182811c9216801561336f575b602083101461335b57565b634e487b7160e01b5f52602260045260245ffd5b91607f1691613350565b5f929181549161338883613341565b80835292600181169081156133dd57506001146133a457505050565b5f9081526020812093945091925b8383106133c3575060209250010190565b6001816020929493945483858701015201910191906133b2565b915050602093945060ff929192191683830152151560051b010190565b604081019081106001600160401b0382111761188d57604052565b606081019081106001600160401b0382111761188d57604052565b608081019081106001600160401b0382111761188d57604052565b60e081019081106001600160401b0382111761188d57604052565b90601f801991011681019081106001600160401b0382111761188d57604052565b8115613491570490565b634e487b7160e01b5f52601260045260245ffd5b9190820180921161075657565b805415612b40575f5260205f20905f90565b8054821015612b40575f5260205f2001905f90565b90612f4a5781516020929092015160a01b6001600160a01b0319166001600160a01b0392909216919091179055565b565b9190820391821161075657565b90359061037e19813603018212156102a4570190565b3563ffffffff811681036102a45790565b909392938483116102a45784116102a4578101920390565b6001600160401b03811161188d57601f01601f191660200190565b92919261357d82613556565b9161358b6040519384613466565b8294818452818301116102a4578281602093845f960137010152565b6004356001600160401b03811681036102a45790565b6024356001600160401b03811681036102a45790565b356001600160401b03811681036102a45790565b356001600160a01b03811681036102a45790565b8181029291811591840414171561075657565b919060405161361c81613415565b5f81525f60208201525f60408201529260018060a01b03165f52600b60205260405f209081549063ffffffff5f929116905b8083106136b357505080613660575050565b919250905f19810190811161075657613678916134c4565b506001600160601b036040519161368e83613415565b5463ffffffff8116835263ffffffff8160201c16602084015260401c16604082015290565b6136bd81846134a5565b60011c908263ffffffff6136d184886134c4565b50541611156136e0575061364e565b925060018101809111610756579161364e565b90604051918281549182825260208201905f5260205f20925f5b81811061372257505061350892500383613466565b84546001600160a01b031683526001948501948794506020909301920161370d565b6001600160401b03811161188d5760051b60200190565b9061376582613744565b6137726040519182613466565b8281528092613783601f1991613744565b0190602036910137565b805115612b405760200190565b8051821015612b405760209160051b010190565b6001600160401b036001911601906001600160401b03821161075657565b906001600160401b03809116911601906001600160401b03821161075657565b3560ff811681036102a45790565b9061380482615009565b91909261381082615009565b6001600160a01b0386811695919216851480613a02575b156139f3578060608501351492836139cb575b83613992575b6040019261384d8461352d565b93604086019463ffffffff806138628861352d565b169116145f1461394d57505014155b1561393e576138939061388c613886846135d3565b9161352d565b9085615103565b9081549160ff8360081c1661393757613918613932926001600160401b03926101007f508dea33328e06177e9479cc2d1b0be1ade6428d5081f7862d52b847866d2d319661ff001916179055855f52600160205261391360405f20549760646001600160801b0360016001607f1b038b60011c169a1604908933916151bc565b6135d3565b604080513381526020810197909752911694918291820190565b0390a3565b5050505050565b63ae591c8760e01b5f5260045ffd5b9150915063ffffffff6139686139628561352d565b9261352d565b1690600182018092116107565763ffffffff16149081613989575b50613871565b9050155f613983565b92506139a0602085016137ec565b60ff806139af602087016137ec565b1691160360ff811161075657600160ff91909116111592613840565b92506139d9602085016137ec565b60ff806139e8602087016137ec565b16911610159261383a565b631db3cb0b60e11b5f5260045ffd5b50613a0c836135d3565b6001600160401b0380613a1e876135d3565b16911614613827565b6001600160a01b038082165f9081526004602090815260408083206001600160401b0387168452825280832063ffffffff881684529091529020805490949392911615613ae25760018401546001600160401b03811680421115613ad05750613a8e613d7e565b9060401c6001600160a01b0390811690821603613ac757508354613ac494613abf916001600160a01b031690614fce565b615103565b50565b61350894615288565b631ecdd7d360e01b5f5260045260245ffd5b633094047360e11b5f5260045ffd5b908160209103126102a457516001600160a01b03811681036102a45790565b359081151582036102a457565b9035601e19823603018112156102a45701602081359101916001600160401b0382116102a4578160051b360383136102a457565b81835290916001600160fb1b0383116102a45760209260051b809284830137010190565b5f5b828110613b8357505050565b5f82820155600101613b77565b9063ffffffff60029392959495165f52600860205263ffffffff60405f2091165f5260205260ff60405f2091165f520160205260405f208054831015613c4d57613bda83826134c4565b50546001600160a01b031692613bf081836134c4565b505460a01c9181613c265750506001600160601b035f5b169003916001600160601b03831161075657916001600160601b031690565b5f198201918211610756576001600160601b0391613c43916134c4565b505460a01c613c07565b505f91508190565b906001600160401b0316908115613491576001600160401b03160490565b5f925f925f9263ffffffff7f00000000000000000000000000000000000000000000000000000000000000001663ffffffff6001600160401b03613cb78386613c55565b1611613d7057613ccc63ffffffff9184613c55565b16906020613cda838361360e565b01519263ffffffff841692835f52600860205263ffffffff60405f2091165f52602052613d1060405f20926001840154946146db565b6001600160fd1b03811681036107565760ff906001600160401b0385169060031b1c169182613d40575050505050565b8294985064ffffffff009397506001600160401b0395965091613d629261546d565b9560081b16179260401c1690565b505f95508594508493505050565b604051627309d760e91b81526020816004817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa908115610684575f91613dd7575b506001600160a01b031690565b613df0915060203d6020116118ee576118e08183613466565b5f613dca565b613eb6613e89613e5c613e326001600160401b037f0000000000000000000000000000000000000000000000000000000000000000164261350a565b60ff7f00000000000000000000000000000000000000000000000000000000000000001690613487565b63ffffffff7f000000000000000000000000000000000000000000000000000000000000000016906134a5565b63ffffffff7f00000000000000000000000000000000000000000000000000000000000000001690613487565b600181018091116107565763ffffffff1690565b919063ffffffff8360081c169260ff811691845f52600860205260405f209263ffffffff7f0000000000000000000000000000000000000000000000000000000000000000169363ffffffff80613f218786613c55565b16165f5260205260405f20955f52600a60205262ffffff61ffff60405f205460681c169360281c161580613ff0575b80613fe7575b80613fd7575b15613fc857613f6f613f7592828861546d565b95614696565b906064018060641161075657613f8a916135fb565b9080606402906064820403610756578015613fb657613fae6001915f198401613487565b019015150290565b634e487b715f5260126020526024601cfd5b631d99ddbf60e01b5f5260045ffd5b50613fe28187615552565b613f5c565b50821515613f56565b5063ffffffff6140008584613c55565b60201c1615613f50565b80611388029061138882040361075657623d09000180623d0900116107565790565b60018060a01b03165f52600160205260405f2060206040519161404e836133fa565b54916001600160401b036001600160801b0384169384835260801c169182910152155f14614082576001600160801b031690565b505f90565b51906001600160401b03821682036102a457565b908160209103126102a4575180151581036102a45790565b63ffffffff61410d606080936001600160401b036140d0826132be565b1686526001600160401b036140e7602083016132be565b1660208701526001600160401b03614101604083016132be565b16604087015201613247565b16910152565b916142d0936142bd916001600160401b036103e0941685526020850152606060408501528035606085015261414e60808501602083016140b3565b6001600160401b0361416260a083016132be565b1661010085015260c0810135610120850152614185610140850160e083016140b3565b6001600160401b0361419a61016083016132be565b166101c08501526101808101356101e08501526001600160401b036141c26101a083016132be565b166102008501526101c08101356102208501526001600160401b036141ea6101e083016132be565b166102408501526102008101356102608501526001600160401b0361421261022083016132be565b166102808501526102408101356102a085015263ffffffff6142376102608301613247565b166102c08501526001600160a01b03614253610280830161327e565b166102e08501526001600160401b0361426f6102a083016132be565b166103008501526102c08101356103208501526102e08101356103408501526103008101356103608501526103208101356103808501526103408101356103a0850152610360810190613b1d565b9190926103806103c08201520191613b51565b90565b903590601e19813603018212156102a457018035906001600160401b0382116102a457602001918160051b360383136102a457565b9190811015612b405760051b0190565b6020815260a081019180356001600160601b0381168091036102a457602083015261434560208201613b10565b15156040830152604081013561ffff81168091036102a45760c0916143739160608501526060810190613b1d565b608080850152938490529101915f5b81811061438f5750505090565b909192602080600192838060a01b036143a78861327e565b168152019401929101614382565b606081016143c381836142d3565b9050151580614626575b1561444a5760015b6143df82846142d3565b9050811015614459576143f282846142d3565b905f198301838111610756576144109261440b92614308565b6135e7565b8161443061440b61442186886142d3565b6001600160a01b039491614308565b166001600160a01b03909116101561444a576001016143d5565b63036c503960e61b5f5260045ffd5b5091906040516020810190614480816144728585614318565b03601f198101835282613466565b51902090815f52600760205263ffffffff60405f20541661460d576006549163ffffffff831663ffffffff8114610756576001019063ffffffff8216809463ffffffff1916176006555f52600760205260405f208363ffffffff1982541617905593825f52600a60205260405f208235906001600160601b0382168092036102a4578054906020850135918215158093036102a45760408601359261ffff841684036102a4576145639460019461ffff60681b9060681b16926effffffffffffffffffffffffffffff1916179060ff60601b9060601b16171781550191836142d3565b91906001600160401b03831161188d57600160401b831161188d5781548383558084106145f1575b50905f5260205f205f5b8381106145d657505050506145d17fd3b5c3282a55decdf7b1f011072f950b64cead9289d32b614c97441b9e9a34319160405191829182614318565b0390a2565b60019060206145e4856135e7565b9401938184015501614595565b61460790835f52848060205f2001910390613b75565b5f61458b565b509091505f52600760205263ffffffff60405f20541690565b50600861463382846142d3565b905011156143cd565b614644613df6565b901561464d5750565b63ffffffff90633598e90160e11b5f521660045260245ffd5b6001600160601b036146773361402c565b9154168091106146845750565b632b7c8c7560e01b5f5260045260245ffd5b6002915f520160205260405f2080549081155f146146b557505f919050565b5f198201918211610756576001600160601b03916146d2916134c4565b505460a01c1690565b63ffffffff165f908152600a602052604081206001018054926001600160a01b0316915b83811061470f5750505050600890565b8261471a82846134c4565b905460039190911b1c6001600160a01b031614614739576001016146ff565b9250505090565b929093610340604051818482372090600161475e61014085016135d3565b16159081614b96575b5015614b84575060206001600160401b036024614783846135d3565b604051635f9225eb60e11b815292166004830152909485919082906001600160a01b03165afa928315610684575f93614b50575b508215613937576148ea816147ce614472936135d3565b90610160604051916001600160401b0360208401947f99f04ff5852762fd1ffdd892f72588a9b03fe318c5c8d46ad8bfbaa8e87684a386521660408401520135606082015260608152614822608082613466565b5190209260405160208101917f8b73c3c69bb8fe3d512ecc4cf759cc79239f7b179b0ffacaa9a75d522b39400f83527f7960be8b80bc7d0f126d99391bb94a3ba3b2d51f53433aa69c8682156661dcf360408301527fc89efdaa54c0f20c7adf612882df0950f5a951637e0307cdcb4c672f298b8bc6606083015246608083015260018060a01b031660a082015260a081526148bf60c082613466565b51902092604051928391602083019586909160429261190160f01b8352600283015260228201520190565b519020604084019361490f60036001600160401b03614908886135d3565b16046137ae565b906040519563374834b360e11b8752608060048801526001600160401b03614959610244890192843560848b015263ffffffff61494e60208701613247565b1660a48b01526132be565b1660c4880152606082013560e4880152608082013561010488015260a0820135601e19833603018112156102a4578201602081359101916001600160401b0382116102a45760608202360383136102a457908089979598969493926101c06101248a015252610264870191905f5b818110614b1057505050916001600160401b035f97614a5b84614a48614a0b8b9997986149f860c08c9b0185613b1d565b8b8303608319016101448d015290613b51565b60e08301356101648a01526101008301356101848a015291604061012082016101a48b0137604061016082016101e48b01376101a0810190613b1d565b888303608319016102248a015290613b51565b6024860194909452166044840152606483015203916001600160a01b03165afa801561068457614a885750565b3d805f833e614a978183613466565b8101906020818303126102a4578051906001600160401b0382116102a4570181601f820112156102a457805190602080614ad084613744565b614add6040519182613466565b848152019260051b8201019283116102a457602001905b828210614b0057505050565b8151815260209182019101614af4565b91939496989597509160608060019286358152614b3d602082016020890160208091803584520135910152565b01940191019189979598969493926149c7565b9092506020813d602011614b7c575b81614b6c60209383613466565b810103126102a45751915f6147b7565b3d9150614b5f565b63c82dbb6760e01b5f5260045260245ffd5b9050602082614ba7608086016135d3565b614bc56040519485938493635937c7db60e11b855260048501614113565b03816001600160a01b0389165afa908115610684575f91614be8575b505f614767565b614c01915060203d6020116107195761070b8183613466565b5f614be1565b15614c0f5750565b6001600160401b0390631a3d158560e11b5f521660045260245ffd5b903590601e19813603018212156102a457018035906001600160401b0382116102a4576020019181360383136102a457565b8115613491570690565b905f8293825f935b60408510614c8657632cde7f9f60e01b5f5260045ffd5b60be81101580614e37575b15612a4b57614c9e614e66565b816018116102a4576010880135906001600160401b0360c01b8216918360181015612b405783601d116102a45760198a013560e01c604083015260188a013560f81c602083015260c01c8152603d83106102a457601d890135836051116102a457603d8a0135606090811c6080840152820152605983106102a457605189013590836079116102a4576001600160401b03614d4b9260598c013560c084015260c01c1660a082015261559a565b8260be116102a457614d5d6041613556565b90614d6b6040519283613466565b604182523660be8b01116102a457614da091614d97916041607d8d0160208401375f60618301526156a3565b909291926156dd565b8615614e2f575b6001600160a01b038681169116149081614e0f575b50156139f35780607d116102a45763ffffffff607988013560e01c1660be018060be116107565781811015614e045790614df9918160019961353e565b969096940193614c6f565b509450509150929190565b9050826018116102a45760108701356001600160c01b031916145f614dbc565b945084614da7565b50806010116102a4576f657370726573736f2f73747265616d0160801b87356001600160801b03191614614c91565b60405190614e738261344b565b5f60c0838281528260208201528260408201528260608201528260808201528260a08201520152565b5f1981146107565760010190565b90614ebe6001600160401b0382511661534d565b614eeb60ff60206001600160401b036103e881614ede6102008a016135d3565b16041694015116826134a5565b916002830180931161075657828110614fc65750506001600160401b036103e881614f196105e086016135d3565b160416109081614f86575b81614f2d575090565b614f829150614f3f61046082016135d3565b610340604051816103e08501823720614f5c6107208401846142d3565b9390926102206001600160401b0380614f77608086016135d3565b16921692013561596b565b5090565b90506001600160401b03614f9d61046083016135d3565b1660208101809111610756576001600160401b03614fbd608084016135d3565b16111590614f24565b101592915050565b805490916001600160a01b03821615613ae25760018060a01b03165f52600260205261500260405f209160a01c82546134a5565b90555f9055565b60e0813603126102a45760405161501f8161344b565b615028826132be565b815260208201359060ff821682036102a4576150ae6150a761509c836150b4956020614d9796015261505c60408801613247565b6040820152606087013560608201526150776080880161327e565b608082015261508860a088016132be565b60a082015260c087013560c082015261559a565b9460e0810190614c2b565b3691613571565b836156a3565b91565b929160018060a01b0384165f52600160205260016001607f1b0360405f205460011c169081808210911802189260018060ff1b0384168403610756576135089184918260011b906151bc565b9291909260018060a01b0316805f52600360205260405f206001600160401b0385165f5260205260405f209384805460ff811690816151a5575b5061519e575060206001600160401b037f7a97f4d9e8b88f654f5f16a4b4e2c39c0305fcae05246955d17e429585aa11bc926001885465ffffffff00008860101b169065ffffffff00ff19161717885563ffffffff604051961686521693a3565b9450505050565b905063ffffffff8086169160101c1611155f61513d565b92919260018060a01b031692835f52600160205260405f20906001600160801b0383166001600160801b03835416036001600160801b038111610756575f516020615a7a5f395f51905f52946145d194615258936001600160801b0361525194166001600160801b031987541617865560018060a01b03165f52600260205260405f2061524a8382546134a5565b905561350a565b5f546134a5565b5f5554604080516001600160801b038316815260809290921c6001600160401b0316602083015290918291820190565b7faf74105f94759e1af807e967d4fe2d5404e4804c7f0e540d7cd69a5917b5c0a59294936060926001600160401b038093816152e67f00000000000000000000000000000000000000000000000000000000000000008242166137cc565b60018301805485196001600160e01b03198501909116604097881b68010000000000000000600160e01b031617169190921617908190559054835163ffffffff9990991689526001600160a01b0390811660208a01529116918701919091529116941692a3565b6153876142d0916001600160401b0360ff7f00000000000000000000000000000000000000000000000000000000000000001691166135fb565b6001600160401b037f0000000000000000000000000000000000000000000000000000000000000000166134a5565b814710615405575f8080938193826040516153d2602082613466565b526001600160a01b03165af1156153e557565b3d156153f6576040513d5f823e3d90fd5b63d6bda27560e01b5f5260045ffd5b504763cf47918160e01b5f5260045260245260445ffd5b60405161190160f01b602082019081527f0000000000000000000000000000000000000000000000000000000000000000602283015260428201929092526154678160628101614472565b51902090565b9060ff909392931690815f526002810160205260405f20936001600160401b0380600184015460801c16911692679e3779b97f4a7c15840293808504679e3779b97f4a7c151490151715610756576001600160401b036154d36154e0956154da946134a5565b1692614696565b906135fb565b82545f1981019160401c908211610756575f915b80831061551557505061550791926134c4565b50546001600160a01b031690565b61551f81846134a5565b60011c908261552e83886134c4565b505460a01c111561553f57506154f4565b92506001810180911161075657916154f4565b9060ff16801515918261556457505090565b6001600160401b03919250600101541661557d8261563f565b906001600160fd1b03821682036107565760ff9160031b1c161490565b6142d09060405160c060208201927fb402064c91628d0832114475980d347a56c7c990c42febfa370d4fa4463f22c184526001600160401b03815116604084015260ff602082015116606084015263ffffffff6040820151166080840152606081015160a084015260018060a01b03608082015116828401526001600160401b0360a08201511660e084015201516101008201526101008152610fb061012082613466565b6001600160801b03811160071b6001600160401b0382821c1160061b1763ffffffff82821c1160051b1761ffff82821c1160041b1760ff82821c1160031b17600f82821c1160021b17906d010102020202030303030303030360801b90821c1a1790565b81519190604183036156d3576156cc9250602082015190606060408401519301515f1a906158c2565b9192909190565b50505f9160029190565b600481101561573d57806156ef575050565b600181036157065763f645eedf60e01b5f5260045ffd5b60028103615721575063fce698f760e01b5f5260045260245ffd5b60031461572b5750565b6335e2f38360e21b5f5260045260245ffd5b634e487b7160e01b5f52602160045260245ffd5b9495938551935b600184116157745750505050509061576f9061378d565b519190565b5f955f9060018086161461588b575b905b6001810180821161075657878110156157ec576157b8906157b16157a9848d61379a565b51918c61379a565b5190615944565b6157cb6157c48a614e9c565b998b61379a565b52600281018091111561578557634e487b7160e01b5f52601160045260245ffd5b5090979692939195811061581c575b5060011c9092600181018091116107565760011c9293959495919091615758565b61582681836134a5565b600181018091116107565785111561587b57615845615861918861379a565b5161585a6158528b614e9c565b9a8689614308565b3590615944565b61587461586d84614e9c565b938861379a565b525f6157fb565b615885908761379a565b51615861565b9650506158af6158a561589d8a614e9c565b998484614308565b356157b18961378d565b6158b88861378d565b5260018096615783565b91907f7fffffffffffffffffffffffffffffff5d576e7357a4501ddfe92f46681b20a08411615939579160209360809260ff5f9560405194855216868401526040830152606082015282805260015afa15610684575f516001600160a01b0381161561592f57905f905f90565b505f906001905f90565b5050505f9160039190565b60415f9160209360405191600183536001830152602182015260025afa156102a4575f5190565b90929493915f9584821015615a6c5760405160208101915f8352602182015260218152615999604182613466565b519020908015615a44575b93604051946001865384955f91925f190190815b6159cb5750505050149260051b01141691565b90919296600188165f14615a1f578035998a60018401526021830195865260418320955260418220998415615a12575b50602001965b60011c9160011c90819392936159b8565b99506001935060206159fb565b9682811015615a01579693600182015283356021820152602060418220940196615a01565b7fc5d2460186f7233c927e7db2dcc703c0e500b653ca82273b7bfad8045d85a47096506159a4565b505050505050505f905f9056fea36a78c36afd76e687d3a79be45554afb42abe5e6384ce897fc0b80315eddb9c6080806040523460155761084f908161001a8239f35b5f80fdfe60806040526004361015610011575f80fd5b5f3560e01c806301086b2b1461030557806337f1a47014610296578063a63e992c1461008c5763fd66091e14610045575f80fd5b34610088576020366003190112610088576004356001600160a01b03811690819003610088575f525f602052602060018060a01b0360405f205416604051908152f35b5f80fd5b34610088576040366003190112610088576004356001600160401b038116810361008857602435906001600160401b0382116100885781600401906101606003198436030112610088575f806001600160401b036100e98561036e565b1660405160208101918252602081526101036040826106a6565b5190720f3df6d732807ef1319fb7b8bb8522d0beac025afa3d1561028e573d906001600160401b03821161027a5760405191610149601f8201601f1916602001846106a6565b82523d5f602084013e5b8061026f575b6101628461036e565b90156102535750610193926101449261018c92602081519101519060208110610242575b506103f8565b9201610382565b1561023d5760405163058c7fb360e11b815290602090829060049082906001600160a01b03165afa908115610232575f916101f0575b505b6001600160a01b039081165f9081526020818152604091829020549151919092168152f35b90506020813d60201161022a575b8161020b602093836106a6565b8101031261008857516001600160a01b038116810361008857816101c9565b3d91506101fe565b6040513d5f823e3d90fd5b6101cb565b5f199060200360031b1b1687610186565b6001600160401b0390632cab6ff760e11b5f521660045260245ffd5b506020815114610159565b634e487b7160e01b5f52604160045260245ffd5b606090610153565b34610088576020366003190112610088576004356001600160a01b0381169081900361008857335f525f60205260405f20816bffffffffffffffffffffffff60a01b825416179055337ffc66c63d41d3092bacf1ee3b32a3631384e063e1a5b4be57fc5ef36562cbf2d25f80a3005b34610088576060366003190112610088576024356001600160401b0381168103610088576044356001600160401b0381116100885761016060031982360301126100885760209161035c91600401906004356103f8565b6040516001600160a01b039091168152f35b356001600160401b03811681036100885790565b3580151581036100885790565b818102929181159184041417156103a257565b634e487b7160e01b5f52601160045260245ffd5b919082018092116103a257565b903590601e198136030182121561008857018035906001600160401b03821161008857602001918160051b3603831361008857565b9060208301916104078361036e565b6001600160401b0381166001600160401b03841661042883868484116106c7565b03906001600160401b0382116103a25761045261045c926001600160401b03601f841691166103b6565b93604085106106c7565b60a084019161046a83610382565b1561069f5761047960256107d8565b8060041b90808204601014901517156103a25761049a908260021c906103b6565b9161050c6105016104ed6104c160c08a0135966104ba60e08c018c6103c3565b9189610716565b976104de6104d96001600160401b0360c01b9261036e565b610783565b60c01b1660408a0135906107bf565b6104fb8860608b01356107bf565b906107bf565b6080880135906107bf565b03610630576001600160401b039160c061052d9260061b161b60c01c610783565b1661053782610382565b1561069857610546600b6107d8565b8060011b92818404600214821517156103a25761056290610382565b1561068557506001915b8282101561063f576001600160ff1b03811681036103a257610599926105949160011b61038f565b6103b6565b915b610100810135928060031b90808204600814901517156103a257600181018091116103a2576105d2826101206105d99401906103c3565b9185610716565b03610630576001600160f81b03195f82901a60f81b16600160f81b8114908115610622575b5015610610576001600160a01b031690565b63017b1b8360e11b5f5260045260245ffd5b600160f91b1490505f6105fe565b633237b24360e11b5f5260045ffd5b600181901b91906001600160ff1b038116036103a257600182018092116103a2578281039081116103a25790918060021b90808204600414901517156103a2579161056c565b610692925060291b6103b6565b9161059b565b604b610546565b6065610479565b90601f801991011681019081106001600160401b0382111761027a57604052565b156106d0575050565b906001600160401b038092635706736160e01b5f52166004521660245260445ffd5b91908110156107025760051b0190565b634e487b7160e01b5f52603260045260245ffd5b929091600183831c036106305791905f925b818410610736575050505090565b909192936001908185871c16155f146107695761075f906107588786866106f2565b35906107bf565b9401929190610728565b61077e906107788786866106f2565b356107bf565b61075f565b905f915f905b60088210610795575050565b600893841b67ffffffffffffff001660ff821617936001909201911c66ffffffffffffff16610789565b5f5260205260205f60408160025afa15610088575f5190565b60019060025b82821015610809576001600160ff1b03811681036103a257610806926105949160011b61038f565b90565b600181901b91906001600160ff1b038116036103a257600182018092116103a2578281039081116103a25790918060021b90808204600414901517156103a257916107de5660808060405234601557611266908161001a8239f35b5f80fdfe60806040526004361015610011575f80fd5b5f3560e01c8063065977ad146105a25780630cd426fc146105865780635bf3498b1461052b5780636e906966146100885763d639979014610050575f80fd5b34610084576020366003190112610084576004355f525f602052602060ff600260405f20015460801c166040519015158152f35b5f80fd5b34610084576080366003190112610084576004356001600160401b03811161008457806004016101c0600319833603011261008457602435906044359060643560a0604051818482372084810361051957506100e660248601610b72565b9360a48601936100f68585610c15565b9050159283610500575b63ffffffff8716928385156104ee576101289161012060c48c0189610b83565b929091610994565b92905b60448a0135906001600160401b03821680920361008457810390811161043e576101583660648c01610e16565b938051906020810191825117610485575b50508181106104705750506101813660e48a01610e16565b9161018b83610fa5565b15610461576101a86101a16101a48b0188610b83565b908461100b565b906101248a019381516020830151171561046157602094604061023f608093610233610180976102397f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a083013720069161023383885161022381610904565b600181528f600290820152611211565b90610cb4565b97611211565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f518116901561046157156104525760ff810180911161043e576103119060081c610bcf565b925f5b84518110156103585760019083156103515761033d8161033760c48b0188610b83565b90610984565b35195b61034a8288610c01565b5201610314565b5f19610340565b5090508360ff811680610406575b50505f5b6103748284610c15565b90508110156103c1578061039460019261038e8587610c15565b906108b1565b356103ba8360ff8360e01c9360e81c93161b196103b18389610c01565b51169187610c01565b520161036a565b836040518091602082016020835281518091526020604084019201905f5b8181106103ed575050500390f35b82518452859450602093840193909201916001016103df565b6001901b905f19820191821161043e5762ffffff6104369160081c169161042d8387610c01565b51169185610c01565b528380610366565b634e487b7160e01b5f52601160045260245ffd5b638baa579f60e01b5f5260045ffd5b63b8fedf8760e01b5f5260045ffd5b63864a905560e01b5f5260045260245260445ffd5b610490959295610940565b50519051806104c157506104b9915f5b604051926104ad84610904565b83526020830152610cb4565b928a80610169565b5f5160206112465f395f51905f5203915f5160206112465f395f51905f52831161043e576104b9926104a0565b50506104f985610ce9565b929061012b565b925061050f60c4880185610b83565b9050151592610100565b630ade576360e41b5f5260045260245ffd5b34610084576060366003190112610084576044356001600160401b03811161008457602061056e6105626060933690600401610881565b90602435600435610994565b60409291925192835280518284015201516040820152f35b34610084575f3660031901126100845760206040516104008152f35b3461008457366003190160e081126100845760a0136100845760a4356001600160401b0381116100845736602382011215610084578060040135906001600160401b03821161008457602481019060243691606085020101116100845760c4356001600160401b0381116100845761061e903690600401610881565b60243563ffffffff8116949290858103610084575061063c83610bcf565b9461064684610bcf565b905f5f5b86811061081b5750509061066361066995969792610e53565b91610e74565b6004350361080c5760a0604051816004823720905f925b81841061068957005b6106948483836108b1565b3560ea1c60806040516106a7828261091f565b81368237604051916106b883610904565b5f83525f60208401525f915b868910610781575b927fd29b412b1909f15dba1d6a45f0bdb84665822d313771e4396756089358effe2a926020926106fe8a968888610c66565b926040519061070c826108d5565b81526001600160801b03858201931683526001600160801b036002604083019260018452865f525f88528760405f2091518051835501516001820155019351169083549260ff60801b91511515901b169170ffffffffffffffffffffffffffffffffff191617179055604051908152a3610680565b929590939794916107938683856108b1565b8035908160e01c8b8360ea1c036107fd576107ee926107e760206001969460ff6107df8c6107d66001600160401b03988c60038a60e81c16958692161b92610958565b5117918d610958565b52018c610c4a565b1690610969565b950197939095929491946106c4565b505050919497939095926106cc565b6301f4104960e41b5f5260045ffd5b61082681888a6108b1565b3560e01c9182101580610878575b1561080c57600182019081831161043e5760019192610853828c610c01565b52610867610862828a8c6108b1565b610e3e565b6108718287610c01565b520161064a565b50828210610834565b9181601f84011215610084578235916001600160401b038311610084576020808501948460051b01011161008457565b91908110156108c1576060020190565b634e487b7160e01b5f52603260045260245ffd5b606081019081106001600160401b038211176108f057604052565b634e487b7160e01b5f52604160045260245ffd5b604081019081106001600160401b038211176108f057604052565b90601f801991011681019081106001600160401b038211176108f057604052565b6040519061094d82610904565b5f6020838281520152565b9060048110156108c15760051b0190565b9190820180921161043e57565b5f19811461043e5760010190565b91908110156108c15760051b0190565b929190915f946040516109a681610904565b5f81525f60208201529360ff810180911161043e5760081c8203610b63579260045f5b81810292818404831482151715610b505784841015610b47576040519860806109f2818c61091f565b80368c375f805b86821080610b28575b15610a6557858804871486151715610a5257610a4c90610a44838f610a338e8e610a2d8f8690610969565b91610984565b35610a3e8383610958565b52610958565b511791610976565b906109f9565b601187634e487b7160e01b5f525260245ffd5b919b9293949996505015610b1b57610a7e90888a610c66565b5f525f60205260405f209860ff60026040519b610a9a8d6108d5565b604051610aa681610904565b81548152600182015460208201528d52015460208c01926001600160801b03821684521c1615801560408c0152610b095791610af3610afb926001600160801b03610b0195511690610969565b995190610cb4565b95610976565b9491946109c9565b878463195cdce760e11b5f525260245ffd5b50975094610b0190610976565b50858804871486151715610a525788610b41838a610969565b10610a02565b96505050505050565b601183634e487b7160e01b5f525260245ffd5b6362d08b5b60e11b5f5260045ffd5b3563ffffffff811681036100845790565b903590601e198136030182121561008457018035906001600160401b03821161008457602001918160051b3603831361008457565b6001600160401b0381116108f05760051b60200190565b90610bd982610bb8565b610be6604051918261091f565b8281528092610bf7601f1991610bb8565b0190602036910137565b80518210156108c15760209160051b010190565b903590601e198136030182121561008457018035906001600160401b0382116100845760200191606082023603831361008457565b6080604092838051918185845e8183013760065afa1561046157565b9160405191602083019384526040830152606082015f905b60048210610c9e5750505060c08152610c9860e08261091f565b51902090565b6020806001928551815201930191019091610c7e565b6040909291926080825191610cc883610904565b5f83525f602084015283839681805193845e8183015e60065afa1561046157565b5f9060405192610cf884610904565b5f84525f6020850152839160a0810194610d128683610c15565b91905063ffffffff610d2660208501610b72565b16908215610e095750610d3a829792610bcf565b90610d4488610bcf565b925f985f915b818310610d8457505050610d7b939495969750610d6690610e53565b610d7360c0860186610b83565b939092610e74565b90350361080c57565b909198610d958a61038e848a610c15565b8035908160e01c9c8d101580610e00575b1561080c5760018d01808e1161043e579c610dc18d89610c01565b52610dcb81610e3e565b610dd58d8a610c01565b52602001610de3908b610c4a565b6001600160401b0316610df591610969565b986001019190610d4a565b50858d10610da6565b96505050509150505f9190565b919082604091031261008457604051610e2e81610904565b6020808294803584520135910152565b6061906060604051915f835360018301372090565b905f915b806001841b10610e645750565b91610e6e90610976565b91610e57565b929391908351946040519060018253809460051b01928060019660208101818603925b610eb5575050505050602060019101519414911416161561080c5790565b9399849995929891969399956020869160051b890101985b87938a891015610f82578b9392918e918a51966020878d01519c0196600189165f14610f26575050916020828195948b60419510169c81356001850152602184015201965b60011c8352208c8201520190919692610ecd565b919b600185999892949901528d60018801825114908210165f14610f60575091604082602080969560419501015160218401520195610f12565b95969a6041925060209493915084908a8d10169b803560218401520196610f12565b9a959893509850909a9492955081601f1991030160051c985f1901929183610e97565b5f5160206112465f395f51905f52815110801590610ff0575b610feb575f5160206112465f395f51905f5280600381602085015194818151915191800909089180091490565b505f90565b505f5160206112465f395f51905f5260208201511015610fbe565b5f5160206112465f395f51905f529060405161102681610904565b5f81525f60208201525006918015611135575f19810181811161043e575f91825b8281106110e45750908161105f826110669487610984565b3594610984565b35906110d0575f5160206112465f395f51905f5291095f5160206112465f395f51905f52600381848181800909085f5160206112465f395f51905f52828009036110c157604051916110b783610904565b8252602082015290565b6356f61ca160e11b5f5260045ffd5b634e487b7160e01b5f52601260045260245ffd5b94926110f1868387610984565b35906110d0575f5160206112465f395f51905f5290818060038188818180090908918009086110c15760015f5160206112465f395f51905f52815f95089501611047565b505061114090611143565b90565b60405161114f81610904565b5f81525f6020820152505f5b5f5160206112465f395f51905f526003818481818009090860205f60c060405183815283808201528360408201528460608201527f0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f5260808201525f5160206112465f395f51905f5260a082015260055afa505f51916110d0575f5160206112465f395f51905f528280091461120457505f5160206112465f395f51905f5260015f92089061115b565b604051916110b783610904565b604090929192606082519161122583610904565b5f83525f6020840152829584805192835e8482015260075afa156104615756fe30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd47",
+}
+
+// PaddedMarketplaceABI is the input ABI used to generate the binding from.
+// Deprecated: Use PaddedMarketplaceMetaData.ABI instead.
+var PaddedMarketplaceABI = PaddedMarketplaceMetaData.ABI
+
+// PaddedMarketplaceBin is the compiled bytecode used for deploying new contracts.
+// Deprecated: Use PaddedMarketplaceMetaData.Bin instead.
+var PaddedMarketplaceBin = PaddedMarketplaceMetaData.Bin
+
+// DeployPaddedMarketplace deploys a new Ethereum contract, binding an instance of PaddedMarketplace to it.
+func DeployPaddedMarketplace(auth *bind.TransactOpts, backend bind.ContractBackend, p MarketplaceParameters) (common.Address, *types.Transaction, *PaddedMarketplace, error) {
+	parsed, err := PaddedMarketplaceMetaData.GetAbi()
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	if parsed == nil {
+		return common.Address{}, nil, nil, errors.New("GetABI returned nil")
+	}
+
+	address, tx, contract, err := bind.DeployContract(auth, *parsed, common.FromHex(PaddedMarketplaceBin), backend, p)
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	return address, tx, &PaddedMarketplace{PaddedMarketplaceCaller: PaddedMarketplaceCaller{contract: contract}, PaddedMarketplaceTransactor: PaddedMarketplaceTransactor{contract: contract}, PaddedMarketplaceFilterer: PaddedMarketplaceFilterer{contract: contract}}, nil
+}
+
+// PaddedMarketplace is an auto generated Go binding around an Ethereum contract.
+type PaddedMarketplace struct {
+	PaddedMarketplaceCaller     // Read-only binding to the contract
+	PaddedMarketplaceTransactor // Write-only binding to the contract
+	PaddedMarketplaceFilterer   // Log filterer for contract events
+}
+
+// PaddedMarketplaceCaller is an auto generated read-only Go binding around an Ethereum contract.
+type PaddedMarketplaceCaller struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// PaddedMarketplaceTransactor is an auto generated write-only Go binding around an Ethereum contract.
+type PaddedMarketplaceTransactor struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// PaddedMarketplaceFilterer is an auto generated log filtering Go binding around an Ethereum contract events.
+type PaddedMarketplaceFilterer struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// PaddedMarketplaceSession is an auto generated Go binding around an Ethereum contract,
+// with pre-set call and transact options.
+type PaddedMarketplaceSession struct {
+	Contract     *PaddedMarketplace // Generic contract binding to set the session for
+	CallOpts     bind.CallOpts      // Call options to use throughout this session
+	TransactOpts bind.TransactOpts  // Transaction auth options to use throughout this session
+}
+
+// PaddedMarketplaceCallerSession is an auto generated read-only Go binding around an Ethereum contract,
+// with pre-set call options.
+type PaddedMarketplaceCallerSession struct {
+	Contract *PaddedMarketplaceCaller // Generic contract caller binding to set the session for
+	CallOpts bind.CallOpts            // Call options to use throughout this session
+}
+
+// PaddedMarketplaceTransactorSession is an auto generated write-only Go binding around an Ethereum contract,
+// with pre-set transact options.
+type PaddedMarketplaceTransactorSession struct {
+	Contract     *PaddedMarketplaceTransactor // Generic contract transactor binding to set the session for
+	TransactOpts bind.TransactOpts            // Transaction auth options to use throughout this session
+}
+
+// PaddedMarketplaceRaw is an auto generated low-level Go binding around an Ethereum contract.
+type PaddedMarketplaceRaw struct {
+	Contract *PaddedMarketplace // Generic contract binding to access the raw methods on
+}
+
+// PaddedMarketplaceCallerRaw is an auto generated low-level read-only Go binding around an Ethereum contract.
+type PaddedMarketplaceCallerRaw struct {
+	Contract *PaddedMarketplaceCaller // Generic read-only contract binding to access the raw methods on
+}
+
+// PaddedMarketplaceTransactorRaw is an auto generated low-level write-only Go binding around an Ethereum contract.
+type PaddedMarketplaceTransactorRaw struct {
+	Contract *PaddedMarketplaceTransactor // Generic write-only contract binding to access the raw methods on
+}
+
+// NewPaddedMarketplace creates a new instance of PaddedMarketplace, bound to a specific deployed contract.
+func NewPaddedMarketplace(address common.Address, backend bind.ContractBackend) (*PaddedMarketplace, error) {
+	contract, err := bindPaddedMarketplace(address, backend, backend, backend)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplace{PaddedMarketplaceCaller: PaddedMarketplaceCaller{contract: contract}, PaddedMarketplaceTransactor: PaddedMarketplaceTransactor{contract: contract}, PaddedMarketplaceFilterer: PaddedMarketplaceFilterer{contract: contract}}, nil
+}
+
+// NewPaddedMarketplaceCaller creates a new read-only instance of PaddedMarketplace, bound to a specific deployed contract.
+func NewPaddedMarketplaceCaller(address common.Address, caller bind.ContractCaller) (*PaddedMarketplaceCaller, error) {
+	contract, err := bindPaddedMarketplace(address, caller, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceCaller{contract: contract}, nil
+}
+
+// NewPaddedMarketplaceTransactor creates a new write-only instance of PaddedMarketplace, bound to a specific deployed contract.
+func NewPaddedMarketplaceTransactor(address common.Address, transactor bind.ContractTransactor) (*PaddedMarketplaceTransactor, error) {
+	contract, err := bindPaddedMarketplace(address, nil, transactor, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceTransactor{contract: contract}, nil
+}
+
+// NewPaddedMarketplaceFilterer creates a new log filterer instance of PaddedMarketplace, bound to a specific deployed contract.
+func NewPaddedMarketplaceFilterer(address common.Address, filterer bind.ContractFilterer) (*PaddedMarketplaceFilterer, error) {
+	contract, err := bindPaddedMarketplace(address, nil, nil, filterer)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceFilterer{contract: contract}, nil
+}
+
+// bindPaddedMarketplace binds a generic wrapper to an already deployed contract.
+func bindPaddedMarketplace(address common.Address, caller bind.ContractCaller, transactor bind.ContractTransactor, filterer bind.ContractFilterer) (*bind.BoundContract, error) {
+	parsed, err := PaddedMarketplaceMetaData.GetAbi()
+	if err != nil {
+		return nil, err
+	}
+	return bind.NewBoundContract(address, *parsed, caller, transactor, filterer), nil
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_PaddedMarketplace *PaddedMarketplaceRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _PaddedMarketplace.Contract.PaddedMarketplaceCaller.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_PaddedMarketplace *PaddedMarketplaceRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.PaddedMarketplaceTransactor.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_PaddedMarketplace *PaddedMarketplaceRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.PaddedMarketplaceTransactor.contract.Transact(opts, method, params...)
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_PaddedMarketplace *PaddedMarketplaceCallerRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _PaddedMarketplace.Contract.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_PaddedMarketplace *PaddedMarketplaceTransactorRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_PaddedMarketplace *PaddedMarketplaceTransactorRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.contract.Transact(opts, method, params...)
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) AVS(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "AVS")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceSession) AVS() (common.Address, error) {
+	return _PaddedMarketplace.Contract.AVS(&_PaddedMarketplace.CallOpts)
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) AVS() (common.Address, error) {
+	return _PaddedMarketplace.Contract.AVS(&_PaddedMarketplace.CallOpts)
+}
+
+// DEPLOYEDAT is a free data retrieval call binding the contract method 0x6ebb8cd2.
+//
+// Solidity: function DEPLOYED_AT() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) DEPLOYEDAT(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "DEPLOYED_AT")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// DEPLOYEDAT is a free data retrieval call binding the contract method 0x6ebb8cd2.
+//
+// Solidity: function DEPLOYED_AT() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceSession) DEPLOYEDAT() (uint64, error) {
+	return _PaddedMarketplace.Contract.DEPLOYEDAT(&_PaddedMarketplace.CallOpts)
+}
+
+// DEPLOYEDAT is a free data retrieval call binding the contract method 0x6ebb8cd2.
+//
+// Solidity: function DEPLOYED_AT() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) DEPLOYEDAT() (uint64, error) {
+	return _PaddedMarketplace.Contract.DEPLOYEDAT(&_PaddedMarketplace.CallOpts)
+}
+
+// DISPUTE is a free data retrieval call binding the contract method 0x3a21453b.
+//
+// Solidity: function DISPUTE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) DISPUTE(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "DISPUTE")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// DISPUTE is a free data retrieval call binding the contract method 0x3a21453b.
+//
+// Solidity: function DISPUTE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceSession) DISPUTE() (uint64, error) {
+	return _PaddedMarketplace.Contract.DISPUTE(&_PaddedMarketplace.CallOpts)
+}
+
+// DISPUTE is a free data retrieval call binding the contract method 0x3a21453b.
+//
+// Solidity: function DISPUTE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) DISPUTE() (uint64, error) {
+	return _PaddedMarketplace.Contract.DISPUTE(&_PaddedMarketplace.CallOpts)
+}
+
+// DOMAIN is a free data retrieval call binding the contract method 0x52a9674b.
+//
+// Solidity: function DOMAIN() view returns(bytes32)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) DOMAIN(opts *bind.CallOpts) ([32]byte, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "DOMAIN")
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// DOMAIN is a free data retrieval call binding the contract method 0x52a9674b.
+//
+// Solidity: function DOMAIN() view returns(bytes32)
+func (_PaddedMarketplace *PaddedMarketplaceSession) DOMAIN() ([32]byte, error) {
+	return _PaddedMarketplace.Contract.DOMAIN(&_PaddedMarketplace.CallOpts)
+}
+
+// DOMAIN is a free data retrieval call binding the contract method 0x52a9674b.
+//
+// Solidity: function DOMAIN() view returns(bytes32)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) DOMAIN() ([32]byte, error) {
+	return _PaddedMarketplace.Contract.DOMAIN(&_PaddedMarketplace.CallOpts)
+}
+
+// GENESIS is a free data retrieval call binding the contract method 0xb7dec1b7.
+//
+// Solidity: function GENESIS() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) GENESIS(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "GENESIS")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// GENESIS is a free data retrieval call binding the contract method 0xb7dec1b7.
+//
+// Solidity: function GENESIS() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceSession) GENESIS() (uint64, error) {
+	return _PaddedMarketplace.Contract.GENESIS(&_PaddedMarketplace.CallOpts)
+}
+
+// GENESIS is a free data retrieval call binding the contract method 0xb7dec1b7.
+//
+// Solidity: function GENESIS() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) GENESIS() (uint64, error) {
+	return _PaddedMarketplace.Contract.GENESIS(&_PaddedMarketplace.CallOpts)
+}
+
+// GRACE is a free data retrieval call binding the contract method 0x137d29d9.
+//
+// Solidity: function GRACE() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) GRACE(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "GRACE")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// GRACE is a free data retrieval call binding the contract method 0x137d29d9.
+//
+// Solidity: function GRACE() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) GRACE() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.GRACE(&_PaddedMarketplace.CallOpts)
+}
+
+// GRACE is a free data retrieval call binding the contract method 0x137d29d9.
+//
+// Solidity: function GRACE() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) GRACE() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.GRACE(&_PaddedMarketplace.CallOpts)
+}
+
+// LAG is a free data retrieval call binding the contract method 0xf7a0572b.
+//
+// Solidity: function LAG() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) LAG(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "LAG")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// LAG is a free data retrieval call binding the contract method 0xf7a0572b.
+//
+// Solidity: function LAG() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) LAG() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.LAG(&_PaddedMarketplace.CallOpts)
+}
+
+// LAG is a free data retrieval call binding the contract method 0xf7a0572b.
+//
+// Solidity: function LAG() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) LAG() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.LAG(&_PaddedMarketplace.CallOpts)
+}
+
+// LEAD is a free data retrieval call binding the contract method 0xe2a5aba5.
+//
+// Solidity: function LEAD() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) LEAD(opts *bind.CallOpts) (uint32, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "LEAD")
+
+	if err != nil {
+		return *new(uint32), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint32)).(*uint32)
+
+	return out0, err
+
+}
+
+// LEAD is a free data retrieval call binding the contract method 0xe2a5aba5.
+//
+// Solidity: function LEAD() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceSession) LEAD() (uint32, error) {
+	return _PaddedMarketplace.Contract.LEAD(&_PaddedMarketplace.CallOpts)
+}
+
+// LEAD is a free data retrieval call binding the contract method 0xe2a5aba5.
+//
+// Solidity: function LEAD() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) LEAD() (uint32, error) {
+	return _PaddedMarketplace.Contract.LEAD(&_PaddedMarketplace.CallOpts)
+}
+
+// LOOKAHEAD is a free data retrieval call binding the contract method 0x60956759.
+//
+// Solidity: function LOOKAHEAD() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) LOOKAHEAD(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "LOOKAHEAD")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// LOOKAHEAD is a free data retrieval call binding the contract method 0x60956759.
+//
+// Solidity: function LOOKAHEAD() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceSession) LOOKAHEAD() (common.Address, error) {
+	return _PaddedMarketplace.Contract.LOOKAHEAD(&_PaddedMarketplace.CallOpts)
+}
+
+// LOOKAHEAD is a free data retrieval call binding the contract method 0x60956759.
+//
+// Solidity: function LOOKAHEAD() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) LOOKAHEAD() (common.Address, error) {
+	return _PaddedMarketplace.Contract.LOOKAHEAD(&_PaddedMarketplace.CallOpts)
+}
+
+// MAXBODY is a free data retrieval call binding the contract method 0xf77b4942.
+//
+// Solidity: function MAX_BODY() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) MAXBODY(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "MAX_BODY")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// MAXBODY is a free data retrieval call binding the contract method 0xf77b4942.
+//
+// Solidity: function MAX_BODY() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) MAXBODY() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.MAXBODY(&_PaddedMarketplace.CallOpts)
+}
+
+// MAXBODY is a free data retrieval call binding the contract method 0xf77b4942.
+//
+// Solidity: function MAX_BODY() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) MAXBODY() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.MAXBODY(&_PaddedMarketplace.CallOpts)
+}
+
+// NAMESPACE is a free data retrieval call binding the contract method 0x44ba1fca.
+//
+// Solidity: function NAMESPACE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) NAMESPACE(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "NAMESPACE")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// NAMESPACE is a free data retrieval call binding the contract method 0x44ba1fca.
+//
+// Solidity: function NAMESPACE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceSession) NAMESPACE() (uint64, error) {
+	return _PaddedMarketplace.Contract.NAMESPACE(&_PaddedMarketplace.CallOpts)
+}
+
+// NAMESPACE is a free data retrieval call binding the contract method 0x44ba1fca.
+//
+// Solidity: function NAMESPACE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) NAMESPACE() (uint64, error) {
+	return _PaddedMarketplace.Contract.NAMESPACE(&_PaddedMarketplace.CallOpts)
+}
+
+// NOTICE is a free data retrieval call binding the contract method 0x4bfee686.
+//
+// Solidity: function NOTICE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) NOTICE(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "NOTICE")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// NOTICE is a free data retrieval call binding the contract method 0x4bfee686.
+//
+// Solidity: function NOTICE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceSession) NOTICE() (uint64, error) {
+	return _PaddedMarketplace.Contract.NOTICE(&_PaddedMarketplace.CallOpts)
+}
+
+// NOTICE is a free data retrieval call binding the contract method 0x4bfee686.
+//
+// Solidity: function NOTICE() view returns(uint64)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) NOTICE() (uint64, error) {
+	return _PaddedMarketplace.Contract.NOTICE(&_PaddedMarketplace.CallOpts)
+}
+
+// PERIOD is a free data retrieval call binding the contract method 0xb4d1d795.
+//
+// Solidity: function PERIOD() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) PERIOD(opts *bind.CallOpts) (uint32, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "PERIOD")
+
+	if err != nil {
+		return *new(uint32), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint32)).(*uint32)
+
+	return out0, err
+
+}
+
+// PERIOD is a free data retrieval call binding the contract method 0xb4d1d795.
+//
+// Solidity: function PERIOD() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceSession) PERIOD() (uint32, error) {
+	return _PaddedMarketplace.Contract.PERIOD(&_PaddedMarketplace.CallOpts)
+}
+
+// PERIOD is a free data retrieval call binding the contract method 0xb4d1d795.
+//
+// Solidity: function PERIOD() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) PERIOD() (uint32, error) {
+	return _PaddedMarketplace.Contract.PERIOD(&_PaddedMarketplace.CallOpts)
+}
+
+// ROUND is a free data retrieval call binding the contract method 0xb24ae1f8.
+//
+// Solidity: function ROUND() view returns(uint8)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) ROUND(opts *bind.CallOpts) (uint8, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "ROUND")
+
+	if err != nil {
+		return *new(uint8), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint8)).(*uint8)
+
+	return out0, err
+
+}
+
+// ROUND is a free data retrieval call binding the contract method 0xb24ae1f8.
+//
+// Solidity: function ROUND() view returns(uint8)
+func (_PaddedMarketplace *PaddedMarketplaceSession) ROUND() (uint8, error) {
+	return _PaddedMarketplace.Contract.ROUND(&_PaddedMarketplace.CallOpts)
+}
+
+// ROUND is a free data retrieval call binding the contract method 0xb24ae1f8.
+//
+// Solidity: function ROUND() view returns(uint8)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) ROUND() (uint8, error) {
+	return _PaddedMarketplace.Contract.ROUND(&_PaddedMarketplace.CallOpts)
+}
+
+// TAKEAHEAD is a free data retrieval call binding the contract method 0xb51e5025.
+//
+// Solidity: function TAKE_AHEAD() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) TAKEAHEAD(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "TAKE_AHEAD")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// TAKEAHEAD is a free data retrieval call binding the contract method 0xb51e5025.
+//
+// Solidity: function TAKE_AHEAD() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) TAKEAHEAD() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.TAKEAHEAD(&_PaddedMarketplace.CallOpts)
+}
+
+// TAKEAHEAD is a free data retrieval call binding the contract method 0xb51e5025.
+//
+// Solidity: function TAKE_AHEAD() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) TAKEAHEAD() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.TAKEAHEAD(&_PaddedMarketplace.CallOpts)
+}
+
+// VERIFIER is a free data retrieval call binding the contract method 0x08c84e70.
+//
+// Solidity: function VERIFIER() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) VERIFIER(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "VERIFIER")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// VERIFIER is a free data retrieval call binding the contract method 0x08c84e70.
+//
+// Solidity: function VERIFIER() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceSession) VERIFIER() (common.Address, error) {
+	return _PaddedMarketplace.Contract.VERIFIER(&_PaddedMarketplace.CallOpts)
+}
+
+// VERIFIER is a free data retrieval call binding the contract method 0x08c84e70.
+//
+// Solidity: function VERIFIER() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) VERIFIER() (common.Address, error) {
+	return _PaddedMarketplace.Contract.VERIFIER(&_PaddedMarketplace.CallOpts)
+}
+
+// AnswerGas is a free data retrieval call binding the contract method 0xea4e23ee.
+//
+// Solidity: function answerGas(uint256 operators) pure returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) AnswerGas(opts *bind.CallOpts, operators *big.Int) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "answerGas", operators)
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// AnswerGas is a free data retrieval call binding the contract method 0xea4e23ee.
+//
+// Solidity: function answerGas(uint256 operators) pure returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) AnswerGas(operators *big.Int) (*big.Int, error) {
+	return _PaddedMarketplace.Contract.AnswerGas(&_PaddedMarketplace.CallOpts, operators)
+}
+
+// AnswerGas is a free data retrieval call binding the contract method 0xea4e23ee.
+//
+// Solidity: function answerGas(uint256 operators) pure returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) AnswerGas(operators *big.Int) (*big.Int, error) {
+	return _PaddedMarketplace.Contract.AnswerGas(&_PaddedMarketplace.CallOpts, operators)
+}
+
+// BidsOf is a free data retrieval call binding the contract method 0x43150ff4.
+//
+// Solidity: function bidsOf(uint32 group, uint32 period, uint8 bundle) view returns(uint256 total, uint256 tickets)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) BidsOf(opts *bind.CallOpts, group uint32, period uint32, bundle uint8) (struct {
+	Total   *big.Int
+	Tickets *big.Int
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "bidsOf", group, period, bundle)
+
+	outstruct := new(struct {
+		Total   *big.Int
+		Tickets *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Total = *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+	outstruct.Tickets = *abi.ConvertType(out[1], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// BidsOf is a free data retrieval call binding the contract method 0x43150ff4.
+//
+// Solidity: function bidsOf(uint32 group, uint32 period, uint8 bundle) view returns(uint256 total, uint256 tickets)
+func (_PaddedMarketplace *PaddedMarketplaceSession) BidsOf(group uint32, period uint32, bundle uint8) (struct {
+	Total   *big.Int
+	Tickets *big.Int
+}, error) {
+	return _PaddedMarketplace.Contract.BidsOf(&_PaddedMarketplace.CallOpts, group, period, bundle)
+}
+
+// BidsOf is a free data retrieval call binding the contract method 0x43150ff4.
+//
+// Solidity: function bidsOf(uint32 group, uint32 period, uint8 bundle) view returns(uint256 total, uint256 tickets)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) BidsOf(group uint32, period uint32, bundle uint8) (struct {
+	Total   *big.Int
+	Tickets *big.Int
+}, error) {
+	return _PaddedMarketplace.Contract.BidsOf(&_PaddedMarketplace.CallOpts, group, period, bundle)
+}
+
+// Bonded is a free data retrieval call binding the contract method 0xf19e2a21.
+//
+// Solidity: function bonded(address account) view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Bonded(opts *bind.CallOpts, account common.Address) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "bonded", account)
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// Bonded is a free data retrieval call binding the contract method 0xf19e2a21.
+//
+// Solidity: function bonded(address account) view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Bonded(account common.Address) (*big.Int, error) {
+	return _PaddedMarketplace.Contract.Bonded(&_PaddedMarketplace.CallOpts, account)
+}
+
+// Bonded is a free data retrieval call binding the contract method 0xf19e2a21.
+//
+// Solidity: function bonded(address account) view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Bonded(account common.Address) (*big.Int, error) {
+	return _PaddedMarketplace.Contract.Bonded(&_PaddedMarketplace.CallOpts, account)
+}
+
+// Bonds is a free data retrieval call binding the contract method 0xfe10d774.
+//
+// Solidity: function bonds(address account) view returns(uint128 amount, uint64 leavesAt)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Bonds(opts *bind.CallOpts, account common.Address) (struct {
+	Amount   *big.Int
+	LeavesAt uint64
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "bonds", account)
+
+	outstruct := new(struct {
+		Amount   *big.Int
+		LeavesAt uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Amount = *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+	outstruct.LeavesAt = *abi.ConvertType(out[1], new(uint64)).(*uint64)
+
+	return *outstruct, err
+
+}
+
+// Bonds is a free data retrieval call binding the contract method 0xfe10d774.
+//
+// Solidity: function bonds(address account) view returns(uint128 amount, uint64 leavesAt)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Bonds(account common.Address) (struct {
+	Amount   *big.Int
+	LeavesAt uint64
+}, error) {
+	return _PaddedMarketplace.Contract.Bonds(&_PaddedMarketplace.CallOpts, account)
+}
+
+// Bonds is a free data retrieval call binding the contract method 0xfe10d774.
+//
+// Solidity: function bonds(address account) view returns(uint128 amount, uint64 leavesAt)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Bonds(account common.Address) (struct {
+	Amount   *big.Int
+	LeavesAt uint64
+}, error) {
+	return _PaddedMarketplace.Contract.Bonds(&_PaddedMarketplace.CallOpts, account)
+}
+
+// Burned is a free data retrieval call binding the contract method 0x73f42561.
+//
+// Solidity: function burned() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Burned(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "burned")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// Burned is a free data retrieval call binding the contract method 0x73f42561.
+//
+// Solidity: function burned() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Burned() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.Burned(&_PaddedMarketplace.CallOpts)
+}
+
+// Burned is a free data retrieval call binding the contract method 0x73f42561.
+//
+// Solidity: function burned() view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Burned() (*big.Int, error) {
+	return _PaddedMarketplace.Contract.Burned(&_PaddedMarketplace.CallOpts)
+}
+
+// Challenges is a free data retrieval call binding the contract method 0xfb6e2170.
+//
+// Solidity: function challenges(address preconfer, uint64 round, uint32 number) view returns(address challenger, uint96 stake, uint64 until, address lightClient)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Challenges(opts *bind.CallOpts, preconfer common.Address, round uint64, number uint32) (struct {
+	Challenger  common.Address
+	Stake       *big.Int
+	Until       uint64
+	LightClient common.Address
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "challenges", preconfer, round, number)
+
+	outstruct := new(struct {
+		Challenger  common.Address
+		Stake       *big.Int
+		Until       uint64
+		LightClient common.Address
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Challenger = *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+	outstruct.Stake = *abi.ConvertType(out[1], new(*big.Int)).(**big.Int)
+	outstruct.Until = *abi.ConvertType(out[2], new(uint64)).(*uint64)
+	outstruct.LightClient = *abi.ConvertType(out[3], new(common.Address)).(*common.Address)
+
+	return *outstruct, err
+
+}
+
+// Challenges is a free data retrieval call binding the contract method 0xfb6e2170.
+//
+// Solidity: function challenges(address preconfer, uint64 round, uint32 number) view returns(address challenger, uint96 stake, uint64 until, address lightClient)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Challenges(preconfer common.Address, round uint64, number uint32) (struct {
+	Challenger  common.Address
+	Stake       *big.Int
+	Until       uint64
+	LightClient common.Address
+}, error) {
+	return _PaddedMarketplace.Contract.Challenges(&_PaddedMarketplace.CallOpts, preconfer, round, number)
+}
+
+// Challenges is a free data retrieval call binding the contract method 0xfb6e2170.
+//
+// Solidity: function challenges(address preconfer, uint64 round, uint32 number) view returns(address challenger, uint96 stake, uint64 until, address lightClient)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Challenges(preconfer common.Address, round uint64, number uint32) (struct {
+	Challenger  common.Address
+	Stake       *big.Int
+	Until       uint64
+	LightClient common.Address
+}, error) {
+	return _PaddedMarketplace.Contract.Challenges(&_PaddedMarketplace.CallOpts, preconfer, round, number)
+}
+
+// Faults is a free data retrieval call binding the contract method 0xdd39c901.
+//
+// Solidity: function faults(address preconfer, uint64 round) view returns(bool broken, bool contradicted, uint32 from)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Faults(opts *bind.CallOpts, preconfer common.Address, round uint64) (struct {
+	Broken       bool
+	Contradicted bool
+	From         uint32
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "faults", preconfer, round)
+
+	outstruct := new(struct {
+		Broken       bool
+		Contradicted bool
+		From         uint32
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Broken = *abi.ConvertType(out[0], new(bool)).(*bool)
+	outstruct.Contradicted = *abi.ConvertType(out[1], new(bool)).(*bool)
+	outstruct.From = *abi.ConvertType(out[2], new(uint32)).(*uint32)
+
+	return *outstruct, err
+
+}
+
+// Faults is a free data retrieval call binding the contract method 0xdd39c901.
+//
+// Solidity: function faults(address preconfer, uint64 round) view returns(bool broken, bool contradicted, uint32 from)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Faults(preconfer common.Address, round uint64) (struct {
+	Broken       bool
+	Contradicted bool
+	From         uint32
+}, error) {
+	return _PaddedMarketplace.Contract.Faults(&_PaddedMarketplace.CallOpts, preconfer, round)
+}
+
+// Faults is a free data retrieval call binding the contract method 0xdd39c901.
+//
+// Solidity: function faults(address preconfer, uint64 round) view returns(bool broken, bool contradicted, uint32 from)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Faults(preconfer common.Address, round uint64) (struct {
+	Broken       bool
+	Contradicted bool
+	From         uint32
+}, error) {
+	return _PaddedMarketplace.Contract.Faults(&_PaddedMarketplace.CallOpts, preconfer, round)
+}
+
+// GroupCount is a free data retrieval call binding the contract method 0x8f23b326.
+//
+// Solidity: function groupCount() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) GroupCount(opts *bind.CallOpts) (uint32, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "groupCount")
+
+	if err != nil {
+		return *new(uint32), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint32)).(*uint32)
+
+	return out0, err
+
+}
+
+// GroupCount is a free data retrieval call binding the contract method 0x8f23b326.
+//
+// Solidity: function groupCount() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceSession) GroupCount() (uint32, error) {
+	return _PaddedMarketplace.Contract.GroupCount(&_PaddedMarketplace.CallOpts)
+}
+
+// GroupCount is a free data retrieval call binding the contract method 0x8f23b326.
+//
+// Solidity: function groupCount() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) GroupCount() (uint32, error) {
+	return _PaddedMarketplace.Contract.GroupCount(&_PaddedMarketplace.CallOpts)
+}
+
+// GroupIds is a free data retrieval call binding the contract method 0x8e84aab1.
+//
+// Solidity: function groupIds(bytes32 terms) view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) GroupIds(opts *bind.CallOpts, terms [32]byte) (uint32, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "groupIds", terms)
+
+	if err != nil {
+		return *new(uint32), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint32)).(*uint32)
+
+	return out0, err
+
+}
+
+// GroupIds is a free data retrieval call binding the contract method 0x8e84aab1.
+//
+// Solidity: function groupIds(bytes32 terms) view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceSession) GroupIds(terms [32]byte) (uint32, error) {
+	return _PaddedMarketplace.Contract.GroupIds(&_PaddedMarketplace.CallOpts, terms)
+}
+
+// GroupIds is a free data retrieval call binding the contract method 0x8e84aab1.
+//
+// Solidity: function groupIds(bytes32 terms) view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) GroupIds(terms [32]byte) (uint32, error) {
+	return _PaddedMarketplace.Contract.GroupIds(&_PaddedMarketplace.CallOpts, terms)
+}
+
+// GroupOf is a free data retrieval call binding the contract method 0x5105415b.
+//
+// Solidity: function groupOf(uint32 group) view returns((uint96,bool,uint16,address[]))
+func (_PaddedMarketplace *PaddedMarketplaceCaller) GroupOf(opts *bind.CallOpts, group uint32) (MarketplaceGroup, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "groupOf", group)
+
+	if err != nil {
+		return *new(MarketplaceGroup), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(MarketplaceGroup)).(*MarketplaceGroup)
+
+	return out0, err
+
+}
+
+// GroupOf is a free data retrieval call binding the contract method 0x5105415b.
+//
+// Solidity: function groupOf(uint32 group) view returns((uint96,bool,uint16,address[]))
+func (_PaddedMarketplace *PaddedMarketplaceSession) GroupOf(group uint32) (MarketplaceGroup, error) {
+	return _PaddedMarketplace.Contract.GroupOf(&_PaddedMarketplace.CallOpts, group)
+}
+
+// GroupOf is a free data retrieval call binding the contract method 0x5105415b.
+//
+// Solidity: function groupOf(uint32 group) view returns((uint96,bool,uint16,address[]))
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) GroupOf(group uint32) (MarketplaceGroup, error) {
+	return _PaddedMarketplace.Contract.GroupOf(&_PaddedMarketplace.CallOpts, group)
+}
+
+// Holding is a free data retrieval call binding the contract method 0xa9fab596.
+//
+// Solidity: function holding(address seller, uint64 round) view returns(address holder, uint64 right, uint64 settledAt)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Holding(opts *bind.CallOpts, seller common.Address, round uint64) (struct {
+	Holder    common.Address
+	Right     uint64
+	SettledAt uint64
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "holding", seller, round)
+
+	outstruct := new(struct {
+		Holder    common.Address
+		Right     uint64
+		SettledAt uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Holder = *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+	outstruct.Right = *abi.ConvertType(out[1], new(uint64)).(*uint64)
+	outstruct.SettledAt = *abi.ConvertType(out[2], new(uint64)).(*uint64)
+
+	return *outstruct, err
+
+}
+
+// Holding is a free data retrieval call binding the contract method 0xa9fab596.
+//
+// Solidity: function holding(address seller, uint64 round) view returns(address holder, uint64 right, uint64 settledAt)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Holding(seller common.Address, round uint64) (struct {
+	Holder    common.Address
+	Right     uint64
+	SettledAt uint64
+}, error) {
+	return _PaddedMarketplace.Contract.Holding(&_PaddedMarketplace.CallOpts, seller, round)
+}
+
+// Holding is a free data retrieval call binding the contract method 0xa9fab596.
+//
+// Solidity: function holding(address seller, uint64 round) view returns(address holder, uint64 right, uint64 settledAt)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Holding(seller common.Address, round uint64) (struct {
+	Holder    common.Address
+	Right     uint64
+	SettledAt uint64
+}, error) {
+	return _PaddedMarketplace.Contract.Holding(&_PaddedMarketplace.CallOpts, seller, round)
+}
+
+// LightClient is a free data retrieval call binding the contract method 0xb5700e68.
+//
+// Solidity: function lightClient() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) LightClient(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "lightClient")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// LightClient is a free data retrieval call binding the contract method 0xb5700e68.
+//
+// Solidity: function lightClient() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceSession) LightClient() (common.Address, error) {
+	return _PaddedMarketplace.Contract.LightClient(&_PaddedMarketplace.CallOpts)
+}
+
+// LightClient is a free data retrieval call binding the contract method 0xb5700e68.
+//
+// Solidity: function lightClient() view returns(address)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) LightClient() (common.Address, error) {
+	return _PaddedMarketplace.Contract.LightClient(&_PaddedMarketplace.CallOpts)
+}
+
+// OfferOf is a free data retrieval call binding the contract method 0x22ac8f27.
+//
+// Solidity: function offerOf(address seller, uint32 period) view returns((uint32,uint32,uint96) o)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) OfferOf(opts *bind.CallOpts, seller common.Address, period uint32) (MarketplaceOffer, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "offerOf", seller, period)
+
+	if err != nil {
+		return *new(MarketplaceOffer), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(MarketplaceOffer)).(*MarketplaceOffer)
+
+	return out0, err
+
+}
+
+// OfferOf is a free data retrieval call binding the contract method 0x22ac8f27.
+//
+// Solidity: function offerOf(address seller, uint32 period) view returns((uint32,uint32,uint96) o)
+func (_PaddedMarketplace *PaddedMarketplaceSession) OfferOf(seller common.Address, period uint32) (MarketplaceOffer, error) {
+	return _PaddedMarketplace.Contract.OfferOf(&_PaddedMarketplace.CallOpts, seller, period)
+}
+
+// OfferOf is a free data retrieval call binding the contract method 0x22ac8f27.
+//
+// Solidity: function offerOf(address seller, uint32 period) view returns((uint32,uint32,uint96) o)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) OfferOf(seller common.Address, period uint32) (MarketplaceOffer, error) {
+	return _PaddedMarketplace.Contract.OfferOf(&_PaddedMarketplace.CallOpts, seller, period)
+}
+
+// OpenPeriod is a free data retrieval call binding the contract method 0xd101b490.
+//
+// Solidity: function openPeriod() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) OpenPeriod(opts *bind.CallOpts) (uint32, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "openPeriod")
+
+	if err != nil {
+		return *new(uint32), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint32)).(*uint32)
+
+	return out0, err
+
+}
+
+// OpenPeriod is a free data retrieval call binding the contract method 0xd101b490.
+//
+// Solidity: function openPeriod() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceSession) OpenPeriod() (uint32, error) {
+	return _PaddedMarketplace.Contract.OpenPeriod(&_PaddedMarketplace.CallOpts)
+}
+
+// OpenPeriod is a free data retrieval call binding the contract method 0xd101b490.
+//
+// Solidity: function openPeriod() view returns(uint32)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) OpenPeriod() (uint32, error) {
+	return _PaddedMarketplace.Contract.OpenPeriod(&_PaddedMarketplace.CallOpts)
+}
+
+// Owed is a free data retrieval call binding the contract method 0xdf18e047.
+//
+// Solidity: function owed(address account) view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Owed(opts *bind.CallOpts, account common.Address) (*big.Int, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "owed", account)
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// Owed is a free data retrieval call binding the contract method 0xdf18e047.
+//
+// Solidity: function owed(address account) view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Owed(account common.Address) (*big.Int, error) {
+	return _PaddedMarketplace.Contract.Owed(&_PaddedMarketplace.CallOpts, account)
+}
+
+// Owed is a free data retrieval call binding the contract method 0xdf18e047.
+//
+// Solidity: function owed(address account) view returns(uint256)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Owed(account common.Address) (*big.Int, error) {
+	return _PaddedMarketplace.Contract.Owed(&_PaddedMarketplace.CallOpts, account)
+}
+
+// Paid is a free data retrieval call binding the contract method 0xb84e323d.
+//
+// Solidity: function paid(address preconfer, bytes32 digest) view returns(bool)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Paid(opts *bind.CallOpts, preconfer common.Address, digest [32]byte) (bool, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "paid", preconfer, digest)
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// Paid is a free data retrieval call binding the contract method 0xb84e323d.
+//
+// Solidity: function paid(address preconfer, bytes32 digest) view returns(bool)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Paid(preconfer common.Address, digest [32]byte) (bool, error) {
+	return _PaddedMarketplace.Contract.Paid(&_PaddedMarketplace.CallOpts, preconfer, digest)
+}
+
+// Paid is a free data retrieval call binding the contract method 0xb84e323d.
+//
+// Solidity: function paid(address preconfer, bytes32 digest) view returns(bool)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Paid(preconfer common.Address, digest [32]byte) (bool, error) {
+	return _PaddedMarketplace.Contract.Paid(&_PaddedMarketplace.CallOpts, preconfer, digest)
+}
+
+// PriceOf is a free data retrieval call binding the contract method 0xe48a50c0.
+//
+// Solidity: function priceOf(uint64 right, uint64 round) view returns(address holder, uint256 price)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) PriceOf(opts *bind.CallOpts, right uint64, round uint64) (struct {
+	Holder common.Address
+	Price  *big.Int
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "priceOf", right, round)
+
+	outstruct := new(struct {
+		Holder common.Address
+		Price  *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Holder = *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+	outstruct.Price = *abi.ConvertType(out[1], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// PriceOf is a free data retrieval call binding the contract method 0xe48a50c0.
+//
+// Solidity: function priceOf(uint64 right, uint64 round) view returns(address holder, uint256 price)
+func (_PaddedMarketplace *PaddedMarketplaceSession) PriceOf(right uint64, round uint64) (struct {
+	Holder common.Address
+	Price  *big.Int
+}, error) {
+	return _PaddedMarketplace.Contract.PriceOf(&_PaddedMarketplace.CallOpts, right, round)
+}
+
+// PriceOf is a free data retrieval call binding the contract method 0xe48a50c0.
+//
+// Solidity: function priceOf(uint64 right, uint64 round) view returns(address holder, uint256 price)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) PriceOf(right uint64, round uint64) (struct {
+	Holder common.Address
+	Price  *big.Int
+}, error) {
+	return _PaddedMarketplace.Contract.PriceOf(&_PaddedMarketplace.CallOpts, right, round)
+}
+
+// Sales is a free data retrieval call binding the contract method 0x55026b30.
+//
+// Solidity: function sales(uint32 group, uint32 period) view returns(uint256 bundles, uint64 winners, uint64 settledAt, uint64 seed)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Sales(opts *bind.CallOpts, group uint32, period uint32) (struct {
+	Bundles   *big.Int
+	Winners   uint64
+	SettledAt uint64
+	Seed      uint64
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "sales", group, period)
+
+	outstruct := new(struct {
+		Bundles   *big.Int
+		Winners   uint64
+		SettledAt uint64
+		Seed      uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Bundles = *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+	outstruct.Winners = *abi.ConvertType(out[1], new(uint64)).(*uint64)
+	outstruct.SettledAt = *abi.ConvertType(out[2], new(uint64)).(*uint64)
+	outstruct.Seed = *abi.ConvertType(out[3], new(uint64)).(*uint64)
+
+	return *outstruct, err
+
+}
+
+// Sales is a free data retrieval call binding the contract method 0x55026b30.
+//
+// Solidity: function sales(uint32 group, uint32 period) view returns(uint256 bundles, uint64 winners, uint64 settledAt, uint64 seed)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Sales(group uint32, period uint32) (struct {
+	Bundles   *big.Int
+	Winners   uint64
+	SettledAt uint64
+	Seed      uint64
+}, error) {
+	return _PaddedMarketplace.Contract.Sales(&_PaddedMarketplace.CallOpts, group, period)
+}
+
+// Sales is a free data retrieval call binding the contract method 0x55026b30.
+//
+// Solidity: function sales(uint32 group, uint32 period) view returns(uint256 bundles, uint64 winners, uint64 settledAt, uint64 seed)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Sales(group uint32, period uint32) (struct {
+	Bundles   *big.Int
+	Winners   uint64
+	SettledAt uint64
+	Seed      uint64
+}, error) {
+	return _PaddedMarketplace.Contract.Sales(&_PaddedMarketplace.CallOpts, group, period)
+}
+
+// Takings is a free data retrieval call binding the contract method 0xb69c39a3.
+//
+// Solidity: function takings(uint64 right, uint64 round) view returns(address preconfer, uint96 price, string url)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) Takings(opts *bind.CallOpts, right uint64, round uint64) (struct {
+	Preconfer common.Address
+	Price     *big.Int
+	Url       string
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "takings", right, round)
+
+	outstruct := new(struct {
+		Preconfer common.Address
+		Price     *big.Int
+		Url       string
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Preconfer = *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+	outstruct.Price = *abi.ConvertType(out[1], new(*big.Int)).(**big.Int)
+	outstruct.Url = *abi.ConvertType(out[2], new(string)).(*string)
+
+	return *outstruct, err
+
+}
+
+// Takings is a free data retrieval call binding the contract method 0xb69c39a3.
+//
+// Solidity: function takings(uint64 right, uint64 round) view returns(address preconfer, uint96 price, string url)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Takings(right uint64, round uint64) (struct {
+	Preconfer common.Address
+	Price     *big.Int
+	Url       string
+}, error) {
+	return _PaddedMarketplace.Contract.Takings(&_PaddedMarketplace.CallOpts, right, round)
+}
+
+// Takings is a free data retrieval call binding the contract method 0xb69c39a3.
+//
+// Solidity: function takings(uint64 right, uint64 round) view returns(address preconfer, uint96 price, string url)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) Takings(right uint64, round uint64) (struct {
+	Preconfer common.Address
+	Price     *big.Int
+	Url       string
+}, error) {
+	return _PaddedMarketplace.Contract.Takings(&_PaddedMarketplace.CallOpts, right, round)
+}
+
+// TicketOf is a free data retrieval call binding the contract method 0x89f11179.
+//
+// Solidity: function ticketOf(uint32 group, uint32 period, uint8 bundle, uint256 ticket) view returns(address buyer, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceCaller) TicketOf(opts *bind.CallOpts, group uint32, period uint32, bundle uint8, ticket *big.Int) (struct {
+	Buyer  common.Address
+	Amount *big.Int
+}, error) {
+	var out []interface{}
+	err := _PaddedMarketplace.contract.Call(opts, &out, "ticketOf", group, period, bundle, ticket)
+
+	outstruct := new(struct {
+		Buyer  common.Address
+		Amount *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Buyer = *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+	outstruct.Amount = *abi.ConvertType(out[1], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// TicketOf is a free data retrieval call binding the contract method 0x89f11179.
+//
+// Solidity: function ticketOf(uint32 group, uint32 period, uint8 bundle, uint256 ticket) view returns(address buyer, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceSession) TicketOf(group uint32, period uint32, bundle uint8, ticket *big.Int) (struct {
+	Buyer  common.Address
+	Amount *big.Int
+}, error) {
+	return _PaddedMarketplace.Contract.TicketOf(&_PaddedMarketplace.CallOpts, group, period, bundle, ticket)
+}
+
+// TicketOf is a free data retrieval call binding the contract method 0x89f11179.
+//
+// Solidity: function ticketOf(uint32 group, uint32 period, uint8 bundle, uint256 ticket) view returns(address buyer, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceCallerSession) TicketOf(group uint32, period uint32, bundle uint8, ticket *big.Int) (struct {
+	Buyer  common.Address
+	Amount *big.Int
+}, error) {
+	return _PaddedMarketplace.Contract.TicketOf(&_PaddedMarketplace.CallOpts, group, period, bundle, ticket)
+}
+
+// Answer is a paid mutator transaction binding the contract method 0x1e256317.
+//
+// Solidity: function answer((((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),(uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]),((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]),(uint8,uint32,uint32,bytes,uint256,bytes,bytes32[]),uint32,uint32,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) d) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Answer(opts *bind.TransactOpts, d PreconfirmationsDelivery) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "answer", d)
+}
+
+// Answer is a paid mutator transaction binding the contract method 0x1e256317.
+//
+// Solidity: function answer((((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),(uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]),((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]),(uint8,uint32,uint32,bytes,uint256,bytes,bytes32[]),uint32,uint32,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) d) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Answer(d PreconfirmationsDelivery) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Answer(&_PaddedMarketplace.TransactOpts, d)
+}
+
+// Answer is a paid mutator transaction binding the contract method 0x1e256317.
+//
+// Solidity: function answer((((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),(uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]),((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]),(uint8,uint32,uint32,bytes,uint256,bytes,bytes32[]),uint32,uint32,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) d) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Answer(d PreconfirmationsDelivery) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Answer(&_PaddedMarketplace.TransactOpts, d)
+}
+
+// Bid is a paid mutator transaction binding the contract method 0x0c3436c7.
+//
+// Solidity: function bid(uint32 group, uint32 period, uint8 bundle) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Bid(opts *bind.TransactOpts, group uint32, period uint32, bundle uint8) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "bid", group, period, bundle)
+}
+
+// Bid is a paid mutator transaction binding the contract method 0x0c3436c7.
+//
+// Solidity: function bid(uint32 group, uint32 period, uint8 bundle) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Bid(group uint32, period uint32, bundle uint8) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Bid(&_PaddedMarketplace.TransactOpts, group, period, bundle)
+}
+
+// Bid is a paid mutator transaction binding the contract method 0x0c3436c7.
+//
+// Solidity: function bid(uint32 group, uint32 period, uint8 bundle) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Bid(group uint32, period uint32, bundle uint8) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Bid(&_PaddedMarketplace.TransactOpts, group, period, bundle)
+}
+
+// Bond is a paid mutator transaction binding the contract method 0x64c9ec6f.
+//
+// Solidity: function bond() payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Bond(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "bond")
+}
+
+// Bond is a paid mutator transaction binding the contract method 0x64c9ec6f.
+//
+// Solidity: function bond() payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Bond() (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Bond(&_PaddedMarketplace.TransactOpts)
+}
+
+// Bond is a paid mutator transaction binding the contract method 0x64c9ec6f.
+//
+// Solidity: function bond() payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Bond() (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Bond(&_PaddedMarketplace.TransactOpts)
+}
+
+// Challenge is a paid mutator transaction binding the contract method 0xf9e7ae37.
+//
+// Solidity: function challenge(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) promised, uint32 number, (((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),(uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]),(bytes32,uint32,uint64,(uint256,uint256))) over) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Challenge(opts *bind.TransactOpts, promised PreconfirmationsSigned, number uint32, over PreconfirmationsRoundEnd) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "challenge", promised, number, over)
+}
+
+// Challenge is a paid mutator transaction binding the contract method 0xf9e7ae37.
+//
+// Solidity: function challenge(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) promised, uint32 number, (((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),(uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]),(bytes32,uint32,uint64,(uint256,uint256))) over) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Challenge(promised PreconfirmationsSigned, number uint32, over PreconfirmationsRoundEnd) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Challenge(&_PaddedMarketplace.TransactOpts, promised, number, over)
+}
+
+// Challenge is a paid mutator transaction binding the contract method 0xf9e7ae37.
+//
+// Solidity: function challenge(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) promised, uint32 number, (((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),(uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]),(bytes32,uint32,uint64,(uint256,uint256))) over) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Challenge(promised PreconfirmationsSigned, number uint32, over PreconfirmationsRoundEnd) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Challenge(&_PaddedMarketplace.TransactOpts, promised, number, over)
+}
+
+// Compensate is a paid mutator transaction binding the contract method 0x1f191f0f.
+//
+// Solidity: function compensate(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) s) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Compensate(opts *bind.TransactOpts, s PreconfirmationsSigned) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "compensate", s)
+}
+
+// Compensate is a paid mutator transaction binding the contract method 0x1f191f0f.
+//
+// Solidity: function compensate(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) s) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Compensate(s PreconfirmationsSigned) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Compensate(&_PaddedMarketplace.TransactOpts, s)
+}
+
+// Compensate is a paid mutator transaction binding the contract method 0x1f191f0f.
+//
+// Solidity: function compensate(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) s) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Compensate(s PreconfirmationsSigned) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Compensate(&_PaddedMarketplace.TransactOpts, s)
+}
+
+// Contradict is a paid mutator transaction binding the contract method 0x46157b9e.
+//
+// Solidity: function contradict(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) a, ((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) b) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Contradict(opts *bind.TransactOpts, a PreconfirmationsSigned, b PreconfirmationsSigned) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "contradict", a, b)
+}
+
+// Contradict is a paid mutator transaction binding the contract method 0x46157b9e.
+//
+// Solidity: function contradict(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) a, ((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) b) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Contradict(a PreconfirmationsSigned, b PreconfirmationsSigned) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Contradict(&_PaddedMarketplace.TransactOpts, a, b)
+}
+
+// Contradict is a paid mutator transaction binding the contract method 0x46157b9e.
+//
+// Solidity: function contradict(((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) a, ((uint64,uint8,uint32,bytes32,address,uint64,bytes32),bytes) b) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Contradict(a PreconfirmationsSigned, b PreconfirmationsSigned) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Contradict(&_PaddedMarketplace.TransactOpts, a, b)
+}
+
+// Expire is a paid mutator transaction binding the contract method 0x4c6d028f.
+//
+// Solidity: function expire(address preconfer, uint64 round, uint32 number) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Expire(opts *bind.TransactOpts, preconfer common.Address, round uint64, number uint32) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "expire", preconfer, round, number)
+}
+
+// Expire is a paid mutator transaction binding the contract method 0x4c6d028f.
+//
+// Solidity: function expire(address preconfer, uint64 round, uint32 number) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Expire(preconfer common.Address, round uint64, number uint32) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Expire(&_PaddedMarketplace.TransactOpts, preconfer, round, number)
+}
+
+// Expire is a paid mutator transaction binding the contract method 0x4c6d028f.
+//
+// Solidity: function expire(address preconfer, uint64 round, uint32 number) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Expire(preconfer common.Address, round uint64, number uint32) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Expire(&_PaddedMarketplace.TransactOpts, preconfer, round, number)
+}
+
+// Form is a paid mutator transaction binding the contract method 0xffaad197.
+//
+// Solidity: function form((uint96,bool,uint16,address[]) g) returns(uint32 id)
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Form(opts *bind.TransactOpts, g MarketplaceGroup) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "form", g)
+}
+
+// Form is a paid mutator transaction binding the contract method 0xffaad197.
+//
+// Solidity: function form((uint96,bool,uint16,address[]) g) returns(uint32 id)
+func (_PaddedMarketplace *PaddedMarketplaceSession) Form(g MarketplaceGroup) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Form(&_PaddedMarketplace.TransactOpts, g)
+}
+
+// Form is a paid mutator transaction binding the contract method 0xffaad197.
+//
+// Solidity: function form((uint96,bool,uint16,address[]) g) returns(uint32 id)
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Form(g MarketplaceGroup) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Form(&_PaddedMarketplace.TransactOpts, g)
+}
+
+// GiveNotice is a paid mutator transaction binding the contract method 0x320a72d9.
+//
+// Solidity: function giveNotice() returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) GiveNotice(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "giveNotice")
+}
+
+// GiveNotice is a paid mutator transaction binding the contract method 0x320a72d9.
+//
+// Solidity: function giveNotice() returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) GiveNotice() (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.GiveNotice(&_PaddedMarketplace.TransactOpts)
+}
+
+// GiveNotice is a paid mutator transaction binding the contract method 0x320a72d9.
+//
+// Solidity: function giveNotice() returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) GiveNotice() (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.GiveNotice(&_PaddedMarketplace.TransactOpts)
+}
+
+// Offer is a paid mutator transaction binding the contract method 0x0f28fef7.
+//
+// Solidity: function offer(uint32 group, uint96 reserve) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Offer(opts *bind.TransactOpts, group uint32, reserve *big.Int) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "offer", group, reserve)
+}
+
+// Offer is a paid mutator transaction binding the contract method 0x0f28fef7.
+//
+// Solidity: function offer(uint32 group, uint96 reserve) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Offer(group uint32, reserve *big.Int) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Offer(&_PaddedMarketplace.TransactOpts, group, reserve)
+}
+
+// Offer is a paid mutator transaction binding the contract method 0x0f28fef7.
+//
+// Solidity: function offer(uint32 group, uint96 reserve) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Offer(group uint32, reserve *big.Int) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Offer(&_PaddedMarketplace.TransactOpts, group, reserve)
+}
+
+// Overridden is a paid mutator transaction binding the contract method 0x778181b1.
+//
+// Solidity: function overridden((uint64,uint64,address,bytes32) a, bytes signature) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Overridden(opts *bind.TransactOpts, a MarketplaceAnnouncement, signature []byte) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "overridden", a, signature)
+}
+
+// Overridden is a paid mutator transaction binding the contract method 0x778181b1.
+//
+// Solidity: function overridden((uint64,uint64,address,bytes32) a, bytes signature) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Overridden(a MarketplaceAnnouncement, signature []byte) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Overridden(&_PaddedMarketplace.TransactOpts, a, signature)
+}
+
+// Overridden is a paid mutator transaction binding the contract method 0x778181b1.
+//
+// Solidity: function overridden((uint64,uint64,address,bytes32) a, bytes signature) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Overridden(a MarketplaceAnnouncement, signature []byte) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Overridden(&_PaddedMarketplace.TransactOpts, a, signature)
+}
+
+// Refund is a paid mutator transaction binding the contract method 0xbb4368f1.
+//
+// Solidity: function refund(uint32 group, uint32 period, uint8 bundle, uint256 ticket) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Refund(opts *bind.TransactOpts, group uint32, period uint32, bundle uint8, ticket *big.Int) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "refund", group, period, bundle, ticket)
+}
+
+// Refund is a paid mutator transaction binding the contract method 0xbb4368f1.
+//
+// Solidity: function refund(uint32 group, uint32 period, uint8 bundle, uint256 ticket) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Refund(group uint32, period uint32, bundle uint8, ticket *big.Int) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Refund(&_PaddedMarketplace.TransactOpts, group, period, bundle, ticket)
+}
+
+// Refund is a paid mutator transaction binding the contract method 0xbb4368f1.
+//
+// Solidity: function refund(uint32 group, uint32 period, uint8 bundle, uint256 ticket) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Refund(group uint32, period uint32, bundle uint8, ticket *big.Int) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Refund(&_PaddedMarketplace.TransactOpts, group, period, bundle, ticket)
+}
+
+// Release is a paid mutator transaction binding the contract method 0x86d1a69f.
+//
+// Solidity: function release() returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Release(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "release")
+}
+
+// Release is a paid mutator transaction binding the contract method 0x86d1a69f.
+//
+// Solidity: function release() returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Release() (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Release(&_PaddedMarketplace.TransactOpts)
+}
+
+// Release is a paid mutator transaction binding the contract method 0x86d1a69f.
+//
+// Solidity: function release() returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Release() (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Release(&_PaddedMarketplace.TransactOpts)
+}
+
+// Settle is a paid mutator transaction binding the contract method 0x251af352.
+//
+// Solidity: function settle(uint32 group, uint32 period) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Settle(opts *bind.TransactOpts, group uint32, period uint32) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "settle", group, period)
+}
+
+// Settle is a paid mutator transaction binding the contract method 0x251af352.
+//
+// Solidity: function settle(uint32 group, uint32 period) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Settle(group uint32, period uint32) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Settle(&_PaddedMarketplace.TransactOpts, group, period)
+}
+
+// Settle is a paid mutator transaction binding the contract method 0x251af352.
+//
+// Solidity: function settle(uint32 group, uint32 period) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Settle(group uint32, period uint32) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Settle(&_PaddedMarketplace.TransactOpts, group, period)
+}
+
+// Take is a paid mutator transaction binding the contract method 0x4f8efb18.
+//
+// Solidity: function take(uint64 right, uint64 round, string url, (uint64,uint64,bytes32[3],bool,bytes32,bytes32[],bytes32,bytes32[],bool) proof) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Take(opts *bind.TransactOpts, right uint64, round uint64, url string, proof LookaheadProof) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "take", right, round, url, proof)
+}
+
+// Take is a paid mutator transaction binding the contract method 0x4f8efb18.
+//
+// Solidity: function take(uint64 right, uint64 round, string url, (uint64,uint64,bytes32[3],bool,bytes32,bytes32[],bytes32,bytes32[],bool) proof) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Take(right uint64, round uint64, url string, proof LookaheadProof) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Take(&_PaddedMarketplace.TransactOpts, right, round, url, proof)
+}
+
+// Take is a paid mutator transaction binding the contract method 0x4f8efb18.
+//
+// Solidity: function take(uint64 right, uint64 round, string url, (uint64,uint64,bytes32[3],bool,bytes32,bytes32[],bytes32,bytes32[],bool) proof) payable returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Take(right uint64, round uint64, url string, proof LookaheadProof) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Take(&_PaddedMarketplace.TransactOpts, right, round, url, proof)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0x51cff8d9.
+//
+// Solidity: function withdraw(address to) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactor) Withdraw(opts *bind.TransactOpts, to common.Address) (*types.Transaction, error) {
+	return _PaddedMarketplace.contract.Transact(opts, "withdraw", to)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0x51cff8d9.
+//
+// Solidity: function withdraw(address to) returns()
+func (_PaddedMarketplace *PaddedMarketplaceSession) Withdraw(to common.Address) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Withdraw(&_PaddedMarketplace.TransactOpts, to)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0x51cff8d9.
+//
+// Solidity: function withdraw(address to) returns()
+func (_PaddedMarketplace *PaddedMarketplaceTransactorSession) Withdraw(to common.Address) (*types.Transaction, error) {
+	return _PaddedMarketplace.Contract.Withdraw(&_PaddedMarketplace.TransactOpts, to)
+}
+
+// PaddedMarketplaceAnsweredIterator is returned from FilterAnswered and is used to iterate over the raw logs and unpacked data for Answered events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceAnsweredIterator struct {
+	Event *PaddedMarketplaceAnswered // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceAnsweredIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceAnswered)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceAnswered)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceAnsweredIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceAnsweredIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceAnswered represents a Answered event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceAnswered struct {
+	Preconfer common.Address
+	Round     uint64
+	Number    uint32
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterAnswered is a free log retrieval operation binding the contract event 0xc65d8a11037d858642249b2bb6b8e89b7f5af516ae4f169c0f5f6b38828de13e.
+//
+// Solidity: event Answered(address indexed preconfer, uint64 indexed round, uint32 number)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterAnswered(opts *bind.FilterOpts, preconfer []common.Address, round []uint64) (*PaddedMarketplaceAnsweredIterator, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Answered", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceAnsweredIterator{contract: _PaddedMarketplace.contract, event: "Answered", logs: logs, sub: sub}, nil
+}
+
+// WatchAnswered is a free log subscription operation binding the contract event 0xc65d8a11037d858642249b2bb6b8e89b7f5af516ae4f169c0f5f6b38828de13e.
+//
+// Solidity: event Answered(address indexed preconfer, uint64 indexed round, uint32 number)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchAnswered(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceAnswered, preconfer []common.Address, round []uint64) (event.Subscription, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Answered", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceAnswered)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Answered", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseAnswered is a log parse operation binding the contract event 0xc65d8a11037d858642249b2bb6b8e89b7f5af516ae4f169c0f5f6b38828de13e.
+//
+// Solidity: event Answered(address indexed preconfer, uint64 indexed round, uint32 number)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseAnswered(log types.Log) (*PaddedMarketplaceAnswered, error) {
+	event := new(PaddedMarketplaceAnswered)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Answered", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceBidIterator is returned from FilterBid and is used to iterate over the raw logs and unpacked data for Bid events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceBidIterator struct {
+	Event *PaddedMarketplaceBid // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceBidIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceBid)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceBid)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceBidIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceBidIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceBid represents a Bid event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceBid struct {
+	Group  uint32
+	Period uint32
+	Buyer  common.Address
+	Bundle uint8
+	Ticket *big.Int
+	Amount *big.Int
+	Raw    types.Log // Blockchain specific contextual infos
+}
+
+// FilterBid is a free log retrieval operation binding the contract event 0x4ce5380221a99d899f6d17f235412b84db2663de7f91eaf90bb33474108887f9.
+//
+// Solidity: event Bid(uint32 indexed group, uint32 indexed period, address indexed buyer, uint8 bundle, uint256 ticket, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterBid(opts *bind.FilterOpts, group []uint32, period []uint32, buyer []common.Address) (*PaddedMarketplaceBidIterator, error) {
+
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+	var periodRule []interface{}
+	for _, periodItem := range period {
+		periodRule = append(periodRule, periodItem)
+	}
+	var buyerRule []interface{}
+	for _, buyerItem := range buyer {
+		buyerRule = append(buyerRule, buyerItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Bid", groupRule, periodRule, buyerRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceBidIterator{contract: _PaddedMarketplace.contract, event: "Bid", logs: logs, sub: sub}, nil
+}
+
+// WatchBid is a free log subscription operation binding the contract event 0x4ce5380221a99d899f6d17f235412b84db2663de7f91eaf90bb33474108887f9.
+//
+// Solidity: event Bid(uint32 indexed group, uint32 indexed period, address indexed buyer, uint8 bundle, uint256 ticket, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchBid(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceBid, group []uint32, period []uint32, buyer []common.Address) (event.Subscription, error) {
+
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+	var periodRule []interface{}
+	for _, periodItem := range period {
+		periodRule = append(periodRule, periodItem)
+	}
+	var buyerRule []interface{}
+	for _, buyerItem := range buyer {
+		buyerRule = append(buyerRule, buyerItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Bid", groupRule, periodRule, buyerRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceBid)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Bid", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseBid is a log parse operation binding the contract event 0x4ce5380221a99d899f6d17f235412b84db2663de7f91eaf90bb33474108887f9.
+//
+// Solidity: event Bid(uint32 indexed group, uint32 indexed period, address indexed buyer, uint8 bundle, uint256 ticket, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseBid(log types.Log) (*PaddedMarketplaceBid, error) {
+	event := new(PaddedMarketplaceBid)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Bid", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceBondChangedIterator is returned from FilterBondChanged and is used to iterate over the raw logs and unpacked data for BondChanged events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceBondChangedIterator struct {
+	Event *PaddedMarketplaceBondChanged // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceBondChangedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceBondChanged)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceBondChanged)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceBondChangedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceBondChangedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceBondChanged represents a BondChanged event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceBondChanged struct {
+	Account  common.Address
+	Amount   *big.Int
+	LeavesAt *big.Int
+	Raw      types.Log // Blockchain specific contextual infos
+}
+
+// FilterBondChanged is a free log retrieval operation binding the contract event 0xa36a78c36afd76e687d3a79be45554afb42abe5e6384ce897fc0b80315eddb9c.
+//
+// Solidity: event BondChanged(address indexed account, uint256 amount, uint256 leavesAt)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterBondChanged(opts *bind.FilterOpts, account []common.Address) (*PaddedMarketplaceBondChangedIterator, error) {
+
+	var accountRule []interface{}
+	for _, accountItem := range account {
+		accountRule = append(accountRule, accountItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "BondChanged", accountRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceBondChangedIterator{contract: _PaddedMarketplace.contract, event: "BondChanged", logs: logs, sub: sub}, nil
+}
+
+// WatchBondChanged is a free log subscription operation binding the contract event 0xa36a78c36afd76e687d3a79be45554afb42abe5e6384ce897fc0b80315eddb9c.
+//
+// Solidity: event BondChanged(address indexed account, uint256 amount, uint256 leavesAt)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchBondChanged(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceBondChanged, account []common.Address) (event.Subscription, error) {
+
+	var accountRule []interface{}
+	for _, accountItem := range account {
+		accountRule = append(accountRule, accountItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "BondChanged", accountRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceBondChanged)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "BondChanged", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseBondChanged is a log parse operation binding the contract event 0xa36a78c36afd76e687d3a79be45554afb42abe5e6384ce897fc0b80315eddb9c.
+//
+// Solidity: event BondChanged(address indexed account, uint256 amount, uint256 leavesAt)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseBondChanged(log types.Log) (*PaddedMarketplaceBondChanged, error) {
+	event := new(PaddedMarketplaceBondChanged)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "BondChanged", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceBrokenIterator is returned from FilterBroken and is used to iterate over the raw logs and unpacked data for Broken events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceBrokenIterator struct {
+	Event *PaddedMarketplaceBroken // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceBrokenIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceBroken)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceBroken)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceBrokenIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceBrokenIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceBroken represents a Broken event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceBroken struct {
+	Preconfer common.Address
+	Round     uint64
+	From      uint32
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterBroken is a free log retrieval operation binding the contract event 0x7a97f4d9e8b88f654f5f16a4b4e2c39c0305fcae05246955d17e429585aa11bc.
+//
+// Solidity: event Broken(address indexed preconfer, uint64 indexed round, uint32 from)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterBroken(opts *bind.FilterOpts, preconfer []common.Address, round []uint64) (*PaddedMarketplaceBrokenIterator, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Broken", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceBrokenIterator{contract: _PaddedMarketplace.contract, event: "Broken", logs: logs, sub: sub}, nil
+}
+
+// WatchBroken is a free log subscription operation binding the contract event 0x7a97f4d9e8b88f654f5f16a4b4e2c39c0305fcae05246955d17e429585aa11bc.
+//
+// Solidity: event Broken(address indexed preconfer, uint64 indexed round, uint32 from)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchBroken(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceBroken, preconfer []common.Address, round []uint64) (event.Subscription, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Broken", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceBroken)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Broken", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseBroken is a log parse operation binding the contract event 0x7a97f4d9e8b88f654f5f16a4b4e2c39c0305fcae05246955d17e429585aa11bc.
+//
+// Solidity: event Broken(address indexed preconfer, uint64 indexed round, uint32 from)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseBroken(log types.Log) (*PaddedMarketplaceBroken, error) {
+	event := new(PaddedMarketplaceBroken)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Broken", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceChallengedIterator is returned from FilterChallenged and is used to iterate over the raw logs and unpacked data for Challenged events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceChallengedIterator struct {
+	Event *PaddedMarketplaceChallenged // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceChallengedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceChallenged)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceChallenged)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceChallengedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceChallengedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceChallenged represents a Challenged event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceChallenged struct {
+	Preconfer  common.Address
+	Round      uint64
+	Number     uint32
+	Challenger common.Address
+	Until      uint64
+	Raw        types.Log // Blockchain specific contextual infos
+}
+
+// FilterChallenged is a free log retrieval operation binding the contract event 0xaf74105f94759e1af807e967d4fe2d5404e4804c7f0e540d7cd69a5917b5c0a5.
+//
+// Solidity: event Challenged(address indexed preconfer, uint64 indexed round, uint32 number, address challenger, uint64 until)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterChallenged(opts *bind.FilterOpts, preconfer []common.Address, round []uint64) (*PaddedMarketplaceChallengedIterator, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Challenged", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceChallengedIterator{contract: _PaddedMarketplace.contract, event: "Challenged", logs: logs, sub: sub}, nil
+}
+
+// WatchChallenged is a free log subscription operation binding the contract event 0xaf74105f94759e1af807e967d4fe2d5404e4804c7f0e540d7cd69a5917b5c0a5.
+//
+// Solidity: event Challenged(address indexed preconfer, uint64 indexed round, uint32 number, address challenger, uint64 until)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchChallenged(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceChallenged, preconfer []common.Address, round []uint64) (event.Subscription, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Challenged", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceChallenged)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Challenged", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseChallenged is a log parse operation binding the contract event 0xaf74105f94759e1af807e967d4fe2d5404e4804c7f0e540d7cd69a5917b5c0a5.
+//
+// Solidity: event Challenged(address indexed preconfer, uint64 indexed round, uint32 number, address challenger, uint64 until)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseChallenged(log types.Log) (*PaddedMarketplaceChallenged, error) {
+	event := new(PaddedMarketplaceChallenged)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Challenged", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceCompensatedIterator is returned from FilterCompensated and is used to iterate over the raw logs and unpacked data for Compensated events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceCompensatedIterator struct {
+	Event *PaddedMarketplaceCompensated // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceCompensatedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceCompensated)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceCompensated)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceCompensatedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceCompensatedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceCompensated represents a Compensated event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceCompensated struct {
+	Preconfer common.Address
+	Round     uint64
+	Number    uint32
+	Payee     common.Address
+	Amount    *big.Int
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterCompensated is a free log retrieval operation binding the contract event 0x8c33c2015f4b6c0069d57e2b710d94af7e389bbe246d773aa9075d7b72ea1590.
+//
+// Solidity: event Compensated(address indexed preconfer, uint64 indexed round, uint32 number, address indexed payee, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterCompensated(opts *bind.FilterOpts, preconfer []common.Address, round []uint64, payee []common.Address) (*PaddedMarketplaceCompensatedIterator, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	var payeeRule []interface{}
+	for _, payeeItem := range payee {
+		payeeRule = append(payeeRule, payeeItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Compensated", preconferRule, roundRule, payeeRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceCompensatedIterator{contract: _PaddedMarketplace.contract, event: "Compensated", logs: logs, sub: sub}, nil
+}
+
+// WatchCompensated is a free log subscription operation binding the contract event 0x8c33c2015f4b6c0069d57e2b710d94af7e389bbe246d773aa9075d7b72ea1590.
+//
+// Solidity: event Compensated(address indexed preconfer, uint64 indexed round, uint32 number, address indexed payee, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchCompensated(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceCompensated, preconfer []common.Address, round []uint64, payee []common.Address) (event.Subscription, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	var payeeRule []interface{}
+	for _, payeeItem := range payee {
+		payeeRule = append(payeeRule, payeeItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Compensated", preconferRule, roundRule, payeeRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceCompensated)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Compensated", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseCompensated is a log parse operation binding the contract event 0x8c33c2015f4b6c0069d57e2b710d94af7e389bbe246d773aa9075d7b72ea1590.
+//
+// Solidity: event Compensated(address indexed preconfer, uint64 indexed round, uint32 number, address indexed payee, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseCompensated(log types.Log) (*PaddedMarketplaceCompensated, error) {
+	event := new(PaddedMarketplaceCompensated)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Compensated", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceContradictedIterator is returned from FilterContradicted and is used to iterate over the raw logs and unpacked data for Contradicted events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceContradictedIterator struct {
+	Event *PaddedMarketplaceContradicted // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceContradictedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceContradicted)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceContradicted)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceContradictedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceContradictedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceContradicted represents a Contradicted event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceContradicted struct {
+	Preconfer common.Address
+	Round     uint64
+	Reporter  common.Address
+	Penalty   *big.Int
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterContradicted is a free log retrieval operation binding the contract event 0x508dea33328e06177e9479cc2d1b0be1ade6428d5081f7862d52b847866d2d31.
+//
+// Solidity: event Contradicted(address indexed preconfer, uint64 indexed round, address reporter, uint256 penalty)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterContradicted(opts *bind.FilterOpts, preconfer []common.Address, round []uint64) (*PaddedMarketplaceContradictedIterator, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Contradicted", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceContradictedIterator{contract: _PaddedMarketplace.contract, event: "Contradicted", logs: logs, sub: sub}, nil
+}
+
+// WatchContradicted is a free log subscription operation binding the contract event 0x508dea33328e06177e9479cc2d1b0be1ade6428d5081f7862d52b847866d2d31.
+//
+// Solidity: event Contradicted(address indexed preconfer, uint64 indexed round, address reporter, uint256 penalty)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchContradicted(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceContradicted, preconfer []common.Address, round []uint64) (event.Subscription, error) {
+
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Contradicted", preconferRule, roundRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceContradicted)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Contradicted", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseContradicted is a log parse operation binding the contract event 0x508dea33328e06177e9479cc2d1b0be1ade6428d5081f7862d52b847866d2d31.
+//
+// Solidity: event Contradicted(address indexed preconfer, uint64 indexed round, address reporter, uint256 penalty)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseContradicted(log types.Log) (*PaddedMarketplaceContradicted, error) {
+	event := new(PaddedMarketplaceContradicted)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Contradicted", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceFormedIterator is returned from FilterFormed and is used to iterate over the raw logs and unpacked data for Formed events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceFormedIterator struct {
+	Event *PaddedMarketplaceFormed // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceFormedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceFormed)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceFormed)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceFormedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceFormedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceFormed represents a Formed event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceFormed struct {
+	Group uint32
+	Terms MarketplaceGroup
+	Raw   types.Log // Blockchain specific contextual infos
+}
+
+// FilterFormed is a free log retrieval operation binding the contract event 0xd3b5c3282a55decdf7b1f011072f950b64cead9289d32b614c97441b9e9a3431.
+//
+// Solidity: event Formed(uint32 indexed group, (uint96,bool,uint16,address[]) terms)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterFormed(opts *bind.FilterOpts, group []uint32) (*PaddedMarketplaceFormedIterator, error) {
+
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Formed", groupRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceFormedIterator{contract: _PaddedMarketplace.contract, event: "Formed", logs: logs, sub: sub}, nil
+}
+
+// WatchFormed is a free log subscription operation binding the contract event 0xd3b5c3282a55decdf7b1f011072f950b64cead9289d32b614c97441b9e9a3431.
+//
+// Solidity: event Formed(uint32 indexed group, (uint96,bool,uint16,address[]) terms)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchFormed(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceFormed, group []uint32) (event.Subscription, error) {
+
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Formed", groupRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceFormed)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Formed", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseFormed is a log parse operation binding the contract event 0xd3b5c3282a55decdf7b1f011072f950b64cead9289d32b614c97441b9e9a3431.
+//
+// Solidity: event Formed(uint32 indexed group, (uint96,bool,uint16,address[]) terms)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseFormed(log types.Log) (*PaddedMarketplaceFormed, error) {
+	event := new(PaddedMarketplaceFormed)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Formed", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceOfferedIterator is returned from FilterOffered and is used to iterate over the raw logs and unpacked data for Offered events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceOfferedIterator struct {
+	Event *PaddedMarketplaceOffered // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceOfferedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceOffered)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceOffered)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceOfferedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceOfferedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceOffered represents a Offered event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceOffered struct {
+	Seller     common.Address
+	Group      uint32
+	Reserve    *big.Int
+	FromPeriod uint32
+	Raw        types.Log // Blockchain specific contextual infos
+}
+
+// FilterOffered is a free log retrieval operation binding the contract event 0x30ecaca4a6d3632700009ffd36bae0ad4facb8e10103bbac948fd4cbabc0e756.
+//
+// Solidity: event Offered(address indexed seller, uint32 indexed group, uint96 reserve, uint32 fromPeriod)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterOffered(opts *bind.FilterOpts, seller []common.Address, group []uint32) (*PaddedMarketplaceOfferedIterator, error) {
+
+	var sellerRule []interface{}
+	for _, sellerItem := range seller {
+		sellerRule = append(sellerRule, sellerItem)
+	}
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Offered", sellerRule, groupRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceOfferedIterator{contract: _PaddedMarketplace.contract, event: "Offered", logs: logs, sub: sub}, nil
+}
+
+// WatchOffered is a free log subscription operation binding the contract event 0x30ecaca4a6d3632700009ffd36bae0ad4facb8e10103bbac948fd4cbabc0e756.
+//
+// Solidity: event Offered(address indexed seller, uint32 indexed group, uint96 reserve, uint32 fromPeriod)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchOffered(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceOffered, seller []common.Address, group []uint32) (event.Subscription, error) {
+
+	var sellerRule []interface{}
+	for _, sellerItem := range seller {
+		sellerRule = append(sellerRule, sellerItem)
+	}
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Offered", sellerRule, groupRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceOffered)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Offered", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseOffered is a log parse operation binding the contract event 0x30ecaca4a6d3632700009ffd36bae0ad4facb8e10103bbac948fd4cbabc0e756.
+//
+// Solidity: event Offered(address indexed seller, uint32 indexed group, uint96 reserve, uint32 fromPeriod)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseOffered(log types.Log) (*PaddedMarketplaceOffered, error) {
+	event := new(PaddedMarketplaceOffered)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Offered", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceOverriddenIterator is returned from FilterOverridden and is used to iterate over the raw logs and unpacked data for Overridden events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceOverriddenIterator struct {
+	Event *PaddedMarketplaceOverridden // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceOverriddenIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceOverridden)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceOverridden)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceOverriddenIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceOverriddenIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceOverridden represents a Overridden event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceOverridden struct {
+	Right  uint64
+	Round  uint64
+	Holder common.Address
+	Amount *big.Int
+	Raw    types.Log // Blockchain specific contextual infos
+}
+
+// FilterOverridden is a free log retrieval operation binding the contract event 0xd9bcbb7a2bde21b4ca2b9242000838d3305e1af1bcd335db3589b579a4b052be.
+//
+// Solidity: event Overridden(uint64 indexed right, uint64 indexed round, address indexed holder, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterOverridden(opts *bind.FilterOpts, right []uint64, round []uint64, holder []common.Address) (*PaddedMarketplaceOverriddenIterator, error) {
+
+	var rightRule []interface{}
+	for _, rightItem := range right {
+		rightRule = append(rightRule, rightItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+	var holderRule []interface{}
+	for _, holderItem := range holder {
+		holderRule = append(holderRule, holderItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Overridden", rightRule, roundRule, holderRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceOverriddenIterator{contract: _PaddedMarketplace.contract, event: "Overridden", logs: logs, sub: sub}, nil
+}
+
+// WatchOverridden is a free log subscription operation binding the contract event 0xd9bcbb7a2bde21b4ca2b9242000838d3305e1af1bcd335db3589b579a4b052be.
+//
+// Solidity: event Overridden(uint64 indexed right, uint64 indexed round, address indexed holder, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchOverridden(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceOverridden, right []uint64, round []uint64, holder []common.Address) (event.Subscription, error) {
+
+	var rightRule []interface{}
+	for _, rightItem := range right {
+		rightRule = append(rightRule, rightItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+	var holderRule []interface{}
+	for _, holderItem := range holder {
+		holderRule = append(holderRule, holderItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Overridden", rightRule, roundRule, holderRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceOverridden)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Overridden", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseOverridden is a log parse operation binding the contract event 0xd9bcbb7a2bde21b4ca2b9242000838d3305e1af1bcd335db3589b579a4b052be.
+//
+// Solidity: event Overridden(uint64 indexed right, uint64 indexed round, address indexed holder, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseOverridden(log types.Log) (*PaddedMarketplaceOverridden, error) {
+	event := new(PaddedMarketplaceOverridden)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Overridden", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceSoldIterator is returned from FilterSold and is used to iterate over the raw logs and unpacked data for Sold events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceSoldIterator struct {
+	Event *PaddedMarketplaceSold // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceSoldIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceSold)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceSold)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceSoldIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceSoldIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceSold represents a Sold event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceSold struct {
+	Group  uint32
+	Period uint32
+	Seller common.Address
+	Bundle uint8
+	Amount *big.Int
+	Raw    types.Log // Blockchain specific contextual infos
+}
+
+// FilterSold is a free log retrieval operation binding the contract event 0x75cd1ec07b2a219e9aae58261421459b096e02b3787ee16039c3ee3317b99506.
+//
+// Solidity: event Sold(uint32 indexed group, uint32 indexed period, address indexed seller, uint8 bundle, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterSold(opts *bind.FilterOpts, group []uint32, period []uint32, seller []common.Address) (*PaddedMarketplaceSoldIterator, error) {
+
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+	var periodRule []interface{}
+	for _, periodItem := range period {
+		periodRule = append(periodRule, periodItem)
+	}
+	var sellerRule []interface{}
+	for _, sellerItem := range seller {
+		sellerRule = append(sellerRule, sellerItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Sold", groupRule, periodRule, sellerRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceSoldIterator{contract: _PaddedMarketplace.contract, event: "Sold", logs: logs, sub: sub}, nil
+}
+
+// WatchSold is a free log subscription operation binding the contract event 0x75cd1ec07b2a219e9aae58261421459b096e02b3787ee16039c3ee3317b99506.
+//
+// Solidity: event Sold(uint32 indexed group, uint32 indexed period, address indexed seller, uint8 bundle, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchSold(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceSold, group []uint32, period []uint32, seller []common.Address) (event.Subscription, error) {
+
+	var groupRule []interface{}
+	for _, groupItem := range group {
+		groupRule = append(groupRule, groupItem)
+	}
+	var periodRule []interface{}
+	for _, periodItem := range period {
+		periodRule = append(periodRule, periodItem)
+	}
+	var sellerRule []interface{}
+	for _, sellerItem := range seller {
+		sellerRule = append(sellerRule, sellerItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Sold", groupRule, periodRule, sellerRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceSold)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Sold", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseSold is a log parse operation binding the contract event 0x75cd1ec07b2a219e9aae58261421459b096e02b3787ee16039c3ee3317b99506.
+//
+// Solidity: event Sold(uint32 indexed group, uint32 indexed period, address indexed seller, uint8 bundle, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseSold(log types.Log) (*PaddedMarketplaceSold, error) {
+	event := new(PaddedMarketplaceSold)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Sold", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceTakenIterator is returned from FilterTaken and is used to iterate over the raw logs and unpacked data for Taken events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceTakenIterator struct {
+	Event *PaddedMarketplaceTaken // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceTakenIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceTaken)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceTaken)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceTakenIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceTakenIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceTaken represents a Taken event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceTaken struct {
+	Right     uint64
+	Round     uint64
+	Preconfer common.Address
+	Price     *big.Int
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterTaken is a free log retrieval operation binding the contract event 0x779d9f6efdfdf5492016e0dbd69ee45e8127eccf3dd8cf890dd090720c3efbbf.
+//
+// Solidity: event Taken(uint64 indexed right, uint64 indexed round, address indexed preconfer, uint256 price)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterTaken(opts *bind.FilterOpts, right []uint64, round []uint64, preconfer []common.Address) (*PaddedMarketplaceTakenIterator, error) {
+
+	var rightRule []interface{}
+	for _, rightItem := range right {
+		rightRule = append(rightRule, rightItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Taken", rightRule, roundRule, preconferRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceTakenIterator{contract: _PaddedMarketplace.contract, event: "Taken", logs: logs, sub: sub}, nil
+}
+
+// WatchTaken is a free log subscription operation binding the contract event 0x779d9f6efdfdf5492016e0dbd69ee45e8127eccf3dd8cf890dd090720c3efbbf.
+//
+// Solidity: event Taken(uint64 indexed right, uint64 indexed round, address indexed preconfer, uint256 price)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchTaken(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceTaken, right []uint64, round []uint64, preconfer []common.Address) (event.Subscription, error) {
+
+	var rightRule []interface{}
+	for _, rightItem := range right {
+		rightRule = append(rightRule, rightItem)
+	}
+	var roundRule []interface{}
+	for _, roundItem := range round {
+		roundRule = append(roundRule, roundItem)
+	}
+	var preconferRule []interface{}
+	for _, preconferItem := range preconfer {
+		preconferRule = append(preconferRule, preconferItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Taken", rightRule, roundRule, preconferRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceTaken)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Taken", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseTaken is a log parse operation binding the contract event 0x779d9f6efdfdf5492016e0dbd69ee45e8127eccf3dd8cf890dd090720c3efbbf.
+//
+// Solidity: event Taken(uint64 indexed right, uint64 indexed round, address indexed preconfer, uint256 price)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseTaken(log types.Log) (*PaddedMarketplaceTaken, error) {
+	event := new(PaddedMarketplaceTaken)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Taken", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// PaddedMarketplaceWithdrawnIterator is returned from FilterWithdrawn and is used to iterate over the raw logs and unpacked data for Withdrawn events raised by the PaddedMarketplace contract.
+type PaddedMarketplaceWithdrawnIterator struct {
+	Event *PaddedMarketplaceWithdrawn // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *PaddedMarketplaceWithdrawnIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(PaddedMarketplaceWithdrawn)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(PaddedMarketplaceWithdrawn)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *PaddedMarketplaceWithdrawnIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *PaddedMarketplaceWithdrawnIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// PaddedMarketplaceWithdrawn represents a Withdrawn event raised by the PaddedMarketplace contract.
+type PaddedMarketplaceWithdrawn struct {
+	Account common.Address
+	To      common.Address
+	Amount  *big.Int
+	Raw     types.Log // Blockchain specific contextual infos
+}
+
+// FilterWithdrawn is a free log retrieval operation binding the contract event 0xd1c19fbcd4551a5edfb66d43d2e337c04837afda3482b42bdf569a8fccdae5fb.
+//
+// Solidity: event Withdrawn(address indexed account, address indexed to, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) FilterWithdrawn(opts *bind.FilterOpts, account []common.Address, to []common.Address) (*PaddedMarketplaceWithdrawnIterator, error) {
+
+	var accountRule []interface{}
+	for _, accountItem := range account {
+		accountRule = append(accountRule, accountItem)
+	}
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.FilterLogs(opts, "Withdrawn", accountRule, toRule)
+	if err != nil {
+		return nil, err
+	}
+	return &PaddedMarketplaceWithdrawnIterator{contract: _PaddedMarketplace.contract, event: "Withdrawn", logs: logs, sub: sub}, nil
+}
+
+// WatchWithdrawn is a free log subscription operation binding the contract event 0xd1c19fbcd4551a5edfb66d43d2e337c04837afda3482b42bdf569a8fccdae5fb.
+//
+// Solidity: event Withdrawn(address indexed account, address indexed to, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) WatchWithdrawn(opts *bind.WatchOpts, sink chan<- *PaddedMarketplaceWithdrawn, account []common.Address, to []common.Address) (event.Subscription, error) {
+
+	var accountRule []interface{}
+	for _, accountItem := range account {
+		accountRule = append(accountRule, accountItem)
+	}
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _PaddedMarketplace.contract.WatchLogs(opts, "Withdrawn", accountRule, toRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(PaddedMarketplaceWithdrawn)
+				if err := _PaddedMarketplace.contract.UnpackLog(event, "Withdrawn", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseWithdrawn is a log parse operation binding the contract event 0xd1c19fbcd4551a5edfb66d43d2e337c04837afda3482b42bdf569a8fccdae5fb.
+//
+// Solidity: event Withdrawn(address indexed account, address indexed to, uint256 amount)
+func (_PaddedMarketplace *PaddedMarketplaceFilterer) ParseWithdrawn(log types.Log) (*PaddedMarketplaceWithdrawn, error) {
+	event := new(PaddedMarketplaceWithdrawn)
+	if err := _PaddedMarketplace.contract.UnpackLog(event, "Withdrawn", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
 // ProxyAdminMetaData contains all meta data concerning the ProxyAdmin contract.
 var ProxyAdminMetaData = &bind.MetaData{
 	ABI: "[{\"inputs\":[{\"internalType\":\"address\",\"name\":\"initialOwner\",\"type\":\"address\"}],\"stateMutability\":\"nonpayable\",\"type\":\"constructor\"},{\"inputs\":[],\"name\":\"UPGRADE_INTERFACE_VERSION\",\"outputs\":[{\"internalType\":\"string\",\"name\":\"\",\"type\":\"string\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"owner\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"renounceOwnership\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"newOwner\",\"type\":\"address\"}],\"name\":\"transferOwnership\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"contractITransparentUpgradeableProxy\",\"name\":\"proxy\",\"type\":\"address\"},{\"internalType\":\"address\",\"name\":\"implementation\",\"type\":\"address\"},{\"internalType\":\"bytes\",\"name\":\"data\",\"type\":\"bytes\"}],\"name\":\"upgradeAndCall\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"previousOwner\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"newOwner\",\"type\":\"address\"}],\"name\":\"OwnershipTransferred\",\"type\":\"event\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"owner\",\"type\":\"address\"}],\"name\":\"OwnableInvalidOwner\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"account\",\"type\":\"address\"}],\"name\":\"OwnableUnauthorizedAccount\",\"type\":\"error\"}]",

@@ -110,8 +110,8 @@ abstract contract Preconfirmations is Bonds {
     uint256 private constant ANSWER_GAS = 4_000_000;
     uint256 private constant ANSWER_GAS_PER_OPERATOR = 5000;
 
-    uint256 private constant HEAD = 190; // The size of an encoded preconfirmation without its body.
-    bytes16 private constant TAG = "espresso/stream\x01";
+    uint256 internal constant HEAD = 190; // The size of an encoded preconfirmation without its body.
+    bytes16 internal constant TAG = "espresso/stream\x01";
     bytes32 private constant PRECONFIRMATION_TYPE = keccak256(
         "Preconfirmation(uint64 round,uint8 second,uint32 number,bytes32 parent,address payee,"
         "uint64 coverGwei,bytes32 body)"
@@ -193,7 +193,7 @@ abstract contract Preconfirmations is Bonds {
 
     /// @notice Proves that a challenged preconfirmation was included in time. Anyone can call it, and receives the
     /// challenger's stake.
-    function answer(Delivery calldata d) external {
+    function answer(Delivery calldata d) external virtual {
         NamespacePart.requireSound(lightClient(), VERIFIER, AVS, d.words, d.below, d.sound);
         bytes calldata raw = NamespacePart.open(d.opening, d.words, NAMESPACE, d.from, d.length);
         Preconfirmation memory p = decode(raw);
@@ -253,7 +253,7 @@ abstract contract Preconfirmations is Bonds {
         emit Challenged(preconfer, round, number, c.challenger, c.until);
     }
 
-    function endChallenge(Challenge storage c, address winner) private {
+    function endChallenge(Challenge storage c, address winner) internal {
         require(c.challenger != address(0), NotChallenged());
         owed[winner] += c.stake;
         (c.challenger, c.stake) = (address(0), 0);
@@ -271,11 +271,11 @@ abstract contract Preconfirmations is Bonds {
         signer = ECDSA.recover(digest, s.signature);
     }
 
-    function digestOf(Preconfirmation memory p) private view returns (bytes32) {
+    function digestOf(Preconfirmation memory p) internal view returns (bytes32) {
         return typedDigest(keccak256(abi.encode(PRECONFIRMATION_TYPE, p)));
     }
 
-    function inTime(Delivery calldata d, Preconfirmation memory p) private view returns (bool) {
+    function inTime(Delivery calldata d, Preconfirmation memory p) internal view returns (bool) {
         (uint256 start, uint256 time) = (startOf(p.round), d.words.timestampMs / 1000);
         uint256 late = start + p.second + GRACE;
         if (time < late) return time >= start;
@@ -285,7 +285,7 @@ abstract contract Preconfirmations is Bonds {
 
     /// @dev Also rejects the messages that rollups never execute: the one that ends a round, and a number 0 that cannot
     /// start a chain.
-    function decode(bytes calldata raw) private view returns (Preconfirmation memory p) {
+    function decode(bytes calldata raw) internal view returns (Preconfirmation memory p) {
         require(raw.length >= HEAD && raw.length <= HEAD + MAX_BODY, MalformedPreconfirmation());
         (p.round, p.second, p.number) = (uint64(bytes8(raw[16:24])), uint8(raw[24]), uint32(bytes4(raw[25:29])));
         (p.parent, p.payee) = (bytes32(raw[29:61]), address(bytes20(raw[61:81])));
