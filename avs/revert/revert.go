@@ -77,7 +77,8 @@ func Data(err error) ([]byte, bool) {
 		return nil, false
 	}
 	text, ok := rpc.ErrorData().(string)
-	if !ok {
+	// An endpoint's own failure can have an empty or a numeric data field, which would decode as hex.
+	if !ok || !strings.Contains(text, "0x") && !strings.Contains(strings.ToLower(err.Error()+text), "revert") {
 		return nil, false
 	}
 	data, err := hex.DecodeString(strings.TrimPrefix(strings.TrimPrefix(text, "Reverted "), "0x"))

@@ -20,6 +20,12 @@ func (c fixedCaller) CallContract(context.Context, ethereum.CallMsg, *big.Int) (
 	return c.result, c.err
 }
 
+// busyError is a provider's own failure, with a data field.
+type busyError string
+
+func (busyError) Error() string    { return "upstream is busy" }
+func (e busyError) ErrorData() any { return string(e) }
+
 func TestFailedRequestIsNotMistakenForAnOrdinaryAccount(t *testing.T) {
 	outage := errors.New("connection reset")
 	for name, c := range map[string]struct {
@@ -31,6 +37,8 @@ func TestFailedRequestIsNotMistakenForAnOrdinaryAccount(t *testing.T) {
 		"account without code": {},
 		"other contract":       {caller: fixedCaller{err: errors.New("execution reverted")}},
 		"outage":               {caller: fixedCaller{err: outage}, err: outage},
+		"empty error data":     {caller: fixedCaller{err: busyError("")}, err: busyError("")},
+		"numeric error data":   {caller: fixedCaller{err: busyError("30")}, err: busyError("30")},
 	} {
 		got, err := isRollupContract(t.Context(), c.caller, common.Address{1})
 		if got != c.want || !errors.Is(err, c.err) {
