@@ -53,7 +53,7 @@ func testPreconferDoesNotOutbidItself(t *testing.T, w *fixture) {
 			}
 		}
 	}
-	wantBids(201, 0)
+	wantBids(200, 0)
 	s.send(s.buyers[1])(s.Bid(group, period, 0b11, big.NewInt(400)))
 	wantBids(421, 0)
 	s.send(s.buyers[1])(s.Bid(group, period, 0b11, big.NewInt(990))) // a raise would exceed the first budget

@@ -26,6 +26,8 @@ const (
 	lookBackPeriods = 24
 	// reorgDepth is how many L1 blocks a Bidder reads again in each step.
 	reorgDepth = 64
+
+	notOffered = "not bidding, because a seller does not offer its rollups in this period"
 )
 
 // Bidder buys sequencing rights: it bids, settles the sales in which it has bid, and withdraws what it is owed. It
@@ -39,6 +41,7 @@ type Bidder struct {
 
 	tickets map[marketplace.Ticket]bool // the account's bids in sales that may need further action
 	scanned uint64                      // the last L1 block whose bids were read
+	warned  map[string]uint32           // for each list of sellers, the period after that of the last warning
 }
 
 // Step sends the transactions that are due, and waits for them. The Poster must be running.
@@ -132,8 +135,12 @@ func (b *Bidder) withdraw(ctx context.Context, head *gethtypes.Header, owed *big
 func (b *Bidder) bid(ctx context.Context, head *gethtypes.Header, w Wish) error {
 	c, period := b.Contract, b.Contract.OpenAt(head.Time)
 	offer, err := c.Offer(ctx, nil, w.Sellers[0], period)
-	if err != nil || offer.Group == 0 {
+	if err != nil {
 		return err
+	}
+	if offer.Group == 0 {
+		b.warn(w, period).Msg(notOffered)
+		return nil
 	}
 	group, err := c.Group(ctx, nil, offer.Group)
 	if err != nil {
@@ -144,9 +151,13 @@ func (b *Bidder) bid(ctx context.Context, head *gethtypes.Header, w Wish) error 
 		return fmt.Errorf("the sellers %s are not all in group %d, so they need separate bids", w.Sellers, offer.Group)
 	}
 	t := marketplace.Ticket{Group: offer.Group, Period: period, Bundle: bundle}
-	amount, err := b.amount(ctx, &group, t, w.MaxPrice)
-	if err != nil || amount == nil {
+	state, err := b.readCompetition(ctx, &group, t)
+	if err != nil {
 		return err
+	}
+	amount := b.amount(state, group.Lottery, t, w)
+	if amount == nil {
+		return nil
 	}
 	bond, err := c.Bond(ctx, nil, b.Poster.Address())
 	if err != nil {
@@ -174,30 +185,55 @@ func (b *Bidder) bid(ctx context.Context, head *gethtypes.Header, w Wish) error 
 
 // amount returns what to bid for the bundle of t, or nil. In a lottery, that is the entire budget, once. In an auction,
 // it is the lowest bid that currently wins, unless the account would have to outbid itself for one of the lots.
-func (b *Bidder) amount(ctx context.Context, group *marketplace.Group, t marketplace.Ticket,
-	budget *big.Int) (amount *big.Int, err error) {
-	state, err := b.readCompetition(ctx, group, t)
-	if err != nil || state.reserve(t.Bundle) == nil {
-		return nil, err
+func (b *Bidder) amount(state *competition, lottery bool, t marketplace.Ticket, w Wish) *big.Int {
+	reserve := state.reserve(t.Bundle)
+	if reserve == nil {
+		b.warn(w, t.Period).Msg(notOffered)
+		return nil
 	}
-	if group.Lottery {
-		amount = budget
+	warn := func(price *big.Int, message string) {
+		b.warn(w, t.Period).Str("max_price", enroll.FormatUnits(w.MaxPrice, 18)).
+			Str("needed", enroll.FormatUnits(price, 18)).Msg(message)
+	}
+	if lottery {
+		if w.MaxPrice.Cmp(reserve) < 0 {
+			warn(reserve, "max_price is below the reserve price, so the lottery needs other bids to take place")
+		}
 		for own := range b.tickets {
 			if own.Index = 0; own == t {
-				amount = nil
+				return nil
 			}
 		}
-		return amount, nil
+		return w.MaxPrice
 	}
 	bids := marketplace.Bids{Total: cmp.Or(state.totals[t.Bundle], common.Big0)}
 	price := state.winningPrice(t.Bundle)
 	if raise := bids.MinimumRaise(); raise.Cmp(price) > 0 {
 		price = raise
 	}
-	if !state.winsPartOf(t.Bundle) && price.Cmp(budget) <= 0 {
-		amount = price
+	switch {
+	case state.winsPartOf(t.Bundle):
+	case w.MaxPrice.Cmp(reserve) < 0:
+		warn(reserve, "not bidding, because max_price is below the reserve price")
+	case w.MaxPrice.Cmp(price) < 0:
+		warn(price, "not bidding, because max_price is too low to beat the other bids")
+	default:
+		return price
 	}
-	return amount, nil
+	return nil
+}
+
+// warn starts a warning about a bid. After the first one in a period, it returns nil, which logs nothing.
+func (b *Bidder) warn(w Wish, period uint32) *zerolog.Event {
+	sellers := fmt.Sprint(w.Sellers)
+	if period < b.warned[sellers] {
+		return nil
+	}
+	if b.warned == nil {
+		b.warned = map[string]uint32{}
+	}
+	b.warned[sellers] = period + 1
+	return b.Log.Warn().Str("sellers", sellers).Uint32("period", period)
 }
 
 func (b *Bidder) readCompetition(ctx context.Context, group *marketplace.Group,

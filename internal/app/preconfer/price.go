@@ -49,7 +49,13 @@ func (c *competition) winningPrice(bundle uint8) *big.Int {
 	}
 	price := c.reserve(bundle)
 	price.Add(price, best[all]).Sub(price, best[all^int(bundle)])
-	return price.Add(price, common.Big1)
+	for other, total := range c.totals {
+		reserve := c.reserve(other)
+		if other != bundle && other&bundle != 0 && reserve != nil && total.Cmp(reserve) >= 0 {
+			return price.Add(price, common.Big1) // The other bundle could win a tie.
+		}
+	}
+	return price
 }
 
 // winsPartOf reports whether the account currently wins any lot of a bundle, with that bundle or with another one.

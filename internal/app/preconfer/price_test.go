@@ -13,12 +13,14 @@ func TestWinningPriceBeatsTheBestOtherAllocation(t *testing.T) {
 		bundle uint8
 		want   int64
 	}{
-		"only the reserves":            {nil, 0b011, 31},
-		"own bid is ignored":           {map[uint8]*big.Int{0b011: n(99)}, 0b011, 31},
+		"only the reserves":            {nil, 0b011, 30},
+		"own bid is ignored":           {map[uint8]*big.Int{0b011: n(99)}, 0b011, 30},
 		"two single bids":              {map[uint8]*big.Int{0b001: n(50), 0b010: n(25)}, 0b011, 76},
 		"bid below its reserve":        {map[uint8]*big.Int{0b001: n(50), 0b010: n(5)}, 0b011, 71},
 		"bundle minus the other lot":   {map[uint8]*big.Int{0b011: n(100), 0b010: n(60)}, 0b001, 41},
-		"bid for a lot that is absent": {map[uint8]*big.Int{0b101: n(500)}, 0b001, 11},
+		"bid for a lot that is absent": {map[uint8]*big.Int{0b101: n(500)}, 0b001, 10},
+		"bid for the other lot":        {map[uint8]*big.Int{0b010: n(60)}, 0b001, 10},
+		"rival at its reserve":         {map[uint8]*big.Int{0b011: n(30)}, 0b001, 11},
 	} {
 		state := competition{reserves: []*big.Int{n(10), n(20), nil}, totals: c.totals}
 		if got := state.winningPrice(c.bundle); got.Int64() != c.want {
