@@ -45,7 +45,39 @@ func (Unbond) plan(ctx context.Context, s *Session, plan *Plan) error {
 	}
 	plan.Summary = fmt.Sprintf("The bond of %s ETH can be withdrawn after about %s.", txplan.Ether(bond.Amount),
 		inUTC(s.head.Time+s.Contract.Notice()))
+	// A provider that lacks logs must not keep an account from leaving.
+	if end, err := s.paidUntil(ctx); err != nil {
+		plan.Summary += fmt.Sprintf(" Warning: failed to check whether this account has paid for rounds: %v.", err)
+	} else if end > s.head.Time {
+		plan.Summary += fmt.Sprintf(" Warning: this account has paid for rounds until %s. After the notice, nodes "+
+			"ignore its preconfirmations, and winning bids are not refunded.", inUTC(end))
+	}
 	return plan.add("give notice")(s.Contract.GiveNotice())
+}
+
+// paidUntil returns the end of the last recent period for which the account has a bid that has won or can win, or 0.
+func (s *Session) paidUntil(ctx context.Context) (end uint64, err error) {
+	c, head := s.Contract, s.head.Number.Uint64()
+	// Bidding for the current period began at most this many seconds ago, and a block takes at least one second.
+	blocks := (2*uint64(c.Period) + uint64(c.Lead)) * uint64(c.Round)
+	tickets, err := c.TicketsOf(ctx, s.Chain, s.on.Address, head-min(head, blocks), head)
+	if err != nil {
+		return 0, err
+	}
+	for _, t := range tickets {
+		sale, err := c.Sale(ctx, nil, t.Group, t.Period)
+		if err != nil {
+			return 0, err
+		}
+		buyer, _, err := c.Ticket(ctx, nil, t)
+		if err != nil {
+			return 0, err
+		}
+		if buyer == s.on.Address && (sale.SettledAt == 0 || slices.Contains(sale.Winners, t.Bundle)) {
+			end = max(end, c.Start(c.FirstRound(t.Period+1)))
+		}
+	}
+	return end, nil
 }
 
 // Bid bids for one period of a bundle of rollups.
