@@ -29,6 +29,9 @@ const (
 	FormatEthereum    = "ethereum"     // a single Ethereum transaction
 	FormatBatch       = "batch"        // a list of Ethereum transactions
 	FormatSignedBatch = "signed_batch" // a batch with a submitter's signature
+
+	FormatPreconfirmation = "preconfirmation" // preconfirmations in the marketplace's namespace
+	FormatList            = "list"            // a list for fair ordering
 )
 
 // RollupBatch is a sequencer transaction, decoded in the formats of the EVM rollup.
@@ -55,10 +58,11 @@ type RollupTransaction struct {
 // RollupSearch is the result of one request in a paged search for a rollup transaction by its Ethereum hash. The search
 // goes from new blocks to old ones.
 type RollupSearch struct {
-	Transaction *RollupTransaction  `json:"transaction"` // nil if this step did not find it
-	Container   *TransactionSummary `json:"container"`   // the sequencer transaction that contains it
-	Next        string              `json:"next"`        // the before parameter for the next step; empty at the end
-	Skipped     uint64              `json:"skipped"`     // blocks whose payload the node could not read
+	Transaction *RollupTransaction  `json:"transaction"`         // nil if this step did not find it
+	Container   *TransactionSummary `json:"container"`           // the sequencer transaction that contains it
+	Next        string              `json:"next"`                // the before parameter for the next step; empty at the end
+	Skipped     uint64              `json:"skipped"`             // blocks whose payload the node could not read
+	Encrypted   uint64              `json:"encrypted,omitempty"` // ciphertexts, whose contents are not searched
 }
 
 // HistoryInterval is the chain's activity in one interval of a chart.

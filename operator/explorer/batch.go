@@ -7,6 +7,7 @@ import (
 	"github.com/ethereum/go-ethereum/rlp"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -28,23 +29,29 @@ const (
 	minSignedBytes = 32
 )
 
-// batch is a view of the Ethereum transactions in a sequencer transaction. It does not copy them.
+// batch is a view of the Ethereum transactions in a sequencer transaction.
 type batch struct {
-	format  string
-	count   uint64
-	content []byte // the RLP strings of a batch, or the single transaction
+	format    string
+	count     uint64
+	content   []byte  // the RLP strings of a batch, or the single transaction
+	parts     []batch // replaces content in a list or in preconfirmations
+	encrypted uint64  // the number of entries that are ciphertexts
 }
 
-// parseBatch splits a sequencer transaction into entries. Data that is not a batch is treated as a single entry, which
-// may turn out not to be an Ethereum transaction.
-func parseBatch(data []byte) batch {
+// parsePlain splits a rollup's data into entries, without copying them. Data that is not a batch is treated as a single
+// entry, which may turn out not to be an Ethereum transaction.
+func parsePlain(data []byte) batch {
 	if list, count, ok := batchEntries(data); ok {
-		return batch{schema.FormatBatch, count, list}
+		return batch{format: schema.FormatBatch, count: count, content: list}
 	}
 	if list, count, ok := batchEntries(signedContent(data)); ok {
-		return batch{schema.FormatSignedBatch, count, list}
+		return batch{format: schema.FormatSignedBatch, count: count, content: list}
 	}
-	return batch{schema.FormatEthereum, 1, data}
+	single := batch{format: schema.FormatEthereum, count: 1, content: data}
+	if encrypted.IsCiphertext(data) {
+		single.encrypted = 1
+	}
+	return single
 }
 
 // fieldsOf returns the content of the RLP list that follows a prefix byte, or nil if data has another form.
@@ -94,6 +101,10 @@ func (b batch) entries() iter.Seq2[uint64, []byte] {
 	return func(yield func(uint64, []byte) bool) {
 		if b.format == schema.FormatEthereum {
 			yield(0, b.content)
+			return
+		}
+		if b.parts != nil {
+			b.yieldParts(yield)
 			return
 		}
 		rest := b.content

@@ -229,7 +229,9 @@ func (s *Scanner) Find(ctx context.Context, r Range, hash types.Hash) (*schema.R
 	out := &schema.RollupSearch{}
 	var err error
 	out.Next, out.Skipped, err = s.scan(ctx, r, func(b *types.Block, tx payload.Transaction) bool {
-		for i, entry := range parseBatch(tx.Data).entries() {
+		parsed := parseBatch(tx.Data)
+		out.Encrypted += parsed.encrypted
+		for i, entry := range parsed.entries() {
 			if len(entry) < minSignedBytes || types.Keccak(entry) != hash {
 				continue
 			}

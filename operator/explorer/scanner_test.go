@@ -16,6 +16,8 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -96,6 +98,31 @@ func TestScannerFindsTransactionsInEveryRollupFormat(t *testing.T) {
 		if got := must(s.Find(t.Context(), wholeChain, types.Hash{1})); *got != (schema.RollupSearch{}) {
 			t.Errorf("%T, unknown hash: got %+v", archive, got)
 		}
+	}
+}
+
+func TestScannerFindsPreconfirmedAndFairTransactionsAndCountsCiphertexts(t *testing.T) {
+	var raw [4][]byte
+	var hashes [4]types.Hash
+	for i := range raw {
+		raw[i], hashes[i] = transfer(uint64(i))
+	}
+	promise := func(tx []byte) []byte {
+		return (&market.Preconfirmation{Data: market.EncodeBody(inNamespace(901, tx))}).Encode()
+	}
+	ciphertext := []byte("espresso/cipher\x01")
+	list := fair.List{Groups: []fair.Group{{}},
+		Transactions: [][]byte{ciphertext, must((&derive.Batch{Transactions: raw[2:]}).Encode())}}
+	s := explorer.NewScanner(nodeWith(t,
+		inNamespace(5, slices.Concat(make([]byte, 8), promise(raw[0]), promise(raw[1]))),
+		inNamespace(901, list.Encode(0), ciphertext)), frozenClock)
+	for i, index := range []uint64{0, 1, 1, 2} {
+		if tx := must(s.Find(t.Context(), wholeChain, hashes[i])).Transaction; tx == nil || tx.Index != index {
+			t.Errorf("transaction %d: got %+v", i, tx)
+		}
+	}
+	if got := must(s.Find(t.Context(), wholeChain, types.Hash{1})); got.Encrypted != 2 {
+		t.Errorf("got %+v, want 2 ciphertexts that were not searched", got)
 	}
 }
 

@@ -1,7 +1,14 @@
-// Encrypted transactions and the transactions with their keys start with these tags (docs/rollups/encryption.md).
+// The messages of encryption, fair ordering and the marketplace start with these tags.
 const hasTag = (bytes, tag) => String.fromCharCode(...bytes.slice(0, 16)) === `espresso/${tag}\x01`
-const encryptionLabel = bytes => hasTag(bytes, 'cipher') ? 'Encrypted transaction'
-  : hasTag(bytes, 'deckey') && 'Decryption keys'
+const tagLabel = bytes => Object.entries({
+  cipher: 'Encrypted transaction',
+  deckey: 'Decryption keys',
+  stamps: 'List for fair ordering',
+  cutoff: 'Cut-off for fair ordering',
+  stream: 'Preconfirmation',
+  rounds: 'Announcement of a preconfer',
+  lineup: 'Signed ordering'
+}).find(([tag]) => hasTag(bytes, tag))?.[1]
 
 const decryptionFacts = ({ state, reason, key_height: height, delay_millis: delay, plaintext }) => {
   const bytes = bytesOf(plaintext)

@@ -20,17 +20,18 @@ function marketGroup (m, g) {
   const current = Math.floor((now() / 1000 - m.genesis) / m.round_seconds)
   const rounds = g.rounds.filter(r => r.round >= current).flatMap(r => {
     const unsold = g.sellers.map(s => s.seller).filter(s => !r.rights.some(right => right.sellers.includes(s)))
-    return [...r.rights, ...unsold.length ? [{ sellers: unsold }] : []].map(right => ({ ...right, round: r.round }))
+    return [...r.rights, ...unsold.length ? [{ sellers: unsold }] : []].map(right => ({ ...r, ...right }))
   })
   return [
     section('Current and coming rounds', marketTable(rounds, 'This data is outdated.', [
       ['Round', '', r => [num(r.round), r.round === current && el('b', ' (now)')]],
       ['Starts', 'w', r => clock((m.genesis + r.round * m.round_seconds) * 1000)],
       ['Rollups of', '', r => addresses(r.sellers)],
-      ['Holder', '', r => r.holder ? address(r.holder) : el('span.mut', 'not sold')],
+      ['Holder', '', r => r.holder ? address(r.holder) : el('span.mut', r.unsettled ? 'awaits settlement' : 'not sold')],
       ['Price', 'r', r => r.holder && eth(r.price_wei)]])),
     section(`Prices for period ${num(g.open_period)}`, facts([
       ['Sale', `${g.lottery ? 'Lottery' : 'Auction'}, until ${clock(g.bidding_ends * 1000)}`],
+      ...g.sellers.map(s => ['Seller', copyable(s.seller)]),
       ['Bond of a buyer', eth(g.bond_wei)],
       ['Ethereum’s proposer', g.premium_percent ? `Can buy its round for ${g.premium_percent}% more` : 'Cannot buy'],
       ...g.sellers.map(s => [['Reserve of ', address(s.seller)], s.reserve_wei ? eth(s.reserve_wei) : 'Not for sale'])
@@ -56,7 +57,7 @@ views.market = (root, id) => {
       ['Event', '', d => disputeText[d.kind](d)],
       ['Ethereum block', 'r w', d => el('span', { title: d.tx }, num(d.l1_block))]])),
     m.data_price_gwei_per_kib !== null && section('Data', el('p', 'This operator charges builders ' +
-      `${num(m.data_price_gwei_per_kib)} gwei per KiB. A quarter of each block, and all unsold space, is free.`)),
+      `${num(m.data_price_gwei_per_kib)} gwei per KiB. Half of each block, and all unsold space, is free.`)),
     el('p.mut.sm', `As of the finalized Ethereum block ${num(m.l1_block)}. Newer bids and disputes are not shown.`))
   let loading
   const update = () => loading ||= request('v0/explorer/market?group=' + encodeURIComponent(id || 1))

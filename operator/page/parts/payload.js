@@ -9,12 +9,14 @@ const textOf = bytes => {
   } catch { return '' }
 }
 const formatName = ({ format, entries }) => format === 'ethereum' ? 'Rollup transaction'
-  : (format === 'batch' ? 'Batch of ' : 'Signed batch of ') + plural(entries, 'rollup transaction')
+  : format === 'list' ? 'List for fair ordering'
+    : { batch: 'Batch of ', signed_batch: 'Signed batch of ', preconfirmation: 'Preconfirmation of ' }[format] +
+      plural(entries, 'rollup transaction')
 // A decoded format is set apart by its style, so that a text payload cannot imitate it.
 const preview = t => {
   if (t.format && t.format !== 'other') return el('span.tag', formatName(t))
   const bytes = bytesOf(t.start)
-  if (encryptionLabel(bytes)) return el('span.tag', encryptionLabel(bytes))
+  if (tagLabel(bytes)) return el('span.tag', tagLabel(bytes))
   const text = textOf(bytes)
   return el('bdi.mono', text || hex(bytes.slice(0, 32)).replace(/.{8}/g, '$& '))
 }
@@ -36,7 +38,8 @@ const hexDump = (bytes, width) => {
   return out
 }
 // A namespace ID is an identifier, so it has no thousands separators.
-const namespaceName = id => node.totals.namespace_names?.find(n => String(n.id) === String(id))?.name
+const namespaceName = id => node.totals.namespace_names?.find(n => String(n.id) === String(id))?.name ??
+  { 120265298896244: 'Marketplace' }[id] // The default of `espresso marketplace deploy`.
 const namespaceTitle = id => namespaceName(id) ? `${namespaceName(id)} (namespace ${id})` : String(id)
 const namespaceLink = id => link('namespace/' + id, el('bdi', cut(namespaceName(id) || String(id), 9, 5)))
 const transactionTable = columns => grid([

@@ -23,7 +23,7 @@ const searchProgress = (search, resume) => {
   return search.active() ? empty('Searching the rollup transactions…', range)
     : empty(title, range, skippedNote(search.skipped),
       ' If the transaction is pending, it will appear here once it is in a block. One that was forced through ' +
-      'the inbox on Ethereum is not in any sequencer block.',
+      'the inbox on Ethereum is not in any sequencer block. The search cannot find encrypted transactions.',
       search.next && el('div.pager', button('Search older blocks', resume)))
 }
 

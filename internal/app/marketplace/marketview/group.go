@@ -27,17 +27,18 @@ func readGroup(ctx context.Context, c *marketplace.Contract, id uint32, now uint
 	if err := r.readOpenPeriod(ctx, g); err != nil {
 		return nil, err
 	}
-	var rights []MarketRight
+	var shown MarketRound
 	for round := c.RoundAt(now); len(g.Rounds) < shownRounds; round++ {
 		if len(g.Rounds) == 0 || c.PeriodOf(round) != c.PeriodOf(round-1) {
-			rights, err = r.soldRights(ctx, round)
+			shown, err = r.readRound(ctx, round)
 		} else if terms.Lottery { // The winner of an auction holds every round of the period.
-			rights, err = r.withHolders(ctx, rights, round)
+			shown.Rights, err = r.withHolders(ctx, shown.Rights, round)
 		}
 		if err != nil {
 			return nil, err
 		}
-		g.Rounds = append(g.Rounds, MarketRound{round, rights})
+		shown.Round = round
+		g.Rounds = append(g.Rounds, shown)
 	}
 	return g, nil
 }
@@ -71,23 +72,24 @@ func (r *groupReader) readOpenPeriod(ctx context.Context, g *MarketGroup) error 
 	return nil
 }
 
-// soldRights returns the rights that were sold for a round, with their prices and holders.
-func (r *groupReader) soldRights(ctx context.Context, round uint64) ([]MarketRight, error) {
+// readRound returns the rights that were sold for a round, with their prices and holders.
+func (r *groupReader) readRound(ctx context.Context, round uint64) (MarketRound, error) {
 	period := r.contract.PeriodOf(round)
 	sale, err := r.contract.Sale(ctx, nil, r.id, period)
 	if err != nil {
-		return nil, err
+		return MarketRound{}, err
 	}
 	rights := []MarketRight{}
 	for _, bundle := range sale.Winners {
 		bids, err := r.contract.Bids(ctx, nil, r.id, period, bundle)
 		if err != nil {
-			return nil, err
+			return MarketRound{}, err
 		}
 		price := new(big.Int).Div(bids.Total, big.NewInt(int64(r.contract.Period)))
 		rights = append(rights, MarketRight{Sellers: marketplace.SellersOf(&r.terms, bundle), Price: price.String()})
 	}
-	return r.withHolders(ctx, rights, round)
+	rights, err = r.withHolders(ctx, rights, round)
+	return MarketRound{Round: round, Rights: rights, Unsettled: sale.SettledAt == 0 && len(sale.Bundles) > 0}, err
 }
 
 // withHolders returns a copy of a period's rights with the holders of one round.

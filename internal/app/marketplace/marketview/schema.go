@@ -42,6 +42,8 @@ type MarketLot struct {
 type MarketRound struct {
 	Round  uint64        `json:"round"`
 	Rights []MarketRight `json:"rights"`
+	// Unsettled is set if the round's period has bids, and awaits its settlement.
+	Unsettled bool `json:"unsettled,omitempty"`
 }
 
 // MarketRight is the right to order the transactions of some sellers' rollups in one round.

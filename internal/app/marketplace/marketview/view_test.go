@@ -117,6 +117,9 @@ func TestMarketShowsHoldersPricesAndBrokenPromises(t *testing.T) {
 	period := f.nextPeriod()
 	f.mined(f.contract.Bid(f.from(buyer, 900), 1, period, 1))
 	f.nextPeriod()
+	if r := must(f.view("", uint64(period)*rounds-1)).Group.Rounds; r[0].Unsettled || !r[1].Unsettled {
+		t.Errorf("got %+v, want only the period with a bid to await its settlement", r)
+	}
 	f.mined(f.contract.Settle(f.from(0, 0), 1, period))
 	f.contradict()
 
