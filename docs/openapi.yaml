@@ -2791,13 +2791,13 @@ components:
         namespace: {type: integer}
         size: {type: integer}
         start: {type: string, contentEncoding: base64, description: The first 96 bytes}
-        format: {type: string, enum: [other, ethereum, batch, signed_batch]}
+        format: {type: string, enum: [other, ethereum, batch, signed_batch, preconfirmation, list]}
         entries: {type: integer, description: 'In the whole batch, including invalid ones'}
     RollupBatch:
       type: object
       required: [format, entries, transactions]
       properties:
-        format: {type: string, enum: [other, ethereum, batch, signed_batch]}
+        format: {type: string, enum: [other, ethereum, batch, signed_batch, preconfirmation, list]}
         entries: {type: integer, description: 'In the whole batch, including invalid ones'}
         transactions: {type: array, items: {$ref: '#/components/schemas/RollupTransaction'}}
     RollupTransaction:
@@ -2825,6 +2825,7 @@ components:
           description: The sequencer transaction that contains it}
         next: {type: string, description: The before parameter for the next request; empty at the end}
         skipped: {type: integer, description: Blocks whose payload the node could not read}
+        encrypted: {type: integer, description: Encrypted transactions whose contents were not searched}
     HistoryInterval:
       type: object
       required: [start_millis, duration_millis, blocks, num_transactions, size, estimated]
@@ -2888,6 +2889,7 @@ components:
       properties:
         round: {type: integer}
         rights: {type: array, items: {$ref: '#/components/schemas/MarketRight'}}
+        unsettled: {type: boolean, description: The period has bids and awaits its settlement}
     MarketRight:
       type: object
       description: The right to order the rollups of some sellers in one round
@@ -3147,6 +3149,13 @@ components:
         l1_block: {type: integer}
         tx: {$ref: '#/components/schemas/Hash'}
         timestamp: {type: integer, description: 'The L1 block''s timestamp, in Unix seconds'}
+    Archive:
+      type: object
+      description: The data that a node is configured never to prune. A node that prunes omits it.
+      required: [from, namespaces]
+      properties:
+        from: {type: integer, description: The height of the first block}
+        namespaces: {type: array, items: {type: integer}, description: Empty for all namespaces}
     Status:
       type: object
       required: [name, version, chain_id, avs, operator, index, member, epoch, era, view, height, transactions, bytes, pending_transactions, pending_bytes, seconds_since_last_decide, commit_latency_p50_ms, commit_latency_p99_ms, peers, clock_offset_seconds, health, faults, upgrade]
@@ -3170,6 +3179,7 @@ components:
         commit_latency_p50_ms: {type: number}
         commit_latency_p99_ms: {type: number}
         peers: {type: integer}
+        archive: {$ref: '#/components/schemas/Archive'}
         clock_offset_seconds: {type: number, description: 'How far this node''s clock is ahead of the other operators'' clocks, or negative if it is behind'}
         health: {type: string, description: 'healthy, partially or unhealthy'}
         faults: {type: array, items: {$ref: '#/components/schemas/Fault'}, description: 'Recent errors, newest first'}

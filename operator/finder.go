@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -22,6 +23,14 @@ func (v *apiView) HeightOfPayload(_ context.Context, commitment types.Hash) (typ
 func (v *apiView) KeepsFrom(context.Context) (types.Height, error) {
 	h, err := v.disk.Horizon(v.retain)
 	return max(h, v.FirstHeight()), apiError(err)
+}
+
+// Archived implements api.Archiver.
+func (v *apiView) Archived() *schema.Archive {
+	if !v.retain.Archive {
+		return nil
+	}
+	return &schema.Archive{From: v.FirstHeight(), Namespaces: []types.NamespaceID{}}
 }
 
 // Search implements api.Finder. It always returns api.ErrNoIndex, because an operator only indexes transactions by

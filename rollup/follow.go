@@ -88,15 +88,7 @@ func (n *Node) startDownload(ctx context.Context, first types.Height) *download 
 	return d
 }
 
-func (n *Node) namespaces() (out []types.NamespaceID) {
-	for _, s := range n.sides {
-		out = append(out, s.genesis.Terms.Namespace)
-	}
-	if sale := n.genesis.Terms.Sale; sale != nil {
-		out = append(out, sale.Namespace)
-	}
-	return out
-}
+func (n *Node) namespaces() []types.NamespaceID { return n.genesis.Namespaces() }
 
 // stop ends the download and waits for it. It does nothing if d is nil.
 func (d *download) stop() {

@@ -40,6 +40,8 @@ type monitor struct {
 	tipAt      atomic.Int64     // when an operator last reported tip, in Unix seconds
 	outage     atomic.Bool      // the sequencer has an outage, so blocks come from L1 alone
 	pruned     atomic.Uint64    // the sequencer block that derivation needs and that is pruned, or 0
+	prunedIn   atomic.Uint64    // the namespace that no source serves for that block
+	unarchived atomic.Uint64    // the number of namespaces that the node reads and that no source archives
 	startBlock atomic.Uint64    // the head when the node started
 	underived  atomic.Bool      // the node has derived no sequencer block since it started
 	unreadL1   atomic.Bool      // the node has not read Ethereum since it started
@@ -71,9 +73,10 @@ func (m *monitor) blocksBehind(height, headSeconds uint64) uint64 {
 	return 0
 }
 
-func prunedError(height uint64) string {
-	return fmt.Sprintf("the operators have pruned sequencer block %d, which this node needs; either add an archive "+
-		"node to operators, or set sync_from to another rollup node and start with an empty data_dir", height)
+func (m *monitor) prunedError(height uint64) string {
+	return fmt.Sprintf("the operators have pruned sequencer block %d in namespace %d, which this node needs; either "+
+		"add an archive of that namespace to operators, or set sync_from to another rollup node and start with an "+
+		"empty data_dir", height, m.prunedIn.Load())
 }
 
 // problems is the node's health check.
@@ -81,7 +84,7 @@ func (m *monitor) problems() (out []health.Problem) {
 	idle, lag, pruned := m.derived.Idle(), m.lag.Load(), m.pruned.Load()
 	switch {
 	case pruned > 0:
-		out = append(out, health.Problem{Reason: "chain", Detail: prunedError(pruned)})
+		out = append(out, health.Problem{Reason: "chain", Detail: m.prunedError(pruned)})
 	case idle >= health.ChainTimeout:
 		out = append(out, health.Problem{Reason: "chain", Detail: fmt.Sprintf("no sequencer block was derived for "+
 			"%s; check that the operators are reachable, and that checkpoints are posted to Ethereum", idle)})
@@ -144,20 +147,27 @@ func (n *Node) sample(ctx context.Context) {
 		pruned = n.prunedHeight(ctx)
 	}
 	if m.pruned.Swap(pruned) != pruned && pruned > 0 {
-		n.from.Log.Error().Msg("cannot sync: " + prunedError(pruned))
+		n.from.Log.Error().Msg("cannot sync: " + m.prunedError(pruned))
 	}
 }
 
 // prunedHeight returns the first sequencer block that derivation needs if no operator serves it, and at least one has
-// pruned it. Otherwise it returns 0.
+// pruned it. Otherwise it returns 0. It records the namespace in the monitor.
 func (n *Node) prunedHeight(ctx context.Context) uint64 {
 	first := types.Height(n.wanted.Load())
 	if first == 0 {
 		return 0
 	}
-	for _, namespace := range n.namespaces() {
-		if _, err := n.from.Nodes.NamespaceBlock(ctx, first, namespace); isPruned(err) {
-			return uint64(first)
+	heights := []types.Height{first}
+	if earlier := n.genesis.firstRead(first); earlier < first && n.monitor.underived.Load() {
+		heights = append(heights, earlier)
+	}
+	for _, h := range heights {
+		for _, namespace := range n.namespaces() {
+			if _, err := n.from.Nodes.NamespaceBlock(ctx, h, namespace); isPruned(err) {
+				n.monitor.prunedIn.Store(uint64(namespace))
+				return uint64(h)
+			}
 		}
 	}
 	return 0
@@ -198,6 +208,8 @@ func (n *Node) metrics() []prometheus.Collector {
 		gauge("espresso_rollup_lag_blocks", "Sequencer blocks that are not derived yet.", m.lag.Load),
 		gauge("espresso_rollup_pruned_height", "Sequencer block that the node needs but cannot get, or 0.",
 			m.pruned.Load),
+		gauge("espresso_rollup_unarchived_namespaces", "Namespaces that the node reads and that no source archives.",
+			m.unarchived.Load),
 		gauge("espresso_rollup_outage", "1 while blocks are derived from the inbox alone.", func() uint64 {
 			if m.outage.Load() {
 				return 1

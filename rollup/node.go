@@ -105,6 +105,7 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	})
 	group.Go(func() error { return n.from.Ethereum.Run(ctx) })
 	group.Go(func() error { return n.watch(ctx) })
+	group.Go(func() error { return n.watchArchives(ctx) })
 	group.Go(func() error { return n.seller.run(ctx) })
 	if n.from.Poster != nil && n.genesis.Terms.Silence > 0 {
 		s := standby{threshold: n.genesis.Terms.Silence, l1: n.from.Ethereum, post: n.from.Poster, log: n.from.Log}

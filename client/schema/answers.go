@@ -219,6 +219,7 @@ type Status struct {
 	Health          string              `json:"health"`
 	Faults          []Fault             `json:"faults"`
 	Upgrade         Upgrade             `json:"upgrade"`
+	Archive         *Archive            `json:"archive,omitempty"` // nil if the node prunes, or does not report it
 }
 
 // Upgrade describes the software and protocol versions of the network, as seen by one node.

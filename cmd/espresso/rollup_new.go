@@ -23,7 +23,7 @@ import (
 )
 
 const rollupNewHelp = `Deploys the rollup's bridge contract on Ethereum, and writes its genesis
-and a node configuration to --dir.
+and the configurations of a node and an archive to --dir.
 
 Without --broadcast, the command only prints the plan. It measures Ethereum's slot time and finality delay, the
 checkpoint interval and the slashable window, derives a default for each delay from them, and explains it. Only the
@@ -186,6 +186,7 @@ func deployRollup(c *cli.Context, report newRollupReport, out *newrollup.Output,
 	if report.Created, err = report.Plan.Deploy(c.Context, sender); err != nil {
 		return err
 	}
+	out.EpochBlocks = report.Plan.Network.EpochBlocks
 	if err := out.Write(report.Created); err != nil {
 		return fmt.Errorf("the contract is deployed, but the files could not be written; run the same command "+
 			"again: %w", err)
@@ -197,6 +198,7 @@ func deployRollup(c *cli.Context, report newRollupReport, out *newrollup.Output,
 			"node with:\n  espresso rollup run --config %s\n", r.ID, r.Contract, r.L1Block,
 			filepath.Join(out.Dir, r.GenesisFile), filepath.Join(out.Dir, r.ConfigFile()))
 	}
+	text += "\n" + out.ExplainArchive(report.Created[0].Genesis)
 	return showClient(c, report, "%s\nEach attester must run its own node, and `espresso rollup attest --every %s`.",
 		text, newrollup.FormatDuration(report.Plan.AttestInterval()))
 }

@@ -70,7 +70,7 @@ func TestOpenAPIHasEveryField(t *testing.T) {
 		schema.BlockParts{}, schema.OrderedBlob{},
 		schema.NamespaceData{}, schema.StreamedNamespace{},
 		schema.TransactionData{}, schema.Limits{}, schema.Evidence{}, schema.Resumption{}, schema.Endorsement{},
-		schema.Status{}, schema.FullCertificates{},
+		schema.Status{}, schema.Archive{}, schema.FullCertificates{},
 		schema.Live{}, schema.BlockSummary{}, schema.Second{}, schema.Totals{}, schema.OperatorTotals{},
 		schema.NamespaceTotals{}, schema.L1Checkpoint{}, schema.BlockContents{}, schema.NamespacePart{},
 		schema.NamespaceActivity{}, schema.TransactionSummary{}, schema.TransactionState{}, schema.EvidenceSummary{},

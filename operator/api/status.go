@@ -8,6 +8,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
+// Archiver is a Node that can be configured never to prune.
+type Archiver interface {
+	// Archived returns the data that the node never prunes, or nil if there is none.
+	Archived() *schema.Archive
+}
+
 func (s *Server) status(*http.Request) (any, error) { return s.statusOf(s.node.Status()), nil }
 
 func (s *Server) statusOf(n Status) schema.Status {
@@ -20,6 +26,9 @@ func (s *Server) statusOf(n Status) schema.Status {
 		LatencyP50: millis(n.LatencyP50), LatencyP99: millis(n.LatencyP99), Peers: n.Peers,
 		ClockOffset: n.ClockOffset.Seconds(), Health: string(n.Health),
 		Faults: []schema.Fault{}, Upgrade: n.Upgrade,
+	}
+	if archiver, ok := s.node.(Archiver); ok {
+		out.Archive = archiver.Archived()
 	}
 	for _, f := range n.Faults {
 		out.Faults = append(out.Faults, schema.Fault{At: f.At.UTC().Format(time.RFC3339Nano), Reason: f.Reason,

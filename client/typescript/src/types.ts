@@ -375,6 +375,7 @@ export type RollupSearch = {
   container: TransactionSummary | null;
   next: string;
   skipped: Integer;
+  encrypted?: Integer;
 };
 
 export type HistoryInterval = {
@@ -428,6 +429,7 @@ export type MarketLot = {
 export type MarketRound = {
   round: Integer;
   rights: Array<MarketRight>;
+  unsettled?: boolean;
 };
 
 export type MarketRight = {
@@ -638,6 +640,11 @@ export type Slash = {
   timestamp: Integer;
 };
 
+export type Archive = {
+  from: Integer;
+  namespaces: Array<Integer>;
+};
+
 export type Status = {
   name: string;
   version: string;
@@ -658,6 +665,7 @@ export type Status = {
   commit_latency_p50_ms: number;
   commit_latency_p99_ms: number;
   peers: Integer;
+  archive?: Archive;
   clock_offset_seconds: number;
   health: string;
   faults: Array<Fault>;

@@ -87,6 +87,7 @@ type Output struct {
 	Listen         string // the first rollup's JSON-RPC address; further rollups use the following ports
 	L1RPC          []string
 	Operators      []string
+	EpochBlocks    uint64 // the length of a sequencer epoch, or 0 if it is unknown
 }
 
 // Check returns an error if a setting is invalid, or if writing the files would overwrite anything.
@@ -97,7 +98,7 @@ func (o *Output) Check(chains []Chain) error {
 	errs.L1(o.L1RPC)
 	errs.Operators(o.Operators)
 	for _, c := range chains {
-		for _, name := range []string{c.GenesisFile, c.ConfigFile()} {
+		for _, name := range []string{c.GenesisFile, c.ConfigFile(), archiveFile} {
 			path := filepath.Join(o.Dir, name)
 			if _, err := os.Lstat(path); err == nil {
 				return fmt.Errorf("%s already exists, so nothing was deployed; to create another rollup, choose a "+
@@ -137,8 +138,9 @@ func (o *Output) Prepare() error {
 	return atomicfile.Write(registry.RecordFile(target), record, 0o644)
 }
 
-// Write writes the configuration and the genesis of each rollup. It never replaces a different genesis, which can be
-// there if an interrupted run is resumed after another one has used the directory.
+// Write writes the configuration and the genesis of each rollup, and the configuration of their archive. It never
+// replaces a different genesis, which can be there if an interrupted run is resumed after another one has used the
+// directory.
 func (o *Output) Write(rollups []Created) error {
 	for _, r := range rollups {
 		if err := r.checkGenesisFile(o.Dir); err != nil {
@@ -162,6 +164,9 @@ func (o *Output) Write(rollups []Created) error {
 		if err := atomicfile.Write(filepath.Join(o.Dir, r.ConfigFile()), config, 0o600); err != nil {
 			return err
 		}
+	}
+	if err := o.writeArchive(rollups[0].Genesis); err != nil {
+		return err
 	}
 	return WriteGenesis(o.Dir, rollups)
 }
@@ -196,6 +201,7 @@ deployment: deployment.json
 l1_rpc: %[6]s
 
 # APIs of operators or full nodes. The node verifies their responses, and fails over between them.
+# Add your archive (archive.yaml) once it runs.
 operators: %[7]s
 
 # With a funded Ethereum account, the node posts checkpoints if no aggregator does, which prevents a needless outage.
@@ -212,6 +218,8 @@ const walletTemplate = `
 # Address of a second JSON-RPC server, on which wallets get preconfirmed receipts.
 preconfirmations:
   listen: %q
+  # A devnet's preconfer has a private address, which needs this setting.
+  # allow_private_urls: true
 `
 
 func (o *Output) config(c Chain, listen string) []byte {

@@ -34,6 +34,7 @@ type Network struct {
 	// CheckpointAge is the distance from the last checkpoint to the finalized L1 block.
 	CheckpointAge   uint64 `json:"checkpoint_age_blocks"`
 	SlashableWindow uint64 `json:"slashable_window_blocks"`
+	EpochBlocks     uint64 `json:"epoch_blocks"` // in sequencer blocks
 
 	// The rollup starts after the finalized L1 block, and after the last sequencer block that had a checkpoint on
 	// Ethereum at that point.
@@ -96,7 +97,11 @@ func (n *Network) readLightClient(ctx context.Context, l1 *chain.Chain, d *deplo
 	if err != nil {
 		return err
 	}
-	n.SlashableWindow = window.Uint64()
+	params, err := light.Parameters(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return err
+	}
+	n.SlashableWindow, n.EpochBlocks = window.Uint64(), params.EpochBlocks
 	return nil
 }
 

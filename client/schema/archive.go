@@ -1,0 +1,18 @@
+package schema
+
+import (
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// Archive describes the data that a node is configured never to prune.
+type Archive struct {
+	From       types.Height        `json:"from"`       // the first block
+	Namespaces []types.NamespaceID `json:"namespaces"` // empty for all namespaces
+}
+
+// Covers reports whether the archive retains a namespace, starting with the given height.
+func (a Archive) Covers(ns types.NamespaceID, from types.Height) bool {
+	return a.From <= from && (len(a.Namespaces) == 0 || slices.Contains(a.Namespaces, ns))
+}
