@@ -82,6 +82,19 @@ builders:
   # quarter of each block, and all space that is not sold, is filled with pending transactions free of charge.
   price_per_kib_gwei: 0
 
+# Rates that rollups reserve at this operator. Their data is accepted and ordered first, even during a flood. See
+# docs/operators/reservations.md.
+reservations:
+  # The most that this operator grants and sells in total, in kB/s. The node lowers it to what it can deliver.
+  kb_per_second: 0
+  # The price of 1 kB/s for 1,000 seconds, in gwei. If it is 0, nothing is sold, and only the grants apply.
+  price_per_mb_gwei: 0
+  # The Ethereum accounts that get a rate free of charge, such as [{account: "0x…", kb_per_second: 20}].
+  grants: []
+  # The upload speed in Mbit/s that operators with two thirds of the stake have. The node derives the chain's capacity
+  # from it, or from its own upload speed if that is lower.
+  network_mbit: 50
+
 # The HTTP server. Put a reverse proxy in front of it before you make it public.
 api:
   # The address of the rollup REST API, the EigenLayer Node API, the health check and the metrics.

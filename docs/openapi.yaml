@@ -47,15 +47,54 @@ paths:
       tags: [submit]
       summary: 'Submit a transaction and get its hash (TX~…). The transaction is queued, but not final yet.'
       operationId: submit
+      parameters:
+        - {name: Espresso-Reservation, in: header, required: false, schema: {type: string}, description: Charges the transaction to a reservation at this operator (docs/internals/reservations.md)}
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}}
       responses:
         '200': {description: The transaction is queued, content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
         '400': {$ref: '#/components/responses/Error'}
+        '401': {$ref: '#/components/responses/Error'}
+        '403': {$ref: '#/components/responses/Error'}
         '409': {$ref: '#/components/responses/Error'}
         '413': {$ref: '#/components/responses/Error'}
         '415': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+  /v0/reservations:
+    get:
+      tags: [submit]
+      summary: Get the price and the unsold rate of this operator
+      operationId: reservation_offer
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/ReservationOffer'}}}}
+        '404': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+    post:
+      tags: [submit]
+      summary: Buy or renew a reserved rate. Repeating a purchase is free.
+      operationId: reservation_purchase
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReservationPurchase'}}}}
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Reservation'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '401': {$ref: '#/components/responses/Error'}
+        '402': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '409': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+  /v0/reservations/{account}:
+    get:
+      tags: [submit]
+      summary: Get what an account holds and has paid
+      operationId: reservation
+      parameters:
+        - {name: account, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: An Ethereum account}
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Reservation'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
   /v0/availability/header/{height}:
     get:
       tags: [availability]

@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -96,7 +97,7 @@ func (n *Node) newAPIView() *apiView {
 }
 
 // Submit implements api.Node.
-func (v *apiView) Submit(_ context.Context, tx payload.Transaction) (types.Hash, error) {
+func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
 	h := tx.Hash()
 	if data, ok := fair.CutSubmission(tx.Data); ok {
 		return h, v.submitFair(payload.Transaction{Namespace: tx.Namespace, Data: data})
@@ -107,17 +108,29 @@ func (v *apiView) Submit(_ context.Context, tx payload.Transaction) (types.Hash,
 	if v.batches.HasCertified(h) {
 		return h, &mempool.Refusal{Reason: mempool.Duplicate}
 	}
-	if err := v.admission.admit(tx); err != nil {
-		return h, err
-	}
-	if err := v.admitCiphertext(tx, false); err != nil {
-		return h, err
-	}
-	if err := v.pool.Add(tx, h); err != nil {
+	claim := reservations.ClaimOf(ctx)
+	if err := v.enqueue(tx, h, claim); err != nil {
+		claim.Refund()
 		return h, err
 	}
 	v.progress.Traces.Submitted(h)
 	return h, nil
+}
+
+// enqueue adds a transaction to the mempool. If it is within the rate of a reservation, the backlog does not matter.
+func (v *apiView) enqueue(tx payload.Transaction, h types.Hash, claim *reservations.Claim) error {
+	if !claim.Charge(len(tx.Data) + mempool.Overhead) {
+		if claim != nil && v.pool.Waits(h) { // The first attempt may have used up the rate.
+			return &mempool.Refusal{Reason: mempool.Duplicate}
+		}
+		if err := v.admission.admit(tx); err != nil {
+			return err
+		}
+	}
+	if err := v.admitCiphertext(tx, false); err != nil {
+		return err
+	}
+	return v.pool.AddReserved(tx, h, claim.Lane())
 }
 
 // Tip implements api.Node.

@@ -37,9 +37,9 @@ func (n *Node) newBuyer() (proposer.Buyer, proposer.Seller, error) {
 	return buyer, buyer, nil
 }
 
-// openVouchers opens the directory with the vouchers that builders have paid, if the network has a Vouchers contract.
+// openVouchers opens the directory with the received vouchers once, if the network has a Vouchers contract.
 func (n *Node) openVouchers() (err error) {
-	if n.deps.Vouchers == nil {
+	if n.deps.Vouchers == nil || n.vouchers != nil {
 		return nil
 	}
 	if n.vouchers, err = vouchers.OpenPayee(vouchers.PayeeConfig{Dir: filepath.Join(n.cfg.DataDir, "vouchers"),
@@ -48,6 +48,6 @@ func (n *Node) openVouchers() (err error) {
 	}
 	return n.registry.Register(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "espresso_data_fees_gwei_total",
-		Help: "Fees that builders have paid this operator with vouchers, including those that were redeemed.",
+		Help: "Fees that builders and buyers of reservations have paid with vouchers, including redeemed ones.",
 	}, func() float64 { return float64(n.vouchers.ReceivedGwei()) }))
 }

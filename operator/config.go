@@ -32,6 +32,8 @@ type Config struct {
 	Payload   Payload  `yaml:"payload"`
 	Storage   Storage  `yaml:"storage"`
 	LogLevel  string   `yaml:"log_level"`
+	// Reservations are the rates that this operator sells or grants to rollups.
+	Reservations Reservations `yaml:"reservations,omitempty"`
 	// StartFrom is where a node with an empty store starts: FromCheckpoint, which is the default, or FromGenesis.
 	StartFrom string `yaml:"start_from,omitempty"`
 	// Traces exports traces of transactions and views to an OpenTelemetry collector.
@@ -225,6 +227,7 @@ func (c *Config) Validate() error {
 		"payload: mempool_bytes must be at least namespace_bytes, and namespace_bytes and remember_decided must be "+
 			"positive")
 	c.Storage.validate(&errs)
+	c.Reservations.validate(&errs)
 	errs.LogLevel(c.LogLevel)
 	errs.Check(c.StartFrom == "" || c.StartFrom == FromCheckpoint || c.StartFrom == FromGenesis,
 		"start_from: %q is not valid; use checkpoint or genesis", c.StartFrom)

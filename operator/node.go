@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -61,7 +62,7 @@ type Node struct {
 
 	soundness       *soundness.Collector
 	doppelganger    *doppelganger.Detector
-	vouchers        *vouchers.Payee // Nil if the node sells no space to builders.
+	vouchers        *vouchers.Payee // Nil if the node sells neither space to builders nor reservations.
 	proposer        *proposer.Proposer
 	decryption      *decryption.Service
 	blocks          *consensus.BlockFetcher
@@ -75,6 +76,8 @@ type Node struct {
 	operatorMetrics *operatorMetrics
 	consensus       *consensus.Consensus
 
+	reservations *reservations.Book // Nil if the node offers no reservations.
+
 	listener net.Listener
 	server   *api.Server
 }
@@ -87,7 +90,7 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 		n.openStores, n.findOperator, n.openTables, n.openNetwork, n.openBatches, n.openData, n.openEpochs,
 		n.openSoundness, n.openProposer, n.openDecryption, n.openIndexer,
 		n.openFairOrder, n.openL1Readers, n.openConsensus,
-		n.openAPI,
+		n.openReservations, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())

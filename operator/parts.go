@@ -259,6 +259,7 @@ func (n *Node) openAPI() (err error) {
 	if n.server, err = api.New(backend, n.registry, n.deps.Log, n.deps.Now, limits); err != nil {
 		return err
 	}
+	n.server.ServeReservations(n.reservations)
 	n.server.NameNamespaces(n.cfg.API.NamespaceNames)
 	n.server.ServeFullCertificates(n.consensus.FullCheckpoints)
 	n.server.Mount(espressoapi.Routes(backend, limits))

@@ -20,7 +20,7 @@ func (p *Pool) takeStarved(a *takeRequest, take func(*queue)) {
 		if p.acceptedBytes-e.acceptedBytes < maxTurnover*uint64(p.bytes) {
 			return
 		}
-		if q := p.queues[e.tx.Namespace]; e.state == queued && q.entries[0] == e && a.allows(e) {
+		if q := e.queue; e.state == queued && !q.isLane() && q.entries[0] == e && a.allows(e) {
 			take(q)
 		}
 	}

@@ -7,10 +7,11 @@ const maxBacklogNamespaces = 1024
 
 // BytesAhead returns how many pending bytes, including Overhead, a new transaction with size bytes of data would wait
 // for. These are all bytes of its own namespace. Namespaces are served equally, so each other namespace adds at most
-// that much again, plus the transaction. If more than 1,024 namespaces have pending transactions, it returns Bytes.
+// that much again, plus the transaction. If more than 1,024 namespaces have pending transactions, all bytes count.
+// Reserved transactions never count, so that they cannot lock out free ones.
 func (p *Pool) BytesAhead(ns types.NamespaceID, size int) int {
 	if len(p.queues) > maxBacklogNamespaces {
-		return p.bytes
+		return p.bytes - p.lanes.bytes
 	}
 	share := size + Overhead
 	if own := p.queues[ns]; own != nil {

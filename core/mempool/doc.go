@@ -7,6 +7,9 @@
 // transactions are taken in order of arrival. A transaction goes before all others once twice the size of the pool's
 // contents has arrived after it, so its wait is bounded however many namespaces appear.
 //
+// The transactions of a reservation have their own queue, called a lane. Lanes are served first, in proportion to their
+// rates, but free transactions keep a quarter of the bytes that are taken.
+//
 // A taken transaction stays in the pool until its outcome is known. Call Drop when a finalized block contains it, and
 // ReturnUndecided when a later slot is finalized without it. A view timeout is not enough, because that view's block
 // can still be finalized as an ancestor, and the transaction would then be ordered twice. A transaction that is lent to

@@ -15,7 +15,7 @@ const Overhead = 128
 
 // Limits holds the capacity limits of a pool. Bytes and NamespaceBytes include Overhead.
 type Limits struct {
-	Bytes          int // Total size of all transactions.
+	Bytes          int // Total size of all free transactions. Reserved ones have the same limit again.
 	NamespaceBytes int // Total size of one namespace's transactions.
 	// TxBytes is the maximum data size of one transaction. It must fit in one call to Take, or the namespace would
 	// stall.
@@ -35,6 +35,7 @@ type Pool struct {
 	queues    map[types.NamespaceID]*queue
 	waiting   fairQueue               // Queues that have transactions to take.
 	inFlight  map[types.Slot][]*entry // Taken transactions, by the slot of their proposal.
+	lanes     lanes
 	bytes     int
 	readySize int // Payload size of all queued transactions.
 	settled   uint64
@@ -52,6 +53,7 @@ type entry struct {
 	hash  types.Hash
 	seq   uint64 // order of arrival
 	state state
+	queue *queue
 	// acceptedBytes is the value of Pool.acceptedBytes after this transaction was added.
 	acceptedBytes uint64
 }
@@ -86,6 +88,18 @@ func (p *Pool) Add(tx payload.Transaction) (types.Hash, error) {
 
 // AddHashed is like Add, for callers that compute the hash before they lock the pool.
 func (p *Pool) AddHashed(tx payload.Transaction, hash types.Hash) error {
+	if err := p.checkNew(tx, hash); err != nil {
+		return err
+	}
+	if err := p.checkCapacity(tx.Namespace, len(tx.Data)+Overhead); err != nil {
+		return err
+	}
+	p.enqueue(tx, hash, p.queueOf(tx.Namespace))
+	return nil
+}
+
+// checkNew returns a *Refusal if a transaction is too large or already known.
+func (p *Pool) checkNew(tx payload.Transaction, hash types.Hash) error {
 	if len(tx.Data) > p.limits.TxBytes {
 		return reject(TooLarge, len(tx.Data), p.limits.TxBytes)
 	}
@@ -94,29 +108,28 @@ func (p *Pool) AddHashed(tx payload.Transaction, hash types.Hash) error {
 	} else if decided {
 		return reject(Decided, 0, 0)
 	}
-	e := &entry{tx: tx, hash: hash, seq: p.arrived}
-	if err := p.checkCapacity(tx.Namespace, e.cost()); err != nil {
-		return err
-	}
+	return nil
+}
+
+func (p *Pool) enqueue(tx payload.Transaction, hash types.Hash, q *queue) {
+	e := &entry{tx: tx, hash: hash, seq: p.arrived, queue: q}
 	p.arrived++
 	p.acceptedBytes += uint64(e.cost())
 	e.acceptedBytes = p.acceptedBytes
 	p.arrivals = append(p.arrivals, e)
-	q := p.queueOf(tx.Namespace)
 	p.entries.Set(hash, e)
 	p.bytes += e.cost()
 	p.readySize += tx.Size()
 	q.bytes += e.cost()
 	q.entries = append(q.entries, e)
 	p.updateQueue(q)
-	return nil
 }
 
 // checkCapacity returns a *Refusal if namespace ns cannot add cost more bytes.
 func (p *Pool) checkCapacity(ns types.NamespaceID, cost int) error {
-	free := p.limits.Bytes - p.bytes
+	free := p.limits.Bytes - (p.bytes - p.lanes.bytes)
 	if cost > free {
-		return reject(Full, p.bytes, p.limits.Bytes)
+		return reject(Full, p.bytes-p.lanes.bytes, p.limits.Bytes)
 	}
 	held := cost
 	if q := p.queues[ns]; q != nil {
@@ -151,11 +164,13 @@ func (p *Pool) TakeToForward(slot types.Slot, limit, count int, from uint64) ([]
 // core/mempool/batch). It takes at most count transactions, and only those with a sequence number (see Arrived) below
 // before. They are not tied to a slot, and stay lent until Drop removes them or Reclaim requeues them.
 func (p *Pool) Lend(limit, count int, before uint64) ([]payload.Transaction, []types.Hash) {
-	return p.pick(takeRequest{limit: limit, count: count, before: before}, func(e *entry) { e.state = lent })
+	return p.pick(takeRequest{limit: limit, count: count, before: before}, markLent)
 }
 
 // Arrived returns the number of transactions accepted so far, which is the sequence number of the next one.
 func (p *Pool) Arrived() uint64 { return p.arrived }
+
+func markLent(e *entry) { e.state = lent }
 
 func (p *Pool) markInFlight(slot types.Slot) func(*entry) {
 	return func(e *entry) {
@@ -174,33 +189,60 @@ func (a *takeRequest) allows(e *entry) bool {
 	return a.count > 0 && e.tx.Size() <= a.limit && e.seq >= a.from && e.seq < a.before
 }
 
-// pick removes transactions from their queues in fair order and calls mark for each one.
-func (p *Pool) pick(a takeRequest, mark func(*entry)) (txs []payload.Transaction, hashes []types.Hash) {
-	take := func(q *queue) {
-		e := q.popEntry()
-		a.limit, a.count = a.limit-e.tx.Size(), a.count-1
-		p.readySize -= e.tx.Size()
-		txs, hashes = append(txs, e.tx), append(hashes, e.hash)
-		mark(e)
-		p.updateQueue(q)
-	}
-	p.takeStarved(&a, take)
+// selection is a takeRequest in progress. Its limits shrink with each transaction that is taken.
+type selection struct {
+	takeRequest
+	mark   func(*entry)
+	txs    []payload.Transaction
+	hashes []types.Hash
+}
+
+// pick removes transactions from their queues and calls mark for each one. Reserved transactions go first, except for
+// the share that free data keeps.
+func (p *Pool) pick(a takeRequest, mark func(*entry)) ([]payload.Transaction, []types.Hash) {
+	s := selection{takeRequest: a, mark: mark}
+	p.pickOwed(&s)
+	p.pickReserved(&s)
+	p.pickFree(&s)
+	return s.txs, s.hashes
+}
+
+// pickFree takes free transactions in fair order.
+func (p *Pool) pickFree(s *selection) {
+	p.takeStarved(&s.takeRequest, func(q *queue) { p.takeFrom(q, s) })
 	var skipped []*queue
-	for len(p.waiting) > 0 && a.limit > 0 && a.count > 0 {
+	for len(p.waiting) > 0 && s.limit > 0 && s.count > 0 {
 		q := p.waiting[0]
-		if !a.allows(q.entries[0]) {
+		if !s.allows(q.entries[0]) {
 			heap.Pop(&p.waiting)
 			skipped = append(skipped, q)
 			continue
 		}
-		p.maxServed = max(p.maxServed, q.served)
-		q.served += uint64(q.entries[0].cost())
-		take(q)
+		p.serveFree(q, s)
 	}
 	for _, q := range skipped {
 		p.updateQueue(q)
 	}
-	return txs, hashes
+}
+
+// serveFree takes the first transaction of a namespace, and counts it as served.
+func (p *Pool) serveFree(q *queue, s *selection) {
+	p.maxServed = max(p.maxServed, q.served)
+	q.served += q.serviceOf(q.entries[0])
+	p.takeFrom(q, s)
+}
+
+// takeFrom moves the first transaction of q to the selection.
+func (p *Pool) takeFrom(q *queue, s *selection) {
+	e := q.popEntry()
+	if !q.isLane() {
+		p.lanes.lead = max(0, p.lanes.lead-reservedPerFree*e.cost())
+	}
+	s.limit, s.count = s.limit-e.tx.Size(), s.count-1
+	p.readySize -= e.tx.Size()
+	s.txs, s.hashes = append(s.txs, e.tx), append(s.hashes, e.hash)
+	s.mark(e)
+	p.updateQueue(q)
 }
 
 // MarkProposed marks the pending transactions that are in another leader's proposal as in flight, so that a proposal on
@@ -212,23 +254,23 @@ func (p *Pool) MarkProposed(slot types.Slot, txs []types.Hash) {
 // MarkBatched marks the pending transactions that are in another operator's batch as handed out (lent), so that this
 // node does not batch them again.
 func (p *Pool) MarkBatched(txs []types.Hash) {
-	p.setAside(txs, func(e *entry) { e.state = lent })
+	p.setAside(txs, markLent)
 }
 
 // setAside removes the given transactions from their queues and calls mark for each one.
 func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
-	charge := map[*queue]int{}
+	charge := map[*queue]uint64{}
 	for _, h := range p.entries.Prefetched(txs) {
 		e, _ := p.entries.Get(h)
 		if e == nil || e.state != queued {
 			continue
 		}
-		charge[p.queues[e.tx.Namespace]] += e.cost()
+		charge[e.queue] += e.queue.serviceOf(e)
 		p.readySize -= e.tx.Size()
 		mark(e)
 	}
 	for q, cost := range charge { // Update one queue at a time, because heap.Fix handles only one change.
-		q.served += uint64(cost)
+		q.served += cost
 		q.sweep()
 		p.updateQueue(q)
 	}
@@ -237,11 +279,11 @@ func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
 // Reclaim requeues transactions that were handed out for a batch that will not be ordered. They return to their
 // original positions.
 func (p *Pool) Reclaim(txs []types.Hash) {
-	back := map[types.NamespaceID][]*entry{}
+	back := map[*queue][]*entry{}
 	for _, h := range txs {
 		if e, _ := p.entries.Get(h); e != nil && e.state == lent {
 			e.state = queued
-			back[e.tx.Namespace] = append(back[e.tx.Namespace], e)
+			back[e.queue] = append(back[e.queue], e)
 		}
 	}
 	p.returnEntries(back)
@@ -259,7 +301,10 @@ func (p *Pool) Drop(decided []types.Hash) {
 
 // remove releases the pool capacity that a transaction used. The caller has already removed it from the index by hash.
 func (p *Pool) remove(e *entry) {
-	q := p.queues[e.tx.Namespace]
+	q := e.queue
+	if q.isLane() {
+		p.lanes.bytes -= e.cost()
+	}
 	p.settled += uint64(e.cost())
 	p.bytes -= e.cost()
 	q.bytes -= e.cost()
@@ -282,7 +327,7 @@ func (p *Pool) ReturnUndecided(through types.Rank) {
 		}
 	}
 	slices.SortFunc(slots, types.Slot.Compare)
-	back := map[types.NamespaceID][]*entry{}
+	back := map[*queue][]*entry{}
 	for _, s := range slots {
 		for _, e := range p.inFlight[s] {
 			collectReturned(back, e)
@@ -301,7 +346,7 @@ func (p *Pool) Release(slot types.Slot, txs []types.Hash) {
 			named[e] = true
 		}
 	}
-	back := map[types.NamespaceID][]*entry{}
+	back := map[*queue][]*entry{}
 	p.inFlight[slot] = slices.DeleteFunc(p.inFlight[slot], func(e *entry) bool {
 		if named[e] {
 			collectReturned(back, e)
@@ -316,16 +361,15 @@ func (p *Pool) Release(slot types.Slot, txs []types.Hash) {
 
 // collectReturned marks a transaction that was taken from its queue as queued again, and adds it to the map back. It
 // ignores entries that have been dropped.
-func collectReturned(back map[types.NamespaceID][]*entry, e *entry) {
+func collectReturned(back map[*queue][]*entry, e *entry) {
 	if e.state == inFlight {
 		e.state = queued
-		back[e.tx.Namespace] = append(back[e.tx.Namespace], e)
+		back[e.queue] = append(back[e.queue], e)
 	}
 }
 
-func (p *Pool) returnEntries(back map[types.NamespaceID][]*entry) {
-	for ns, entries := range back { // The order does not matter, because each namespace has its own queue.
-		q := p.queues[ns]
+func (p *Pool) returnEntries(back map[*queue][]*entry) {
+	for q, entries := range back { // The order does not matter, because the queues are independent.
 		for _, e := range entries {
 			p.readySize += e.tx.Size()
 		}
@@ -347,6 +391,9 @@ func (p *Pool) Settled() uint64 { return p.settled }
 func (p *Pool) Ready() int {
 	n := 0
 	for _, q := range p.waiting {
+		n += len(q.entries) - q.dropped
+	}
+	for _, q := range p.lanes.queues {
 		n += len(q.entries) - q.dropped
 	}
 	return n

@@ -8,9 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// queue is one namespace's transactions.
+// queue holds the free transactions of one namespace, or the transactions of one reservation.
 type queue struct {
 	ns      types.NamespaceID
+	lane    Lane
 	entries []*entry // In order of arrival. Dropped entries are removed lazily by trim.
 	dropped int      // Number of dropped entries that are still in entries.
 	bytes   int      // Size plus Overhead of all entries that are not dropped, including proposed ones.
@@ -18,6 +19,16 @@ type queue struct {
 	// and not requeued.
 	served    uint64
 	heapIndex int // Index in the heap, or -1 if the queue is not in the heap.
+}
+
+func (q *queue) isLane() bool { return q.lane.Rate > 0 }
+
+// serviceOf returns the virtual time that an entry takes. Its unit is bytes, or nanoseconds at the rate of a lane.
+func (q *queue) serviceOf(e *entry) uint64 {
+	if q.isLane() {
+		return uint64(e.cost()) * 1e9 / uint64(q.lane.Rate)
+	}
+	return uint64(e.cost())
 }
 
 // queueOf returns the queue for a namespace, creating it if necessary. An empty queue's count of served bytes is raised
@@ -50,6 +61,12 @@ func (q *queue) popEntry() *entry {
 // deletes q if it has no transactions left.
 func (p *Pool) updateQueue(q *queue) {
 	q.trim()
+	if q.isLane() {
+		if q.bytes == 0 {
+			p.lanes.queues = slices.DeleteFunc(p.lanes.queues, func(other *queue) bool { return other == q })
+		}
+		return
+	}
 	switch {
 	case len(q.entries) > 0 && q.heapIndex < 0:
 		heap.Push(&p.waiting, q)
@@ -83,11 +100,13 @@ func (q *queue) sweep() {
 // returnEntries merges entries back into the queue in order of arrival.
 func (q *queue) returnEntries(entries []*entry) {
 	for _, e := range entries {
-		q.served -= min(q.served, uint64(e.cost()))
+		q.served -= min(q.served, q.serviceOf(e))
 	}
 	q.entries = append(slices.Clone(entries), q.entries...)
-	slices.SortStableFunc(q.entries, func(a, b *entry) int { return cmp.Compare(a.seq, b.seq) })
+	slices.SortStableFunc(q.entries, byArrival)
 }
+
+func byArrival(a, b *entry) int { return cmp.Compare(a.seq, b.seq) }
 
 // fairQueue is a heap of queues, ordered by bytes served and then by namespace ID.
 type fairQueue []*queue

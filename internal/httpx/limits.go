@@ -120,13 +120,15 @@ func (c *Counter) Release(client netip.Prefix) {
 
 // Listen returns a listener that immediately closes connections above the limits, so that they do not queue up.
 func Listen(inner net.Listener, open *Counter) net.Listener {
-	return &limitedListener{inner, open, nil}
+	return &limitedListener{Listener: inner, open: open}
 }
 
 type limitedListener struct {
 	net.Listener
 	open    *Counter
 	proxies []netip.Prefix
+	favored func(netip.Prefix) bool // It may be nil.
+	spare   *Counter                // Counts the connections of favored clients above the limits.
 }
 
 // limitOf returns how many connections a remote address may have.
@@ -148,6 +150,9 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		client := ClientOf(c.RemoteAddr().String())
 		if l.open.acquire(client, l.limitOf(c.RemoteAddr().String())) {
 			return &countedConn{Conn: c, release: sync.OnceFunc(func() { l.open.Release(client) })}, nil
+		}
+		if l.favored != nil && l.favored(client) && l.spare.Acquire(client) {
+			return &countedConn{Conn: c, release: sync.OnceFunc(func() { l.spare.Release(client) })}, nil
 		}
 		if err := c.Close(); err != nil {
 			continue // the connection is dropped either way

@@ -61,8 +61,8 @@ func AllowsWebSocket(o Origins, r *http.Request) bool {
 }
 
 // CORS sets the CORS headers of a REST API for an allowed origin, which also apply to error responses. It responds to
-// that origin's preflight request, and reports whether it did.
-func CORS(o Origins, w http.ResponseWriter, r *http.Request) (responded bool) {
+// that origin's preflight request, and reports whether it did. Requests may have Content-Type and the given headers.
+func CORS(o Origins, w http.ResponseWriter, r *http.Request, headers ...string) (responded bool) {
 	if len(o) == 0 {
 		return false
 	}
@@ -73,7 +73,7 @@ func CORS(o Origins, w http.ResponseWriter, r *http.Request) (responded bool) {
 	if !allow(o, w, origin) || r.Method != http.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "" {
 		return false
 	}
-	answerPreflight(w, "Content-Type")
+	answerPreflight(w, strings.Join(append([]string{"Content-Type"}, headers...), ", "))
 	return true
 }
 

@@ -15,6 +15,9 @@ import (
 // fullClients is how many clients can be at their limit together, unless a server sets its own total.
 const fullClients = 16
 
+// These are the numbers of spare connections for one favored client, and for all of them.
+const spareClientConns, spareConns = 16, 4096
+
 // ServerOptions configures Serve. The zero value suits a small server, such as one for health and metrics.
 type ServerOptions struct {
 	ClientConns   int            // Connections per client, and thus requests in progress. The default is 64.
@@ -25,6 +28,8 @@ type ServerOptions struct {
 	Grace         time.Duration  // Time for requests to finish at shutdown. The default is 1 second.
 	Deadlines     *Deadlines     // Replaces Stall, for a handler that extends deadlines itself.
 	Proxies       []netip.Prefix // Reverse proxies, which may use all connections on behalf of their clients.
+	// Favored reports whether a client gets a few spare connections once a limit is reached. It may be nil.
+	Favored func(client netip.Prefix) bool
 }
 
 // Deadlines are the initial time limits for reading a request and for writing its response. Zero means no limit.
@@ -41,6 +46,7 @@ type Server struct {
 	http    *http.Server
 	open    *Counter
 	proxies []netip.Prefix
+	favored func(netip.Prefix) bool
 }
 
 // NewServer returns a server for the handler. It does not use o.Grace.
@@ -58,7 +64,7 @@ func NewServer(handler http.Handler, o ServerOptions) *Server {
 		MaxHeaderBytes:    16 << 10,
 	}
 	each := cmp.Or(o.ClientConns, 64)
-	return &Server{server, NewCounter(each, cmp.Or(o.Conns, fullClients*each)), o.Proxies}
+	return &Server{server, NewCounter(each, cmp.Or(o.Conns, fullClients*each)), o.Proxies, o.Favored}
 }
 
 // Serve accepts connections until Close is called, and then returns http.ErrServerClosed.
@@ -67,7 +73,9 @@ func (s *Server) Serve(listener net.Listener) error { return s.http.Serve(s.limi
 // Close closes the listener and all connections.
 func (s *Server) Close() error { return s.http.Close() }
 
-func (s *Server) limit(l net.Listener) net.Listener { return &limitedListener{l, s.open, s.proxies} }
+func (s *Server) limit(l net.Listener) net.Listener {
+	return &limitedListener{l, s.open, s.proxies, s.favored, NewCounter(spareClientConns, spareConns)}
+}
 
 // Run runs the server until ctx ends, and then waits up to grace for requests in progress. It closes the listener.
 func Run(ctx context.Context, server *http.Server, listener net.Listener, grace time.Duration) error {

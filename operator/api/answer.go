@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
 
 // httpError is an error with the HTTP response that reports it.
@@ -43,6 +44,7 @@ func later(status int, reason, hint string, seconds int, format string, args ...
 func httpErrorOf(err error) (*httpError, error) {
 	var r *httpError
 	var full *mempool.Refusal
+	var reservation *reservations.Error
 	var large *http.MaxBytesError
 	var before *BeforeFirstError
 	switch {
@@ -50,6 +52,8 @@ func httpErrorOf(err error) (*httpError, error) {
 		return r, nil
 	case errors.As(err, &full):
 		return mempoolRefusal(full), nil
+	case errors.As(err, &reservation):
+		return reservationRefusal(reservation), nil
 	case errors.As(err, &large):
 		return asRefusal(httpErrorf(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge,
 			"Send one transaction per request; see /v0/availability/limits.",

@@ -56,7 +56,7 @@ func TestCORSAllowsOnlyListedOrigins(t *testing.T) {
 			t.Errorf("%v: preflight of %s: %d %v", c.origins, c.origin, status, h)
 		}
 		if c.allowed != "" && (h.Get("Access-Control-Allow-Methods") != "GET, POST" ||
-			h.Get("Access-Control-Allow-Headers") != "Content-Type") {
+			h.Get("Access-Control-Allow-Headers") != "Content-Type, Espresso-Reservation") {
 			t.Errorf("%v: preflight of %s: %v", c.origins, c.origin, h)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/espresso-avs/espresso/client/reserved"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
@@ -51,7 +52,7 @@ func (r route) pattern() string {
 // routes returns all built-in routes. They are documented in docs/openapi.yaml.
 func (s *Server) routes(reg *prometheus.Registry) []route {
 	const get, av = http.MethodGet, "/v0/availability"
-	return append(slices.Concat(s.explorerRoutes(), s.scanRoutes(), s.searchRoutes()), []route{
+	return append(slices.Concat(s.explorerRoutes(), s.scanRoutes(), s.searchRoutes(), s.reservationRoutes()), []route{
 		{method: http.MethodPost, path: "/v0/submit/submit", raw: s.submit},
 
 		{method: get, path: av + "/header/{height}", answer: s.header},
@@ -233,10 +234,11 @@ func (s *Server) withLimits(mux *http.ServeMux) http.Handler {
 			}
 		}()
 		w.Header().Set("X-Content-Type-Options", "nosniff")
-		if httpx.CORS(s.limits.Origins, w, r) {
+		if httpx.CORS(s.limits.Origins, w, r, reserved.HeaderName) {
 			return // a preflight response is cheaper than a rate limit error
 		}
-		if !s.rates.Allow(httpx.ClientOf(r.RemoteAddr), s.now()) {
+		r, exempt := s.admitReserved(r)
+		if !exempt && !s.rates.Allow(httpx.ClientOf(r.RemoteAddr), s.now()) {
 			s.metrics.limited.Inc()
 			s.writeError(w, r, later(http.StatusTooManyRequests, schema.ReasonRate,
 				"Reduce the request rate. A stream delivers many blocks with one request.", 1,

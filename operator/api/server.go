@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/explorer"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
 
 // Limits holds the server's resource limits. Start from DefaultLimits, because New rejects zero values.
@@ -106,9 +107,10 @@ type Server struct {
 	refusals map[string]func(status int, e schema.Error) any
 	handler  http.Handler
 	dealings *DealingIndex
-	blobs    Blobs          // or nil
-	uploads  *httpx.Unread  // limits the memory of submitted blobs
-	sockets  sync.WaitGroup // WebSockets, which net/http does not wait for
+	blobs    Blobs              // or nil
+	uploads  *httpx.Unread      // limits the memory of submitted blobs
+	book     *reservations.Book // nil if the node offers no reservations
+	sockets  sync.WaitGroup     // WebSockets, which net/http does not wait for
 }
 
 // New returns a server, or an error if limits is invalid. It registers its metrics with reg, and serves all of reg at
@@ -159,6 +161,9 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 		Idle:          s.limits.Idle,
 		Grace:         s.limits.ShutdownGrace,
 		Deadlines:     &httpx.Deadlines{Read: s.limits.Request, Write: s.limits.Request + s.limits.Header},
+	}
+	if s.book != nil {
+		options.Favored = s.book.IsHolder
 	}
 	defer s.sockets.Wait()
 	if err := httpx.Serve(ctx, listener, s.handler, options); err != nil {

@@ -7,6 +7,7 @@ import (
 	"mime"
 	"net/http"
 
+	"github.com/espresso-avs/espresso/client/reserved"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -15,9 +16,13 @@ import (
 // submit queues a transaction and responds with its hash. The transaction is not final yet.
 func (s *Server) submit(w http.ResponseWriter, r *http.Request) {
 	tx, err := ReadTransaction(w, r, s.limits.BodyBytes)
+	ctx := r.Context()
+	if err == nil && r.Header.Get(reserved.HeaderName) != "" {
+		ctx, err = s.claim(r, tx.Hash())
+	}
 	if err == nil {
 		var hash types.Hash
-		if hash, err = s.node.Submit(r.Context(), tx); err == nil {
+		if hash, err = s.node.Submit(ctx, tx); err == nil {
 			err = writeJSON(w, http.StatusOK, schema.TxHash(hash))
 		}
 	}

@@ -64,6 +64,12 @@ func (p *Pool) watch() <-chan struct{} {
 
 // Add adds a transaction with hash h. It returns a *mempool.Refusal if the transaction is rejected.
 func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
+	return p.AddReserved(tx, h, mempool.Lane{})
+}
+
+// AddReserved is like Add, but puts the transaction into the lane of a reservation, unless the lane is zero. A reserved
+// transaction never goes to a collector, which would treat it as free data.
+func (p *Pool) AddReserved(tx payload.Transaction, h types.Hash, lane mempool.Lane) error {
 	settles := p.settles.Load()
 	err := p.rejectIfDecided(h) // This may read the disk, so it runs outside the lock.
 	if err != nil {
@@ -76,9 +82,9 @@ func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
 		err = p.rejectIfDecided(h)
 	}
 	if err == nil {
-		err = p.value.AddHashed(tx, h)
+		err = p.value.AddReserved(tx, h, lane)
 	}
-	if err == nil && p.route == routeBatch {
+	if err == nil && (p.route == routeBatch || p.route == routeCollector && lane.Rate > 0) {
 		notify(p.aged)
 	}
 	p.mu.Unlock()
@@ -180,7 +186,7 @@ func (p *Pool) takeForCollector(limit, count int) ([]payload.Transaction, []type
 	if p.route != routeCollector {
 		return nil, nil
 	}
-	return p.value.Lend(limit, count, p.value.Arrived())
+	return p.value.LendFree(limit, count)
 }
 
 // take reserves transactions for this node's own proposal in a view, unless their route is a batch. A fallback era has
@@ -214,7 +220,7 @@ func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.route == routeCollector {
-		return nil, nil
+		return p.value.LendReserved(limit, count)
 	}
 	if p.overfull || p.route == routeBatch { // Include the transactions that arrived since the last age check.
 		p.batchBefore, p.ticks = p.value.Arrived(), nil
