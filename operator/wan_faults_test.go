@@ -15,7 +15,9 @@ func (w *wan) injectFaults(i int, deps *Dependencies) {
 		s := w.current.Load()
 		return s.amongLast(i, s.bribed) && slot.Era == 0
 	}
-	deps.simulation.peers = func(honest batches.Peers) batches.Peers { return faultyForwarder{honest, w, i} }
+	deps.simulation.peers = func(honest batches.Peers) batches.Peers {
+		return faultyAuthor{faultyForwarder{honest, w, i}, func() authorFault { return w.authorFault(i) }}
+	}
 }
 
 // faultyForwarder corrupts the pieces that a node forwards if it is one of the last operators, and withholds them if it

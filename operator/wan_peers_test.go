@@ -29,7 +29,8 @@ import (
 func TestWideAreaNodeAmongSimulatedPeers(t *testing.T) {
 	t.Parallel()
 	c := &crowd{n: int(testsize.Of(t, "WAN_OPERATORS", 30, 30)), offline: int(testsize.Of(t, "WAN_OFFLINE", 0, 0))}
-	runWANWith(t, "n=1,entry=1,tree=1,kB=100", c.join, func(t *testing.T, w *wan) {
+	load := strconv.FormatUint(testsize.Of(t, "WAN_KB", 100, 100), 10)
+	runWANWith(t, "n=1,entry=1,tree=1,kB="+load, c.join, func(t *testing.T, w *wan) {
 		c.mu.Lock()
 		c.node = w.nodes[0]
 		c.mu.Unlock()

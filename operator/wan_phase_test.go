@@ -54,6 +54,8 @@ type wanLoad struct {
 	serial   uint64
 	owed     float64 // The bytes that are due to be submitted.
 	sampled  time.Time
+	cheated  time.Time // When the faulty authors last got transactions.
+	cheats   int       // The number of transactions that they have accepted in all phases.
 	pending  []wanSample
 	accepted int
 	waits    []float64
@@ -79,6 +81,7 @@ func (w *wan) play(text string) wanResult {
 	began, height, decidedAt := time.Now(), first, time.Now()
 	for time.Since(began).Seconds() < s.seconds {
 		w.submitDue(&s)
+		w.submitToCheaters(&s)
 		time.Sleep(wanStep)
 		w.collectSamples()
 		r.LongestGap = max(r.LongestGap, time.Since(decidedAt).Seconds())
@@ -220,6 +223,8 @@ func wanCounterName(metric string, label map[string]string) string {
 		return "batch round/" + label["round"]
 	case metric == "espresso_batch_invalid_pieces_total":
 		return "invalid pieces"
+	case metric == "espresso_batch_delayed_views_total":
+		return "delayed views"
 	case strings.HasSuffix(metric, "eras_given_up_total"):
 		return "era timeout/" + label["reason"]
 	}

@@ -41,11 +41,14 @@ type wanSettings struct {
 	withholding int
 	corrupting  int
 	bribed      int // The number of operators that propose empty blocks until a fallback era begins.
+	cheating    int // The number of operators that send their own batches with authorFault.
+	authorFault int
+	cheatBytes  int // The size of the transaction that each of them submits every cheatInterval.
 }
 
 func defaultWANSettings() wanSettings {
 	return wanSettings{operators: 16, epochBlocks: 16_384, protocol: int(types.ProtocolLatest), seconds: 5,
-		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, config: map[string]string{}}
+		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, cheatBytes: 200, config: map[string]string{}}
 }
 
 // with returns the settings after the changes in text. A key with a dot, such as "payload.max_bytes", is a setting of
@@ -56,7 +59,7 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"pairings": &s.pairings, "logs": &s.logs, "for": &s.seconds, "kB": &s.offeredKB, "tx": &s.txBytes,
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
 		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
-		"far": &s.far,
+		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")

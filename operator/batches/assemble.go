@@ -214,6 +214,7 @@ func (ex *Exchange) signAssembled(author types.Address, a *twohop.Assembly) (*ty
 	if err != nil {
 		return nil, err
 	}
+	ex.markFresh(b.Author.Epoch, a.Header.Digest)
 	return &sig, nil
 }
 
@@ -268,6 +269,7 @@ func (ex *Exchange) expirePieces(ctx context.Context) error {
 			return ctx.Err()
 		case <-ticker.C:
 		}
+		ex.expireEarly()
 		for _, cert := range ex.buffers.Expire(time.Now()) {
 			ex.acceptHeld(types.Address{}, cert)
 		}

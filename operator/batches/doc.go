@@ -9,7 +9,8 @@
 //
 // On fast links, the author sends the whole batch to every operator. On slow links, it sends erasure-coded pieces,
 // which the operators forward to each other (docs/adr/0019-two-hop-batches.md, and package operator/internal/twohop).
-// In both cases, an operator only signs once it has the whole batch on disk.
+// In both cases, an operator only signs once it has the whole batch on disk. On slow links, a leader may propose a
+// batch before its certificate exists, unless such batches have recently delayed a view.
 //
 // A batch is only accepted from its author, and must pass the checks of core/mempool/batch. Fetched batches are checked
 // against their digests. Each author has a quota, which bounds memory and disk use, and concurrent work is limited too.

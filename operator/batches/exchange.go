@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -150,6 +151,8 @@ type Exchange struct {
 	queueShares twohop.QueueShares
 	complete    chan *twohop.Assembly // batches whose pieces have arrived
 	tallies     sync.Map              // the *tally of each batch that this node is sending in pieces, by header ID
+	watched     chan watchedProposal
+	extraDelay  atomic.Int64 // see ExtraDelay
 	metrics     metrics
 
 	mu          sync.Mutex // guards the fields below
@@ -157,6 +160,8 @@ type Exchange struct {
 	epoch       types.Epoch
 	open        bool
 	seq         uint64
+	early       earlyState
+	nextBatch   time.Time     // when the next batch in two hops is due
 	composed    time.Time     // when this node created its last batch
 	uncertified []storedBatch // batches from the previous run that have no certificate
 	// awaitingSince is when this node created the first batch after its last certificate. It is zero if there is none.
@@ -190,6 +195,8 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	x.references.byBlock, x.metrics = map[types.Hash][]batch.Ref{}, newMetrics()
 	x.window, x.complete = twohop.NewWindow(x.authorBytes/2), make(chan *twohop.Assembly, maxComplete)
 	x.buffers = twohop.NewBuffers(x.authorBytes, max(earlyRoom/max(operators, 1), minEarlyBytes))
+	x.early, x.watched = newEarlyState(), make(chan watchedProposal, maxWatched)
+	x.window.Scale(operators)
 	d, found, err := openDisk(vfs.Default, cfg.Dir)
 	if err != nil {
 		return nil, err
@@ -297,7 +304,7 @@ func (ex *Exchange) acceptingCommittee(e types.Epoch) (verify.Committee, error) 
 	return com, nil
 }
 
-// Watch returns a channel that is signaled when the set of certified transactions may have changed. Call it before Run.
+// Watch returns a channel that is signaled when the transactions to propose may have changed. Call it before Run.
 func (ex *Exchange) Watch() <-chan struct{} {
 	c := make(chan struct{}, 1)
 	ex.watchers = append(ex.watchers, c)
@@ -330,6 +337,7 @@ func (ex *Exchange) Run(ctx context.Context) error {
 	for range assemblers {
 		group.Go(func() error { return ex.assemble(ctx) })
 	}
+	group.Go(func() error { return ex.watchProposals(ctx) })
 	group.Go(func() error { return ex.expirePieces(ctx) })
 	group.Go(func() error { return ex.disk.rotateRegularly(ctx) })
 	return errors.Join(group.Wait(), ex.disk.close())

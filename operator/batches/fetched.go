@@ -1,7 +1,6 @@
 package batches
 
 import (
-	"context"
 	"sync"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
@@ -15,7 +14,8 @@ const (
 )
 
 // fetchedBatches caches the batches that were fetched for proposals. If a download takes longer than a view, the next
-// leader proposes the same batch. These batches may have no certificate, so they do not enter the pool.
+// leader proposes the same batch. These batches may have no certificate, so they do not enter the pool. It also holds
+// the batches that this node has proposed without a certificate.
 type fetchedBatches struct {
 	mu    sync.Mutex     // guards the fields below
 	list  []fetchedBatch // oldest first
@@ -49,20 +49,4 @@ func (f *fetchedBatches) add(entry fetchedBatch) {
 		f.list[0] = fetchedBatch{}
 		f.list = f.list[1:]
 	}
-}
-
-// obtain returns a batch that a proposal refers to, and that is not pending on this node.
-func (ex *Exchange) obtain(ctx context.Context, e types.Epoch, digest types.Hash,
-	from []types.OperatorIndex) (*batch.Batch, error) {
-	if b := ex.fetched.get(e, digest); b != nil {
-		return b, nil
-	}
-	if b := ex.awaitAssembled(ctx, digest); b != nil {
-		return b, nil
-	}
-	b, encoded, err := ex.fetch(ctx, e, digest, from)
-	if err == nil {
-		ex.fetched.add(fetchedBatch{e, digest, b, len(encoded)})
-	}
-	return b, err
 }

@@ -14,8 +14,8 @@ import (
 // decode, a hash and a disk write. A certificate costs up to one pairing, and a fetch costs a copy.
 func Protocol(k Kind) p2p.Protocol {
 	request, response := k.Limits()
-	p := p2p.Protocol{MaxRequest: request, MaxResponse: response, Timeout: 5 * time.Second, Concurrent: 16, PerPeer: 4,
-		Rate: 100}
+	p := p2p.Protocol{MaxRequest: request, MaxResponse: response, Timeout: 5 * time.Second, Concurrent: 16,
+		PerPeer: fetchesPerProposal, Rate: 100}
 	switch k {
 	case Disperse:
 		p.Name = "batch"

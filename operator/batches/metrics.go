@@ -6,7 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type metrics struct {
 	rounds                                *prometheus.CounterVec
 	firstRounds, retryRounds, wholeRounds prometheus.Counter
-	invalidPieces                         prometheus.Counter
+	invalidPieces, delayedViews           prometheus.Counter
 }
 
 func newMetrics() metrics {
@@ -20,10 +20,13 @@ func newMetrics() metrics {
 		wholeRounds: rounds.WithLabelValues("whole"),
 		invalidPieces: prometheus.NewCounter(prometheus.CounterOpts{Name: "espresso_batch_invalid_pieces_total",
 			Help: "Pieces of batches that were dropped because the operator that forwarded them had changed them."}),
+		delayedViews: prometheus.NewCounter(prometheus.CounterOpts{Name: "espresso_batch_delayed_views_total",
+			Help: "Slow views whose proposal had a batch without a certificate. After each, this node only proposes " +
+				"certified batches for a few seconds."}),
 	}
 }
 
 // Metrics returns the exchange's Prometheus collectors.
 func (ex *Exchange) Metrics() []prometheus.Collector {
-	return []prometheus.Collector{ex.metrics.rounds, ex.metrics.invalidPieces}
+	return []prometheus.Collector{ex.metrics.rounds, ex.metrics.invalidPieces, ex.metrics.delayedViews}
 }

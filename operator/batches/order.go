@@ -3,6 +3,7 @@ package batches
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -21,17 +22,18 @@ type Resolved struct {
 	batches []*batch.Batch
 }
 
-// Propose builds a leader's next payload from certified batches. The payload has at most limit bytes, and no
-// transaction that is already ordered. The result is nil if there is nothing to order.
+// Propose builds a leader's next payload from certified batches, and from those that it may propose early. The payload
+// has at most limit bytes, and no transaction that is already ordered. The result is nil if there is nothing to order.
 //
 // The argument above lists the ancestors of the new block that have not been passed to NoteDecided yet. Their
 // transactions must have been passed to NoteBlock. Otherwise Propose builds nothing, and returns those blocks in
 // unseen.
 func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen []types.Hash, err error) {
 	for {
+		allow := ex.allowEarly()
 		ex.mu.Lock()
 		unseen = ex.pool.UnknownBlocks(above)
-		refs, batches := ex.pool.Propose(above, limit)
+		refs, batches := ex.pool.ProposeEarly(above, limit, allow)
 		unverified := ex.pool.Unverified(refs)
 		ex.mu.Unlock()
 		if len(refs) == 0 {
@@ -45,6 +47,7 @@ func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen 
 			return nil, nil, fmt.Errorf("resolve own references: %w", err)
 		}
 		if again, err := ex.noteDecided(r.Txs); !again || err != nil {
+			ex.noteProposed(refs)
 			return r, nil, err
 		}
 	}
@@ -82,8 +85,8 @@ func (ex *Exchange) UnknownBlocks(above []types.Hash) []types.Hash {
 	return ex.pool.UnknownBlocks(above)
 }
 
-// fetchesPerProposal is the number of batches that Resolve fetches concurrently.
-const fetchesPerProposal = 8
+// fetchesPerProposal is the number of batches that Resolve fetches concurrently. A peer rejects more requests.
+const fetchesPerProposal = 4
 
 // Resolve rebuilds the payload from a proposal's batch references. It fetches missing batches from the proposer or
 // other operators. The references are untrusted, so the caller must compare the payload's commitment with the block's.
@@ -100,13 +103,13 @@ func (ex *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.O
 			order = append(order, to)
 		}
 	}
-	batches := make([]*batch.Batch, len(refs))
+	batches, began := make([]*batch.Batch, len(refs)), time.Now()
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(fetchesPerProposal)
 	for i, ref := range refs {
 		if batches[i], _ = ex.get(ref.Digest); batches[i] == nil {
 			group.Go(func() (err error) {
-				batches[i], err = ex.obtain(ctx, e, ref.Digest, order)
+				batches[i], err = ex.obtain(ctx, e, ref.Digest, order, began)
 				return err
 			})
 		}

@@ -18,7 +18,7 @@ func (ex *Exchange) Serve(ctx context.Context, k Kind, from types.Address, reque
 	case Announce:
 		return nil, ex.receiveCertificate(from, request)
 	case Fetch:
-		return ex.serveBatch(request)
+		return ex.serveBatch(ctx, request)
 	default:
 		return nil, fmt.Errorf("%w: request of kind %d", ErrOffence, k)
 	}
@@ -127,16 +127,22 @@ func (ex *Exchange) get(digest types.Hash) (*batch.Batch, *types.AvailabilityCer
 	return ex.pool.Get(digest)
 }
 
-// serveBatch returns the pending batch with the requested digest.
-func (ex *Exchange) serveBatch(request []byte) ([]byte, error) {
+// serveBatch returns the pending or cached batch with the requested digest, unless this node declines to send it.
+func (ex *Exchange) serveBatch(ctx context.Context, request []byte) ([]byte, error) {
 	var digest types.Hash
 	if len(request) != len(digest) {
 		return nil, fmt.Errorf("%w: request of %d bytes", ErrOffence, len(request))
 	}
 	copy(digest[:], request)
 	b, _ := ex.get(digest)
+	if e, _ := ex.current(); b == nil {
+		b = ex.fetched.get(e, digest)
+	}
 	if b == nil {
 		return nil, ErrNotHere
+	}
+	if ex.declines(ctx, digest) {
+		return encodeDecline(b.Author), nil
 	}
 	return b.Encode(), nil
 }
@@ -158,7 +164,7 @@ func (ex *Exchange) fetchMissing(ctx context.Context) error {
 			for i := range cert.Signers.All() {
 				signers = append(signers, i)
 			}
-			b, encoded, err := ex.fetch(ctx, cert.Epoch, cert.Payload, signers)
+			b, encoded, err := ex.fetch(ctx, cert.Epoch, cert.Payload, signers, false)
 			if err != nil {
 				continue // no honest signer still has the batch, so its transactions must be final
 			}
@@ -173,9 +179,10 @@ func (ex *Exchange) fetchMissing(ctx context.Context) error {
 	}
 }
 
-// fetch requests a batch from one operator after another, until one returns it.
+// fetch requests a batch from one operator after another, until one returns it. If proposed is set, the first
+// operator has proposed the batch, and may decline.
 func (ex *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
-	from []types.OperatorIndex) (*batch.Batch, []byte, error) {
+	from []types.OperatorIndex, proposed bool) (*batch.Batch, []byte, error) {
 	com, ok := ex.cfg.Committees.Committee(e)
 	if !ok {
 		return nil, nil, fmt.Errorf("%w: %d", ErrEpoch, e)
@@ -191,6 +198,10 @@ func (ex *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
 		}
 		if err != nil {
 			continue // it is unreachable or has dropped the batch
+		}
+		if proposed && i == from[0] && len(encoded) == declineSize {
+			ex.noteDeclined(digest, encoded)
+			return nil, nil, errDeclined
 		}
 		b, err := batch.Decode(encoded)
 		if err != nil || b.Digest() != digest {

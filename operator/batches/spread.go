@@ -41,6 +41,10 @@ const (
 	urgentBytes = 48 << 10
 	// announceAgain is the time after which the certificate of a batch that is still pending is announced again.
 	announceAgain = 5 * time.Second
+	// An author uses twohop.ShortInterval after a batch of at most smallBatch bytes, because splitting larger batches
+	// costs every operator more upload. It stops at fewBatches pending ones, to save its quota while the chain stalls.
+	smallBatch = 2 << 10
+	fewBatches = 24
 )
 
 // TwoHops reports whether this node currently sends its batches in two hops. That depends on the epoch's protocol
@@ -50,6 +54,9 @@ func (ex *Exchange) TwoHops() bool {
 	com, known := ex.cfg.Committees.Committee(e)
 	return open && known && ex.usesTwoHops(com)
 }
+
+// ExtraDelay returns twohop.ExtraDelay for the committee of this node's last batch in two hops, or 0 if it has none.
+func (ex *Exchange) ExtraDelay() time.Duration { return time.Duration(ex.extraDelay.Load()) }
 
 // Peers returns Config.Peers, which is not nil if TwoHops returns true.
 func (ex *Exchange) Peers() Peers { return ex.cfg.Peers }
@@ -66,11 +73,9 @@ func (ex *Exchange) usesTwoHops(com verify.Committee) bool {
 // it. It returns the time until the next batch is due, or 0 if it created none.
 func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, com verify.Committee,
 	author batch.Author) (time.Duration, error) {
-	now := time.Now()
 	limit := min(ex.window.BatchBytes(), ex.cfg.Bytes)
-	interval := twohop.Interval(com.N(), 1+ex.buffers.Authors(now.Add(-10*twohop.Interval(com.N(), 1))))
 	ex.mu.Lock()
-	due := now.Sub(ex.composed) >= interval
+	due := !time.Now().Before(ex.nextBatch)
 	// Other operators may learn a little later than this node that a batch is final, so leave them some of the quota.
 	overQuota := 4*(ex.pool.Backlog(author)+limit) > 3*ex.authorBytes
 	ex.mu.Unlock()
@@ -85,7 +90,26 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	}
 	ex.window.Sent(len(encoded))
 	group.Go(func() error { return ex.certifyInTwoHops(ctx, com, b, digest, encoded) })
-	return interval, nil
+	return ex.scheduleBatch(com.N(), b), nil
+}
+
+// scheduleBatch sets and returns the time from this node's latest batch to its next one, among n operators.
+func (ex *Exchange) scheduleBatch(n int, latest *batch.Batch) time.Duration {
+	ex.extraDelay.Store(int64(twohop.ExtraDelay(n)))
+	authors := ex.Authors(n)
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	interval := twohop.Interval(n, authors)
+	if latest.Size() <= smallBatch && ex.pool.Count(latest.Author) < fewBatches {
+		interval = twohop.ShortInterval(n, authors)
+	}
+	ex.nextBatch = ex.composed.Add(interval)
+	return interval
+}
+
+// Authors returns how many of n operators have recently sent batches in two hops. It always counts this node.
+func (ex *Exchange) Authors(n int) int {
+	return 1 + ex.buffers.Authors(time.Now().Add(-10*twohop.Interval(n, 1)))
 }
 
 // lendAtLeastOne takes up to limit bytes of transactions from the mempool, or one transaction that is larger.
@@ -161,6 +185,9 @@ func (ex *Exchange) sendPieces(ctx context.Context, t *tally, author batch.Autho
 	ex.tallies.Store(t.header, t)
 	ex.metrics.firstRounds.Inc()
 	ex.sendFirstRound(t, plan, pieces)
+	if plan.Needed == 1 { // A proposal would overtake pieces that need two hops.
+		ex.markFresh(author.Epoch, t.digest)
+	}
 	estimate := func() time.Duration {
 		return ex.window.Patience(t.com.N(), len(encoded), ex.cfg.Peers.Uplink(), ex.cfg.Peers.RoundTrip())
 	}

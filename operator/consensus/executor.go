@@ -181,6 +181,7 @@ func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 // already stored locally. It returns an *availability.Refusal if the result does not match the block.
 func (ex *executor) resolveBatches(ctx context.Context, r hotshot.ObtainShares, refs []batch.Ref) error {
 	b := r.Block
+	ex.batches.WatchProposal(b.Slot.Epoch, refs)
 	got, err := ex.batches.Resolve(ctx, b.Slot.Epoch, b.Header.Proposer, refs, int(b.Header.PayloadSize))
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -322,6 +323,7 @@ func (ex *executor) entered(e hotshot.EnteredView) job {
 		}
 		ex.log.Info().Uint64("epoch", uint64(r.Epoch)).Msg(message)
 	}
+	ex.batches.EnterView()
 	ex.proposer.EnterView(e)
 	if r.Epoch <= ex.epoch || ex.ingress == nil {
 		return nil

@@ -37,6 +37,7 @@ type payloadBuilder struct {
 	disperser      disperser
 	minInterval    time.Duration // The minimum time between two non-empty blocks, in which transactions accumulate.
 	now            func() time.Time
+	selectsLate    func(types.Slot) bool // Reports whether a payload must not be built in advance. It may be nil.
 
 	mu             sync.Mutex // Guards request, expected and lastBuilt.
 	request        *hotshot.BuildPayload
@@ -259,7 +260,7 @@ func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayl
 func (b *payloadBuilder) preparePayload(ctx context.Context, next *hotshot.PreparePayload) error {
 	_, waiting := b.pool.Size()
 	if waiting+b.forwarded.size(next.Request.Slot)+b.composer.CertifiedBytes() < largePayload ||
-		b.now().Before(b.lastBuiltAt.Add(b.minInterval)) {
+		b.now().Before(b.lastBuiltAt.Add(b.minInterval)) || b.selectsLate != nil && b.selectsLate(next.Request.Slot) {
 		return nil
 	}
 	p, _, err := b.makePayload(ctx, &next.Request)
@@ -267,4 +268,12 @@ func (b *payloadBuilder) preparePayload(ctx context.Context, next *hotshot.Prepa
 		b.prepared = p
 	}
 	return err
+}
+
+// selectsLate reports whether a view's payload will probably consist of a few references to batches. It then needs no
+// upload and little encoding in advance, and includes more batches if it is built when it is proposed.
+func (p *Proposer) selectsLate(s types.Slot) bool {
+	sells := (p.cfg.Buyer != nil || p.cfg.Seller != nil) && isBuildersTurn(s)
+	return p.cfg.Batches.TwoHops() && p.cfg.Batches.CertifiedBytes() < 2*batch.MaxBytes && !sells &&
+		!p.cfg.Pool.ready() && !p.forwarded.has(s)
 }

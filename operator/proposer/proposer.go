@@ -77,7 +77,8 @@ func New(cfg Config) *Proposer {
 	ancestors := &undecidedAncestors{disk: cfg.Disk, data: cfg.Data, progress: cfg.Progress, batches: cfg.Batches,
 		readTimeout: cfg.ViewTimeout / 8}
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
-		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now}
+		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now,
+		authors: cfg.Batches.Authors}
 	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
 		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect, past: &p.past}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
@@ -90,6 +91,7 @@ func New(cfg Config) *Proposer {
 	p.disperser = newPayloadDisperser(dispatcher, cfg.Data, cfg.ViewTimeout, p.tagRecipients)
 	p.builder = newPayloadBuilder(cfg.Pool, cfg.Batches.Watch(), p.forwarded, p.composer, p.disperser, cfg.MinInterval,
 		cfg.Now)
+	p.builder.selectsLate = p.selectsLate
 	cfg.Network.Handle(protoForward, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return p.forwarded.serveForward(func(s types.Slot) bool { return p.forwarder.leads(s, cfg.Self) }, b)
 	})

@@ -40,6 +40,8 @@ const (
 	collectorTerm = 10 * time.Second
 	// collectedTime is how long a node batches its transactions itself after it has accepted some from a peer.
 	collectedTime = time.Second
+	// crowdedTime is how long a node uses collectors after it has seen too many authors.
+	crowdedTime = time.Minute
 )
 
 // protoCollect is the protocol for sending transactions to a collector. It has the format of protoForward.
@@ -58,9 +60,11 @@ type router struct {
 	limit     int           // The size of the pending transactions at which this node accepts none from peers.
 	timeout   time.Duration // How long a collector has to get a transaction ordered.
 	now       func() time.Time
+	authors   func(n int) int // Returns how many of n operators are creating batches.
 
-	mu       sync.Mutex // Guards ownUntil, and orders the changes of the pool's route.
-	ownUntil time.Time  // Until then, this node batches its transactions itself.
+	mu           sync.Mutex // Guards the fields below, and orders the changes of the pool's route.
+	ownUntil     time.Time  // Until then, this node batches its transactions itself.
+	crowdedUntil time.Time  // Until then, there are too many authors.
 }
 
 // run updates the route, and sends transactions to collectors, until ctx ends.
@@ -98,7 +102,7 @@ func (r *router) update(com *committee.Committee) (collector types.Address) {
 	case now.Before(r.ownUntil):
 	case r.peers.RoundTrip() < longRoundTrip:
 		way = routeLeader
-	case com.N() > 2*collectors: // In a smaller committee, collectors would save few batches.
+	case r.isCrowded(com.N(), now):
 		var ok bool
 		if collector, ok = r.collector(com, now); ok {
 			way = routeCollector
@@ -106,6 +110,15 @@ func (r *router) update(com *committee.Committee) (collector types.Address) {
 	}
 	r.pool.setRoute(way)
 	return collector
+}
+
+// isCrowded reports whether collectors would save enough batches to be worth their delay. A third of the n operators
+// cannot cause that on their own. The caller must hold the mutex.
+func (r *router) isCrowded(n int, now time.Time) bool {
+	if n > committee.ExchangeUpTo || r.authors(n) > 2*collectors+n/3 {
+		r.crowdedUntil = now.Add(crowdedTime)
+	}
+	return now.Before(r.crowdedUntil)
 }
 
 // collector returns the collector that this node uses at the given time. It returns false if this node is a collector

@@ -45,6 +45,7 @@ func testRouter(t *testing.T, n int, roundTrip time.Duration) *router {
 		t.Fatal(err)
 	}
 	return &router{self: members[0].Operator, pool: testPool(), peers: fakeLinks{roundTrip: roundTrip},
+		authors:   func(n int) int { return n },
 		committee: func() *committee.Committee { return com }, limit: 1 << 20, timeout: 3 * time.Second, now: time.Now}
 }
 
@@ -82,6 +83,20 @@ func TestRouterChoosesRouteFromLinksAndLoad(t *testing.T) {
 		if r.pool.route != c.want || (len(lent) > 0) != (c.want == routeBatch) ||
 			r.pool.ready() != (c.want == routeLeader) {
 			t.Errorf("%s: route %d and %d transactions lent, want route %d", name, r.pool.route, len(lent), c.want)
+		}
+	}
+}
+
+func TestRouterSkipsCollectorsWhileFewAuthorsAreActive(t *testing.T) {
+	r, now := testRouter(t, 16, time.Second), time.Unix(1, 0)
+	r.now = func() time.Time { return now }
+	for i, step := range []struct {
+		authors int
+		want    route
+	}{{13, routeBatch}, {14, routeCollector}, {4, routeCollector}, {4, routeBatch}} {
+		r.authors, now = func(int) int { return step.authors }, now.Add(crowdedTime/2)
+		if r.update(r.committee()); r.pool.route != step.want {
+			t.Errorf("step %d: route %d, want %d", i, r.pool.route, step.want)
 		}
 	}
 }

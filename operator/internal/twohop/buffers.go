@@ -179,6 +179,31 @@ func (b *Buffers) HoldCertificate(author batch.Author, digest types.Hash, certif
 	return false
 }
 
+// HeldCertificates returns the unverified certificates that HoldCertificate keeps for a batch, at most one per author.
+func (b *Buffers) HeldCertificates(digest types.Hash) (certificates [][]byte) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.open[digest] == 0 {
+		return nil
+	}
+	for _, list := range b.byAuthor {
+		for _, a := range list {
+			if a.certificate != nil && a.Header.Digest == digest {
+				certificates = append(certificates, a.certificate)
+				break
+			}
+		}
+	}
+	return certificates
+}
+
+// Finished returns a channel that is closed when the next assembly is finished.
+func (b *Buffers) Finished() <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.finished
+}
+
 // Expire removes old assemblies and pieces. It returns the certificates of the batches whose pieces did not arrive in
 // time, so that the caller can fetch those batches whole.
 func (b *Buffers) Expire(now time.Time) (certificates [][]byte) {

@@ -19,6 +19,8 @@ const (
 
 	// baseInterval is the time between an author's batches in a committee of up to 100 operators.
 	baseInterval = 100 * time.Millisecond
+	// minInterval is the lowest value of ShortInterval.
+	minInterval = 40 * time.Millisecond
 	// intervalPerOperator replaces baseInterval in a larger committee, in which a batch costs more messages.
 	intervalPerOperator = time.Millisecond
 	// busyAuthors is the number of authors that may each send a batch per interval. If there are more, they all wait
@@ -38,6 +40,15 @@ func Interval(n, authors int) time.Duration {
 	return max(baseInterval, time.Duration(n)*intervalPerOperator) * time.Duration(max(authors, busyAuthors)) /
 		busyAuthors
 }
+
+// ShortInterval replaces Interval for small batches. Fewer than busyAuthors authors then share the same total rate.
+func ShortInterval(n, authors int) time.Duration {
+	return max(minInterval, time.Duration(n)*intervalPerOperator, Interval(n, 1)*time.Duration(authors)/busyAuthors)
+}
+
+// ExtraDelay returns about how much longer a transaction needs to become final among n operators than among 100. It
+// waits for its batch, and the batch's pieces and votes have more recipients.
+func ExtraDelay(n int) time.Duration { return 3 * (Interval(n, 1) - baseInterval) }
 
 // Target returns the time in which a batch should be certified. That covers the three hops of pieces and signatures,
 // and queues that are just long enough to keep the uplinks busy.
@@ -71,6 +82,14 @@ type Window struct {
 
 // NewWindow returns a window that never grows beyond limit bytes.
 func NewWindow(limit int) *Window { return &Window{limit: limit, size: min(firstWindow, limit)} }
+
+// Scale enlarges a new window for the batch interval of n operators, so that an author starts with the same bytes per
+// second as in a small committee.
+func (w *Window) Scale(n int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.size = min(int(firstWindow*Interval(n, 1)/baseInterval), w.limit)
+}
 
 // BatchBytes returns the size limit of the next batch, or 0 if the window is full. The limit is a third of the window,
 // so that the first hop of one batch overlaps with the second hop of another.

@@ -1,0 +1,127 @@
+package batches
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// This file handles a batch that a proposal refers to and that a voter lacks. If it has no certificate, all voters may
+// lack it. The leader then declines to send it, and the voters request their shares of the payload instead.
+
+const (
+	// A leader always sends the uncertified batches of its proposal if there are at most cheapBatches, and if the copies
+	// for all operators have at most cheapBytes.
+	cheapBatches = 8
+	cheapBytes   = 512 << 10
+	// declineSize is the size of the response with which a leader declines: the author's epoch u64 ‖ index u32. No batch
+	// is that short, so an older node treats it as wrong data and asks the next operator.
+	declineSize = 12
+	// declinedFor is how long a voter does not request a declined batch again.
+	declinedFor = 5 * time.Second
+)
+
+// noteProposed watches this node's own proposal, and prepares for requests for its uncertified batches.
+func (ex *Exchange) noteProposed(refs []batch.Ref) {
+	e, _ := ex.current()
+	com, known := ex.cfg.Committees.Committee(e)
+	timeout := 2 * ex.earlyRoundTrip(e)
+	if !known || timeout == 0 {
+		return
+	}
+	uncertified, size := map[types.Hash]time.Time{}, 0
+	for _, ref := range refs {
+		if b, cert := ex.get(ref.Digest); b != nil && cert == nil {
+			uncertified[ref.Digest], size = time.Now().Add(timeout), size+b.Size()
+			ex.fetched.add(fetchedBatch{e, ref.Digest, b, b.Size()}) // A request may arrive after finality.
+		}
+	}
+	if len(uncertified) > 0 {
+		ex.watch(refs, timeout)
+	}
+	if len(uncertified) > cheapBatches || size*com.N() > cheapBytes {
+		ex.mu.Lock()
+		defer ex.mu.Unlock()
+		ex.early.view.costly = uncertified
+	}
+}
+
+// declines reports whether this node has proposed a batch that too many voters may request. It waits briefly for the
+// view to end, which shows that a quorum does not need the batch.
+func (ex *Exchange) declines(ctx context.Context, digest types.Hash) bool {
+	ex.mu.Lock()
+	v := ex.early.view
+	deadline, costly := v.costly[digest]
+	ex.mu.Unlock()
+	return costly && v.outlasts(ctx, deadline) && !ex.isCertified(digest)
+}
+
+func encodeDecline(a batch.Author) []byte {
+	w := types.Writer{}
+	w.U64(uint64(a.Epoch))
+	w.U32(uint32(a.Operator))
+	return w.Bytes()
+}
+
+// noteDeclined handles a leader's response of declineSize bytes.
+func (ex *Exchange) noteDeclined(digest types.Hash, response []byte) {
+	r := types.NewReader(response)
+	ex.suspend(batch.Author{Epoch: types.Epoch(r.U64()), Operator: types.OperatorIndex(r.U32())})
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	ex.early.declined[digest] = time.Now().Add(declinedFor)
+}
+
+// errDeclined means that the caller must use the shares of the payload.
+var errDeclined = fmt.Errorf("%w: the leader has declined to send it", ErrNotHere)
+
+// obtain returns a batch that is not pending on this node, for a proposal that it started to resolve at the given time.
+// The list of operators to ask starts with the proposer.
+func (ex *Exchange) obtain(ctx context.Context, e types.Epoch, digest types.Hash, from []types.OperatorIndex,
+	began time.Time) (*batch.Batch, error) {
+	if b := ex.fetched.get(e, digest); b != nil {
+		return b, nil
+	}
+	ex.mu.Lock()
+	declined := ex.early.declined.has(digest)
+	ex.mu.Unlock()
+	if declined {
+		return nil, errDeclined
+	}
+	if b := ex.awaitProposed(ctx, e, digest, began); b != nil {
+		return b, nil
+	}
+	b, encoded, err := ex.fetch(ctx, e, digest, from, true)
+	if err != nil {
+		return nil, err
+	}
+	ex.fetched.add(fetchedBatch{e, digest, b, len(encoded)})
+	if !ex.isPending(digest) && !ex.isCertified(digest) {
+		ex.suspend(b.Author)
+	}
+	return b, nil
+}
+
+// awaitProposed waits for a batch that its proposal may have overtaken, and returns nil if it has to be fetched. It
+// waits half a round trip for the author's request, and two for the pieces. A certificate adds awaitPieces.
+func (ex *Exchange) awaitProposed(ctx context.Context, e types.Epoch, digest types.Hash, began time.Time) *batch.Batch {
+	if roundTrip := ex.earlyRoundTrip(e); roundTrip > 0 {
+		request, cancel := context.WithDeadline(ctx, began.Add(roundTrip/2))
+		defer cancel()
+		for next := ex.buffers.Finished(); !ex.isPending(digest) && request.Err() == nil; next = ex.buffers.Finished() {
+			select {
+			case <-next:
+			case <-request.Done():
+			}
+		}
+		pieces, cancel := context.WithDeadline(ctx, began.Add(2*roundTrip))
+		defer cancel()
+		if b := ex.awaitAssembled(pieces, digest); b != nil || !ex.isCertified(digest) {
+			return b
+		}
+	}
+	return ex.awaitAssembled(ctx, digest)
+}
