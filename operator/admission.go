@@ -39,6 +39,9 @@ type admission struct {
 	now     func() time.Time
 	// ahead returns the part of the waiting bytes that would be ordered before a new transaction.
 	ahead func(ns types.NamespaceID, size int) int
+	// transit returns the additional time that a transaction needs in a large committee, even if there is no backlog.
+	// The bytes that are under way for that long do not count against the limit. It may be nil.
+	transit func() time.Duration
 
 	mu sync.Mutex
 	// busy is true if, at the previous call of bytesPerSecond, more bytes were pending than the lowest possible limit
@@ -61,6 +64,7 @@ func (a *admission) admit(tx payload.Transaction) error {
 	have, least, limit := a.waiting(), min(a.block/8, minAdmittedBytes), a.block
 	if rate, known := a.bytesPerSecond(have > least); known {
 		limit = max(least, admitSeconds*rate, min(a.block, slowSeconds*rate))
+		limit += int(a.transitTime().Seconds() * float64(rate))
 	}
 	// A transaction that is larger than the limit would never be admitted during a flood, so its size is capped.
 	if have > limit && a.ahead(tx.Namespace, min(len(tx.Data), limit/2)) > limit {
@@ -69,9 +73,16 @@ func (a *admission) admit(tx payload.Transaction) error {
 	return nil
 }
 
+func (a *admission) transitTime() time.Duration {
+	if a.transit == nil {
+		return 0
+	}
+	return a.transit()
+}
+
 // bytesPerSecond returns the rate at which the chain orders this node's transactions while it has a backlog. The rate
-// is known once the chain has been busy for a second and has ordered something. A rate of zero only counts after a full
-// rateWindow, because a few large transactions can take a second even on a fast chain.
+// is known once the chain has been busy for a second plus the transit time, and has ordered something. A rate of zero
+// only counts after a full rateWindow, because a few large transactions can take a second even on a fast chain.
 func (a *admission) bytesPerSecond(busy bool) (rate int, known bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -93,7 +104,7 @@ func (a *admission) bytesPerSecond(busy bool) (rate int, known bool) {
 		a.samples = a.samples[1:]
 	}
 	span, ordered := a.spent.at-a.samples[0].at, a.spent.decided-a.samples[0].decided
-	if span < time.Second || ordered == 0 && span < rateWindow {
+	if span < min(time.Second+a.transitTime(), rateWindow) || ordered == 0 && span < rateWindow {
 		return 0, false
 	}
 	return int(float64(ordered) / span.Seconds()), true
