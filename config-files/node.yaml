@@ -44,6 +44,9 @@ keep:
   gaps: false
   # Whether to also delete the blocks that are older than `blocks`, and not only their payloads.
   prune_blocks: false
+  # Whether to also store the blobs that the stored payloads refer to, including those of earlier blocks
+  # (docs/rollups/blobs.md). Blobs can be far larger than the chain, so also set `namespaces`.
+  blobs: false
 
 # Storage in PostgreSQL instead of data_dir, which allows SQL queries (docs/services/full-node.md).
 postgres:

@@ -36,6 +36,8 @@ type Keep struct {
 	Gaps bool `yaml:"gaps"`
 	// also delete the blocks that are older than Blocks, and not only their payloads
 	PruneBlocks bool `yaml:"prune_blocks,omitempty"`
+	// also store the blobs that the retained payloads refer to
+	Blobs bool `yaml:"blobs,omitempty"`
 }
 
 // Postgres configures a PostgreSQL archive, which replaces the one in DataDir.

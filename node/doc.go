@@ -8,5 +8,6 @@
 // the others. The API only serves blocks that are stored, and a restart resumes after the last stored block.
 //
 // Run starts one goroutine for each source, one for the server, and one for the follower, which is the only writer of
-// the archive. One more verifies an archive on disk, or polls one in a database.
+// the archive's blocks. One more verifies an archive on disk, or polls one in a database. With keep.blobs, others
+// fetch the blobs of the stored blocks.
 package node

@@ -61,7 +61,11 @@ func (v *view) services() []api.Service {
 	} else if problem := v.dealings.problem.Load(); problem != nil {
 		chain.Status, chain.Reason = api.Down, *problem
 	}
-	return []api.Service{network, chain, v.archiveService()}
+	all := []api.Service{network, chain, v.archiveService()}
+	if v.blobs != nil {
+		all = append(all, v.blobs.service())
+	}
+	return all
 }
 
 // archiveService reports damage to an archive on disk, or the outage of one in a database. The database's errors are

@@ -82,6 +82,14 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		identity: api.Status{Name: cfg.Name, Version: deps.Version, Domain: deps.Trust.Domain,
 			Params: deps.Trust.Params}}
 	f.view.sources = failover.Of(failover.Options{Skip: failover.DefaultSkip}, f.sources, nil)
+	f.view.blobSources = failover.Of(failover.Options{Skip: failover.DefaultSkip}, f.sources, nil)
+	if cfg.Keep.Blobs {
+		store, ok := deps.Archive.(archive.Blobs)
+		if !ok {
+			return nil, errors.New("keep.blobs: this kind of archive cannot store blobs")
+		}
+		f.view.blobs = &blobArchiver{view: f.view, store: store, log: deps.Log}
+	}
 	f.view.dealings = newDealings(f.view)
 	f.view.progress = health.NewProgress(deps.Now)
 	registry := prometheus.NewRegistry()
@@ -96,6 +104,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		return nil, err
 	}
 	f.view.events = deps.Events
+	server.ServeBlobs(f.view)
 	server.NameNamespaces(cfg.API.NamespaceNames)
 	server.Mount(espressoapi.Routes(f.view, limits))
 	server.Mount(deps.Routes)
@@ -126,6 +135,9 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 		background.Go(func() { n.view.relayEvidence(ctx, s) })
 	}
 	background.Go(func() { n.follower.backfillDealings(ctx) })
+	if n.view.blobs != nil {
+		background.Go(func() { n.view.blobs.run(ctx) })
+	}
 	all.Go(func() error { return n.follower.run(ctx) })
 	all.Go(func() error { return n.server.Serve(ctx, listener) })
 	if err := all.Wait(); !errors.Is(err, context.Canceled) {

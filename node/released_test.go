@@ -32,6 +32,7 @@ func TestArchiveOpensDataOfEveryRelease(t *testing.T) {
 			defer a.Close()
 			checkReleasedArchive(t, r, a)
 			checkPruningOfReleasedArchive(t, r, a)
+			checkBlobsInReleasedArchive(t, a)
 		})
 		t.Run(r.Release+" in PostgreSQL", func(t *testing.T) {
 			url := pgtest.Start(t).New(t)
@@ -45,6 +46,8 @@ func TestArchiveOpensDataOfEveryRelease(t *testing.T) {
 			checkSchemaVersion(t, url, 2) // Version 0.2.0 can still open it.
 			checkPruningOfReleasedArchive(t, r, a)
 			checkSchemaVersion(t, url, 3)
+			checkBlobsInReleasedArchive(t, a)
+			checkSchemaVersion(t, url, 4)
 		})
 	}
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/rs/zerolog"
 
@@ -13,7 +15,12 @@ import (
 )
 
 // Disk is an Archive in a local directory. Only one process can open it at a time.
-type Disk struct{ store *store.Store }
+type Disk struct {
+	store    *store.Store
+	blobDir  string
+	cursor   sync.Mutex // guards changes to the blob cursor
+	creating sync.Mutex // guards the creation of directories in blobDir
+}
 
 var _ Archive = (*Disk)(nil)
 
@@ -24,7 +31,7 @@ func OpenDisk(dir string, log zerolog.Logger, fatal func(error)) (*Disk, error) 
 	if err != nil {
 		return nil, fmt.Errorf("open the archive in %s: %w", dir, err)
 	}
-	return &Disk{s}, nil
+	return &Disk{store: s, blobDir: filepath.Join(dir, blobDirName)}, nil
 }
 
 // Close implements Archive.

@@ -15,9 +15,12 @@ import (
 //go:embed migrations/*.sql
 var migrations embed.FS
 
-// partialSchema is the version of a database that lacks old blocks, which version 0.2.0 must reject. Other databases
-// keep the previous version, so that they can still be downgraded.
-const partialSchema = 3
+// A database only gets a version above baseSchema when it needs one, so that other databases can still be downgraded.
+const (
+	baseSchema    = 2
+	partialSchema = 3 // The database lacks old blocks, so version 0.2.0 must reject it.
+	blobSchema    = 4 // The database has the tables for blobs.
+)
 
 // migrationLock is the advisory lock that is held during a migration, because several nodes may start at once.
 const migrationLock = 0x65737072657373 // "espress"
@@ -27,15 +30,15 @@ const migrationTimeout = 24 * time.Hour
 
 var errNewerSchema = errors.New("a newer release wrote the database")
 
-// migrate upgrades the schema to this release's version, with one transaction per migration.
-func (a *Archive) migrate(ctx context.Context) error {
+// migrate upgrades the schema to at least the version target, with one transaction per migration.
+func (a *Archive) migrate(ctx context.Context, target int) error {
 	files, err := migrations.ReadDir("migrations")
 	if err != nil {
 		return err
 	}
 	for done := false; !done; {
 		err := a.write(ctx, migrationTimeout, func(ctx context.Context, tx pgx.Tx) (err error) {
-			done, err = migrateOnce(ctx, tx, len(files))
+			done, err = migrateOnce(ctx, tx, target, len(files))
 			return err
 		})
 		if err != nil {
@@ -45,7 +48,7 @@ func (a *Archive) migrate(ctx context.Context) error {
 	return nil
 }
 
-func migrateOnce(ctx context.Context, tx pgx.Tx, newest int) (done bool, err error) {
+func migrateOnce(ctx context.Context, tx pgx.Tx, target, newest int) (done bool, err error) {
 	if _, err := tx.Exec(ctx, "select pg_advisory_xact_lock($1)", int64(migrationLock)); err != nil {
 		return false, err
 	}
@@ -61,7 +64,7 @@ func migrateOnce(ctx context.Context, tx pgx.Tx, newest int) (done bool, err err
 		return false, fmt.Errorf("%w: it has schema %d, and this release supports up to %d; upgrade this node",
 			errNewerSchema, version, newest)
 	}
-	if version == newest || newest == partialSchema && version == partialSchema-1 {
+	if version >= target {
 		return true, nil
 	}
 	script, err := migrations.ReadFile(fmt.Sprintf("migrations/%d.sql", version+1))

@@ -108,7 +108,7 @@ func (a *Archive) prepare(ctx context.Context) error {
 	if a.migrated.Load() {
 		return nil
 	}
-	err := a.migrate(ctx)
+	err := a.migrate(ctx, baseSchema)
 	switch {
 	case err == nil:
 		a.migrated.Store(true)
