@@ -39,7 +39,7 @@ type served struct {
 	pending []*types.Block // blocks that are not inserted yet
 }
 
-func serve(t *testing.T, e Endpoint, blocks int) *served {
+func serve(t *testing.T, e Endpoint, blocks int, changes ...func(*Server)) *served {
 	t.Helper()
 	genesis := &core.Genesis{Config: OsakaRules(7), Difficulty: new(big.Int), GasLimit: 30_000_000,
 		BaseFee: big.NewInt(1), Alloc: core.SystemContractAllocs()}
@@ -57,6 +57,9 @@ func serve(t *testing.T, e Endpoint, blocks int) *served {
 	check(t, err)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	check(t, err)
+	for _, change := range changes {
+		change(n.Server)
+	}
 	n.Server.Serve(listener)
 	return &served{Node: n, t: t, pending: chain[blocks:]}
 }

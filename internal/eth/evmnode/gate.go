@@ -37,6 +37,7 @@ type gate struct {
 	running    *httpx.Counter // requests in progress
 	sockets    *httpx.Counter // WebSocket connections
 	unread     *httpx.Unread
+	barrier    Barrier // may be nil
 }
 
 func newGate(server *rpc.Server, e Endpoint, anyHost bool, m *metrics) *gate {
@@ -134,15 +135,13 @@ func (g *gate) admit(remote string, raw []byte) (message, *rejection) {
 func (g *gate) execute(ctx context.Context, remote string, m message, out io.Writer) *rejection {
 	limited, cancel := context.WithTimeout(ctx, g.limits.Timeout)
 	defer cancel()
-	//nolint:forbidigo // The request goes to a handler in this process.
-	request, err := http.NewRequestWithContext(limited, http.MethodPost, "/", bytes.NewReader(m.encode()))
-	if err != nil {
+	serve, response, start := g.serve, newBoundedResponse(g.limits.ResponseBytes), g.now()
+	if g.barrier != nil {
+		serve = g.serveInTurn
+	}
+	if err := serve(limited, remote, m, response); err != nil {
 		return &rejection{code: codeInvalid, text: err.Error()}
 	}
-	request.RemoteAddr = remote
-	request.Header.Set("Content-Type", "application/json")
-	response, start := &boundedResponse{header: http.Header{}, limit: g.limits.ResponseBytes}, g.now()
-	g.rpc.ServeHTTP(response, request)
 	g.metrics.seconds.Observe(g.now().Sub(start).Seconds())
 	switch {
 	case errors.Is(limited.Err(), context.DeadlineExceeded):
@@ -161,12 +160,35 @@ func (g *gate) execute(ctx context.Context, remote string, m message, out io.Wri
 	return nil
 }
 
+// serve passes a message to go-ethereum.
+func (g *gate) serve(ctx context.Context, remote string, m message, out *boundedResponse) error {
+	//nolint:forbidigo // The request goes to a handler in this process.
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "/", bytes.NewReader(m.encode()))
+	if err != nil {
+		return err
+	}
+	request.RemoteAddr = remote
+	request.Header.Set("Content-Type", "application/json")
+	g.rpc.ServeHTTP(out, request)
+	return nil
+}
+
 // boundedResponse is an http.ResponseWriter that stores a body of at most limit bytes.
 type boundedResponse struct {
 	header   http.Header
 	body     bytes.Buffer
 	limit    int
 	overflow bool
+}
+
+func newBoundedResponse(limit int) *boundedResponse {
+	return &boundedResponse{header: http.Header{}, limit: limit}
+}
+
+func (b *boundedResponse) add(parts ...[]byte) {
+	for _, part := range parts {
+		_, _ = b.Write(part) // cannot fail
+	}
 }
 
 // Header returns headers that are never sent.

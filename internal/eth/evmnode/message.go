@@ -6,11 +6,12 @@ import (
 	"fmt"
 )
 
-// JSON-RPC error codes. codeLimit is defined in EIP-1474.
+// JSON-RPC error codes. The last two are defined in EIP-1474.
 const (
-	codeParse   = -32700
-	codeInvalid = -32600
-	codeLimit   = -32005
+	codeParse       = -32700
+	codeInvalid     = -32600
+	codeUnavailable = -32002
+	codeLimit       = -32005
 )
 
 // call is one JSON-RPC request.

@@ -25,6 +25,8 @@ type Settings struct {
 	PrivatePool bool
 	// Prune rejects reads of state that go-ethereum would have pruned with its default settings.
 	Prune bool
+	// CheckTransaction can reject an encoded transaction that a JSON-RPC client sends. It may be nil.
+	CheckTransaction func(raw []byte) error
 }
 
 // Node is a running chain. Its owner inserts the blocks, and closes it.

@@ -11,6 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/eth"
+	"github.com/ethereum/go-ethereum/eth/downloader"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/eth/filters"
 	"github.com/ethereum/go-ethereum/eth/tracers"
@@ -63,6 +64,11 @@ func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
 			return nil, err
 		}
 	}
+	if s.CheckTransaction != nil {
+		if err := out.offerCheckedSend(apis, s.CheckTransaction); err != nil {
+			return nil, err
+		}
+	}
 	if s.Prune {
 		if err := out.hideOldState(backend, apis); err != nil {
 			return nil, err
@@ -102,6 +108,9 @@ func (s *Server) apis(backend *eth.Ethereum, version string) []rpc.API {
 		rpc.API{Namespace: "debug", Service: noFiles{}},
 		rpc.API{Namespace: "web3", Service: web3{version}})
 	for _, api := range backend.APIs() {
+		if _, replaced := api.Service.(*downloader.DownloaderAPI); replaced && s.gate != nil {
+			continue // it would also serve SubscribeSyncStatus, which is meant for Go callers and takes a channel
+		}
 		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
 			apis = append(apis, api)
 		}

@@ -75,7 +75,12 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 		case !g.running.Acquire(client):
 			reject(g.tooManyRequests())
 		case slices.ContainsFunc(m.calls, isSubscription):
-			ok := g.forward(s, forward, m)
+			ok := true
+			if r := g.awaitAll(ctx, m); r != nil {
+				reject(r)
+			} else {
+				ok = g.forward(s, forward, m)
+			}
 			if g.running.Release(client); !ok {
 				return
 			}
