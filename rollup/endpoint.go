@@ -40,6 +40,12 @@ func openChain(cfg Config, name string, genesis *Genesis) (*evmnode.Node, error)
 		AnyHost:     anyHost,
 		Endpoint:    &cfg.RPC,
 		PrivatePool: genesis.isProtected(),
+		CheckTransaction: func(raw []byte) (err error) {
+			if genesis.Terms.Sale != nil { // a tied transaction would stay in the pool, and block its sender's account
+				_, err = decodeUntied(raw)
+			}
+			return err
+		},
 		Change: func(c *ethconfig.Config) {
 			c.TxPool.AccountSlots, c.TxPool.AccountQueue = accountSlots, accountSlots
 			c.TxPool.GlobalSlots, c.TxPool.GlobalQueue = 4*accountSlots, 4*accountSlots

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/lru"
@@ -22,6 +23,7 @@ import (
 // canonical chain until they are final. A broken promise or a crash therefore never rolls that chain back.
 type soldDeriver struct {
 	d       *deriver
+	now     func() time.Time
 	market  *market.Marketplace
 	holders *holders
 	decoder *derive.Decoder
@@ -60,6 +62,7 @@ func newSoldDeriver(d *deriver) *soldDeriver {
 	}
 	s := &soldDeriver{
 		d:        d,
+		now:      time.Now,
 		market:   marketOf(terms),
 		holders:  newHolders(d.l1, terms.Sale),
 		decoder:  derive.NewDecoder(),

@@ -106,6 +106,7 @@ func (s *soldNode) run(ctx context.Context) error {
 	if s.server != nil {
 		s.server.Serve(s.listener)
 		group.Go(func() error { return s.followPreconfers(ctx) })
+		group.Go(func() error { return s.wallet.forwardBacklog(ctx) })
 	}
 	return group.Wait()
 }
@@ -168,7 +169,7 @@ func (s *soldDeriver) takeBroken() (broken []*market.Preconfirmation, waiting bo
 
 // isLive reports whether the node has read a recent sequencer block. The caller holds mu.
 func (s *soldDeriver) isLive() bool {
-	return s.stream != nil && time.Since(time.Unix(int64(s.stream.Now()), 0)) < liveAge
+	return s.stream != nil && s.now().Sub(time.Unix(int64(s.stream.Now()), 0)) < liveAge
 }
 
 // sendPublicly adds the transactions of broken preconfirmations to the pool, so that they still execute.

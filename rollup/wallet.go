@@ -1,6 +1,7 @@
 package rollup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
-	"github.com/ethereum/go-ethereum/core"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/rpc"
 
@@ -21,10 +21,14 @@ import (
 
 // walletAPI replaces the methods of the namespace eth that a wallet uses around a transaction. The tags latest and
 // pending refer to the open block, so a client that has seen a receipt reads a state that is at least as new.
+// walletBarrier gives the same guarantee for the other methods.
 type walletAPI struct {
-	s      *soldNode
-	final  *rpc.Client // the node's first server, which only knows final blocks
-	limits RPCConfig
+	s       *soldNode
+	final   *rpc.Client // the node's first server, which only knows final blocks
+	limits  RPCConfig
+	signer  gethtypes.Signer
+	barrier *walletBarrier
+	backlog *backlog
 }
 
 func (s *soldNode) openWalletServer(endpoint *RPCConfig) error {
@@ -37,7 +41,15 @@ func (s *soldNode) openWalletServer(endpoint *RPCConfig) error {
 	if err != nil {
 		return err
 	}
-	s.server, s.wallet = server, &walletAPI{s: s, final: n.chain.Server.Client(), limits: limits}
+	s.server, s.wallet = server, &walletAPI{
+		s:       s,
+		final:   n.chain.Server.Client(),
+		limits:  limits,
+		signer:  gethtypes.LatestSigner(s.d.own().Config()),
+		barrier: &walletBarrier{s: s.soldDeriver, pool: n.chain.TxPool(), timeout: limits.Timeout / 3},
+		backlog: newBacklog(),
+	}
+	server.SetBarrier(s.wallet.barrier)
 	return errors.Join(server.Offer("eth", syncingAPI{n}), server.Offer("eth", s.wallet),
 		server.Offer("espresso", api{n}), server.Offer("espresso", promiseAPI{s}))
 }
@@ -50,7 +62,7 @@ func decodeUntied(raw []byte) (*gethtypes.Transaction, error) {
 	}
 	if _, tied := tie.Of(tx); tied {
 		return nil, errors.New("the transaction is tied to others; send them together with " +
-			"espresso_sendTiedTransactions")
+			"espresso_sendTiedTransactions, on the port for preconfirmations")
 	}
 	return tx, nil
 }
@@ -62,46 +74,51 @@ func (w *walletAPI) SendRawTransaction(ctx context.Context, raw hexutil.Bytes) (
 	if err != nil {
 		return hash, err
 	}
-	executed := func() bool { return w.s.hasExecuted(0, tx.Hash()) }
-	if w.s.show(0, tx.Hash()) != nil {
+	isShown := func() bool { return w.barrier.show(ctx, 0, tx.Hash()) != nil }
+	if isShown() {
 		return tx.Hash(), nil
 	}
-	txs := []payload.Transaction{{Namespace: w.s.node.genesis.Terms.Namespace, Data: raw}}
-	// The pool's rules on replay protection and on the total fee protect the user, so they apply here too.
-	if tx.Protected() && w.isAffordable(tx) && len(market.EncodeBody(txs)) <= market.MaxBody &&
-		w.s.forward(ctx, txs, executed) == nil {
-		w.s.sent.WithLabelValues("preconfirmed").Inc()
-		return tx.Hash(), nil
+	if len(raw) <= market.MaxBody {
+		tx = cmp.Or(w.s.decoder.Decode(raw), tx) // so that the deriver does not check the signature again
 	}
-	if err := w.checkNonce(tx); err != nil {
-		if w.s.show(0, tx.Hash()) != nil {
-			return tx.Hash(), nil
-		}
+	from, err := gethtypes.Sender(w.signer, tx)
+	if err != nil {
+		return hash, fmt.Errorf("invalid sender: %w", err)
+	}
+	path := "preconfirmed"
+	if w.preconfirm(ctx, tx) != nil {
+		path, err = "public", w.submitPublicly(ctx, from, tx, raw)
+	}
+	if isShown() { // the preconfirmation can also have arrived after the timeout
+		path, err = "preconfirmed", nil
+	}
+	if err != nil {
 		return hash, err
 	}
-	if err = w.final.CallContext(ctx, &hash, "eth_sendRawTransaction", raw); err == nil {
-		w.s.sent.WithLabelValues("public").Inc()
+	w.s.sent.WithLabelValues(path).Inc()
+	if len(w.pooled(from, tx.Nonce())) > 0 {
+		w.backlog.add(from)
 	}
-	return hash, err
+	return tx.Hash(), nil
+}
+
+var errOnlyPublic = errors.New("the transaction cannot be preconfirmed")
+
+// preconfirm forwards a transaction to the preconfer, and waits until the node has executed it.
+func (w *walletAPI) preconfirm(ctx context.Context, tx *gethtypes.Transaction) error {
+	raw, err := tx.MarshalBinary()
+	txs := []payload.Transaction{{Namespace: w.s.node.genesis.Terms.Namespace, Data: raw}}
+	// The pool's rules on replay protection and on the total fee protect the user, so they apply here too.
+	if err != nil || !tx.Protected() || !w.isAffordable(tx) || len(market.EncodeBody(txs)) > market.MaxBody {
+		return errOnlyPublic
+	}
+	return w.s.forward(ctx, txs, func() bool { return w.s.hasExecuted(0, tx.Hash()) })
 }
 
 func (w *walletAPI) isAffordable(tx *gethtypes.Transaction) bool {
 	price, _ := tx.GasFeeCap().Float64()
 	limit := w.s.node.chain.APIBackend.RPCTxFeeCap()
 	return limit == 0 || price*float64(tx.Gas())/1e18 <= limit
-}
-
-// checkNonce rejects a nonce that a preconfirmed transaction has used. The pool does not know those.
-func (w *walletAPI) checkNonce(tx *gethtypes.Transaction) error {
-	from, err := gethtypes.Sender(gethtypes.LatestSigner(w.s.d.own().Config()), tx)
-	if err != nil {
-		return fmt.Errorf("invalid sender: %w", err)
-	}
-	db, _, err := w.s.latest()
-	if err == nil && tx.Nonce() < db.GetNonce(from) {
-		err = fmt.Errorf("%w: next nonce %d, tx nonce %d", core.ErrNonceTooLow, db.GetNonce(from), tx.Nonce())
-	}
-	return err
 }
 
 // hasExecuted reports whether one of the chains has a preconfirmed or a final receipt for a transaction.
@@ -169,7 +186,9 @@ func (a promiseAPI) SendTiedTransactions(ctx context.Context, raws []hexutil.Byt
 	if size := len(market.EncodeBody(txs)); size > market.MaxBody {
 		return nil, fmt.Errorf("the transactions have %d bytes, and the limit for a tie is %d", size, market.MaxBody)
 	}
-	executed := func() bool { return a.s.hasExecuted(side, hashes[len(hashes)-1]) }
+	last := hashes[len(hashes)-1]
+	executed := func() bool { return a.s.hasExecuted(side, last) }
+	defer a.s.wallet.barrier.show(ctx, side, last)
 	if executed() {
 		return hashes, nil
 	}

@@ -105,7 +105,7 @@ func (w *walletAPI) prepare(call json.RawMessage,
 	return args.message(h, w.limits.CallGas), db, h, nil
 }
 
-// Call is eth_call. A call with block overrides uses the last final block.
+// Call is eth_call. go-ethereum executes a call with block overrides, after the barrier.
 func (w *walletAPI) Call(ctx context.Context, call json.RawMessage, at *blockTag,
 	overrides, blockOverrides *json.RawMessage) (any, error) {
 	if !at.isOpen() || blockOverrides != nil {
@@ -135,7 +135,7 @@ func (w *walletAPI) Call(ctx context.Context, call json.RawMessage, at *blockTag
 	return hexutil.Bytes(result.Return()), executionError(result.Err, result.Revert())
 }
 
-// EstimateGas is eth_estimateGas. An estimate with block overrides uses the last final block.
+// EstimateGas is eth_estimateGas. Like Call, it leaves block overrides to go-ethereum.
 func (w *walletAPI) EstimateGas(ctx context.Context, call json.RawMessage, at *blockTag,
 	overrides, blockOverrides *json.RawMessage) (any, error) {
 	if !at.isOpen() || blockOverrides != nil {

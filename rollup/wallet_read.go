@@ -74,6 +74,14 @@ func (w *walletAPI) read(ctx context.Context, at *blockTag, value func(*state.St
 	return result, db.Error()
 }
 
+// BlockNumber is eth_blockNumber. It counts the blocks of the receipts that the port has shown, and does not wait for
+// them, because wallets call it together with eth_sendRawTransaction.
+func (w *walletAPI) BlockNumber(ctx context.Context) hexutil.Uint64 {
+	newest := w.barrier.newest()
+	requestOf(ctx).saw(newest)
+	return hexutil.Uint64(newest)
+}
+
 // GetBalance is eth_getBalance.
 func (w *walletAPI) GetBalance(ctx context.Context, account common.Address, at *blockTag) (any, error) {
 	return w.read(ctx, at, func(db *state.StateDB) any { return (*hexutil.Big)(db.GetBalance(account).ToBig()) },
@@ -110,8 +118,7 @@ func (w *walletAPI) GetTransactionCount(ctx context.Context, account common.Addr
 		if at == nil || at.number != rpc.PendingBlockNumber {
 			return hexutil.Uint64(nonce)
 		}
-		pending, queued := w.s.node.chain.TxPool().ContentFrom(account)
-		for _, tx := range slices.Concat(pending, queued) { // both are sorted by nonce
+		for _, tx := range w.pooled(account, nonce) {
 			if tx.Nonce() == nonce {
 				nonce++
 			}
@@ -122,7 +129,7 @@ func (w *walletAPI) GetTransactionCount(ctx context.Context, account common.Addr
 
 // GetTransactionReceipt is eth_getTransactionReceipt. The block hash of a preconfirmed receipt is zero.
 func (w *walletAPI) GetTransactionReceipt(ctx context.Context, hash common.Hash) (any, error) {
-	p := w.s.show(0, hash)
+	p := w.barrier.show(ctx, 0, hash)
 	if p == nil {
 		return w.delegate(ctx, "eth_getTransactionReceipt", hash)
 	}
@@ -150,7 +157,10 @@ func (w *walletAPI) GetTransactionReceipt(ctx context.Context, hash common.Hash)
 
 // GetTransactionByHash is eth_getTransactionByHash. The block hash of a preconfirmed transaction is zero.
 func (w *walletAPI) GetTransactionByHash(ctx context.Context, hash common.Hash) (any, error) {
-	p := w.s.show(0, hash)
+	p := w.barrier.show(ctx, 0, hash)
+	if p == nil && w.isReplaced(hash) {
+		return json.RawMessage("null"), nil
+	}
 	if p == nil {
 		return w.delegate(ctx, "eth_getTransactionByHash", hash)
 	}
@@ -167,12 +177,13 @@ func (w *walletAPI) GetTransactionByHash(ctx context.Context, hash common.Hash) 
 			delete(out, key)
 		}
 	}
+	out["blockTimestamp"] = hexutil.Uint64(p.header.Time)
 	return out, w.describe(out, p, "gasPrice")
 }
 
 // describe adds the fields that a preconfirmed transaction and its receipt have in common.
 func (w *walletAPI) describe(out map[string]any, p *preconfirmedTx, priceKey string) error {
-	from, err := gethtypes.Sender(gethtypes.LatestSigner(w.s.d.own().Config()), p.tx)
+	from, err := gethtypes.Sender(w.signer, p.tx)
 	if err != nil {
 		return fmt.Errorf("recover the sender: %w", err)
 	}
