@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -21,6 +23,7 @@ import (
 // Client sends requests to one or more nodes, and fails over between them. Create one with New. It is safe for
 // concurrent use.
 type Client struct {
+	reservation   Reservation // nil if all submissions are free
 	urls          []nodeURL
 	group         *failover.Group[nodeURL]
 	http          *http.Client  // nil for the default
@@ -31,6 +34,8 @@ type Client struct {
 	decrypt       bool     // whether Follow delivers plaintexts
 	blobs         bool     // whether Follow delivers the transactions of blobs
 	verdicts      sync.Map // the last verdict of isStale for each nodeURL
+
+	accepted, failed atomic.Uint64 // the results of submissions
 }
 
 // Option configures a Client.
@@ -103,7 +108,8 @@ const maxResponseBytes = 192 << 20
 // It is safe to submit again, because a transaction that the node already knows counts as submitted. Success only means
 // that the node accepted the transaction. Use FinalByProof to wait until it is final.
 //
-// If the client has several nodes, Submit prefers those with a block of the last 30 seconds.
+// If the client has several nodes, Submit prefers those with a block of the last 30 seconds. See also
+// WithReservation.
 func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data []byte) (types.Hash, error) {
 	tx := payload.Transaction{Namespace: namespace, Data: data}
 	body, err := json.Marshal(schema.NewTransaction(tx))
@@ -112,9 +118,12 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 	}
 	want := tx.Hash()
 	var got schema.TxHash
-	err = c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) error {
+	err = c.tryReserved(ctx, want, len(data), func(ctx context.Context, base nodeURL, header http.Header) error {
+		ctx, cancel := context.WithTimeout(ctx, c.timeout)
+		defer cancel()
 		got = schema.TxHash{}
-		err := c.do(ctx, http.MethodPost, base, "/v0/submit/submit", body, &got)
+		request := httpx.Request{Method: http.MethodPost, Path: "/v0/submit/submit", Header: header, JSON: body}
+		err := c.exchange(ctx, base, request, io.Discard, &got)
 		var known *Error
 		if errors.As(err, &known) && (known.Answer.Reason == string(mempool.Duplicate) ||
 			known.Answer.Reason == string(mempool.Decided)) {
@@ -258,7 +267,9 @@ func (c *Client) open(ctx context.Context, base nodeURL, request httpx.Request) 
 	if request.JSON != nil {
 		// A nil header is not sent, but it lets net/http retry if an idle connection was closed. That is safe, because
 		// submitting a transaction is idempotent.
-		request.Header = http.Header{"Idempotency-Key": nil}
+		header := http.Header{"Idempotency-Key": nil}
+		maps.Copy(header, request.Header)
+		request.Header = header
 	}
 	response, err := httpx.Open(ctx, c.http, request)
 	if err != nil {

@@ -1,6 +1,6 @@
 # An alt-DA server for an OP Stack chain (docs/rollups/op-stack.md). Start it with
 #   espresso altda --config altda.yaml
-# Relative paths are relative to this file. The server holds no key. An unknown key is an error.
+# Relative paths are relative to this file. An unknown key is an error.
 
 # The address for op-batcher and op-node, /healthz and /metrics. The server has no authentication, so keep it on a
 # private network.
@@ -28,7 +28,7 @@ l1_rpc:
 # l1_rpc.
 # stake_table: genesis-table.json
 
-# The directory in which the genesis stake table is saved.
+# The directory in which the genesis stake table and the payments for a reservation are saved.
 data_dir: altda-data
 
 # The maximum size of an input, in bytes. Operators have their own limit, which is max_transaction_bytes in
@@ -44,3 +44,13 @@ timeout: 1m
 
 # The log level: trace, debug, info, warn or error.
 log_level: info
+
+# An optional reserved rate for the inputs (docs/rollups/reservations.md).
+# reservation:
+#   operators: [http://127.0.0.1:8770, http://127.0.0.1:8771] # The APIs of the operators to buy from.
+#   kb_per_second: 20 # The rate to hold at each of those operators.
+#   term: 10m # How far ahead the rate is paid, from 10s to 1h. It is renewed when half of that is left.
+#   keystore: keys/reservation.json # The keystore of the account that pays, and that signs the submissions.
+#   password_file: keys/reservation.password # The file with the keystore's password.
+#   max_price_per_mb_gwei: 1000 # The highest price to accept. `espresso client offers` shows the prices.
+#   limit_gwei: 100000000 # The most to ever pay all operators together. With 0, only free rates are used.

@@ -1,9 +1,11 @@
 package rollup
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/client/reservation"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -26,6 +28,8 @@ type Config struct {
 	Account poster.Settings `yaml:"account"`
 	// Preconfirmations only applies to a rollup that sells sequencing rights.
 	Preconfirmations PreconfirmationConfig `yaml:"preconfirmations"`
+	// Reservation is the rate that `espresso rollup run` buys. Open only uses it through Sources.Nodes.
+	Reservation reservation.Settings `yaml:"reservation,omitempty"`
 }
 
 // RPCConfig controls who can use the node's JSON-RPC endpoint, and how much. A zero field means its default.
@@ -44,7 +48,8 @@ func DefaultConfig() Config {
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
 	if err := configfile.Load(path, "config-files/rollup.yaml", &c, c.Validate, &c.Genesis, &c.DataDir,
-		&c.Deployment, &c.Account.Keystore, &c.Account.PasswordFile); err != nil {
+		&c.Deployment, &c.Account.Keystore, &c.Account.PasswordFile,
+		&c.Reservation.Keystore, &c.Reservation.PasswordFile); err != nil {
 		return Config{}, err
 	}
 	return c, nil
@@ -76,5 +81,5 @@ func (c *Config) Validate() error {
 	if c.HasAccount() {
 		c.Account.Check(&faults)
 	}
-	return faults.Err()
+	return errors.Join(faults.Err(), c.Reservation.Validate())
 }

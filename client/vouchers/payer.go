@@ -1,11 +1,16 @@
 package vouchers
 
 import (
+	"errors"
 	"fmt"
+	"math"
 	"sync"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
+
+// ErrLimit means that a payment would exceed the payer's spending limit.
+var ErrLimit = errors.New("the spending limit is reached")
 
 // Payer signs the vouchers of one account. It is safe for concurrent use.
 type Payer struct {
@@ -44,6 +49,11 @@ func (p *Payer) Account() Account { return p.account }
 // Pay returns a voucher for gwei more than the payee reports to have received. A voucher that never arrived therefore
 // costs nothing. The error wraps ErrInvalid if the payee reports more than this account has signed.
 func (p *Payer) Pay(payee types.Address, has Received, gwei uint64) (*Voucher, error) {
+	return p.PayWithin(math.MaxUint64, payee, has, gwei)
+}
+
+// PayWithin is like Pay, but the error wraps ErrLimit if the voucher would raise SignedGwei above limitGwei.
+func (p *Payer) PayWithin(limitGwei uint64, payee types.Address, has Received, gwei uint64) (*Voucher, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	self, signed := p.account.Address(), p.signed[payee]
@@ -57,6 +67,9 @@ func (p *Payer) Pay(payee types.Address, has Received, gwei uint64) (*Voucher, e
 	}
 	v := &Voucher{Payee: payee, TotalGwei: has.TotalGwei + gwei}
 	if v.TotalGwei > signed {
+		if sum := p.sum() - signed + v.TotalGwei; sum > limitGwei {
+			return nil, fmt.Errorf("%w: the payments would total %d of %d gwei", ErrLimit, sum, limitGwei)
+		}
 		record := Record{Contract: p.contract, Payer: self, Payee: payee, Received: Received{TotalGwei: v.TotalGwei}}
 		if err := p.ledger.write(record); err != nil {
 			return nil, err
@@ -74,6 +87,11 @@ func (p *Payer) Pay(payee types.Address, has Received, gwei uint64) (*Voucher, e
 func (p *Payer) SignedGwei() (sum uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.sum()
+}
+
+// sum implements SignedGwei. The caller must hold mu.
+func (p *Payer) sum() (sum uint64) {
 	for _, total := range p.signed {
 		sum += total
 	}

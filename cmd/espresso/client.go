@@ -34,7 +34,7 @@ func clientCommand() *cli.Command {
 		Description: clientHelp,
 		Subcommands: []*cli.Command{
 			clientSubmitCommand(), clientGetCommand(), clientWatchCommand(), clientVerifyCommand(),
-			clientTableCommand(), clientFinalCommand(), clientRandomnessCommand(),
+			clientTableCommand(), clientFinalCommand(), clientRandomnessCommand(), clientOffersCommand(),
 		},
 	}
 }
@@ -71,10 +71,12 @@ func clientExit(err error) error {
 	}
 }
 
-func dialNodes(c *cli.Context) (*client.Client, error) {
-	node, err := client.New(c.StringSlice("url"), client.WithTimeout(c.Duration("timeout")),
+func dialNodes(c *cli.Context) (*client.Client, error) { return dialURLs(c, c.StringSlice("url")) }
+
+func dialURLs(c *cli.Context, urls []string, options ...client.Option) (*client.Client, error) {
+	node, err := client.New(urls, append(options, client.WithTimeout(c.Duration("timeout")),
 		// A failure to print a notice is no reason to stop the request.
-		client.WithNotice(func(err error) { _, _ = fmt.Fprintln(c.App.ErrWriter, err) }))
+		client.WithNotice(func(err error) { _, _ = fmt.Fprintln(c.App.ErrWriter, err) }))...)
 	if err != nil {
 		return nil, clientRefused("--url: %w", err)
 	}
@@ -103,7 +105,7 @@ func clientSubmitCommand() *cli.Command {
 			&cli.StringFlag{Name: "file", Usage: "`FILE` with the transaction's bytes; - reads standard input"},
 			&cli.DurationFlag{Name: "wait", Usage: "Wait up to this long until the transaction is decided, and print " +
 				"its height; with --encrypt, also until it is decrypted"},
-		}, encryptFlags()...)...),
+		}, append(encryptFlags(), reservationFlags()...)...)...),
 		Action: clientSubmit,
 	}
 }
@@ -113,10 +115,10 @@ func clientSubmit(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	node, err := dialNodes(c)
-	if err != nil {
-		return err
-	}
+	return withSubmitter(c, func(node *client.Client) error { return submitData(c, node, data) })
+}
+
+func submitData(c *cli.Context, node *client.Client, data []byte) error {
 	if c.Bool("encrypt") {
 		return clientSubmitEncrypted(c, node, data)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/internal/app/altda"
 	"github.com/espresso-avs/espresso/internal/app/attendance"
+	"github.com/espresso-avs/espresso/internal/app/buyer"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
@@ -152,18 +153,19 @@ func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 // configTypes returns the type into which each configuration file is decoded.
 func configTypes() map[string]any {
 	return map[string]any{
-		"aggregator.yaml": aggregator.Config{},
-		"altda.yaml":      altda.Config{},
-		"builder.yaml":    builders.Config{},
-		"cocoa.yaml":      cocoa.Config{},
-		"deploy.yaml":     deployconfig.Config{},
-		"deployment.json": deploy.Deployment{},
-		"devnet.yaml":     devnet.Config{},
-		"node.yaml":       node.Config{},
-		"operator.yaml":   operator.Config{},
-		"preconfer.yaml":  preconfer.Config{},
-		"rollup.yaml":     rollup.Config{},
-		"signer.yaml":     daemon.SignerConfig{},
-		"slasher.yaml":    slasher.Config{},
+		"aggregator.yaml":  aggregator.Config{},
+		"altda.yaml":       altda.Config{},
+		"builder.yaml":     builders.Config{},
+		"cocoa.yaml":       cocoa.Config{},
+		"deploy.yaml":      deployconfig.Config{},
+		"deployment.json":  deploy.Deployment{},
+		"devnet.yaml":      devnet.Config{},
+		"node.yaml":        node.Config{},
+		"operator.yaml":    operator.Config{},
+		"preconfer.yaml":   preconfer.Config{},
+		"reservation.yaml": buyer.Config{},
+		"rollup.yaml":      rollup.Config{},
+		"signer.yaml":      daemon.SignerConfig{},
+		"slasher.yaml":     slasher.Config{},
 	}
 }

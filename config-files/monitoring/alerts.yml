@@ -412,3 +412,29 @@ groups:
           description: >-
             op-node cannot continue past an input that it cannot read. The server's log has the cause. If the block is
             pruned, add a full node that keeps your namespace to `operators` (docs/rollups/op-stack.md).
+  - name: espresso-reservation
+    rules:
+      - alert: EspressoReservationLapsed
+        expr: espresso_reservation_active_operators == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no reserved rate"
+          description: >-
+            It submits free data, which a flood can delay or lock out. Request /healthz for the reason.
+      - alert: EspressoReservationDegraded
+        expr: espresso_reservation_failing_operators > 0 or rate(espresso_reservation_fallbacks_total[2m]) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "An operator does not renew or serve the reservation of {{ $labels.instance }}"
+          description: >-
+            Check the log before the term ends, or before the other operators fail too.
+      - alert: EspressoReservationNearLimit
+        expr: espresso_reservation_spent_gwei / espresso_reservation_limit_gwei > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has spent {{ $value | humanizePercentage }} of reservation.limit_gwei"
+          description: >-
+            It stops renewing at the limit. Raise the limit, and check the deposit.

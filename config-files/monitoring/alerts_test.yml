@@ -516,3 +516,29 @@ tests:
       - expr: count(ALERTS{alertname="EspressoAltDAReadsFail", alertstate="firing"})
         eval_time: 30m
         exp_samples: [{value: 1}]
+  - name: a reservation reaches its limit and lapses
+    interval: 1m
+    input_series:
+      - {series: espresso_reservation_active_operators, values: '2x10 0x10'}
+      - {series: espresso_reservation_failing_operators, values: '0x10 2x10'}
+      - {series: espresso_reservation_spent_gwei, values: '0+10x10 100x10'}
+      - {series: espresso_reservation_limit_gwei, values: '100x21'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoReservationLapsed", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoReservationLapsed", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoReservationDegraded", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoReservationDegraded", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoReservationNearLimit", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoReservationNearLimit", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{value: 1}]

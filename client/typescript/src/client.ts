@@ -1,11 +1,12 @@
 // An HTTP client that fails over between nodes and verifies their data.
 import { separatorOf } from "./block.js";
-import { parseJSON, toBase64, type Integer } from "./bytes.js";
+import { fromTagged, parseJSON, toBase64, type Integer } from "./bytes.js";
 import { Decrypter, type DecryptedNamespace } from "./decrypter.js";
 import { maxEncoded, TooLargeError } from "./encoding.js";
 import { encrypt, isCiphertext, type EncryptionKey, type Scope } from "./encrypted.js";
 import { fetchEncryptionKey, finalHeader, firstKeyEpoch, NoEncryptionKeyError } from "./encryptionkey.js";
 import { nodeBase, redact, scrub, send } from "./http.js";
+import type { Reservation, ReservedRequest } from "./reservation.js";
 import { NotYetKnownError, ProofError, transactionName, type Verifier, type VerifiedNamespace } from "./verifier.js";
 import type { Error as Refusal, NamespaceData, NamespaceProof, PayloadData, TransactionData } from "./types.js";
 
@@ -31,6 +32,8 @@ export interface Options {
   maxAgeMs?: number; // `encrypt` rejects a node whose latest block is older than this; 0 turns the check off
   // `follow` yields plaintexts, like `followDecrypted`. All readers of a namespace must use the same value.
   decrypt?: boolean;
+  // Submissions go to its operators. If none of them accepts one, it goes to this client's nodes as free data.
+  reservation?: Reservation | null;
 }
 
 // The verified encryption keys of each verifier. An undefined value means that the epoch has no key.
@@ -42,7 +45,7 @@ const scopeOf = (v: Verifier, namespace: Integer | bigint): Scope => ({
   fair: false,
 });
 
-const pause = (ms: number, signal?: AbortSignal) =>
+export const pause = (ms: number, signal?: AbortSignal) =>
   new Promise<void>((done, fail) => {
     signal?.throwIfAborted();
     const end = () => (clearTimeout(timer), fail(signal!.reason));
@@ -67,6 +70,7 @@ export class Client {
       fetch: globalThis.fetch,
       maxAgeMs: 3_600_000,
       decrypt: false,
+      reservation: null,
       ...options,
     };
   }
@@ -75,12 +79,12 @@ export class Client {
   async submit(namespace: Integer | bigint, data: Uint8Array): Promise<string> {
     const name = transactionName(namespace, data);
     const body = `{"namespace": ${BigInt(namespace)}, "payload": "${toBase64(data)}"}`;
-    await this.ask(async (url) => {
+    await this.askReserved(fromTagged("TX", name), data.length, async (url, headers) => {
       try {
         await this.do(url, "/v0/submit/submit", {
           method: "POST",
           body,
-          headers: { "content-type": "application/json" },
+          headers: { ...headers, "content-type": "application/json" },
         });
       } catch (err) {
         if (!(err instanceof NodeError) || !["tx_duplicate", "tx_decided"].includes(err.reason)) throw err;
@@ -264,27 +268,47 @@ export class Client {
     throw worst;
   }
 
-  private async do<T>(url: string, path: string, init: RequestInit = {}): Promise<T> {
-    const response = await send(this.options.fetch, url, path, {
-      ...init,
-      signal: AbortSignal.timeout(this.options.timeoutMs),
-    });
-    const text = await response.text();
-    if (response.ok) return parseJSON<T>(text);
-    let failure: Partial<Refusal> = {};
+  // Like `ask`, but first tries the operators of the reservation. The request carries `size` bytes with this hash.
+  private async askReserved<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>): Promise<T> {
     try {
-      failure = parseJSON<Partial<Refusal>>(text);
-    } catch {
-      // the body is not a node's error object
+      if (this.options.reservation) return await this.options.reservation.send(hash, size, request);
+    } catch (err) {
+      this.options.notice(err);
     }
-    throw new NodeError(
-      redact(url),
-      response.status,
-      failure.reason ?? "unknown",
-      scrub(String(failure.hint ?? "Is this the URL of a node?"), url),
-      scrub(String(failure.error ?? response.statusText), url),
-    );
+    return this.ask((url) => request(url, {}));
   }
+
+  private do<T>(url: string, path: string, init: RequestInit = {}): Promise<T> {
+    return requestJSON<T>(this.options, url, path, init);
+  }
+}
+
+/** Returns a node's JSON response. Throws a NodeError if the node rejects the request. */
+export async function requestJSON<T>(
+  options: { fetch: typeof fetch; timeoutMs: number },
+  url: string,
+  path: string,
+  init: RequestInit = {},
+): Promise<T> {
+  const response = await send(options.fetch, url, path, {
+    ...init,
+    signal: AbortSignal.timeout(options.timeoutMs),
+  });
+  const text = await response.text();
+  if (response.ok) return parseJSON<T>(text);
+  let failure: Partial<Refusal> = {};
+  try {
+    failure = parseJSON<Partial<Refusal>>(text);
+  } catch {
+    // the body is not a node's error object
+  }
+  throw new NodeError(
+    redact(url),
+    response.status,
+    failure.reason ?? "unknown",
+    scrub(String(failure.hint ?? "Is this the URL of a node?"), url),
+    scrub(String(failure.error ?? response.statusText), url),
+  );
 }
 
 // Reports whether a node rejected the request itself. A response without a reason may be from a proxy, so another node

@@ -5,6 +5,8 @@ export type { DropReason, EncryptionKey } from "./encrypted.js";
 export { NoEncryptionKeyError } from "./encryptionkey.js";
 export { maxEncoded, TooLargeError } from "./encoding.js";
 export { latestCheckpoint, type Deployment, type EthereumOptions, type TrustedCheckpoint } from "./ethereum.js";
+export { fileStore, type PaymentStore } from "./payments.js";
+export { Reservation, type ReservationSettings, type ReservationStatus } from "./reservation.js";
 export { tieAccessList, type Leg } from "./tie.js";
 export type * as api from "./types.js";
 export { NotYetKnownError, ProofError, transactionName, Verifier, type VerifiedNamespace } from "./verifier.js";

@@ -1,8 +1,10 @@
 package altda
 
 import (
+	"errors"
 	"time"
 
+	"github.com/espresso-avs/espresso/client/reservation"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/configfile"
@@ -22,6 +24,8 @@ type Config struct {
 	MaxRequests   int               `yaml:"max_requests"`
 	Timeout       time.Duration     `yaml:"timeout"`
 	LogLevel      string            `yaml:"log_level"`
+
+	Reservation reservation.Settings `yaml:"reservation,omitempty"`
 }
 
 // DefaultConfig returns the values of the keys that a file may omit.
@@ -39,7 +43,8 @@ func DefaultConfig() Config {
 // LoadConfig reads and validates a configuration file.
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
-	err := configfile.Load(path, "config-files/altda.yaml", &c, c.Validate, &c.DataDir, &c.Deployment, &c.Table)
+	err := configfile.Load(path, "config-files/altda.yaml", &c, c.Validate, &c.DataDir, &c.Deployment, &c.Table,
+		&c.Reservation.Keystore, &c.Reservation.PasswordFile)
 	return c, err
 }
 
@@ -63,5 +68,6 @@ func (c *Config) Validate() error {
 	faults.Check(c.MaxRequests > 0, "max_requests: must be positive")
 	faults.Check(c.Timeout > 0, "timeout: must be positive, for example 1m")
 	faults.LogLevel(c.LogLevel)
-	return faults.Err()
+	faults.Check(!c.ReadOnly || !c.Reservation.Enabled(), "reservation: remove it, because read_only is set")
+	return errors.Join(faults.Err(), c.Reservation.Validate())
 }

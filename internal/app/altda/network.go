@@ -28,6 +28,7 @@ var (
 type network struct {
 	nodes    *failover.Group[*client.Client]
 	verifier *client.Verifier
+	reserved *client.Client // submits through the reservation; nil if there is none
 }
 
 // tryEach calls try for one node after another until it succeeds, and otherwise returns every node's error. Each node
@@ -54,11 +55,11 @@ func (n *network) put(ctx context.Context, timeout time.Duration, ns types.Names
 	error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	for {
+	for retry := false; ; {
 		var out commitment
 		errs := n.tryEach(ctx, timeout, func(ctx context.Context, node *client.Client) error {
-			hash, err := node.Submit(ctx, ns, input)
-			if err != nil {
+			hash, err := n.submit(ctx, node, retry, ns, input)
+			if retry = true; err != nil {
 				return err
 			}
 			final, err := node.FinalByProof(ctx, n.verifier, hash)
@@ -76,6 +77,21 @@ func (n *network) put(ctx context.Context, timeout time.Duration, ns types.Names
 			return out, fmt.Errorf("store the input: %w", errors.Join(errs...))
 		}
 	}
+}
+
+// submit sends an input through the reservation, or else to node. A retry does both, because a seller may have
+// accepted the input and then dropped it.
+func (n *network) submit(ctx context.Context, node *client.Client, retry bool, ns types.NamespaceID,
+	input []byte) (types.Hash, error) {
+	if n.reserved != nil {
+		if hash, err := n.reserved.Submit(ctx, ns, input); err == nil {
+			if retry {
+				_, _ = node.Submit(ctx, ns, input) // A node that rejects free data can still serve the proof.
+			}
+			return hash, nil
+		}
+	}
+	return node.Submit(ctx, ns, input)
 }
 
 func isTooLarge(err error) bool {

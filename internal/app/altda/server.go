@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/internal/app/buyer"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -33,6 +34,7 @@ type Server struct {
 	now     func() time.Time
 	metrics *metrics
 	status  status
+	buyer   *buyer.Buyer // nil without a reservation
 }
 
 // New creates a server that accepts only what the verifier can verify. It does not contact any node.
@@ -50,6 +52,14 @@ func New(cfg Config, verifier *client.Verifier, log zerolog.Logger, now func() t
 	return s, nil
 }
 
+// UseReservation makes the server submit through a reservation, unless b is nil. Call it before Run.
+func (s *Server) UseReservation(b *buyer.Buyer) (err error) {
+	if s.buyer = b; b != nil {
+		s.network.reserved, err = client.New(s.cfg.Operators, b.Option())
+	}
+	return err
+}
+
 // Run serves requests until ctx ends, and closes the listener.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	limits := httpx.ServerOptions{ClientConns: clientConnections, Grace: shutdownGrace}
@@ -63,13 +73,13 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 }
 
 func (s *Server) routes() http.Handler {
-	put, check := s.handler("put", s.put), health.Check(s.problems)
+	put, check := s.handler("put", s.put), health.All(s.problems, s.buyer.Problems)
 	mux := http.NewServeMux()
 	mux.Handle("POST /put", put)
 	mux.Handle("POST /put/{commitment...}", put)
 	mux.Handle("GET /get/{commitment}", s.handler("get", s.get))
 	mux.Handle("GET /healthz", check)
-	mux.Handle("GET /metrics", check.Metrics(s.metrics.collectors()...))
+	mux.Handle("GET /metrics", check.Metrics(append(s.metrics.collectors(), s.buyer.Metrics()...)...))
 	return mux
 }
 

@@ -6,7 +6,9 @@ import (
 	"os"
 	"time"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/altda"
 	"github.com/espresso-avs/espresso/node"
 )
@@ -46,7 +48,27 @@ func runAltDA(ctx context.Context, r *Runner, cfg altda.Config) error {
 	if err != nil {
 		return err
 	}
+	if err := reserveForAltDA(ctx, r, &cfg, trust.Domain, server); err != nil {
+		return err
+	}
 	log.Info().Str("url", "http://"+listener.Addr().String()).Msg("alt-DA server started")
 	r.Started()
 	return server.Run(ctx, listener)
+}
+
+// reserveForAltDA gives the server its reservation. With a stake table file, it knows no contract to pay with.
+func reserveForAltDA(ctx context.Context, r *Runner, cfg *altda.Config, domain types.Domain,
+	server *altda.Server) (err error) {
+	d := &deploy.Deployment{ChainID: domain.ChainID}
+	copy(d.EspressoAVS[:], domain.AVS[:])
+	if cfg.Table == "" {
+		if d, err = deploy.Load(cfg.Deployment); err != nil {
+			return err
+		}
+	}
+	b, err := r.openReservation(ctx, cfg.Reservation, cfg.DataDir, d)
+	if err != nil {
+		return err
+	}
+	return server.UseReservation(b)
 }

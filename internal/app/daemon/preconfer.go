@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/avs/signer"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/buyer"
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
@@ -35,6 +36,7 @@ type preconferService struct {
 	settings rollup.PreconferSettings
 	bidder   preconfer.Bidder
 	eth      *Ethereum
+	buyer    *buyer.Buyer
 }
 
 // Preconfer runs the service of a buyer of sequencing rights, including a node for each of its rollups.
@@ -63,6 +65,9 @@ func (s *preconferService) load() error {
 		cfg, err := rollup.LoadConfig(path)
 		if err != nil {
 			return err
+		}
+		if cfg.Reservation.Enabled() {
+			return fmt.Errorf("rollups: move the reservation from %s to the preconfer's own configuration", path)
 		}
 		genesis, err := rollup.LoadGenesis(cfg.Genesis)
 		if err != nil {
@@ -132,15 +137,18 @@ func (s *preconferService) run(ctx context.Context, r *Runner, listener net.List
 	if err := s.connect(ctx, eth); err != nil {
 		return err
 	}
+	if s.buyer, err = r.openReservation(ctx, s.cfg.Reservation, s.cfg.DataDir, eth.Deployment); err != nil {
+		return err
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	// Each node waits after it has been opened, because the preconfer must be attached before the node runs.
 	opened, attached := make(chan *rollup.Node, len(s.cfg.Rollups)), make(chan struct{})
 	for _, path := range s.cfg.Rollups {
 		group.Go(func() error {
-			return runRollup(ctx, path, func(n *rollup.Node) {
+			return runRollup(ctx, path, rollupHost{buyer: s.buyer, opened: func(n *rollup.Node) {
 				opened <- n
 				<-attached
-			})
+			}})
 		})
 	}
 	group.Go(func() error {
@@ -171,7 +179,7 @@ func (s *preconferService) serve(ctx context.Context, r *Runner, p *rollup.Preco
 	account := s.bidder.Poster
 	r.AddCheck(p.Problems, health.FromError("ethereum", account.Health))
 	bidding := r.AddJob("preconfer", "round of bidding", health.L1Timeout)
-	r.ServeHealth(append(p.Metrics(), account.Metric())...)
+	r.ServeHealth(append(slices.Concat(p.Metrics(), s.buyer.Metrics()), account.Metric())...)
 	r.Log.Info().Stringer("account", account.Address()).Str("url", httpx.Redact(s.cfg.API.URL)).
 		Msg("preconfer started")
 	return runAll(ctx, p.Run, account.Run, func(ctx context.Context) error { return s.bid(ctx, bidding) },

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -17,17 +18,24 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/internal/app/buyer"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
 // Rollup runs a node of an EVM rollup.
 func Rollup(ctx context.Context, config string) error {
-	return runRollup(ctx, config, func(*rollup.Node) {})
+	return runRollup(ctx, config, rollupHost{opened: func(*rollup.Node) {}})
 }
 
-// runRollup implements Rollup. It calls opened just before the node starts to run.
-func runRollup(ctx context.Context, config string, opened func(*rollup.Node)) error {
+// rollupHost connects a rollup node to the service that runs it.
+type rollupHost struct {
+	opened func(*rollup.Node) // It is called just before the node starts to run.
+	buyer  *buyer.Buyer       // The node uses this reservation if it has none of its own. It may be nil.
+}
+
+// runRollup implements Rollup.
+func runRollup(ctx context.Context, config string, host rollupHost) error {
 	cfg, err := rollup.LoadConfig(config)
 	if err != nil {
 		return err
@@ -38,12 +46,11 @@ func runRollup(ctx context.Context, config string, opened func(*rollup.Node)) er
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
 	return Run(ctx, KindRollup, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
-		return startRollup(ctx, r, cfg, genesis, opened)
+		return startRollup(ctx, r, cfg, genesis, host)
 	})
 }
 
-func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rollup.Genesis,
-	opened func(*rollup.Node)) error {
+func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rollup.Genesis, host rollupHost) error {
 	log := r.Log
 	deployment, err := deploy.Load(cfg.Deployment)
 	if err != nil {
@@ -57,8 +64,12 @@ func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rol
 	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
+	own, err := r.openReservation(ctx, cfg.Reservation, cfg.DataDir, deployment)
+	if err != nil {
+		return err
+	}
 	from := rollup.Sources{Log: log}
-	if from.Nodes, err = client.New(cfg.Operators, client.WithNotice(func(err error) {
+	if from.Nodes, err = client.New(cfg.Operators, cmp.Or(own, host.buyer).Option(), client.WithNotice(func(err error) {
 		log.Warn().Err(err).Msg("failed to read from the sequencer")
 	})); err != nil {
 		return err
@@ -84,12 +95,12 @@ func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rol
 		chainID := genesis.Ethereum.Config.ChainID.Uint64()
 		r.monitor(ctx, gatewayDependency, monitorInterval, checkRollupNode(from.Gateway, chainID))
 	}
-	return serveRollup(ctx, r, &cfg, genesis, from, opened)
+	return serveRollup(ctx, r, &cfg, genesis, from, host.opened, own)
 }
 
 // serveRollup opens a rollup node, and runs it with its health endpoint. It returns nil if ctx is canceled.
 func serveRollup(ctx context.Context, r *Runner, cfg *rollup.Config, genesis *rollup.Genesis,
-	from rollup.Sources, opened func(*rollup.Node)) error {
+	from rollup.Sources, opened func(*rollup.Node), reservation *buyer.Buyer) error {
 	if _, err := Await(ctx, r.Log, Dependency{"chain", "the state sync (sync_from)"}, func() (any, error) {
 		return nil, rollup.SyncState(ctx, *cfg, genesis, from)
 	}); err != nil {
@@ -107,7 +118,7 @@ func serveRollup(ctx context.Context, r *Runner, cfg *rollup.Config, genesis *ro
 	if address := node.WalletAddress(); address != "" {
 		log.Info().Str("rpc", "http://"+address).Msg("serving preconfirmed receipts to wallets")
 	}
-	metrics := r.watchStandby(ctx, cfg, genesis)
+	metrics := slices.Concat(r.watchStandby(ctx, cfg, genesis), node.SubmissionMetrics(), reservation.Metrics())
 	r.Started()
 	return runAll(ctx, func(ctx context.Context) error {
 		node.ServeHealth(ctx, r.Health(), metrics...)

@@ -29,6 +29,7 @@ type Runner struct {
 	waiting atomic.Pointer[health.Problem] // The reason why the service has not started yet.
 	routes  atomic.Pointer[http.Handler]   // This is nil until Serve is called.
 	started atomic.Bool
+	startup chan struct{} // This is closed when started is set.
 
 	mu     sync.Mutex // mu guards checks.
 	checks []health.Check
@@ -39,7 +40,7 @@ type Runner struct {
 // it calls Serve or Started. After that, its errors become RuntimeErrors unless the user must fix them.
 func Run(ctx context.Context, kind Kind, address string, log zerolog.Logger,
 	service func(context.Context, *Runner) error) error {
-	r := &Runner{Log: log, kind: kind}
+	r := &Runner{Log: log, kind: kind, startup: make(chan struct{})}
 	running, stop := context.WithCancel(health.OnWaiting(ctx, func(p health.Problem) { r.waiting.Store(&p) }))
 	defer stop()
 	health.Waiting(running, reasonStarting, errOpening)
@@ -75,7 +76,11 @@ func Run(ctx context.Context, kind Kind, address string, log zerolog.Logger,
 func (r *Runner) Listener() net.Listener { return r.port.lend() }
 
 // Started marks the end of the startup of a service that uses Listener.
-func (r *Runner) Started() { r.started.Store(true) }
+func (r *Runner) Started() {
+	if !r.started.Swap(true) {
+		close(r.startup)
+	}
+}
 
 // Serve marks the end of the startup, and serves the given routes from now on. It may be called again.
 func (r *Runner) Serve(routes http.Handler) {

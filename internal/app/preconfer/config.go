@@ -3,6 +3,7 @@
 package preconfer
 
 import (
+	"errors"
 	"math/big"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/client/reservation"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/rollup/preconf"
 )
@@ -27,6 +29,8 @@ type Config struct {
 	Builder  BuilderConfig   `yaml:"builder"`
 	Poll     time.Duration   `yaml:"poll"`
 	LogLevel string          `yaml:"log_level"`
+	// Reservation is shared by the preconfer and its rollup nodes.
+	Reservation reservation.Settings `yaml:"reservation,omitempty"`
 }
 
 // APIConfig states where nodes reach the preconfer.
@@ -54,7 +58,7 @@ func LoadConfig(path string) (Config, error) {
 	c := Config{DataDir: "preconfer-data", Builder: BuilderConfig{After: time.Second}, Poll: 2 * time.Second,
 		LogLevel: "info"}
 	if err := configfile.Load(path, "config-files/preconfer.yaml", &c, c.Validate, &c.DataDir, &c.Account.Keystore,
-		&c.Account.PasswordFile); err != nil {
+		&c.Account.PasswordFile, &c.Reservation.Keystore, &c.Reservation.PasswordFile); err != nil {
 		return Config{}, err
 	}
 	for i := range c.Rollups {
@@ -94,7 +98,7 @@ func (c *Config) Validate() error {
 		"builder: after, gwei_per_kib and limit_gwei must be positive if url is set")
 	errs.Check(c.Poll > 0, "poll: must be a positive duration such as 2s")
 	errs.LogLevel(c.LogLevel)
-	return errs.Err()
+	return errors.Join(errs.Err(), c.Reservation.Validate())
 }
 
 // CoverGwei returns Cover and MaxLoss of a valid configuration in gwei.

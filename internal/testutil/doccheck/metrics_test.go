@@ -151,6 +151,7 @@ func programOf(dir string) string {
 		{"operator", "Operator"}, {"aggregator", "Aggregator"}, {"slashing", "Slasher"}, {"node", "Full node"},
 		{"rollup", "Rollup node"}, {"internal/eth/evmnode", "Rollup node"}, {"internal/app/altda", "Alt-DA server"},
 		{"internal/app/bridge", "Attester"}, {"avs/poster", "Services that send transactions"},
+		{"internal/app/buyer", "Rollup node, preconfer and alt-DA server"},
 	} {
 		if strings.HasPrefix(dir, p[0]) {
 			return p[1]
