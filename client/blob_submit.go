@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -51,8 +52,12 @@ func (c *Client) SubmitPackedBlob(ctx context.Context, v *Verifier, ns types.Nam
 		return nil, errNoEpochLength
 	}
 	var at *schema.OrderedBlob
-	err := c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) (err error) {
-		if at, err = c.uploadBlob(ctx, base, ns, data); err != nil || v == nil {
+	var hash types.Hash
+	if c.reservation != nil {
+		hash = blob.SubmissionHash(ns, data)
+	}
+	err := c.tryReserved(ctx, hash, len(data), func(ctx context.Context, base nodeURL, header http.Header) (err error) {
+		if at, err = c.uploadBlob(ctx, base, header, ns, data); err != nil || v == nil {
 			return err
 		}
 		if err := c.checkOrdered(ctx, v, ns, data, at); err != nil {
@@ -66,15 +71,17 @@ func (c *Client) SubmitPackedBlob(ctx context.Context, v *Verifier, ns types.Nam
 	return at, nil
 }
 
-func (c *Client) uploadBlob(ctx context.Context, base nodeURL, ns types.NamespaceID,
+func (c *Client) uploadBlob(ctx context.Context, base nodeURL, reserved http.Header, ns types.NamespaceID,
 	data []byte) (*schema.OrderedBlob, error) {
 	ctx, cancel := context.WithTimeout(ctx, blobOrderTime+c.timeout*time.Duration(1+len(data)/progressBytes))
 	defer cancel()
+	header := http.Header{"Content-Type": {"application/octet-stream"}, "Idempotency-Key": nil}
+	maps.Copy(header, reserved)
 	at := &schema.OrderedBlob{}
 	err := c.exchange(ctx, base, httpx.Request{
 		Method: http.MethodPost,
 		Path:   fmt.Sprintf("/v0/submit/blob/%d", ns),
-		Header: http.Header{"Content-Type": {"application/octet-stream"}, "Idempotency-Key": nil},
+		Header: header,
 		Body:   bytes.NewReader(data),
 	}, io.Discard, at)
 	if lacksRoute(err) {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -59,7 +61,7 @@ func TestFollowBlobsNeverTreatsAnUnprovenBlobAsEmpty(t *testing.T) {
 		"bad request":          {err: api.BadRequest("", "no")},
 		"empty":                {},
 		"other data":           {opening: []byte("\x00\x00\x00\x00\x05jello")},
-		"no proof":             {opening: []byte{blob.OpeningBadEncoding}},
+		"no shares":            {opening: []byte{blob.OpeningBadEncoding, 1, 2, 0, 0, 0, 0}},
 		"another blob's proof": {opening: other.Opening},
 		"too long":             {opening: make([]byte, 1<<20)},
 	} {
@@ -178,6 +180,29 @@ func TestSubmitBlobProvesThatItsTransactionsAreFinal(t *testing.T) {
 	}
 	if _, got := follow(t, c, v, types.Height(at.Height), 1); !slices.Equal(got, []string{"a", "b"}) {
 		t.Errorf("height %d has %q", at.Height, got)
+	}
+}
+
+// blobSeller is a reservation whose header shows what it was charged for.
+type blobSeller string
+
+func (s blobSeller) Send(ctx context.Context, hash types.Hash, size int, request client.ReservedRequest) error {
+	return request(ctx, string(s), http.Header{"Charged": {fmt.Sprint(hash, size)}})
+}
+
+func TestSubmitBlobUsesTheReservation(t *testing.T) {
+	o := blobchaintest.New(t, 3)
+	data, handler := []byte("\x00\x00\x00\x01a"), o.Handler(o)
+	seller := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Charged") == fmt.Sprint(blob.SubmissionHash(42, data), len(data)) {
+			handler.ServeHTTP(w, r)
+		}
+	}))
+	defer seller.Close()
+	c := dial(t, o.Serve(nil))
+	client.WithReservation(blobSeller(seller.URL))(c)
+	if _, err := c.SubmitPackedBlob(t.Context(), trustOf(o), 42, data); err != nil {
+		t.Fatal(err)
 	}
 }
 

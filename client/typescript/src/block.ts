@@ -41,7 +41,8 @@ export function separatorOf(domain: Domain): Uint8Array {
   );
 }
 
-function digest(domain: Domain, statement: Uint8Array): Uint8Array {
+/** Returns the EIP-712 digest for the hash of a statement. */
+export function digest(domain: Domain, statement: Uint8Array): Uint8Array {
   return keccak(Uint8Array.of(0x19, 0x01), separatorOf(domain), statement);
 }
 

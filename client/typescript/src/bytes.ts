@@ -123,6 +123,10 @@ export class Reader {
     return this.take(this.u32());
   }
 
+  rest(): Uint8Array {
+    return this.take(this.b.length - this.at);
+  }
+
   finish(): void {
     if (this.at !== this.b.length) throw new FormError(`${this.b.length - this.at} bytes too many`);
   }

@@ -1,14 +1,19 @@
 // An HTTP client that fails over between nodes and verifies their data.
+import { combinationError, decodeReference, maxOpening, openBlob, packBlob, submissionHash } from "./blob.js";
+import { BlobReader, verifyReference, type BlobSource, type BlockPart, type ValidReference } from "./blobreader.js";
 import { separatorOf } from "./block.js";
-import { fromTagged, parseJSON, toBase64, type Integer } from "./bytes.js";
+import { fromTagged, parseJSON, tagged, toBase64, type Integer } from "./bytes.js";
 import { Decrypter, type DecryptedNamespace } from "./decrypter.js";
-import { maxEncoded, TooLargeError } from "./encoding.js";
+import { checkPayload, maxEncoded, TooLargeError } from "./encoding.js";
 import { encrypt, isCiphertext, type EncryptionKey, type Scope } from "./encrypted.js";
 import { fetchEncryptionKey, finalHeader, firstKeyEpoch, NoEncryptionKeyError } from "./encryptionkey.js";
-import { nodeBase, redact, scrub, send } from "./http.js";
+import { nodeBase, progressBytes, readBody, redact, scrub, send } from "./http.js";
 import type { Reservation, ReservedRequest } from "./reservation.js";
-import { NotYetKnownError, ProofError, transactionName, type Verifier, type VerifiedNamespace } from "./verifier.js";
-import type { Error as Refusal, NamespaceData, NamespaceProof, PayloadData, TransactionData } from "./types.js";
+import { checked, must, NotYetKnownError, ProofError, transactionName } from "./verifier.js";
+import type { Verifier, VerifiedNamespace } from "./verifier.js";
+import type {
+  Error as Refusal, NamespaceData, NamespaceProof, OrderedBlob, PayloadData, TransactionData,
+} from "./types.js";
 
 /** An error response from a node. `reason` is a machine-readable code, and `hint` suggests a remedy. */
 export class NodeError extends Error {
@@ -32,9 +37,14 @@ export interface Options {
   maxAgeMs?: number; // `encrypt` rejects a node whose latest block is older than this; 0 turns the check off
   // `follow` yields plaintexts, like `followDecrypted`. All readers of a namespace must use the same value.
   decrypt?: boolean;
+  // `follow` yields the transactions of blobs, like `followBlobs`. All readers of a namespace must use the same value.
+  blobs?: boolean;
   // Submissions go to its operators. If none of them accepts one, it goes to this client's nodes as free data.
   reservation?: Reservation | null;
 }
+
+// How long a node may take to order a blob that it has received.
+const blobOrderMs = 25_000;
 
 // The verified encryption keys of each verifier. An undefined value means that the epoch has no key.
 const encryptionKeys = new WeakMap<Verifier, Map<number, EncryptionKey | undefined>>();
@@ -70,6 +80,7 @@ export class Client {
       fetch: globalThis.fetch,
       maxAgeMs: 3_600_000,
       decrypt: false,
+      blobs: false,
       reservation: null,
       ...options,
     };
@@ -149,6 +160,7 @@ export class Client {
     namespace: Integer | bigint,
     signal?: AbortSignal,
   ): AsyncGenerator<VerifiedNamespace> {
+    if (this.options.blobs) return yield* this.followBlobs(v, from, namespace, signal);
     yield* (this.options.decrypt ? this.followDecrypted : this.followRaw).call(this, v, from, namespace, signal);
   }
 
@@ -217,11 +229,105 @@ export class Client {
     namespace: Integer | bigint,
     signal?: AbortSignal,
   ): AsyncGenerator<DecryptedNamespace> {
+    if (this.options.blobs) throw combinationError();
     const decrypter = new Decrypter(scopeOf(v, namespace));
     for await (const block of this.followRaw(v, from, namespace, signal)) {
       const needsKey = block.transactions.some(isCiphertext);
       const key = needsKey ? await this.wait(() => this.encryptionKey(v, v.epochOf(block.height)), signal) : undefined;
       yield* decrypter.next(block, key);
+    }
+  }
+
+  /**
+   * Sends transactions as one blob (docs/rollups/blobs.md), and waits for a proof that it is final. A blob can become
+   * final although its submission failed, so readers may get its transactions twice.
+   */
+  async submitBlob(v: Verifier, namespace: Integer | bigint, transactions: Uint8Array[]): Promise<OrderedBlob> {
+    const body = packBlob(transactions);
+    const timeoutMs = blobOrderMs + this.options.timeoutMs * Math.ceil(body.length / progressBytes);
+    return this.askReserved(submissionHash(namespace, body), body.length, async (url, headers) => {
+      const at = await requestJSON<OrderedBlob>({ ...this.options, timeoutMs }, url, `/v0/submit/blob/${namespace}`, {
+        method: "POST",
+        body,
+        headers: { ...headers, "content-type": "application/octet-stream" },
+      });
+      const [height, index] = [Number(at.height), Number(at.index)];
+      const source = () => this.blobSource(v, namespace, AbortSignal.timeout(this.options.timeoutMs));
+      const block = await source().block(height);
+      const tx = block.transactions[index] ?? new Uint8Array();
+      const ref = await verifyReference(v, block, decodeReference(tx), source().table);
+      must(ref?.count === transactions.length, `height ${height} has no valid reference to the blob`);
+      await checked(async () => checkPayload(ref.claim, body));
+      return { height, index, hash: transactionName(namespace, tx), commitment: tagged("HASH", ref.commitment) };
+    });
+  }
+
+  /**
+   * Like `follow`, but replaces each reference by the transactions of its blob. It omits references that are invalid or
+   * repeated, and blobs that are provably badly encoded. If no node provides a blob, it keeps retrying.
+   */
+  async *followBlobs(
+    v: Verifier,
+    from: number,
+    namespace: Integer | bigint,
+    signal?: AbortSignal,
+  ): AsyncGenerator<VerifiedNamespace> {
+    const parts: Uint8Array[][] = [];
+    for await (const { block, transactions, last } of this.streamBlobs(v, from, namespace, signal)) {
+      parts.push(transactions);
+      if (last) yield { ...block, transactions: parts.splice(0).flat() };
+    }
+  }
+
+  /** Like `followBlobs`, but yields each block in parts, so that it holds at most four blobs in memory. */
+  async *streamBlobs(
+    v: Verifier,
+    from: number,
+    namespace: Integer | bigint,
+    signal?: AbortSignal,
+  ): AsyncGenerator<BlockPart> {
+    if (this.options.decrypt) throw combinationError();
+    if (!(v.epochBlocks > 0)) throw new TypeError("blobs need a stake table that has epoch_blocks");
+    const downloads = new AbortController();
+    const stop = () => downloads.abort(signal?.reason);
+    signal?.addEventListener("abort", stop);
+    try {
+      const reader = new BlobReader(v, this.blobSource(v, namespace, downloads.signal), from);
+      for await (const block of this.followRaw(v, from, namespace, signal)) yield* reader.next(block);
+    } finally {
+      signal?.removeEventListener("abort", stop);
+      stop();
+    }
+  }
+
+  private blobSource(v: Verifier, namespace: Integer | bigint, signal: AbortSignal): BlobSource {
+    const retry = <T>(request: (url: string) => Promise<T>) => this.wait(() => this.ask(request), signal);
+    return {
+      table: (epoch) => retry((url) => v.committee(epoch, <T>(path: string) => this.do<T>(url, path))),
+      block: (height) => this.wait(() => this.verified(v, height, namespace), signal),
+      blob: (height, index, ref) =>
+        retry((url) => this.download(url, `/v0/availability/blob/${height}/${namespace}/${index}`, ref, signal)),
+    };
+  }
+
+  // Fetches and verifies a blob. The timeout starts again while the response makes progress.
+  private async download(url: string, path: string, ref: ValidReference, signal: AbortSignal): Promise<Uint8Array[]> {
+    signal.throwIfAborted();
+    const request = new AbortController();
+    const stop = () => request.abort();
+    let timer = setTimeout(stop, this.options.timeoutMs);
+    const extend = () => (clearTimeout(timer), (timer = setTimeout(stop, this.options.timeoutMs)));
+    signal.addEventListener("abort", stop);
+    try {
+      const response = await send(this.options.fetch, url, path, { signal: request.signal });
+      const body = await readBody(response, maxOpening(ref.claim), extend);
+      if (response.ok) return await checked(async () => openBlob(ref.claim, ref.count, body));
+      // The request is valid, so no response may end the retries.
+      throw new Error(`fetch a blob: ${nodeError(url, response, new TextDecoder().decode(body)).message}`);
+    } finally {
+      signal.removeEventListener("abort", stop);
+      clearTimeout(timer);
+      stop();
     }
   }
 
@@ -296,13 +402,17 @@ export async function requestJSON<T>(
   });
   const text = await response.text();
   if (response.ok) return parseJSON<T>(text);
+  throw nodeError(url, response, text);
+}
+
+function nodeError(url: string, response: Response, text: string): NodeError {
   let failure: Partial<Refusal> = {};
   try {
     failure = parseJSON<Partial<Refusal>>(text);
   } catch {
     // the body is not a node's error object
   }
-  throw new NodeError(
+  return new NodeError(
     redact(url),
     response.status,
     failure.reason ?? "unknown",

@@ -1,5 +1,5 @@
 // Sends requests to URLs that may have credentials in their user info, path or query, and keeps those out of errors.
-import { toBase64 } from "./bytes.js";
+import { FormError, toBase64 } from "./bytes.js";
 
 function parse(url: string): URL | undefined {
   try {
@@ -69,4 +69,19 @@ export async function send(fetcher: typeof fetch, url: string, path: string, ini
     const safe = scrub(text, url);
     throw safe === text ? err : new TypeError(safe);
   }
+}
+
+/** How much of a large body must be transferred within each timeout. */
+export const progressBytes = 512 << 10;
+
+/** Reads a body of at most `limit` bytes, and calls `progress` after each `progressBytes`. */
+export async function readBody(response: Response, limit: number, progress: () => void): Promise<Uint8Array> {
+  const chunks: Uint8Array<ArrayBuffer>[] = [];
+  const reader = response.body?.getReader();
+  for (let size = 0, chunk; (chunk = (await reader?.read())?.value); size += chunk.length) {
+    if (size + chunk.length > limit) throw new FormError(`the response is longer than ${limit} bytes`);
+    if ((size % progressBytes) + chunk.length >= progressBytes) progress();
+    chunks.push(chunk);
+  }
+  return new Uint8Array(await new Blob(chunks).arrayBuffer());
 }

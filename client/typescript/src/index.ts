@@ -1,3 +1,5 @@
+export { maxBlob } from "./blob.js";
+export type { BlockPart } from "./blobreader.js";
 export { parseJSON, type Integer } from "./bytes.js";
 export { Client, NodeError, type Options } from "./client.js";
 export { keyDeadline, type CiphertextOutcome, type DecryptedNamespace } from "./decrypter.js";

@@ -59,7 +59,7 @@ export class Claim {
   private readonly commitment: Uint8Array;
 
   constructor(
-    header: Header,
+    header: { fields: Pick<Header["fields"], "payload_size" | "payload_commitment"> },
     table: Namespace[],
     readonly shares: Shares,
   ) {
@@ -112,7 +112,7 @@ function decode(b: Uint8Array): Proof {
 }
 
 // Each transaction is prefixed with its length. Parsing stops at the first invalid length.
-function split(data: Uint8Array, count: number): Uint8Array[] {
+export function split(data: Uint8Array, count: number): Uint8Array[] {
   const out: Uint8Array[] = [];
   for (let at = 0; out.length < count && at + 4 <= data.length;) {
     const size = new DataView(data.buffer, data.byteOffset + at).getUint32(0);

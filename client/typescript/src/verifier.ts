@@ -74,6 +74,14 @@ export class Verifier {
     });
   }
 
+  /** Returns an epoch's verified stake table, and fetches it if necessary. */
+  committee(epoch: number, get: Get): Promise<Committee> {
+    return checked(async () => {
+      await this.reach(epoch, get);
+      return this.table(epoch);
+    });
+  }
+
   private async reach(epoch: number, get: Get): Promise<void> {
     const rows = (e: number) => get<StakeTable>(`/v0/node/stake-table/${e}`);
     for (let next; (next = this.missing(epoch));) {
@@ -241,7 +249,7 @@ export function transactionName(namespace: Integer | bigint, data: Uint8Array): 
 
 const closing = (h: Header) => (BigInt(h.fields.flags) & 1n) === 1n;
 
-const membersOf = (bitmap: Uint8Array) =>
+export const membersOf = (bitmap: Uint8Array) =>
   [...bitmap].flatMap((b, at) => [0, 1, 2, 3, 4, 5, 6, 7].filter((i) => b & (1 << i)).map((i) => 8 * at + i));
 
 // A malformed proof is reported as an invalid proof.
