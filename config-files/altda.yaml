@@ -12,6 +12,10 @@ namespace: 901
 # Reject POST /put. Use this if the server is only for op-node. namespace is then optional.
 read_only: false
 
+# Store each input in a blob, which allows larger inputs and more of them. The server reads both kinds of commitment,
+# whatever this setting is.
+blobs: false
+
 # The REST APIs of operators or full nodes. None of them is trusted, and the server uses the next one if one fails.
 # Operators prune old data, so include a full node that keeps your namespace.
 operators:
@@ -32,7 +36,7 @@ l1_rpc:
 data_dir: altda-data
 
 # The maximum size of an input, in bytes. Operators have their own limit, which is max_transaction_bytes in
-# /v0/availability/limits.
+# /v0/availability/limits. A blob can hold up to 16777212 bytes.
 max_input_bytes: 1048572
 
 # The number of concurrent puts, and separately of concurrent gets, of one client. All clients together may have

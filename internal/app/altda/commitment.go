@@ -16,7 +16,8 @@ const (
 	typeKeccak     = 0x00 // the OP Stack's commitment types
 	typeGeneric    = 0x01
 	layerEspresso  = 0x45 // identifies the DA layer
-	version        = 0x00
+	version        = 0x00 // The transaction is the input.
+	versionBlob    = 0x01 // The transaction refers to a blob that contains the input.
 	commitmentSize = 3 + 8 + 8 + 32
 )
 
@@ -28,10 +29,14 @@ type commitment struct {
 	namespace types.NamespaceID
 	height    types.Height
 	tx        types.Hash
+	blob      bool
 }
 
 func (c commitment) encode() []byte {
 	out := binary.BigEndian.AppendUint64([]byte{typeGeneric, layerEspresso, version}, uint64(c.namespace))
+	if c.blob {
+		out[2] = versionBlob
+	}
 	return append(binary.BigEndian.AppendUint64(out, uint64(c.height)), c.tx[:]...)
 }
 
@@ -45,7 +50,7 @@ func parseCommitment(text string) (commitment, error) {
 		return commitment{}, errKeccak
 	case b[0] != typeGeneric || b[1] != layerEspresso:
 		return commitment{}, fmt.Errorf("the commitment is for another DA layer: it starts with %#x", b[:2])
-	case b[2] != version:
+	case b[2] > versionBlob:
 		return commitment{}, fmt.Errorf("unknown commitment version %d; upgrade this server", b[2])
 	case len(b) != commitmentSize:
 		return commitment{}, fmt.Errorf("invalid commitment: %d bytes, expected %d", len(b), commitmentSize)
@@ -54,5 +59,6 @@ func parseCommitment(text string) (commitment, error) {
 		namespace: types.NamespaceID(binary.BigEndian.Uint64(b[3:])),
 		height:    types.Height(binary.BigEndian.Uint64(b[11:])),
 		tx:        types.Hash(b[19:]),
+		blob:      b[2] == versionBlob,
 	}, nil
 }

@@ -15,6 +15,7 @@ type Config struct {
 	Listen        string            `yaml:"listen"`
 	Namespace     types.NamespaceID `yaml:"namespace"`
 	ReadOnly      bool              `yaml:"read_only"`
+	Blobs         bool              `yaml:"blobs,omitempty"`
 	Operators     []string          `yaml:"operators"`
 	Deployment    string            `yaml:"deployment"`
 	L1RPC         []string          `yaml:"l1_rpc"`

@@ -102,6 +102,8 @@ func isTooLarge(err error) bool {
 // get returns the verified input for a commitment. It returns errAbsent only if a proof shows that the block does not
 // contain the input.
 func (n *network) get(ctx context.Context, timeout time.Duration, c commitment) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	var block *client.Namespace
 	if errs := n.tryEach(ctx, timeout, func(ctx context.Context, node *client.Client) (err error) {
 		block, err = node.Verified(ctx, n.verifier, c.height, c.namespace)
@@ -109,10 +111,14 @@ func (n *network) get(ctx context.Context, timeout time.Duration, c commitment) 
 	}); errs != nil {
 		return nil, fmt.Errorf("retrieve block %d: %w", c.height, errors.Join(errs...))
 	}
-	for _, tx := range block.Transactions {
-		if tx.Hash() == c.tx {
-			return tx.Data, nil
+	for i, tx := range block.Transactions {
+		if tx.Hash() != c.tx {
+			continue
 		}
+		if c.blob {
+			return n.getBlob(ctx, timeout, block, i)
+		}
+		return tx.Data, nil
 	}
 	return nil, errAbsent
 }

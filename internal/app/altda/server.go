@@ -140,7 +140,11 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 	case len(input) == 0:
 		return nil, http.StatusBadRequest, errors.New("the input is empty")
 	}
-	c, err := s.network.put(r.Context(), s.cfg.Timeout, s.cfg.Namespace, input)
+	put := s.network.put
+	if s.cfg.Blobs {
+		put = s.network.putBlob
+	}
+	c, err := put(r.Context(), s.cfg.Timeout, s.cfg.Namespace, input)
 	if errors.Is(err, errTooLarge) {
 		return nil, http.StatusRequestEntityTooLarge, err
 	}

@@ -175,7 +175,7 @@ func TestServerRejectsInvalidRequests(t *testing.T) {
 	for commitment, message := range map[string]string{
 		"0x00" + hash:     "keccak commitments are not supported",
 		"0x010c00" + hash: "another DA layer",
-		"0x014501" + hash: "unknown commitment version 1",
+		"0x014502" + hash: "unknown commitment version 2",
 		"0x014500" + hash: "35 bytes, expected 51",
 		"0x01":            "in hex",
 		"hello":           "in hex",
