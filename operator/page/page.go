@@ -35,8 +35,7 @@ var parts embed.FS
 // scripts lists the explorer page's JavaScript files in the order in which they are concatenated. They share one scope.
 var scripts = []string{"dom", "format", "node", "band", "plot", "table", "payload", "overview", "activity", "blocks",
 	"rollup", "encryption", "transaction", "transactions", "namespaces", "account", "operators", "market", "evidence",
-	"search",
-	"views"}
+	"blob", "search", "views"}
 
 // Page is the assembled document.
 type Page struct {

@@ -17,6 +17,7 @@ const preview = t => {
   if (t.format && t.format !== 'other') return el('span.tag', formatName(t))
   const bytes = bytesOf(t.start)
   if (tagLabel(bytes)) return el('span.tag', tagLabel(bytes))
+  if (blobOf(bytes)) return el('span.tag', 'Blob reference, ' + size(blobOf(bytes).size))
   const text = textOf(bytes)
   return el('bdi.mono', text || hex(bytes.slice(0, 32)).replace(/.{8}/g, '$& '))
 }

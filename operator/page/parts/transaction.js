@@ -56,7 +56,7 @@ views.tx = (root, path) => {
     at = b
     done = true
     encryption = encryptionSection(tx)
-    fill(body, encryption.root, rollupTx ? rollupFacts(rollupTx) : batch.root, sequencerFacts(tx, b))
+    fill(body, encryption.root, blobSection(tx), rollupTx ? rollupFacts(rollupTx) : batch.root, sequencerFacts(tx, b))
   }
   const searchRollups = async () => {
     search ??= rollupSearch(id.toLowerCase(), Math.min(/^\d+$/.test(hint) ? hint : Infinity, node.status.height))
