@@ -105,6 +105,7 @@ func clientSubmitCommand() *cli.Command {
 			&cli.StringFlag{Name: "file", Usage: "`FILE` with the transaction's bytes; - reads standard input"},
 			&cli.DurationFlag{Name: "wait", Usage: "Wait up to this long until the transaction is decided, and print " +
 				"its height; with --encrypt, also until it is decrypted"},
+			blobFlag(),
 		}, append(encryptFlags(), reservationFlags()...)...)...),
 		Action: clientSubmit,
 	}
@@ -115,10 +116,16 @@ func clientSubmit(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := checkBlobFlags(c, data); err != nil {
+		return err
+	}
 	return withSubmitter(c, func(node *client.Client) error { return submitData(c, node, data) })
 }
 
 func submitData(c *cli.Context, node *client.Client, data []byte) error {
+	if c.Bool("blob") {
+		return clientSubmitBlob(c, node, data)
+	}
 	if c.Bool("encrypt") {
 		return clientSubmitEncrypted(c, node, data)
 	}

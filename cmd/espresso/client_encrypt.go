@@ -66,10 +66,13 @@ func clientSubmitEncrypted(c *cli.Context, node *client.Client, data []byte) err
 	return showClient(c, out, "%s height %d, decrypted at height %d", out.Hash, found.BlockHeight, keyHeight)
 }
 
-// followVerified calls Client.Follow, or Client.FollowDecrypted if --decrypt is given.
+// followVerified calls Client.Follow, or the variant that --blobs or --decrypt selects.
 func followVerified(c *cli.Context, node *client.Client, v *client.Verifier, from types.Height,
 	deliver func(*client.Namespace) error) error {
 	ns := types.NamespaceID(c.Uint64("namespace"))
+	if c.Bool("blobs") {
+		return node.FollowBlobs(c.Context, v, from, ns, deliver)
+	}
 	if !c.Bool("decrypt") {
 		return node.Follow(c.Context, v, from, ns, deliver)
 	}

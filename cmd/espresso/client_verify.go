@@ -335,6 +335,8 @@ func clientWatchCommand() *cli.Command {
 			&cli.Uint64Flag{Name: "count", Usage: "Number of blocks to print before exiting (default: no limit)"},
 			&cli.BoolFlag{Name: "decrypt", Usage: "Print plaintexts in place of encrypted transactions; needs " +
 				"--namespace and a stake table (experimental)"},
+			&cli.BoolFlag{Name: "blobs", Usage: "Print the transactions of blobs in place of their references; " +
+				"needs --namespace and a stake table"},
 		)...),
 		Action: clientWatch,
 	}
@@ -364,7 +366,10 @@ func clientWatch(c *cli.Context) error {
 	if c.Bool("decrypt") && !c.IsSet("namespace") {
 		return clientRefused("--decrypt needs --namespace")
 	}
-	if c.IsSet("namespace") && (c.IsSet("table") || c.IsSet("deployment") || c.Bool("decrypt")) {
+	if c.Bool("blobs") && (!c.IsSet("namespace") || c.Bool("decrypt")) {
+		return clientRefused("--blobs needs --namespace, and cannot be combined with --decrypt")
+	}
+	if c.IsSet("namespace") && (c.IsSet("table") || c.IsSet("deployment") || c.Bool("decrypt") || c.Bool("blobs")) {
 		var v *client.Verifier
 		if v, err = clientVerifier(c); err != nil {
 			return err
