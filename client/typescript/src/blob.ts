@@ -19,7 +19,8 @@ const maxTransactions = 1 << 18;
 const maxOperators = 16_384;
 const text = (s: string) => new TextEncoder().encode(s);
 const magic = concat(Uint8Array.of(0xff), text("espresso/blob\x00\x01"));
-const receiptType = "BlobReceipt(uint64 epoch,uint64 from,uint64 namespace,bytes32 commitment,uint32 size,uint32 count)";
+const receiptType =
+  "BlobReceipt(uint64 epoch,uint64 from,uint64 namespace,bytes32 commitment,uint32 size,uint32 count)";
 const referenceSize = (operators: number) => 8192 + 8 * operators;
 const startsWith = (b: Uint8Array, prefix: Uint8Array) => equal(b.subarray(0, prefix.length), prefix);
 

@@ -31,7 +31,7 @@ export async function verifyReference(
   ref: Reference | undefined,
   tableOf: BlobSource["table"],
 ): Promise<ValidReference | undefined> {
-  if (!ref || ref.namespace !== namespace || height < ref.from || height >= ref.from + referenceWindow) return undefined;
+  if (ref?.namespace !== namespace || height < ref.from || height >= ref.from + referenceWindow) return undefined;
   if (v.epochOf(ref.from) !== ref.epoch || v.epochOf(height) > ref.epoch + 1) return undefined;
   const table = await tableOf(ref.epoch);
   return isCertified(ref, v.domain, table) ? { ...ref, claim: claimOf(ref, table) } : undefined;

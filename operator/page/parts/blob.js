@@ -1,6 +1,7 @@
 // A reference starts with a tag and a receipt (docs/internals/blobs.md). blobOf returns what the receipt claims.
 const uint32At = (bytes, at) => new DataView(bytes.buffer).getUint32(at)
-const blobOf = bytes => bytes.length >= 80 && String.fromCharCode(...bytes.slice(0, 16)) === '\xffespresso/blob\0\x01' &&
+const blobOf = bytes => bytes.length >= 80 &&
+  String.fromCharCode(...bytes.slice(0, 16)) === '\xffespresso/blob\0\x01' &&
   { commitment: '0x' + hex(bytes.slice(40, 72)), size: uint32At(bytes, 72), count: uint32At(bytes, 76) }
 
 // blobContents lists the first transactions in a node's response for a blob.
