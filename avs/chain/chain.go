@@ -36,6 +36,7 @@ type Chain struct {
 
 	seen      headerCache
 	multicall atomic.Int32 // One of multicallUnknown, multicallPresent and multicallAbsent.
+	conflict  atomic.Bool  // Set from an ErrConflict until Finalized succeeds again.
 
 	lateResponses sync.WaitGroup // Goroutines that check responses which arrive after a quorum has agreed.
 	closing       chan struct{}
@@ -110,6 +111,9 @@ func (c *Chain) Finalized(ctx context.Context) (types.L1Ref, error) {
 		return types.L1Ref{}, err
 	}
 	ref, err := c.agreed(ctx, refs, last)
+	if err == nil || errors.Is(err, ErrConflict) {
+		c.conflict.Store(err != nil)
+	}
 	if err != nil {
 		return types.L1Ref{}, err
 	}

@@ -227,6 +227,14 @@ func TestFinalizedRejectsChangedHistory(t *testing.T) {
 	if _, err := c.Finalized(t.Context()); !errors.Is(err, chain.ErrConflict) {
 		t.Fatalf("another chain was taken for the same: %v", err)
 	}
+	if _, err := c.HeadNumber(t.Context()); !errors.Is(err, chain.ErrConflict) {
+		t.Fatalf("the head of another chain was accepted: %v", err)
+	}
+	c.Trust(at(t, other, 5))
+	finalized(t, c, at(t, other, 8))
+	if _, err := c.HeadNumber(t.Context()); err != nil {
+		t.Fatalf("after the conflict: %v", err)
+	}
 }
 
 func TestViewReadsOnlyItsBlock(t *testing.T) {

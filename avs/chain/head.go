@@ -30,8 +30,12 @@ func (c *Chain) Head(ctx context.Context) (types.L1Ref, error) {
 }
 
 // HeadNumber returns the highest block number that a quorum of endpoints has reached. Unlike Head, it does not compare
-// their blocks, and needs only one request per endpoint.
+// their blocks, and needs only one request per endpoint. It returns ErrConflict while Finalized does, because the
+// number would then belong to another chain.
 func (c *Chain) HeadNumber(ctx context.Context) (uint64, error) {
+	if c.conflict.Load() {
+		return 0, ErrConflict
+	}
 	got, err := c.latestOfEach(ctx)
 	if err != nil {
 		return 0, err
