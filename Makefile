@@ -111,7 +111,8 @@ bench-wan: ## benchmark real nodes on simulated wide-area links; select scenario
 	WAN='$(WAN)' go test -v -count 1 -timeout 0 -run '^TestWideAreaBenchmark$$' ./operator
 
 # Two cores can run this scenario in real time. Every second phase is compared, and the others warm up.
-TCP ?= n=6,epoch=600,mbit=8,entry=2;for=5,kB=150;for=10,kB=150;for=15,kB=800,tx=16384;for=25,kB=800,tx=16384
+TCP_BLOBS = entry=6,blobkB=1200,blob=200000,readers=0
+TCP ?= n=6,epoch=600,mbit=8,entry=2;for=5,kB=150;for=10,kB=150;for=5,$(TCP_BLOBS);for=15,$(TCP_BLOBS);for=15,kB=800,tx=16384;for=25,kB=800,tx=16384
 
 bench-tcp: build ## compare bench-wan with processes over real TCP (needs Linux, unshare, ip, tc and /dev/net/tun)
 	rm -f bin/simulated.json

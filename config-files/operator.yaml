@@ -166,6 +166,19 @@ storage:
   # With shares_only, the most that API requests can make the node fetch from its peers, in MiB per second.
   fetch_mb_per_second: 8
 
+# Blobs, which are large data outside blocks (docs/operators/blobs.md). A value of 0 selects the default.
+blobs:
+  # The disk space for shares of blobs, in GB. The default is a quarter of the space that other data leaves available.
+  disk_gb: 0
+  # The node accepts no share that would leave less free disk space than this, in GB.
+  keep_free_gb: 4
+  # The largest blob that the API accepts, in bytes. The maximum is 16777216.
+  max_bytes: 4194304
+  # The most that requests for blobs can make the node fetch from its peers, in MiB per second.
+  fetch_mb_per_second: 16
+  # Whether the API rejects blobs that no reservation pays for. The node still stores the blobs of other operators.
+  reserved_only: false
+
 # The log level: trace, debug, info, warn or error. Each SIGUSR1 switches a running node to debug, then to trace, and
 # then back to this level.
 log_level: info

@@ -31,6 +31,7 @@ type Config struct {
 	Consensus Timing   `yaml:"consensus"`
 	Payload   Payload  `yaml:"payload"`
 	Storage   Storage  `yaml:"storage"`
+	Blobs     Blobs    `yaml:"blobs,omitempty"`
 	LogLevel  string   `yaml:"log_level"`
 	// Reservations are the rates that this operator sells or grants to rollups.
 	Reservations Reservations `yaml:"reservations,omitempty"`
@@ -226,6 +227,7 @@ func (c *Config) Validate() error {
 		c.Payload.RememberDecided > 0,
 		"payload: mempool_bytes must be at least namespace_bytes, and namespace_bytes and remember_decided must be "+
 			"positive")
+	c.Blobs.validate(&errs)
 	c.Storage.validate(&errs)
 	c.Reservations.validate(&errs)
 	errs.LogLevel(c.LogLevel)

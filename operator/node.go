@@ -21,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -80,6 +81,7 @@ type Node struct {
 
 	listener net.Listener
 	server   *api.Server
+	blobs    *blobs.Service
 }
 
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
@@ -110,7 +112,7 @@ func (n *Node) Run(ctx context.Context) error {
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
-		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership,
+		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
 	} {
 		group.Go(func() error { return run(ctx) })

@@ -264,6 +264,9 @@ func (n *Node) openAPI() (err error) {
 	n.server.ServeFullCertificates(n.consensus.FullCheckpoints)
 	n.server.Mount(espressoapi.Routes(backend, limits))
 	n.server.Mount(n.deps.Routes)
+	if err := n.openBlobs(v); err != nil {
+		return err
+	}
 	if n.deps.Listen != nil {
 		n.listener = n.deps.Listen()
 	} else if n.listener, err = httpx.ListenTCP(n.cfg.API.Listen); err != nil {

@@ -43,6 +43,7 @@ type wan struct {
 	hosts   []*simnet.Host
 	views   []*apiView
 	load    wanLoad
+	blobs   wanBlobs
 	change  func(w *wan, i int, deps *Dependencies) // Changes a node before it starts. It may be nil.
 }
 
@@ -146,6 +147,9 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependen
 		w.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: w.start.Protocol})
 	}
 	w.passEpochs()
+	if setup.relayMbit > 0 {
+		w.startRelay(setup.relayMbit)
+	}
 	w.apply(setup)
 	began := time.Now()
 	for slices.ContainsFunc(w.nodes, func(node *Node) bool {
@@ -203,6 +207,9 @@ func (w *wan) config(i int) Config {
 	cfg.DataDir, cfg.Key.Vault, cfg.Key.Doppelganger = w.dirs[i], filepath.Join(w.dirs[i], "vault"), 0
 	cfg.P2P.Listen, cfg.API.Listen = []string{w.hosts[i].Addr().String() + ":9470"}, "127.0.0.1:0"
 	cfg.Storage.CacheMB, cfg.Consensus.L1Delay = 4, 2*time.Second // The simulated L1 has a block every second.
+	if w.setup.relayMbit > 0 {
+		cfg.Relays = []string{wanRelayURL}
+	}
 	w.must(w.setup.configure(&cfg))
 	return cfg
 }
@@ -220,6 +227,8 @@ func (w *wan) run(i int) {
 	if w.setup.pairings == 0 {
 		deps.simulation.crypto = withoutPairings{}
 		deps.simulation.members = func(m p2p.Members) p2p.Members { return anyPeer{m} }
+	} else { // Shared tables would share their prepared keys, which hides CPU time.
+		deps.Start.Tables = []*committee.Committee{ownTable(w.start.Tables[0]), ownTable(w.start.Tables[1])}
 	}
 	w.injectFaults(i, &deps)
 	if w.change != nil {
@@ -230,7 +239,7 @@ func (w *wan) run(i int) {
 	w.must(node.listener.Close()) // Virtual time would stop while a goroutine waits on a real socket.
 	node.listener, err = w.hosts[i].Listen(w.hosts[i].Addr().String() + ":8770")
 	w.must(err)
-	ctx, stop := context.WithCancel(context.Background())
+	ctx, stop := context.WithCancel(context.WithValue(context.Background(), simHostKey{}, w.hosts[i]))
 	done := make(chan error, 1)
 	w.nodes[i], w.views[i], w.stops[i], w.done[i] = node, node.newAPIView(), stop, done
 	go func() {

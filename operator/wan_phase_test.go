@@ -36,6 +36,7 @@ type wanResult struct {
 	LongestGap      float64    // The longest time in which node 0 decided no block.
 	Rank            types.Rank // The era and view of node 0 at the end.
 	CaughtUp        float64    // When the nodes that started in this phase had reached the tip. It is -1 if never.
+	Blobs           wanBlobResult
 	Nodes           []wanNodeResult
 	Counters        map[string]float64 // Selected counters, as the mean increase per node and second.
 	CPUSeconds      float64            // The real CPU time that the simulation took.
@@ -82,6 +83,7 @@ func (w *wan) play(text string) wanResult {
 	for time.Since(began).Seconds() < s.seconds {
 		w.submitDue(&s)
 		w.submitToCheaters(&s)
+		w.submitDueBlobs(&s)
 		time.Sleep(wanStep)
 		w.collectSamples()
 		r.LongestGap = max(r.LongestGap, time.Since(decidedAt).Seconds())
@@ -109,6 +111,7 @@ func (w *wan) play(text string) wanResult {
 	w.load.summarize(&r, s.seconds)
 	r.CPUSeconds = processSeconds() - cpu
 	w.t.Log(r)
+	r.Blobs = w.blobs.summarize(w.t, &s, r.CPUSeconds)
 	return r
 }
 

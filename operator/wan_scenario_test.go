@@ -21,12 +21,13 @@ type wanSettings struct {
 	operators   int
 	stakeSkew   float64 // Operator i has a stake that is proportional to (i+1)^-stakeSkew.
 	epochBlocks int
-	protocol    int // The protocol version at genesis.
-	treeFrom    int // See Dependencies.TreeFrom.
-	tls         int // If it is 0, the bytes of TLS are counted but nothing is encrypted.
-	pairings    int // If it is 0, signatures are created and aggregated but not verified.
-	logs        int // The number of nodes that print their log.
-	far         int // The number of operators whose delay to all others is farDelay longer.
+	protocol    int     // The protocol version at genesis.
+	treeFrom    int     // See Dependencies.TreeFrom.
+	tls         int     // If it is 0, the bytes of TLS are counted but nothing is encrypted.
+	pairings    int     // If it is 0, signatures are created and aggregated but not verified.
+	logs        int     // The number of nodes that print their log.
+	far         int     // The number of operators whose delay to all others is farDelay longer.
+	relayMbit   float64 // The uplink of a Cocoa relay, or 0 for none.
 	config      map[string]string
 
 	// These settings can differ between phases.
@@ -34,6 +35,9 @@ type wanSettings struct {
 	offeredKB   float64
 	txBytes     int
 	entryNodes  int
+	blobKB      float64 // The offered load of blobs.
+	blobBytes   int
+	blobReaders int // The number of entry nodes whose blobs are read and verified.
 	mbit        float64
 	slow        int // The number of operators whose uplink has slowMbit.
 	slowMbit    float64
@@ -48,13 +52,15 @@ type wanSettings struct {
 
 func defaultWANSettings() wanSettings {
 	return wanSettings{operators: 16, epochBlocks: 16_384, protocol: int(types.ProtocolLatest), seconds: 5,
-		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, cheatBytes: 200, config: map[string]string{}}
+		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, cheatBytes: 200, config: map[string]string{},
+		blobBytes: 1e6, blobReaders: 1}
 }
 
 // with returns the settings after the changes in text. A key with a dot, such as "payload.max_bytes", is a setting of
 // the nodes' configuration file.
 func (s wanSettings) with(text string) (wanSettings, error) {
 	fields := map[string]any{
+		"blobkB": &s.blobKB, "blob": &s.blobBytes, "readers": &s.blobReaders, "relay": &s.relayMbit,
 		"n": &s.operators, "skew": &s.stakeSkew, "epoch": &s.epochBlocks, "tree": &s.treeFrom, "tls": &s.tls,
 		"pairings": &s.pairings, "logs": &s.logs, "for": &s.seconds, "kB": &s.offeredKB, "tx": &s.txBytes,
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
@@ -78,8 +84,9 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 			return s, fmt.Errorf("setting %q: %w", setting, err)
 		}
 	}
-	if s.entryNodes < 1 || s.entryNodes+s.down > s.operators || s.txBytes < 8 || s.mbit <= 0 || s.seconds <= 0 {
-		return s, fmt.Errorf("settings %q: want 1 <= entry <= n - down, tx >= 8, mbit > 0 and for > 0", text)
+	if s.entryNodes < 1 || s.entryNodes+s.down > s.operators || min(s.txBytes, s.blobBytes) < 8 || s.mbit <= 0 ||
+		s.seconds <= 0 {
+		return s, fmt.Errorf("settings %q: want 1 <= entry <= n - down, sizes >= 8, mbit > 0 and for > 0", text)
 	}
 	return s, nil
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 )
@@ -89,10 +91,22 @@ func (v *Verifier) Verify(h types.Height, ns types.NamespaceID, tx []byte) (*Ref
 	if weight, err := com.Weight(ref.Signers); err != nil || weight < com.Quorum() {
 		return nil, fmt.Errorf("%w: the signers are not a quorum", ErrInvalid)
 	}
-	digest := types.Digest(v.Separator, ref.Receipt)
-	err = v.Crypto.Verify(verify.Claim{Committee: com, Signers: ref.Signers, Digest: digest, Sig: ref.Sig})
-	if err != nil {
+	if err := v.checkSignature(com, ref); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
 	return ref, nil
+}
+
+// checkSignature avoids preparing and caching the aggregate key if it can, because a set of signers rarely recurs.
+func (v *Verifier) checkSignature(com verify.Committee, ref *Reference) error {
+	digest := types.Digest(v.Separator, ref.Receipt)
+	table, isTable := com.(*committee.Committee)
+	if _, isBLS := v.Crypto.(verify.BLS); !isBLS || !isTable {
+		return v.Crypto.Verify(verify.Claim{Committee: com, Signers: ref.Signers, Digest: digest, Sig: ref.Sig})
+	}
+	key, err := table.AggregateKey(ref.Signers)
+	if err != nil {
+		return err
+	}
+	return bls.VerifyAggregate(&key, digest, ref.Sig)
 }

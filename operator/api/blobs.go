@@ -39,9 +39,13 @@ const (
 	blobTimeout = 25 * time.Second
 )
 
+// uploadMemory limits the memory of submitted blobs. Free blobs cannot use up the memory for reserved ones.
+type uploadMemory struct{ free, reserved *httpx.Unread }
+
 // ServeBlobs enables the routes for blobs. Call it before Serve.
 func (s *Server) ServeBlobs(b Blobs) {
-	s.blobs, s.uploads = b, httpx.NewUnread(2*blob.MaxSize, 16*blob.MaxSize)
+	const each, all = 2 * blob.MaxSize, 8 * blob.MaxSize
+	s.blobs, s.uploads = b, uploadMemory{httpx.NewUnread(each, all), httpx.NewUnread(each, all)}
 }
 
 func (s *Server) submitBlob(w http.ResponseWriter, r *http.Request) {
@@ -63,11 +67,17 @@ func (s *Server) orderBlob(r *http.Request) (none schema.OrderedBlob, err error)
 	if err != nil {
 		return none, err
 	}
-	client := httpx.ClientOf(r.RemoteAddr)
-	if !s.uploads.TryAcquire(client, size) {
+	client, memory := httpx.ClientOf(r.RemoteAddr), s.uploads.free
+	header, _ := r.Context().Value(checkedHeaderKey{}).(checkedHeader)
+	if header.err != nil {
+		return none, header.err
+	} else if header.ticket != nil {
+		memory = s.uploads.reserved
+	}
+	if !memory.TryAcquire(client, size) {
 		return none, ErrUnavailable
 	}
-	defer s.uploads.Release(client, size)
+	defer memory.Release(client, size)
 	data := make([]byte, size)
 	if _, err := io.ReadFull(r.Body, data); err != nil {
 		return none, badRequest("Send the complete body.", "the body is truncated")
@@ -75,7 +85,13 @@ func (s *Server) orderBlob(r *http.Request) (none schema.OrderedBlob, err error)
 	if _, err := blob.Count(data); err != nil {
 		return none, badRequest("Put a 32-bit big-endian length before each transaction.", "%v", err)
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), blobTimeout)
+	ctx := r.Context()
+	if header.ticket != nil {
+		if ctx, err = s.claim(r, blob.SubmissionHash(ns, data)); err != nil {
+			return none, err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, blobTimeout)
 	defer cancel()
 	return s.blobs.SubmitBlob(ctx, ns, data)
 }

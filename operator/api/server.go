@@ -107,8 +107,8 @@ type Server struct {
 	refusals map[string]func(status int, e schema.Error) any
 	handler  http.Handler
 	dealings *DealingIndex
-	blobs    Blobs              // or nil
-	uploads  *httpx.Unread      // limits the memory of submitted blobs
+	blobs    Blobs // or nil
+	uploads  uploadMemory
 	book     *reservations.Book // nil if the node offers no reservations
 	sockets  sync.WaitGroup     // WebSockets, which net/http does not wait for
 }

@@ -137,6 +137,7 @@ type Layer struct {
 	cfg     Config
 	store   Store
 	fetcher Fetcher
+	parent  *Layer // for a layer of blobs, the layer whose epochs it uses
 	// leading is a semaphore with one slot for encoding this node's own payload, which therefore never waits for the
 	// verification of other payloads.
 	leading  chan struct{}
@@ -149,6 +150,7 @@ type Layer struct {
 
 	mu         sync.Mutex // guards the fields below
 	epochs     map[types.Epoch]*epoch
+	blobs      *Layer // the layer whose parent this is, or nil
 	retrievals map[retrievalKey]*retrievalCall
 	dispersals []*Dispersal // newest last
 	recent     []cachedData // newest last
@@ -205,10 +207,16 @@ func (l *Layer) Close(e types.Epoch) {
 	defer l.mu.Unlock()
 	delete(l.epochs, e)
 	l.reputations.forget(e)
+	if l.blobs != nil {
+		l.blobs.reputations.forget(e)
+	}
 	l.forgetUnproposed(e)
 }
 
 func (l *Layer) epoch(e types.Epoch) (*epoch, error) {
+	if l.parent != nil {
+		return l.parent.epoch(e)
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if found := l.epochs[e]; found != nil {

@@ -40,6 +40,7 @@ const (
 // reads follow each other along the chain, it fetches the next payloads in ranges. It is safe for concurrent use.
 type Reader struct {
 	layer   *Layer
+	why     purpose
 	blockAt func(types.Height) *types.Block
 	slots   chan struct{}
 	limiter *rate.Limiter
@@ -55,7 +56,7 @@ type Reader struct {
 // NewReader returns a Reader that fetches at most bytesPerSecond on average. The function blockAt returns a decided
 // block, or nil if there is none at that height or its payload is past the retention period.
 func NewReader(l *Layer, bytesPerSecond int, blockAt func(types.Height) *types.Block) *Reader {
-	return &Reader{layer: l, blockAt: blockAt, slots: make(chan struct{}, concurrentReads),
+	return &Reader{layer: l, why: readOnly, blockAt: blockAt, slots: make(chan struct{}, concurrentReads),
 		limiter: rate.NewLimiter(rate.Limit(bytesPerSecond), int(l.cfg.MaxPayload)+minReadCost),
 		cache:   map[key]*list.Element{}}
 }
@@ -88,7 +89,7 @@ func (r *Reader) Read(ctx context.Context, b *types.Block) (*Data, error) {
 	for _, blocks := range r.planReadAhead(b) {
 		ahead.Go(func() { r.readAhead(ctx, blocks) })
 	}
-	d, err := r.layer.retrieveFor(ctx, b, readOnly)
+	d, err := r.layer.retrieveFor(ctx, b, r.why)
 	if err == nil {
 		r.add(keyOf(b), d)
 	}
@@ -203,5 +204,5 @@ func (r *Reader) add(k key, d *Data) {
 // memoryOf returns the approximate size of a payload in the cache.
 func memoryOf(d *Data) int {
 	const overhead = 256
-	return overhead + cap(d.Payload) + len(d.Roots)*len(types.Hash{}) + len(d.Namespaces)*rowBytes
+	return overhead + cap(d.Payload) + cap(d.proof) + len(d.Roots)*len(types.Hash{}) + len(d.Namespaces)*rowBytes
 }

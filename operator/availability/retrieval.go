@@ -85,12 +85,16 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 	h := &retrieval{l: l, e: e, key: k, claim: claim, table: b.Namespaces, recovery: r, limit: l.cfg.Requests,
 		pending: map[source]tier{}}
 	h.relay = l.cfg.Relay != nil && l.reputations.isTrusted(source{0, RelayIndex})
-	n := e.params.Operators()
-	for j := range n {
-		h.shares = h.appendOther(h.shares, (int(e.self.Index)+1+j)%n)
+	n, first := e.params.Operators(), int(e.self.Index)+1
+	if why == readBlob {
+		first = firstShare(claim, e.self.Index)
+	} else {
+		h.chooseWholes(b, n, why)
+		h.rest = append(h.rest, l.outsiders(k.Epoch, e, int(k.Commitment[0]))...)
 	}
-	h.chooseWholes(b, n, why)
-	h.rest = append(h.rest, l.outsiders(k.Epoch, e, int(k.Commitment[0]))...)
+	for j := range n {
+		h.shares = h.appendOther(h.shares, (first+j)%n)
+	}
 	l.reputations.sort(k.Epoch, h.shares)
 	// The buffer fits all responses, so no request goroutine blocks on it.
 	h.responses = make(chan response, 1+len(h.wholes)+len(h.shares)+len(h.rest))

@@ -22,6 +22,7 @@ type Data struct {
 	// "Recover").
 	Sound bool
 
+	proof  []byte                       // for a blob that is not sound, the proof of that
 	hashes atomic.Pointer[[]types.Hash] // cached transaction hashes
 }
 
@@ -82,6 +83,7 @@ const (
 	oldPayload                    // a payload that operators outside the DA committee may have deleted
 	reducedPayload                // like oldPayload, but a node that would delete the payload only stores its share
 	readOnly                      // like oldPayload, but the result is not stored
+	readBlob                      // a blob, which only relays have whole, and which is not stored
 )
 
 func (l *Layer) retrieveFor(ctx context.Context, b *types.Block, why purpose) (*Data, error) {
@@ -160,6 +162,9 @@ func (l *Layer) retrieve(ctx context.Context, e *epoch, b *types.Block, why purp
 // storeResult stores the parts of a retrieved payload that the purpose requires.
 func (l *Layer) storeResult(e *epoch, k key, got *retrievalResult, why purpose) error {
 	switch {
+	case why == readBlob:
+		got.data.proof = got.proof
+		return nil
 	case got.proof != nil:
 		if err := l.store.PutBadEncoding(k.Epoch, k.Commitment, got.proof); err != nil {
 			return fmt.Errorf("store bad-encoding proof of %s: %w", k.Commitment.Short(), err)

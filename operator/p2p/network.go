@@ -38,6 +38,7 @@ type Network struct {
 	offers     chan struct{} // Limits the streams that this node keeps open for reuse.
 	created    time.Time
 	pacer      pacer
+	background *background
 	uplink     atomic.Int64 // See Uplink.
 
 	started chan struct{}   // Closed once ctx and group are set.
@@ -84,6 +85,7 @@ func New(cfg Config) (*Network, error) {
 		registered: registeredSocket{changed: make(chan struct{}, 1)}, created: time.Now(),
 	}
 	n.uplink.Store(int64(cfg.Uplink))
+	n.background = newBackground()
 	n.pacer.setRate(pacedFraction * float64(cfg.Uplink))
 	err = errors.Join(registerClock(cfg.Metrics, n.ClockOffset), registerUplink(cfg.Metrics, n.Uplink))
 	if err != nil {

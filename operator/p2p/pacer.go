@@ -205,7 +205,10 @@ func (n *Network) bulkWriter(ctx context.Context, l *link, w io.Writer, delayed 
 
 // requestWriter returns the writer for a request or a response of the given size. The link is nil for a peer that is
 // not an operator.
-func (n *Network) requestWriter(ctx context.Context, l *link, w io.Writer, size int) io.Writer {
+func (n *Network) requestWriter(ctx context.Context, l *link, p *Protocol, w io.Writer, size int) io.Writer {
+	if p.Turn != 0 && size > urgentBackground && n.usesUplink(l) {
+		return n.backgroundWriter(ctx, p.Turn, w)
+	}
 	if size <= urgentRequest {
 		return n.urgentWriter(l, w)
 	}

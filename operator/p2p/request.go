@@ -28,6 +28,7 @@ type Protocol struct {
 	PerPeer     int           // The concurrent requests from one peer.
 	Rate        int           // The requests per second from one peer, with a burst of one second.
 	Public      bool          // Whether non-members may use it, if Config.Public is set.
+	Turn        Turn          // The turn at the pacer that its data shares. If it is 0, each request has its own.
 }
 
 // Caller identifies the sender of a request.
@@ -93,11 +94,17 @@ func (c *client) leave(p *Protocol) {
 
 // Handle registers the handler for a protocol. It must be called before Run.
 func (n *Network) Handle(p Protocol, serve Serve) {
+	n.HandleSized(p, func() int { return p.MaxRequest }, serve)
+}
+
+// HandleSized is like Handle, for a protocol whose requests have a size limit that changes over time.
+func (n *Network) HandleSized(p Protocol, maxRequest func() int, serve Serve) {
 	slots := &requestSlots{limit: p.Concurrent}
 	n.handle("request/"+p.Name, func(ctx context.Context, stream network.Stream) {
 		s := &servedStream{Stream: stream, offers: n.offers}
 		defer s.withdraw()
-		for {
+		for p := p; ; {
+			p.MaxRequest = maxRequest()
 			status, err := n.answer(ctx, s, &p, slots, serve)
 			n.metrics.served(p.Name, status)
 			if err != nil {
@@ -159,7 +166,7 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slot
 		text := err.Error()
 		return "refused", writeResponse(s, statusRefused, []byte(text[:min(len(text), maxText)]))
 	}
-	w := n.requestWriter(ctx, n.linkOf(s.Conn().RemotePeer()), transferStream{s, progress}, len(response))
+	w := n.requestWriter(ctx, n.linkOf(s.Conn().RemotePeer()), p, transferStream{s, progress}, len(response))
 	n.metrics.responded(p.Name, len(response))
 	if from.Operator == (types.Address{}) {
 		return "ok", writeResponse(w, statusOK, response)
@@ -237,7 +244,7 @@ func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request [
 	began := time.Now()
 	if err = s.SetDeadline(deadline); err == nil {
 		named = transferStream{named, progress}
-		answer, err = exchange(s, named, n.requestWriter(ctx, l, named, len(request)), request, p.MaxResponse)
+		answer, err = exchange(s, named, n.requestWriter(ctx, l, p, named, len(request)), request, p.MaxResponse)
 	}
 	if err == nil {
 		l.noteRoundTrip(time.Since(began))

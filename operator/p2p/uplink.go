@@ -156,6 +156,7 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 		}
 	})
 	e.update(history, delay)
+	n.background.adapt(delay)
 	n.uplink.Store(int64(e.speed))
 	n.pacer.setRate(e.pace())
 	n.pacer.holdUntil(nil)

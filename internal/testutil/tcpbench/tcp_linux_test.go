@@ -35,6 +35,7 @@ const (
 type phase struct {
 	Network, Phase      string
 	Throughput, Latency float64
+	Blobs               struct{ Throughput, Latency float64 } // These are compared instead if the phase has blobs.
 }
 
 // TestSimulationMatchesTCP repeats the phases that `make bench-wan` has recorded in the file WAN_JSON, with the binary
@@ -50,14 +51,19 @@ func TestSimulationMatchesTCP(t *testing.T) {
 	for i, want := range simulated {
 		runPhase(t, nodes, want, i%2 == 1)
 	}
+	verifyBlobs(t, nodes[0], uint64(network["epoch"]))
 }
 
 // runPhase runs a phase of the simulation over TCP, and compares the results unless the phase only warms up.
 func runPhase(t *testing.T, nodes []*client.Client, want phase, compare bool) {
 	t.Helper()
+	load, settings := measure, parseSettings(t, want.Network+","+want.Phase)
+	if settings["blobkB"] > 0 {
+		load, want.Throughput, want.Latency = measureBlobs, want.Blobs.Throughput, want.Blobs.Latency
+	}
 	for attempt := 1; ; attempt++ {
 		takeLateness()
-		got := measure(t, nodes, parseSettings(t, want.Network+","+want.Phase))
+		got := load(t, nodes, settings)
 		late := takeLateness()
 		t.Logf("%s: %.0f kB/s and %.2f s over TCP, %.0f kB/s and %.2f s in the simulation; packets were %v late",
 			want.Phase, got.Throughput, got.Latency, want.Throughput, want.Latency, late.Round(10*time.Microsecond))
@@ -112,7 +118,8 @@ func readPhases(t *testing.T, path string) (phases []phase) {
 // except for the length of an epoch. A devnet with the simulation's long epochs would take minutes to start.
 func parseSettings(t *testing.T, text string) map[string]float64 {
 	t.Helper()
-	settings := map[string]float64{"n": 16, "epoch": 600, "mbit": 50, "entry": 4, "for": 5, "kB": 0, "tx": 4096}
+	settings := map[string]float64{"n": 16, "epoch": 600, "mbit": 50, "entry": 4, "for": 5, "kB": 0, "tx": 4096,
+		"blobkB": 0, "blob": 1e6, "readers": 1}
 	for setting := range strings.SplitSeq(text, ",") {
 		key, value, _ := strings.Cut(setting, "=")
 		if _, ok := settings[key]; !ok {

@@ -16,9 +16,15 @@ import (
 // one fails, so it uploads the payload once regardless of the number of operators (docs/internals/tiramisu.md, claim
 // 2). It returns when a relay has accepted the payload.
 func (c *Client) Upload(ctx context.Context, e types.Epoch, commitment types.Hash, d *wire.Document) error {
+	return c.UploadPaced(ctx, e, commitment, d, func(_ context.Context, r io.Reader) io.Reader { return r })
+}
+
+// UploadPaced is like Upload, but reads the request's body through the reader that pace returns.
+func (c *Client) UploadPaced(ctx context.Context, e types.Epoch, commitment types.Hash, d *wire.Document,
+	pace func(context.Context, io.Reader) io.Reader) error {
 	head := wire.Head(d.Namespaces)
 	return c.upload(ctx, e, commitment, d.Len(), func() io.Reader {
-		return io.MultiReader(bytes.NewReader(head), bytes.NewReader(d.Payload))
+		return pace(ctx, io.MultiReader(bytes.NewReader(head), bytes.NewReader(d.Payload)))
 	})
 }
 

@@ -1,0 +1,127 @@
+package availability
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// blobRequests is the value of Config.Requests for blobs, which are usually decoded from shares.
+const blobRequests = 128
+
+// Blobs encodes, verifies, serves and retrieves blobs (docs/internals/blobs.md). It uses the epochs and the relay of a
+// Layer, but has its own limits, so that votes never wait for blobs. It stores nothing, and is safe for concurrent use.
+type Blobs struct {
+	layer  *Layer
+	reader *Reader
+}
+
+// BlobShares returns this node's stored share of a blob, or nil if it has none.
+type BlobShares func(blob.ID) ([]byte, error)
+
+// NewBlobs returns a Blobs that fetches at most bytesPerSecond on average. The fetcher must reach Blobs.Serve on other
+// operators. Call it at most once for each Layer.
+func NewBlobs(parent *Layer, shares BlobShares, fetcher Fetcher, bytesPerSecond int) (*Blobs, error) {
+	cfg := parent.cfg
+	cfg.MaxPayload, cfg.Cores, cfg.Encodings, cfg.Requests = blob.MaxSize, 1, max(1, cfg.Cores/2), blobRequests
+	l, err := New(cfg, blobStore{shares: shares}, fetcher)
+	if err != nil {
+		return nil, err
+	}
+	parent.mu.Lock()
+	defer parent.mu.Unlock()
+	l.parent, parent.blobs = parent, l
+	reader := NewReader(l, bytesPerSecond, func(types.Height) *types.Block { return nil })
+	reader.why = readBlob
+	return &Blobs{l, reader}, nil
+}
+
+// blobStore is a read-only Store that only has shares. Blobs never calls its methods for writing.
+type blobStore struct {
+	Store
+	shares BlobShares
+}
+
+// Share implements Store.
+func (s blobStore) Share(e types.Epoch, commitment types.Hash) ([]byte, error) {
+	return s.shares(blob.ID{Epoch: e, Commitment: commitment})
+}
+
+// Payload implements Store.
+func (blobStore) Payload(types.Epoch, types.Hash) ([]byte, error) { return nil, nil }
+
+// BadEncoding implements Store.
+func (blobStore) BadEncoding(types.Epoch, types.Hash) ([]byte, error) { return nil, nil }
+
+// Encode erasure-codes the blob that r describes. It ignores r.Commitment.
+func (b *Blobs) Encode(ctx context.Context, r blob.Receipt, data []byte) (*Dispersal, error) {
+	e, d, err := b.layer.newDispersal(r.Epoch, data, r.Table())
+	if err == nil {
+		_, err = b.layer.encodeShares(ctx, e, d, data)
+	}
+	return d, err
+}
+
+// MaxShare returns the size of this node's share of the largest blob, in any open epoch.
+func (b *Blobs) MaxShare() (size int) {
+	l := b.layer.parent
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, e := range l.epochs {
+		if e.self.Member {
+			size = max(size, e.params.ShareLen(e.self.Index, blob.MaxSize))
+		}
+	}
+	return size
+}
+
+// VerifyShare checks that share is this node's share of a blob. Invalid input results in a *Refusal.
+func (b *Blobs) VerifyShare(ctx context.Context, r blob.Receipt, share []byte) error {
+	e, err := b.layer.epoch(r.Epoch)
+	if err != nil {
+		return err
+	}
+	if !e.self.Member {
+		return ErrNotMember
+	}
+	_, err = b.layer.verifyShare(ctx, e, r.Claim(), e.self.Index, share)
+	return reject(err)
+}
+
+// Relayed returns this node's share of a blob if a relay has recently pushed it, and nil otherwise.
+func (b *Blobs) Relayed(r blob.Receipt) []byte {
+	return b.layer.parent.unproposedShare(key(r.ID()), r.Claim())
+}
+
+// Serve responds to a peer's request for this node's share of a blob.
+func (b *Blobs) Serve(ctx context.Context, request []byte) ([]byte, error) {
+	return b.layer.Serve(ctx, request)
+}
+
+// Opening retrieves a blob from a relay or from shares, and returns the input of blob.Open. If the error wraps
+// ErrUnavailable, the caller can retry later.
+func (b *Blobs) Opening(ctx context.Context, r blob.Receipt) ([]byte, error) {
+	block := &types.Block{Namespaces: r.Table()}
+	block.Slot.Epoch, block.Header.Payload, block.Header.PayloadSize = r.Epoch, r.Commitment, uint64(r.Size)
+	d, err := b.reader.Read(ctx, block)
+	if err != nil {
+		return nil, fmt.Errorf("read blob: %w", err)
+	}
+	if !d.Sound {
+		return slices.Concat([]byte{blob.OpeningBadEncoding}, d.proof), nil
+	}
+	return slices.Concat([]byte{blob.OpeningData}, d.Payload), nil
+}
+
+// Fetched returns the number of bytes of blobs that were retrieved.
+func (b *Blobs) Fetched() uint64 { return b.reader.Fetched() }
+
+// firstShare returns the operator whose share of a blob is requested first. It differs between blobs, because one node
+// may read all of them.
+func firstShare(c savoiardi.Claim, self types.OperatorIndex) int {
+	return int(self) + int(c.Commitment[0])<<8 + int(c.Commitment[1])
+}

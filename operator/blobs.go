@@ -1,0 +1,202 @@
+package operator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/cocoa/wire"
+	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/blobs"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
+	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+// Blobs limits the blobs that this node accepts, and the shares that it stores (docs/operators/blobs.md). A zero field
+// selects its default.
+type Blobs struct {
+	DiskGB        float64 `yaml:"disk_gb,omitempty"`      // The default is a quarter of the available space.
+	KeepFreeGB    float64 `yaml:"keep_free_gb,omitempty"` // The free space that shares never use.
+	MaxBytes      int     `yaml:"max_bytes,omitempty"`    // The largest blob that the API accepts.
+	FetchMBPerSec int     `yaml:"fetch_mb_per_second,omitempty"`
+	ReservedOnly  bool    `yaml:"reserved_only,omitempty"` // The API rejects blobs without a reservation.
+}
+
+func (b Blobs) withDefaults() Blobs {
+	b.KeepFreeGB, b.MaxBytes = cmp.Or(b.KeepFreeGB, 4), cmp.Or(b.MaxBytes, 4<<20)
+	b.FetchMBPerSec = cmp.Or(b.FetchMBPerSec, 16)
+	return b
+}
+
+func (b Blobs) validate(errs *configfile.Faults) {
+	errs.Check(b.DiskGB >= 0 && b.DiskGB <= 1e6, "blobs.disk_gb: must be between 0 and 1000000")
+	errs.Check(b.KeepFreeGB >= 0 && b.KeepFreeGB <= 1e6, "blobs.keep_free_gb: must be between 0 and 1000000")
+	errs.Check(b.MaxBytes >= 0 && b.MaxBytes <= blob.MaxSize, "blobs.max_bytes: must be between 0 and %d", blob.MaxSize)
+	errs.Check(b.FetchMBPerSec >= 0 && b.FetchMBPerSec <= 1<<20,
+		"blobs.fetch_mb_per_second: must be between 0 and 1048576")
+}
+
+// protoBlobShares is the protocol for fetching the shares of blobs.
+var protoBlobShares = p2p.Protocol{Name: "blob-share", MaxRequest: availability.MaxRequest,
+	MaxResponse: 4 * blob.MaxSize, Timeout: 10 * time.Second, Concurrent: 128, PerPeer: 16, Rate: 500,
+	Turn: p2p.TurnBlobReads}
+
+// openBlobs creates the service for blobs, and adds it to the API server.
+func (n *Node) openBlobs(v *apiView) error {
+	limits := n.cfg.Blobs.withDefaults()
+	shares := blobs.NewStore(filepath.Join(n.cfg.DataDir, "blobs"), blobs.Limits{
+		Bytes:    int64(limits.DiskGB * 1e9),
+		KeepFree: int64(limits.KeepFreeGB * 1e9),
+		Free:     func() uint64 { return store.FreeSpace(n.cfg.DataDir) },
+	})
+	data, err := availability.NewBlobs(n.data, shares.Share, blobFetcher{n.links()}, limits.FetchMBPerSec<<20)
+	if err != nil {
+		return err
+	}
+	cfg := blobs.Config{
+		Self:      n.self,
+		Separator: n.deps.Start.Domain.Separator(),
+		Params:    n.deps.Start.Params,
+		Crypto:    n.deps.crypto(),
+		Sign:      n.signer.Sign,
+		Chain:     blobChain{v, n},
+		Store:     shares,
+		Data:      data,
+		Network:   n.network,
+		FreePart:  1,
+		Log:       n.deps.Log,
+	}
+	if n.reservations != nil {
+		cfg.FreePart = 0.5
+	}
+	if n.relays != nil {
+		cfg.Upload = n.uploadBlob
+	}
+	n.blobs = blobs.New(cfg)
+	n.network.HandleSized(blobs.ProtoReceipt, func() int { return blob.ReceiptSize + data.MaxShare() }, n.blobs.Receive)
+	n.network.Handle(protoBlobShares, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
+		return data.Serve(ctx, b)
+	})
+	n.registry.MustRegister(n.blobs.Metrics()...)
+	n.server.ServeBlobs(blobAPI{n, v.admission})
+	return nil
+}
+
+func (n *Node) uploadBlob(ctx context.Context, r blob.Receipt, data []byte) error {
+	if uint64(len(data)) > n.deps.Start.Params.MaxPayload {
+		return errors.New("operators accept no share of this size from a relay")
+	}
+	return n.relays.UploadPaced(ctx, r.Epoch, r.Commitment, &wire.Document{Namespaces: r.Table(), Payload: data},
+		n.network.BackgroundReader)
+}
+
+// blobFetcher requests the shares of blobs from operators.
+type blobFetcher struct{ epochs.Links }
+
+// Fetch implements availability.Fetcher.
+func (f blobFetcher) Fetch(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte,
+	limit int) ([]byte, error) {
+	return f.Request(ctx, e, to, protoBlobShares, request, limit)
+}
+
+// blobChain implements blobs.Chain.
+type blobChain struct {
+	*apiView
+	n *Node
+}
+
+// IsCurrent implements blobs.Chain. It allows more lag than Node.isCurrent, because a receipt covers many heights.
+func (c blobChain) IsCurrent(h types.Height) bool {
+	tip := c.disk.Tip().Height
+	return h+blob.Window/4 >= tip && c.n.isCurrent(tip)
+}
+
+// Payload implements blobs.Chain. It skips a payload that is too small to contain a reference.
+func (c blobChain) Payload(ctx context.Context, h types.Height) ([]byte, []types.Namespace, error) {
+	b, err := c.Block(ctx, h)
+	if err != nil || b.Header.PayloadSize < uint64(blob.ReferenceSize(1)) {
+		return nil, nil, err
+	}
+	if err := c.checkRetention(b); err != nil {
+		return nil, nil, err
+	}
+	data, err := c.readPayload(ctx, b)
+	if err != nil || !data.Sound {
+		return nil, nil, err
+	}
+	return data.Payload, data.Namespaces, nil
+}
+
+// Horizon implements blobs.Chain. It also applies to an archive, whose quotas would otherwise never be released.
+func (c blobChain) Horizon() (types.Height, error) {
+	first, firstErr := c.disk.First()
+	horizon, err := c.disk.Horizon(store.Retention{L1Blocks: c.retain.L1Blocks})
+	if horizon <= first {
+		horizon = 0 // The node started at a checkpoint, and does not know the age of earlier blocks.
+	}
+	return horizon, errors.Join(firstErr, err)
+}
+
+// blobAPI implements api.Blobs.
+type blobAPI struct {
+	n         *Node
+	admission *admission
+}
+
+// MaxBlob implements api.Blobs.
+func (b blobAPI) MaxBlob() int { return b.n.cfg.Blobs.withDefaults().MaxBytes }
+
+// SubmitBlob implements api.Blobs. A reservation pays for the blob and its reference, unless nothing is sent.
+func (b blobAPI) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []byte) (schema.OrderedBlob, error) {
+	reference := payload.Transaction{Namespace: ns, Data: make([]byte, blob.ReferenceSize(b.n.tables.Newest().N()))}
+	if len(reference.Data) > b.n.txLimit() {
+		return schema.OrderedBlob{}, fmt.Errorf("%w: a reference has %d bytes, and this node's transactions at most %d",
+			api.ErrBlobsOff, len(reference.Data), b.n.txLimit())
+	}
+	claim, sent := reservations.ClaimOf(ctx), false
+	reserved := claim.Charge(len(data) + len(reference.Data))
+	if !reserved {
+		if err := b.admitFree(reference, claim != nil); err != nil {
+			return schema.OrderedBlob{}, err
+		}
+	}
+	ordered, err := b.n.blobs.Submit(ctx, blobs.Submission{
+		Namespace: ns,
+		Data:      data,
+		Reserved:  reserved,
+		OnSend:    func() { sent = true },
+		Queue:     func(tx payload.Transaction, h types.Hash) error { return b.n.pool.AddReserved(tx, h, claim.Lane()) },
+	})
+	if !sent {
+		claim.Refund()
+	}
+	return ordered, err
+}
+
+// admitFree decides on a blob that no reservation pays for, before any work is done for it.
+func (b blobAPI) admitFree(reference payload.Transaction, exceedsReservation bool) error {
+	switch {
+	case !b.n.cfg.Blobs.ReservedOnly:
+		return b.admission.admit(reference)
+	case exceedsReservation:
+		return fmt.Errorf("%w: it exceeds the reserved rate", api.ErrBlobBusy)
+	}
+	return fmt.Errorf("%w: this node only accepts them with a reservation", api.ErrBlobsOff)
+}
+
+// Blob implements api.Blobs.
+func (b blobAPI) Blob(ctx context.Context, h types.Height, ns types.NamespaceID, index int) ([]byte, error) {
+	opening, err := b.n.blobs.Blob(ctx, h, ns, index)
+	return opening, apiError(err)
+}

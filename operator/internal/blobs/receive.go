@@ -1,0 +1,105 @@
+package blobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/p2p"
+)
+
+// ProtoReceipt is the protocol that Receive serves. A request is a receipt followed by the recipient's share, which is
+// omitted if a relay has pushed it. The response is the signature, or is empty if the author's quota is used up.
+var ProtoReceipt = p2p.Protocol{Name: "blob-receipt", MaxRequest: 4 * blob.MaxSize, MaxResponse: len(types.Signature{}),
+	Timeout: 10 * time.Second, Concurrent: 512, PerPeer: 32, Rate: 200, Turn: p2p.TurnBlobs}
+
+// A request without a share waits for the relay's copy for at most relayWait.
+const (
+	relayWait = 300 * time.Millisecond
+	relayPoll = 10 * time.Millisecond
+)
+
+func encodeRequest(r blob.Receipt, share []byte) []byte {
+	w := types.Writer{}
+	w.Grow(blob.ReceiptSize + len(share))
+	r.Write(&w)
+	w.Raw(share)
+	return w.Bytes()
+}
+
+// Receive responds to an author's request for a receipt.
+func (s *Service) Receive(ctx context.Context, from p2p.Caller, request []byte) ([]byte, error) {
+	if len(request) < blob.ReceiptSize {
+		return nil, fmt.Errorf("%w: request of %d bytes", types.ErrMalformed, len(request))
+	}
+	r, share := blob.ReadReceipt(types.NewReader(request)), request[blob.ReceiptSize:]
+	for began := time.Now(); len(share) == 0; {
+		if share = s.Data.Relayed(r); share == nil &&
+			(s.Upload == nil || time.Since(began) >= relayWait || clock.Sleep(ctx, relayPoll) != nil) {
+			return nil, p2p.ErrNotFound
+		}
+	}
+	sig, err := s.accept(ctx, from.Operator, r, share, 1)
+	s.metrics.receipts.WithLabelValues(resultOf(err)).Inc()
+	if errors.Is(err, api.ErrBlobQuota) {
+		return nil, nil
+	}
+	return sig[:], err
+}
+
+// accept verifies a share, syncs it to disk, and only then signs its receipt. The author may use the given part of its
+// quota.
+func (s *Service) accept(ctx context.Context, author types.Address, r blob.Receipt, share []byte,
+	part float64) (sig types.Signature, err error) {
+	until := r.Until(&s.Params)
+	if !r.Covers(&s.Params, r.From) || until <= s.Chain.Tip() {
+		return sig, fmt.Errorf("%w: height %d is too old, or is not in epoch %d", api.ErrBlobBusy, r.From, r.Epoch)
+	}
+	com, index, err := s.committeeOf(ctx, r.Epoch, author)
+	if err := errors.Join(err, r.Check()); err != nil {
+		return sig, err
+	}
+	if err := s.Data.VerifyShare(ctx, r, share); err != nil {
+		return sig, err
+	}
+	err = s.Store.put(r.ID(), header{author, r.From, until}, part*stakeOf(com, index), share)
+	if err == nil {
+		if sig, err = s.Sign(r); err == nil {
+			return sig, nil
+		}
+	}
+	if errors.Is(err, api.ErrBlobQuota) || errors.Is(err, api.ErrBlobBusy) {
+		return sig, err
+	}
+	s.warn(err, "failed to store a blob's share or to sign its receipt; check the disk and the signer")
+	return sig, fmt.Errorf("%w: operator %s cannot store or sign", api.ErrBlobBusy, s.Self)
+}
+
+// committeeOf returns an epoch's committee and an author's index. It fails if that author cannot disperse blobs there.
+func (s *Service) committeeOf(ctx context.Context, e types.Epoch,
+	author types.Address) (*committee.Committee, types.OperatorIndex, error) {
+	com, err := s.Chain.Committee(ctx, e)
+	if err != nil {
+		return nil, 0, fmt.Errorf("%w: the stake table of epoch %d is unknown", api.ErrBlobBusy, e)
+	}
+	if com.Protocol() < blob.Protocol {
+		return nil, 0, fmt.Errorf("%w: they need protocol %d, and the network still runs protocol %d", api.ErrBlobsOff,
+			blob.Protocol, com.Protocol())
+	}
+	index, member := com.Index(author)
+	if !member {
+		return nil, 0, fmt.Errorf("%w: operator %s is not in the stake table of epoch %d", api.ErrBlobsOff, author, e)
+	}
+	return com, index, nil
+}
+
+// stakeOf returns an operator's fraction of the stake.
+func stakeOf(com *committee.Committee, i types.OperatorIndex) float64 {
+	return float64(com.Member(i).Weight) / float64(com.Total())
+}

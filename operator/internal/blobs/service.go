@@ -1,0 +1,120 @@
+package blobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/semaphore"
+	"golang.org/x/time/rate"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/p2p"
+)
+
+// Chain provides the final blocks that this node has indexed.
+type Chain interface {
+	Tip() types.Height
+	Await(ctx context.Context, h types.Height) error
+	// IsCurrent reports whether height h is one of the newest in the whole network.
+	IsCurrent(h types.Height) bool
+	// Payload returns a block's payload with the table that its commitment covers, or neither if it is badly encoded.
+	// It fails if this node cannot read the payload.
+	Payload(ctx context.Context, h types.Height) ([]byte, []types.Namespace, error)
+	// Transaction locates a transaction. The error wraps api.ErrNotFound if it is not final.
+	Transaction(ctx context.Context, hash types.Hash) (*api.Location, error)
+	Committee(ctx context.Context, e types.Epoch) (*committee.Committee, error)
+	// Horizon returns a height below which all blocks are known to be past the retention period.
+	Horizon() (types.Height, error)
+}
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	Self      types.Address
+	Separator types.Hash
+	Params    types.Params
+	Crypto    verify.Crypto
+	Sign      func(types.Statement) (types.Signature, error)
+	Chain     Chain
+	Store     *Store
+	Data      *availability.Blobs
+	Network   p2p.Requester
+	// Upload sends a blob to a relay, which pushes the shares. It is nil if this node has no relay.
+	Upload func(ctx context.Context, r blob.Receipt, data []byte) error
+	// FreePart is the fraction of this node's quota up to which it accepts blobs without a reservation.
+	FreePart float64
+	Log      zerolog.Logger
+}
+
+// Service disperses, stores and serves blobs. It is safe for concurrent use.
+type Service struct {
+	Config
+	metrics   metrics
+	freeRate  *rate.Limiter
+	freeBytes *semaphore.Weighted
+	uploads   *semaphore.Weighted
+	warning   rate.Sometimes
+
+	mu sync.Mutex // Guards references.
+	// references holds the index of a reference to each blob, for the recent heights that have been read.
+	references map[types.Height]map[blob.ID]int
+}
+
+// New returns a service. It signs no receipt before Run is called.
+func New(cfg Config) *Service {
+	return &Service{
+		Config:     cfg,
+		metrics:    newMetrics(),
+		freeRate:   rate.NewLimiter(freePerSecond, 2*freePerSecond),
+		freeBytes:  semaphore.NewWeighted(dispersalBytes),
+		uploads:    semaphore.NewWeighted(relayUploads),
+		warning:    rate.Sometimes{Interval: time.Minute},
+		references: map[types.Height]map[blob.ID]int{},
+	}
+}
+
+// Blob implements the method of api.Blobs.
+func (s *Service) Blob(ctx context.Context, h types.Height, ns types.NamespaceID, index int) ([]byte, error) {
+	ref, _, err := s.referenceAt(ctx, h, ns, index)
+	if err != nil {
+		return nil, err
+	}
+	return s.Data.Opening(ctx, ref.Receipt)
+}
+
+// referenceAt returns a final transaction if it is a valid reference. Otherwise the error wraps api.ErrNotFound.
+func (s *Service) referenceAt(ctx context.Context, h types.Height, ns types.NamespaceID,
+	index int) (*blob.Reference, []byte, error) {
+	data, table, err := s.Chain.Payload(ctx, h)
+	if err != nil {
+		return nil, nil, err
+	}
+	v := blob.Verifier{Separator: s.Separator, Params: s.Params, Crypto: s.Crypto,
+		Committee: func(e types.Epoch) (verify.Committee, error) { return s.Chain.Committee(ctx, e) }}
+	start, end, _ := payload.Find(table, ns)
+	for tx := range payload.Of(table, ns, data[start:end]) {
+		if index--; index >= 0 {
+			continue
+		}
+		ref, err := v.Verify(h, ns, tx)
+		if errors.Is(err, blob.ErrInvalid) {
+			err = fmt.Errorf("%w: %w", api.ErrNotFound, err)
+		}
+		return ref, tx, err
+	}
+	return nil, nil, api.ErrNotFound
+}
+
+// warn logs a local failure, at most once a minute.
+func (s *Service) warn(err error, message string) {
+	s.warning.Do(func() { s.Log.Warn().Err(err).Msg(message) })
+}

@@ -1,0 +1,208 @@
+package blobs
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/operator/api"
+)
+
+const (
+	// A share costs whole disk blocks, and at least minCost, because ext4 has one inode for that many bytes.
+	diskBlock = 4 << 10
+	minCost   = 16 << 10
+	// defaultPart is the inverse of the fraction of the available space that shares use if Limits.Bytes is 0.
+	defaultPart = 4
+)
+
+// Limits bounds the disk space of shares.
+type Limits struct {
+	Bytes    int64         // the space for all shares, or 0 for a quarter of the available space
+	KeepFree int64         // no share is accepted if less than this would stay free
+	Free     func() uint64 // returns the free space of the file system
+}
+
+// usage holds the bytes that were charged to each author.
+type usage map[types.Address]int64
+
+// pendingShare is a share for which no reference has been found yet. A further receipt replaces the whole value.
+type pendingShare struct {
+	header
+	charged usage
+	next    atomic.Uint64 // The heights from header.from to next-1 have no reference.
+}
+
+// Store holds this node's shares of blobs, in one directory per epoch. It is safe for concurrent use.
+type Store struct {
+	dir    string
+	limits Limits
+	files  [256]sync.Mutex // Serializes the changes to a blob's files, by the first byte of its commitment.
+
+	mu      sync.Mutex // Guards the fields below.
+	loaded  bool
+	total   int64
+	authors usage
+	open    map[types.Epoch]usage // The epochs whose shares can still change.
+	sealed  map[types.Epoch]bool  // The other epochs, whose usage is in a file.
+	pending map[blob.ID]*pendingShare
+}
+
+// NewStore returns the store in dir. It serves shares at once, and accepts new ones after the Service has loaded it.
+func NewStore(dir string, limits Limits) *Store {
+	return &Store{dir: dir, limits: limits, authors: usage{}, open: map[types.Epoch]usage{},
+		sealed: map[types.Epoch]bool{}, pending: map[blob.ID]*pendingShare{}}
+}
+
+func (s *Store) epochDir(e types.Epoch) string {
+	return filepath.Join(s.dir, strconv.FormatUint(uint64(e), 10))
+}
+
+func (s *Store) path(id blob.ID) string {
+	return filepath.Join(s.epochDir(id.Epoch), id.Commitment.String())
+}
+
+func costOf(fileSize int64) int64 { return max(minCost, (fileSize+diskBlock-1)/diskBlock*diskBlock) }
+
+// Share returns a stored share, or nil if there is none. Its recipient detects damage with the share's Merkle proof.
+func (s *Store) Share(id blob.ID) ([]byte, error) {
+	for _, suffix := range []string{pendingSuffix, ""} { // This order cannot miss a file that is being renamed.
+		raw, err := os.ReadFile(s.path(id) + suffix)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+		if len(raw) > headerSize {
+			return raw[headerSize:], nil
+		}
+	}
+	return nil, nil
+}
+
+// space returns the bytes that one author and all authors use, and the bytes that all of them may use.
+func (s *Store) space(author types.Address) (own, total, capacity int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.authors[author], s.total, s.capacity()
+}
+
+// capacity returns the space for all shares. It shrinks if other data fills the disk. The caller must hold mu.
+func (s *Store) capacity() int64 {
+	available := max(0, s.total+int64(s.limits.Free())-s.limits.KeepFree)
+	if s.limits.Bytes == 0 {
+		return available / defaultPart
+	}
+	return min(available, s.limits.Bytes)
+}
+
+// put returns nil once a share is durable. The author may use the given fraction of the capacity. It is charged even if
+// the share was already stored, because each receipt can make readers download the blob.
+func (s *Store) put(id blob.ID, h header, fraction float64, share []byte) error {
+	s.files[id.Commitment[0]].Lock()
+	defer s.files[id.Commitment[0]].Unlock()
+	p, err := s.reserve(id, h, fraction, costOf(int64(headerSize+len(share))))
+	if err != nil {
+		return err
+	}
+	// After a failure, the charge ends with the receipt's window.
+	return atomicfile.Write(s.path(id)+pendingSuffix, slices.Concat(p.encode(), share), 0o600)
+}
+
+// reserve charges a share to its author, and records it as pending for the heights of all its receipts.
+func (s *Store) reserve(id blob.ID, h header, fraction float64, cost int64) (*pendingShare, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.loaded || s.sealed[id.Epoch] {
+		return nil, fmt.Errorf("%w: the store is not open for epoch %d", api.ErrBlobBusy, id.Epoch)
+	}
+	capacity := s.capacity()
+	if quota := int64(fraction * float64(capacity)); s.authors[h.author]+cost > quota || s.total+cost > capacity {
+		return nil, fmt.Errorf("%w: the share needs %d bytes, its author uses %d of %d, and all authors use %d of %d",
+			api.ErrBlobQuota, cost, s.authors[h.author], quota, s.total, capacity)
+	}
+	if err := s.openEpoch(id.Epoch); err != nil {
+		return nil, err
+	}
+	p := &pendingShare{header: h, charged: usage{}}
+	p.next.Store(uint64(h.from))
+	if old := s.pending[id]; old != nil {
+		p.from, p.until, p.charged = min(h.from, old.from), max(h.until, old.until), maps.Clone(old.charged)
+		if h.from >= old.from {
+			p.next.Store(old.next.Load())
+		}
+	}
+	p.charged[h.author] += cost
+	s.pending[id] = p
+	s.charge(id.Epoch, h.author, cost)
+	return p, nil
+}
+
+// openEpoch durably creates an epoch's directory. The caller must hold mu.
+func (s *Store) openEpoch(e types.Epoch) error {
+	if s.open[e] != nil {
+		return nil
+	}
+	err := errors.Join(os.MkdirAll(s.epochDir(e), 0o700), atomicfile.SyncDir(s.dir),
+		atomicfile.SyncDir(filepath.Dir(s.dir)))
+	if err == nil {
+		s.open[e] = usage{}
+	}
+	return err
+}
+
+// charge adds bytes, which may be negative, to an author's usage. The caller must hold mu.
+func (s *Store) charge(e types.Epoch, author types.Address, bytes int64) {
+	s.total += bytes
+	if s.authors[author] += bytes; s.authors[author] == 0 {
+		delete(s.authors, author)
+	}
+	if u := s.open[e]; u != nil {
+		u[author] += bytes
+	}
+}
+
+// pendingShares returns the shares that wait for a reference.
+func (s *Store) pendingShares() map[blob.ID]*pendingShare {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.pending)
+}
+
+// resolve retains or deletes a pending share, unless a further receipt has replaced p. It needs no sync, because a
+// share that is pending again after a crash gets the same result.
+func (s *Store) resolve(id blob.ID, p *pendingShare, retain bool) (err error) {
+	s.files[id.Commitment[0]].Lock()
+	defer s.files[id.Commitment[0]].Unlock()
+	s.mu.Lock()
+	replaced := s.pending[id] != p
+	s.mu.Unlock()
+	switch {
+	case replaced:
+		return nil
+	case retain:
+		err = os.Rename(s.path(id)+pendingSuffix, s.path(id))
+	default:
+		err = os.Remove(s.path(id) + pendingSuffix)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.pending, id)
+	if !retain || err != nil {
+		for author, bytes := range p.charged {
+			s.charge(id.Epoch, author, -bytes)
+		}
+	}
+	return nil
+}
