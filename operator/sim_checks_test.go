@@ -178,12 +178,15 @@ func (s *sim) checkUnhealthy(o *simOperator, why string) {
 
 func (s *sim) checkPending(tx *simTx) {
 	waited := time.Since(tx.accepted)
+	if tx.reserved && s.exceeds(waited, simReservedLimit) && tx.entry.isUndisturbed() {
+		s.failf("%v is late, although it has a reservation", tx)
+	}
 	if !s.exceeds(waited, simDeliveryLimit) {
 		return
 	}
 	for _, o := range s.operators {
 		excused := o.excused
-		if tx.kind == simFair || tx.kind == simEncrypted || tx.kind == simPaid {
+		if tx.kind == simFair || tx.kind == simEncrypted || tx.kind == simPaid || tx.kind == simBlobs {
 			excused = o.excusedProtected
 		}
 		if (tx.entry == nil || tx.entry == o) && s.exceeds(time.Since(excused), simRecoveryLimit) {
@@ -231,6 +234,9 @@ func (s *sim) checkEndState() {
 			return s.readPayloads(r.fullNode, r.first, 16)
 		})
 	}
+	if s.hasTraffic(simBlobs) {
+		s.checkBlobs(running, end)
+	}
 	n := len(running)
 	s.expect(simRecoveryLimit, func() error {
 		count, limit := runtime.NumGoroutine(), 100+n*(150+20*len(s.operators))+len(s.readers)*(60+10*n)
@@ -259,8 +265,13 @@ func (s *sim) checkIdleOperator(o *simOperator, ended time.Time) error {
 	); err != nil {
 		return fmt.Errorf("node %d after the last event: %w", o.index, err)
 	}
+	return s.readPayloads(o.url(), s.firstRetained(o), 16)
+}
+
+// firstRetained returns the first height whose data an operator must still have.
+func (s *sim) firstRetained(o *simOperator) types.Height {
 	const margin = 10 // The L1 blocks that pass while the payloads are read.
 	retained, newest := retention(o.cfg.Storage, simL1Window).L1Blocks, s.blocks[s.height()].Header.L1.Number
 	first := slices.IndexFunc(s.blocks, func(b *simBlock) bool { return b.Header.L1.Number+retained > newest+margin })
-	return s.readPayloads(o.url(), types.Height(first), 16)
+	return types.Height(first)
 }

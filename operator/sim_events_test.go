@@ -34,6 +34,9 @@ var simActions = map[string]func(*sim, simEvent){
 	"l1-unreachable": (*sim).impairEthereum,
 	"l1-no-finality": (*sim).impairEthereum,
 	"load":           (*sim).submitLoad,
+	"flood":          (*sim).flood,
+	"bad-batches":    onEachNode((*simOperator).sendBadBatches),
+	"bad-blobs":      onEachNode((*simOperator).sendBadBlobs),
 	"client":         (*sim).startClient,
 	"full-node":      (*sim).startFullNode,
 	"archive":        (*sim).startFullNode,
@@ -111,9 +114,9 @@ func (o *simOperator) deregister() {
 }
 
 // leave keeps the node running if the event has no duration. Otherwise it switches the node off too early, but only
-// once operator 0 has all payloads, so that no data is lost.
+// once operator 0 has all payloads, so that no data is lost. No operator has whole blobs, so those rule that out.
 func (o *simOperator) leave(e simEvent) {
-	if o.deregister(); e.For > 0 {
+	if o.deregister(); e.For > 0 && !o.s.hasTraffic(simBlobs) {
 		o.s.sleepSeconds(e.For)
 		o.s.expect(simRunLimit, func() error { return o.s.readPayloads(o.s.operators[0].url(), 1, math.MaxInt) })
 		o.switchOff(false)
@@ -156,6 +159,13 @@ func (o *simOperator) loseStore(e simEvent) {
 	o.s.must(os.RemoveAll(filepath.Join(o.cfg.DataDir, "store")))
 	o.synced = false
 	o.switchOn()
+}
+
+// sendBadBatches does not count as a disruption, because the other operators must not suffer from it.
+func (o *simOperator) sendBadBatches(e simEvent) {
+	o.fault.Store(1 + o.s.random.Int32N(int32(authorFaults)-1))
+	o.s.sleepSeconds(e.For)
+	o.fault.Store(int32(authorHonest))
 }
 
 func (o *simOperator) separate(e simEvent) {

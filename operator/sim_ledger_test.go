@@ -44,6 +44,8 @@ type simTx struct {
 	accepted  time.Time
 	delivered types.Height
 	plaintext *simTx // Set for a ciphertext.
+	reserved  bool   // Set if it must be delivered within simReservedLimit.
+	mayRepeat bool   // Set if it was sent twice in a blob or for fair ordering. Leaders cannot see such duplicates.
 }
 
 func (l *simLedger) begin(start *Start) {
@@ -127,7 +129,7 @@ func (s *sim) addBlock(b *simBlock) {
 // fair.Memory blocks, so on a longer chain they would deliver it again.
 func (s *sim) checkFairList(list []byte, b *simBlock) {
 	for _, tx := range s.submitted {
-		if tx.kind == simFair && tx.delivered > 0 && tx.delivered+simRepeatBlocks < b.Height &&
+		if tx.kind == simFair && tx.delivered > 0 && tx.delivered+simRepeatBlocks < b.Height && !tx.mayRepeat &&
 			bytes.Contains(list, tx.Data) {
 			s.failf("a fair transaction that was delivered at height %d is ordered again at %d", tx.delivered, b.Height)
 		}
@@ -141,7 +143,7 @@ func (s *sim) deliver(delivered payload.Transaction, h types.Height) {
 		s.failf("height %d delivers a transaction that no user submitted", h)
 		return
 	}
-	if tx.delivered > 0 {
+	if tx.delivered > 0 && !tx.mayRepeat {
 		s.failf("%v was delivered at the heights %d and %d", tx, tx.delivered, h)
 	}
 	tx.delivered = h

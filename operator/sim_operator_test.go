@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"testing/synctest"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/batches"
 )
 
 // simOperator is an operator's machine, whose supervisor runs the node unless an event holds it off.
@@ -33,7 +33,8 @@ type simOperator struct {
 	zone     int
 	synced   bool // False from the loss of the store until the node has reached the tip.
 	diskFull atomic.Bool
-	slow     atomic.Bool // If set, the indexer makes no progress.
+	slow     atomic.Bool  // If set, the indexer makes no progress.
+	fault    atomic.Int32 // The authorFault for its batches.
 
 	// These are the last times at which the node could not be expected to get a transaction ordered, and at which
 	// it could not be expected to get one delivered in a protected namespace.
@@ -45,6 +46,7 @@ type simProcess struct {
 	node     *Node // Nil until the node has started.
 	view     *apiView
 	began    time.Time
+	ctx      context.Context
 	stop     context.CancelFunc
 	stopping atomic.Bool // Set once the simulation has caused the node to end.
 	killed   atomic.Bool
@@ -64,7 +66,11 @@ func (s *sim) newOperator(i int) *simOperator {
 	if s.scenario.Operators[i].Relay {
 		o.cfg.Relays = []string{"http://" + s.userAddress(simRelayPort)}
 	}
-	if slices.Contains(s.scenario.Traffic, simPaid) {
+	if s.hasTraffic(simReserved) {
+		o.cfg.Reservations = Reservations{KBPerSecond: simReservedKB, PricePerMBGwei: simPricePerMB}
+	}
+	o.cfg.Blobs.KeepFreeGB = 0.01
+	if s.hasTraffic(simPaid) {
 		o.cfg.Builders = Builders{URLs: []string{"http://" + s.userAddress(simBuilderPort)},
 			Patience: 250 * time.Millisecond, PricePerKiBGwei: 9}
 	}
@@ -87,7 +93,7 @@ func (o *simOperator) supervise() {
 			continue
 		}
 		ctx, stop := context.WithCancel(context.WithValue(s.t.Context(), simHostKey{}, s.hosts[o.index]))
-		p := &simProcess{stop: stop, began: time.Now()}
+		p := &simProcess{ctx: ctx, stop: stop, began: time.Now()}
 		if !o.synced && s.scenario.SlowHistory {
 			p.history = s.historyHeight()
 		}
@@ -125,7 +131,8 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 	ethereum := NewEthereum(l1, s.ethereum.deployment)
 	node, err := SimDaemon.AwaitNode(ctx, o.cfg, Dependencies{Start: start, L1: ethereum, Keeper: signer,
 		Now: time.Now, Log: log, Escrow: builderAccount{}, Vouchers: richPayers{}, TreeFrom: s.setup.treeFrom,
-		simulation: simulation{network: s.hosts[o.index], crypto: &s.audit, beforeIndex: o.indexBrake(p)}}, ethereum)
+		simulation: simulation{network: s.hosts[o.index], crypto: &s.audit, beforeIndex: o.indexBrake(p),
+			peers: o.batchPeers}}, ethereum)
 	if err != nil {
 		return err
 	}
@@ -137,6 +144,10 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 		s.recordBlocks(ctx, o, p)
 	})
 	return node.Run(running)
+}
+
+func (o *simOperator) batchPeers(honest batches.Peers) batches.Peers {
+	return faultyAuthor{honest, func() authorFault { return authorFault(o.fault.Load()) }}
 }
 
 func (s *sim) dialEthereum(log zerolog.Logger) *chain.Chain {

@@ -77,7 +77,8 @@ func (s *sim) startFullNode(e simEvent) {
 	if e.Do == "archive" {
 		from, r.first = FromGenesis, 1
 	}
-	s.runService(r.name, fmt.Sprintf("start_from: %s, api: {listen: '%s'}", from, address),
+	s.runService(r.name,
+		fmt.Sprintf("start_from: %s, api: {listen: '%s'}, keep: {blobs: %t}", from, address, s.hasTraffic(simBlobs)),
 		func(ctx context.Context, file string) error { return SimDaemon.FullNode(ctx, file, nil) })
 	s.readers = append(s.readers, r)
 	s.spawn(func() {
@@ -121,7 +122,7 @@ func (s *sim) followProtected(kind string, p client.Protection) (*client.Client,
 	r := &simReader{name: "the " + kind + " rollup"}
 	s.readers = append(s.readers, r)
 	nodes := s.newClient(s.operatorURLs()...)
-	v := client.Trust(s.start.Domain, s.start.Params, ownTable(s.start.Tables[0]))
+	v := s.newVerifier()
 	receive := s.receiveBlocks(r, func(b *client.Namespace) {
 		for _, tx := range b.Transactions {
 			s.deliver(tx, b.Height)

@@ -40,6 +40,7 @@ type simEvent struct {
 	Rate       int   `yaml:",omitempty"` // Transactions per second.
 	Bytes      int   `yaml:",omitempty"`
 	Namespaces int   `yaml:",omitempty"`
+	Fair       bool  `yaml:",omitempty"` // If set, a flood consists of submissions for fair ordering.
 }
 
 // String returns YAML with one line for each operator and event.
@@ -105,6 +106,8 @@ func newSimScenario(seed uint64) *simScenario {
 		}
 	}
 	g.chooseSettings()
+	g.addReservations()
+	g.addFaultyAuthors()
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
 }

@@ -25,9 +25,14 @@ const (
 	simPaid      = "paid"
 	simEncrypted = "encrypted"
 	simFair      = "fair"
+	simReserved  = "reserved"
+	simBlobs     = "blobs"
 )
 
-var simNamespaces = map[string]types.NamespaceID{simOrdinary: 1, simPaid: 2, simEncrypted: 3, simFair: 4}
+var simNamespaces = map[string]types.NamespaceID{simOrdinary: 1, simPaid: 2, simEncrypted: 3, simFair: 4,
+	simReserved: 5, simBlobs: 6}
+
+func (s *sim) hasTraffic(kind string) bool { return slices.Contains(s.scenario.Traffic, kind) }
 
 // startTraffic starts one user for each kind of traffic, who submits a transaction every few seconds.
 func (s *sim) startTraffic() {
@@ -41,6 +46,12 @@ func (s *sim) startTraffic() {
 			send = s.encryptingUser(s.followProtected(kind, client.Protection{Encrypted: true}))
 		case simFair:
 			s.followProtected(kind, client.Protection{FairOrder: true})
+		case simBlobs:
+			s.followBlobs()
+			send = s.submitBlob
+		case simReserved:
+			s.startReservedTraffic()
+			continue
 		default:
 			s.t.Fatalf("unknown kind of traffic %q", kind)
 		}

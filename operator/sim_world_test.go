@@ -48,6 +48,7 @@ type sim struct {
 	began         time.Time
 	ethereum      *simEthereum
 	audit         simAudit
+	blobLog       simBlobLog
 	operators     []*simOperator
 	readers       []*simReader
 	users         *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.

@@ -1,0 +1,189 @@
+package operator
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
+)
+
+// The ways in which an author can misuse blobs.
+const (
+	simBadEncoding  = "badly encoded blobs"
+	simBadReference = "forged references"
+	simUnreferenced = "unreferenced blobs"
+	simReplayed     = "replayed blobs"
+)
+
+// simBlobLog is what the checks need to know about blobs.
+type simBlobLog struct {
+	read         map[types.Height][]types.Hash // The transactions that the first reader got.
+	unreferenced []blob.Receipt
+}
+
+func (s *sim) acceptsBlobs() bool {
+	table, _ := s.simLedger.Committee(s.start.Params.EpochOf(s.height() - min(s.height(), 8))) // Nodes may lag a little.
+	return table.Protocol() >= blob.Protocol
+}
+
+func (s *sim) newVerifier() *client.Verifier {
+	return client.Trust(s.start.Domain, s.start.Params, ownTable(s.start.Tables[0]))
+}
+
+// followBlobs starts the rollup that reads blobs.
+func (s *sim) followBlobs() {
+	r, nodes := &simReader{name: "the rollup with blobs"}, s.newClient(s.operatorURLs()...)
+	s.readers, s.blobLog.read = append(s.readers, r), map[types.Height][]types.Hash{}
+	receive := s.receiveBlocks(r, func(b *client.Namespace) {
+		s.blobLog.read[b.Height] = payload.Hashes(b.Transactions)
+		for _, tx := range b.Transactions {
+			s.deliver(tx, b.Height)
+		}
+	})
+	go func() {
+		err := nodes.FollowBlobs(s.t.Context(), s.newVerifier(), 1, simNamespaces[simBlobs], receive)
+		s.failf("%s ended: %v", r.name, err)
+	}()
+}
+
+// submitBlob sends a free blob that begins with the given transaction. An idle and undisturbed node must accept it.
+func (s *sim) submitBlob(first *simTx) {
+	o, second := pickOne(s.random, s.operators...), s.newTx(simBlobs, first.Namespace, pickOne(s.random, 16, 60_000))
+	nodes, due, err := s.newClient(o.url()), s.acceptsBlobs(), error(nil)
+	s.withoutTurn(func() {
+		_, err = nodes.SubmitBlob(s.t.Context(), nil, first.Namespace, [][]byte{first.Data, second.Data})
+	})
+	if err == nil {
+		s.accept(first)
+		s.accept(second)
+	} else if due && o.isUndisturbed() && !s.wasLoaded() {
+		s.failf("node %d rejects a blob: %v", o.index, err)
+	}
+}
+
+// wasLoaded reports whether the data of a load or a flood can still be pending.
+func (s *sim) wasLoaded() bool {
+	return slices.ContainsFunc(s.scenario.Events, func(e simEvent) bool {
+		age := time.Since(s.began) - time.Duration(e.At)*time.Second
+		return e.Rate > 0 && age > 0 && age < time.Duration(e.For)*time.Second+simDeliveryLimit
+	})
+}
+
+// sendBadBlobs makes an operator a faulty author of blobs for the duration of the event.
+func (o *simOperator) sendBadBlobs(e simEvent) {
+	s := o.s
+	for end := time.Now().Add(time.Duration(e.For) * time.Second); time.Now().Before(end); s.sleep(time.Second) {
+		if p := o.serving(); p != nil && s.acceptsBlobs() {
+			s.sendBadBlob(p, pickOne(s.random, simBadEncoding, simBadReference, simUnreferenced, simReplayed))
+		}
+	}
+}
+
+// sendBadBlob disperses a blob twice, and withholds a different share each time, so that the references differ. Readers
+// may deliver a replayed blob once. The ledger rejects the transactions of all others, which no user has submitted.
+func (s *sim) sendBadBlob(p *simProcess, fault string) {
+	table, ns := s.currentTable(), simNamespaces[simBlobs]
+	encode, data := blobtest.New, []byte(rand.Text())
+	if fault == simReplayed {
+		data = s.newTx(simBlobs, ns, 5000).Data
+	} else if fault == simBadEncoding {
+		encode = blobtest.NewBad
+	}
+	b := encode(s.t, table.Weights(), blob.Receipt{Epoch: table.Epoch(), From: s.height(), Namespace: ns}, data)
+	for range 2 {
+		tx, withheld, err := payload.Transaction{Namespace: ns}, s.random.IntN(table.N()+1), error(nil)
+		s.withoutTurn(func() {
+			tx.Data, err = p.node.blobs.Collect(p.ctx, b.Receipt, func(i types.OperatorIndex) []byte {
+				if int(i) == withheld {
+					return []byte("not a share")
+				}
+				return b.Shares[i]
+			})
+		})
+		if p.stopping.Load() {
+			return
+		} else if err != nil {
+			continue
+		}
+		switch s.counts[fault]++; fault {
+		case simUnreferenced:
+			s.blobLog.unreferenced = append(s.blobLog.unreferenced, b.Receipt)
+			return
+		case simBadReference:
+			signature := s.keys[0].Sign(types.Hash{})
+			copy(tx.Data[len(blob.Magic)+blob.ReceiptSize:], signature[:])
+		}
+		_, _ = p.view.Submit(s.t.Context(), tx)
+	}
+}
+
+// checkBlobs runs at the end. New readers must get what the first one got, and unreferenced shares must be gone.
+func (s *sim) checkBlobs(running []*simOperator, end types.Height) {
+	first := types.Height(1)
+	for _, o := range running {
+		first = max(first, s.firstRetained(o))
+		for _, r := range s.blobLog.unreferenced {
+			s.expect(simRecoveryLimit, func() error {
+				files, err := filepath.Glob(filepath.Join(o.cfg.DataDir, "blobs", "*", r.Commitment.String()+"*"))
+				return errors.Join(err, errorIf(len(files) > 0 && r.Until(&s.start.Params) < end,
+					"node %d keeps the unreferenced share %v", o.index, files))
+			})
+		}
+	}
+	if first >= end {
+		return
+	}
+	from := first + types.Height(s.random.Uint64N(uint64(end-first))/2)
+	s.rereadBlobs(from, end, s.operatorURLs()...)
+	for _, r := range s.readers {
+		if r.fullNode != "" && r.first == 1 {
+			s.rereadBlobs(from, end, r.fullNode)
+		}
+	}
+}
+
+func (s *sim) rereadBlobs(from, end types.Height, urls ...string) {
+	ctx, cancel := context.WithTimeout(s.t.Context(), 2*simRecoveryLimit)
+	defer cancel()
+	nodes, next, err := s.newClient(urls...), from, error(nil)
+	compare := func(b *client.Namespace) (err error) {
+		s.withTurn(func() {
+			if next++; !slices.Equal(payload.Hashes(b.Transactions), s.blobLog.read[b.Height]) {
+				err = fmt.Errorf("height %d has different transactions than for the first reader", b.Height)
+			} else if b.Height == end {
+				err = io.EOF
+			}
+		})
+		return err
+	}
+	s.withoutTurn(func() { err = nodes.FollowBlobs(ctx, s.newVerifier(), from, simNamespaces[simBlobs], compare) })
+	if !errors.Is(err, io.EOF) {
+		s.failf("a reader of blobs at %v started at height %d, and stopped before %d: %v", urls, from, next, err)
+	}
+}
+
+// addFaultyAuthors adds the rollup with blobs, and operators that send their batches or blobs wrongly.
+func (g *simGenerator) addFaultyAuthors() {
+	if g.chance(30) {
+		e := simEvent{At: 5 + g.IntN(g.faultsAt), Do: "bad-batches", For: 40, Nodes: g.someNodes((g.n - 1) / 3)}
+		g.add(e)
+		g.add(simEvent{At: e.At, Do: "load", For: 10, Nodes: e.Nodes, Rate: 3, Bytes: pickOne(g.Rand, 200, 20_000)})
+	}
+	if !g.chance(60) {
+		return
+	}
+	g.Traffic = append(g.Traffic, simBlobs)
+	if g.chance(70) {
+		g.add(simEvent{At: 5 + g.IntN(g.faultsAt+20), Do: "bad-blobs", For: 20, Nodes: g.someNodes(1)})
+	}
+}
