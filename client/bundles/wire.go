@@ -94,6 +94,8 @@ type LeaderPrice struct {
 	GweiPerKiB uint64        `json:"gwei_per_kib"`
 	// BidGweiPerKiB is the lowest bid that covers this price and the builder's margin.
 	BidGweiPerKiB uint64 `json:"bid_gwei_per_kib"`
+	// SpaceBytes is the space that the operator usually sells in a block, or 0 if the builder does not report it.
+	SpaceBytes int `json:"space_bytes,omitempty"`
 }
 
 // Cost returns the price of size bytes, rounded up to a whole gwei. It is at least 1.

@@ -44,6 +44,7 @@ type bidState struct {
 	offers       map[types.Slot]*spaceOffer
 	leaders      map[types.Address]*leaderRecord
 	pending      PendingList
+	space        spaceRecords
 }
 
 // leaderRecord is what a builder knows about an operator that requests offers.
@@ -63,8 +64,8 @@ func newBidState() bidState {
 }
 
 // AddBid stores the voucher of a submission, and adds its bundle. Repeating a submission has no further effect. The
-// error wraps market.ErrBundle if the bundle is invalid or has expired, ErrCredit or an error of package vouchers if
-// the bid is not paid, and ErrFull if there is no capacity.
+// error wraps market.ErrBundle if the bundle is invalid, too large or expired, ErrCredit or an error of package
+// vouchers if the bid is not paid, and ErrFull if there is no capacity.
 func (b *Builder) AddBid(ctx context.Context, s *bundles.Submission) (bundles.Receipt, error) {
 	pay := b.cfg.Payments
 	if pay == nil {
@@ -112,7 +113,7 @@ func (b *Builder) checkBid(bundle *market.Bundle, s *bundles.Submission) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.checkHeight(bundle)
+	return cmp.Or(b.checkHeight(bundle), b.checkSpace(bundle))
 }
 
 // checkHeight rejects a bundle with a bid that has expired, or is valid for too long. The limit ensures that a builder
@@ -233,7 +234,7 @@ func (b *Builder) Prices() (bundles.Prices, error) {
 	p := bundles.Prices{MarginPercent: b.cfg.Payments.MarginPercent, Leaders: []bundles.LeaderPrice{}}
 	for operator, l := range b.bids.leaders {
 		p.Leaders = append(p.Leaders, bundles.LeaderPrice{Operator: operator, GweiPerKiB: l.gweiPerKiB,
-			BidGweiPerKiB: (100*l.gweiPerKiB + passed - 1) / passed})
+			BidGweiPerKiB: (100*l.gweiPerKiB + passed - 1) / passed, SpaceBytes: b.bids.space.usual(operator)})
 	}
 	slices.SortFunc(p.Leaders, func(x, y bundles.LeaderPrice) int {
 		return cmp.Or(cmp.Compare(x.GweiPerKiB, y.GweiPerKiB), slices.Compare(x.Operator[:], y.Operator[:]))

@@ -172,6 +172,30 @@ func TestBidIsSoldOnlyToLeadersWhosePriceItCovers(t *testing.T) {
 	f.wantAccount(200, 0)
 }
 
+func TestBidIsRejectedUnpaidIfNoLeaderHasSpaceForIt(t *testing.T) {
+	f := newBidFixture(t, nil)
+	f.sell(1, f.space(1, 1<<20)) // One empty block does not make a large bundle acceptable.
+	for range 16 {
+		f.sell(1, f.space(1, 2048, kib(9)))
+	}
+	large := []payload.Transaction{kib(1), kib(2), kib(3)}
+	_, err := f.submitter.Submit(t.Context(), large, bundles.Bid{GweiPerKiB: 10})
+	if e, ok := errors.AsType[*bundles.Error](err); !ok || e.Status != 400 || !strings.Contains(e.Detail, "for 2048") {
+		t.Errorf("got %v, want a rejection that names the limit", err)
+	}
+	f.wantAccount(0, 0)
+	if got := must(f.submitter.Prices(t.Context())).Leaders[0].SpaceBytes; got != 2048 {
+		t.Errorf("the builder reports %d bytes of space", got)
+	}
+	f.bid(10, 0, kib(4), kib(5), kib(9)) // The leader has listed the last transaction.
+	other := types.View(2)
+	for f.leaderOf(other) == f.leaderOf(1) {
+		other++
+	}
+	f.sell(1, f.space(other, 4096))
+	f.bid(10, 0, large...)
+}
+
 func TestHighestBidsGetTheSpace(t *testing.T) {
 	f := newBidFixture(t, nil)
 	f.bid(10, 0, kib(1))

@@ -94,6 +94,7 @@ type Builder struct {
 	toReview chan *offeredPayload // unused payloads that ReviewUnsold must check for finalized transactions
 	tracker  bundleTracker
 	bids     bidState
+	space    spaceRecords // for whole payloads
 }
 
 // NewBuilder returns a Builder with an empty pool.
@@ -111,7 +112,7 @@ func (b *Builder) Add(tx payload.Transaction) (types.Hash, error) {
 }
 
 // AddBundle adds a bundle to the pool and returns its ID. The error wraps market.ErrBundle if the bundle is invalid,
-// has expired or contains a finalized transaction. It wraps ErrFull if the pool is full.
+// is too large, has expired or contains a finalized transaction. It wraps ErrFull if the pool is full.
 func (b *Builder) AddBundle(bundle *market.Bundle) (types.Hash, error) {
 	id := bundle.ID()
 	if err := bundle.Check(b.cfg.MaxBytes); err != nil {
@@ -130,6 +131,9 @@ func (b *Builder) AddBundle(bundle *market.Bundle) (types.Hash, error) {
 		return id, fmt.Errorf("%w: one of its transactions is already final", market.ErrBundle)
 	}
 	size := bundle.Size()
+	if err := b.space.check(size, b.cfg.Now()); err != nil {
+		return id, err
+	}
 	for _, o := range b.bundles {
 		size += o.Size()
 	}
@@ -209,6 +213,9 @@ func (b *Builder) Offer(a *Ask) (Offer, error) {
 	if err != nil {
 		return Offer{}, err
 	}
+	b.mu.Lock()
+	b.space.note(proposer, a.Room, b.cfg.Now())
+	b.mu.Unlock()
 	b.buildMu.Lock()
 	defer b.buildMu.Unlock()
 	slot := a.Slot.slot()

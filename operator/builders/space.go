@@ -72,6 +72,7 @@ func (b *Builder) OfferSpace(r *SpaceRequest) (SpaceOffer, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.bids.pending = list
+	b.bids.space.note(leader, min(r.Room, b.cfg.MaxBytes), b.cfg.Now())
 	return b.makeSpaceOffer(r, leader), nil
 }
 
