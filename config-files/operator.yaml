@@ -78,8 +78,8 @@ builders:
   urls: []
   # The timeout for the builders' offers. The same timeout applies again to the delivery of the payload.
   patience: 100ms
-  # The lowest fee that this operator accepts for each KiB of a builder's data, in gwei. It receives the whole fee. A
-  # quarter of each block, and all space that is not sold, is filled with pending transactions free of charge.
+  # The lowest fee that this operator accepts for each KiB of a builder's data, in gwei. It receives the whole fee.
+  # Half of each block, and all space that is not sold, is filled with pending transactions free of charge.
   price_per_kib_gwei: 0
 
 # Rates that rollups reserve at this operator. Their data is accepted and ordered first, even during a flood. See

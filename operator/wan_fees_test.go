@@ -48,7 +48,7 @@ func (richPayers) Deposit(context.Context, types.Address, types.Address) (vouche
 
 // Unpaid spam is submitted at twice the chain's capacity or more. A preconfer must still get its messages included in
 // time by paying, duty transactions must be included without paying, and a payer that buys all the space it can must
-// leave a quarter of each block to the spam. A payer that can wait must pay the lowest operator's price.
+// leave half of each block to the spam. A payer that can wait must pay the lowest operator's price.
 func TestWideAreaFeesUnderSpam(t *testing.T) {
 	t.Parallel()
 	const smallBlocks = "mbit=200,kB=1300,tx=2000,payload.max_bytes=65536,payload.max_transaction=32000"
@@ -242,7 +242,7 @@ func (m *wanMarket) checkBlocks(first, last types.Height, blockBytes int) {
 			}
 		}
 		// The next transaction of the spam may not have fit.
-		if free := int(b.Header.PayloadSize) - paid; paid > 0 && free < blockBytes/4-m.setup.txBytes {
+		if free := int(b.Header.PayloadSize) - paid; paid > 0 && free < blockBytes/2-m.setup.txBytes {
 			m.t.Errorf("block %d has %d paid bytes, and only %d free ones", h, paid, free)
 		}
 	}
@@ -251,8 +251,8 @@ func (m *wanMarket) checkBlocks(first, last types.Height, blockBytes int) {
 	if len(m.sent) > 0 || total[nsPreconfer] == 0 || total[nsDuty] == 0 || total[nsWhale] == 0 {
 		m.t.Errorf("%d measured transactions are not final, or a namespace got no space", len(m.sent))
 	}
-	if spam := total[0] + total[1] + total[2] + total[3]; 3*spam < total[nsWhale] {
-		m.t.Errorf("the free transactions got %d bytes, which is less than a quarter", spam)
+	if spam := total[0] + total[1] + total[2] + total[3]; spam < total[nsWhale] {
+		m.t.Errorf("the free transactions got %d bytes, which is less than half", spam)
 	}
 }
 

@@ -47,7 +47,11 @@ func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayloa
 			c.buyer.NoteProposed(h)
 		}
 	}
-	p, err := c.buyer.Buy(ctx, r.Slot, r.Parent, r.Height, c.limit)
+	limit := c.limit
+	if c.shareLimit != nil && c.batches.Bytes() > 0 { // The batches wait for as long as the upload takes.
+		limit, _ = c.shareLimit()
+	}
+	p, err := c.buyer.Buy(ctx, r.Slot, r.Parent, r.Height, limit)
 	if err != nil {
 		return nil // The buyer has logged the cause. This node builds its own payload instead.
 	}

@@ -19,7 +19,11 @@ type Seller interface {
 }
 
 const (
-	freePart = 4 // One in this many bytes of a payload is never for sale.
+	// One in freePart bytes of a payload is kept for pending transactions, which include all reserved data.
+	freePart = 2
+	// turnFreePart replaces freePart if only the builders' turn is for sale, because batches have all other views.
+	turnFreePart = 4
+	dutyPart     = 8 // Duty transactions use at most one in this many bytes.
 	// largeTurn is the interval, in views, at which the free part is enlarged to hold a transaction of the largest
 	// size.
 	largeTurn = 8
@@ -72,7 +76,7 @@ func (c *spaceComposer) Compose(ctx context.Context, r *hotshot.BuildPayload) (*
 	}
 	var sold []builders.SoldBundle
 	if selling {
-		if sold, err = c.sell(ctx, r, d); err != nil {
+		if sold, err = c.sell(ctx, r, d, byReference); err != nil {
 			return nil, false, err
 		}
 	}
@@ -103,8 +107,8 @@ func (c *spaceComposer) uploadLimit() (limit int, slow bool) {
 	return min(c.limit, int(float64(uplink)*c.viewTimeout.Seconds()/8/shareBytes)), true
 }
 
-// addDuties adds the duty transactions that are not ordered yet, up to half of the free part. It reports whether one of
-// them has been pending for half a view timeout.
+// addDuties adds the duty transactions that are not ordered yet, up to their part of the payload. It reports whether
+// one of them has been pending for half a view timeout.
 func (c *spaceComposer) addDuties(d *draft, duties []*duty) (overdue bool, err error) {
 	hashes := make([]types.Hash, len(duties))
 	for i, duty := range duties {
@@ -121,7 +125,7 @@ func (c *spaceComposer) addDuties(d *draft, duties []*duty) (overdue bool, err e
 	final := map[types.Hash]bool{}
 	for i, duty := range duties {
 		final[duty.hash] = decided[i]
-		if !ordered[i] && d.size()+duty.tx.Size() <= d.limit/freePart/2 && d.addFree(duty.tx, duty.hash) {
+		if !ordered[i] && d.size()+duty.tx.Size() <= d.limit/dutyPart && d.addFree(duty.tx, duty.hash) {
 			overdue = overdue || c.duties.now().Sub(duty.at) >= c.viewTimeout/2
 		}
 	}
@@ -131,8 +135,15 @@ func (c *spaceComposer) addDuties(d *draft, duties []*duty) (overdue bool, err e
 }
 
 // sell fills the free part, and offers the rest of the payload to builders.
-func (c *spaceComposer) sell(ctx context.Context, r *hotshot.BuildPayload, d *draft) ([]builders.SoldBundle, error) {
-	free := d.limit / freePart
+func (c *spaceComposer) sell(ctx context.Context, r *hotshot.BuildPayload, d *draft,
+	byReference bool) ([]builders.SoldBundle, error) {
+	free := d.size() + d.limit/freePart
+	switch {
+	case byReference:
+		free = d.limit / turnFreePart
+	case followsBoughtPayload(r): // That block had no free part, so this one makes up for it.
+		free = d.limit
+	}
 	if r.Slot.View%largeTurn == 1 { // Otherwise, paid data could keep a large transaction out forever.
 		free = min(d.limit, max(free, d.size()+c.largest))
 	}
@@ -145,6 +156,13 @@ func (c *spaceComposer) sell(ctx context.Context, r *hotshot.BuildPayload, d *dr
 			Pending: d.txs[d.duties:], Hashes: d.hashes[d.duties:], Excluded: d.excluded})
 	}
 	return c.sold, nil
+}
+
+// followsBoughtPayload reports whether a builder has supplied the whole payload of the parent block.
+func followsBoughtPayload(r *hotshot.BuildPayload) bool {
+	return slices.ContainsFunc(r.Undecided, func(b hotshot.Store) bool {
+		return b.Hash == r.Parent && b.Block.Header.FeeGwei != 0
+	})
 }
 
 // draft is a payload that spaceComposer is building.

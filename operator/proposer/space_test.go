@@ -96,9 +96,9 @@ func composeView(t *testing.T, c *spaceComposer, view types.View) (*Payload, map
 }
 
 // Whatever a builder buys, a payload only omits a certified transaction if it is full, as Rule R7(c) requires.
-func TestSpaceComposerKeepsFreeQuarterAndFillsUnsoldSpace(t *testing.T) {
+func TestSpaceComposerKeepsFreeHalfAndFillsUnsoldSpace(t *testing.T) {
 	for _, c := range []struct{ certified, offered, wantFree, wantPaid int }{
-		{100, 100, 20, 60},
+		{100, 100, 40, 40},
 		{100, 5, 75, 5},
 		{100, 0, 80, 0},
 		{3, 100, 3, 77},
@@ -107,14 +107,26 @@ func TestSpaceComposerKeepsFreeQuarterAndFillsUnsoldSpace(t *testing.T) {
 		builder := &greedyBuilder{txs: sized(nsPaid, c.offered, 100)}
 		_, got := composeView(t, testSpaceComposer(sized(nsCertified, c.certified, 100), builder, false), 2)
 		if got[nsCertified] != 100*c.wantFree || got[nsPaid] != 100*c.wantPaid ||
-			len(builder.listed) != min(c.certified, 20) {
+			len(builder.listed) != min(c.certified, 40) {
 			t.Errorf("%+v: got the sizes %v, and %d listed transactions", c, got, len(builder.listed))
 		}
 	}
 }
 
-func TestSpaceComposerIncludesTransactionLargerThanFreeQuarter(t *testing.T) {
-	c := testSpaceComposer(sized(nsCertified, 1, spaceLimit/2), &greedyBuilder{txs: sized(nsPaid, 100, 100)}, false)
+func TestSpaceComposerMakesUpForABoughtPayload(t *testing.T) {
+	c := testSpaceComposer(sized(nsCertified, 100, 100), &greedyBuilder{txs: sized(nsPaid, 100, 100)}, false)
+	parent := hotshot.Store{Hash: types.Hash{1}, Block: &types.Block{}}
+	parent.Block.Header.FeeGwei = 1
+	p, _, err := c.Compose(t.Context(),
+		&hotshot.BuildPayload{Slot: types.Slot{View: 5}, Parent: parent.Hash, Undecided: []hotshot.Store{parent}})
+	if err != nil || len(p.table) != 1 || p.table[0].ID != nsCertified {
+		t.Errorf("want a payload with only certified transactions: %v", err)
+	}
+}
+
+func TestSpaceComposerIncludesTransactionLargerThanFreePart(t *testing.T) {
+	c := testSpaceComposer(sized(nsCertified, 1, spaceLimit*3/4), &greedyBuilder{txs: sized(nsPaid, 100, 100)}, false)
+	c.largest = spaceLimit * 3 / 4
 	for view := range types.View(largeTurn) {
 		if _, got := composeView(t, c, view+2); got[nsCertified] > 0 {
 			return
@@ -152,7 +164,7 @@ func TestSpaceComposerPutsDutiesFirstAndSharesTheirSpaceFairly(t *testing.T) {
 		txs := slices.Collect(payload.All(p.data, p.table))
 		first := slices.IndexFunc(txs, func(tx payload.Transaction) bool { return tx.Namespace == nsDuty })
 		if first < 0 || txs[first].Hash() != honest[0].Hash() || got[9] > spaceLimit/8 ||
-			got[nsCertified] < spaceLimit/8 {
+			got[nsCertified] < spaceLimit/2 {
 			t.Errorf("the duty transaction is not first, or a flood of duties took too much: %v", got)
 		}
 	}
