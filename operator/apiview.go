@@ -52,6 +52,7 @@ type apiView struct {
 	batches         *batches.Exchange
 	decryption      *decryption.Service
 	dealing         func(types.Hash) ([]byte, error)
+	admitNamespace  func(types.NamespaceID) error
 	fairOrder       *fairorder.Service
 	evidence        *cases.Store
 	fallbackFile    string
@@ -83,7 +84,8 @@ func (n *Node) newAPIView() *apiView {
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account, signer: n.signer,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
-		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
+		admitNamespace: n.newNamespaceLimit(),
+		decryption:     n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now,
 		socket:     n.network.SocketProblem,
@@ -100,7 +102,7 @@ func (n *Node) newAPIView() *apiView {
 func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
 	h := tx.Hash()
 	if data, ok := fair.CutSubmission(tx.Data); ok {
-		return h, v.submitFair(payload.Transaction{Namespace: tx.Namespace, Data: data})
+		return h, v.submitFair(ctx, payload.Transaction{Namespace: tx.Namespace, Data: data})
 	}
 	if err := v.rejectDuty(tx.Data); err != nil {
 		return h, err
@@ -119,15 +121,18 @@ func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Has
 
 // enqueue adds a transaction to the mempool. If it is within the rate of a reservation, the backlog does not matter.
 func (v *apiView) enqueue(tx payload.Transaction, h types.Hash, claim *reservations.Claim) error {
-	if !claim.Charge(len(tx.Data) + mempool.Overhead) {
+	if !claim.Charge(len(tx.Data) + mempool.Overhead + decryption.Cost(tx.Data)) {
 		if claim != nil && v.pool.Waits(h) { // The first attempt may have used up the rate.
 			return &mempool.Refusal{Reason: mempool.Duplicate}
 		}
 		if err := v.admission.admit(tx); err != nil {
 			return err
 		}
+		if err := v.admitNamespace(tx.Namespace); err != nil {
+			return err
+		}
 	}
-	if err := v.admitCiphertext(tx, false); err != nil {
+	if err := v.admitCiphertext(tx, false, claim.Lane()); err != nil {
 		return err
 	}
 	return v.pool.AddReserved(tx, h, claim.Lane())

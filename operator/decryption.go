@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/encrypted"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -129,11 +130,17 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 	}
 }
 
-// admitCiphertext rejects an encrypted transaction that would not be decrypted, so that its sender learns why.
-func (v *apiView) admitCiphertext(tx payload.Transaction, fair bool) error {
-	switch err := v.decryption.Admit(tx.Namespace, tx.Data, fair); {
-	case err == nil:
-		return nil
+// admitCiphertext rejects an encrypted transaction that would not be decrypted, so that its sender learns why. The
+// limits on ciphertexts only apply if the lane is zero.
+func (v *apiView) admitCiphertext(tx payload.Transaction, fair bool, lane mempool.Lane) error {
+	admit := v.decryption.Admit
+	if lane.Rate > 0 {
+		admit = v.decryption.Check
+	}
+	var refusal *mempool.Refusal
+	switch err := admit(tx.Namespace, tx.Data, fair); {
+	case err == nil || errors.As(err, &refusal):
+		return err
 	case errors.Is(err, decryption.ErrBacklog):
 		return api.Overloaded("Slow down and retry, or use another node.", "%v", err)
 	default:

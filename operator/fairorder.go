@@ -10,7 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -34,7 +36,7 @@ func (n *Node) openFairOrder() error {
 		Peers:   n.connectedPeers,
 		Uplink:  n.network.Uplink,
 		Request: n.network.Request,
-		Submit:  n.proposer.SubmitDuty,
+		Submit:  n.proposer.SubmitReservedDuty,
 		Release: n.decryption.Release,
 		Now:     n.deps.Now,
 		Log:     n.deps.Log,
@@ -91,20 +93,25 @@ func (v *apiView) rejectDuty(data []byte) error {
 	return nil
 }
 
-// submitFair accepts a transaction for fair ordering.
-func (v *apiView) submitFair(tx payload.Transaction) error {
+// submitFair accepts a transaction for fair ordering. If it is within the rate of the request's reservation, the limits
+// on free transactions do not apply. A rejected transaction costs nothing.
+func (v *apiView) submitFair(ctx context.Context, tx payload.Transaction) (err error) {
 	if err := v.rejectDuty(tx.Data); err != nil {
 		return err
 	}
-	if encrypted.IsCiphertext(tx.Data) {
-		if err := v.admitCiphertext(tx, true); err != nil {
-			return err
-		}
+	claim := reservations.ClaimOf(ctx)
+	if !claim.Charge(fairorder.Cost(len(tx.Data)) + decryption.Cost(tx.Data)) {
+		err = v.admission.admit(tx)
 	}
-	if err := v.admission.admit(tx); err != nil {
-		return err
+	if err == nil {
+		err = v.admitCiphertext(tx, true, claim.Lane())
 	}
-	err := v.fairOrder.Submit(tx.Namespace, tx.Data)
+	if err == nil {
+		err = v.fairOrder.Submit(tx.Namespace, tx.Data, claim.Lane())
+	}
+	if err != nil {
+		claim.Refund()
+	}
 	if errors.Is(err, fairorder.ErrInactive) {
 		return api.BadRequest("Wait for the network's upgrade, or submit without fair ordering.", "%v", err)
 	}

@@ -41,6 +41,9 @@ func (r *Refusal) Error() string {
 	case Full:
 		return fmt.Sprintf("mempool is full: it holds %d bytes, and the limit is %d", r.Have, r.Limit)
 	case Busy:
+		if r.Limit == 0 {
+			return "mempool is busy: too many new namespaces are in use"
+		}
 		return fmt.Sprintf("mempool is busy: %d bytes are pending, but the chain can only order %d soon", r.Have,
 			r.Limit)
 	default:

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/places"
 )
 
 // New ciphertexts are rejected while the work for their namespace is maxNamespaceBacklog blocks behind the chain, or
@@ -18,17 +20,48 @@ const (
 // ErrBacklog means that this node is too far behind with decryption to accept another ciphertext.
 var ErrBacklog = errors.New("the node is behind with decrypting transactions")
 
-// Admit returns an error if a submitted ciphertext would probably not be decrypted. It accepts any other transaction.
-// fair states whether the ciphertext will go through fair ordering.
+// Cost returns the bytes of a reservation that a transaction uses in addition to its size. A ciphertext may need a key
+// transaction of its own, and its key shares count as much again.
+func Cost(tx []byte) int {
+	if !encrypted.IsCiphertext(tx) {
+		return 0
+	}
+	return 2 * encrypted.MinKeysBytes
+}
+
+// Admit is like Check, but also returns ErrBacklog or a *mempool.Refusal if a limit on free ciphertexts is reached.
 func (s *Service) Admit(ns types.NamespaceID, tx []byte, fair bool) error {
+	if err := s.Check(ns, tx, fair); err != nil || !encrypted.IsCiphertext(tx) {
+		return err
+	}
+	com, ok := s.nextCommittee()
+	if own, overall := s.backlog(ns); !ok || own > maxNamespaceBacklog || overall > maxBacklog {
+		return ErrBacklog
+	}
+	if fair { // Fair ordering has its own limit on new namespaces.
+		return nil
+	}
+	// Each namespace gets its own key transactions, and its own turn in every operator's queue.
+	_, err := s.places.Admit(ns, s.cfg.Now(), places.SigningRate(com.N()))
+	return err
+}
+
+// nextCommittee returns the committee of the next block, or that of the last block if the next epoch is not open yet.
+func (s *Service) nextCommittee() (*committee.Committee, bool) {
+	tip := s.cfg.Chain.Tip()
+	if com, ok := s.cfg.Committee(s.cfg.Params.EpochOf(tip + 1)); ok {
+		return com, true
+	}
+	return s.cfg.Committee(s.cfg.Params.EpochOf(tip))
+}
+
+// Check returns an error if a submitted ciphertext would probably not be decrypted. It accepts any other transaction.
+// fair states whether the ciphertext will go through fair ordering.
+func (s *Service) Check(ns types.NamespaceID, tx []byte, fair bool) error {
 	if !encrypted.IsCiphertext(tx) {
 		return nil
 	}
-	tip := s.cfg.Chain.Tip()
-	com, ok := s.cfg.Committee(s.cfg.Params.EpochOf(tip + 1))
-	if !ok { // The next epoch is not open yet.
-		com, ok = s.cfg.Committee(s.cfg.Params.EpochOf(tip))
-	}
+	com, ok := s.nextCommittee()
 	if !ok {
 		return ErrBacklog
 	}
@@ -43,13 +76,7 @@ func (s *Service) Admit(ns types.NamespaceID, tx []byte, fair bool) error {
 	} else if err == nil && dealingOf(com) == nil {
 		err = fmt.Errorf("epoch %d has no encryption key", com.Epoch())
 	}
-	if err != nil {
-		return err
-	}
-	if own, overall := s.backlog(ns); own > maxNamespaceBacklog || overall > maxBacklog {
-		return ErrBacklog
-	}
-	return nil
+	return err
 }
 
 // backlog returns how many blocks the work for a namespace, and the work overall, is behind the chain.

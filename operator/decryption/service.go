@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/internal/places"
 )
 
 // FirstProtocol is the first protocol version under which operators decrypt transactions.
@@ -57,6 +58,7 @@ type Network interface {
 type Service struct {
 	cfg      Config
 	queue    *queue
+	places   *places.Table
 	secrets  *secrets
 	metrics  *metrics
 	replayed chan struct{} // Closed once the blocks from before the start have been read.
@@ -80,7 +82,7 @@ const maxEarlyKeys = 1024
 func New(cfg Config) *Service {
 	s := &Service{cfg: cfg, queue: newQueue(), replayed: make(chan struct{}), added: make(chan struct{}, 1),
 		runs: map[runID]*run{}, early: lru.NewBasicLRU[runID, candidate](maxEarlyKeys),
-		inFlight: map[types.Address]int{}, collecting: newCollecting()}
+		inFlight: map[types.Address]int{}, collecting: newCollecting(), places: places.New()}
 	s.metrics = newMetrics(s)
 	s.secrets = &secrets{cfg: &s.cfg, failures: s.metrics.signerErrors, byEpoch: map[types.Epoch]*encrypted.Secret{}}
 	return s

@@ -285,6 +285,30 @@ func TestAdmitRejectsCiphertextsThatWouldNotBeDecrypted(t *testing.T) {
 	}
 }
 
+func TestAdmitLimitsNewNamespacesAndCheckHasNoLimits(t *testing.T) {
+	w := newNetwork(t, 4)
+	s, now := w.newService(0), time.Now()
+	s.scanned, s.cfg.Now = w.Tip(), func() time.Time { return now }
+	own := w.Encrypt(testScope, []byte("secret"))
+	if err := errors.Join(s.Admit(42, own, false), s.Admit(42, own, false)); err != nil {
+		t.Fatal(err)
+	}
+	scope, tx := testScope, own
+	for s.Admit(scope.Namespace, tx, false) == nil {
+		if scope.Namespace++; scope.Namespace > 60 {
+			t.Fatal("ciphertexts can open any number of namespaces at once")
+		}
+		tx = w.Encrypt(scope, []byte("junk"))
+	}
+	if err := s.Admit(42, own, false); err != nil {
+		t.Errorf("the established namespace: %v", err)
+	}
+	s.queue.push(scope.Namespace, job{height: w.Tip() - maxNamespaceBacklog - 1})
+	if err := s.Check(scope.Namespace, tx, false); err != nil {
+		t.Errorf("a reserved ciphertext: %v", err)
+	}
+}
+
 func TestReceiveLimitsEachSenderSeparately(t *testing.T) {
 	w := newNetwork(t, 7)
 	s, shares := w.newService(0), make([]byte, encrypted.KeyBytes)

@@ -28,6 +28,8 @@ const (
 	// The number of views, starting with the current one, whose leaders receive duty transactions.
 	dutyLeaders  = 3
 	dutyInterval = 25 * time.Millisecond // The shortest time between two requests to a leader.
+	// dutyRate is the rate, in bytes per second, of the mempool lane for keys and cut-offs.
+	dutyRate = 64 << 10
 )
 
 // protoDuties is the protocol for sending duty transactions to a leader. It has the format of protoForward.
@@ -175,7 +177,18 @@ func (q *dutyQueues) unsent(self, leader types.Address, isPending func(types.Has
 // only sent to leaders, so submit it again if it is not final after 10 seconds. The error is a *mempool.Refusal if the
 // transaction is too large, or if neither the pool nor this operator's queue of duty transactions has space for it.
 func (p *Proposer) SubmitDuty(tx payload.Transaction) error {
-	err := p.cfg.Pool.Add(tx, tx.Hash())
+	return p.SubmitReservedDuty(tx, mempool.Lane{})
+}
+
+// SubmitReservedDuty is like SubmitDuty, for a transaction that the reservation with the given lane has paid for. The
+// lane may be zero.
+func (p *Proposer) SubmitReservedDuty(tx payload.Transaction, lane mempool.Lane) error {
+	// A key or a cut-off may complete a transaction that was reserved at another operator, so it must not wait for this
+	// node's backlog. Without a backlog, it can go to a collector, which saves a batch.
+	if _, pending := p.cfg.Pool.Size(); lane.Rate == 0 && pending >= busyBytes && !fair.IsList(tx.Data) {
+		lane = mempool.Lane{Rate: dutyRate} // No reservation has the zero account.
+	}
+	err := p.cfg.Pool.AddReserved(tx, tx.Hash(), lane)
 	var refusal *mempool.Refusal
 	if errors.As(err, &refusal) && refusal.Reason == mempool.Decided {
 		return nil

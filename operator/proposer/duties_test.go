@@ -2,10 +2,13 @@ package proposer
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -47,5 +50,24 @@ func TestSubmitDutyFailsIfNeitherPoolNorQueueHasSpace(t *testing.T) {
 	var refusal *mempool.Refusal
 	if err := p.SubmitDuty(txs[1]); !errors.As(err, &refusal) {
 		t.Errorf("got %v for a transaction that was dropped", err)
+	}
+}
+
+func TestSubmitDutyBatchesKeysAndReservedListsBeforeABacklog(t *testing.T) {
+	pool := NewPool(mempool.DefaultLimits(), chainFunc(func([]types.Hash) []types.Hash { return nil }))
+	pool.setRoute(routeBatch)
+	for _, spam := range sized(nsDuty, 8, busyBytes/4) {
+		pool.Add(spam, spam.Hash())
+	}
+	p := &Proposer{cfg: Config{Pool: pool}, duties: newDutyQueues(time.Now), builder: new(payloadBuilder)}
+	list := func(salt uint64) payload.Transaction {
+		return payload.Transaction{Namespace: nsDuty, Data: (&fair.List{}).Encode(salt)}
+	}
+	if err := errors.Join(p.SubmitDuty(list(0)), p.SubmitDuty(sized(nsDuty, 1, 500)[0]),
+		p.SubmitReservedDuty(list(1), mempool.Lane{Account: types.Address{1}, Rate: 1000})); err != nil {
+		t.Fatal(err)
+	}
+	if _, got := pool.Lend(busyBytes/8, 10); len(got) != 2 || slices.Contains(got, list(0).Hash()) {
+		t.Errorf("%d transactions passed the backlog, want the key and the reserved list", len(got))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -101,5 +102,5 @@ func (s *Service) publishCutOff(ctx context.Context, ns *namespace, com verify.C
 	salt := ns.salt
 	s.mu.Unlock()
 	cutOff := fair.CutOff{WindowMs: fair.WindowMs, Group: groups[0]}
-	s.submit(payload.Transaction{Namespace: id, Data: cutOff.Encode(salt)})
+	s.submit(payload.Transaction{Namespace: id, Data: cutOff.Encode(salt)}, mempool.Lane{})
 }

@@ -11,6 +11,6 @@
 // Nothing is stored. After a restart, the operator reads the recent blocks of a namespace again when that namespace is
 // next used (follow.go).
 //
-// The work is bounded. An operator creates at most one list per tick, follows at most maxNamespaces namespaces on one
-// goroutine, signs one statement at a time, and limits the requests and the pending bytes of each peer.
+// The work is bounded. An operator creates at most one list per tick (schedule.go), follows the open namespaces on one
+// goroutine, and signs one statement at a time. It limits the requests, pending bytes and namespaces of each peer.
 package fairorder

@@ -3,7 +3,6 @@ package fairorder
 import (
 	"context"
 	"encoding/binary"
-	"slices"
 
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -16,8 +15,11 @@ import (
 type accepted struct {
 	data   []byte
 	hash   types.Hash
-	timeMs uint64 // when it was submitted
+	timeMs uint64       // when it was submitted
+	lane   mempool.Lane // zero if it is free
 }
+
+func (a *accepted) isFree() bool { return a.lane.Rate == 0 }
 
 func (a *accepted) size() int { return max(minCountedBytes, 4+len(a.data)) }
 
@@ -28,57 +30,34 @@ func (s *Service) listCapacity(com verify.Committee) int {
 }
 
 // Submit accepts a transaction for fair ordering, and keeps it until a cut-off has delivered it. The error is
-// ErrInactive, or a *mempool.Refusal if the transaction is too large, is already pending, or exceeds the limits.
-func (s *Service) Submit(id types.NamespaceID, data []byte) error {
+// ErrInactive, or a *mempool.Refusal if the transaction is too large, is already pending, or exceeds the limits. If
+// the lane is not zero, its reservation has paid Cost, and the limits on free transactions do not apply.
+func (s *Service) Submit(id types.NamespaceID, data []byte, lane mempool.Lane) error {
 	com, err := s.committee(s.cfg.Epoch())
 	if err != nil {
 		return err
 	}
-	tx := &accepted{data: data, hash: types.Keccak(data), timeMs: s.nowMs()}
+	tx := &accepted{data: data, hash: types.Keccak(data), timeMs: s.nowMs(), lane: lane}
 	if limit := s.listCapacity(com); tx.size() > limit {
 		return &mempool.Refusal{Reason: mempool.TooLarge, Have: tx.size(), Limit: limit}
 	}
 	uplink, peers := s.cfg.Uplink(), len(s.cfg.Peers())
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	limit := s.ownLimit(uplink, peers)
-	ns, err := s.open(id)
-	if err != nil {
-		return &mempool.Refusal{Reason: mempool.Full, Have: s.ownBytes, Limit: limit}
-	}
-	if ns.accepted[tx.hash] {
+	if ns := s.namespaces[id]; ns != nil && ns.accepted[tx.hash] {
 		return &mempool.Refusal{Reason: mempool.Duplicate}
 	}
-	if err := s.checkCapacity(ns, tx.size(), limit); err != nil {
-		return err
+	if tx.isFree() {
+		s.freeLists.SetLimitAt(s.cfg.Now(), freeListRate(uplink, peers))
+		err = s.countFree(id, tx, com.N(), s.ownLimit(uplink, peers))
+	} else {
+		err = s.countReserved(tx)
 	}
-	ns.queue, ns.accepted[tx.hash] = append(ns.queue, tx), true
-	ns.ownBytes, s.ownBytes = ns.ownBytes+tx.size(), s.ownBytes+tx.size()
-	return nil
-}
-
-// startList starts a list for the namespace whose transactions have waited longest. The caller must hold s.mu.
-func (s *Service) startList(ctx context.Context) {
-	var next *namespace
-	for _, ns := range s.namespaces {
-		if len(ns.queue) > 0 && (next == nil || ns.queue[0].timeMs < next.queue[0].timeMs) {
-			next = ns
-		}
+	if err == nil {
+		ns := s.open(id)
+		ns.queue, ns.accepted[tx.hash] = append(ns.queue, tx), true
 	}
-	if next == nil {
-		return
-	}
-	com, err := s.committee(s.cfg.Epoch())
-	if err != nil {
-		return // the next tick tries again
-	}
-	count, space := 1, s.listCapacity(com)-next.queue[0].size()
-	for ; count < len(next.queue) && next.queue[count].size() <= space; count++ {
-		space -= next.queue[count].size()
-	}
-	txs := slices.Clone(next.queue[:count])
-	next.queue = slices.Delete(next.queue, 0, count)
-	s.tasks.Go(func() { s.publishList(ctx, next, com, txs) })
+	return err
 }
 
 // publishList has a quorum timestamp transactions, sends the list to all operators and submits it. If there is no
@@ -97,7 +76,7 @@ func (s *Service) publishList(ctx context.Context, ns *namespace, com verify.Com
 	s.mu.Lock()
 	data := l.Encode(ns.salt)
 	ns.own[stamp] = txs
-	s.hold(ns, stamp, &pendingList{List: l, sender: s.cfg.Self, bytes: len(data)})
+	s.hold(ns, stamp, &pendingList{List: l, sender: s.cfg.Self, lane: txs[0].lane, bytes: len(data)})
 	s.mu.Unlock()
 	s.metrics.lists.Inc()
 	// All peers get the list, because the operators of the next epoch may have to sign its cut-off.
@@ -106,7 +85,7 @@ func (s *Service) publishList(ctx context.Context, ns *namespace, com verify.Com
 		// A peer that misses the list does not wait for it. If that makes it late, requeueLost handles it.
 		s.tasks.Go(func() { _, _ = s.cfg.Request(ctx, to, ProtocolList, request) })
 	}
-	s.submit(payload.Transaction{Namespace: ns.id, Data: data})
+	s.submit(payload.Transaction{Namespace: ns.id, Data: data}, txs[0].lane)
 }
 
 // timestamp returns a list of the transactions with a quorum's signatures.
@@ -138,8 +117,12 @@ func (s *Service) noteDelivered(ns *namespace, stamp fair.Stamp) {
 	now := s.nowMs()
 	for _, tx := range ns.own[stamp] {
 		delete(ns.accepted, tx.hash)
-		ns.ownBytes, s.ownBytes = ns.ownBytes-tx.size(), s.ownBytes-tx.size()
-		s.delivered.add(now, tx.size())
+		if tx.isFree() {
+			ns.ownBytes, s.ownBytes = ns.ownBytes-tx.size(), s.ownBytes-tx.size()
+			s.delivered.add(now, tx.size())
+		} else if s.reserved[tx.lane.Account].bytes -= tx.size(); s.reserved[tx.lane.Account].bytes == 0 {
+			delete(s.reserved, tx.lane.Account)
+		}
 		s.metrics.delivery.Observe(float64(now-min(now, tx.timeMs)) / 1000)
 	}
 	delete(ns.own, stamp)

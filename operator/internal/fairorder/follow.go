@@ -62,7 +62,7 @@ func (s *Service) NoteSkipped(h types.Height) {
 func (s *Service) Holds() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.ownBytes > 0 || len(s.heldBytes) > 0
+	return s.ownBytes > 0 || len(s.reserved) > 0 || len(s.heldBytes) > 0
 }
 
 // Height returns the last final block that the service has read.
@@ -115,7 +115,7 @@ func (s *Service) skip(h types.Height) (last types.Height, skipped bool) {
 // resubmit submits the overdue lists if the block at height h, which has just been read, is at the tip. Otherwise they
 // may be final already, and readers that have forgotten them would deliver their transactions again.
 func (s *Service) resubmit(h types.Height) {
-	var due []payload.Transaction
+	var due []overdueList
 	s.mu.Lock()
 	if len(s.heldBytes) > 0 && s.cfg.Chain.IsCurrent(h) {
 		for _, ns := range s.namespaces {
@@ -123,8 +123,8 @@ func (s *Service) resubmit(h types.Height) {
 		}
 	}
 	s.mu.Unlock()
-	for _, tx := range due {
-		s.submit(tx)
+	for _, l := range due {
+		s.submit(l.tx, l.lane)
 	}
 }
 
@@ -136,7 +136,7 @@ func (s *Service) beginBlock(h types.Height) []*namespace {
 	delete(s.tagged, h-min(h, historyBlocks+1))
 	for _, id := range s.tagged[h] {
 		if s.namespaces[id] != nil || len(s.namespaces) < maxUnverified {
-			_, _ = s.open(id) // cannot fail below maxNamespaces
+			s.open(id)
 		}
 	}
 	maps.DeleteFunc(s.namespaces, func(_ types.NamespaceID, ns *namespace) bool {

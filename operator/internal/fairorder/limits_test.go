@@ -17,7 +17,7 @@ func (c *chain) flood(ns types.NamespaceID, size int) (accepted int) {
 	for ; ; accepted += size {
 		data := make([]byte, size-4) // A list stores the length too.
 		binary.BigEndian.PutUint64(data, uint64(time.Now().UnixNano())+uint64(accepted))
-		err := c.service.Submit(ns, data)
+		err := c.service.Submit(ns, data, mempool.Lane{})
 		var refusal *mempool.Refusal
 		if errors.As(err, &refusal) && (refusal.Reason == mempool.Full || refusal.Reason == mempool.NamespaceFull) {
 			return accepted

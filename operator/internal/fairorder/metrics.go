@@ -31,7 +31,11 @@ func newMetrics(s *Service) *metrics {
 		}, func() float64 {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			return float64(s.ownBytes)
+			size := s.ownBytes
+			for _, r := range s.reserved {
+				size += r.bytes
+			}
+			return float64(size)
 		}),
 	}
 	for _, step := range []string{"timestamp", "cutoff", "late", "sign", "read"} {

@@ -1,18 +1,24 @@
 package fairorder
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 const (
-	// maxNamespaces is the number of namespaces that an operator follows at the same time. To open another, it closes
-	// the least recently used one that has no pending lists.
-	maxNamespaces = 256
+	// maxIdle is the number of namespaces without pending lists that an operator follows. To open another namespace, it
+	// closes the least recently used of them.
+	maxIdle = 256
+	// All operators share totalQuota namespaces with pending lists equally, within minQuota and maxQuota each.
+	totalQuota, minQuota, maxQuota = 4096, 16, 128
 	// maxHeldBytes limits the size of the pending lists from one sender. Further lists are rejected.
 	maxHeldBytes = 2 * maxOwnBytes
 	// resubmitMs is how long a list may be pending before an operator submits it, or submits it again.
@@ -37,47 +43,44 @@ type namespace struct {
 	failures   int          // the failed reads since reader last advanced
 
 	pending  map[fair.Stamp]*pendingList // the lists that were received and are not final
+	senders  map[types.Address]int       // the number of pending lists from each sender
 	waiting  map[fair.Stamp]bool         // the lists that are final and wait for a cut-off
 	cutOffMs uint64                      // the time of the latest final cut-off
 	attempts map[uint64]*attempt         // the cut-offs that waiting lists need, by time
 
-	queue    []*accepted                // the accepted transactions that are not in a list, oldest first
-	own      map[fair.Stamp][]*accepted // the accepted transactions that are in a list
-	accepted map[types.Hash]bool        // the hashes of all accepted transactions that are not delivered
-	ownBytes int                        // their size
+	queue     []*accepted                // the accepted transactions that are not in a list, oldest first
+	own       map[fair.Stamp][]*accepted // the accepted transactions that are in a list
+	accepted  map[types.Hash]bool        // the hashes of all accepted transactions that are not delivered
+	ownBytes  int                        // the size of those that are free
+	seniority uint64                     // from places.Table, as of the last free transaction
 }
 
 // pendingList is a list that is not final yet.
 type pendingList struct {
 	*fair.List
 	sender     types.Address
+	lane       mempool.Lane // zero unless a reservation at this operator paid for the list
 	bytes      int
 	receivedMs uint64
 	submitMs   uint64 // when this operator submits it next
 }
 
 // open returns the state of a namespace, and starts to follow it if necessary. The caller must hold s.mu.
-func (s *Service) open(id types.NamespaceID) (*namespace, error) {
+func (s *Service) open(id types.NamespaceID) *namespace {
 	if ns := s.namespaces[id]; ns != nil {
 		ns.used = s.height
-		return ns, nil
+		return ns
 	}
-	if len(s.namespaces) == maxNamespaces {
-		var oldest *namespace
-		for _, ns := range s.namespaces {
-			if ns.idle() && (oldest == nil || ns.used < oldest.used) {
-				oldest = ns
-			}
-		}
-		if oldest == nil {
-			return nil, errFull
-		}
-		delete(s.namespaces, oldest.id)
+	idle := slices.DeleteFunc(slices.Collect(maps.Values(s.namespaces)), func(ns *namespace) bool { return !ns.idle() })
+	slices.SortFunc(idle, func(a, b *namespace) int { return cmp.Compare(b.used, a.used) })
+	for _, ns := range idle[min(len(idle), maxIdle-1):] {
+		delete(s.namespaces, ns.id)
 	}
 	ns := &namespace{
 		id:       id,
 		used:     s.height,
 		pending:  map[fair.Stamp]*pendingList{},
+		senders:  map[types.Address]int{},
 		attempts: map[uint64]*attempt{},
 		own:      map[fair.Stamp][]*accepted{},
 		accepted: map[types.Hash]bool{},
@@ -87,7 +90,20 @@ func (s *Service) open(id types.NamespaceID) (*namespace, error) {
 	case s.wake <- struct{}{}:
 	default:
 	}
-	return ns, nil
+	return ns
+}
+
+// namespaceQuota returns the number of namespaces in which one operator's lists may be pending at each of its peers.
+func namespaceQuota(operators int) int { return min(maxQuota, max(minQuota, totalQuota/operators)) }
+
+// placesOf returns the number of namespaces other than id with pending lists from a sender. The caller must hold s.mu.
+func (s *Service) placesOf(sender types.Address, id types.NamespaceID) (count int) {
+	for _, ns := range s.namespaces {
+		if ns.id != id && ns.senders[sender] > 0 {
+			count++
+		}
+	}
+	return count
 }
 
 // idle reports whether all state of the namespace can be read from the chain again.
@@ -103,6 +119,7 @@ func (s *Service) hold(ns *namespace, stamp fair.Stamp, l *pendingList) {
 	l.receivedMs = s.nowMs()
 	l.submitMs = l.receivedMs + resubmitMs + binary.BigEndian.Uint64(jitter[:])%resubmitMs
 	ns.pending[stamp] = l
+	ns.senders[l.sender]++
 	s.heldBytes[l.sender] += l.bytes
 }
 
@@ -113,17 +130,25 @@ func (s *Service) drop(ns *namespace, stamp fair.Stamp) {
 		return
 	}
 	delete(ns.pending, stamp)
+	if ns.senders[l.sender]--; ns.senders[l.sender] == 0 {
+		delete(ns.senders, l.sender)
+	}
 	if s.heldBytes[l.sender] -= l.bytes; s.heldBytes[l.sender] == 0 {
 		delete(s.heldBytes, l.sender)
 	}
 }
 
+type overdueList struct {
+	tx   payload.Transaction
+	lane mempool.Lane
+}
+
 // overdue returns the pending lists that this operator must submit now.
-func (ns *namespace) overdue(nowMs uint64) (out []payload.Transaction) {
+func (ns *namespace) overdue(nowMs uint64) (out []overdueList) {
 	for _, l := range ns.pending {
 		if l.submitMs <= nowMs {
 			l.submitMs = nowMs + resubmitMs
-			out = append(out, payload.Transaction{Namespace: ns.id, Data: l.Encode(ns.salt)})
+			out = append(out, overdueList{payload.Transaction{Namespace: ns.id, Data: l.Encode(ns.salt)}, l.lane})
 		}
 	}
 	return out

@@ -76,14 +76,11 @@ func (s *Service) serveList(_ context.Context, from p2p.Caller, request []byte) 
 	stamp := l.Stamp()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.heldBytes[from.Operator]+size > maxHeldBytes {
+	if s.heldBytes[from.Operator]+size > maxHeldBytes || s.placesOf(from.Operator, id) >= namespaceQuota(com.N()) {
 		return nil, errFull
 	}
-	ns, err := s.open(id)
-	if err == nil {
-		s.hold(ns, stamp, &pendingList{List: l, sender: from.Operator, bytes: size})
-	}
-	return nil, err
+	s.hold(s.open(id), stamp, &pendingList{List: l, sender: from.Operator, bytes: size})
+	return nil, nil
 }
 
 // serveCutOff signs a cut-off once its window has passed and the lists that arrived in time are final.

@@ -8,11 +8,14 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/internal/places"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -49,7 +52,8 @@ type Config struct {
 	Peers     func() []types.Address // returns the connected operators
 	Uplink    func() int             // returns the uplink's speed in bytes per second, or 0 if it is not a limit
 	Request   func(ctx context.Context, to types.Address, p p2p.Protocol, request []byte) ([]byte, error)
-	Submit    func(payload.Transaction) error // submits a list or a cut-off to the sequencer
+	// Submit submits a list or a cut-off to the sequencer. The lane is that of the reservation that paid for it.
+	Submit func(payload.Transaction, mempool.Lane) error
 	// Release receives the transactions that the cut-offs in a block have delivered, so that those which are encrypted
 	// can be decrypted. It may receive the same block again.
 	Release func(b *types.Block, namespace types.NamespaceID, txs [][]byte)
@@ -63,6 +67,7 @@ type Service struct {
 	cfg     Config
 	metrics *metrics
 	wake    chan struct{} // holds a token if a namespace was opened
+	places  *places.Table
 	tasks   sync.WaitGroup
 	signing sync.Mutex // lets one statement at a time use the signer, so that votes do not wait behind many
 
@@ -75,8 +80,10 @@ type Service struct {
 	beforeGap  types.Height                         // noted, as of the first gap that follow has not passed
 	changed    chan struct{}                        // closed and replaced when pending lists may have become final
 	heldBytes  map[types.Address]int                // the size of the pending lists, by sender
-	ownBytes   int                                  // the size of the accepted transactions that are not delivered
+	ownBytes   int                                  // the size of the free transactions that are not delivered
 	delivered  recentBytes                          // the size of those that were delivered recently
+	reserved   map[types.Address]*reservation       // the reservations with transactions that are not delivered
+	schedule
 }
 
 // New returns a Service. Call Handle, and then Run.
@@ -90,6 +97,9 @@ func New(cfg Config) *Service {
 		height:     cfg.Height,
 		skipped:    cfg.Height,
 		changed:    make(chan struct{}),
+		places:     places.New(),
+		reserved:   map[types.Address]*reservation{},
+		schedule:   schedule{freeLists: rate.NewLimiter(maxListRate, maxListRate)},
 		heldBytes:  map[types.Address]int{},
 	}
 	s.metrics = newMetrics(s)
@@ -129,8 +139,8 @@ func (s *Service) tick(ctx context.Context) bool {
 }
 
 // submit only logs a failure, because both lists and cut-offs are submitted again until they are final.
-func (s *Service) submit(tx payload.Transaction) {
-	if err := s.cfg.Submit(tx); err != nil {
+func (s *Service) submit(tx payload.Transaction, lane mempool.Lane) {
+	if err := s.cfg.Submit(tx, lane); err != nil {
 		s.cfg.Log.Debug().Err(err).Uint64("namespace", uint64(tx.Namespace)).
 			Msg("failed to submit a list or a cut-off for fair ordering; retrying")
 	}

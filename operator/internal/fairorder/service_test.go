@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -45,6 +46,13 @@ type chain struct {
 	pool     [][]byte
 	seen     map[string]bool
 	released []string
+	lists    []submittedList
+}
+
+type submittedList struct {
+	*fair.List
+	namespace types.NamespaceID
+	lane      mempool.Lane
 }
 
 // newChain starts an operator that stores the blocks starting with first.
@@ -75,9 +83,12 @@ func newChain(t *testing.T, first types.Height) *chain {
 	return c
 }
 
-func (c *chain) submit(tx payload.Transaction) error {
+func (c *chain) submit(tx payload.Transaction, lane mempool.Lane) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if l, err := fair.DecodeList(tx.Data); err == nil {
+		c.lists = append(c.lists, submittedList{l, tx.Namespace, lane})
+	}
 	if !c.seen[string(tx.Data)] {
 		c.pool, c.seen[string(tx.Data)] = append(c.pool, tx.Data), true
 	}
@@ -166,7 +177,7 @@ func (c *chain) decide(blocks int) {
 // isReleased submits a transaction, and reports whether it is released for decryption within the given blocks.
 func (c *chain) isReleased(text string, blocks int) bool {
 	c.t.Helper()
-	if err := c.service.Submit(testNamespace, []byte(text)); err != nil {
+	if err := c.service.Submit(testNamespace, []byte(text), mempool.Lane{}); err != nil {
 		c.t.Fatal(err)
 	}
 	c.decide(blocks)
@@ -207,7 +218,7 @@ func TestServiceIsNotBlockedByAForgottenList(t *testing.T) {
 			t.Fatal("the first list was not delivered")
 		}
 		// Junk keeps the namespace open. Otherwise the operator would read the old list's block again.
-		_ = c.submit(payload.Transaction{Data: (&fair.List{}).Encode(0)})
+		_ = c.submit(payload.Transaction{Data: (&fair.List{}).Encode(0)}, mempool.Lane{})
 		c.decide(fair.Memory - 50)
 		if _, err := c.service.serveList(t.Context(), p2p.Caller{}, request); err != nil {
 			t.Fatal(err)
