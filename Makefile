@@ -6,7 +6,7 @@ ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
-.PHONY: soak-test
+.PHONY: bench-reservations soak-test
 .PHONY: node-sim replace-test upgrade-test released-test contract-mutants reasons offered
 .PHONY: services-test
 
@@ -109,6 +109,9 @@ WAN ?= $(foreach n,16 32 64,$(foreach entry,1 4,n=$(n),entry=$(entry);$(WAN_LOAD
 
 bench-wan: ## benchmark real nodes on simulated wide-area links; select scenarios with WAN='n=16;for=10,kB=1000'
 	WAN='$(WAN)' go test -v -count 1 -timeout 0 -run '^TestWideAreaBenchmark$$' ./operator
+
+bench-reservations: ## measure reserved rates during floods; select scenarios with FLOODS=regexp
+	WAN_RESERVATIONS=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaReservationBenchmark$$/$(FLOODS)' ./operator
 
 # Two cores can run this scenario in real time. Every second phase is compared, and the others warm up.
 TCP_BLOBS = entry=6,blobkB=1200,blob=200000,readers=0

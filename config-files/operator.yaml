@@ -89,8 +89,12 @@ reservations:
   kb_per_second: 0
   # The price of 1 kB/s for 1,000 seconds, in gwei. If it is 0, nothing is sold, and only the grants apply.
   price_per_mb_gwei: 0
-  # The Ethereum accounts that get a rate free of charge, such as [{account: "0x…", kb_per_second: 20}].
-  grants: []
+  # The Ethereum accounts that get a rate free of charge.
+  # grants:
+  #   # The address of the account that signs the submissions.
+  #   - account: "0x7e5f4552091a69125d5dfcb7b8c2659029395bdf"
+  #     # The account's rate, in kB/s.
+  #     kb_per_second: 20
   # The upload speed in Mbit/s that operators with two thirds of the stake have. The node derives the chain's capacity
   # from it, or from its own upload speed if that is lower.
   network_mbit: 50

@@ -7,7 +7,10 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/ethereum/go-ethereum/common/lru"
+
 	"github.com/espresso-avs/espresso/client/reserved"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
@@ -62,14 +65,15 @@ func (n *Node) openReservations() (err error) {
 		return nil
 	}
 	var errs configfile.Faults
+	planned := lru.NewCache[types.Epoch, *committee.Committee](tableLookahead)
 	cfg := reservations.Config{
 		File:           file,
 		Seller:         reserved.Seller{Domain: n.deps.Start.Domain, Operator: n.self},
 		Limit:          settings.KBPerSecond,
 		PricePerMBGwei: settings.PricePerMBGwei,
 		Grants:         settings.validate(&errs),
-		Deliverable:    func() uint64 { return n.reservableIn(n.progress.Epoch(), n.cfg.P2P.UplinkMbit) },
-		Sellable:       n.sellableRate,
+		Deliverable:    func() uint64 { return n.deliverableRate(n.cfg.P2P.UplinkMbit) },
+		Sellable:       func(renewal bool) uint64 { return n.sellableRate(planned, renewal) },
 		Now:            n.deps.Now,
 	}
 	errs.Check(settings.PricePerMBGwei == 0 || n.deps.Vouchers != nil, "reservations.price_per_mb_gwei: the "+
@@ -87,10 +91,16 @@ func (n *Node) openReservations() (err error) {
 	return nil
 }
 
-// reservableIn returns the rate in kB/s that this operator can deliver in an epoch. An uplink of 0 is unknown.
-func (n *Node) reservableIn(e types.Epoch, uplinkMbit float64) uint64 {
-	table, known := n.tables.Table(e)
-	if !known || !n.tables.Membership(e).Member {
+// deliverableRate returns the rate in kB/s that this operator can deliver now. An uplink of 0 is unknown.
+func (n *Node) deliverableRate(uplinkMbit float64) uint64 {
+	if table, known := n.tables.Table(n.progress.Epoch()); known {
+		return n.rateIn(table, uplinkMbit)
+	}
+	return 0
+}
+
+func (n *Node) rateIn(table *committee.Committee, uplinkMbit float64) uint64 {
+	if _, member := table.Index(n.self); !member {
 		return 0
 	}
 	network := cmp.Or(n.cfg.Reservations.NetworkMbit, defaultNetworkMbit)
@@ -100,7 +110,7 @@ func (n *Node) reservableIn(e types.Epoch, uplinkMbit float64) uint64 {
 
 // sellableRate returns the rate in kB/s that this operator can deliver in all epochs whose stake table is known. The
 // estimate of the uplink varies with the load, so it only limits new sales. A flood could otherwise prevent renewals.
-func (n *Node) sellableRate(renewal bool) uint64 {
+func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee], renewal bool) uint64 {
 	if n.mustObserve() || !n.isCurrent(n.progress.IndexedHeight()) {
 		return 0
 	}
@@ -108,11 +118,17 @@ func (n *Node) sellableRate(renewal bool) uint64 {
 	if !renewal && uplink == 0 {
 		uplink = float64(n.network.Uplink()) * 8 / 1e6
 	}
-	rate := n.reservableIn(epoch, uplink)
+	rate := n.deliverableRate(uplink)
 	for e := epoch + 1; e <= epoch+tableLookahead; e++ {
-		if _, known := n.tables.Table(e); known {
-			rate = min(rate, n.reservableIn(e, uplink))
+		table, cached := planned.Get(e)
+		if !cached {
+			var err error
+			if table, err = n.epochs.PlannedCommittee(e); err != nil {
+				continue // That table is not fixed yet.
+			}
+			planned.Add(e, table)
 		}
+		rate = min(rate, n.rateIn(table, uplink))
 	}
 	return rate
 }
