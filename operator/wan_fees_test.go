@@ -48,7 +48,7 @@ func (richPayers) Deposit(context.Context, types.Address, types.Address) (vouche
 
 // Unpaid spam is submitted at twice the chain's capacity or more. A preconfer must still get its messages included in
 // time by paying, duty transactions must be included without paying, and a payer that buys all the space it can must
-// leave half of each block to the spam. A payer that can wait must pay the lowest operator's price.
+// leave half of the capacity to the spam. A payer that can wait must pay the lowest operator's price.
 func TestWideAreaFeesUnderSpam(t *testing.T) {
 	t.Parallel()
 	const smallBlocks = "mbit=200,kB=1300,tx=2000,payload.max_bytes=65536,payload.max_transaction=32000"
@@ -241,8 +241,12 @@ func (m *wanMarket) checkBlocks(first, last types.Height, blockBytes int) {
 				}
 			}
 		}
+		kept := blockBytes / 2
+		if b.Slot.View%4 == 0 { // On slow links, only these views are for sale, and they have a smaller free part.
+			kept /= 2
+		}
 		// The next transaction of the spam may not have fit.
-		if free := int(b.Header.PayloadSize) - paid; paid > 0 && free < blockBytes/2-m.setup.txBytes {
+		if free := int(b.Header.PayloadSize) - paid; paid > 0 && free < kept-m.setup.txBytes {
 			m.t.Errorf("block %d has %d paid bytes, and only %d free ones", h, paid, free)
 		}
 	}
