@@ -6,9 +6,11 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -33,17 +35,8 @@ type promises struct {
 	payloads map[avs.Height]*dispute.Payload
 }
 
-// The cases share the two chains, which take long to set up. Each one has its own marketplace.
 func TestDisputes(t *testing.T) {
-	short := params
-	t.Cleanup(func() { params = short })
-	params.EpochBlocks = 16_384
-	w := newFixtureWith(t, 1, 0, 600)
-	c := w.run(100, 100, 100, 100)
-	for _, test := range []struct {
-		name string
-		run  func(*testing.T, *promises)
-	}{
+	runDisputes(t, bindings.MarketplaceMetaData, []disputeCase{
 		{"ContradictionCostsHalfTheBond", testContradictionCostsHalfTheBond},
 		{"ChallengePaysOnlyForMessagesThatWereLate", testChallengePaysOnlyForMessagesThatWereLate},
 		{"AnswerFitsIntoTransactionsDespiteSpam", testAnswerFitsIntoTransactionsDespiteSpam},
@@ -56,10 +49,38 @@ func TestDisputes(t *testing.T) {
 		{"WatcherAnswersChallengeThatSeemedClosed", testWatcherAnswersChallengeThatSeemedClosed},
 		{"WatcherReportsContradictionAndPaysOnlyItsVictim", testWatcherReportsContradictionAndPaysOnlyItsVictim},
 		{"ChallengeContinuesAfterLightClientIsReplaced", testChallengeContinuesAfterLightClientIsReplaced},
-	} {
+	})
+}
+
+func TestDisputesInPaddedMarketplace(t *testing.T) {
+	runDisputes(t, bindings.PaddedMarketplaceMetaData, []disputeCase{
+		{"ReadersAndContractAgreeOnRuns", testReadersAndContractAgreeOnRuns},
+		{"ReadersAndContractAgreeOnWhatCounts", testReadersAndContractAgreeOnWhatCounts},
+		{"AnswerFitsIntoTransactionsDespiteSpam", testAnswerFitsIntoTransactionsDespiteSpam},
+		{"AnswerForLongestRunIsPaidByTheStake", testAnswerForLongestRunIsPaidByTheStake},
+		{"ChallengePaysOnlyForMessagesThatWereLate", testChallengePaysOnlyForMessagesThatWereLate},
+		{"WatcherAnswersFalseChallenge", testWatcherAnswersFalseChallenge},
+		{"WatcherClaimsCoverOfWithheldPromise", testWatcherClaimsCoverOfWithheldPromiseAcrossRestarts},
+		{"WatcherReportsContradiction", testWatcherReportsContradictionAndPaysOnlyItsVictim},
+	})
+}
+
+type disputeCase struct {
+	name string
+	run  func(*testing.T, *promises)
+}
+
+// runDisputes lets the cases share the two chains, which take long to set up. Each one has its own marketplace.
+func runDisputes(t *testing.T, contract *bind.MetaData, cases []disputeCase) {
+	short := params
+	t.Cleanup(func() { params = short })
+	params.EpochBlocks = 16_384
+	w := newFixtureWith(t, 1, 0, 600)
+	c := w.run(100, 100, 100, 100)
+	for _, test := range cases {
 		t.Run(test.name, func(t *testing.T) {
 			w.t = t
-			p := &promises{sale: w.deployMarketplace(300), c: c, payloads: map[avs.Height]*dispute.Payload{}}
+			p := &promises{sale: w.deploySale(contract, 300), c: c, payloads: map[avs.Height]*dispute.Payload{}}
 			p.prover = &dispute.Prover{Contract: p.Contract, L1: w.client, Sequencer: p}
 			test.run(t, p)
 		})
@@ -87,9 +108,13 @@ func (p *promises) promise(round uint64, parent *market.Preconfirmation, second 
 	return m
 }
 
-func published(messages ...*market.Preconfirmation) (txs []payload.Transaction) {
+func (p *promises) published(messages ...*market.Preconfirmation) (txs []payload.Transaction) {
+	var encoded [][]byte
 	for _, m := range messages {
-		txs = append(txs, payload.Transaction{Namespace: marketNamespace, Data: m.Encode()})
+		encoded = append(encoded, m.Encode())
+	}
+	for _, piece := range p.Messages().Pack(encoded...) {
+		txs = append(txs, payload.Transaction{Namespace: marketNamespace, Data: piece})
 	}
 	return txs
 }

@@ -62,6 +62,13 @@ func (p *promises) answer(m *market.Preconfirmation, h avs.Height) (poster.Call,
 func (p *promises) delivery(m *market.Preconfirmation, h avs.Height) *bindings.PreconfirmationsDelivery {
 	b, _ := p.Block(p.w.t.Context(), h)
 	at := &dispute.Location{Height: h, Offset: bytes.Index(b.Bytes, m.Encode()), Length: len(m.Encode())}
+	if p.Padded { // Start at the last padding before the message, or where the padding should be.
+		from := bytes.LastIndex(b.Bytes[:at.Offset], make([]byte, market.Padding))
+		if from < 0 {
+			from = max(0, at.Offset-market.Padding)
+		}
+		at.Offset, at.Length = from, at.Offset+at.Length-from
+	}
 	d, _, err := p.prover.Delivery(p.w.t.Context(), m, at)
 	must(p.w.t, err)
 	return d
@@ -72,9 +79,9 @@ func testChallengePaysOnlyForMessagesThatWereLate(t *testing.T, p *promises) {
 	zero := p.promise(round, nil, 0, []byte("kept"))
 	withheld := p.promise(round, zero, 0, []byte("withheld"))
 	promised := p.promise(round, withheld, 0, []byte("promised"))
-	first := p.addBlock(p.Start(round), published(zero, promised)...)
+	first := p.addBlock(p.Start(round), p.published(zero, promised)...)
 	p.addLag(p.Start(round))
-	late := p.addBlock(0, published(withheld)...)
+	late := p.addBlock(0, p.published(withheld)...)
 	if _, err := p.prover.Challenge(ctx, promised, 1); !errors.Is(err, dispute.ErrNotCheckpointed) {
 		t.Fatalf("a challenge before the checkpoint: %v", err)
 	}
@@ -116,7 +123,7 @@ func testChallengePaysOnlyForMessagesThatWereLate(t *testing.T, p *promises) {
 func testChallengeContinuesAfterLightClientIsReplaced(t *testing.T, p *promises) {
 	w, round := p.w, p.nextRound()
 	kept := p.promise(round, nil, 0, []byte("kept"))
-	h := p.addBlock(p.Start(round), published(kept)...)
+	h := p.addBlock(p.Start(round), p.published(kept)...)
 	p.finish(round)
 	p.send(p.buyers[1])(p.prover.Challenge(t.Context(), kept, 0))
 	previous := w.nextLightClient("")
@@ -142,7 +149,7 @@ func testAnswerFitsIntoTransactionsDespiteSpam(t *testing.T, p *promises) {
 		round := p.nextRound()
 		m := p.promise(round, nil, 0, bytes.Repeat([]byte{1}, c.body))
 		txs := append([]payload.Transaction{{Namespace: marketNamespace, Data: bytes.Repeat([]byte{1}, c.spam)}},
-			published(m)...)
+			p.published(m)...)
 		for i := range c.namespaces {
 			txs = append(txs, payload.Transaction{Namespace: avs.NamespaceID(0x0101010101010101 + i), Data: []byte{1}})
 		}
@@ -164,7 +171,7 @@ func testAnswerFitsIntoTransactionsDespiteSpam(t *testing.T, p *promises) {
 func testAnswerAcceptsCertificateInParts(t *testing.T, p *promises) {
 	round := p.nextRound()
 	m := p.promise(round, nil, 0, nil)
-	h := p.addBlock(p.Start(round), published(m)...)
+	h := p.addBlock(p.Start(round), p.published(m)...)
 	p.finish(round)
 	p.send(p.buyers[1])(p.prover.Challenge(t.Context(), m, 0))
 	d := p.delivery(m, h)
@@ -188,7 +195,7 @@ func testAnswerRejectsHeadThatRepeatsTheTag(t *testing.T, p *promises) {
 	copy(inPayee.Payee[:], inBody.Data)
 	inPayee.Signature = p.w.signWith(firstBuyer, inPayee.Digest(p.Domain))
 	copy(inSignature.Signature[len(inSignature.Signature)-16:], inBody.Data)
-	h := p.addBlock(p.Start(round), published(&inPayee, &inSignature, inBody)...)
+	h := p.addBlock(p.Start(round), p.published(&inPayee, &inSignature, inBody)...)
 	p.finish(round)
 	p.send(p.buyers[1])(p.prover.Challenge(t.Context(), &inPayee, 0))
 	p.reject(p.buyers[2], "MalformedPreconfirmation")(p.answer(&inPayee, h))
@@ -251,10 +258,10 @@ func (p *promises) publishRandomly(random *rand.Rand, round uint64) ([]*market.P
 			due[at] = append(due[at], m)
 		}
 	}
-	a := p.announce(firstBuyer, 0, round, p.buyers[0].From, "")
-	p.addBlock(p.Start(round)-1, payload.Transaction{Namespace: marketNamespace, Data: a.Encode()})
+	a := p.Messages().Pack(p.announce(firstBuyer, 0, round, p.buyers[0].From, "").Encode())[0]
+	p.addBlock(p.Start(round)-1, payload.Transaction{Namespace: marketNamespace, Data: a})
 	for i := range 96 {
-		second, txs := p.Start(round)-1+uint64(i+perSecond-early)/perSecond, published(due[i]...)
+		second, txs := p.Start(round)-1+uint64(i+perSecond-early)/perSecond, p.published(due[i]...)
 		if random.IntN(200) == 0 {
 			second += 12 // A leader advances the timestamp.
 		}

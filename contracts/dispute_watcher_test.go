@@ -95,10 +95,10 @@ func testWatcherAnswersFalseChallenge(t *testing.T, p *promises) {
 	round := w.nextRound()
 	zero := w.promise(round, nil, 0, []byte("zero"))
 	one := w.promise(round, zero, 1, []byte("one"))
-	w.addBlock(w.Start(round), published(zero)...)
-	w.addBlock(w.Start(round)+5, published(one)...) // After the grace period, but within the following blocks.
+	w.addBlock(w.Start(round), w.published(zero)...)
+	w.addBlock(w.Start(round)+5, w.published(one)...) // After the grace period, but within the following blocks.
 	w.finish(round)
-	w.addBlock(0, published(one, zero)...) // A replay is not a broken promise.
+	w.addBlock(0, w.published(one, zero)...) // A replay is not a broken promise.
 	w.want("")
 	w.send(w.buyers[1])(w.prover.Challenge(t.Context(), one, 1))
 	w.settings.Broadcast = false
@@ -119,10 +119,10 @@ func testWatcherClaimsCoverOfWithheldPromiseAcrossRestarts(t *testing.T, p *prom
 	zero := w.promise(round, nil, 0, []byte("kept"))
 	withheld := w.promise(round, zero, 0, []byte("withheld"))
 	promised := w.promise(round, withheld, 0, []byte("promised"))
-	w.addBlock(w.Start(round), published(zero)...)
+	w.addBlock(w.Start(round), w.published(zero)...)
 	w.finish(round)
 	w.want("")
-	w.addBlock(0, published(promised)...) // The user submits its promise after the round.
+	w.addBlock(0, w.published(promised)...) // The user submits its promise after the round.
 	w.restart()
 	w.want("challenge")
 	w.restart()
@@ -143,7 +143,7 @@ func testWatcherLimitsSumOfItsStakes(t *testing.T, p *promises) {
 	round := w.nextRound()
 	first, second := w.promise(round, nil, 0, nil), w.promise(round+1, nil, 0, nil)
 	w.finish(round + 1)
-	w.addBlock(0, published(first, second)...)
+	w.addBlock(0, w.published(first, second)...)
 	// The stake follows the base fee, so the test fixes the base fee that the watcher sees.
 	w.prover.L1 = fixedBaseFee{w.prover.L1, big.NewInt(2e9)}
 	call, err := w.prover.Challenge(t.Context(), first, 0)
@@ -198,7 +198,7 @@ func testWatcherAnswersChallengeThatSeemedClosed(t *testing.T, p *promises) {
 	w := newWatching(t, p)
 	round := w.nextRound()
 	zero := w.promise(round, nil, 0, nil)
-	w.addBlock(w.Start(round), published(zero)...)
+	w.addBlock(w.Start(round), w.published(zero)...)
 	w.finish(round)
 	before := w.w.latest().Number
 	w.send(w.buyers[1])(w.prover.Challenge(t.Context(), zero, 0))
@@ -214,14 +214,14 @@ func testWatcherReportsContradictionAndPaysOnlyItsVictim(t *testing.T, p *promis
 	round := w.nextRound()
 	zero := w.promise(round, nil, 0, nil)
 	executed, victim := w.promise(round, zero, 0, []byte("executed")), w.promise(round, zero, 0, []byte("victim"))
-	w.addBlock(w.Start(round), published(zero, executed, w.promise(round, executed, 0, nil), victim)...)
+	w.addBlock(w.Start(round), w.published(zero, executed, w.promise(round, executed, 0, nil), victim)...)
 	var forged []*market.Preconfirmation
 	for i := range 50 { // Each one has a different signer.
 		m := *victim
 		m.CoverGwei += uint64(1 + i)
 		forged = append(forged, &m)
 	}
-	w.addBlock(0, published(forged...)...)
+	w.addBlock(0, w.published(forged...)...)
 	w.finish(round)
 	w.want("contradict compensate")
 	if got := w.owed(promisee); got != coverGwei*1e9 {

@@ -65,12 +65,19 @@ type sale struct {
 
 // deployMarketplace deploys a marketplace whose rounds are the embedded chain's slots.
 func (w *fixture) deployMarketplace(period uint32) *sale {
+	return w.deploySale(bindings.MarketplaceMetaData, period)
+}
+
+// deploySale is like deployMarketplace, for either version of the contract.
+func (w *fixture) deploySale(contract *bind.MetaData, period uint32) *sale {
 	w.t.Helper()
 	genesis, err := w.client.HeaderByNumber(w.t.Context(), common.Big0)
 	must(w.t, err)
-	at, tx, _, err := bindings.DeployMarketplace(w.owner, w.client, bindings.MarketplaceParameters{Avs: w.avsAt,
-		Namespace: marketNamespace, Genesis: genesis.Time, Round: slotSeconds, Period: period, Lead: 20,
-		Dispute: disputeSeconds})
+	parsed, err := contract.GetAbi()
+	must(w.t, err)
+	at, tx, _, err := bind.DeployContract(w.owner, *parsed, common.FromHex(contract.Bin), w.client,
+		bindings.MarketplaceParameters{Avs: w.avsAt, Namespace: marketNamespace, Genesis: genesis.Time,
+			Round: slotSeconds, Period: period, Lead: 20, Dispute: disputeSeconds})
 	w.t.Logf("gas: deploy %d", w.sent("deploy the marketplace", tx, err).GasUsed)
 	s := &sale{w: w}
 	s.Contract, err = marketplace.Open(w.t.Context(), w.client, w.domain.ChainID, at)

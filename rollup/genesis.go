@@ -52,8 +52,8 @@ type Genesis struct {
 // GenesisParams are the inputs of BuildGenesis.
 type GenesisParams struct {
 	ChainID uint64
-	// Terms connect the rollup to the sequencer and to Ethereum. They must include a FeeRecipient. BuildGenesis sets
-	// the Version.
+	// Terms connect the rollup to the sequencer and to Ethereum. They must include a FeeRecipient. Set the Version
+	// to derive.Version3 for a new rollup. BuildGenesis selects version 2 by default.
 	Terms Terms
 	// StartHeight and StartL1Block are the sequencer block and the L1 block after which the rollup starts.
 	StartHeight  types.Height
@@ -66,11 +66,10 @@ type GenesisParams struct {
 	Balances map[common.Address]*big.Int
 }
 
-// BuildGenesis returns a genesis that selects version 2 of the derivation rules and includes the system contracts. It
-// returns an error that lists all invalid parameters. The result must not be modified, because its mixHash commits to
-// the parameters.
+// BuildGenesis returns a genesis that includes the system contracts. It returns an error that lists all invalid
+// parameters. The result must not be modified, because its mixHash commits to the parameters.
 func BuildGenesis(p GenesisParams) (*Genesis, error) {
-	p.Terms.Version = derive.Version2
+	p.Terms.Version = max(p.Terms.Version, derive.Version2)
 	g, err := NewGenesis(p.ChainID, p.Terms, derive.Cursor{Height: p.StartHeight, L1: p.StartL1Block}, p.Timestamp,
 		p.Balances)
 	if err != nil {

@@ -179,9 +179,9 @@ func parseTermsV2(file, object configfile.JSONValue) (Terms, error) {
 		if err := member.Decode(&version); err != nil {
 			return Terms{}, err
 		}
-		if version != derive.Version2 {
-			return Terms{}, member.Errorf("this release only supports version %d in this object; a higher version "+
-				"needs a newer release", derive.Version2)
+		if version != derive.Version2 && version != derive.Version3 {
+			return Terms{}, member.Errorf("this release only supports versions %d and %d in this object; a higher "+
+				"version needs a newer release", derive.Version2, derive.Version3)
 		}
 	}
 	var f fileV2

@@ -41,5 +41,9 @@ func encodeSale(s *derive.Sale) []byte {
 		return nil
 	}
 	data := slices.Concat([]byte("sale"), s.Marketplace[:], s.Seller[:], []byte{s.RoundSeconds})
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(data, uint64(s.Namespace)), s.RoundZero)
+	data = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(data, uint64(s.Namespace)), s.RoundZero)
+	if s.Padded {
+		data = append(data, "padded"...)
+	}
+	return data
 }

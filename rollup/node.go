@@ -95,14 +95,7 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	n.chain.Server.Serve(listener)
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return n.follow(ctx) })
-	group.Go(func() error {
-		s := submitter{pool: n.chain.TxPool(), chain: n.chain.BlockChain(), publish: n.protectedSubmit(),
-			namespace: n.genesis.Terms.Namespace, key: n.from.Key, gateway: n.from.Gateway, log: n.from.Log}
-		if n.genesis.Terms.Encrypted && n.genesis.Terms.FairOrder && s.gateway == nil {
-			s.pause = fairCiphertextPause
-		}
-		return s.run(ctx)
-	})
+	group.Go(func() error { return n.newSubmitter().run(ctx) })
 	group.Go(func() error { return n.from.Ethereum.Run(ctx) })
 	group.Go(func() error { return n.watch(ctx) })
 	group.Go(func() error { return n.watchArchives(ctx) })

@@ -85,6 +85,9 @@ func (p *Preconfer) submitQueued(ctx context.Context) error {
 		case <-p.queued:
 			p.report(ctx, "submit messages to the sequencer", p.submit(ctx, p.takeOutbox()))
 		}
+		if p.market.Padded && clock.Sleep(ctx, paddingPause) != nil {
+			return ctx.Err()
+		}
 	}
 }
 
@@ -97,12 +100,12 @@ func (p *Preconfer) takeOutbox() [][]byte {
 }
 
 func (p *Preconfer) submit(ctx context.Context, messages [][]byte) error {
-	return submitMessages(ctx, p.nodes[0].from.Nodes, p.market.Namespace, messages)
+	return submitMessages(ctx, p.nodes[0].from.Nodes, p.market, messages)
 }
 
 func (p *Preconfer) pay(ctx context.Context, messages [][]byte) error {
 	var txs []payload.Transaction
-	for _, data := range packMessages(messages, p.settings.Now()) {
+	for _, data := range packMessages(p.market, messages, p.settings.Now()) {
 		txs = append(txs, payload.Transaction{Namespace: p.market.Namespace, Data: data})
 	}
 	if len(txs) == 0 {

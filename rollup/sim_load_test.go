@@ -3,6 +3,7 @@ package rollup
 import (
 	"crypto/ecdsa"
 	"math/big"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -12,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
 // simAccount is a user with the same key on every rollup.
@@ -64,9 +66,17 @@ func (s *simulation) useInbox() {
 func (s *simulation) submit() {
 	g := s.anyRollup()
 	add := func(data []byte) {
+		if g.Terms.Version >= derive.Version3 && !s.chance(4) {
+			data = s.label(data)
+		}
 		s.mempool = append(s.mempool, payload.Transaction{Namespace: g.Terms.Namespace, Data: data})
 	}
 	first := s.sign(s.user, g)
+	if g.Terms.Version >= derive.Version3 && s.chance(3) { // a forgery that is labeled with the user's position
+		forger := s.newAccount(9)
+		forger.nonces[g.chainID()] = s.user.nonces[g.chainID()] - 1
+		add(s.sign(forger, g))
+	}
 	switch s.random.IntN(6) {
 	case 0:
 		add(first[:len(first)-1])
@@ -76,4 +86,12 @@ func (s *simulation) submit() {
 		add(s.sign(s.user, g))
 	}
 	add(first)
+}
+
+// label returns the batch in which a node would submit a transaction of the user.
+func (s *simulation) label(raw []byte) []byte {
+	node := submitter{labeled: true}
+	data, err := node.encode([]pendingTx{{from: s.user.address, raw: raw}}, time.Unix(0, s.random.Int64N(2)))
+	ok(s.t, err)
+	return data
 }

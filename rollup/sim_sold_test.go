@@ -70,7 +70,7 @@ type soldSimulation struct {
 	walletNodeCrashed bool
 }
 
-// newSoldSimulation uses the lowest bits of the seed to choose the number of rollups, censorship and outages.
+// newSoldSimulation uses the seed to choose the version of the rules, the number of rollups, censorship and outages.
 func newSoldSimulation(t *testing.T, seed uint64, counts *soldCounts) *soldSimulation {
 	s := &soldSimulation{counts: counts, nowMs: 1000 * simStartSecond, censorship: seed/2%2 == 1,
 		record: t.TempDir() + "/record", signed: map[[2]uint64]*market.Preconfirmation{},
@@ -80,6 +80,10 @@ func newSoldSimulation(t *testing.T, seed uint64, counts *soldCounts) *soldSimul
 	s.user, s.depositor, s.wallet = s.newAccount(1), s.newAccount(2), s.newAccount(3)
 	s.honest, s.liar = s.newAccount(4), s.newAccount(5)
 	rules := derive.Rules{Version: derive.Version2, FeeRecipient: common.Address{0xfe}, Sale: simSale}
+	if seed%5%2 == 1 {
+		rules.Version, rules.Sale = derive.Version3, new(*simSale)
+		rules.Sale.Padded = true
+	}
 	if seed%3 == 2 {
 		rules.Silence = 1 + s.random.Uint64N(2)
 	}
@@ -237,7 +241,13 @@ func (s *soldSimulation) marketNamespace(height types.Height) *client.Namespace 
 }
 
 func (s *soldSimulation) publish(messages ...[]byte) {
-	for _, data := range messages {
+	pieces := s.market.Pack(messages...)
+	if s.market.Padded && len(pieces) > 0 && s.chance(3) { // a forger is faster, with a damaged copy
+		forged := slices.Clone(pieces[0])
+		forged[len(forged)-1-s.random.IntN(len(forged)-market.Padding+1)] ^= 1
+		pieces = slices.Insert(pieces, 0, forged)
+	}
+	for _, data := range pieces {
 		s.mempool = append(s.mempool, payload.Transaction{Namespace: simSale.Namespace, Data: data})
 	}
 }

@@ -71,6 +71,9 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 		rules.Version, rules.FeeRecipient = derive.Version2, common.Address{0xfe}
 		rules.Encrypted = seed/4%2 == 1
 	}
+	if seed%2 == 1 && seed%3 != 1 {
+		rules.Version = derive.Version3
+	}
 	members, small := testPartners[:1+seed/2%2], s.chance(2)
 	for i, own := range members {
 		g, err := NewGenesis(own.ChainID, Terms{Namespace: types.NamespaceID(own.ChainID), Contract: own.Contract,
@@ -171,7 +174,7 @@ func (s *simulation) faultyTurn(n *simNode) {
 	}
 }
 
-// settle ends all faults. Every node must then finalize the last block, and version 2 must execute every transaction.
+// settle ends all faults. Every node must then finalize the last block, and only version 1 may lose a transaction.
 func (s *simulation) settle() {
 	catchUp := func(n *simNode) {
 		*n.provider = simProvider{l1: &s.l1}
@@ -185,9 +188,9 @@ func (s *simulation) settle() {
 			s.l1.head++
 		}
 	}
-	for slot := 0; slot < 3 || s.rollups[0].Terms.Version == derive.Version2 && !s.executedAll(first); slot++ {
+	for slot := 0; slot < 3 || s.rollups[0].Terms.Version >= derive.Version2 && !s.executedAll(first); slot++ {
 		if slot == 100 {
-			s.t.Fatal("version 2 lost a transaction")
+			s.t.Fatal("a transaction was lost")
 		}
 		s.sequence(1, s.l1.final)
 		s.l1.head++

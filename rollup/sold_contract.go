@@ -36,8 +36,8 @@ func (s *contractSource) at(ctx context.Context, block types.L1Ref) (*marketplac
 		return nil, err
 	}
 	if want := SaleIn(c, s.sale.Seller); *want != *s.sale {
-		return nil, fmt.Errorf("%w: the contract has namespace %d, round_zero %d and round_seconds %d",
-			errWrongMarketplace, want.Namespace, want.RoundZero, want.RoundSeconds)
+		return nil, fmt.Errorf("%w: the contract has namespace %d, round_zero %d, round_seconds %d and padded %t",
+			errWrongMarketplace, want.Namespace, want.RoundZero, want.RoundSeconds, want.Padded)
 	}
 	s.contract.Store(c)
 	return c, nil
@@ -46,7 +46,7 @@ func (s *contractSource) at(ctx context.Context, block types.L1Ref) (*marketplac
 // SaleIn returns the parameters of a rollup whose sequencing rights a seller offers in a marketplace.
 func SaleIn(c *marketplace.Contract, seller common.Address) *derive.Sale {
 	return &derive.Sale{Marketplace: c.Address, Seller: seller, Namespace: c.Namespace, RoundZero: c.Genesis,
-		RoundSeconds: c.Round}
+		RoundSeconds: c.Round, Padded: c.Padded}
 }
 
 // holding falls back to the latest state, because geth prunes the finalized one while finality is overdue. The result

@@ -122,7 +122,8 @@ func (h *holders) prefetch(ctx context.Context, now uint64) error {
 // marketOf returns the marketplace in which a rollup sells its sequencing rights.
 func marketOf(t *Terms) *market.Marketplace {
 	return &market.Marketplace{
-		Domain:    types.Domain{ChainID: t.L1Chain, AVS: types.Address(t.Sale.Marketplace)},
+		Domain:    market.DomainOf(t.L1Chain, types.Address(t.Sale.Marketplace), t.Sale.Padded),
+		Padded:    t.Sale.Padded,
 		Namespace: t.Sale.Namespace,
 		Genesis:   t.Sale.RoundZero,
 		Round:     t.Sale.RoundSeconds,

@@ -147,7 +147,7 @@ func (s *soldNode) resubmit(ctx context.Context) error {
 		if waiting {
 			messages = append(messages, nil)
 		}
-		err := submitMessages(ctx, s.node.from.Nodes, s.market.Namespace, messages)
+		err := submitMessages(ctx, s.node.from.Nodes, s.market, messages)
 		if err == nil {
 			broken = nil
 		} else if !failing && ctx.Err() == nil {

@@ -51,14 +51,3 @@ func TestChecksOnAllCoresFindTheValidPreconfirmation(t *testing.T) {
 		t.Fatalf("got %+v, want only the valid preconfirmation", got)
 	}
 }
-
-// BenchmarkForgedPreconfirmations measures how long a node needs to read one MiB of forged messages for a sold round.
-func BenchmarkForgedPreconfirmations(b *testing.B) {
-	s, flood, _ := newFlood(b, 1<<20)
-	b.SetBytes(int64(len(flood.Bytes)))
-	for b.Loop() {
-		if err := s.Next(flood); err != nil {
-			b.Fatal(err)
-		}
-	}
-}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/market"
-	"github.com/espresso-avs/espresso/core/types"
 )
 
 const (
@@ -43,22 +42,22 @@ func (o *overdue) due(pending []*market.Preconfirmation, now time.Time) (out [][
 
 // packMessages joins messages into as few sequencer transactions as possible. Each starts with the time, because the
 // sequencer drops a transaction that it has ordered before, even if that was too early for the message to count.
-func packMessages(messages [][]byte, now time.Time) (out [][]byte) {
-	for _, m := range messages {
-		if len(out) == 0 || len(out[len(out)-1])+len(m) > batchBytes {
+func packMessages(m *market.Marketplace, messages [][]byte, now time.Time) (out [][]byte) {
+	for _, piece := range m.Pack(messages...) {
+		if len(out) == 0 || len(out[len(out)-1])+len(piece) > batchBytes {
 			out = append(out, binary.BigEndian.AppendUint64(nil, uint64(now.Truncate(overdueInterval).UnixMilli())))
 		}
-		out[len(out)-1] = append(out[len(out)-1], m...)
+		out[len(out)-1] = append(out[len(out)-1], piece...)
 	}
 	return out
 }
 
 // submitMessages sends messages to the marketplace's namespace.
-func submitMessages(ctx context.Context, nodes *client.Client, namespace types.NamespaceID, messages [][]byte) error {
+func submitMessages(ctx context.Context, nodes *client.Client, m *market.Marketplace, messages [][]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, submitTimeout)
 	defer cancel()
-	for _, data := range packMessages(messages, time.Now()) {
-		if _, err := nodes.Submit(ctx, namespace, data); err != nil {
+	for _, data := range packMessages(m, messages, time.Now()) {
+		if _, err := nodes.Submit(ctx, m.Namespace, data); err != nil {
 			return fmt.Errorf("submit to the marketplace's namespace: %w", err)
 		}
 	}

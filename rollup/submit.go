@@ -13,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/consensus/misc/eip1559"
 	"github.com/ethereum/go-ethereum/core"
 	"github.com/ethereum/go-ethereum/core/txpool"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/ethereum/go-ethereum/rpc"
 	"github.com/holiman/uint256"
@@ -31,6 +32,9 @@ const (
 	// fairCiphertextPause follows each submission of an encrypted rollup with fair ordering. Each of its batches is
 	// padded to 16 KiB and sent in full to every operator, so an operator only accepts a few of them per second.
 	fairCiphertextPause = 250 * time.Millisecond
+	// paddingPause follows each submission of labeled batches or of runs of preconfirmations. Both are padded to 4 KiB,
+	// so it limits the padding to about 40 kB per second.
+	paddingPause = 100 * time.Millisecond
 )
 
 // submitter sends the pool's executable transactions to the sequencer, in nonce order. It resubmits a transaction for
@@ -44,9 +48,32 @@ type submitter struct {
 	key       *ecdsa.PrivateKey // signs batches; nil if the genesis lets anyone submit them
 	gateway   *ethclient.Client // a node that may submit batches; nil if this node submits directly
 	pause     time.Duration     // the wait after each submission
+	labeled   bool              // the rules have labeled batches
 	log       zerolog.Logger
 	due       map[common.Hash]time.Time // when to resubmit each submitted transaction
 	failing   bool
+}
+
+func (n *Node) newSubmitter() *submitter {
+	terms := &n.genesis.Terms
+	s := &submitter{
+		pool:      n.chain.TxPool(),
+		chain:     n.chain.BlockChain(),
+		publish:   n.protectedSubmit(),
+		namespace: terms.Namespace,
+		key:       n.from.Key,
+		gateway:   n.from.Gateway,
+		labeled:   terms.Version >= derive.Version3,
+		log:       n.from.Log,
+	}
+	switch {
+	case s.gateway != nil:
+	case terms.Encrypted && terms.FairOrder:
+		s.pause = fairCiphertextPause
+	case s.labeled:
+		s.pause = paddingPause
+	}
+	return s
 }
 
 func (s *submitter) run(ctx context.Context) error {
@@ -123,6 +150,7 @@ func (s *submitter) submitDue(ctx context.Context) bool {
 // pendingTx is an encoded transaction from the pool.
 type pendingTx struct {
 	hash common.Hash
+	from common.Address
 	raw  []byte
 }
 
@@ -132,7 +160,7 @@ func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 	fee, _ := uint256.FromBig(eip1559.CalcBaseFee(s.chain.Config(), s.chain.CurrentBlock()))
 	accounts, _ := s.pool.Pending(txpool.PendingFilter{BaseFee: fee})
 	kept := make(map[common.Hash]time.Time, len(s.due))
-	size := batchBytes
+	size, signer := batchBytes, gethtypes.LatestSigner(s.chain.Config())
 	for _, account := range s.byArrival(accounts) {
 		alone := false
 		for _, lazy := range account {
@@ -150,13 +178,14 @@ func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 				continue
 			}
 			raw, err := tx.MarshalBinary()
-			if err != nil {
-				continue // cannot happen, because the pool has decoded it
+			from, senderErr := gethtypes.Sender(signer, tx)
+			if err != nil || senderErr != nil {
+				continue // cannot happen, because the pool has validated it
 			}
-			if size+len(raw) > batchBytes {
+			if size+len(from)+len(raw) > batchBytes {
 				out, size = append(out, nil), 0
 			}
-			out[len(out)-1], size = append(out[len(out)-1], pendingTx{lazy.Hash, raw}), size+len(raw)
+			out[len(out)-1], size = append(out[len(out)-1], pendingTx{lazy.Hash, from, raw}), size+len(from)+len(raw)
 		}
 		if alone {
 			size = batchBytes
@@ -216,18 +245,22 @@ func (s *submitter) send(ctx context.Context, list []pendingTx, now time.Time) e
 		}
 		return nil
 	}
-	batch := derive.Batch{Salt: uint64(now.UnixNano())}
-	for _, tx := range list {
-		batch.Transactions = append(batch.Transactions, tx.raw)
-	}
-	data, err := s.encode(&batch)
+	data, err := s.encode(list, now)
 	if err != nil {
 		return err
 	}
 	return s.publish(ctx, data)
 }
 
-func (s *submitter) encode(b *derive.Batch) ([]byte, error) {
+func (s *submitter) encode(list []pendingTx, now time.Time) ([]byte, error) {
+	b := &derive.Batch{Salt: uint64(now.UnixNano())}
+	var senders []common.Address
+	for _, tx := range list {
+		b.Transactions, senders = append(b.Transactions, tx.raw), append(senders, tx.from)
+	}
+	if s.labeled {
+		b = b.Labeled(senders)
+	}
 	if s.key == nil {
 		return b.Encode()
 	}

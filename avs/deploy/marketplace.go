@@ -41,6 +41,9 @@ type MarketplaceConfig struct {
 	LeadRounds    uint32        // The number of rounds between the end of bidding and the start of the period.
 	Dispute       time.Duration // The time to challenge a round, and the time to answer a challenge.
 	VoucherNotice time.Duration // The notice period for withdrawing a deposit from Vouchers.
+	// Padded selects PaddedMarketplace, which limits what forged messages cost its readers. Set it unless programs of
+	// release 0.3.0 must use the marketplace.
+	Padded bool
 }
 
 // PlanMarketplace returns the steps that add the Marketplace and Vouchers contracts, in that order, to a network. Any
@@ -94,8 +97,12 @@ func (c MarketplaceConfig) creations(ctx context.Context, backend Backend, d *De
 			Dispute:   uint64(dispute / time.Second),
 		}
 	})
+	contract := bindings.MarketplaceMetaData
+	if c.Padded {
+		contract = bindings.PaddedMarketplaceMetaData
+	}
 	return []creation{
-		{&d.Marketplace, "Marketplace", bindings.MarketplaceMetaData, args{parameters}},
+		{&d.Marketplace, "Marketplace", contract, args{parameters}},
 		{&d.Vouchers, "Vouchers", bindings.VouchersMetaData, args{uint64(notice / time.Second)}},
 	}, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -27,6 +28,7 @@ type Params struct {
 	Lead       uint32 // The number of rounds between the end of bidding and the start of the period.
 	Dispute    uint64 // The number of seconds to challenge a round, and to answer a challenge.
 	DeployedAt uint64 // The L1 block in which the contract was created.
+	Padded     bool   // Whether it is a PaddedMarketplace, in which messages only count in runs.
 }
 
 // Start returns the timestamp at which a round begins.
@@ -74,8 +76,10 @@ func Open(ctx context.Context, backend bind.ContractCaller, chainID uint64, at c
 	}
 	r := &reads{opts: callOpts(ctx, nil)}
 	domain := read(r, c.caller.DOMAIN)
+	padded := domain == market.DomainOf(chainID, types.Address(at), true).Separator()
 	c.Params = Params{
-		Domain:     types.Domain{ChainID: chainID, AVS: types.Address(at)},
+		Domain:     market.DomainOf(chainID, types.Address(at), padded),
+		Padded:     padded,
 		AVS:        read(r, c.caller.AVS),
 		Lookahead:  read(r, c.caller.LOOKAHEAD),
 		Namespace:  types.NamespaceID(read(r, c.caller.NAMESPACE)),

@@ -13,7 +13,13 @@ import (
 
 // Messages returns the constants that a reader of announcements and preconfirmations needs.
 func (p *Params) Messages() *market.Marketplace {
-	return &market.Marketplace{Domain: p.Domain, Namespace: p.Namespace, Genesis: p.Genesis, Round: p.Round}
+	return &market.Marketplace{
+		Domain:    p.Domain,
+		Namespace: p.Namespace,
+		Genesis:   p.Genesis,
+		Round:     p.Round,
+		Padded:    p.Padded,
+	}
 }
 
 // LightClient returns the light client against which the contract checks proofs, which is the AVS's current one.

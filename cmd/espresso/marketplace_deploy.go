@@ -48,6 +48,7 @@ func marketplaceConfig(c *cli.Context) (deploy.MarketplaceConfig, error) {
 	period, periodErr := boundedFlag(c, "period", math.MaxUint32)
 	lead, leadErr := boundedFlag(c, "lead", math.MaxUint32)
 	cfg := deploy.MarketplaceConfig{
+		Padded:        true,
 		Namespace:     c.Uint64("namespace"),
 		Genesis:       c.Uint64("genesis"),
 		RoundSeconds:  uint8(round),

@@ -159,6 +159,7 @@ func (w *soldWorld) deployMarket(roundSeconds uint8) {
 	w.ok(err)
 	w.chainID = d.ChainID
 	w.ok(deploy.DeployerFor(w.l1, w.transactor(w.funder)).Marketplace(w.t.Context(), d, deploy.MarketplaceConfig{
+		Padded:       true,
 		RoundSeconds: roundSeconds, PeriodRounds: 24 / uint32(roundSeconds), LeadRounds: 3}))
 	w.ok(d.Save(w.path("deployment.json")))
 	w.market, err = marketplace.Open(w.t.Context(), w.l1, d.ChainID, d.Marketplace)

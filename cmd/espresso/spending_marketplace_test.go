@@ -217,7 +217,7 @@ func (m *trader) promise(w *spendingWorld, round uint64, body string) *market.Pr
 // publish appends blocks with one timestamp. The first one contains the messages.
 func (m *trader) publish(second uint64, blocks int, messages ...[]byte) {
 	var txs []payload.Transaction
-	for _, data := range messages {
+	for _, data := range m.contract.Messages().Pack(messages...) {
 		txs = append(txs, payload.Transaction{Namespace: m.contract.Namespace, Data: data})
 	}
 	m.node.Do(func(c *apitest.Chain) {

@@ -33,13 +33,13 @@ type Announcement struct {
 // Endpoint returns the hash of the URL, which the holder signs in its place.
 func (a *Announcement) Endpoint() types.Hash { return types.Keccak([]byte(a.URL)) }
 
-// Digest returns the EIP-712 digest that the holder signs. The domain has the address of the Marketplace contract.
+// Digest returns the EIP-712 digest that the holder signs. DomainOf returns the domain.
 func (a *Announcement) Digest(d types.Domain) types.Hash {
 	endpoint := a.Endpoint()
 	return typedDigest(d, announcementType[:], number(a.Right), number(a.Round), a.Preconfer[:], endpoint[:])
 }
 
-// Encode returns the bytes to submit to the marketplace's namespace.
+// Encode returns the message's bytes. Marketplace.Pack prepares them for the marketplace's namespace.
 func (a *Announcement) Encode() []byte {
 	w := types.Writer{}
 	w.Raw([]byte(announcementTag))
@@ -55,8 +55,16 @@ func (a *Announcement) Encode() []byte {
 // Announcements iterates over everything in a namespace's bytes that has the form of an announcement, at any offset.
 // It does not check signatures.
 func Announcements(raw []byte) iter.Seq[*Announcement] {
+	return announcementsAt(raw, offsetsOf(raw, announcementTag, announcementHead))
+}
+
+// announcementsAt decodes the announcements that start at the given offsets, and skips truncated ones.
+func announcementsAt(raw []byte, offsets iter.Seq[int]) iter.Seq[*Announcement] {
 	return func(yield func(*Announcement) bool) {
-		for at := range offsetsOf(raw, announcementTag, announcementHead) {
+		for at := range offsets {
+			if len(raw)-at < announcementHead {
+				continue
+			}
 			r, a := types.NewReader(raw[at+len(announcementTag):at+announcementHead]), new(Announcement)
 			a.Right, a.Round = r.U64(), r.U64()
 			r.Raw(a.Preconfer[:])

@@ -50,13 +50,13 @@ type Preconfirmation struct {
 	Data      []byte // the body, see EncodeBody
 }
 
-// Digest returns the EIP-712 digest that the preconfer signs. The domain has the address of the Marketplace contract.
+// Digest returns the EIP-712 digest that the preconfer signs. DomainOf returns the domain.
 func (p *Preconfirmation) Digest(d types.Domain) types.Hash {
 	return typedDigest(d, preconfirmationType[:], number(p.Round), number(uint64(p.Second)), number(uint64(p.Number)),
 		p.Parent[:], p.Payee[:], number(p.CoverGwei), p.Body[:])
 }
 
-// Encode returns the bytes to submit to the marketplace's namespace.
+// Encode returns the message's bytes. Marketplace.Pack prepares them for the marketplace's namespace.
 func (p *Preconfirmation) Encode() []byte {
 	w := types.Writer{}
 	w.Raw([]byte(preconfirmationTag))
@@ -109,7 +109,8 @@ func decodeHead(raw []byte) (p *Preconfirmation, length uint32) {
 // with its offset. It checks neither the signature nor the hash of the body, and the results alias raw.
 //
 // A message can start at any byte. The contract only sees a part of the namespace, so it cannot know where the
-// sequencer's transactions begin, and readers must accept exactly what it accepts.
+// sequencer's transactions begin, and readers must accept exactly what it accepts. Marketplace.Runs also applies the
+// rules of a padded marketplace.
 func Preconfirmations(raw []byte) iter.Seq2[int, *Preconfirmation] {
 	return func(yield func(int, *Preconfirmation) bool) {
 		for at := range offsetsOf(raw, preconfirmationTag, PreconfirmationHead) {

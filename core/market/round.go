@@ -17,7 +17,8 @@ type Round struct {
 	// provable is how many of the final preconfirmations were in blocks with at most MaxNamespaces namespaces,
 	// counting up to the first that was not.
 	provable int
-	arrived  map[uint32]arrival // in the sequencer's chain in time, but waiting for a predecessor
+	arrived  map[uint32]arrival  // in the sequencer's chain in time, but waiting for a predecessor
+	signed   map[SignedHead]bool // the messages of runs whose signature has been found valid
 }
 
 // arrival is a preconfirmation whose signature and body have been checked.

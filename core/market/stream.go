@@ -32,10 +32,11 @@ var (
 
 // Marketplace holds the constants of a Marketplace contract that readers need.
 type Marketplace struct {
-	Domain    types.Domain      // Ethereum's chain id, and the contract's address in place of the AVS
+	Domain    types.Domain      // see DomainOf
 	Namespace types.NamespaceID // holds the announcements and preconfirmations
 	Genesis   uint64            // the Unix second at which round 0 begins
 	Round     uint8             // the length of a round in seconds; not zero
+	Padded    bool              // the contract is a PaddedMarketplace, so messages only count in runs
 	// Recover replaces the function Recover with a faster one that accepts the same signatures. It may be nil.
 	Recover func(types.Hash, types.AccountSignature) (types.Address, error)
 	// Parallel calls do for every number below n, and returns when all calls have ended. A Stream uses it to check
@@ -100,7 +101,8 @@ func NewStream(m *Marketplace, holdings Holdings) *Stream {
 }
 
 // Next reads the next block. If Holdings returns an error, Next returns it and can be called again with the same
-// block. After ErrBroken, the stream must be replaced. Each forged message costs at most one signature check.
+// block. After ErrBroken, the stream must be replaced. Forged messages cost at most one signature check each, and
+// in a padded marketplace at most one for every Padding bytes.
 func (s *Stream) Next(b Block) error {
 	if err := s.readAnnouncements(b); err != nil {
 		return err

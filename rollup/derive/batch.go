@@ -22,7 +22,9 @@ const (
 
 // Batch is a list of transactions that the sequencer orders as one, so that they keep their order.
 type Batch struct {
-	Salt         uint64   // distinguishes a resubmission, because the sequencer drops duplicates
+	// Salt distinguishes a resubmission, because the sequencer drops duplicates. A submitter should use the Unix time
+	// in nanoseconds, because version 3 prefers its batches with the highest salt to replayed ones.
+	Salt         uint64
 	Transactions [][]byte // in the encoding of eth_sendRawTransaction
 }
 
@@ -70,15 +72,25 @@ func (r *Rules) authorized(namespace types.NamespaceID, data []byte) []byte {
 	if len(r.Submitters) == 0 {
 		return data
 	}
-	var s signedBatch
-	if len(data) == 0 || data[0] != signedKind || rlp.DecodeBytes(data[1:], &s) != nil {
-		return nil
-	}
-	key, err := crypto.SigToPub(batchDigest(namespace, s.Batch), s.Signature)
-	if err != nil || !slices.Contains(r.Submitters, crypto.PubkeyToAddress(*key)) {
+	s := decodeSigned(data)
+	if s.Batch == nil || !r.isSubmitter(batchDigest(namespace, s.Batch), s.Signature) {
 		return nil
 	}
 	return s.Batch
+}
+
+// decodeSigned returns the zero value if data is not a signed batch.
+func decodeSigned(data []byte) (s signedBatch) {
+	if len(data) == 0 || data[0] != signedKind || rlp.DecodeBytes(data[1:], &s) != nil {
+		return signedBatch{}
+	}
+	return s
+}
+
+// isSubmitter reports whether one of the submitters has signed a digest.
+func (r *Rules) isSubmitter(digest, signature []byte) bool {
+	key, err := crypto.SigToPub(digest, signature)
+	return err == nil && slices.Contains(r.Submitters, crypto.PubkeyToAddress(*key))
 }
 
 // Decode returns the Ethereum transactions in a sequencer transaction. It skips everything else (rule 5 in doc.go).

@@ -31,8 +31,12 @@ func (b *builder) applySequenced(ctx context.Context, a *Attributes, at Cursor) 
 		return Cursor{}, fmt.Errorf("reserve gas: %w", err)
 	}
 	early := map[position]*gethtypes.Transaction{}
+	apply := func(ctx context.Context, g *group) bool { return b.applyGroup(ctx, g, early) }
+	if a.labeled {
+		apply = (&builderV3{builder: b, done: at.Done, early: map[position][]trial{}}).applyGroup
+	}
 	for _, g := range a.groups {
-		if !b.applyGroup(ctx, g, early) {
+		if !apply(ctx, g) {
 			break
 		}
 		at.Done = max(at.Done, g.last)

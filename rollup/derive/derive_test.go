@@ -66,15 +66,15 @@ func newRollup(t testing.TB, gasLimit uint64, inbox derive.Inbox) *rollup {
 	return &rollup{t, chain, derive.New(testRules, chain, inbox), inbox, testRules}
 }
 
-// take passes a sequencer block to the pipeline, and inserts the resulting block.
-func (r *rollup) take(b *client.Namespace) {
+// take passes a sequencer block to the pipeline, and inserts the resulting block. It returns its inputs.
+func (r *rollup) take(b *client.Namespace) *derive.Attributes {
 	r.t.Helper()
 	a, err := r.next.Next(r.t.Context(), b)
 	if err != nil {
 		r.t.Fatal(err)
 	}
 	if a == nil {
-		return
+		return nil
 	}
 	block, err := derive.Build(r.t.Context(), r.chain, a)
 	if err == nil {
@@ -83,6 +83,7 @@ func (r *rollup) take(b *client.Namespace) {
 	if err != nil {
 		r.t.Fatalf("block from height %d: %v", b.Height, err)
 	}
+	return a
 }
 
 // restart creates a new pipeline, and passes it the blocks that it needs up to a height.
@@ -121,7 +122,7 @@ func (r *rollup) balance(a common.Address) uint64 {
 func receiver(i byte) *common.Address { return &common.Address{0: 0xee, 19: i} }
 
 // transfer returns a transaction that sends 1 wei to a receiver.
-func transfer(t *testing.T, from *ecdsa.PrivateKey, nonce uint64, to byte) []byte {
+func transfer(t testing.TB, from *ecdsa.PrivateKey, nonce uint64, to byte) []byte {
 	t.Helper()
 	tx, err := gethtypes.SignNewTx(from, gethtypes.LatestSigner(rules()), &gethtypes.DynamicFeeTx{
 		ChainID: rules().ChainID, Nonce: nonce, GasTipCap: common.Big1, GasFeeCap: big.NewInt(1e10), Gas: params.TxGas,
@@ -242,7 +243,7 @@ func TestBuildExecutesInboxEntriesFirstAndOnce(t *testing.T) {
 // One of two nodes restarts after every sequencer block. Both must derive the same blocks, which shows that pending
 // transactions and inbox entries are not lost with a node's memory.
 func TestPipelineDerivesTheSameBlocksAfterEveryRestart(t *testing.T) {
-	forBothVersions(t, testRestarts)
+	forAllVersions(t, testRestarts)
 }
 
 func testRestarts(t *testing.T, newRollup constructor) {

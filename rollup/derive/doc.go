@@ -1,8 +1,8 @@
 // Package derive computes the blocks of an EVM rollup from a namespace of the sequencer and from Ethereum (L1). Nodes
 // that read the same two chains derive the same blocks, without talking to each other.
 //
-// The genesis selects one of two versions of the rules. Version 1 belongs to rollups that release 0.2.0 created, and
-// its results must never change. docs/internals/derivation.md explains both. These are the rules of version 2:
+// The genesis selects one of three versions of the rules, whose results must never change. New rollups use version 3,
+// which docs/internals/derivation.md explains. It extends these rules of version 2:
 //
 //  1. A boundary is a sequencer block whose timestamp is in a later second than that of the previous boundary. The
 //     rollup's starting height counts as a boundary at second 0. A group consists of the sequencer blocks after one
@@ -59,6 +59,17 @@
 //     package fair), and then each ciphertext is replaced by its plaintext (see package encrypted). Decryption keys
 //     count without being in a list. A rollup block is complete when the sequencer blocks up to its closing block wait
 //     for no key, in any partner's namespace. In rule 7, the checkpoint must cover that sequencer block too.
+//
+// Version 3 adds these rules, which bound the work that junk causes:
+//
+//  12. A labeled batch has at least MinBatchBytes, and its last entry names the sender of each other entry (see
+//     Batch.Labeled). The limits of rule 5 only apply to other data, and are MaxUnlabeled entries and 1 MiB. A group
+//     also keeps each labeled batch that it does not have yet, if it is signed as rule 5 requires. While those exceed
+//     MaxGroupBytes, it drops the last one. With Rules.Submitters, it drops the last one with the lowest salt.
+//  13. A labeled transaction is first compared with the account that its label names. If the nonce, the balance, the
+//     base fee or a tie rules it out, or if its gas limit is below 21,000, rule 4 skips it without a signature check.
+//     If it is invalid for any other reason, or has a different sender, the block rejects the rest of its batch. The
+//     retry of a group ends after 4 rejected batches, or after it has skipped 512 transactions with unused nonces.
 //
 // Version 1 differs as follows:
 //

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 
+	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/rlp"
 
@@ -31,6 +32,11 @@ type candidate struct {
 	tx           *gethtypes.Transaction
 	checked      bool
 	badSignature bool
+
+	// Only version 3 of the rules uses the following fields.
+	batch  int            // the number of its labeled batch within the group, starting with 1; zero if it is unlabeled
+	from   common.Address // the sender that the label names, or the actual one if it is unlabeled
+	usedAt uint64         // a rollup block by the end of which its nonce had been used, or zero
 }
 
 // load decodes the group's transactions, unless it has already done so.
@@ -42,15 +48,19 @@ func (g *group) load(rules *Rules, history History) error {
 		history = func(h types.Height) (*client.Namespace, error) { return g.blocks[h-g.first], nil }
 	}
 	loaded := group{first: g.first, last: g.last, loaded: true}
+	var labeled selection
 	for h := g.first; h <= g.last; h++ {
 		b, err := history(h)
 		if err != nil {
 			return fmt.Errorf("read sequencer block %d: %w", h, err)
 		}
 		for _, submitted := range b.Transactions {
-			loaded.add(rules, b.ID, submitted.Data)
+			if !labeled.add(rules, b.ID, submitted.Data, len(loaded.candidates)) {
+				loaded.add(rules, b.ID, submitted.Data)
+			}
 		}
 	}
+	loaded.candidates, loaded.bytes = labeled.merge(loaded.candidates), loaded.bytes+labeled.bytes
 	*g = loaded
 	return nil
 }
@@ -58,7 +68,11 @@ func (g *group) load(rules *Rules, history History) error {
 // add decodes one sequencer transaction and adds the Ethereum transactions in it, within the limits on their number and
 // size (rule 5 in doc.go).
 func (g *group) add(rules *Rules, namespace types.NamespaceID, data []byte) {
-	if len(data) < minTransactionBytes || g.signatures == MaxSignatures || g.bytes+len(data) > MaxGroupBytes {
+	maxSignatures, maxBytes := MaxSignatures, MaxGroupBytes
+	if rules.Version >= Version3 {
+		maxSignatures, maxBytes = MaxUnlabeled, maxUnlabeledBytes
+	}
+	if len(data) < minTransactionBytes || g.signatures == maxSignatures || g.bytes+len(data) > maxBytes {
 		return
 	}
 	g.bytes += len(data)
@@ -66,7 +80,7 @@ func (g *group) add(rules *Rules, namespace types.NamespaceID, data []byte) {
 		g.signatures++
 	}
 	for raw := range entriesOf(rules.authorized(namespace, data)) {
-		if g.signatures == MaxSignatures {
+		if g.signatures == maxSignatures {
 			return
 		}
 		if len(raw) < minTransactionBytes {
@@ -87,9 +101,9 @@ func entriesOf(data []byte) iter.Seq[[]byte] {
 			yield(data)
 			return
 		}
-		for list := batchList(data[1:]); len(list) > 0; {
+		for _, list := splitBatch(data[1:]); len(list) > 0; {
 			var entry []byte
-			entry, list, _ = rlp.SplitString(list) // batchList has checked the encoding
+			entry, list, _ = rlp.SplitString(list) // splitBatch has checked the encoding
 			if !yield(entry) {
 				return
 			}
@@ -97,23 +111,24 @@ func entriesOf(data []byte) iter.Seq[[]byte] {
 	}
 }
 
-// batchList returns the content of the transaction list in an RLP-encoded Batch, or nil if the batch is malformed.
-func batchList(encoded []byte) []byte {
+// splitBatch returns the salt and the content of the transaction list in an RLP-encoded Batch. The list is nil if the
+// batch is malformed.
+func splitBatch(encoded []byte) (salt uint64, list []byte) {
 	fields, rest, err := rlp.SplitList(encoded)
 	if err != nil || len(rest) > 0 {
-		return nil
+		return 0, nil
 	}
-	if _, fields, err = rlp.SplitUint64(fields); err != nil {
-		return nil
+	if salt, fields, err = rlp.SplitUint64(fields); err != nil {
+		return 0, nil
 	}
-	list, rest, err := rlp.SplitList(fields)
+	list, rest, err = rlp.SplitList(fields)
 	if err != nil || len(rest) > 0 {
-		return nil
+		return 0, nil
 	}
 	for rest = list; len(rest) > 0; {
 		if _, rest, err = rlp.SplitString(rest); err != nil {
-			return nil
+			return 0, nil
 		}
 	}
-	return list
+	return salt, list
 }

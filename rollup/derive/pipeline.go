@@ -30,6 +30,7 @@ type Attributes struct {
 	dependsOn    types.Height // see Pipeline.DependOn
 	replay       bool         // the block catches up on transactions left over from a sequencer outage
 	sold         bool         // the rollup sells sequencing rights
+	labeled      bool         // the rules have labeled batches
 }
 
 // Headers provides the rollup's own blocks. core.BlockChain implements it.
@@ -156,6 +157,7 @@ func (p *Pipeline) attributes(ctx context.Context, source boundary, at Cursor) (
 		Cursor:       at,
 		feeRecipient: p.rules.FeeRecipient,
 		sold:         p.rules.Sale != nil,
+		labeled:      p.rules.Version >= Version3,
 	}
 	due := Due{After: at.L1, Last: max(at.L1, source.l1.Number)}
 	if p.rules.Deadline > 0 {

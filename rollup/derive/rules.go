@@ -2,8 +2,12 @@ package derive
 
 import "github.com/ethereum/go-ethereum/common"
 
-// Version2 selects the second version of the derivation rules. A lower Rules.Version selects the first.
-const Version2 = 2
+// These are the versions of the derivation rules. A lower Rules.Version selects the first. Version 3 only changes how
+// sequenced transactions are selected, so it shares the Cursor and everything else with version 2.
+const (
+	Version2 = 2
+	Version3 = 3
+)
 
 // Rules are the derivation parameters of a rollup. Its genesis sets them, and they never change.
 type Rules struct {
@@ -17,7 +21,7 @@ type Rules struct {
 	// always open to everyone.
 	Submitters []common.Address `json:"submitters,omitempty"`
 
-	// Version is Version2, or zero for version 1. Only the genesis format of version 2 has this field and the next.
+	// Version is Version2, Version3, or zero for version 1, whose genesis format lacks this and all later fields.
 	Version uint64 `json:"-"`
 	// FeeRecipient receives the priority fees and the base fee in version 2.
 	FeeRecipient common.Address `json:"-"`
@@ -42,6 +46,17 @@ const (
 	// blocks.
 	MaxGroupBytes = 4 << 20
 
+	// MinBatchBytes is the size of the smallest labeled batch. Each can make a node check one invalid signature.
+	MinBatchBytes = 4 << 10
+	// MaxUnlabeled replaces MaxSignatures in version 3, where it only applies to data that is not a labeled batch.
+	MaxUnlabeled = 64
+
+	// maxUnlabeledBytes replaces MaxGroupBytes for that data.
+	maxUnlabeledBytes = 1 << 20
+	// In version 3, the retry of a group ends after maxRetryWaiting transactions that cannot be executed yet, or after
+	// maxRetryRejected rejected batches. Otherwise, junk would cost a node RetryWindow times as much.
+	maxRetryWaiting  = 512
+	maxRetryRejected = 4
 	// minTransactionBytes is the size of a signature alone. Shorter data cannot be a transaction, and is ignored.
 	minTransactionBytes = 64
 	// backlogFactor lets a rollup block take this many times the data and signatures that one second of sequencer

@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Sale states where a rollup sells the right to order its transactions (rules 9 and 10 in doc.go). The last three
+// Sale states where a rollup sells the right to order its transactions (rules 9 and 10 in doc.go). The last four
 // fields are constants of the contract.
 type Sale struct {
 	Marketplace  common.Address    `json:"marketplace"` // the Marketplace contract on Ethereum
@@ -16,6 +16,7 @@ type Sale struct {
 	Namespace    types.NamespaceID `json:"namespace"`   // holds the announcements and preconfirmations
 	RoundZero    uint64            `json:"round_zero"`  // the Unix second at which round 0 begins
 	RoundSeconds uint8             `json:"round_seconds"`
+	Padded       bool              `json:"padded,omitempty"` // see market.Padding
 }
 
 // Opening returns the inputs that the newest boundary fixes for the next rollup block, which are all except the

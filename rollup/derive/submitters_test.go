@@ -14,7 +14,7 @@ import (
 )
 
 func TestPipelineOnlyAcceptsBatchesThatASubmitterSigned(t *testing.T) {
-	forBothVersions(t, testSubmitters)
+	forAllVersions(t, testSubmitters)
 }
 
 func testSubmitters(t *testing.T, newRollup constructor) {

@@ -24,9 +24,10 @@ func newRollupV2(t testing.TB, gasLimit uint64, inbox derive.Inbox) *rollup {
 	return r
 }
 
-func forBothVersions(t *testing.T, test func(*testing.T, constructor)) {
+func forAllVersions(t *testing.T, test func(*testing.T, constructor)) {
 	t.Run("version 1", func(t *testing.T) { test(t, newRollup) })
 	t.Run("version 2", func(t *testing.T) { test(t, newRollupV2) })
+	t.Run("version 3", func(t *testing.T) { test(t, newRollupV3) })
 }
 
 func (r *rollup) head() uint64 { return r.chain.CurrentBlock().Number.Uint64() }
@@ -134,7 +135,7 @@ func TestVersion2ForcedTransactionsSpendTheDepositsBeforeThem(t *testing.T) {
 }
 
 func TestBuildCreditsEveryDepositOfAFullInboxOnce(t *testing.T) {
-	forBothVersions(t, func(t *testing.T, newRollup constructor) {
+	forAllVersions(t, func(t *testing.T, newRollup constructor) {
 		const deposits = derive.MaxDeposits + 5
 		r := newRollup(t, 60_000_000, entries(slices.Repeat([]derive.Entry{{To: *receiver(7), AmountGwei: 1}},
 			deposits)...))
@@ -217,7 +218,7 @@ func TestBuildHandlesUnusualTransactions(t *testing.T) {
 		signed := gethtypes.MustSignNewTx(account(1), gethtypes.LatestSigner(rules()), tx)
 		raws, forced = append(raws, encode(t, signed)), append(forced, derive.Entry{Transaction: signed})
 	}
-	forBothVersions(t, func(t *testing.T, newRollup constructor) {
+	forAllVersions(t, func(t *testing.T, newRollup constructor) {
 		direct, inbox := newRollup(t, 60_000_000, derive.NoInbox), newRollup(t, 60_000_000, entries(forced...))
 		direct.take(sequenced(1, 10_000, raws...))
 		direct.takeEmpty(2, 2, 0)

@@ -89,7 +89,7 @@ func (c *Config) AVS(core *deploy.Deployment) (deploy.AVSConfig, error) {
 		EjectionDelay: c.EjectionDelay, MetadataURI: c.MetadataURI, Share: units("share", c.Share, 18),
 	}
 	if c.Marketplace {
-		out.Marketplace = new(deploy.MarketplaceConfig)
+		out.Marketplace = &deploy.MarketplaceConfig{Padded: true}
 	}
 	minimum := units("minimum_stake", c.MinimumStake, 9)
 	if !minimum.IsUint64() {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ecdsa"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -53,15 +54,15 @@ func (c *Cheater) Announce(ctx context.Context, seller common.Address, period ui
 		return nil, fmt.Errorf("period %d has no two rounds left", period)
 	}
 	out := &Announced{Rounds: [2]uint64{first, first + 1}}
-	var messages []byte
+	var messages [][]byte
 	for _, round := range out.Rounds {
 		a := market.Announcement{Right: holding.Right, Round: round, Preconfer: types.Address(self)}
 		if a.Signature, err = c.sign(a.Digest(c.Contract.Domain)); err != nil {
 			return nil, err
 		}
-		messages = append(messages, a.Encode()...)
+		messages = append(messages, a.Encode())
 	}
-	header, err := c.submit(ctx, messages)
+	header, err := c.submit(ctx, messages...)
 	if err != nil {
 		return nil, err
 	}
@@ -104,8 +105,9 @@ func (c *Cheater) sign(digest types.Hash) (signature types.AccountSignature, err
 }
 
 // submit submits messages to the marketplace's namespace, and returns the header of their block.
-func (c *Cheater) submit(ctx context.Context, messages []byte) (*types.Header, error) {
-	hash, err := c.Sequencer.Submit(ctx, c.Contract.Namespace, messages)
+func (c *Cheater) submit(ctx context.Context, messages ...[]byte) (*types.Header, error) {
+	data := slices.Concat(c.Contract.Messages().Pack(messages...)...)
+	hash, err := c.Sequencer.Submit(ctx, c.Contract.Namespace, data)
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,7 @@ func (c *Config) marketplaceTiming() deploy.MarketplaceConfig {
 		return uint32(time.Duration(blocks) * block / (roundSeconds * time.Second))
 	}
 	return deploy.MarketplaceConfig{
+		Padded:        true,
 		RoundSeconds:  roundSeconds,
 		PeriodRounds:  rounds(36),
 		LeadRounds:    rounds(18 + c.Finality),

@@ -65,6 +65,8 @@ type Params struct {
 // with the same starting point and delays.
 type Plan struct {
 	Params
+	// Version is the version of the derivation rules. It is zero in a journal of release 0.3.0, which used version 2.
+	Version uint64       `json:"rules_version"`
 	Network Network      `json:"network"`
 	Delays  ChosenDelays `json:"delays"`
 	// Alloc has the initial balances in wei, and Backing is the ETH that each contract receives for them.
@@ -84,10 +86,15 @@ func NewPlan(p Params, n Network) (*Plan, error) {
 	p.GasLimit = cmp.Or(p.GasLimit, rollup.DefaultGasLimit)
 	p.Submitters = append([]common.Address{}, p.Submitters...)
 	plan := &Plan{Params: p, Network: n, Delays: chooseDelays(p.Delays, &n, &errs), Warnings: []string{}}
+	plan.Version = derive.Version3
 	plan.addBalances()
 	plan.checkChains(&errs)
 	plan.checkAccounts(&errs)
 	plan.warnAboutProtection()
+	if p.Sale != nil && !p.Sale.Padded {
+		plan.Warnings = append(plan.Warnings, "The marketplace is from an earlier release, so forged messages can "+
+			"stall the rollup's nodes. See docs/running/upgrading.md.")
+	}
 	if err := errs.Err(); err != nil {
 		return nil, err
 	}
@@ -177,6 +184,7 @@ func (p *Plan) buildGenesis(contracts []common.Address) ([]*rollup.Genesis, erro
 				L1Chain:   p.Network.L1Chain,
 				Partners:  slices.Concat(all[:i], all[i+1:]),
 				Rules: derive.Rules{
+					Version:      p.Version,
 					Deadline:     p.Delays.Deadline.Seconds,
 					Silence:      p.Delays.Outage.Blocks,
 					Submitters:   p.Submitters,

@@ -164,7 +164,7 @@ func TestOutputWritesFilesThatANodeLoads(t *testing.T) {
 		must(t, err)
 		g, err := rollup.LoadGenesis(cfg.Genesis)
 		must(t, err)
-		if g.Ethereum.ToBlock().Hash() != want[i].Ethereum.ToBlock().Hash() || g.Terms.Version != derive.Version2 ||
+		if g.Ethereum.ToBlock().Hash() != want[i].Ethereum.ToBlock().Hash() || g.Terms.Version != derive.Version3 ||
 			g.Terms.Contract != contracts[i] || len(g.Partners) != 1 ||
 			g.Terms.Deadline != 3600 || g.Terms.Silence != 1500 {
 			t.Errorf("%s has the terms %+v", name, g.Terms)

@@ -21,6 +21,8 @@ const (
 	// maxLate is the maximum number of messages that are held for rounds that have already ended. Anyone can replay old
 	// messages, so further ones are dropped and counted until the queue has been worked off.
 	maxLate = 100_000
+	// maxUnpadded is the number of preconfirmations outside runs that are read from a block of a padded marketplace.
+	maxUnpadded = 4
 )
 
 // inbox collects the messages of bonded preconfers until their rounds are judged. It is safe for concurrent use.
@@ -28,7 +30,7 @@ type inbox struct {
 	contract *marketplace.Contract
 	hasBond  func(context.Context, common.Address) (bool, error)
 	metrics  *metrics
-	scanner  scanner // Only add uses it.
+	scanner  *scanner // Only add uses it.
 
 	mu      sync.Mutex // mu guards the following fields.
 	next    types.Height
@@ -47,10 +49,12 @@ type entry struct {
 	closed  bool         // No further message can be in time.
 	partial bool         // The record may lack the messages that were included in time.
 	late    int          // The number of messages that were added after it was closed.
+	// unchecked holds the runs that arrived after it was closed, without their first message.
+	unchecked [][]*market.Preconfirmation
 }
 
 func newInbox(c *marketplace.Contract, hasBond func(context.Context, common.Address) (bool, error), m *metrics) *inbox {
-	return &inbox{contract: c, hasBond: hasBond, metrics: m, scanner: scanner{market: c.Messages()}, read: time.Now(),
+	return &inbox{contract: c, hasBond: hasBond, metrics: m, scanner: newScanner(c.Messages()), read: time.Now(),
 		bonded: map[common.Address]bool{}, entries: map[Key]*entry{}}
 }
 
@@ -58,11 +62,14 @@ func newInbox(c *marketplace.Contract, hasBond func(context.Context, common.Addr
 func (in *inbox) add(ctx context.Context, b *client.Namespace) {
 	c, now := in.contract, b.TimestampMs/1000
 	wanted := func(round uint64) bool { return round <= c.RoundAt(now)+1 && now <= c.Start(round+1)+c.Dispute }
-	in.scanner.scan(b, wanted, func(key Key, p *market.Preconfirmation, locate func() *Location) {
+	in.scanner.scan(b, wanted, func(key Key, run []market.Placed) {
 		if in.isBonded(ctx, key.Preconfer) {
-			in.addMessage(key, p, locate(), b.Height)
+			in.addRun(b, key, run)
 		}
 	})
+	if c.Padded {
+		in.addUnpadded(ctx, b, wanted)
+	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.next, in.read = b.Height+1, time.Now()
@@ -72,9 +79,45 @@ func (in *inbox) add(ctx context.Context, b *client.Namespace) {
 	}
 }
 
-func (in *inbox) addMessage(key Key, p *market.Preconfirmation, at *Location, h types.Height) {
+// addUnpadded adds the preconfirmations that users have submitted as they received them. They do not count as
+// delivered, but they are evidence.
+func (in *inbox) addUnpadded(ctx context.Context, b *client.Namespace, wanted func(round uint64) bool) {
+	checked := 0
+	for _, tx := range b.Transactions {
+		if len(tx.Data) < market.PreconfirmationHead || checked == maxUnpadded {
+			continue
+		}
+		p, err := market.DecodePreconfirmation(tx.Data)
+		if err != nil || !wanted(p.Round) {
+			continue
+		}
+		checked++
+		if signer, err := in.scanner.market.Signer(p); err == nil && in.isBonded(ctx, common.Address(signer)) {
+			in.mu.Lock()
+			in.addMessage(Key{Preconfer: common.Address(signer), Round: p.Round}, p, nil, b.Height)
+			in.mu.Unlock()
+		}
+	}
+}
+
+// addRun adds a run whose first message a bonded preconfer has signed.
+func (in *inbox) addRun(b *client.Namespace, key Key, run []market.Placed) {
+	checked, unchecked := run[:1], run[1:]
+	if !in.scanner.closed(key.Round) {
+		checked, unchecked = in.scanner.check(key, run), nil
+	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	for _, p := range checked {
+		in.addMessage(key, p.Preconfirmation, in.scanner.locate(b, p), b.Height)
+	}
+	if len(unchecked) > 0 {
+		in.addUnchecked(key, unchecked)
+	}
+}
+
+// addMessage creates the round's entry if necessary. The caller holds mu.
+func (in *inbox) addMessage(key Key, p *market.Preconfirmation, at *Location, h types.Height) {
 	closed := in.scanner.closed(key.Round)
 	if closed && in.late >= maxLate {
 		in.metrics.dropped.Inc()
@@ -92,6 +135,22 @@ func (in *inbox) addMessage(key Key, p *market.Preconfirmation, at *Location, h 
 	if e.Add(p, at); closed {
 		e.late, in.late = e.late+e.Len()-before, in.late+e.Len()-before
 	}
+}
+
+// addUnchecked holds the rest of a run of a closed round until that round is judged. Replayed messages can then be
+// recognized without a signature check. The caller holds mu.
+func (in *inbox) addUnchecked(key Key, run []market.Placed) {
+	if in.late >= maxLate {
+		in.metrics.dropped.Add(float64(len(run)))
+		return
+	}
+	heads := make([]*market.Preconfirmation, len(run))
+	for i, p := range run {
+		heads[i] = p.Preconfirmation
+		heads[i].Data = nil
+	}
+	e := in.entries[key]
+	e.unchecked, e.late, in.late = append(e.unchecked, heads), e.late+len(run), in.late+len(run)
 }
 
 // isBonded reports whether a signer is known to have a bond. It looks up a limited number of unknown signers.
@@ -143,7 +202,7 @@ func (in *inbox) nextSuspect(minCoverGwei uint64) *Key {
 		if !e.closed {
 			continue
 		}
-		if e.partial || e.Judge(minCoverGwei) != nil {
+		if e.partial || len(e.unchecked) > 0 || e.Judge(minCoverGwei) != nil {
 			return &e.Key
 		}
 		in.remove(e)
@@ -156,6 +215,9 @@ func (in *inbox) moveTo(r *Record) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	r.Merge(in.entries[r.Key].Record)
+	for _, run := range in.entries[r.Key].unchecked {
+		r.addUnchecked(run)
+	}
 	in.remove(in.entries[r.Key])
 }
 

@@ -46,14 +46,16 @@ func (p *Prover) Read(ctx context.Context, key Key) (*Record, error) {
 	if err != nil {
 		return nil, err
 	}
-	record, s := NewRecord(m, key), scanner{market: m}
+	record, s := NewRecord(m, key), newScanner(m)
 	err = p.Sequencer.Follow(ctx, from, func(b *client.Namespace) error {
-		s.scan(b, func(round uint64) bool { return round == key.Round },
-			func(signer Key, found *market.Preconfirmation, locate func() *Location) {
-				if signer == key {
-					record.Add(found, locate())
-				}
-			})
+		s.scan(b, func(round uint64) bool { return round == key.Round }, func(signer Key, run []market.Placed) {
+			if signer != key {
+				return
+			}
+			for _, found := range s.check(key, run) {
+				record.Add(found.Preconfirmation, s.locate(b, found))
+			}
+		})
 		if s.closed(key.Round) {
 			return errStop
 		}
@@ -81,7 +83,7 @@ func (p *Prover) Override(ctx context.Context, right, round uint64) (override *m
 		return nil, err
 	}
 	err = p.Sequencer.Follow(ctx, from, func(b *client.Namespace) error {
-		for a := range market.Announcements(b.Bytes) {
+		for a := range p.Contract.Messages().Announcements(b.Bytes) {
 			honored := common.Address(a.Preconfer) == taking.Preconfer && a.URL == taking.URL
 			if a.Right != right || a.Round != round || honored {
 				continue

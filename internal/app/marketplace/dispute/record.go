@@ -6,7 +6,6 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -22,7 +21,8 @@ type Key struct {
 	Round     uint64         `json:"round"`
 }
 
-// Location is where a preconfirmation is in the sequencer's chain.
+// Location is where a preconfirmation is in the sequencer's chain. In a padded marketplace, it covers the run
+// from the start of the padding to the end of that preconfirmation.
 type Location struct {
 	Height     types.Height
 	Offset     int // Within the marketplace's namespace.
@@ -86,6 +86,20 @@ func (r *Record) Add(p *market.Preconfirmation, inTime *Location) {
 func (r *Record) Merge(other *Record) {
 	for _, m := range other.sorted() {
 		r.Add(m.Preconfirmation, nil)
+	}
+}
+
+// addUnchecked adds the messages of a run that was not included in time, up to the first that the record's preconfer
+// did not sign. A message that the record already has costs no signature check.
+func (r *Record) addUnchecked(run []*market.Preconfirmation) {
+	for _, p := range run {
+		if r.byDigest[p.Digest(r.market.Domain)] != nil {
+			continue
+		}
+		if signer, err := r.market.Signer(p); err != nil || common.Address(signer) != r.Preconfer {
+			return
+		}
+		r.Add(p, nil)
 	}
 }
 
@@ -194,43 +208,3 @@ func Contradiction(m *market.Marketplace, a, b *market.Preconfirmation) []*marke
 	}
 	return nil
 }
-
-// scanner reads consecutive blocks, and decides which messages are in time by the same rule as market.Stream and the
-// contract.
-type scanner struct {
-	market *market.Marketplace
-	times  []uint64 // The seconds of the last market.Lag+1 blocks.
-}
-
-// scan calls found for each validly signed preconfirmation in a block whose round is wanted. It checks one signature
-// for each of them, and hashes a body only if found calls locate, which returns nil if the message is not in time.
-func (s *scanner) scan(b *client.Namespace, wanted func(round uint64) bool,
-	found func(key Key, p *market.Preconfirmation, locate func() *Location)) {
-	second := b.TimestampMs / 1000
-	s.times = append(s.times[max(len(s.times), market.Lag)-market.Lag:], second)
-	for offset, p := range market.Preconfirmations(b.Bytes) {
-		if !wanted(p.Round) {
-			continue
-		}
-		signer, err := s.market.Signer(p)
-		if err != nil {
-			continue
-		}
-		found(Key{Preconfer: common.Address(signer), Round: p.Round}, p, func() *Location {
-			start := s.market.Start(p.Round)
-			if second < start || s.late(start+uint64(p.Second)) || types.Keccak(p.Data) != p.Body {
-				return nil
-			}
-			return &Location{Height: b.Height, Offset: offset, Length: market.PreconfirmationHead + len(p.Data),
-				Namespaces: b.Namespaces}
-		})
-	}
-}
-
-// late reports whether the last block is too late for a preconfirmation of a Unix second.
-func (s *scanner) late(second uint64) bool {
-	return len(s.times) > market.Lag && s.times[0] >= second+market.Grace
-}
-
-// closed reports whether no later block can contain a message of the round in time.
-func (s *scanner) closed(round uint64) bool { return s.late(s.market.Start(round + 1)) }
