@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"bytes"
 	"iter"
 
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -16,6 +17,8 @@ import (
 const (
 	batchPrefix       = 0
 	signedBatchPrefix = 1
+	// labelTag starts the last entry of a labeled batch, which is not a transaction.
+	labelTag = "espresso/sender\x01"
 )
 
 const (
@@ -88,10 +91,14 @@ func batchEntries(data []byte) (list []byte, count uint64, ok bool) {
 	if list, rest, err = rlp.SplitList(rest); err != nil || len(rest) > 0 {
 		return nil, 0, false
 	}
+	var last []byte
 	for rest = list; len(rest) > 0; count++ {
-		if _, rest, err = rlp.SplitString(rest); err != nil {
+		if last, rest, err = rlp.SplitString(rest); err != nil {
 			return nil, 0, false
 		}
+	}
+	if bytes.HasPrefix(last, []byte(labelTag)) {
+		count--
 	}
 	return list, count, true
 }

@@ -112,7 +112,8 @@ func TestScannerFindsPreconfirmedAndFairTransactionsAndCountsCiphertexts(t *test
 	}
 	ciphertext := []byte("espresso/cipher\x01")
 	list := fair.List{Groups: []fair.Group{{}},
-		Transactions: [][]byte{ciphertext, must((&derive.Batch{Transactions: raw[2:]}).Encode())}}
+		Transactions: [][]byte{ciphertext,
+			must((&derive.Batch{Transactions: raw[2:3]}).Labeled(nil).Encode()), raw[3]}}
 	s := explorer.NewScanner(nodeWith(t,
 		inNamespace(5, slices.Concat(make([]byte, 8), promise(raw[0]), promise(raw[1]))),
 		inNamespace(901, list.Encode(0), ciphertext)), frozenClock)
