@@ -220,6 +220,7 @@ func TestBlobsRejectUnsafeCombinations(t *testing.T) {
 		c.FollowProtected(ctx, v, 1, 42, client.Protection{FairOrder: true}, stop),
 		c.FollowDecrypted(ctx, v, 1, 42, func(*client.Decrypted) error { return errEnough }),
 		c.Ordered(ctx, v, 1, market.Terms{}, 0, nil, stop),
+		c.Sold(ctx, v, 1, new(market.Marketplace), 42, nil, nil),
 	}
 	client.WithDecryption()(c)
 	for i, err := range append(errs, c.Follow(ctx, v, 1, 42, stop)) {

@@ -29,6 +29,9 @@ type SoldSecond struct {
 // one of height from. Earlier rounds can be missing, because their announcements may precede that height.
 func (c *Client) Sold(ctx context.Context, v *Verifier, from types.Height, m *market.Marketplace,
 	ns types.NamespaceID, holdings Holdings, deliver func(*SoldSecond) error) error {
+	if c.blobs {
+		return ErrBlobCombination
+	}
 	if m.Round == 0 {
 		return errors.New("read the sold order: the length of a round must be positive")
 	}

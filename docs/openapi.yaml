@@ -3195,6 +3195,7 @@ components:
       properties:
         from: {type: integer, description: The height of the first block}
         namespaces: {type: array, items: {type: integer}, description: Empty for all namespaces}
+        blobs: {type: boolean, description: Whether the node also retains the blobs of these namespaces}
     Status:
       type: object
       required: [name, version, chain_id, avs, operator, index, member, epoch, era, view, height, transactions, bytes, pending_transactions, pending_bytes, seconds_since_last_decide, commit_latency_p50_ms, commit_latency_p99_ms, peers, clock_offset_seconds, health, faults, upgrade]

@@ -10,5 +10,9 @@ func (v *view) Archived() *schema.Archive {
 	if v.keep.Blocks > 0 {
 		return nil
 	}
-	return &schema.Archive{From: v.TablesFrom(), Namespaces: append([]types.NamespaceID{}, v.keep.Namespaces...)}
+	return &schema.Archive{
+		From:       v.TablesFrom(),
+		Namespaces: append([]types.NamespaceID{}, v.keep.Namespaces...),
+		Blobs:      v.keep.Blobs,
+	}
 }

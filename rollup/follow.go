@@ -83,7 +83,7 @@ func (n *Node) startDownload(ctx context.Context, first types.Height) *download 
 			d.err = n.followProtected(ctx, first, d.deliveries)
 			return
 		}
-		d.err = followAll(ctx, n.from, first, n.namespaces(), d.blocks)
+		d.err = n.followAll(ctx, first, d.blocks)
 	}()
 	return d
 }
@@ -102,14 +102,17 @@ func (d *download) stop() {
 const streamBuffer = 8
 
 // followAll sends every sequencer block, starting with first, once it has received and verified all the namespaces.
-func followAll(ctx context.Context, from Sources, first types.Height, namespaces []types.NamespaceID,
-	out chan<- []*client.Namespace) error {
+func (n *Node) followAll(ctx context.Context, first types.Height, out chan<- []*client.Namespace) error {
+	namespaces, follow := n.namespaces(), n.from.Nodes.FollowRaw
+	if n.genesis.Terms.Blobs {
+		follow = n.followBlobs
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	streams := make([]chan *client.Namespace, len(namespaces))
 	for i, id := range namespaces {
 		streams[i] = make(chan *client.Namespace, streamBuffer)
 		group.Go(func() error {
-			return from.Nodes.FollowRaw(ctx, from.Verifier, first, id, func(b *client.Namespace) error {
+			return follow(ctx, n.from.Verifier, first, id, func(b *client.Namespace) error {
 				return sendOrCancel(ctx, streams[i], b)
 			})
 		})

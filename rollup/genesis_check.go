@@ -47,6 +47,7 @@ func (g *Genesis) Validate() error {
 	g.checkChainIDs(&errs)
 	g.checkProtection(&errs)
 	g.checkSale(&errs)
+	g.checkBlobs(&errs)
 	if g.Terms.Version >= derive.Version2 {
 		g.checkVersion2(&errs, start)
 	}
@@ -74,6 +75,17 @@ func (g *Genesis) checkChainIDs(errs *configfile.Faults) {
 		errs.Check(p.Genesis != "", "partners[%d].genesis: name the partner's genesis file", i)
 		chains, contracts = append(chains, p.ChainID), append(contracts, p.Contract)
 	}
+}
+
+func (g *Genesis) checkBlobs(errs *configfile.Faults) {
+	if !g.Terms.Blobs {
+		return
+	}
+	errs.Check(g.Terms.Version >= derive.Version3, "blobs: need version 3 of the rules")
+	errs.Check(!g.isProtected(), "blobs: cannot be combined with encrypted or fair_order, because operators do not "+
+		"decrypt or order the transactions inside a blob")
+	errs.Check(g.Terms.Sale == nil, "blobs: cannot be combined with sale, because a slow download would keep the "+
+		"preconfer from ending its seconds in time")
 }
 
 func (g *Genesis) checkVersion2(errs *configfile.Faults, start derive.Cursor) {
@@ -153,8 +165,8 @@ func (g *Genesis) checkPartner(listed Partner, p *Genesis) error {
 		return errors.New("partners must have the same extraData and timestamp")
 	case g.Terms.Silence != p.Terms.Silence || g.Terms.L1Chain != p.Terms.L1Chain || g.Terms.Version != p.Terms.Version:
 		return errors.New("partners must have the same silence, l1_chain and version")
-	case g.protection() != p.protection():
-		return errors.New("partners must have the same values for encrypted and fair_order")
+	case g.protection() != p.protection() || g.Terms.Blobs != p.Terms.Blobs:
+		return errors.New("partners must have the same values for encrypted and fair_order, and for blobs")
 	case !bytes.Equal(encodeSale(g.Terms.Sale), encodeSale(p.Terms.Sale)):
 		return errors.New("partners must have the same sale, because their sequencing rights are sold together")
 	case g.Terms.Sale != nil && g.Ethereum.GasLimit != p.Ethereum.GasLimit:

@@ -38,6 +38,7 @@ type termsV2 struct {
 	Partners     []Partner         `json:"partners"`
 	Encrypted    bool              `json:"encrypted,omitempty"`
 	FairOrder    bool              `json:"fair_order,omitempty"`
+	Blobs        bool              `json:"blobs,omitempty"`
 	Sale         *derive.Sale      `json:"sale,omitempty"`
 }
 
@@ -87,6 +88,7 @@ func (g *Genesis) MarshalJSON() ([]byte, error) {
 			Partners:     append([]Partner{}, t.Partners...),
 			Encrypted:    t.Encrypted,
 			FairOrder:    t.FairOrder,
+			Blobs:        t.Blobs,
 			Sale:         t.Sale,
 		})
 	}
@@ -209,6 +211,7 @@ func parseTermsV2(file, object configfile.JSONValue) (Terms, error) {
 			Submitters:   append([]common.Address(nil), t.Submitters...),
 			Encrypted:    t.Encrypted,
 			FairOrder:    t.FairOrder,
+			Blobs:        t.Blobs,
 			Sale:         t.Sale,
 		},
 	}, nil

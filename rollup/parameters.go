@@ -39,6 +39,9 @@ func (g *Genesis) parametersHash() common.Hash {
 	}
 	data = append(data, encodeSale(t.Sale)...)
 	data = append(data, g.encodeProtection()...)
+	if t.Blobs {
+		data = append(data, "blobs"...)
+	}
 	return crypto.Keccak256Hash(data)
 }
 

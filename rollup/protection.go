@@ -28,7 +28,7 @@ func (n *Node) followProtected(ctx context.Context, first types.Height, out chan
 	}
 	ordered := make(chan []*client.Namespace)
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return followAll(ctx, n.from, readers[0].First(), n.namespaces(), ordered) })
+	group.Go(func() error { return n.followAll(ctx, readers[0].First(), ordered) })
 	group.Go(func() error {
 		join := deliveryJoin{readers: readers, complete: make([][]*client.Namespace, len(readers)), next: first}
 		for {

@@ -35,15 +35,16 @@ func (g *Genesis) Archive(epochBlocks uint64) (schema.Archive, error) {
 		return schema.Archive{}, err
 	}
 	from := g.firstRead(start.Height)
-	if g.isProtected() {
-		// The previous epoch's headers commit to the encryption key, and its operators may have signed a list.
+	if g.isProtected() || g.Terms.Blobs {
+		// The previous epoch's headers commit to the encryption key, and its operators may have signed a list or a
+		// reference.
 		if p := (types.Params{EpochBlocks: epochBlocks}); epochBlocks > 0 {
 			from = p.First(max(p.EpochOf(from), 1) - 1)
 		} else {
 			from = 1
 		}
 	}
-	return schema.Archive{From: from, Namespaces: g.Namespaces()}, nil
+	return schema.Archive{From: from, Namespaces: g.Namespaces(), Blobs: g.Terms.Blobs}, nil
 }
 
 // firstRead returns the first sequencer block that a node downloads if its derivation starts at height h.
@@ -70,7 +71,9 @@ func (n *Node) checkArchives(ctx context.Context, need schema.Archive) {
 		return // The health check reports that no source responds.
 	}
 	missing := slices.DeleteFunc(slices.Clone(need.Namespaces), func(ns types.NamespaceID) bool {
-		return slices.ContainsFunc(archives, func(a schema.Archive) bool { return a.Covers(ns, need.From) })
+		return slices.ContainsFunc(archives, func(a schema.Archive) bool {
+			return a.Covers(ns, need.From) && (a.Blobs || !need.Blobs)
+		})
 	})
 	if count := uint64(len(missing)); n.monitor.unarchived.Swap(count) != count && count > 0 {
 		n.from.Log.Warn().Interface("namespaces", missing).Uint64("from_height", uint64(need.From)).

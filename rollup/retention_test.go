@@ -75,3 +75,13 @@ func TestRetentionErrorNamesThePrunedNamespace(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestRetentionWarnsAboutAnArchiveWithoutBlobs(t *testing.T) {
+	for _, blobs := range []bool{false, true} {
+		n, log := nodeWithSources(t, &schema.Archive{Blobs: blobs})
+		n.checkArchives(t.Context(), schema.Archive{From: 100, Namespaces: n.namespaces(), Blobs: true})
+		if warned := log.Len() > 0; warned == blobs {
+			t.Errorf("the archive has blobs: %t, and the log is %q", blobs, log)
+		}
+	}
+}

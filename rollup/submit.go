@@ -52,6 +52,9 @@ type submitter struct {
 	log       zerolog.Logger
 	due       map[common.Hash]time.Time // when to resubmit each submitted transaction
 	failing   bool
+
+	publishBlob func(context.Context, [][]byte) error // nil unless the node submits blobs
+	blobsFrom   time.Time                             // the end of the backoff after a blob has failed
 }
 
 func (n *Node) newSubmitter() *submitter {
@@ -65,6 +68,9 @@ func (n *Node) newSubmitter() *submitter {
 		gateway:   n.from.Gateway,
 		labeled:   terms.Version >= derive.Version3,
 		log:       n.from.Log,
+	}
+	if terms.Blobs && s.gateway == nil {
+		s.publishBlob = n.publishBlob
 	}
 	switch {
 	case s.gateway != nil:
@@ -127,7 +133,7 @@ func (s *submitter) watchPool(ctx context.Context) <-chan struct{} {
 // to fail, and when they recover.
 func (s *submitter) submitDue(ctx context.Context) bool {
 	batches := s.batches(time.Now())
-	for _, batch := range batches {
+	for _, batch := range s.submitBlobs(ctx, batches) {
 		err := s.submit(ctx, batch)
 		if ctx.Err() != nil {
 			break
@@ -226,10 +232,14 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 	if err := s.send(ctx, list, now); err != nil {
 		return fmt.Errorf("submit %d transactions: %w", len(list), err)
 	}
+	s.markSubmitted(list, now)
+	return nil
+}
+
+func (s *submitter) markSubmitted(list []pendingTx, now time.Time) {
 	for _, tx := range list {
 		s.due[tx.hash] = now.Add(resubmitAfter)
 	}
-	return nil
 }
 
 // send submits transactions to the sequencer as one batch. If this node is not allowed to submit, it forwards them one

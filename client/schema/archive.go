@@ -8,8 +8,9 @@ import (
 
 // Archive describes the data that a node is configured never to prune.
 type Archive struct {
-	From       types.Height        `json:"from"`       // the first block
-	Namespaces []types.NamespaceID `json:"namespaces"` // empty for all namespaces
+	From       types.Height        `json:"from"`            // the first block
+	Namespaces []types.NamespaceID `json:"namespaces"`      // empty for all namespaces
+	Blobs      bool                `json:"blobs,omitempty"` // whether it also retains their blobs
 }
 
 // Covers reports whether the archive retains a namespace, starting with the given height.

@@ -65,6 +65,7 @@ func rollupNewCommand() *cli.Command {
 				"decrypted after their order is final (experimental, see docs/rollups/encryption.md)"},
 			&cli.BoolFlag{Name: "fair-order", Usage: "Order transactions by the time at which a quorum of operators " +
 				"received them (experimental, see docs/rollups/encryption.md)"},
+			&cli.BoolFlag{Name: "blobs", Usage: "Submit large batches as blobs (see docs/rollups/blobs.md)"},
 			&cli.Uint64Flag{Name: "gas-limit", Value: rollup.DefaultGasLimit, Usage: "`GAS` limit of a rollup block"},
 			delay("deadline", "`DURATION` after which the rollup must execute a deposit or transaction that was sent "+
 				"through Ethereum"),
@@ -214,6 +215,7 @@ func rollupParams(c *cli.Context) (newrollup.Params, error) {
 		Balances:   f.balances(),
 		Encrypted:  c.Bool("encrypted"),
 		FairOrder:  c.Bool("fair-order"),
+		Blobs:      c.Bool("blobs"),
 		Delays: newrollup.Delays{
 			Deadline:    f.duration("deadline"),
 			Outage:      f.duration("outage"),

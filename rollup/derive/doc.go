@@ -71,6 +71,12 @@
 //     If it is invalid for any other reason, or has a different sender, the block rejects the rest of its batch. The
 //     retry of a group ends after 4 rejected batches, or after it has skipped 512 transactions with unused nonces.
 //
+// One more rule applies in version 3 if the rollup has Rules.Blobs:
+//
+//  14. Before rule 5, each reference that counts (see blob.Reader) is replaced by the transactions of its blob, unless
+//     the blobs of its sequencer block would then exceed MaxBlobBytes. All other references are removed. A reference
+//     does not count as repeated because of a block before the rollup's start.
+//
 // Version 1 differs as follows:
 //
 //   - Rules 1 to 3 use the closing block instead of the opening block. It is the first sequencer block in a later

@@ -29,6 +29,8 @@ type Rules struct {
 	// are experimental. The caller of a Pipeline applies them with a client.ProtectedReader.
 	Encrypted bool `json:"-"`
 	FairOrder bool `json:"-"`
+	// Blobs makes the transactions in the namespace's blobs count. It needs version 3. See BlobRules.
+	Blobs bool `json:"-"`
 	// Sale is set if the rollup sells the right to order its transactions. Its blocks must then be built with Open.
 	Sale *Sale `json:"-"`
 }

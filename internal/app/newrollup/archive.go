@@ -26,7 +26,7 @@ operators: %s
 
 # A new rollup node needs all of this data. Do not remove a namespace, raise the height or limit the blocks.
 start_from: %s
-keep: {namespaces: %s, from: %d}
+keep: {namespaces: %s, from: %d%s}
 
 api:
   listen: %q
@@ -47,8 +47,12 @@ func (o *Output) writeArchive(g *rollup.Genesis) error {
 	if err != nil { // The port would exceed 65535.
 		listen = "127.0.0.1:8775"
 	}
+	blobs := ""
+	if need.Blobs {
+		blobs = ", blobs: true"
+	}
 	config := fmt.Appendf(nil, archiveTemplate, yamlList(o.L1RPC), yamlList(o.Operators), start, namespaceList(g),
-		need.From, listen)
+		need.From, blobs, listen)
 	return atomicfile.Write(filepath.Join(o.Dir, archiveFile), config, 0o600)
 }
 

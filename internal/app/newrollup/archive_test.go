@@ -22,6 +22,7 @@ func TestOutputWritesAnArchiveForEveryCombinationOfOptions(t *testing.T) {
 		"plain":           {Params{}, 10_500, 10_500},
 		"sale":            {Params{Sale: sale}, 10_500, 10_500},
 		"encrypted":       {Params{Encrypted: true}, 10_500, 9001},
+		"blobs":           {Params{Blobs: true}, 10_500, 9001},
 		"fair":            {Params{FairOrder: true}, 10_500, 7001},
 		"both":            {Params{Encrypted: true, FairOrder: true}, 10_500, 7001},
 		"a young network": {Params{Encrypted: true, FairOrder: true}, 500, 1},
@@ -29,6 +30,7 @@ func TestOutputWritesAnArchiveForEveryCombinationOfOptions(t *testing.T) {
 		for _, want := range [][]types.NamespaceID{{77}, {77, 78}} {
 			p, n := validParams(), mainnetTiming()
 			p.Sale, p.Encrypted, p.FairOrder = c.options.Sale, c.options.Encrypted, c.options.FairOrder
+			p.Blobs = c.options.Blobs
 			p.Chains, n.StartHeight = append(p.Chains, NewChain(1, 9002, 78))[:len(want)], c.start
 			if p.Sale != nil {
 				want = append(want, sale.Namespace)
@@ -42,7 +44,8 @@ func TestOutputWritesAnArchiveForEveryCombinationOfOptions(t *testing.T) {
 			must(t, out.Write([]Created{{Chain: p.Chains[0], Genesis: genesis[0]}}))
 			cfg, err := node.LoadConfig(filepath.Join(out.Dir, archiveFile))
 			must(t, err)
-			if !slices.Equal(cfg.Keep.Namespaces, want) || cfg.Keep.From != c.from || cfg.Keep.Blocks != 0 {
+			if !slices.Equal(cfg.Keep.Namespaces, want) || cfg.Keep.From != c.from || cfg.Keep.Blocks != 0 ||
+				cfg.Keep.Blobs != p.Blobs {
 				t.Errorf("%s: the archive keeps %+v, want %d from height %d", name, cfg.Keep, want, c.from)
 			}
 		}

@@ -50,6 +50,8 @@ type Params struct {
 	// Encrypted selects an encrypted mempool, and FairOrder selects fair ordering.
 	Encrypted bool `json:"encrypted,omitempty"`
 	FairOrder bool `json:"fair_order,omitempty"`
+	// Blobs lets the nodes submit large batches as blobs.
+	Blobs bool `json:"blobs,omitempty"`
 	// Balances are the initial balances on each rollup, in wei. The deployment pays their sum into the contract.
 	Balances map[common.Address]*big.Int `json:"-"`
 	// TestBalances are initial balances that no ETH on Ethereum backs. Their owners can withdraw other users' deposits,
@@ -191,6 +193,7 @@ func (p *Plan) buildGenesis(contracts []common.Address) ([]*rollup.Genesis, erro
 					FeeRecipient: p.FeeRecipient,
 					Encrypted:    p.Encrypted,
 					FairOrder:    p.FairOrder,
+					Blobs:        p.Blobs,
 					Sale:         p.Sale,
 				},
 			},

@@ -62,6 +62,9 @@ func (p *Plan) explainRollup(row func(name, format string, args ...any)) {
 	for _, a := range p.Submitters {
 		row("submitter", "%s", a)
 	}
+	if p.Blobs {
+		row("blobs", "nodes submit large batches as blobs")
+	}
 	if p.Sale != nil {
 		row("seller", "%s, which can sell sequencing rights in the marketplace %s", p.Sale.Seller, p.Sale.Marketplace)
 	}

@@ -1,0 +1,148 @@
+package rollup
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
+	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
+	operatorapi "github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/rollup/derive"
+)
+
+func blobParams() GenesisParams {
+	p := testParams()
+	p.StartHeight, p.Terms.Namespace, p.Terms.Version, p.Terms.Blobs = 0, blobchaintest.Namespace, derive.Version3, true
+	return p
+}
+
+// blobNode returns a node without a chain, which can download and publish.
+func blobNode(t *testing.T, o *blobchaintest.Operator, url string) *Node {
+	g, err := BuildGenesis(blobParams())
+	ok(t, err)
+	nodes, err := client.New([]string{url}, client.WithPause(time.Millisecond))
+	ok(t, err)
+	return &Node{genesis: g,
+		from: Sources{Nodes: nodes, Verifier: client.Trust(o.Chain.Domain, o.Chain.Epochs, o.Chain.Table(0))}}
+}
+
+// downloaded returns the transactions that a node stores for a sequencer block if it starts there.
+func downloaded(t *testing.T, n *Node, h types.Height) (out []string) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	blocks, ended := make(chan []*client.Namespace), make(chan error, 1)
+	go func() { ended <- n.followAll(ctx, h, blocks) }()
+	select {
+	case err := <-ended:
+		t.Fatal(err)
+	case b := <-blocks:
+		for _, tx := range b[0].Transactions {
+			out = append(out, string(tx.Data))
+		}
+	}
+	cancel()
+	<-ended
+	return out
+}
+
+func TestBlobsTakeThePlaceOfTheirReferencesOnceTheyAreAvailable(t *testing.T) {
+	o, texts := blobchaintest.Mixed(t)
+	var requests atomic.Int32
+	n := blobNode(t, o, o.ServeFaulty(func(_ types.Height, opening []byte) ([]byte, error) {
+		if requests.Add(1) <= 3 {
+			return nil, operatorapi.ErrPruned
+		}
+		return opening, nil
+	}))
+	for h, want := range texts {
+		requests.Store(0)
+		if got := downloaded(t, n, h); !slices.Equal(got, want) {
+			t.Errorf("height %d has %.40q, want %q", h, got, want)
+		}
+	}
+}
+
+func TestBlobsBeyondTheLimitAreNotDownloaded(t *testing.T) {
+	o, large := blobchaintest.New(t, 1), strings.Repeat("a", derive.MaxBlobBytes/2)
+	h := o.Order(o.Reference(1, large), o.Reference(1, large+"b"), o.Reference(1, "small"), []byte("ordinary"))
+	var requests atomic.Int32
+	n := blobNode(t, o, o.ServeFaulty(func(_ types.Height, opening []byte) ([]byte, error) {
+		requests.Add(1)
+		return opening, nil
+	}))
+	if got := downloaded(t, n, h); !slices.Equal(got, []string{large, "small", "ordinary"}) || requests.Load() != 2 {
+		t.Errorf("got %.10q with %d requests", got, requests.Load())
+	}
+}
+
+// floodedAuthor orders a junk blob before each submitted one. If junk is negative, it rejects the submission.
+type floodedAuthor struct {
+	*blobchaintest.Operator
+	junk int
+}
+
+func (a floodedAuthor) SubmitBlob(_ context.Context, _ types.NamespaceID, data []byte) (schema.OrderedBlob, error) {
+	if a.junk < 0 {
+		return schema.OrderedBlob{}, operatorapi.BadRequest("", "no")
+	}
+	own := a.Encode(blobtest.New, 1, slices.Collect(payload.Transactions(data, payload.MaxTransactions))...)
+	h := a.Order(a.Reference(1, strings.Repeat("a", a.junk)), a.Sign(own))
+	return schema.OrderedBlob{Height: uint64(h), Index: 1}, nil
+}
+
+func TestBlobsThatDoNotCountAreSubmittedAsOrdinaryBatches(t *testing.T) {
+	for name, c := range map[string]struct{ batches, bytes, junk, blobs, ordinary int }{
+		"little data": {1, 100, 1, 0, 1},
+		"two blobs":   {9, batchBytes, 1, 2, 0},
+		"crowded out": {2, minBlobBytes, derive.MaxBlobBytes - 100, 1, 2},
+		"rejected":    {2, minBlobBytes, -1, 1, 2},
+	} {
+		o, blobs := blobchaintest.New(t, 1), 0
+		n := blobNode(t, o, o.Serve(floodedAuthor{o, c.junk}))
+		s := submitter{labeled: true, log: zerolog.Nop(), due: map[common.Hash]time.Time{}}
+		s.publishBlob = func(_ context.Context, batches [][]byte) error {
+			blobs++
+			return n.publishBlob(t.Context(), batches) // without the timeout, which a busy machine could exceed
+		}
+		var batches [][]pendingTx
+		for i := range c.batches {
+			batches = append(batches, []pendingTx{{hash: common.Hash{byte(i)}, raw: make([]byte, c.bytes)}})
+		}
+		rest := s.submitBlobs(t.Context(), s.submitBlobs(t.Context(), batches)) // the second call must back off
+		if blobs != c.blobs || len(rest) != c.ordinary || len(s.due) != c.batches-c.ordinary {
+			t.Errorf("%s: %d blobs had %d batches, and %d remain", name, blobs, len(s.due), len(rest))
+		}
+	}
+}
+
+func TestGenesisCommitsToBlobsAndRejectsUnsafeCombinations(t *testing.T) {
+	g, err := BuildGenesis(blobParams())
+	ok(t, err)
+	if parsed, err := ParseGenesis([]byte(genesisText(t, g))); err != nil || !parsed.Terms.Blobs {
+		t.Errorf("the file does not select blobs: %v", err)
+	}
+	_, err = ParseGenesis([]byte(strings.Replace(genesisText(t, g), `"blobs":true`, `"blobs":false`, 1)))
+	wantError(t, err, "mixHash")
+	for _, change := range []func(*Terms){
+		func(t *Terms) { t.Version = derive.Version2 },
+		func(t *Terms) { t.Encrypted = true },
+		func(t *Terms) { t.FairOrder = true },
+		func(t *Terms) { t.Sale = simSale },
+	} {
+		p := blobParams()
+		change(&p.Terms)
+		_, err := BuildGenesis(p)
+		wantError(t, err, "blobs: ")
+	}
+}
