@@ -65,6 +65,12 @@ type Pool interface {
 	Restore(tx payload.Transaction)
 }
 
+// Requeuer is a Pool that decides when the transactions of expired batches are batched again.
+type Requeuer interface {
+	// Requeue replaces Reclaim and Restore for the batches that expire when epoch e begins.
+	Requeue(e types.Epoch, expired []types.Hash, orphans []payload.Transaction)
+}
+
 // Chain looks up finalized transactions of any age.
 type Chain interface {
 	Decided(txs []types.Hash) ([]types.Hash, error) // returns those that are final
@@ -273,12 +279,18 @@ func (ex *Exchange) EnterEpoch(e types.Epoch) error {
 		ex.enqueue(a)
 	}
 	var errs []error
+	var expired []types.Hash
 	for _, g := range gone {
-		ex.cfg.Pool.Reclaim(g.Batch.Hashes())
+		expired = append(expired, g.Batch.Hashes()...)
 		errs = append(errs, ex.disk.drop(g.Digest))
 	}
-	for _, tx := range orphans {
-		ex.cfg.Pool.Restore(tx)
+	if pool, ok := ex.cfg.Pool.(Requeuer); ok {
+		pool.Requeue(e, expired, orphans)
+	} else {
+		ex.cfg.Pool.Reclaim(expired)
+		for _, tx := range orphans {
+			ex.cfg.Pool.Restore(tx)
+		}
 	}
 	notify(ex.freed)
 	return errors.Join(errs...)

@@ -33,7 +33,8 @@ type Pool struct {
 	ticks       []poolTick // The most recent checks of the transactions' age, oldest first.
 
 	ages           pendingAges
-	settledThrough types.Rank // The view of the latest indexed block.
+	settledThrough types.Rank                   // The view of the latest indexed block.
+	expired        map[types.Epoch][]types.Hash // See Requeue.
 }
 
 // poolTick records how many transactions had arrived and how many views had passed at one of the pool's periodic age
@@ -51,7 +52,8 @@ var _ batches.Pool = (*Pool)(nil)
 // NewPool returns an empty pool. It looks up decided transactions in chain, which must contain them before SettleSlots
 // is called.
 func NewPool(l mempool.Limits, chain batches.Chain) *Pool {
-	return &Pool{value: mempool.New(l), chain: chain, aged: make(chan struct{}, 1)}
+	return &Pool{value: mempool.New(l), chain: chain, aged: make(chan struct{}, 1),
+		expired: map[types.Epoch][]types.Hash{}}
 }
 
 // watch returns a channel that holds a token whenever the pool may have new transactions. It must only be called during
@@ -264,6 +266,7 @@ func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	}
 	p.value.Drop(decided)
 	p.value.ReturnUndecided(through)
+	p.reclaimExpired()
 	ready := p.value.Ready()
 	p.mu.Unlock()
 	if ready > 0 {

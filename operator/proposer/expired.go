@@ -1,0 +1,43 @@
+package proposer
+
+import (
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/batches"
+)
+
+var _ batches.Requeuer = (*Pool)(nil)
+
+// Requeue implements batches.Requeuer. It holds the transactions back until a block of epoch e is indexed. Until then
+// they may be final without this node knowing it, and a leader that has skipped their blocks would order them again.
+func (p *Pool) Requeue(e types.Epoch, expired []types.Hash, orphans []payload.Transaction) {
+	for _, tx := range orphans {
+		h := tx.Hash()
+		p.mu.Lock()
+		if p.rejectIfDecided(h) == nil && p.value.AddReserved(tx, h, mempool.Lane{}) == nil { // Others also have it.
+			p.value.MarkBatched([]types.Hash{h})
+		}
+		p.mu.Unlock()
+	}
+	p.mu.Lock()
+	for _, h := range expired {
+		if p.value.Has(h) {
+			p.expired[e] = append(p.expired[e], h)
+		}
+	}
+	p.reclaimExpired()
+	p.mu.Unlock()
+	p.notifyWatchers()
+}
+
+// reclaimExpired releases the transactions that Requeue need no longer hold back. The caller must hold mu.
+func (p *Pool) reclaimExpired() {
+	for e, txs := range p.expired {
+		if e <= p.settledThrough.Epoch {
+			p.value.Reclaim(txs)
+			delete(p.expired, e)
+			notify(p.aged)
+		}
+	}
+}
