@@ -90,6 +90,7 @@ type load struct {
 	own, total int // the bytes of the namespace, and of all namespaces
 	// The counted bytes of the namespaces that were established later, and of all others including this one.
 	junior, senior int
+	large          int // the counted bytes of the namespaces that hold at least half of the limit
 	queued         int // the number of other namespaces that are not junior and that wait for a list
 }
 
@@ -97,6 +98,9 @@ func (s *Service) loadOn(id types.NamespaceID, seniority uint64, limit int) load
 	l := load{total: s.ownBytes}
 	for _, ns := range s.namespaces {
 		counted := min(ns.ownBytes, limit/2) // One large transaction must not use the space of all namespaces.
+		if counted == limit/2 {
+			l.large += counted
+		}
 		switch {
 		case ns.id == id:
 			l.own, l.senior = ns.ownBytes, l.senior+counted
@@ -116,7 +120,7 @@ func (s *Service) loadOn(id types.NamespaceID, seniority uint64, limit int) load
 func (l load) check(size, limit, listsPerSecond int) error {
 	free := limit - l.senior - min(l.junior, limit/2)
 	if l.own == 0 {
-		free += limit
+		free += min(limit, limit/8+l.large) // A flood in many namespaces would use up a larger one.
 	}
 	switch {
 	case free <= 0 || l.senior+l.junior >= 3*limit || l.total+size > maxOwnBytes:
