@@ -60,7 +60,7 @@ type RollupTransaction struct {
 type RollupSearch struct {
 	Transaction *RollupTransaction  `json:"transaction"`         // nil if this step did not find it
 	Container   *TransactionSummary `json:"container"`           // the sequencer transaction that contains it
-	Next        string              `json:"next"`                // the before parameter for the next step; empty at the end
+	Next        string              `json:"next"`                // the next before parameter; empty at the end
 	Skipped     uint64              `json:"skipped"`             // blocks whose payload the node could not read
 	Encrypted   uint64              `json:"encrypted,omitempty"` // ciphertexts, whose contents are not searched
 }

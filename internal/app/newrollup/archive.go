@@ -15,7 +15,7 @@ const (
 	archivePortOffset = 200
 )
 
-const archiveTemplate = `# A full node that archives the rollup's sequencer data. Start it before the operators prune, with
+const archiveTemplate = `# A full node that archives the rollup's sequencer data. Start it on the first day with
 #   espresso node --config archive.yaml
 # Then add its API to the operators of each rollup node. docs/services/full-node.md describes all keys.
 

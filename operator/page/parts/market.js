@@ -27,7 +27,8 @@ function marketGroup (m, g) {
       ['Round', '', r => [num(r.round), r.round === current && el('b', ' (now)')]],
       ['Starts', 'w', r => clock((m.genesis + r.round * m.round_seconds) * 1000)],
       ['Rollups of', '', r => addresses(r.sellers)],
-      ['Holder', '', r => r.holder ? address(r.holder) : el('span.mut', r.unsettled ? 'awaits settlement' : 'not sold')],
+      ['Holder', '', r => r.holder ? address(r.holder)
+        : el('span.mut', r.unsettled ? 'awaits settlement' : 'not sold')],
       ['Price', 'r', r => r.holder && eth(r.price_wei)]])),
     section(`Prices for period ${num(g.open_period)}`, facts([
       ['Sale', `${g.lottery ? 'Lottery' : 'Auction'}, until ${clock(g.bidding_ends * 1000)}`],
