@@ -132,7 +132,8 @@ func (s *soldNode) readHolders(ctx context.Context) error {
 
 // resubmit submits the preconfirmations that are slow to become final and on which a shown receipt depends. It also
 // publishes broken ones, from which slashers claim the covers. While a late preconfer delays a block, it submits a few
-// bytes, because the deadline is counted in sequencer blocks and an idle sequencer produces few.
+// bytes, because the deadline is counted in sequencer blocks and an idle sequencer produces few. It does the same
+// while a wallet's request waits for the open block.
 func (s *soldNode) resubmit(ctx context.Context) error {
 	late := overdue{after: resubmitDelay}
 	var broken []*market.Preconfirmation
@@ -144,7 +145,7 @@ func (s *soldNode) resubmit(ctx context.Context) error {
 		for _, p := range broken {
 			messages = append(messages, p.Encode())
 		}
-		if waiting {
+		if waiting || s.wallet != nil && s.wallet.barrier.shouldPrompt() {
 			messages = append(messages, nil)
 		}
 		err := submitMessages(ctx, s.node.from.Nodes, s.market, messages)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -19,6 +20,9 @@ type walletBarrier struct {
 	s       *soldDeriver
 	pool    *txpool.TxPool
 	timeout time.Duration // for all waits of one request together
+	waiting atomic.Int64  // the number of requests in awaitBlock
+
+	polled, prompted uint64 // the sequencer heights at which shouldPrompt was last called, and last returned true
 
 	mu    sync.Mutex        // guards shown and base
 	shown uint64            // the newest block of which the port has shown a preconfirmed transaction
@@ -106,6 +110,8 @@ func (b *walletBarrier) awaitBlock(ctx context.Context, block uint64) error {
 	if isFinal() {
 		return nil
 	}
+	b.waiting.Add(1)
+	defer b.waiting.Add(-1)
 	r, start := requestOf(ctx), time.Now()
 	ctx, cancel := context.WithTimeout(ctx, b.timeout-r.waited)
 	defer cancel()
@@ -115,6 +121,18 @@ func (b *walletBarrier) awaitBlock(ctx context.Context, block uint64) error {
 			`with the tag "safe"`, block, b.timeout.Round(time.Millisecond))
 	}
 	return nil
+}
+
+// shouldPrompt reports whether a request is waiting, and no sequencer block has arrived since the last call. An idle
+// sequencer needs seconds to complete the open block, unless it gets a submission. The result is true at most once per
+// sequencer block. Only one goroutine may call it.
+func (b *walletBarrier) shouldPrompt() bool {
+	previous := b.polled
+	if b.polled = b.s.d.passed.Load(); b.polled != previous || b.polled == b.prompted || b.waiting.Load() == 0 {
+		return false
+	}
+	b.prompted = b.polled
+	return true
 }
 
 // syncPool waits until the pool has processed the chain's head, which it does in the background. The pool repeats that

@@ -16,6 +16,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/core/vm"
 	"github.com/ethereum/go-ethereum/eth/gasestimator"
+	"github.com/ethereum/go-ethereum/rpc"
 	"github.com/holiman/uint256"
 
 	"github.com/espresso-avs/espresso/internal/configfile"
@@ -149,6 +150,27 @@ func (w *walletAPI) EstimateGas(ctx context.Context, call json.RawMessage, at *b
 	options := &gasestimator.Options{Config: chain.Config(), Chain: chain, Header: h, State: db, ErrorRatio: 0.015}
 	gas, revert, err := gasestimator.Estimate(ctx, message, options, w.limits.CallGas)
 	return hexutil.Uint64(gas), executionError(err, revert)
+}
+
+// FillTransaction is eth_fillTransaction. It takes the nonce and the gas limit from the open block, and leaves the fees
+// to go-ethereum. A wallet that uses it does not read the latest block, for which it would have to wait.
+func (w *walletAPI) FillTransaction(ctx context.Context, call json.RawMessage) (any, error) {
+	var args callArgs
+	var fields map[string]any
+	err := cmp.Or(json.Unmarshal(call, &args), json.Unmarshal(call, &fields))
+	if err != nil || fields == nil {
+		return w.delegate(ctx, "eth_fillTransaction", call) // go-ethereum describes the error
+	}
+	if fields["nonce"] == nil {
+		fields["nonce"], err = w.GetTransactionCount(ctx, args.From, &blockTag{number: rpc.PendingBlockNumber})
+	}
+	if err == nil && fields["gas"] == nil {
+		fields["gas"], err = w.EstimateGas(ctx, call, nil, nil, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return w.delegate(ctx, "eth_fillTransaction", fields)
 }
 
 // executionError adds the revert data to an error, in the form that wallets decode.

@@ -38,6 +38,9 @@ var walletCalls = []walletCall{
 	{call: `eth_call $call`},
 	{call: `eth_call $call,"pending",null,null`},
 	{call: `eth_estimateGas $call`},
+	{call: `eth_fillTransaction $call`, differs: "maxFeePerGas maxPriorityFeePerGas hash raw"},
+	{call: `eth_fillTransaction $unsigned`},
+	{call: `eth_fillTransaction {"from":1}`, fails: "invalid argument"},
 	{call: `eth_getTransactionReceipt $tx`, differs: "blockHash"},
 	{call: `eth_getTransactionByHash $tx`, differs: "blockHash"},
 	{call: `eth_getTransactionByHash $legacy`, differs: "blockHash"},
@@ -137,7 +140,6 @@ var walletCalls = []walletCall{
 	{call: `debug_subscribe "traceChain",$number,$number`, waits: true, fails: "needs to come after"},
 
 	// Methods that always fail, because the node has no keys, no bad blocks and no access to files.
-	{call: `eth_fillTransaction $call`, fails: "not available", own: true},
 	{call: `eth_sendTransaction $call`, waits: true, fails: "unknown account"},
 	{call: `eth_sign $sender,"0x01"`, waits: true, fails: "unknown account"},
 	{call: `eth_signTransaction $unsigned`, waits: true, fails: "unknown account"},

@@ -193,9 +193,3 @@ func (w *walletAPI) describe(out map[string]any, p *preconfirmedTx, priceKey str
 	out["transactionIndex"] = hexutil.Uint(p.receipt.TransactionIndex)
 	return nil
 }
-
-// FillTransaction disables eth_fillTransaction, because go-ethereum would fill in a nonce from the final blocks.
-// Wallets then use the other methods.
-func (w *walletAPI) FillTransaction(json.RawMessage) error {
-	return &rpcError{code: -32601, text: "the method eth_fillTransaction does not exist/is not available"}
-}

@@ -1,7 +1,6 @@
 package rollup
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"math/big"
@@ -117,29 +116,25 @@ func TestWalletPortRejectsSpendingAPreconfirmedBalanceAgain(t *testing.T) {
 	w.wantError(w.send(w.payment(w.wallet, 3, 15)), "insufficient funds")
 }
 
-// notifyingContext calls notify when walletBarrier looks up the request, which it does before it waits.
-type notifyingContext struct {
-	context.Context //nolint:containedctx // It is itself a context.
-	notify          func()
-}
-
-func (c notifyingContext) Value(key any) any {
-	if key == (walletRequestKey{}) {
-		c.notify()
+func TestWalletBarrierPromptsAnIdleSequencerOncePerBlock(t *testing.T) {
+	b := &walletBarrier{s: &soldDeriver{d: new(deriver)}}
+	for i, step := range []struct {
+		height  uint64
+		waiting int64
+		want    bool
+	}{{1, 0, false}, {1, 0, false}, {1, 1, true}, {1, 1, false}, {2, 1, false}, {3, 1, false}, {3, 1, true}} {
+		b.s.d.passed.Store(step.height)
+		if b.waiting.Store(step.waiting); b.shouldPrompt() != step.want {
+			t.Errorf("step %d: want %v", i, step.want)
+		}
 	}
-	return c.Context.Value(key)
 }
 
 // sendWhileFinalizing sends a transaction that the pool can only accept after the open block.
 func (w *walletWorld) sendWhileFinalizing(raw hexutil.Bytes) {
-	waiting, result := make(chan struct{}), make(chan error, 1)
-	notify := sync.OnceFunc(func() { close(waiting) })
-	go func() {
-		defer notify()
-		_, err := w.api.SendRawTransaction(notifyingContext{w.t.Context(), notify}, raw)
-		result <- err
-	}()
-	<-waiting
+	result := make(chan error, 1)
+	go func() { result <- w.send(raw) }()
+	avstest.Until(w.t, func() bool { return w.api.barrier.waiting.Load() > 0 || len(result) > 0 })
 	w.finalize()
 	if ok(w.t, <-result); !w.node.chain.TxPool().Has(crypto.Keccak256Hash(raw)) {
 		w.t.Error("the pool does not have the transaction")

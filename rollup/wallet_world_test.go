@@ -145,7 +145,7 @@ func (w *walletWorld) preconfirm(raw hexutil.Bytes) (receipt *gethtypes.Receipt)
 type observedBarrier struct {
 	*walletBarrier
 	t       *testing.T
-	waiting chan struct{}
+	blocked chan struct{}
 	stopped chan struct{}
 }
 
@@ -159,7 +159,7 @@ func (b *observedBarrier) Await(ctx context.Context, method string, params json.
 	if cancel(); b.walletBarrier.Await(canceled, method, params) == nil {
 		return nil
 	}
-	b.waiting <- struct{}{}
+	b.blocked <- struct{}{}
 	err := b.walletBarrier.Await(ctx, method, params)
 	if err == nil && b.head() < b.newest() {
 		b.t.Errorf("%s continued before the shown block was final", method)
@@ -181,7 +181,7 @@ func (b *observedBarrier) start(request func()) (done chan struct{}, waits bool)
 	select {
 	case <-done:
 		return done, false
-	case <-b.waiting:
+	case <-b.blocked:
 		return done, true
 	}
 }
