@@ -5,6 +5,7 @@ BENCH ?= .
 ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
+.PHONY: bench-blobs
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations soak-test
 .PHONY: node-sim replace-test upgrade-test released-test contract-mutants reasons offered
@@ -112,6 +113,12 @@ bench-wan: ## benchmark real nodes on simulated wide-area links; select scenario
 
 bench-reservations: ## measure reserved rates during floods; select scenarios with FLOODS=regexp
 	WAN_RESERVATIONS=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaReservationBenchmark$$/$(FLOODS)' ./operator
+bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario measures CPU time and memory
+	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=3;for=10)'
+
+BLOBS ?= n=16,entry=16,readers=16,blobkB=13000 n=32,entry=32,readers=32,blobkB=26000 n=64,entry=64,blobkB=52000 \
+  n=16,entry=16,readers=16,skew=1,blobkB=13000 n=16,entry=1,blobkB=1500 n=16,entry=1,relay=1000,blobkB=4000 \
+  n=64,entry=64,blobkB=52000,tls=1,pairings=1
 
 # Two cores can run this scenario in real time. Every second phase is compared, and the others warm up.
 TCP_BLOBS = entry=6,blobkB=1200,blob=200000,readers=0

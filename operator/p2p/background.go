@@ -22,9 +22,11 @@ const (
 	// urgentBackground replaces urgentRequest for background protocols. It fits a query or a signature.
 	urgentBackground = 128
 	// While the speed of the uplink is unknown, background data starts at firstBackgroundRate bytes per second. The
-	// rate is multiplied by backgroundBackoff after a round of probes that found a queue.
+	// rate is multiplied by backgroundBackoff after a round of probes that found a queue, and by backgroundGrowth if
+	// it was used up without causing one.
 	firstBackgroundRate = 40e6 / 8
-	backgroundBackoff   = 0.85
+	backgroundBackoff   = 0.9
+	backgroundGrowth    = 1.05
 )
 
 // background holds the turns, and limits background data while the speed of the uplink is unknown. Bursts would
@@ -35,6 +37,7 @@ type background struct {
 	// Only the goroutine that estimates the uplink uses these fields.
 	rate     float64
 	previous sentBefore
+	used     float64 // The fraction of the rate that was used during the previous round.
 }
 
 func newBackground() *background {
@@ -49,15 +52,15 @@ func newBackground() *background {
 func (b *background) adapt(delay time.Duration) {
 	history := b.limit.snapshot()
 	now := history[len(history)-1]
-	if used := float64(now.bytes - b.previous.bytes); used >= b.rate*now.at.Sub(b.previous.at).Seconds()/2 {
-		if delay >= congestedDelay {
-			b.rate = max(minUplink, b.rate*backgroundBackoff)
-		} else {
-			b.rate = min(maxUplink, b.rate*(1+maxGain))
-		}
-		b.limit.setRate(b.rate)
+	used := float64(now.bytes-b.previous.bytes) / (b.rate * now.at.Sub(b.previous.at).Seconds())
+	// The probes measured the queue that the previous round's data had left.
+	if delay >= congestedDelay && b.used > 0.1 {
+		b.rate = max(minUplink, b.rate*backgroundBackoff)
+	} else if delay < congestedDelay/4 && min(used, b.used) > 0.9 {
+		b.rate = min(maxUplink, b.rate*backgroundGrowth)
 	}
-	b.previous = now
+	b.limit.setRate(b.rate)
+	b.previous, b.used = now, used
 }
 
 // awaitBackground is like pacer.await, for background data.
