@@ -113,6 +113,7 @@ bench-wan: ## benchmark real nodes on simulated wide-area links; select scenario
 
 bench-reservations: ## measure reserved rates during floods; select scenarios with FLOODS=regexp
 	WAN_RESERVATIONS=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaReservationBenchmark$$/$(FLOODS)' ./operator
+
 bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario measures CPU time and memory
 	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=3;for=10)'
 

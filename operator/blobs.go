@@ -176,7 +176,9 @@ func (b blobAPI) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []by
 		Data:      data,
 		Reserved:  reserved,
 		OnSend:    func() { sent = true },
-		Queue:     func(tx payload.Transaction, h types.Hash) error { return b.n.pool.AddReserved(tx, h, claim.Lane()) },
+		Queue: func(tx payload.Transaction, h types.Hash) error {
+			return b.n.pool.AddReserved(tx, h, claim.Lane())
+		},
 	})
 	if !sent {
 		claim.Refund()

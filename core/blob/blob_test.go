@@ -54,7 +54,8 @@ func TestReferenceIsValidOnlyInItsWindowAndTwoEpochs(t *testing.T) {
 	for epochBlocks, last := range map[uint64]types.Height{16: 48, 1000: 20 + blob.Window - 1} {
 		c := newChain(t, 4, epochBlocks)
 		tx := c.sign(c.receipt(20, 1))
-		for h, want := range map[types.Height]error{19: blob.ErrInvalid, 20: nil, last: nil, last + 1: blob.ErrInvalid} {
+		results := map[types.Height]error{19: blob.ErrInvalid, 20: nil, last: nil, last + 1: blob.ErrInvalid}
+		for h, want := range results {
 			if _, err := c.Verify(h, namespace, tx); !errors.Is(err, want) {
 				t.Errorf("epochs of %d blocks, height %d: got %v, want %v", epochBlocks, h, err, want)
 			}
@@ -149,7 +150,8 @@ func FuzzOpen(f *testing.F) {
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, opening []byte) {
 		got, err := blob.Open(enc, good.Receipt, opening)
-		if (err == nil) != bytes.Equal(opening, good.Opening) || err == nil && !slices.EqualFunc(got, txs, bytes.Equal) {
+		if (err == nil) != bytes.Equal(opening, good.Opening) ||
+			err == nil && !slices.EqualFunc(got, txs, bytes.Equal) {
 			t.Fatalf("good blob: %q, %v", got, err)
 		}
 		got, err = blob.Open(enc, bad.Receipt, opening)

@@ -34,8 +34,8 @@ func (s *Store) load() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.total, s.authors, s.open, s.sealed, s.pending = found.total, found.authors, found.open, found.sealed, found.pending
-	s.loaded = true
+	s.total, s.authors, s.open, s.sealed = found.total, found.authors, found.open, found.sealed
+	s.pending, s.loaded = found.pending, true
 	return nil
 }
 

@@ -109,7 +109,8 @@ func (f *fixture) want(got, want error) {
 }
 
 func (f *fixture) newBlob(from types.Height, id int) *blobtest.Blob {
-	return blobtest.New(f.t, f.table.Weights(), blob.Receipt{Epoch: f.Params.EpochOf(from), From: from}, []byte{byte(id)})
+	return blobtest.New(f.t, f.table.Weights(), blob.Receipt{Epoch: f.Params.EpochOf(from), From: from},
+		[]byte{byte(id)})
 }
 
 func (f *fixture) send(author byte, b *blobtest.Blob) error {
