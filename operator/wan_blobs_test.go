@@ -57,7 +57,7 @@ func TestBlobsSurviveAuthorRelayAndAThirdOfTheStake(t *testing.T) {
 			w.until("the peers", func() bool { return w.nodes[i].network.Connected() == peers })
 			for at, tx := range want {
 				if got, err := w.readBlob(i, at); err != nil || !bytes.Equal(got, tx) {
-					t.Fatalf("node %d returned %d of the %d bytes at height %d: %v", i, len(got), len(tx), at.Height, err)
+					t.Fatalf("node %d: %d of %d bytes at height %d: %v", i, len(got), len(tx), at.Height, err)
 				}
 			}
 		}
@@ -130,6 +130,22 @@ func TestRelaySendsTheSharesOfBlobs(t *testing.T) {
 	runWAN(t, "n=4,entry=1,relay=1000,blobkB=1000,blob=250000"+smallDisk, func(t *testing.T, w *wan) {
 		if r := w.play("for=4"); r.Blobs.Read < 500 || r.Nodes[0].Upload > 1500 {
 			t.Error("want at least 500 kB/s of blobs, for an upload of at most 1500 kB/s")
+		}
+	})
+}
+
+func TestReservationPaysForBlobs(t *testing.T) {
+	t.Parallel()
+	runWANWith(t, "n=4,blobs.reserved_only=true,"+wanSelling+smallDisk, acceptVouchers, func(t *testing.T, w *wan) {
+		if _, err := w.submitBlob(1, randomBlob(1000)); !errors.Is(err, api.ErrBlobsOff) {
+			t.Errorf("a free blob: got %v", err)
+		}
+		tenant := w.openAPIs().newTenant(0, 50, 1)
+		for i, accepted := range []bool{true, false} { // The first blob uses up ten seconds of the rate.
+			_, err := tenant.nodes.SubmitBlob(t.Context(), nil, tenant.ns, [][]byte{randomBlob(500_000)})
+			if (err == nil) != accepted {
+				t.Errorf("blob %d: got %v", i, err)
+			}
 		}
 	})
 }
