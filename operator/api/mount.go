@@ -59,7 +59,9 @@ func onlyFor(word string, answer func(*http.Request) (any, error)) func(*http.Re
 func BadRequest(hint, format string, args ...any) error { return badRequest(hint, format, args...) }
 
 // NotKept returns a 410 response, for data that the node is not configured to store.
-func NotKept(hint, what string) error { return httpErrorf(http.StatusGone, schema.ReasonPruned, hint, "%s", what) }
+func NotKept(hint, what string) error {
+	return httpErrorf(http.StatusGone, schema.ReasonPruned, hint, "%s", what)
+}
 
 // TooLong returns the error for a range that exceeds its limit.
 func TooLong(what string) error { return tooLong(what) }
