@@ -175,6 +175,9 @@ func (b *behindSequencer) has(path string) (found bool) {
 		limit = uint64(b.status.Epoch)
 	}
 	path, _, _ = strings.Cut(path, "/namespace")
+	if _, place, isBlob := strings.Cut(path, "/blob/"); isBlob {
+		path, _, _ = strings.Cut(place, "/")
+	}
 	for part := range strings.SplitSeq(path, "/") {
 		if number, err := strconv.ParseUint(part, 10, 64); err == nil {
 			found = number <= limit // The last number is the highest.
