@@ -21,6 +21,8 @@ type dependency struct {
 	// redundant is the smallest number of sources that tolerates a faulty one, or 0 if only one can be configured.
 	redundant int
 	need      need
+	// fallback means that a service does its job without a good source, although it must report the problem.
+	fallback bool
 	// connect sets what a front serves.
 	connect func(*trial, *front)
 	// skip has the reason for each state that does not apply.

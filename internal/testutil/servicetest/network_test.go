@@ -179,7 +179,8 @@ func (n *network) operatorSettings(w *workspace, m *member) object {
 // startOperator starts the node of the first operator. Its limits are high, because all clients have one IP address.
 func (n *network) startOperator(w *workspace) {
 	api := object{"listen": strings.TrimPrefix(n.api, "http://"), "rate_per_second": 1e5, "burst": 1e5, "streams": 1000}
-	w.start("operator", "run", w.config(with(n.operatorSettings(w, n.members[0]), object{"api": api})))
+	settings := with(n.operatorSettings(w, n.members[0]), object{"api": api, "reservations": n.offer()})
+	w.start("operator", "run", w.config(settings))
 }
 
 // startSequencer starts the only voter, and waits for its first blocks.

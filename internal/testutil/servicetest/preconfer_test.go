@@ -32,7 +32,7 @@ func openPreconfer(l *lane) program {
 			"listen":           node,
 			"preconfirmations": object{"listen": wallet, "allow_private_urls": true, "min_cover_gwei": 1},
 		})
-		return []string{r.config(object{
+		return []string{r.config(with(object{
 			"rollups":  []string{r.write(encode(rollup))},
 			"data_dir": l.path("preconfer"),
 			"account":  r.accountSettings(),
@@ -42,7 +42,7 @@ func openPreconfer(l *lane) program {
 			"max_loss": "1",
 			"bids":     []object{{"max_price": "0.01"}},
 			"builder":  object{"url": r.url(paidBuilder.name), "after": "1s", "gwei_per_kib": 100, "limit_gwei": 1e7},
-		})}
+		}, object{"reservation": r.reservation()}))}
 	}
 	return program{flags: flags, job: func(r *trial) []step {
 		before, err := l.net.l1.Client().PendingNonceAt(r.t.Context(), l.account.Address)

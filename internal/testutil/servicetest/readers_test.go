@@ -41,7 +41,8 @@ func openFullNode(l *lane) program {
 // openAltDA runs an alt-DA server, which must store an input and return it.
 func openAltDA(*lane) program {
 	flags := func(r *trial) []string {
-		return []string{r.config(r.settings(object{"data_dir": "data", "listen": r.listen, "namespace": 901}))}
+		return []string{r.config(r.settings(object{"data_dir": "data", "listen": r.listen, "namespace": 901,
+			"reservation": r.reservation()}))}
 	}
 	return program{flags: flags, job: func(r *trial) []step {
 		input := []byte(rand.Text())

@@ -142,11 +142,12 @@ func (x *transfer) attested(ctx context.Context) error {
 func (l *lane) rollupProgram(dataDir string) program {
 	flags := func(r *trial) []string {
 		return []string{r.config(r.settings(object{
-			"genesis":   l.rollup.genesis,
-			"data_dir":  dataDir,
-			"listen":    r.listen,
-			"sync_from": r.urls(stateSource.name),
-			"gateway":   r.url(gateway.name),
+			"genesis":     l.rollup.genesis,
+			"data_dir":    dataDir,
+			"listen":      r.listen,
+			"sync_from":   r.urls(stateSource.name),
+			"gateway":     r.url(gateway.name),
+			"reservation": r.reservation(),
 		}))}
 	}
 	return program{flags: flags, job: func(r *trial) []step {

@@ -44,12 +44,12 @@ var table = []service{
 	{"slasher watch", openSlasherWatch, 6, []dependency{ethereum, operators}},
 	{"cocoa", openRelay, 8, []dependency{ethereum, operators}},
 	{"builder run", openBuilder, 8, []dependency{ethereum, operators}},
-	{"altda", openAltDA, 3, []dependency{ethereum.needed(atStartup), operators}},
-	{"rollup run", openRollup, 5, []dependency{ethereum, operators}},
+	{"altda", openAltDA, 4, []dependency{ethereum.needed(atStartup), operators, sellers}},
+	{"rollup run", openRollup, 5, []dependency{ethereum, operators, sellers}},
 	{"rollup run", openSyncingRollup, 1, []dependency{stateSource}},
 	{"rollup run", openRollupWithGateway, 2, []dependency{gateway}},
 	{"rollup attest", openAttester, 4, []dependency{ethereum, rollupNode, web3signer, kms}},
-	{"preconfer run", openPreconfer, 7, []dependency{ethereum, operators, privateRelay, paidBuilder}},
+	{"preconfer run", openPreconfer, 7, []dependency{ethereum, operators, privateRelay, paidBuilder, sellers}},
 	{"operator pod watch", openPodWatch, 4, []dependency{ethereum, beaconNode, web3signer, kms}},
 }
 
@@ -78,6 +78,7 @@ var inCI = []string{
 	"cocoa/operators/hangs/1-of-2",
 	"builder-run/ethereum/foreign/1-of-3",
 	"altda/operators/stale/1-of-2",
+	"altda/sellers/refuses/alone",
 	"rollup-run/operators/syncing/1-of-2",
 	"rollup-attest/ethereum/closes/3-of-3",
 	"preconfer-run/ethereum/404/2-of-3",

@@ -113,6 +113,9 @@ func (r *trial) expect(when string, faulty *front, needed bool) {
 		reason := r.awaitUnhealthy(when)
 		r.t.Logf("%s: unhealthy after %.0fs: %.300s", when, (time.Since(began) - unhealthyFor).Seconds(), reason)
 		r.readMetrics()
+		if r.dependency.fallback {
+			r.await(when+": the job without the source", done)
+		}
 		faulty.set(good)
 		when += ", after the source recovered"
 	}

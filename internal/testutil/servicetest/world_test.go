@@ -91,6 +91,7 @@ type lane struct {
 	secondChain *devl1.L1
 	rollup      *rollupChain
 	signer      string
+	payer       *account // pays the sellers
 }
 
 func (w *world) runLane(t *testing.T, s *service, queue <-chan plan) {
