@@ -7,7 +7,7 @@ ROUNDS ?= 3
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: bench-blobs
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
-.PHONY: bench-reservations soak-test
+.PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test released-test contract-mutants reasons offered
 .PHONY: services-test
 
@@ -186,6 +186,9 @@ preconfer-test: ## test a preconfer's process with wallets, and kill it PRECONFE
 
 market-test: ## run docs/start/devnet-market.md, with every participant in its own process
 	MARKET_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetMarket ./cmd/espresso
+
+flood-test: ## flood a devnet on which one of two rollups has a reservation, with each participant in its own process
+	FLOOD_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetFlood ./cmd/espresso
 
 encryption-test: ## decrypt on a devnet with churn, kills and offline stake, and compare all readers (needs npm)
 	test -d client/typescript/node_modules || npm ci --prefix client/typescript

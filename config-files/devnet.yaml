@@ -84,6 +84,10 @@ fair_order: false
 # This shortens an epoch like encrypted does.
 front_run: false
 
+# Overload the network, and compare a rollup that has a reserved rate with one that has none. This replaces
+# payload_bytes with 64 KiB, and min_block_interval with 250ms.
+flood: false
+
 # Start a second EVM chain with a light client, a checkpoint fund and an aggregator, and verify a namespace proof on it.
 # Without load, this shortens an epoch to 16 blocks.
 second_chain: false

@@ -25,7 +25,7 @@ func devnetCommand() *cli.Command {
 			"exactly once\nand has a valid proof, all operators agree, and L1 has checkpoints. Exit code 0 means " +
 			"that all checks\npassed.",
 		Flags:       slices.Concat(networkFlags(d), scenarioFlags(), timingFlags(d)),
-		Subcommands: []*cli.Command{signTwiceCommand(), cheatCommand(), devnetWalletCommand()},
+		Subcommands: []*cli.Command{signTwiceCommand(), cheatCommand(), devnetWalletCommand(), devnetFloodCommand()},
 		Action: func(c *cli.Context) error {
 			cfg, err := devnetFrom(c)
 			if err != nil {
@@ -93,6 +93,8 @@ func scenarioFlags() []cli.Flag {
 		&cli.BoolFlag{Name: "fair-order", Usage: "Run a rollup with fair ordering (experimental)"},
 		&cli.BoolFlag{Name: "front-run",
 			Usage: "Let a bot that controls one operator attack trades on an ordinary and on an encrypted rollup"},
+		&cli.BoolFlag{Name: "flood",
+			Usage: "Overload the network, and compare a rollup that has a reserved rate with one that has none"},
 		&cli.BoolFlag{Name: "second-chain",
 			Usage: "Post checkpoints to a second EVM chain through a checkpoint fund, and verify a namespace there"},
 		&cli.BoolFlag{Name: "signers",
@@ -189,6 +191,7 @@ func applyDevnetFlags(c *cli.Context, cfg *devnet.Config) {
 		set(name, func() { *option, cfg.Rollup = c.Bool(name), cfg.Rollup || c.Bool(name) })
 	}
 	set("front-run", func() { cfg.FrontRun = c.Bool("front-run") })
+	set("flood", func() { cfg.Flood = c.Bool("flood") })
 	set("second-chain", func() { cfg.SecondChain = c.Bool("second-chain") })
 	set("signers", func() { cfg.Signers = c.Bool("signers") })
 	set("kill-every", func() { cfg.KillEvery = c.Duration("kill-every") })

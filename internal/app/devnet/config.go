@@ -40,6 +40,7 @@ type Config struct {
 	Encrypted  bool          `yaml:"encrypted"`
 	FairOrder  bool          `yaml:"fair_order"`
 	FrontRun   bool          `yaml:"front_run"`
+	Flood      bool          `yaml:"flood"`
 	Signers    bool          `yaml:"signers"`
 	KillEvery  time.Duration `yaml:"kill_every"`
 	DoubleSign bool          `yaml:"double_sign"`
@@ -117,6 +118,7 @@ func (c *Config) Validate() error {
 	check(!c.Encrypted && !c.FairOrder || c.Rollup && !c.Censor,
 		"encrypted and fair-order: require --rollup, and cannot be combined with --censor")
 	check(c.KillEvery >= 0, "kill-every: must not be negative")
+	check(!c.Flood || len(c.selectedScenarios()) == 1, "flood: cannot be combined with another scenario")
 	for _, s := range c.selectedScenarios() {
 		if s.validate != nil {
 			s.validate(c, check)
@@ -172,6 +174,9 @@ const beaconSteps = 20_000
 func (c *Config) params() types.Params {
 	p := types.DefaultParams()
 	p.DADraws, p.BeaconSteps = uint32(max(c.Draws, 0)), beaconSteps
+	if c.Flood {
+		p.MaxPayload = floodMaxPayload
+	}
 	switch {
 	case c.Epoch > 0:
 		p.EpochBlocks = c.Epoch

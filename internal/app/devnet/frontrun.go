@@ -2,11 +2,8 @@ package devnet
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"math/big"
-	"os"
 
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -15,7 +12,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/internal/app/newrollup"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -124,18 +120,8 @@ func (d *Network) startBotRollup(ctx context.Context, group *errgroup.Group, nam
 			return err
 		}
 	}
-	_, err := os.Stat(d.path("rollup", rollupGenesis(chain)))
-	if errors.Is(err, fs.ErrNotExist) {
-		err = d.deployRollups(ctx, func(p *newrollup.Params) {
-			p.Chains = []newrollup.Chain{{ID: chain, Namespace: chain, GenesisFile: rollupGenesis(chain)}}
-			p.Encrypted, p.FairOrder = chain == encryptedChain, false
-		})
-	}
-	if err == nil {
-		err = d.awaitFinalHead(ctx) // the node reads the bridge contract at a finalized block
-	}
-	if err != nil {
-		return fmt.Errorf("create the rollup: %w", err)
+	if err := d.ensureRollup(ctx, chain, chain == encryptedChain); err != nil {
+		return err
 	}
 	node, err := d.rollupProgram(name, chain, 0)
 	if err == nil {

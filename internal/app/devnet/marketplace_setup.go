@@ -40,10 +40,10 @@ func (c *Config) slotSeconds() uint8 {
 	return 0
 }
 
-// deployMarketplace adds the marketplace to the deployment file, if the devnet runs with --market or --builder. It uses
+// deployMarketplace adds the marketplace to the deployment file, with --market, --flood or --builder. It uses
 // the slasher's account, so that the contracts of the deployer's account have the same addresses on every devnet.
 func (d *Network) deployMarketplace(ctx context.Context) error {
-	if !d.cfg.Market && d.cfg.Builder == "" || d.deployment.Marketplace != (common.Address{}) {
+	if !d.cfg.Market && !d.cfg.Flood && d.cfg.Builder == "" || d.deployment.Marketplace != (common.Address{}) {
 		return nil
 	}
 	signer, err := d.l1.Signer(accountSlasher)

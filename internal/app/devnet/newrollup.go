@@ -54,6 +54,24 @@ func (d *Network) createRollups(ctx context.Context) error {
 	return nil
 }
 
+// ensureRollup creates a further rollup unless it exists, and waits until a node can start.
+func (d *Network) ensureRollup(ctx context.Context, chain uint64, encrypted bool) error {
+	_, err := os.Stat(d.path("rollup", rollupGenesis(chain)))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = d.deployRollups(ctx, func(p *newrollup.Params) {
+			p.Chains = []newrollup.Chain{{ID: chain, Namespace: chain, GenesisFile: rollupGenesis(chain)}}
+			p.Encrypted, p.FairOrder = encrypted, false
+		})
+	}
+	if err == nil {
+		err = d.awaitFinalHead(ctx) // the node reads the bridge contract at a finalized block
+	}
+	if err != nil {
+		return fmt.Errorf("create the rollup: %w", err)
+	}
+	return nil
+}
+
 // deployRollups creates rollups with the devnet's parameters, after passing those to change.
 func (d *Network) deployRollups(ctx context.Context, change func(*newrollup.Params)) error {
 	network, err := newrollup.Measure(ctx, d.chain, d.deployment)

@@ -168,6 +168,9 @@ func (o *Operator) configure(d *Network, api string) error {
 	c.Consensus = operator.Timing{ViewTimeout: d.cfg.Timeout, MinBlockInterval: d.cfg.Interval,
 		L1Delay: 2 * d.cfg.BlockTime}
 	c.Payload.MaxBytes, c.Payload.MaxTransaction = d.cfg.Payload, min(c.Payload.MaxTransaction, d.cfg.Payload)
+	if d.cfg.Flood {
+		limitForFlood(&c)
+	}
 	c.Storage.CacheMB, c.LogLevel = 8, d.cfg.LogLevel
 	if c.Storage.Archive = o.name == archiveOperator; !c.Storage.Archive {
 		c.Storage.Retention, c.Storage.SharesOnly = d.cfg.Retention, true

@@ -315,7 +315,9 @@ func (d *Network) run(ctx context.Context, stop context.CancelFunc) error {
 	if err != nil {
 		return err
 	}
-	d.params = start.Params
+	if d.params = start.Params; d.cfg.Flood && d.params.MaxPayload != floodMaxPayload {
+		return fmt.Errorf("the network in %s was created without --flood; use a new --data-dir", d.dir)
+	}
 	d.tables = client.NewChain(start.Domain, start.Params, first)
 	group, ctx := errgroup.WithContext(ctx)
 	d.running = map[string]*runningProgram{}

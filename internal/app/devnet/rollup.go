@@ -69,7 +69,7 @@ var testAccounts = [...]struct {
 // rollupProgram writes the configuration of a rollup node to the directory name, and returns the node. It listens where
 // it did before, or else on port, or else on any free port. The first operator that it reads from is the one that never
 // prunes.
-func (d *Network) rollupProgram(name string, chain uint64, port int) (program, error) {
+func (d *Network) rollupProgram(name string, chain uint64, port int, changes ...func(*rollup.Config)) (program, error) {
 	c := rollup.DefaultConfig()
 	c.Genesis, c.DataDir, c.Deployment = d.path("rollup", rollupGenesis(chain)), d.path(name, "data"),
 		d.path("deployment.json")
@@ -92,6 +92,9 @@ func (d *Network) rollupProgram(name string, chain uint64, port int) (program, e
 		if port, err := portOf(kept.Listen); err == nil && portsFree(port, 1) {
 			c.Listen = kept.Listen
 		}
+	}
+	for _, change := range changes {
+		change(&c)
 	}
 	return program{name, []string{"rollup", "run", "--config", file},
 		func(ctx context.Context) error { return daemon.Rollup(ctx, file) }}, writeYAML(file, c)

@@ -49,6 +49,7 @@ var scenarios = []*scenario{
 	&partnerScenario,
 	&secondChainScenario,
 	&frontRunScenario,
+	&floodScenario,
 	&censorScenario,
 	&haltScenario,
 	&bribedLeadersScenario,
