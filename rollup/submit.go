@@ -229,7 +229,9 @@ func (s *submitter) byArrival(accounts map[common.Address][]*txpool.LazyTransact
 
 func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 	now := time.Now()
-	if err := s.send(ctx, list, now); err != nil {
+	if err := s.send(ctx, list, now); exceedsSizeLimit(err) && len(list) > 1 {
+		return s.submitHalves(ctx, list)
+	} else if err != nil {
 		return fmt.Errorf("submit %d transactions: %w", len(list), err)
 	}
 	s.markSubmitted(list, now)
