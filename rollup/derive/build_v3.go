@@ -84,7 +84,7 @@ func (b *builderV3) applySuccessors(ctx context.Context, at position) {
 // try reports whether it has executed a transaction, whose nonce must be its sender's next one.
 func (b *builderV3) try(ctx context.Context, t trial) bool {
 	// A transaction pool cannot rule these cases out, so they do not count against the batch.
-	if t.isRejected() || b.cannotPay(t.tx) || b.sold && hasTie(t.tx) ||
+	if t.isRejected() || b.cannotPay(t.tx) || b.exceedsEmptyBlock(t.tx) || b.sold && hasTie(t.tx) ||
 		b.state.GetBalance(t.from).CmpBig(t.tx.Cost()) < 0 {
 		return false
 	}
@@ -98,6 +98,12 @@ func (b *builderV3) try(ctx context.Context, t trial) bool {
 		t.rejected[t.batch] = true
 	}
 	return false
+}
+
+// exceedsEmptyBlock reports whether the block is empty and still lacks the gas for a transaction. That happens to valid
+// transactions after a sequencer outage, when blocks are only filled up to the gas target.
+func (b *builderV3) exceedsEmptyBlock(tx *gethtypes.Transaction) bool {
+	return len(b.body.Transactions) == 0 && tx.Gas() > b.gas.Available(false)
 }
 
 // isSigned reports whether a transaction has a valid signature that matches its label. It sets the sender of an

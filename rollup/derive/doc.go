@@ -65,11 +65,13 @@
 //  12. A labeled batch has at least MinBatchBytes, and its last entry names the sender of each other entry (see
 //     Batch.Labeled). The limits of rule 5 only apply to other data, and are MaxUnlabeled entries and 1 MiB. A group
 //     also keeps each labeled batch that it does not have yet, if it is signed as rule 5 requires. While those exceed
-//     MaxGroupBytes, it drops the last one. With Rules.Submitters, it drops the last one with the lowest salt.
+//     MaxGroupBytes, it drops the last one. With Rules.Submitters, it drops the last one with the lowest salt. In rule
+//     4, the groups may total 10 MiB and twice MaxSignatures unlabeled entries.
 //  13. A labeled transaction is first compared with the account that its label names. If the nonce, the balance, the
-//     base fee or a tie rules it out, or if its gas limit is below 21,000, rule 4 skips it without a signature check.
-//     If it is invalid for any other reason, or has a different sender, the block rejects the rest of its batch. The
-//     retry of a group ends after 4 rejected batches, or after it has skipped 512 transactions with unused nonces.
+//     base fee or a tie rules it out, or if its gas limit is below 21,000 or too high for a block that is still empty,
+//     rule 4 skips it without a signature check. If it is invalid for any other reason, or has a different sender, the
+//     block rejects the rest of its batch. The retry of a group ends after 4 rejected batches, or after it has skipped
+//     512 transactions with unused nonces.
 //
 // One more rule applies in version 3 if the rollup has Rules.Blobs:
 //

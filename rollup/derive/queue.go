@@ -131,7 +131,10 @@ func (p *Pipeline) addGroups(out *Attributes, last Cursor) error {
 	}
 	out.replay, out.Cursor.Replay = replay > 0, replay-min(replay, 1)
 
-	signatures, bytes := 0, 0
+	signatures, bytes, groupBytes := 0, 0, MaxGroupBytes
+	if p.rules.Version >= Version3 {
+		groupBytes += maxUnlabeledBytes
+	}
 	for i, g := range q.groups[:min(len(q.groups), retried+maxGroups)] {
 		if err := g.load(&p.rules, p.history); err != nil {
 			return err
@@ -139,7 +142,7 @@ func (p *Pipeline) addGroups(out *Attributes, last Cursor) error {
 		if i >= retried {
 			signatures, bytes = signatures+g.signatures, bytes+g.bytes
 		}
-		if signatures > backlogFactor*MaxSignatures || bytes > backlogFactor*MaxGroupBytes {
+		if signatures > backlogFactor*MaxSignatures || bytes > backlogFactor*groupBytes {
 			break
 		}
 		out.groups = append(out.groups, g)

@@ -172,3 +172,27 @@ func FuzzLabeledBatch(f *testing.F) {
 		}
 	})
 }
+
+// After an outage, a block has only half of its gas, so a pool can have accepted a transaction that does not fit.
+func TestVersion3KeepsTheBatchOfATransactionThatIsTooLargeAfterAnOutage(t *testing.T) {
+	r, user := newRollupV3(t, 30_000_000, derive.NoInbox), account(1)
+	r.applyOutage(derive.Silence{First: 100, Last: 100}) // adds one outage block, with the timestamp 2000
+	large := signLegacy(t, user, gethtypes.LegacyTx{Gas: 16_000_000, GasPrice: big.NewInt(1e10)})
+	r.take(sequenced(1, 2_001_000, labeled(t, nil, 0, addressOf(user), large, transfer(t, user, 0, 9))))
+	if r.take(sequenced(2, 2_002_000)); r.balance(*receiver(9)) != 1 {
+		t.Error("the rest of the batch was not executed")
+	}
+}
+
+// If a block took only one group, a rollup could never catch up while a flood continues.
+func TestVersion3TakesTwoOfTheLargestGroupsFromABacklog(t *testing.T) {
+	r := newRollupV3(t, 60_000_000, derive.NoInbox)
+	r.applyOutage(derive.Silence{First: 100, Last: 100})
+	flood := [][]byte{labeled(t, nil, 0, common.Address{}, make([]byte, derive.MaxGroupBytes-100)), make([]byte, 1<<20)}
+	for h := uint64(1); h <= 6; h++ {
+		r.take(sequenced(h, (1_996+h)*1000, flood...))
+	}
+	if at := r.cursor(); at.Height != 6 || at.Done != 2 {
+		t.Errorf("the first block after the outage is at %+v, want two groups done", at)
+	}
+}
