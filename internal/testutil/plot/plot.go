@@ -26,7 +26,7 @@ const (
 // colors can be told apart with the common kinds of color blindness.
 var colors = []string{"#0072b2", "#009e73", "#d55e00", "#e69f00", "#cc79a7", "#555555"}
 
-var titles = [...]string{"Throughput of the slowest node (kB/s)", "Median latency (seconds)"}
+var titles = [...]string{"Throughput (kB/s)", "Median latency (seconds)"}
 
 // point is one row of the data. A value is NaN if it was not measured.
 type point struct {
