@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math/big"
+	"regexp"
 
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPod"
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -66,15 +67,29 @@ func (c *Contract) ActsFor(ctx context.Context, agent common.Address, credential
 	if err != nil || appointed == agent {
 		return err == nil, false, err
 	}
-	contract, err := EigenPod.NewEigenPodCaller(owner, c.backend)
-	if err != nil {
-		return false, false, fmt.Errorf("bind the EigenPod %s: %w", owner, err)
-	}
-	if owner, err = contract.PodOwner(&bind.CallOpts{Context: ctx}); err != nil {
-		return false, false, ctx.Err() // Most withdrawal addresses are not EigenPods.
+	if owner, err = c.podOwner(ctx, owner); err != nil || owner == (common.Address{}) {
+		return false, false, err
 	}
 	appointed, err = c.Agent(ctx, owner)
 	return err == nil && appointed == agent, true, err
+}
+
+// executionFailure matches the errors of a call that the endpoint ran, but that failed in the EVM.
+var executionFailure = regexp.MustCompile(
+	`(?i)revert|invalid (opcode|jump|instruction)|out of gas|stack (underflow|limit)|vm (execution )?error`)
+
+// podOwner returns the owner of an EigenPod, or zero if the address is not one. Most withdrawal addresses are not.
+func (c *Contract) podOwner(ctx context.Context, pod common.Address) (common.Address, error) {
+	call := ethereum.CallMsg{To: &pod, Data: crypto.Keccak256([]byte("podOwner()"))[:4]}
+	result, err := c.backend.CallContract(ctx, call, nil)
+	if err != nil && !executionFailure.MatchString(err.Error()) {
+		return common.Address{}, fmt.Errorf("check whether %s is an EigenPod: %w", pod, err)
+	}
+	var owner common.Address
+	if err == nil && len(result) == common.HashLength {
+		owner.SetBytes(result)
+	}
+	return owner, nil
 }
 
 // Agent returns the account that a withdrawal address or an EigenPod's owner has appointed, or zero.
