@@ -70,7 +70,7 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	}
 	err = s.Store.put(r.ID(), header{author, r.From, until}, part*stakeOf(com, index), share)
 	if err == nil {
-		if sig, err = s.Sign(r); err == nil {
+		if sig, err = s.signInTurn(ctx, r); err == nil {
 			return sig, nil
 		}
 	}
@@ -79,6 +79,15 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	}
 	s.warn(err, "failed to store a blob's share or to sign its receipt; check the disk and the signer")
 	return sig, fmt.Errorf("%w: operator %s cannot store or sign", api.ErrBlobBusy, s.Self)
+}
+
+// signInTurn signs one receipt at a time. A remote signer has one queue, in which a vote would wait for all of them.
+func (s *Service) signInTurn(ctx context.Context, r blob.Receipt) (types.Signature, error) {
+	if s.signing.Acquire(ctx, 1) != nil {
+		return types.Signature{}, fmt.Errorf("%w: the signer of operator %s is busy", api.ErrBlobBusy, s.Self)
+	}
+	defer s.signing.Release(1)
+	return s.Sign(r)
 }
 
 // committeeOf returns an epoch's committee and an author's index. It fails if that author cannot disperse blobs there.

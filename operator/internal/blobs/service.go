@@ -62,6 +62,7 @@ type Service struct {
 	freeRate  *rate.Limiter
 	freeBytes *semaphore.Weighted
 	uploads   *semaphore.Weighted
+	signing   *semaphore.Weighted
 	warning   rate.Sometimes
 
 	mu sync.Mutex // Guards references.
@@ -77,6 +78,7 @@ func New(cfg Config) *Service {
 		freeRate:   rate.NewLimiter(freePerSecond, 2*freePerSecond),
 		freeBytes:  semaphore.NewWeighted(dispersalBytes),
 		uploads:    semaphore.NewWeighted(relayUploads),
+		signing:    semaphore.NewWeighted(1),
 		warning:    rate.Sometimes{Interval: time.Minute},
 		references: map[types.Height]map[blob.ID]int{},
 	}
