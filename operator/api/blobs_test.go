@@ -4,7 +4,9 @@ import (
 	"context"
 	"net/http"
 	"net/http/httptest"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -48,4 +50,39 @@ func TestBlobRoutesExplainRejections(t *testing.T) {
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/0", "", "", 503, schema.ReasonUnavailable)
 	f.refused(http.MethodGet, "/v0/availability/blob/99/2/0", "", "", 404, schema.ReasonNotFound)
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/-1", "", "", 400, schema.ReasonBadRequest)
+}
+
+// slowBlobs counts reads, which last until they are canceled.
+type slowBlobs struct {
+	rejectingBlobs
+	reads atomic.Int32
+}
+
+func (s *slowBlobs) Blob(ctx context.Context, _ types.Height, _ types.NamespaceID, _ int) ([]byte, error) {
+	s.reads.Add(1)
+	<-ctx.Done()
+	return nil, api.ErrUnavailable
+}
+
+func TestOneClientCannotOccupyAllBlobReads(t *testing.T) {
+	f := start(t, limits())
+	synctest.Test(t, func(t *testing.T) {
+		server, err := api.New(f.node, prometheus.NewRegistry(), zerolog.Nop(), time.Now, limits())
+		if err != nil {
+			t.Fatal(err)
+		}
+		blobs := &slowBlobs{}
+		server.ServeBlobs(blobs)
+		for i, client := range []string{"192.0.2.1:1", "192.0.2.2:1", "192.0.2.3:1"} {
+			for range 16 {
+				r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v0/availability/blob/1/2/0", nil)
+				r.RemoteAddr = client
+				go server.Handler().ServeHTTP(httptest.NewRecorder(), r)
+			}
+			synctest.Wait()
+			if got, want := int(blobs.reads.Load()), min(4*(i+1), 8); got != want {
+				t.Errorf("%d clients have %d reads in progress, want %d", i+1, got, want)
+			}
+		}
+	})
 }

@@ -96,6 +96,7 @@ type Server struct {
 	rates   *httpx.Rates
 	streams *httpx.Counter
 	heavy   *httpx.Slots
+	fetches *httpx.Slots  // limits the reads of blobs
 	unread  *httpx.Unread // limits the memory of responses being sent
 	recent  *explorer.Explorer
 	scanner *explorer.Scanner
@@ -130,6 +131,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 		rates:   httpx.NewRates(limits.Rate, limits.Burst, limits.Clients),
 		streams: httpx.NewCounter(limits.Streams, limits.AllStreams),
 		heavy:   httpx.NewSlots(limits.Heavy),
+		fetches: httpx.NewSlots(blobReads),
 		unread:  httpx.NewUnread(limits.unreadBytes()/4, limits.unreadBytes()),
 	}
 	s.recent = explorer.New(explorer.Config{
