@@ -161,6 +161,8 @@ type Exchange struct {
 	extraDelay  atomic.Int64 // see ExtraDelay
 	metrics     metrics
 
+	deferredReserved bool // whether the last batch had no space for reserved data; only the producer uses it
+
 	mu          sync.Mutex // guards the fields below
 	pool        *batch.Pool
 	epoch       types.Epoch

@@ -8,7 +8,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/clock"
@@ -110,16 +109,6 @@ func (ex *Exchange) scheduleBatch(n int, latest *batch.Batch) time.Duration {
 // Authors returns how many of n operators have recently sent batches in two hops. It always counts this node.
 func (ex *Exchange) Authors(n int) int {
 	return 1 + ex.buffers.Authors(time.Now().Add(-10*twohop.Interval(n, 1)))
-}
-
-// lendAtLeastOne takes up to limit bytes of transactions from the mempool, or one transaction that is larger.
-func (ex *Exchange) lendAtLeastOne(limit int) ([]payload.Transaction, []types.Hash) {
-	txs, hashes := ex.cfg.Pool.Lend(ex.cfg.Bytes, 1)
-	if len(txs) == 0 {
-		return nil, nil
-	}
-	more, moreHashes := ex.cfg.Pool.Lend(limit-txs[0].Size(), batch.MaxTxs-1)
-	return append(txs, more...), append(hashes, moreHashes...)
 }
 
 // certifyInTwoHops obtains and announces the certificate of this node's batch. It tries up to three rounds: one piece

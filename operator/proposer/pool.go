@@ -230,6 +230,16 @@ func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	return p.value.Lend(limit, count, p.batchBefore)
 }
 
+// LendReserved is like Lend, but only returns reserved transactions, and none whose route is the leader.
+func (p *Pool) LendReserved(limit, count int) ([]payload.Transaction, []types.Hash) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.route == routeLeader {
+		return nil, nil
+	}
+	return p.value.LendReserved(limit, count)
+}
+
 // Fills implements batches.Pool.
 func (p *Pool) Fills(limit, count int) bool {
 	p.mu.Lock()

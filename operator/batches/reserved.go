@@ -1,0 +1,40 @@
+package batches
+
+import (
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// reservingPool is a Pool that can lend its reserved transactions separately.
+type reservingPool interface {
+	LendReserved(limit, count int) ([]payload.Transaction, []types.Hash)
+}
+
+// lendAtLeastOne takes up to limit bytes of transactions from the mempool. The first one after the reserved ones may
+// exceed that limit. If only the very first could, steady reserved traffic would keep large free transactions out.
+func (ex *Exchange) lendAtLeastOne(limit int) (txs []payload.Transaction, hashes []types.Hash) {
+	size := 0
+	add := func(more []payload.Transaction, moreHashes []types.Hash) {
+		txs, hashes = append(txs, more...), append(hashes, moreHashes...)
+		for _, tx := range more {
+			size += tx.Size()
+		}
+	}
+	if pool, ok := ex.cfg.Pool.(reservingPool); ok {
+		add(pool.LendReserved(3*limit/4, 3*batch.MaxTxs/4))
+	}
+	// A transaction that needs a whole batch takes the place of the reserved ones, but not twice in a row.
+	space := ex.cfg.Bytes
+	if ex.deferredReserved {
+		space -= size
+	}
+	next, nextHash := ex.cfg.Pool.Lend(space, 1)
+	if ex.deferredReserved = len(next) > 0 && size+next[0].Size() > ex.cfg.Bytes; ex.deferredReserved {
+		ex.cfg.Pool.Reclaim(hashes)
+		return next, nextHash
+	}
+	add(next, nextHash)
+	add(ex.cfg.Pool.Lend(limit-size, batch.MaxTxs-len(txs)))
+	return txs, hashes
+}

@@ -1,0 +1,46 @@
+package batches
+
+import (
+	"encoding/binary"
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// lanePool implements the methods of Pool that lendAtLeastOne calls.
+type lanePool struct {
+	Pool
+	pending *mempool.Pool
+}
+
+func (p lanePool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
+	return p.pending.Lend(limit, count, p.pending.Arrived())
+}
+
+func (p lanePool) LendReserved(limit, count int) ([]payload.Transaction, []types.Hash) {
+	return p.pending.LendReserved(limit, count)
+}
+
+func (p lanePool) Reclaim(txs []types.Hash) { p.pending.Reclaim(txs) }
+
+func TestBatchesStarveNeitherReservedNorLargeFreeTransactions(t *testing.T) {
+	for size, want := range map[int][2]int{5000: {10, 10}, 9950: {5, 10}} {
+		pool := mempool.New(mempool.DefaultLimits())
+		ex := &Exchange{cfg: Config{Pool: lanePool{pending: pool}, Bytes: 10_000}}
+		var got [2]int
+		for i := range uint16(10) {
+			pool.Add(payload.Transaction{Data: binary.BigEndian.AppendUint16(make([]byte, size), i)})
+			tx := payload.Transaction{Namespace: 1, Data: binary.BigEndian.AppendUint16(make([]byte, 100), i)}
+			pool.AddReserved(tx, tx.Hash(), mempool.Lane{Rate: 1000})
+			txs, _ := ex.lendAtLeastOne(1000)
+			for _, tx := range txs {
+				got[tx.Namespace]++
+			}
+		}
+		if got != want {
+			t.Errorf("with %d bytes, got %v free and reserved transactions, want %v", size, got, want)
+		}
+	}
+}
