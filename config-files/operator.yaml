@@ -91,10 +91,8 @@ reservations:
   price_per_mb_gwei: 0
   # The Ethereum accounts that get a rate free of charge.
   # grants:
-  #   # The address of the account that signs the submissions.
-  #   - account: "0x7e5f4552091a69125d5dfcb7b8c2659029395bdf"
-  #     # The account's rate, in kB/s.
-  #     kb_per_second: 20
+  #   - account: "0x7e5f4552091a69125d5dfcb7b8c2659029395bdf"  # The account that signs the submissions.
+  #     kb_per_second: 20  # Its rate, in kB/s.
   # The upload speed in Mbit/s that operators with two thirds of the stake have. The node derives the chain's capacity
   # from it, or from its own upload speed if that is lower.
   network_mbit: 50

@@ -26,10 +26,11 @@ type reservedScenario struct {
 	n, mbit int
 	// The flood has 1.6 to 2.2 times the chain's capacity. Without namespaces, there is none.
 	namespaces, txBytes int
-	fair                bool // The flood consists of fair submissions.
-	shared              bool // The rollups use the flood's namespace.
-	soldOut             bool // All remaining rates of all operators are sold and used.
-	builder             bool // A builder buys all the space that it can.
+	fair                bool    // The flood consists of fair submissions.
+	shared              bool    // The rollups use the flood's namespace.
+	soldOut             bool    // All remaining rates of all operators are sold and used.
+	seconds             float64 // The target for the latency, if it is not 2 seconds.
+	builder             bool    // A builder buys all the space that it can.
 }
 
 // TestWideAreaReservationBenchmark produces the table in docs/internals/reservations.md.
@@ -43,8 +44,8 @@ func TestWideAreaReservationBenchmark(t *testing.T) {
 		{name: "OwnNamespace", namespaces: 1, shared: true},
 		{name: "64Namespaces", namespaces: 64},
 		{name: "4096Namespaces", namespaces: 4096},
-		{name: "Fair", namespaces: 4, txBytes: 16_000, fair: true},
-		{name: "LargeTransactions", namespaces: 64, txBytes: 200_000},
+		{name: "Fair", namespaces: 4, txBytes: 16_000, fair: true, seconds: 4},
+		{name: "LargeTransactions", namespaces: 64, txBytes: 200_000, seconds: 4},
 		{name: "SoldOut", namespaces: 4096, soldOut: true},
 		{name: "Builder", namespaces: 4096, soldOut: true, builder: true},
 		{name: "16Operators", n: 16, mbit: 50, namespaces: 1 << 30, txBytes: 4000},
@@ -56,7 +57,7 @@ func TestWideAreaReservationBenchmark(t *testing.T) {
 			if s.n > 4 { // A simulated second takes several seconds of CPU time.
 				warmUp, length = 5*time.Second, 6*time.Second
 			}
-			s.run(t, warmUp, length, map[bool]float64{false: 2, true: 4}[s.fair])
+			s.run(t, warmUp, length, cmp.Or(s.seconds, 2))
 		})
 	}
 }

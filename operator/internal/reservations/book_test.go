@@ -75,7 +75,8 @@ func (s *shop) order(by *vouchers.Payer, rate, seconds uint64) *schema.Reservati
 	r, p := s.of(by), &schema.ReservationPurchase{SignedMillis: uint64(s.now.UnixMilli())}
 	p.KBPerSecond, p.Until = rate, uint64(s.now.Unix())+seconds
 	if cost, _ := reserved.Cost(r, p.ReservationTerm); cost > 0 {
-		p.Voucher = (*schema.Voucher)(must(by.Pay(r.Offer.Operator, vouchers.Received{TotalGwei: r.ReceivedGwei}, cost)))
+		has := vouchers.Received{TotalGwei: r.ReceivedGwei}
+		p.Voucher = (*schema.Voucher)(must(by.Pay(r.Offer.Operator, has, cost)))
 	}
 	s.config.Seller.SignPurchase(p, by.Account())
 	return p
