@@ -76,7 +76,7 @@ func (s *Server) admitReserved(r *http.Request) (_ *http.Request, exempt bool) {
 	} else {
 		c.ticket, c.err = s.book.Admit(text, httpx.ClientOf(r.RemoteAddr))
 	}
-	return r.WithContext(context.WithValue(r.Context(), checkedHeaderKey{}, c)), c.ticket != nil
+	return r.WithContext(context.WithValue(r.Context(), checkedHeaderKey{}, c)), c.ticket != nil && !c.ticket.Excess
 }
 
 // claim returns the context in which the node handles submitted data with the given hash. If the request has a valid

@@ -277,13 +277,29 @@ func TestAdmitLimitsSignatureChecks(t *testing.T) {
 	s.buy(s.order(s.ann, 1, 100), "")
 	secret, tickets := s.secret(s.ann), 0
 	for i := range byte(100) {
-		if must(s.Admit(s.sign(s.ann.Account(), secret, i, 0), netip.Prefix{})) != nil {
+		if !must(s.Admit(s.sign(s.ann.Account(), secret, i, 0), netip.Prefix{})).Excess {
 			tickets++
 		}
 	}
 	if tickets != 2*(20+7) {
 		t.Errorf("%d requests were admitted", tickets)
 	}
+}
+
+func TestForgerWithTheSecretCannotDisableAReservation(t *testing.T) {
+	s := newShop(t)
+	s.buy(s.order(s.ann, 1, 100), "")
+	ann, secret := s.ann.Account(), s.secret(s.ann)
+	for i := range byte(100) {
+		_, err := s.claim(s.sign(impostor{s.bob.Account(), ann.Address()}, secret, i, 0), i)
+		s.expect(err, schema.ReasonReservationInvalid)
+	}
+	honest := s.sign(ann, secret, 1, 0)
+	if !must(s.claim(honest, 1)).Charge(1) {
+		t.Error("the holder's data is not reserved")
+	}
+	_, err := s.claim(honest, 1)
+	s.expect(err, schema.ReasonReservationReplayed)
 }
 
 func TestChargeMetersTheRate(t *testing.T) {

@@ -15,16 +15,18 @@ import (
 // to use its whole rate with empty transactions.
 const spareRequests = 20
 
-// Ticket is a header with a valid tag, within its account's allowance of requests. Its signature is not verified yet.
+// Ticket is a header with a valid tag. Its signature is not verified yet.
 type Ticket struct {
 	book    *Book
 	account *account
 	header  reserved.Header
+	// Excess is set beyond the account's allowance of requests, where the limit for the client's address must apply.
+	// The ticket still counts, because a seller that relayed a purchase knows the secret and can use up the allowance.
+	Excess bool
 }
 
 // Admit checks the header of a request from a client, at the cost of two hashes. An invalid header results in an
-// *Error, and does not affect the account. If the account has exceeded its allowance of requests, both results are nil,
-// and the request must be treated like one without a header.
+// *Error, and does not affect the account.
 func (b *Book) Admit(text string, client netip.Prefix) (*Ticket, error) {
 	h, err := reserved.ParseHeader(text)
 	if err != nil {
@@ -44,11 +46,11 @@ func (b *Book) Admit(text string, client netip.Prefix) (*Ticket, error) {
 		return nil, err
 	}
 	if !a.requests.add(1, float64(spareRequests+1000*a.held(now)/mempool.Overhead), math.Inf(1), now) {
-		return nil, nil
+		return &Ticket{b, a, h, true}, nil
 	}
 	b.used.add(h.Tag, now)
 	a.client = client
-	return &Ticket{b, a, h}, nil
+	return &Ticket{b, a, h, false}, nil
 }
 
 // checkUnused returns an error if a header has expired, or may have been used. The caller must hold mu.
@@ -76,6 +78,14 @@ func (t *Ticket) Claim(hash types.Hash) (*Claim, error) {
 	if err := b.cfg.Seller.VerifyHeader(t.header); err != nil {
 		return nil, b.reject(schema.ReasonReservationInvalid, "invalid %s header: %v", reserved.HeaderName, err)
 	}
+	if t.Excess {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if err := b.checkUnused(t.header, b.cfg.Now()); err != nil {
+			return nil, err
+		}
+		b.used.add(t.header.Tag, b.cfg.Now())
+	}
 	return &Claim{ticket: t}, nil
 }
 
@@ -91,7 +101,7 @@ func (b *Book) IsHolder(client netip.Prefix) bool {
 	return false
 }
 
-// usedHeaders holds the tags of used headers until those have expired. The allowances of requests bound its size.
+// usedHeaders holds the tags of used headers until those have expired. The limits on requests bound its size.
 type usedHeaders struct {
 	recent, older map[types.Hash]bool
 	since         time.Time // When recent was created.
