@@ -643,6 +643,7 @@ export type Slash = {
 export type Archive = {
   from: Integer;
   namespaces: Array<Integer>;
+  blobs?: boolean;
 };
 
 export type Status = {
