@@ -32,7 +32,7 @@ type simBlobLog struct {
 }
 
 func (s *sim) acceptsBlobs() bool {
-	table, _ := s.simLedger.Committee(s.start.Params.EpochOf(s.height() - min(s.height(), 8))) // Nodes may lag a little.
+	table, _ := s.simLedger.Committee(s.start.Params.EpochOf(s.height() - min(s.height(), 8))) // Nodes may lag.
 	return table.Protocol() >= blob.Protocol
 }
 
@@ -103,7 +103,7 @@ func (s *sim) sendBadBlob(p *simProcess, fault string) {
 	for range 2 {
 		tx, withheld, err := payload.Transaction{Namespace: ns}, s.random.IntN(table.N()+1), error(nil)
 		s.withoutTurn(func() {
-			tx.Data, err = p.node.blobs.Collect(p.ctx, b.Receipt, func(i types.OperatorIndex) []byte {
+			tx.Data, err = p.node.blobs.Collect(s.t.Context(), b.Receipt, func(i types.OperatorIndex) []byte {
 				if int(i) == withheld {
 					return []byte("not a share")
 				}

@@ -46,7 +46,6 @@ type simProcess struct {
 	node     *Node // Nil until the node has started.
 	view     *apiView
 	began    time.Time
-	ctx      context.Context
 	stop     context.CancelFunc
 	stopping atomic.Bool // Set once the simulation has caused the node to end.
 	killed   atomic.Bool
@@ -93,7 +92,7 @@ func (o *simOperator) supervise() {
 			continue
 		}
 		ctx, stop := context.WithCancel(context.WithValue(s.t.Context(), simHostKey{}, s.hosts[o.index]))
-		p := &simProcess{ctx: ctx, stop: stop, began: time.Now()}
+		p := &simProcess{stop: stop, began: time.Now()}
 		if !o.synced && s.scenario.SlowHistory {
 			p.history = s.historyHeight()
 		}

@@ -13,12 +13,12 @@ import (
 // lack it. The leader then declines to send it, and the voters request their shares of the payload instead.
 
 const (
-	// A leader always sends the uncertified batches of its proposal if there are at most cheapBatches, and if the copies
-	// for all operators have at most cheapBytes.
+	// A leader always sends the uncertified batches of its proposal if there are at most cheapBatches, and if the
+	// copies for all operators have at most cheapBytes.
 	cheapBatches = 8
 	cheapBytes   = 512 << 10
-	// declineSize is the size of the response with which a leader declines: the author's epoch u64 ‖ index u32. No batch
-	// is that short, so an older node treats it as wrong data and asks the next operator.
+	// declineSize is the size of the response with which a leader declines: the author's epoch u64 ‖ index u32. No
+	// batch is that short, so an older node treats it as wrong data and asks the next operator.
 	declineSize = 12
 	// declinedFor is how long a voter does not request a declined batch again.
 	declinedFor = 5 * time.Second

@@ -109,7 +109,7 @@ func (s *Server) apis(backend *eth.Ethereum, version string) []rpc.API {
 		rpc.API{Namespace: "web3", Service: web3{version}})
 	for _, api := range backend.APIs() {
 		if _, replaced := api.Service.(*downloader.DownloaderAPI); replaced && s.gate != nil {
-			continue // it would also serve SubscribeSyncStatus, which is meant for Go callers and takes a channel
+			continue // it would also serve eth_subscribeSyncStatus, which is meant for Go callers
 		}
 		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
 			apis = append(apis, api)
