@@ -23,7 +23,7 @@ func readText(t *testing.T, path string) string {
 func TestUnitsOfferEveryKeyFileWithoutRequiringIt(t *testing.T) {
 	keyFile := regexp.MustCompile(`: (?:keys|certs)/(\S+)`)
 	for _, program := range []string{"operator", "signer", "aggregator", "slasher", "cocoa", "builder", "rollup",
-		"node", "preconfer"} {
+		"node", "preconfer", "altda"} {
 		unit := readText(t, "debian/units/espresso-"+program+".service")
 		if strings.Contains(unit, "\nCondition") {
 			t.Errorf("%s has a condition", program)
