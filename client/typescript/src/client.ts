@@ -46,6 +46,10 @@ export interface Options {
 // How long a node may take to order a blob that it has received.
 const blobOrderMs = 25_000;
 
+function requireEpochs(v: Verifier): void {
+  if (!(v.epochBlocks > 0)) throw new TypeError("blobs need a stake table that has epoch_blocks");
+}
+
 // The verified encryption keys of each verifier. An undefined value means that the epoch has no key.
 const encryptionKeys = new WeakMap<Verifier, Map<number, EncryptionKey | undefined>>();
 
@@ -243,6 +247,7 @@ export class Client {
    * final although its submission failed, so readers may get its transactions twice.
    */
   async submitBlob(v: Verifier, namespace: Integer | bigint, transactions: Uint8Array[]): Promise<OrderedBlob> {
+    requireEpochs(v);
     const body = packBlob(transactions);
     const timeoutMs = blobOrderMs + this.options.timeoutMs * Math.ceil(body.length / progressBytes);
     return this.askReserved(submissionHash(namespace, body), body.length, async (url, headers) => {
@@ -287,7 +292,7 @@ export class Client {
     signal?: AbortSignal,
   ): AsyncGenerator<BlockPart> {
     if (this.options.decrypt) throw combinationError();
-    if (!(v.epochBlocks > 0)) throw new TypeError("blobs need a stake table that has epoch_blocks");
+    requireEpochs(v);
     const downloads = new AbortController();
     const stop = () => downloads.abort(signal?.reason);
     signal?.addEventListener("abort", stop);
@@ -302,11 +307,24 @@ export class Client {
 
   private blobSource(v: Verifier, namespace: Integer | bigint, signal: AbortSignal): BlobSource {
     const retry = <T>(request: (url: string) => Promise<T>) => this.wait(() => this.ask(request), signal);
+    let earlier = Promise.resolve(); // resolves when all earlier downloads have ended
     return {
       table: (epoch) => retry((url) => v.committee(epoch, <T>(path: string) => this.do<T>(url, path))),
       block: (height) => this.wait(() => this.verified(v, height, namespace), signal),
-      blob: (height, index, ref) =>
-        retry((url) => this.download(url, `/v0/availability/blob/${height}/${namespace}/${index}`, ref, signal)),
+      blob: (height, index, ref) => {
+        const path = `/v0/availability/blob/${height}/${namespace}/${index}`;
+        const download = (url: string) => this.download(url, path, ref, signal);
+        // Retry one blob at a time, because parallel downloads can all time out on a slow link.
+        const turn = earlier;
+        const blob = this.ask(download).catch(async (err) => {
+          signal.throwIfAborted();
+          this.options.notice(err);
+          await turn;
+          return retry(download);
+        });
+        earlier = Promise.allSettled([turn, blob]).then(() => {});
+        return blob;
+      },
     };
   }
 

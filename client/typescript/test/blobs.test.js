@@ -48,6 +48,28 @@ test("follow never treats an unproven blob as empty", async () => {
   assert.equal(lies.length, 0);
 });
 
+test("follow finishes on a link that is too slow for parallel downloads", async () => {
+  let active = [];
+  let requests = 0;
+  const slowLink = (path) => path.includes("/blob/") ? new Promise((respond) => {
+    requests++;
+    const peers = active;
+    peers.push(path);
+    setImmediate(() => {
+      if (active === peers) active = [];
+      const fits = peers.length === 1 || requests > 20;
+      respond(fits ? new Response(fromBase64(chain.openings[path])) : error(504, "timeout"));
+    });
+  }) : undefined;
+  await check(clientFor(slowLink), 30, 30);
+  assert.ok(requests <= 4, `${requests} requests for two blobs`);
+});
+
+test("submitBlob sends nothing if it could not verify the result", async () => {
+  const nodes = clientFor(() => assert.fail("a request was sent"));
+  await assert.rejects(nodes.submitBlob({ epochBlocks: 0 }, 42, [bytes("spare")]), /epoch_blocks/);
+});
+
 test("submitBlob uses a reservation, and proves that its transactions are final", async () => {
   const sent = [];
   const author = (height, index) => (path, init) => {
