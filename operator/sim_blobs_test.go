@@ -12,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
@@ -31,9 +32,11 @@ type simBlobLog struct {
 	unreferenced []blob.Receipt
 }
 
-func (s *sim) acceptsBlobs() bool {
+// supports reports whether the chain's protocol has this kind of traffic.
+func (s *sim) supports(kind string) bool {
 	table, _ := s.simLedger.Committee(s.start.Params.EpochOf(s.height() - min(s.height(), 8))) // Nodes may lag.
-	return table.Protocol() >= blob.Protocol
+	return (kind != simBlobs || table.Protocol() >= blob.Protocol) &&
+		(kind != simFair || table.Protocol() >= fair.Protocol)
 }
 
 func (s *sim) newVerifier() *client.Verifier {
@@ -59,7 +62,7 @@ func (s *sim) followBlobs() {
 // submitBlob sends a free blob that begins with the given transaction. An idle and undisturbed node must accept it.
 func (s *sim) submitBlob(first *simTx) {
 	o, second := pickOne(s.random, s.operators...), s.newTx(simBlobs, first.Namespace, pickOne(s.random, 16, 60_000))
-	nodes, due, err := s.newClient(o.url()), s.acceptsBlobs(), error(nil)
+	nodes, due, err := s.newClient(o.url()), s.supports(simBlobs), error(nil)
 	s.withoutTurn(func() {
 		_, err = nodes.SubmitBlob(s.t.Context(), nil, first.Namespace, [][]byte{first.Data, second.Data})
 	})
@@ -83,7 +86,7 @@ func (s *sim) wasLoaded() bool {
 func (o *simOperator) sendBadBlobs(e simEvent) {
 	s := o.s
 	for end := time.Now().Add(time.Duration(e.For) * time.Second); time.Now().Before(end); s.sleep(time.Second) {
-		if p := o.serving(); p != nil && s.acceptsBlobs() {
+		if p := o.serving(); p != nil && s.supports(simBlobs) {
 			s.sendBadBlob(p, pickOne(s.random, simBadEncoding, simBadReference, simUnreferenced, simReplayed))
 		}
 	}

@@ -42,11 +42,9 @@ func (s *sim) startReservedTraffic() {
 	nodes, err := client.New([]string{"http://" + s.userAddress(1)}, client.WithReservation(b))
 	s.must(err)
 	s.spawn(func() {
-		for b.start(); !s.quiet; s.sleep(2 * time.Second) {
-			if s.active["flood"] == 0 {
-				s.sleepSeconds(s.random.IntN(6))
-			}
-			if b.submit(nodes); s.random.IntN(10) == 0 {
+		for b.start(); !s.quiet; b.pause(nodes) {
+			b.submit(nodes, pickOne(s.random, simReserved, simFair, simBlobs), 16+s.random.IntN(2000))
+			if s.random.IntN(10) == 0 {
 				s.counts["buyer restarts"]++
 				s.withoutTurn(b.stop)
 				b.start()
@@ -54,6 +52,15 @@ func (s *sim) startReservedTraffic() {
 			b.checkSpending()
 		}
 	})
+}
+
+// pause waits for a few seconds. During a flood it keeps submitting, because a few transactions could pass by chance.
+func (b *simBuyer) pause(nodes *client.Client) {
+	for range 8 + b.s.random.IntN(20) {
+		if b.s.sleep(time.Second / 4); b.s.active["flood"] > 0 {
+			b.submit(nodes, simReserved, 300)
+		}
+	}
 }
 
 func (b *simBuyer) start() {
@@ -90,12 +97,12 @@ func (b *simBuyer) Send(ctx context.Context, hash types.Hash, size int, request 
 }
 
 // submit sends an ordinary transaction, a fair one or a blob. It must succeed if a seller is undisturbed.
-func (b *simBuyer) submit(nodes *client.Client) {
-	s, kind := b.s, pickOne(b.s.random, simReserved, simFair, simBlobs)
-	if !s.hasTraffic(kind) || kind == simBlobs && !s.acceptsBlobs() {
+func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
+	s := b.s
+	if !s.hasTraffic(kind) || !s.supports(kind) {
 		kind = simReserved
 	}
-	tx, err := s.newTx(kind, simNamespaces[kind], 16+s.random.IntN(2000)), error(nil)
+	tx, err := s.newTx(kind, simNamespaces[kind], size), error(nil)
 	b.tx, tx.reserved = tx, kind != simBlobs
 	s.withoutTurn(func() {
 		switch kind {
