@@ -104,7 +104,7 @@ func newNetwork(w *workspace, cfg networkConfig) *network {
 	must(t, err)
 	if cfg.marketplace {
 		must(t, deploy.DeployerFor(n.l1.Client(), admin).Marketplace(ctx, n.deployment,
-			deploy.MarketplaceConfig{RoundSeconds: 4, PeriodRounds: 6, LeadRounds: 3}))
+			deploy.MarketplaceConfig{RoundSeconds: 4, PeriodRounds: 6, LeadRounds: 3, Padded: true}))
 	}
 	var registering errgroup.Group
 	for _, stake := range append(slices.Repeat([]int64{100_000}, max(cfg.voters, 1)),
