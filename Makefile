@@ -123,7 +123,8 @@ BLOBS ?= n=16,entry=16,readers=16,blobkB=13000 n=32,entry=32,readers=32,blobkB=2
 
 # Two cores can run this scenario in real time. Every second phase is compared, and the others warm up.
 TCP_BLOBS = entry=6,blobkB=1200,blob=200000,readers=0
-TCP ?= n=6,epoch=600,mbit=8,entry=2;for=5,kB=150;for=10,kB=150;for=5,$(TCP_BLOBS);for=15,$(TCP_BLOBS);for=15,kB=800,tx=16384;for=25,kB=800,tx=16384
+TCP_FULL = for=15,kB=800,tx=16384;for=25,kB=800,tx=16384
+TCP ?= n=6,epoch=600,mbit=8,entry=2;for=5,kB=150;for=10,kB=150;for=5,$(TCP_BLOBS);for=15,$(TCP_BLOBS);$(TCP_FULL)
 
 bench-tcp: build ## compare bench-wan with processes over real TCP (needs Linux, unshare, ip, tc and /dev/net/tun)
 	rm -f bin/simulated.json
