@@ -61,6 +61,10 @@ func (d *Disk) MoveBlobCursor(ctx context.Context, from, until types.Height, fou
 	d.cursor.Lock()
 	defer d.cursor.Unlock()
 	for _, b := range found {
+		// QueueBlob reads a stored blob, which a replayed reference must not cause.
+		if file, err := os.Stat(d.blobPath(b.ID())); err == nil && file.Size() > blobFileHeader {
+			continue
+		}
 		if err := d.QueueBlob(ctx, b); err != nil {
 			return err
 		}

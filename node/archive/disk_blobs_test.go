@@ -9,6 +9,17 @@ import (
 	"github.com/espresso-avs/espresso/core/blob"
 )
 
+// The stored file is damaged, so reading it would queue the blob again.
+func TestMoveBlobCursorDoesNotReadTheBlobOfAReplayedReference(t *testing.T) {
+	d, ctx, b := &Disk{blobDir: t.TempDir()}, t.Context(), QueuedBlob{Height: 4}
+	err := errors.Join(d.PutBlob(ctx, b.ID(), []byte("a")), os.WriteFile(d.blobPath(b.ID()), []byte("damaged"), 0o600),
+		d.MoveBlobCursor(ctx, 0, 5, []QueuedBlob{b}))
+	queued, queuedErr := d.IsBlobQueued(ctx, b.ID())
+	if err := errors.Join(err, queuedErr); err != nil || queued {
+		t.Errorf("the blob is queued: %t: %v", queued, err)
+	}
+}
+
 // FuzzBlobFiles reads the input as a queue entry, both as a whole file and as the content under a valid checksum.
 func FuzzBlobFiles(f *testing.F) {
 	f.Add(bytes.Repeat([]byte{7}, blob.ReceiptSize+12), true)
