@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
@@ -24,6 +25,10 @@ import (
 const (
 	parallelBlobs  = 8
 	maxBlobBackoff = 10 * pollInterval
+	// If a download fails after more than slowFailure, an operator may still be collecting the shares. It only caches
+	// the result briefly, so the download is repeated at once, for up to slowRetrieval.
+	slowFailure   = 5 * time.Second
+	slowRetrieval = 5 * time.Minute
 )
 
 // blobArchiver stores the blobs that the archive's blocks refer to. It runs behind the follower, so that a missing blob
@@ -32,6 +37,7 @@ type blobArchiver struct {
 	view     *view
 	store    archive.Blobs
 	log      zerolog.Logger
+	now      func() time.Time
 	fetching sync.Map      // has the blob.ID of each download in progress
 	next     atomic.Uint64 // the first height that has not been searched for references
 	// searchProblem and fetchProblem are nil until the first attempt has ended, and empty after a success.
@@ -122,14 +128,14 @@ func (a *blobArchiver) retryQueued(ctx context.Context, v *client.Verifier) erro
 	for retry := backoff.New(pollInterval/2, maxBlobBackoff); ; {
 		failed := false
 		err := a.store.EachQueuedBlob(ctx, func(b archive.QueuedBlob) {
-			if !a.claim(b) {
-				return
-			}
-			if err := a.fetch(ctx, v, b); err != nil && !failed {
+			a.fetchAgain(ctx, v, b, func(err error) {
+				if failed {
+					return
+				}
 				failed = true
 				a.report(ctx, &a.fetchProblem, err, fmt.Sprintf("a blob at height %d is missing, and the log has the "+
 					"error; if it is pruned, add a node that keeps it to operators, or set keep.gaps", b.Height))
-			}
+			})
 		})
 		if err != nil {
 			a.report(ctx, &a.fetchProblem, err, "the queue of blobs cannot be read; the log has the error")
@@ -139,6 +145,22 @@ func (a *blobArchiver) retryQueued(ctx context.Context, v *client.Verifier) erro
 		}
 		if err := retry.Wait(ctx); err != nil {
 			return err
+		}
+	}
+}
+
+// fetchAgain retries a queued blob, unless it has a download in progress. It calls onFailure after each failed attempt.
+func (a *blobArchiver) fetchAgain(ctx context.Context, v *client.Verifier, b archive.QueuedBlob,
+	onFailure func(error)) {
+	for end := a.now().Add(slowRetrieval); a.now().Before(end) && a.claim(b); {
+		began := a.now()
+		err := a.fetch(ctx, v, b)
+		if err == nil {
+			return
+		}
+		onFailure(err)
+		if a.now().Sub(began) <= slowFailure {
+			return
 		}
 	}
 }

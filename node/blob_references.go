@@ -20,6 +20,19 @@ func (k Keep) has(ns types.NamespaceID) bool {
 	return len(k.Namespaces) == 0 || slices.Contains(k.Namespaces, ns)
 }
 
+// withBlobHistory also selects the earlier payloads that a reader of blobs searches for repeated references. Without
+// them, the first selected blobs could not be read once the operators have pruned those payloads.
+func (k Keep) withBlobHistory() Keep {
+	const history = blob.Window - 1
+	if k.Blobs && k.From > 0 {
+		k.From -= min(history, k.From-1)
+	}
+	if k.Blobs && k.Blocks > 0 {
+		k.Blocks = max(k.Blocks, k.Blocks+history) // The sum can overflow.
+	}
+	return k
+}
+
 // blobsAt returns the valid references among the selected transactions of a stored block. The error wraps api.ErrPruned
 // if the node does not have the block's data.
 func (v *view) blobsAt(ctx context.Context, h types.Height,

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -149,6 +150,56 @@ func TestFullNodeArchivesABlobOfTheEpochBeforeItsCheckpoint(t *testing.T) {
 		status, _ := get(url + blobPath(h))
 		return status == http.StatusOK
 	})
+}
+
+// The reference is also valid in the previous epoch, so its reader searches blocks that keep does not select.
+func TestFullNodeRetainsTheBlocksThatAReaderOfItsFirstBlobNeeds(t *testing.T) {
+	t.Parallel()
+	o := blobchaintest.New(t, 3*epochBlocks)
+	earlier := o.Order([]byte("earlier"))
+	h, c, cfg := o.Order(o.Reference(earlier, "hello")), o.Chain, node.DefaultConfig()
+	for _, keep := range []node.Keep{{Blobs: true, From: h}, {Blobs: true, Blocks: uint64(o.Tip()-h) + 1}} {
+		cfg.Operators, cfg.Keep = []string{o.Serve(o)}, keep
+		url, _ := startWith(t, cfg, node.Trust{Domain: c.Domain, Params: c.Epochs, Table: c.Table(0),
+			Checkpoint: anchorAt(c, h)}, disk(t))
+		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		v := client.Trust(c.Domain, c.Epochs, c.Table(0))
+		err := await(t, url, o.Tip()).FollowBlobs(ctx, v, h, 42, func(b *client.Namespace) error {
+			if len(b.Transactions) != 1 || string(b.Transactions[0].Data) != "hello" {
+				return fmt.Errorf("got %v", b.Transactions)
+			}
+			return errReached
+		})
+		if cancel(); !errors.Is(err, errReached) {
+			t.Fatalf("%+v: %v", keep, err)
+		}
+	}
+}
+
+// The operator needs the time of four requests to retrieve a blob, and only caches the last one.
+func TestFullNodeArchivesABacklogFromASlowOperator(t *testing.T) {
+	t.Parallel()
+	o := blobchaintest.New(t, 1)
+	h := o.Order(o.Reference(1, "first"), o.Reference(1, "second"))
+	var mu sync.Mutex // guards the next three variables
+	var r *running
+	retrieving, requests := "", 0
+	from := o.ServeFaulty(func(_ types.Height, opening []byte) ([]byte, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if string(opening) != retrieving {
+			retrieving, requests = string(opening), 0
+		}
+		if requests++; requests > 4 {
+			return opening, nil
+		}
+		r.ahead.Add(int64(10 * time.Second))
+		return nil, api.ErrUnavailable
+	})
+	mu.Lock()
+	r = run(t, o.Chain, openDisk(t, t.TempDir()), node.Keep{Blobs: true}, from)
+	mu.Unlock()
+	r.awaitStatus(t, blobPath(h), http.StatusOK, "first")
 }
 
 func TestFullNodeForwardsBlobs(t *testing.T) {

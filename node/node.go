@@ -65,6 +65,8 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		return nil, errors.New("no node URL was given")
 	}
 	tables := newStakeTables(deps.Trust, deps.Archive)
+	selected := cfg.Keep
+	cfg.Keep = selected.withBlobHistory()
 	f := &follower{archive: deps.Archive, blockVerifier: client.NewFollower(tables.chain), domain: deps.Trust.Domain,
 		params: deps.Trust.Params, keep: cfg.Keep, log: deps.Log, now: deps.Now, updated: make(chan struct{}, 1),
 		prunedRetry: backoff.New(pollInterval/10, maxBackoff)}
@@ -76,7 +78,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		}
 		f.sources = append(f.sources, s)
 	}
-	f.view = &view{archive: deps.Archive, keep: cfg.Keep, tables: tables, relay: newRelay(), proofs: newProver(),
+	f.view = &view{archive: deps.Archive, keep: selected, tables: tables, relay: newRelay(), proofs: newProver(),
 		network: f.network, pruneStall: &f.pruneStall, verified: newVerifiedSet(),
 		blocks: lru.NewCache[types.Height, *types.Block](recentBlocks), changed: make(chan struct{}),
 		identity: api.Status{Name: cfg.Name, Version: deps.Version, Domain: deps.Trust.Domain,
@@ -88,7 +90,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		if !ok {
 			return nil, errors.New("keep.blobs: this kind of archive cannot store blobs")
 		}
-		f.view.blobs = &blobArchiver{view: f.view, store: store, log: deps.Log}
+		f.view.blobs = &blobArchiver{view: f.view, store: store, log: deps.Log, now: deps.Now}
 	}
 	f.view.dealings = newDealings(f.view)
 	f.view.progress = health.NewProgress(deps.Now)
