@@ -4,6 +4,7 @@ import { BlobReader, verifyReference, type BlobSource, type BlockPart, type Vali
 import { separatorOf } from "./block.js";
 import { fromTagged, parseJSON, tagged, toBase64, type Integer } from "./bytes.js";
 import { Decrypter, type DecryptedNamespace } from "./decrypter.js";
+import { chargedSize, isFair, type Lookup } from "./delivery.js";
 import { checkPayload, maxEncoded, TooLargeError } from "./encoding.js";
 import { encrypt, isCiphertext, type EncryptionKey, type Scope } from "./encrypted.js";
 import { fetchEncryptionKey, finalHeader, firstKeyEpoch, NoEncryptionKeyError } from "./encryptionkey.js";
@@ -94,7 +95,7 @@ export class Client {
   async submit(namespace: Integer | bigint, data: Uint8Array): Promise<string> {
     const name = transactionName(namespace, data);
     const body = `{"namespace": ${BigInt(namespace)}, "payload": "${toBase64(data)}"}`;
-    await this.askReserved(fromTagged("TX", name), data.length, async (url, headers) => {
+    const request: ReservedRequest<void> = async (url, headers) => {
       try {
         await this.do(url, "/v0/submit/submit", {
           method: "POST",
@@ -104,7 +105,12 @@ export class Client {
       } catch (err) {
         if (!(err instanceof NodeError) || !["tx_duplicate", "tx_decided"].includes(err.reason)) throw err;
       }
-    });
+    };
+    const dropped = (seller: string) => {
+      if (this.urls[this.prefer] === seller) this.prefer = (this.prefer + 1) % this.urls.length; // also for free data
+    };
+    const lookup = isFair(data) ? undefined : { name, nodes: this.urls, dropped };
+    await this.askReserved(fromTagged("TX", name), chargedSize(data), request, lookup);
     return name;
   }
 
@@ -393,9 +399,9 @@ export class Client {
   }
 
   // Like `ask`, but first tries the operators of the reservation. The request carries `size` bytes with this hash.
-  private async askReserved<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>): Promise<T> {
+  private async askReserved<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>, lookup?: Lookup) {
     try {
-      if (this.options.reservation) return await this.options.reservation.send(hash, size, request);
+      if (this.options.reservation) return await this.options.reservation.send(hash, size, request, lookup);
     } catch (err) {
       this.options.notice(err);
     }

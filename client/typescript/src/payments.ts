@@ -2,43 +2,11 @@
 import { keccak } from "./block.js";
 import { toHex } from "./bytes.js";
 import { cost, type Account, type Holding, type Term } from "./reserved.js";
+import type { PaymentStore } from "./store.js";
 import type { Voucher } from "./types.js";
 
 /** How far a seller's clock may differ from this machine's. It could otherwise end each term early. */
 export const maxClockSkewMs = 60_000;
-
-/** Holds one text across restarts. `save` must only finish once the text is durable. One process may use a store. */
-export interface PaymentStore {
-  load(): Promise<string | null | undefined> | string | null | undefined;
-  save(text: string): Promise<void> | void;
-}
-
-/** Returns a store that replaces a file atomically. It needs Node.js. */
-export function fileStore(path: string): PaymentStore {
-  const builtin = (name: string) => import(/* webpackIgnore: true */ `node:${name}`);
-  const flush = async (name: string, text?: string) => {
-    const file = await (await builtin("fs/promises")).open(name, text ? "w" : "r", 0o600);
-    try {
-      if (text) await file.writeFile(text);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-  };
-  return {
-    async load() {
-      return (await builtin("fs/promises")).readFile(path, "utf8").catch((err: { code?: string }) => {
-        if (err.code !== "ENOENT") throw err;
-      });
-    },
-    async save(text) {
-      await flush(`${path}.tmp`, text);
-      await (await builtin("fs/promises")).rename(`${path}.tmp`, path);
-      // Windows cannot flush a directory.
-      if ((await builtin("os")).platform() !== "win32") await flush((await builtin("path")).dirname(path));
-    },
-  };
-}
 
 interface Payment extends Term {
   seller: string; // the hash of the URL, which may contain credentials
@@ -56,6 +24,14 @@ interface Ledger {
 const idOf = (url: string) => toHex(keccak(new TextEncoder().encode(url)).subarray(0, 8));
 const sum = (totals: Ledger["totals"]) => Object.values(totals).reduce((a, b) => a + b, 0);
 
+// Returns the stored ledger, or `known` if the store is empty.
+function parse(text: string | null | undefined, known: Ledger): Ledger {
+  const ledger: Ledger = typeof text === "string" ? JSON.parse(text) : known;
+  if (ledger.version !== 1 || ledger.scope !== known.scope || !Number.isSafeInteger(sum(ledger.totals)))
+    throw new Error("the payment store is damaged, or belongs to another account, network or version");
+  return ledger;
+}
+
 export class Payments {
   private queue: Promise<unknown> = Promise.resolve(); // Payments run one at a time, because they share the limit.
 
@@ -66,11 +42,7 @@ export class Payments {
   ) {}
 
   static async open(store: PaymentStore, limit: number, scope: string): Promise<Payments> {
-    const text = await store.load();
-    const ledger: Ledger = typeof text === "string" ? JSON.parse(text) : { version: 1, scope, totals: {}, terms: [] };
-    if (ledger.version !== 1 || ledger.scope !== scope || !Number.isSafeInteger(sum(ledger.totals)))
-      throw new Error("the payment store is damaged, or belongs to another account, network or version");
-    return new Payments(store, limit, ledger);
+    return new Payments(store, limit, parse(await store.load(), { version: 1, scope, totals: {}, terms: [] }));
   }
 
   get spent(): number {
@@ -84,21 +56,29 @@ export class Payments {
   /** Stores a payment for the term, and then signs its voucher. */
   pay(account: Account, url: string, h: Holding, term: Term): Promise<Voucher> {
     const result = this.queue.then(async () => {
-      const signed = this.ledger.totals[h.operator] ?? 0;
-      if (h.received > signed && !account.hasSigned(h))
-        throw new Error(`it reports a total of ${h.received} gwei without a voucher for it`);
-      const terms = this.withTerm(idOf(url), h, term);
       const total = h.received + cost(h, term);
-      const totals = { ...this.ledger.totals, [h.operator]: Math.max(signed, total) };
-      if (total > signed && sum(totals) > this.limit)
-        throw new Error(`the spending limit is reached: the payments would total ${sum(totals)} gwei; raise limitGwei`);
-      const next = { ...this.ledger, totals, terms };
-      await this.store.save(JSON.stringify(next));
+      let next: Ledger | undefined;
+      await this.store.update((text) => {
+        this.ledger = parse(text, this.ledger); // Another process may have paid.
+        next = { ...this.ledger, totals: this.withTotal(account, h, total), terms: this.withTerm(idOf(url), h, term) };
+        return JSON.stringify(next);
+      });
+      if (!next) throw new Error("the payment store did not apply the update");
       this.ledger = next;
       return account.voucher(h, total);
     });
     this.queue = result.catch(() => {});
     return result;
+  }
+
+  private withTotal(account: Account, h: Holding, total: number): Ledger["totals"] {
+    const signed = this.ledger.totals[h.operator] ?? 0;
+    if (h.received > signed && !account.hasSigned(h))
+      throw new Error(`it reports a total of ${h.received} gwei without a voucher for it`);
+    const totals = { ...this.ledger.totals, [h.operator]: Math.max(signed, total) };
+    if (total > signed && sum(totals) > this.limit)
+      throw new Error(`the spending limit is reached: the payments would total ${sum(totals)} gwei; raise limitGwei`);
+    return totals;
   }
 
   // The new voucher replaces those that have not arrived, because vouchers are running totals.

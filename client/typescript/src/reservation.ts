@@ -2,11 +2,13 @@
 import { randomBytes } from "@noble/hashes/utils";
 import { toHex } from "./bytes.js";
 import { NodeError, pause, requestJSON } from "./client.js";
+import { Delivery, deliveryMs, newestBlockTime, type Get, type Lookup } from "./delivery.js";
 import type { Deployment } from "./ethereum.js";
 import { nodeBase, redact } from "./http.js";
-import { maxClockSkewMs, Payments, type PaymentStore } from "./payments.js";
+import { maxClockSkewMs, Payments } from "./payments.js";
 import { Account, address, cost, heldAt, parseHolding, type Holding, type Term } from "./reserved.js";
-import type { Header, Voucher } from "./types.js";
+import type { PaymentStore } from "./store.js";
+import type { Voucher } from "./types.js";
 
 export interface ReservationSettings {
   operators: string[]; // the APIs of the sellers
@@ -23,7 +25,7 @@ export interface ReservationSettings {
 export interface ReservationStatus {
   url: string; // without credentials
   kbPerSecond: number; // the rate that can be used now
-  active: boolean; // whether that is at least the configured rate
+  active: boolean; // whether that is at least the configured rate, and the seller delivers data
   error?: unknown; // why the reservation is not active, or could not be renewed
 }
 
@@ -45,8 +47,11 @@ class Seller {
   private skew = 0; // the seller's clock minus this machine's
   private secret?: Uint8Array;
   private refreshing?: Promise<void>;
-  private error: unknown = new Error("it has not responded yet");
-  drained = 0; // when the data that was sent so far will have passed at the reserved rate
+  error: unknown = new Error("it has not responded yet"); // the result of the last refresh
+  readonly delivery = new Delivery();
+  private readonly unconfirmed = new Delivery(); // counts each payment as a failure until the rate is provided
+  private paidOn = ""; // the payee of the last voucher, and the total to which it added
+  private drained = 0; // when the data that was sent so far will have passed at the reserved rate
   suspect = false; // whether a submission has failed since the last poll
 
   constructor(
@@ -61,7 +66,22 @@ class Seller {
     return h && this.secret ? Math.min(h.rate, heldAt(h, Date.now() + this.skew)) : 0;
   }
 
+  get exhausted(): boolean {
+    return this.drained - Date.now() >= burstMs;
+  }
+
+  private takesMs(size: number): number {
+    return (size + overheadBytes) / Math.max(this.rate, 1);
+  }
+
+  /** Whether a submission is safely within the rate, and within the rest of a term that is being renewed. */
+  owes(size: number): boolean {
+    return !this.error && !this.exhausted && this.takesMs(size) <= (this.settings.termSeconds * 1000) / 4;
+  }
+
   status(): ReservationStatus {
+    const undelivered = this.delivery.standing.error;
+    if (undelivered) return { url: redact(this.url), kbPerSecond: 0, active: false, error: this.error ?? undelivered };
     const active = this.rate >= this.settings.kbPerSecond;
     const error = this.error ?? (active ? undefined : new Error(`it only provides ${this.rate} kB/s`));
     return { url: redact(this.url), kbPerSecond: this.rate, active, error };
@@ -70,23 +90,30 @@ class Seller {
   refresh(): Promise<void> {
     this.suspect = false;
     return (this.refreshing ??= this.poll()
-      .then((h) => this.renew(h))
+      .then((h) => this.renew(h).finally(() => this.lookUp()))
       .catch((err: unknown) => err)
       .then((err) => void ([this.error, this.refreshing] = [err, undefined])));
   }
 
+  private lookUp(): Promise<void> {
+    const { fetch, operators, termSeconds } = this.settings;
+    const timeoutMs = Math.min(pollMs, termSeconds * 100); // The lookup must not delay the next renewal.
+    return this.delivery.lookUp((url, path) => requestJSON({ fetch, timeoutMs }, url, path), this.url, operators);
+  }
+
   private async poll(): Promise<Holding> {
     try {
-      const newest = await this.call<number>("/v0/status/block-height")
-        .then((height) => this.call<Header>(`/v0/availability/header/${Number(height)}`))
-        .then((header) => Number(header.fields.timestamp_millis))
-        .catch(() => Infinity); // A proxy may serve nothing but reservations and submissions.
+      const get: Get = (_, path) => this.call(path);
+      // A proxy may serve nothing but reservations and submissions.
+      const newest = await newestBlockTime(get, this.url).catch(() => Infinity);
       const h = await this.request(`${route}/${this.account.address}`);
       if (h.millis - newest > staleMs) throw new Error("it has no block of the last 30 seconds");
       return h;
     } catch (err) {
       // An overloaded seller may still accept submissions.
       if (!(err instanceof NodeError && [429, 503].includes(err.status))) this.holding = undefined;
+      if (err instanceof NodeError && err.status === 404)
+        throw new Error("it sells no reservations; use the URL of an operator that does, not of a full node");
       throw err;
     }
   }
@@ -106,6 +133,7 @@ class Seller {
     const skew = h.millis - Date.now();
     if (Math.abs(skew) > maxClockSkewMs) throw new Error("its clock differs from this machine's by more than a minute");
     [this.holding, this.skew, this.secret] = [h, skew, h.secret ?? this.secret];
+    if (this.rate >= this.settings.kbPerSecond) this.unconfirmed.succeeded(true);
     return h;
   }
 
@@ -113,7 +141,7 @@ class Seller {
     const { kbPerSecond: rate, termSeconds } = this.settings;
     const due = h.millis + (termSeconds * 1000) / 2;
     try {
-      if (heldAt(h, due) >= rate) return;
+      if (heldAt(h, due) >= rate || this.delivery.standing.unpaid) return;
       // A retry keeps the end of the last attempt, because that request may still arrive.
       const last = this.payments?.lastUntil(this.url) ?? 0;
       const term = { rate, until: last * 1000 > due ? last : Math.floor(h.millis / 1000) + termSeconds };
@@ -132,7 +160,12 @@ class Seller {
       throw new Error(`its price of ${h.price} gwei per MB is above maxPricePerMBGwei`);
     if (h.contract !== address(this.settings.deployment.vouchers!))
       throw new Error("it does not accept vouchers of the deployment's contract");
-    return this.payments.pay(this.account, this.url, h, term);
+    const base = `${h.operator} ${h.received}`; // A voucher with the same base only replaces the last one.
+    if (base !== this.paidOn && this.unconfirmed.standing.unpaid) throw this.unconfirmed.standing.error;
+    const voucher = await this.payments.pay(this.account, this.url, h, term);
+    if (base !== this.paidOn) this.unconfirmed.failed(new Error("it did not provide the rate that it was paid for"));
+    this.paidOn = base;
+    return voucher;
   }
 
   // The number of the attempt makes a header differ from one that was signed in the same millisecond.
@@ -141,9 +174,22 @@ class Seller {
     return this.account.header(this.holding, this.secret, hash, Date.now() + this.skew + attempt);
   }
 
-  async send<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>): Promise<T> {
-    const backlog = Math.max(this.drained - Date.now(), 0);
-    if (backlog < 2 * burstMs) this.drained = Date.now() + backlog + (size + overheadBytes) / Math.max(this.rate, 1);
+  /** Sends data, and records the outcome in `delivery`. */
+  async submit<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>, lookup?: Lookup): Promise<T> {
+    const [owed, takes, backlog] = [this.owes(size), this.takesMs(size), Math.max(this.drained - Date.now(), 0)];
+    if (backlog < 2 * burstMs) this.drained = Date.now() + backlog + takes;
+    try {
+      const out = await this.send(hash, request);
+      this.delivery.succeeded(false);
+      if (owed && lookup) this.delivery.sample ??= { ...lookup, due: Date.now() + deliveryMs + takes };
+      return out;
+    } catch (err) {
+      if (owed && !(err instanceof NodeError && err.status === 413)) this.delivery.failed(err);
+      throw err;
+    }
+  }
+
+  private async send<T>(hash: Uint8Array, request: ReservedRequest<T>): Promise<T> {
     for (let attempt = 0; ; attempt++) {
       try {
         return await request(this.url, this.header(hash, attempt));
@@ -221,7 +267,7 @@ export class Reservation {
     const renew = async (s: Seller) => {
       for (let failures = 0; !signal?.aborted; ) {
         await s.refresh();
-        failures = s.status().error ? failures + 1 : 0;
+        failures = s.error ? failures + 1 : 0;
         let wait = Math.min(this.intervalMs, failures ? retryMs * 2 ** failures : Infinity);
         do await pause(retryMs);
         while ((wait -= retryMs) > 0 && !s.suspect && !signal?.aborted);
@@ -234,13 +280,12 @@ export class Reservation {
    * Calls `request` for one seller after another until it succeeds. It stays with one seller, unless that one fails,
    * its rate is used up, or the same data is submitted again.
    */
-  async send<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>): Promise<T> {
+  async send<T>(hash: Uint8Array, size: number, request: ReservedRequest<T>, lookup?: Lookup): Promise<T> {
     const name = toHex(hash);
-    const later = (s: Seller) => Number(s === this.sentTo.get(name) || s.drained - Date.now() >= burstMs);
     let failure: unknown = new Error("no operator provides the reservation", { cause: this.status()[0]?.error });
-    for (const seller of this.order.filter((s) => s.rate > 0).sort((a, b) => later(a) - later(b))) {
+    for (const seller of this.candidates(name, size)) {
       try {
-        const out = await seller.send(hash, size, request);
+        const out = await seller.submit(hash, size, request, lookup);
         if (this.sentTo.set(name, seller).size > rememberedHashes) this.sentTo.delete(this.sentTo.keys().next().value!);
         return out;
       } catch (err) {
@@ -249,5 +294,15 @@ export class Reservation {
       }
     }
     throw failure;
+  }
+
+  // A seller that has failed goes first once after each backoff, because it would otherwise never be tested again.
+  private candidates(name: string, size: number): Seller[] {
+    const failing = (s: Seller) => Number(s.delivery.standing.failing);
+    const onTrial = (s: Seller) => s.delivery.standing.trialDue && s.owes(size);
+    const rank = (s: Seller) => (onTrial(s) ? -1 : 2 * failing(s) + Number(s === this.sentTo.get(name) || s.exhausted));
+    this.order = [...this.order].sort((a, b) => failing(a) - failing(b));
+    const usable = this.order.filter((s) => s.rate > 0 && (onTrial(s) || !s.delivery.standing.unusable));
+    return usable.sort((a, b) => rank(a) - rank(b));
   }
 }
