@@ -118,7 +118,7 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 	}
 	want := tx.Hash()
 	var got schema.TxHash
-	err = c.tryReserved(ctx, want, len(data), func(ctx context.Context, base nodeURL, header http.Header) error {
+	err = c.tryTransaction(ctx, want, data, func(ctx context.Context, base nodeURL, header http.Header) error {
 		ctx, cancel := context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 		got = schema.TxHash{}

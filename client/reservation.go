@@ -5,13 +5,15 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/encrypted"
+	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // Reservation is a rate that operators have reserved for one account. Package client/reservation implements it.
 type Reservation interface {
-	// Send calls request for one of those operators after another, until a call succeeds. The request carries size
-	// bytes of data with the given hash.
+	// Send calls request for one of those operators after another, until a call succeeds. The request carries data
+	// with the given hash, which counts as size bytes.
 	Send(ctx context.Context, hash types.Hash, size int, request ReservedRequest) error
 }
 
@@ -24,6 +26,30 @@ func WithReservation(r Reservation) Option { return func(c *Client) { c.reservat
 
 // submission sends data to one node. The header is nil for free data.
 type submission func(ctx context.Context, base nodeURL, header http.Header) error
+
+// fairListBytes estimates what operators charge for the list around a fair submission.
+const fairListBytes = 2 << 10
+
+// tryTransaction is like tryReserved. It adds the surcharges for encryption and fair ordering, and lets the reservation
+// check that the transaction becomes final.
+func (c *Client) tryTransaction(ctx context.Context, hash types.Hash, data []byte, submit submission) error {
+	size, reserved := len(data), false
+	inner, isFair := fair.CutSubmission(data)
+	if isFair {
+		data, size = inner, 2*(len(inner)+fairListBytes)
+	}
+	if encrypted.IsCiphertext(data) {
+		size += 2 * encrypted.MinKeysBytes
+	}
+	err := c.tryReserved(ctx, hash, size, func(ctx context.Context, base nodeURL, header http.Header) error {
+		reserved = header != nil
+		return submit(ctx, base, header)
+	})
+	if w, ok := c.reservation.(DeliveryWatcher); ok && err == nil && reserved && !isFair {
+		w.Watch(hash, c.deliveryCheck(hash))
+	}
+	return err
+}
 
 // tryReserved is like tryCurrent, but first tries the operators of the reservation, if the client has one.
 func (c *Client) tryReserved(ctx context.Context, hash types.Hash, size int, submit submission) error {

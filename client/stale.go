@@ -68,16 +68,21 @@ func (c *Client) isStale(ctx context.Context, base nodeURL) (bool, error) {
 	if last, ok := cached.(verdict); ok && time.Since(last.at) < verdictLife {
 		return last.stale, nil
 	}
+	newest, err := c.newestBlockTime(ctx, base)
+	if errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
+		return false, err
+	}
+	stale := err == nil && time.Since(newest) > staleAge
+	c.verdicts.Store(base, verdict{stale, time.Now()})
+	return stale, nil
+}
+
+func (c *Client) newestBlockTime(ctx context.Context, base nodeURL) (time.Time, error) {
 	var height uint64
 	var header schema.Header
 	err := c.do(ctx, http.MethodGet, base, "/v0/status/block-height", nil, &height)
 	if err == nil {
 		err = c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/header/%d", height), nil, &header)
 	}
-	if errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
-		return false, err
-	}
-	stale := err == nil && time.Since(time.UnixMilli(int64(header.Fields.TimestampMillis))) > staleAge
-	c.verdicts.Store(base, verdict{stale, time.Now()})
-	return stale, nil
+	return time.UnixMilli(int64(header.Fields.TimestampMillis)), err
 }

@@ -13,7 +13,7 @@ reservation:
   operators: [http://127.0.0.1:8770, http://127.0.0.1:8771] # The APIs of the operators to buy from.
   kb_per_second: 20 # The rate to hold at each of those operators.
   term: 10m # How far ahead the rate is paid, from 10s to 1h. It is renewed when half of that is left.
-  keystore: keys/builder.json # The keystore of the account that pays, and that signs the submissions.
-  password_file: keys/builder.password # The file with the keystore's password.
+  keystore: keys/reservation.json # The keystore of the account that pays, and that signs the submissions.
+  password_file: keys/reservation.password # The file with the keystore's password.
   max_price_per_mb_gwei: 1000 # The highest price to accept. `espresso client offers` shows the prices.
   limit_gwei: 100000000 # The most to ever pay all operators together. With 0, only free rates are used.

@@ -44,6 +44,7 @@ type submitter struct {
 	pool      *txpool.TxPool
 	chain     *core.BlockChain
 	publish   func(context.Context, []byte) error // submits a batch to the sequencer
+	overdue   func(submitted time.Time)           // is called before a resubmission
 	namespace types.NamespaceID
 	key       *ecdsa.PrivateKey // signs batches; nil if the genesis lets anyone submit them
 	gateway   *ethclient.Client // a node that may submit batches; nil if this node submits directly
@@ -63,6 +64,7 @@ func (n *Node) newSubmitter() *submitter {
 		pool:      n.chain.TxPool(),
 		chain:     n.chain.BlockChain(),
 		publish:   n.protectedSubmit(),
+		overdue:   n.from.Nodes.ReportOverdue,
 		namespace: terms.Namespace,
 		key:       n.from.Key,
 		gateway:   n.from.Gateway,
@@ -178,6 +180,7 @@ func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 			if submitted && !alone {
 				// Treat the current batch as full, so that this account's resubmitted transactions start a new one.
 				alone, size = true, batchBytes
+				s.overdue(due.Add(-resubmitAfter))
 			}
 			tx := lazy.Resolve()
 			if tx == nil {

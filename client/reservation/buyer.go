@@ -52,9 +52,12 @@ type Buyer struct {
 	payer   *vouchers.Payer // nil if nothing may be spent
 	sellers []*seller
 	group   *failover.Group[*seller]
-	sentTo  *lru.Cache[types.Hash, *seller]
+	sentTo  *lru.Cache[types.Hash, receipt]
 
 	sent, unsent atomic.Uint64
+
+	mu       sync.Mutex // Guards switched.
+	switched time.Time  // When ReportOverdue last changed the order of the sellers.
 }
 
 // Open returns a Buyer, and makes no request. It fails if another Buyer uses cfg.Dir. Call Run or Refresh next.
@@ -65,7 +68,7 @@ func Open(cfg Config) (_ *Buyer, err error) {
 	if cfg.Account == nil {
 		return nil, errors.New("a reservation needs an account")
 	}
-	b := &Buyer{cfg: cfg, sentTo: lru.NewCache[types.Hash, *seller](rememberedHashes)}
+	b := &Buyer{cfg: cfg, sentTo: lru.NewCache[types.Hash, receipt](rememberedHashes)}
 	if b.payer, err = openPayer(&cfg); err != nil {
 		return nil, err
 	}
@@ -114,7 +117,7 @@ func (b *Buyer) Run(ctx context.Context) error {
 	b.forEach(func(s *seller) {
 		for retry := backoff.New(retryInterval, interval); ; {
 			wait := interval
-			if s.refresh(ctx); s.status().Err == nil {
+			if s.refresh(ctx); s.refreshed() {
 				retry.Reset()
 			} else {
 				wait = retry.Next()
@@ -146,7 +149,7 @@ func (b *Buyer) forEach(f func(*seller)) {
 type Status struct {
 	URL         string // It has no credentials.
 	KBPerSecond uint64 // The rate that can be used now.
-	Active      bool   // Whether that is at least the configured rate.
+	Active      bool   // Whether that is at least the configured rate, and the seller delivers data.
 	Err         error  // Why the reservation is not active, or could not be renewed.
 }
 

@@ -177,7 +177,7 @@ func TestClientChoosesAmongSellersAndFallsBackToFreeData(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 			defer cancel()
 			m.submitted = nil
-			if err := m.client(b).SubmitFair(ctx, 42, []byte(data)); err != nil || m.submitted[0] != host {
+			if _, err := m.client(b).Submit(ctx, 42, []byte(data)); err != nil || m.submitted[0] != host {
 				t.Errorf("%.30s: went to %v, want %s: %v", data, m.submitted, host, err)
 			}
 		}

@@ -1,6 +1,7 @@
 package reservation_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -39,17 +40,21 @@ type seller struct {
 	offline, hangs, losesRequests, losesResponses bool
 	blockAge                                      time.Duration
 	lie                                           func(*schema.Reservation) // changes the response to a poll
+
+	rejects, drops bool
+	reports        string // the state that it reports for every transaction
 }
 
 // market is a transport to the sellers a and b, and to the node free.
 type market struct {
-	t    *testing.T
-	cfg  reservation.Config
-	a, b *seller
+	t          *testing.T
+	cfg        reservation.Config
+	a, b, free *seller
 
 	mu        sync.Mutex
 	vouchers  map[types.Address]uint64 // the highest total that has left the buyer, by payee
 	headers   map[reserved.Header]bool
+	final     map[string]bool
 	submitted []string // the hosts that accepted submissions
 }
 
@@ -66,7 +71,7 @@ func inMarket(t *testing.T, test func(*testing.T, *market)) {
 			Dir:      t.TempDir(),
 			HTTP:     &http.Client{Transport: m},
 		}
-		m.a, m.b = new(seller), new(seller)
+		m.a, m.b, m.free, m.final = new(seller), new(seller), new(seller), map[string]bool{}
 		for i, s := range []*seller{m.a, m.b} {
 			s.Offer = schema.ReservationOffer{ChainID: 1, AVS: m.cfg.Domain.AVS, Operator: types.Address{3, byte(i)},
 				Vouchers: m.cfg.Vouchers, PricePerMBGwei: price, UnsoldKBPerSecond: 100}
@@ -116,7 +121,7 @@ func (m *market) paid() (sum uint64) {
 }
 
 func (m *market) RoundTrip(r *http.Request) (*http.Response, error) {
-	s := map[string]*seller{"a": m.a, "b": m.b, "free": {}}[r.URL.Host]
+	s := map[string]*seller{"a": m.a, "b": m.b, "free": m.free}[r.URL.Host]
 	if s.hangs {
 		<-r.Context().Done()
 		return nil, r.Context().Err()
@@ -145,6 +150,12 @@ func (m *market) serve(s *seller, r *http.Request) any {
 		h.Version.Version.Major = 1
 		h.Fields.TimestampMillis = uint64(time.Now().Add(-s.blockAge).UnixMilli())
 		return h
+	case strings.Contains(path, "/transaction/"):
+		state := schema.StateUnknown
+		if m.final[strings.TrimPrefix(path, "/v0/explorer/transaction/")] {
+			state = schema.StateDecided
+		}
+		return schema.TransactionState{State: cmp.Or(s.reports, state)}
 	case strings.HasSuffix(path, "/submit"):
 		return m.submit(s, r)
 	case r.Method == http.MethodPost:
@@ -200,12 +211,15 @@ func (m *market) submit(s *seller, r *http.Request) any {
 	hash := payload.Transaction{Namespace: types.NamespaceID(tx.Namespace), Data: tx.Payload}.Hash()
 	h, err := reserved.ParseHeader(r.Header.Get(reserved.HeaderName))
 	switch {
-	case r.URL.Host == "free" && err != nil:
+	case s.rejects:
+		return schema.Error{Reason: schema.ReasonUnavailable}
+	case (s == m.free || s.drops) && err != nil:
 	case h.Hash != hash || !h.HasTag(s.secret) || reserved.SellerOf(&s.Offer).VerifyHeader(h) != nil:
 		return schema.Error{Reason: schema.ReasonReservationInvalid}
 	case m.headers[h]:
 		return schema.Error{Reason: schema.ReasonReservationReplayed}
 	}
 	m.headers[h], m.submitted = true, append(m.submitted, r.URL.Host)
+	m.final[schema.TxHash(hash).String()] = !s.drops
 	return schema.TxHash(hash)
 }

@@ -63,12 +63,21 @@ func (p *payments) lastUntil() uint64 {
 	return p.Terms[len(p.Terms)-1].Until
 }
 
+// isRetry reports whether the next voucher would replace the last one, instead of adding to it.
+func (p *payments) isRetry(r *schema.Reservation) bool {
+	return len(p.Terms) > 0 && p.Terms[len(p.Terms)-1].isMissingFrom(r)
+}
+
+func (e payment) isMissingFrom(r *schema.Reservation) bool {
+	return e.Operator == r.Offer.Operator && e.BaseGwei >= r.ReceivedGwei
+}
+
 // add stores a payment durably. It returns ErrAlreadyPaid if the cost includes time that an earlier payment covers.
 func (p *payments) add(r *schema.Reservation, term schema.ReservationTerm, cost uint64) error {
 	ended := uint64(time.Now().Add(-maxClockSkew).Unix())
 	// The new voucher replaces those that have not arrived, because vouchers are running totals.
 	kept := slices.DeleteFunc(slices.Clone(p.Terms), func(e payment) bool {
-		return e.Until < ended || e.Operator == r.Offer.Operator && e.BaseGwei >= r.ReceivedGwei
+		return e.Until < ended || e.isMissingFrom(r)
 	})
 	for _, e := range slices.Backward(kept) {
 		held := schema.Reservation{Offer: r.Offer, Terms: []schema.ReservationTerm{e.ReservationTerm}}

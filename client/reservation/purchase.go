@@ -52,7 +52,7 @@ func (s *Settings) dueTerm(r *schema.Reservation, lastUntil uint64) schema.Reser
 
 // renew buys the term that is due. Even if that fails, it fetches the secret for what the account already holds.
 func (s *seller) renew(ctx context.Context, r *schema.Reservation) (err error) {
-	if term := s.cfg.dueTerm(r, s.payments.lastUntil()); term.KBPerSecond > 0 {
+	if term := s.cfg.dueTerm(r, s.payments.lastUntil()); term.KBPerSecond > 0 && !s.delivery.standing().unpaid {
 		p := schema.ReservationPurchase{ReservationTerm: term}
 		if p.Voucher, err = s.pay(r, term); err == nil {
 			err = s.purchase(ctx, r, p)
@@ -81,8 +81,15 @@ func (s *seller) pay(r *schema.Reservation, term schema.ReservationTerm) (*schem
 	case r.Offer.Vouchers != s.cfg.Vouchers:
 		return nil, fmt.Errorf("it does not accept vouchers of the contract %s", s.cfg.Vouchers)
 	}
+	retry := s.payments.isRetry(r)
+	if standing := s.unconfirmed.standing(); standing.unpaid && !retry {
+		return nil, standing.err
+	}
 	if err := s.payments.add(r, term, cost); err != nil {
 		return nil, err
+	}
+	if !retry {
+		s.unconfirmed.failed(errNoRate)
 	}
 	has := vouchers.Received{TotalGwei: r.ReceivedGwei, Voucher: (*vouchers.Voucher)(r.Voucher)}
 	voucher, err := s.payer.PayWithin(s.cfg.LimitGwei, r.Offer.Operator, has, cost)

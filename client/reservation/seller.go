@@ -37,6 +37,10 @@ type seller struct {
 	url     string
 	suspect chan struct{} // Signals that a submission failed, so the seller should be polled.
 
+	delivery delivery
+	// unconfirmed counts each payment as a failure until the seller provides the rate.
+	unconfirmed delivery
+
 	turn     chan struct{} // Holds a token during a refresh, and guards the next two fields.
 	payments *payments     // nil if payer is nil
 	notified Status
@@ -74,7 +78,10 @@ func (s *seller) refresh(ctx context.Context) {
 	}
 	r, err := s.poll(ctx)
 	if err == nil {
-		err = s.renew(ctx, r)
+		if err = s.renew(ctx, r); s.rate() >= s.cfg.KBPerSecond {
+			s.unconfirmed.succeeded(true)
+		}
+		s.delivery.lookUp(ctx, min(pollInterval, s.cfg.term()/4))
 	}
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return
@@ -175,11 +182,21 @@ func (s *seller) rate() uint64 {
 	return min(r.KBPerSecond, heldAt(r, uint64(now.Unix())), reserved.MaxKBPerSecond)
 }
 
+// refreshed reports whether the last poll and its purchase have succeeded.
+func (s *seller) refreshed() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err == nil
+}
+
 func (s *seller) status() Status {
 	rate := s.rate()
 	s.mu.Lock()
 	err := s.err
 	s.mu.Unlock()
+	if undelivered := s.delivery.standing().err; undelivered != nil {
+		rate, err = 0, errors.Join(undelivered, err)
+	}
 	active := rate >= s.cfg.KBPerSecond
 	if !active && err == nil {
 		err = fmt.Errorf("it provides %d of %d kB/s", rate, s.cfg.KBPerSecond)

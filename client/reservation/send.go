@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
@@ -21,22 +22,17 @@ const (
 	signAttempts = 3
 )
 
+// receipt records which seller has accepted a submission.
+type receipt struct {
+	seller *seller
+	due    time.Time // When the data must be final. It is zero for data beyond the rate.
+}
+
 // Send implements client.Reservation. It stays with one seller, so that submissions keep their order. It uses the next
 // one if that seller fails, if its rate is used up, or if the same data is submitted again.
 func (b *Buyer) Send(ctx context.Context, hash types.Hash, size int, request client.ReservedRequest) error {
-	previous, _ := b.sentTo.Get(hash)
-	var ready, others []*failover.Member[*seller]
-	for _, m := range b.group.Ordered() {
-		switch s := m.Endpoint; {
-		case s.rate() == 0:
-		case s == previous || s.exhausted():
-			others = append(others, m)
-		default:
-			ready = append(ready, m)
-		}
-	}
-	send := func(ctx context.Context, s *seller) (*seller, error) { return s, s.send(ctx, hash, size, request) }
-	used, err := failover.FirstOf(ctx, b.group, append(ready, others...), send)
+	send := func(ctx context.Context, s *seller) (receipt, error) { return s.submit(ctx, hash, size, request) }
+	used, err := failover.FirstOf(ctx, b.group, b.candidates(hash, size), send)
 	if errors.Is(err, failover.ErrNoSource) {
 		err = errors.New("the reservation is not active at any operator")
 	}
@@ -49,8 +45,53 @@ func (b *Buyer) Send(ctx context.Context, hash types.Hash, size int, request cli
 	return nil
 }
 
-func (s *seller) send(ctx context.Context, hash types.Hash, size int, request client.ReservedRequest) error {
+// candidates returns the sellers to try, in order. One that has failed goes first once after each backoff, because it
+// would otherwise be paid indefinitely without being tested.
+func (b *Buyer) candidates(hash types.Hash, size int) []*failover.Member[*seller] {
+	previous, _ := b.sentTo.Get(hash)
+	var trials, ready, others, failing []*failover.Member[*seller]
+	for _, m := range b.group.Ordered() {
+		s := m.Endpoint
+		standing := s.delivery.standing()
+		if standing.failing {
+			b.group.Failed(m)
+		}
+		switch {
+		case s.rate() == 0:
+		case standing.trialDue && s.owes(size):
+			trials = append(trials, m)
+		case standing.unusable:
+		case standing.failing:
+			failing = append(failing, m)
+		case s == previous.seller || s.exhausted():
+			others = append(others, m)
+		default:
+			ready = append(ready, m)
+		}
+	}
+	return slices.Concat(trials, ready, others, failing)
+}
+
+// submit sends data, and records the outcome in s.delivery.
+func (s *seller) submit(ctx context.Context, hash types.Hash, size int, request client.ReservedRequest) (receipt,
+	error) {
+	out, owed := receipt{seller: s}, ctx.Err() == nil && s.owes(size)
 	s.meter(size)
+	err := s.send(ctx, hash, request)
+	rejection, rejected := errors.AsType[*client.Error](err)
+	switch {
+	case err == nil:
+		if s.delivery.succeeded(false); owed {
+			out.due = time.Now().Add(deliveryTime + s.takes(size))
+		}
+	case rejected && rejection.Status == http.StatusRequestEntityTooLarge, errors.Is(ctx.Err(), context.Canceled):
+	case owed:
+		s.delivery.failed(err)
+	}
+	return out, err
+}
+
+func (s *seller) send(ctx context.Context, hash types.Hash, request client.ReservedRequest) error {
 	for attempt := 0; ; attempt++ {
 		header, err := s.header(hash, attempt)
 		if err != nil {
@@ -99,12 +140,22 @@ func (s *seller) forgetSecret() {
 
 // meter counts a submission. The seller does not charge data beyond the rate, because it treats that as free data.
 func (s *seller) meter(size int) {
-	takes := time.Duration(size+overheadBytes) * time.Millisecond / time.Duration(max(s.rate(), 1))
+	takes := s.takes(size)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if backlog := max(time.Until(s.drained), 0); backlog < 2*burst {
 		s.drained = time.Now().Add(backlog + takes)
 	}
+}
+
+// takes returns the time in which a submission passes at the reserved rate.
+func (s *seller) takes(size int) time.Duration {
+	return time.Duration(size+overheadBytes) * time.Millisecond / time.Duration(max(s.rate(), 1))
+}
+
+// owes reports whether a submission is safely within the rate, and within the rest of a term that is being renewed.
+func (s *seller) owes(size int) bool {
+	return s.refreshed() && !s.exhausted() && s.takes(size) <= s.cfg.term()/4
 }
 
 func (s *seller) exhausted() bool {
