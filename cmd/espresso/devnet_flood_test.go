@@ -46,6 +46,10 @@ func TestDevnetFloodOnlyHarmsTheRollupWithoutAReservation(t *testing.T) {
 	if reserved["paid_gwei"] == 0.0 || free["accepted"] == free["submitted"] {
 		t.Errorf("got %v and %v", reserved, free)
 	}
+	flood, proven := out.last(t, "flood"), out.last(t, "proven")
+	if t.Log(flood, out.last(t, "verified"), proven); proven["transactions"] != flood["accepted"] {
+		t.Error("the final verification did not cover the flood")
+	}
 	if !slices.Contains(out.values("process", "program"), "rollup-reserved") || out.last(t, "command")["pid"] == nil {
 		t.Error("a participant did not run as a process")
 	}

@@ -24,7 +24,7 @@ var floodScenario = scenario{
 		check(c.Timeout > 2*floodInterval && c.Interval <= floodInterval,
 			"flood: requires a view timeout above 500ms, and a minimum block interval of at most 250ms")
 	},
-	alone:  (*session).runFlood,
+	run:    (*session).compareUnderFlood,
 	finite: true,
 }
 
@@ -55,23 +55,6 @@ func limitForFlood(c *operator.Config) {
 	c.Payload.MaxBytes, c.Payload.MaxTransaction = floodBlockBytes, floodBlockBytes
 	c.Consensus.MinBlockInterval = floodInterval
 	c.Reservations = operator.Reservations{KBPerSecond: 100, PricePerMBGwei: floodPriceGwei}
-}
-
-// runFlood compares the rollups, and checks at the end of the run that the operators agree. It replaces the usual final
-// verification, which would fetch a proof for each namespace of the junk.
-func (d *session) runFlood(ctx context.Context) error {
-	end := d.cfg.runEnd(ctx)
-	if err := d.compareUnderFlood(ctx); err != nil {
-		return err
-	}
-	if err := d.awaitEnd(ctx, end); err != nil {
-		return err
-	}
-	tip, err := d.nodes[0].Height(ctx)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.checkAgreement(ctx, tip), d.checkNoFalseEvidence(ctx))
 }
 
 // compareUnderFlood prints how both rollups fare. It returns an error unless the reserved one had all of its data
@@ -165,6 +148,7 @@ func (d *session) floodRollups(ctx context.Context, rollups []*floodedRollup) er
 	if err := group.Wait(); err != nil {
 		return err
 	}
+	d.load.expect(flood.Transactions)
 	d.events.emit("flood", map[string]any{"submitted": flood.Submitted, "accepted": flood.Accepted}, "%s", &flood)
 	return nil
 }

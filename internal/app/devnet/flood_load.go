@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -29,8 +30,9 @@ const (
 
 // FloodResult is the JSON output of `espresso devnet flood`.
 type FloodResult struct {
-	Submitted uint64 `json:"submitted"`
-	Accepted  uint64 `json:"accepted"`
+	Submitted    uint64       `json:"submitted"`
+	Accepted     uint64       `json:"accepted"`
+	Transactions []types.Hash `json:"transactions"` // The hashes of the accepted submissions.
 }
 
 func (r *FloodResult) String() string {
@@ -44,6 +46,8 @@ func Flood(ctx context.Context, dir string, length time.Duration) (*FloodResult,
 	if err != nil {
 		return nil, err
 	}
+	var out FloodResult
+	var mu sync.Mutex // Guards out.
 	var running errgroup.Group
 	running.SetLimit(submitters)
 	for n, began := 0, time.Now(); time.Since(began) < length; n++ {
@@ -53,17 +57,16 @@ func Flood(ctx context.Context, dir string, length time.Duration) (*FloodResult,
 		running.Go(func() error {
 			data := make([]byte, junkBytes)
 			copy(data, rand.Text())
-			// The client counts the rejections.
-			_, _ = nodes[n%len(nodes)].Submit(ctx, types.NamespaceID(1+n%junkNamespaces), data)
+			hash, err := nodes[n%len(nodes)].Submit(ctx, types.NamespaceID(1+n%junkNamespaces), data)
+			mu.Lock()
+			defer mu.Unlock()
+			if out.Submitted++; err == nil {
+				out.Accepted, out.Transactions = out.Accepted+1, append(out.Transactions, hash)
+			}
 			return nil
 		})
 	}
-	out, err := new(FloodResult), running.Wait()
-	for _, node := range nodes {
-		accepted, failed := node.Submissions()
-		out.Submitted, out.Accepted = out.Submitted+accepted+failed, out.Accepted+accepted
-	}
-	return out, err
+	return &out, running.Wait()
 }
 
 // floodTargets returns a client for each operator in dir. It returns an error unless each listens on a loopback

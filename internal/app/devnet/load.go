@@ -46,6 +46,15 @@ func (l *load) count() int {
 	return len(l.accepted)
 }
 
+// expect adds transactions that another program has submitted, so that the final verification covers them.
+func (l *load) expect(hashes []types.Hash) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, hash := range hashes {
+		l.accepted[hash] = 0
+	}
+}
+
 // run submits transactions until ctx is canceled.
 func (l *load) run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
