@@ -49,7 +49,8 @@ func (n *network) putBlob(ctx context.Context, timeout time.Duration, ns types.N
 // mayAcceptSoon reports whether it is worth uploading a blob again to a node that returned err.
 func mayAcceptSoon(err error) bool {
 	response, ok := errors.AsType[*client.Error](err)
-	return !ok || response.Answer.Reason != schema.ReasonBlobsOff && response.Answer.Reason != schema.ReasonBlobQuota
+	return !ok || !isTooLarge(err) &&
+		response.Answer.Reason != schema.ReasonBlobsOff && response.Answer.Reason != schema.ReasonBlobQuota
 }
 
 // getBlob returns the input in the blob that a transaction of a verified block refers to. It returns errAbsent only if
