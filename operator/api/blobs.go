@@ -37,9 +37,6 @@ const (
 	binaryType = "application/octet-stream"
 	// blobTimeout limits the time from the end of a blob's upload until its reference is final.
 	blobTimeout = 25 * time.Second
-	// blobReads is the number of blobs that an operator retrieves at once. It rejects further reads, so they wait in
-	// the server, where one client gets at most half of the slots.
-	blobReads = 8
 )
 
 // uploadMemory limits the memory of submitted blobs. Free blobs cannot use up the memory for reserved ones.
@@ -135,7 +132,7 @@ func blobError(err error) error {
 }
 
 func (s *Server) serveBlob(w http.ResponseWriter, r *http.Request) {
-	v, release, err := s.prepareBlob(r)
+	v, release, err := s.prepare(r, route{method: http.MethodGet, answer: s.opening})
 	defer release()
 	if err != nil {
 		s.writeError(w, r, err)
@@ -144,18 +141,6 @@ func (s *Server) serveBlob(w http.ResponseWriter, r *http.Request) {
 	opening, _ := v.(encoded)
 	w.Header().Set("Content-Type", binaryType)
 	_, _ = w.Write(opening) // An error means that the client has disconnected.
-}
-
-// prepareBlob is like prepare, but first waits for one of the blobReads slots.
-func (s *Server) prepareBlob(r *http.Request) (v any, release func(), err error) {
-	waiting, cancel := context.WithTimeout(r.Context(), s.limits.Request)
-	defer cancel()
-	client := httpx.ClientOf(r.RemoteAddr)
-	if s.fetches.Acquire(waiting, client) != nil {
-		return nil, func() {}, ErrUnavailable
-	}
-	defer s.fetches.Release(client)
-	return s.prepare(r, route{method: http.MethodGet, heavy: true, answer: s.opening})
 }
 
 func (s *Server) opening(r *http.Request) (any, error) {
@@ -170,6 +155,7 @@ func (s *Server) opening(r *http.Request) (any, error) {
 	case h > s.node.Tip():
 		return nil, s.notDecided(h)
 	}
-	opening, err := s.blobs.Blob(r.Context(), h, ns, int(min(index, math.MaxInt32)))
+	at := blobPosition{h, ns, int(min(index, math.MaxInt32))}
+	opening, err := s.fetches.read(r.Context(), s.blobs, httpx.ClientOf(r.RemoteAddr), at)
 	return encoded(opening), err
 }

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"sync/atomic"
@@ -48,6 +49,7 @@ func TestBlobRoutesExplainRejections(t *testing.T) {
 	f.refused(http.MethodPost, submit+"0", binary, one+"b", 400, schema.ReasonBadRequest)
 	f.refused(http.MethodPost, submit+"0", "application/json", one, 415, schema.ReasonContentType)
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/0", "", "", 503, schema.ReasonUnavailable)
+	f.refused(http.MethodGet, "/v0/availability/blob/1/3/0", "", "", 500, schema.ReasonInternal) // This panics.
 	f.refused(http.MethodGet, "/v0/availability/blob/99/2/0", "", "", 404, schema.ReasonNotFound)
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/-1", "", "", 400, schema.ReasonBadRequest)
 }
@@ -74,15 +76,16 @@ func TestOneClientCannotOccupyAllBlobReads(t *testing.T) {
 		blobs := &slowBlobs{}
 		server.ServeBlobs(blobs)
 		for i, client := range []string{"192.0.2.1:1", "192.0.2.2:1", "192.0.2.3:1"} {
-			for range 16 {
-				r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v0/availability/blob/1/2/0", nil)
+			for k := range 16 {
+				r := httptest.NewRequest(http.MethodGet, fmt.Sprint("/v0/availability/blob/1/2/", 16*i+k), nil)
 				r.RemoteAddr = client
 				go server.Handler().ServeHTTP(httptest.NewRecorder(), r)
 			}
-			synctest.Wait()
+			time.Sleep(time.Minute) // The requests time out, and their reads continue.
 			if got, want := int(blobs.reads.Load()), min(4*(i+1), 8); got != want {
 				t.Errorf("%d clients have %d reads in progress, want %d", i+1, got, want)
 			}
 		}
+		time.Sleep(time.Hour) // The test fails if a read never ends.
 	})
 }

@@ -96,7 +96,7 @@ type Server struct {
 	rates   *httpx.Rates
 	streams *httpx.Counter
 	heavy   *httpx.Slots
-	fetches *httpx.Slots  // limits the reads of blobs
+	fetches *blobReads
 	unread  *httpx.Unread // limits the memory of responses being sent
 	recent  *explorer.Explorer
 	scanner *explorer.Scanner
@@ -131,7 +131,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 		rates:   httpx.NewRates(limits.Rate, limits.Burst, limits.Clients),
 		streams: httpx.NewCounter(limits.Streams, limits.AllStreams),
 		heavy:   httpx.NewSlots(limits.Heavy),
-		fetches: httpx.NewSlots(blobReads),
+		fetches: newBlobReads(),
 		unread:  httpx.NewUnread(limits.unreadBytes()/4, limits.unreadBytes()),
 	}
 	s.recent = explorer.New(explorer.Config{
@@ -168,6 +168,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 		options.Favored = s.book.IsHolder
 	}
 	defer s.sockets.Wait()
+	defer s.fetches.stop()
 	if err := httpx.Serve(ctx, listener, s.handler, options); err != nil {
 		return fmt.Errorf("serve api: %w", err)
 	}

@@ -71,5 +71,8 @@ const patienceBytes = 256 << 10
 // patience returns the time limit for an operator's response of up to size bytes. The network ends the request sooner
 // if no data arrives.
 func (l *Layer) patience(size int) time.Duration {
+	if l.parent != nil { // The shares of several blobs divide the downlink, so even a small one can take long.
+		size = max(size, int(l.cfg.MaxPayload))
+	}
 	return l.cfg.Patience * time.Duration(1+size/patienceBytes)
 }

@@ -27,4 +27,8 @@ func TestRetrievalAllowsForTransferTime(t *testing.T) {
 	if hedge, patience := r.hedge(), l.patience(4_000_000); min(hedge, patience) <= 8*time.Second {
 		t.Errorf("a download of 8s is duplicated after %v, and canceled after %v", hedge, patience)
 	}
+	blobs, err := NewBlobs(l, nil, nil, 1)
+	if err != nil || blobs.layer.patience(1000) < l.patience(4_000_000) {
+		t.Errorf("a small share of a blob gets less time than the whole blob needs (%v)", err)
+	}
 }
