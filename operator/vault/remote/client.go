@@ -15,6 +15,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
@@ -63,10 +64,12 @@ type Client struct {
 	offline  atomic.Bool // Set if the last attempt to connect has failed.
 	stopping atomic.Bool // Set by StopWaiting.
 
-	exchange sync.Mutex // Serializes requests, and guards conn, base and pending.
+	exchange sync.Mutex // Serializes requests, and guards the next four fields.
 	conn     net.Conn   // Nil while disconnected.
 	base     types.Hash // The hash of the last consensus state that the signer has confirmed storing.
 	pending  types.Hash // The hash of the last consensus state that was sent, which the signer may have stored.
+	// noReceipts is set if the connected signer is too old to sign the receipts for blobs.
+	noReceipts bool
 
 	mu         sync.Mutex // Guards the fields below.
 	public     *bls.PublicKey
@@ -162,7 +165,7 @@ func (c *Client) Persist(record []byte, statements ...types.Statement) error {
 func (c *Client) Sign(s types.Statement) (types.Signature, error) {
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
-	p, err := c.roundTrip(&request{kind: requestSign, statements: []types.Statement{s}})
+	p, err := c.requestSignature(s)
 	if err == nil && p.sig == nil {
 		err = errors.New("the response has no signature")
 	}
@@ -173,6 +176,22 @@ func (c *Client) Sign(s types.Statement) (types.Signature, error) {
 		return types.Signature{}, fmt.Errorf("sign on remote signer: %w", err)
 	}
 	return *p.sig, nil
+}
+
+// requestSignature sends a statement to the signer. Version 0.3.0 closes the connection after a receipt for a blob,
+// which would delay the next vote. It therefore gets no further receipt until it restarts. The caller must hold
+// exchange.
+func (c *Client) requestSignature(s types.Statement) (*reply, error) {
+	_, receipt := s.(blob.Receipt)
+	if receipt && c.noReceipts {
+		return nil, ErrProtocol
+	}
+	p, err := c.roundTrip(&request{kind: requestSign, statements: []types.Statement{s}})
+	if receipt && errors.Is(err, ErrProtocol) {
+		c.disconnect()
+		c.noReceipts = c.connect(false) == nil
+	}
+	return p, err
 }
 
 // Return calls Vault.Return on the signer, which starts recovery from a lost signing history. The signer rejects the
@@ -257,7 +276,7 @@ func (c *Client) roundTripOnce(body []byte) (*reply, error) {
 func (c *Client) disconnect() {
 	if c.conn != nil {
 		_ = c.conn.Close() // The connection is being discarded.
-		c.conn = nil
+		c.conn, c.noReceipts = nil, false
 	}
 }
 
