@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"time"
@@ -21,21 +22,28 @@ const (
 const (
 	// urgentBackground replaces urgentRequest for background protocols. It fits a query or a signature.
 	urgentBackground = 128
-	// While the speed of the uplink is unknown, background data starts at firstBackgroundRate bytes per second. The
-	// rate is multiplied by backgroundBackoff after a round of probes that found a queue, and by backgroundGrowth if
-	// it was used up without causing one.
-	firstBackgroundRate = 40e6 / 8
-	backgroundBackoff   = 0.9
+	// Unless the speed of the uplink is configured, background data starts at firstBackgroundRate bytes per second. The
+	// rate is multiplied by backgroundGrowth after each round of probes in which it was used up without causing a
+	// queue. The factor is startGrowth instead until the first queue, but only up to usualBackgroundRate.
+	firstBackgroundRate = 4e6 / 8
+	usualBackgroundRate = 40e6 / 8
+	startGrowth         = 1.5
 	backgroundGrowth    = 1.05
+	// After a queue, the factor is backgroundBackoff, or down to a half if the queue was long.
+	backgroundBackoff = 0.9
+	// backgroundPart is the fraction of the estimated uplink below which the rate does not fall. A flood of ordinary
+	// transactions also causes queues, and must not stop blobs.
+	backgroundPart = 0.5
 )
 
-// background holds the turns, and limits background data while the speed of the uplink is unknown. Bursts would
-// otherwise delay votes, and could end too early for the speed to be estimated.
+// background holds the turns, and limits background data unless the speed of the uplink is configured. The estimate of
+// that speed is not enough, because it only reacts to queues that are long enough to slow the chain.
 type background struct {
 	turns [turns]chan struct{} // Each holds a token while a writer waits for the pacer.
 	limit pacer
 	// Only the goroutine that estimates the uplink uses these fields.
 	rate     float64
+	queued   bool // Set once background data has caused a queue.
 	previous sentBefore
 	used     float64 // The fraction of the rate that was used during the previous round.
 }
@@ -48,17 +56,23 @@ func newBackground() *background {
 	return b
 }
 
-// adapt updates the limit after a round of probes that measured the given queueing delay.
-func (b *background) adapt(delay time.Duration) {
+// adapt updates the limit after a round of probes that measured the given queueing delay. The estimated speed of the
+// uplink is 0 if it is unknown.
+func (b *background) adapt(delay time.Duration, uplink float64) {
 	history := b.limit.snapshot()
 	now := history[len(history)-1]
 	used := float64(now.bytes-b.previous.bytes) / (b.rate * now.at.Sub(b.previous.at).Seconds())
 	// The probes measured the queue that the previous round's data had left.
-	if delay >= congestedDelay && b.used > 0.1 {
-		b.rate = max(minUplink, b.rate*backgroundBackoff)
-	} else if delay < congestedDelay/4 && min(used, b.used) > 0.9 {
-		b.rate = min(maxUplink, b.rate*backgroundGrowth)
+	switch {
+	case delay >= congestedDelay && b.used > 0.1:
+		b.rate *= max(0.5, min(backgroundBackoff, 1-delay.Seconds()/(2*longDelay).Seconds()))
+		b.queued = true
+	case delay < congestedDelay/2 && used > 0.9 && !b.queued && b.rate < usualBackgroundRate:
+		b.rate = min(usualBackgroundRate, b.rate*startGrowth)
+	case delay < congestedDelay/4 && min(used, b.used) > 0.9:
+		b.rate *= backgroundGrowth
 	}
+	b.rate = min(max(b.rate, backgroundPart*max(uplink, minUplink)), cmp.Or(uplink, maxUplink))
 	b.limit.setRate(b.rate)
 	b.previous, b.used = now, used
 }
@@ -71,7 +85,7 @@ func (n *Network) awaitBackground(ctx context.Context, turn Turn, want int) (siz
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
-	if n.Uplink() == 0 {
+	if n.cfg.Uplink == 0 {
 		if want, _, err = n.background.limit.await(ctx, want); err != nil {
 			return 0, err
 		}

@@ -23,7 +23,7 @@ func floodBackground(ctx context.Context, n *Network) {
 func TestBackgroundWritersShareOneTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &Network{background: newBackground(), pacer: pacer{rate: 1e6}}
-		n.uplink.Store(1e6)
+		n.cfg.Uplink = 1e6
 		floodBackground(t.Context(), n)
 		for _, turn := range []Turn{0, TurnReservedBlobs} {
 			began := time.Now()
@@ -41,14 +41,17 @@ func TestBackgroundRateFollowsQueueingDelay(t *testing.T) {
 		after := func(delay time.Duration) float64 {
 			for range 10 {
 				time.Sleep(probeInterval)
-				n.background.adapt(delay)
+				n.background.adapt(delay, 0)
 			}
 			return n.background.rate / firstBackgroundRate
 		}
 		idle := after(congestedDelay)
 		floodBackground(t.Context(), n)
-		if free, congested := after(0), after(congestedDelay); idle != 1 || free < 1.2 || congested > 0.8 {
+		if free, congested := after(0), after(congestedDelay); idle != 1 || free < 10 || congested > free/2 {
 			t.Errorf("the rate is %.2f while idle, %.2f without a queue and %.2f with one", idle, free, congested)
+		}
+		if n.background.adapt(time.Second, 1e7); n.background.rate != 5e6 {
+			t.Errorf("the rate is %.0f, want half of a congested uplink", n.background.rate)
 		}
 	})
 }

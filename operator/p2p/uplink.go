@@ -146,17 +146,18 @@ func (n *Network) estimateUplink(ctx context.Context) {
 
 // runProbeRound probes the peers once, and updates the estimate and the pacer. If the probes are overdue, a known
 // uplink has probably become much slower. Bulk data then stops until the new speed is known, because every further byte
-// would delay votes.
+// would delay votes. Background data also stops if the speed was unknown.
 func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history []sentBefore, peers []*probedPeer) {
 	released := make(chan struct{})
 	defer close(released)
 	delay := n.probeAll(ctx, peers, func() {
+		n.background.limit.holdUntil(released)
 		if e.speed > 0 {
 			n.pacer.holdUntil(released)
 		}
 	})
 	e.update(history, delay)
-	n.background.adapt(delay)
+	n.background.adapt(delay, e.speed)
 	n.uplink.Store(int64(e.speed))
 	n.pacer.setRate(e.pace())
 	n.pacer.holdUntil(nil)
