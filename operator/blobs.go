@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/blob"
@@ -19,7 +18,6 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
-	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -47,11 +45,6 @@ func (b Blobs) validate(errs *configfile.Faults) {
 		"blobs.fetch_mb_per_second: must be between 0 and 1048576")
 }
 
-// protoBlobShares is the protocol for fetching the shares of blobs.
-var protoBlobShares = p2p.Protocol{Name: "blob-share", MaxRequest: availability.MaxRequest,
-	MaxResponse: 4 * blob.MaxSize, Timeout: 10 * time.Second, Concurrent: 128, PerPeer: 16, Rate: 500,
-	Turn: p2p.TurnBlobReads}
-
 // openBlobs creates the service for blobs, and adds it to the API server.
 func (n *Node) openBlobs(v *apiView) error {
 	limits := n.cfg.Blobs.withDefaults()
@@ -65,31 +58,25 @@ func (n *Node) openBlobs(v *apiView) error {
 		return err
 	}
 	cfg := blobs.Config{
-		Self:      n.self,
-		Separator: n.deps.Start.Domain.Separator(),
-		Params:    n.deps.Start.Params,
-		Crypto:    n.deps.crypto(),
-		Sign:      n.signer.Sign,
-		Chain:     blobChain{v, n},
-		Store:     shares,
-		Data:      data,
-		Network:   n.network,
-		FreePart:  1,
-		Log:       n.deps.Log,
-	}
-	if n.reservations != nil {
-		cfg.FreePart = 0.5
+		Self:         n.self,
+		Separator:    n.deps.Start.Domain.Separator(),
+		Params:       n.deps.Start.Params,
+		Crypto:       n.deps.crypto(),
+		Sign:         n.signer.Sign,
+		Chain:        blobChain{v, n},
+		Store:        shares,
+		Data:         data,
+		Network:      n.network,
+		Reservations: n.reservations != nil,
+		Log:          n.deps.Log,
 	}
 	if n.relays != nil {
 		cfg.Upload = n.uploadBlob
 	}
 	n.blobs = blobs.New(cfg)
-	n.network.HandleSized(blobs.ProtoReceipt, func() int { return blob.ReceiptSize + data.MaxShare() }, n.blobs.Receive)
-	n.network.Handle(protoBlobShares, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
-		return data.Serve(ctx, b)
-	})
+	n.blobs.Handle(n.network)
 	n.registry.MustRegister(n.blobs.Metrics()...)
-	n.server.ServeBlobs(blobAPI{n, v.admission})
+	n.server.ServeBlobs(blobAPI{n, v})
 	return nil
 }
 
@@ -107,7 +94,7 @@ type blobFetcher struct{ epochs.Links }
 // Fetch implements availability.Fetcher.
 func (f blobFetcher) Fetch(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte,
 	limit int) ([]byte, error) {
-	return f.Request(ctx, e, to, protoBlobShares, request, limit)
+	return f.Request(ctx, e, to, blobs.ProtoShare, request, limit)
 }
 
 // blobChain implements blobs.Chain.
@@ -150,8 +137,8 @@ func (c blobChain) Horizon() (types.Height, error) {
 
 // blobAPI implements api.Blobs.
 type blobAPI struct {
-	n         *Node
-	admission *admission
+	n    *Node
+	view *apiView
 }
 
 // MaxBlob implements api.Blobs.
@@ -190,7 +177,10 @@ func (b blobAPI) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []by
 func (b blobAPI) admitFree(reference payload.Transaction, exceedsReservation bool) error {
 	switch {
 	case !b.n.cfg.Blobs.ReservedOnly:
-		return b.admission.admit(reference)
+		if err := b.view.admission.admit(reference); err != nil {
+			return err
+		}
+		return b.view.admitNamespace(reference.Namespace)
 	case exceedsReservation:
 		return fmt.Errorf("%w: it exceeds the reserved rate", api.ErrBlobBusy)
 	}

@@ -66,7 +66,8 @@ func (n *Node) openStores() (err error) {
 		return n.cfg.withRemovalAdvice(err)
 	}
 	if first != genesis.Hash() {
-		return n.cfg.withRemovalAdvice(fmt.Errorf("%w: block 0 is %s in %s and %s on L1; check data_dir and deployment",
+		return n.cfg.withRemovalAdvice(fmt.Errorf("%w: block 0 is %s in %s and %s on L1; check data_dir and "+
+			"deployment (to reuse the directory for another chain, also remove its subdirectory blobs)",
 			ErrOtherChain, first, n.cfg.DataDir, genesis.Hash()))
 	}
 	if n.tip, err = n.disk.Block(n.disk.Tip().Hash); err != nil {

@@ -9,9 +9,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime/metrics"
 	"slices"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -43,6 +43,7 @@ type wanBlobs struct {
 	encoders  sync.Pool // of *savoiardi.Encoder, for the committee of the genesis
 	serial    int
 	owed      float64 // The bytes that are due to be submitted.
+	peakLive  uint64  // The highest sum of live heap and stacks in this process, in bytes.
 
 	mu          sync.Mutex // Guards the fields below.
 	final, read []float64  // The seconds from each submission until the blob was final, and until it was verified.
@@ -88,10 +89,10 @@ func (w *wan) submitBlob(i int, tx []byte) (schema.OrderedBlob, error) {
 	w.must(err)
 	ctx, cancel := context.WithTimeout(context.WithValue(w.t.Context(), simHostKey{}, w.hosts[i]), 25*time.Second)
 	defer cancel()
-	return blobAPI{w.nodes[i], w.views[i].admission}.SubmitBlob(ctx, wanBlobNamespace, data)
+	return blobAPI{w.nodes[i], w.views[i]}.SubmitBlob(ctx, wanBlobNamespace, data)
 }
 
-// readBlob reads a blob of the genesis committee from node i. It always verifies the receipts and the encoding.
+// readBlob reads a blob from node i, and verifies the receipts and the encoding. The stakes must be those of genesis.
 func (w *wan) readBlob(i int, at schema.OrderedBlob) ([]byte, error) {
 	ctx := context.WithValue(w.t.Context(), simHostKey{}, w.hosts[i])
 	h, chain := types.Height(at.Height), w.nodes[i].blobs.Chain
@@ -106,7 +107,7 @@ func (w *wan) readBlob(i int, at schema.OrderedBlob) ([]byte, error) {
 	}
 	start, end, _ := payload.Find(table, wanBlobNamespace)
 	v := blob.Verifier{Separator: w.start.Domain.Separator(), Params: w.start.Params, Crypto: verify.BLS{},
-		Committee: func(types.Epoch) (verify.Committee, error) { return w.start.Tables[0], nil }}
+		Committee: func(e types.Epoch) (verify.Committee, error) { return chain.Committee(ctx, e) }}
 	ordered := slices.Collect(payload.Of(table, wanBlobNamespace, data[start:end]))
 	ref, err := v.Verify(h, wanBlobNamespace, ordered[at.Index])
 	if err != nil {
@@ -132,8 +133,16 @@ func (w *wan) submitDueBlobs(s *wanSettings) {
 	l, size := &w.blobs, float64(s.blobBytes)
 	for l.owed += s.blobKB * 1000 * wanStep.Seconds(); l.owed >= size; l.owed -= size {
 		l.serial++
+		l.peakLive = max(l.peakLive, liveBytes())
 		go w.measureBlob(s, l.serial%s.entryNodes)
 	}
+}
+
+// liveBytes returns the size of the stacks, plus the heap that the last garbage collection found in use.
+func liveBytes() uint64 {
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
+	metrics.Read(samples)
+	return samples[0].Value.Uint64() + samples[1].Value.Uint64()
 }
 
 // measureBlob submits a blob. If its entry node has a reader, that reader then gets the blob from another node.
@@ -177,11 +186,9 @@ func (l *wanBlobs) summarize(t testing.TB, s *wanSettings, cpuSeconds float64) (
 	}
 	r.Rejected, l.rejected, l.final, l.read = l.rejected, 0, nil, nil
 	if s.blobKB > 0 {
-		var usage syscall.Rusage
-		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // Linux reports the peak memory in KiB.
 		n := float64(s.operators - s.down)
-		t.Logf("%v\nmean per operator: %.2f cores, peak memory %.0f MiB", r, cpuSeconds/s.seconds/n,
-			float64(usage.Maxrss)/1024/n)
+		t.Logf("%v\nmean per operator: %.2f cores, %.0f MiB of live data", r, cpuSeconds/s.seconds/n,
+			float64(l.peakLive>>20)/n)
 	}
 	return r
 }

@@ -107,6 +107,12 @@ func (b *Blobs) Serve(ctx context.Context, request []byte) ([]byte, error) {
 	return b.layer.Serve(ctx, request)
 }
 
+// Requested returns the blob that a request to Serve names.
+func (b *Blobs) Requested(request []byte) blob.ID {
+	q, _ := decodeRequest(request) // Serve rejects a malformed request.
+	return blob.ID(q.key)
+}
+
 // Opening retrieves a blob from a relay or from shares, and returns the input of blob.Open. If the error wraps
 // ErrUnavailable, the caller can retry later.
 func (b *Blobs) Opening(ctx context.Context, r blob.Receipt) ([]byte, error) {
@@ -129,4 +135,14 @@ func (b *Blobs) Fetched() uint64 { return b.reader.Fetched() }
 // may read all of them.
 func firstShare(c savoiardi.Claim, self types.OperatorIndex) int {
 	return int(self) + int(c.Commitment[0])<<8 + int(c.Commitment[1])
+}
+
+// largeSharesLast moves the operators with more than twice the average share to the end of list. They would otherwise
+// serve most reads of blobs, and a queue at their uplinks delays most blocks.
+func largeSharesLast(code *savoiardi.Params, list []types.OperatorIndex) {
+	size := func(i types.OperatorIndex) int {
+		_, shards := code.Range(i)
+		return max(shards*code.Operators(), 2*code.N)
+	}
+	slices.SortStableFunc(list, func(a, b types.OperatorIndex) int { return size(a) - size(b) })
 }

@@ -95,6 +95,9 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 	for j := range n {
 		h.shares = h.appendOther(h.shares, (first+j)%n)
 	}
+	if why == readBlob {
+		largeSharesLast(e.params, h.shares)
+	}
 	l.reputations.sort(k.Epoch, h.shares)
 	// The buffer fits all responses, so no request goroutine blocks on it.
 	h.responses = make(chan response, 1+len(h.wholes)+len(h.shares)+len(h.rest))

@@ -13,6 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multistream"
+	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -60,14 +61,17 @@ const (
 	maxText        = 256
 )
 
-// client tracks the open requests and the request rates of one peer.
+// client tracks the open requests, the request rates and the memory of one peer.
 type client struct {
-	mu    sync.Mutex
-	open  map[string]int
-	rates map[string]*rate.Limiter
+	mu     sync.Mutex
+	open   map[string]int
+	rates  map[string]*rate.Limiter
+	memory map[string]*semaphore.Weighted
 }
 
-func newClient() *client { return &client{open: map[string]int{}, rates: map[string]*rate.Limiter{}} }
+func newClient() *client {
+	return &client{open: map[string]int{}, rates: map[string]*rate.Limiter{}, memory: map[string]*semaphore.Weighted{}}
+}
 
 // enter counts a new request from the peer. It returns "" if the request is allowed, and the reason otherwise.
 func (c *client) enter(p *Protocol) Reason {
@@ -94,18 +98,17 @@ func (c *client) leave(p *Protocol) {
 
 // Handle registers the handler for a protocol. It must be called before Run.
 func (n *Network) Handle(p Protocol, serve Serve) {
-	n.HandleSized(p, func() int { return p.MaxRequest }, serve)
+	n.HandleSized(p, Sizes{}, serve)
 }
 
-// HandleSized is like Handle, for a protocol whose requests have a size limit that changes over time.
-func (n *Network) HandleSized(p Protocol, maxRequest func() int, serve Serve) {
+// HandleSized is like Handle, but also limits the memory that each peer can occupy.
+func (n *Network) HandleSized(p Protocol, sizes Sizes, serve Serve) {
 	slots := &requestSlots{limit: p.Concurrent}
 	n.handle("request/"+p.Name, func(ctx context.Context, stream network.Stream) {
 		s := &servedStream{Stream: stream, offers: n.offers}
 		defer s.withdraw()
-		for p := p; ; {
-			p.MaxRequest = maxRequest()
-			status, err := n.answer(ctx, s, &p, slots, serve)
+		for {
+			status, err := n.answer(ctx, s, &p, sizes, slots, serve)
 			n.metrics.served(p.Name, status)
 			if err != nil {
 				n.cfg.Log.Debug().Err(err).Str("protocol", p.Name).Stringer("peer", s.Conn().RemotePeer()).
@@ -122,7 +125,7 @@ func (n *Network) HandleSized(p Protocol, maxRequest func() int, serve Serve) {
 }
 
 // answer serves one request, and returns its status for the metrics.
-func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slots *requestSlots,
+func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, sizes Sizes, slots *requestSlots,
 	serve Serve) (status string, err error) {
 	ctx, progress, cancel := startTransfer(ctx, p.Timeout)
 	defer cancel()
@@ -147,7 +150,8 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slot
 	// Abort any read or write if another request displaces this one.
 	stop := context.AfterFunc(ctx, func() { reset(s) })
 	defer stop()
-	request, err := readBody(transferStream{s, progress}, p.MaxRequest)
+	request, release, err := who.readRequest(ctx, transferStream{s, progress}, p, sizes)
+	defer release()
 	if err != nil {
 		return "broken", fmt.Errorf("read request: %w", err)
 	}
@@ -335,13 +339,22 @@ func readResponse(r io.Reader, limit int) ([]byte, error) {
 
 // readBody reads a length-prefixed body, which may be empty.
 func readBody(r io.Reader, limit int) ([]byte, error) {
+	n, err := readLength(r, limit)
+	if err != nil {
+		return nil, err
+	}
+	return readGrowing(r, n)
+}
+
+// readLength reads the length of a body, and fails if it exceeds limit.
+func readLength(r io.Reader, limit int) (int, error) {
 	var head [frameHeader]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
-		return nil, err
+		return 0, err
 	}
 	n := binary.BigEndian.Uint32(head[:])
 	if uint64(n) > uint64(limit) {
-		return nil, offense(ReasonOversize, "%d bytes, limit %d", n, limit)
+		return 0, offense(ReasonOversize, "%d bytes, limit %d", n, limit)
 	}
-	return readGrowing(r, int(n))
+	return int(n), nil
 }

@@ -23,6 +23,7 @@ type simulated struct {
 	peers []p2p.Peer
 	// handlers are registered on the networks that are added.
 	handlers map[p2p.Protocol]p2p.Serve
+	sizes    p2p.Sizes
 }
 
 // simulate runs a test in virtual time. The one-way delays are between 10 and 90 ms.
@@ -64,7 +65,7 @@ func (s *simulated) add(mbit float64, change func(*p2p.Config)) *replica {
 		s.t.Fatal(err)
 	}
 	for p, serve := range s.handlers {
-		r.Handle(p, serve)
+		r.HandleSized(p, s.sizes, serve)
 	}
 	r.run(s.t)
 	s.hosts, s.nodes = append(s.hosts, host), append(s.nodes, r)

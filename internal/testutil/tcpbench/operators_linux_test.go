@@ -173,6 +173,11 @@ func startInNamespace(t *testing.T, i int, mbit float64, command ...string) {
 	process.Stderr = os.Stderr
 	moved, err := process.StdinPipe()
 	must(t, err)
+	t.Cleanup(func() { // This runs after the process has ended.
+		if state := process.ProcessState; state != nil {
+			t.Logf("operator %d: peak memory %d MiB", i, state.SysUsage().(*syscall.Rusage).Maxrss>>10)
+		}
+	})
 	start(t, process)
 	run(t, "ip", "link", "set", deviceName(i), "netns", strconv.Itoa(process.Process.Pid))
 	_, err = io.WriteString(moved, "\n")

@@ -29,6 +29,7 @@ type dispersal struct {
 	share    func(types.OperatorIndex) []byte
 	data     []byte // the blob, or nil if no relay is to be used
 	reserved bool
+	percent  uint8 // the part of this node's quota that may be in use afterward, on each disk
 	onSend   func()
 }
 
@@ -41,7 +42,7 @@ type response struct {
 
 // Collect sends each operator its share of an encoded blob, and returns the reference without submitting it.
 func (s *Service) Collect(ctx context.Context, r blob.Receipt, share func(types.OperatorIndex) []byte) ([]byte, error) {
-	return s.collect(ctx, dispersal{Receipt: r, share: share, onSend: func() {}})
+	return s.collect(ctx, dispersal{Receipt: r, share: share, percent: wholeQuota, onSend: func() {}})
 }
 
 func (s *Service) collect(ctx context.Context, d dispersal) ([]byte, error) {
@@ -49,12 +50,8 @@ func (s *Service) collect(ctx context.Context, d dispersal) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	part := s.FreePart
-	if d.reserved {
-		part = 1
-	}
 	// This node's own share comes first, so that a blob beyond the quota is rejected before anything is sent.
-	own, err := s.accept(ctx, s.Self, d.Receipt, d.share(self), part)
+	own, err := s.accept(ctx, s.Self, d.Receipt, d.share(self), d.percent)
 	if err != nil {
 		return nil, err
 	}
@@ -88,15 +85,12 @@ func (s *Service) relay(ctx context.Context, d dispersal) bool {
 // request gets one operator's receipt. It sends the share unless the operator has received it from the relay.
 func (s *Service) request(ctx context.Context, d dispersal, i types.OperatorIndex, to types.Address,
 	relayed bool) response {
-	protocol, raw, err := ProtoReceipt, []byte(nil), p2p.ErrNotFound
-	if d.reserved {
-		protocol.Turn = p2p.TurnReservedBlobs
-	}
+	protocol, raw, err := receiptProtocol(d.reserved), []byte(nil), p2p.ErrNotFound
 	if relayed {
-		raw, err = s.Network.Request(ctx, to, protocol, encodeRequest(d.Receipt, nil))
+		raw, err = s.Network.Request(ctx, to, protocol, encodeRequest(d.Receipt, d.percent, nil))
 	}
 	if errors.Is(err, p2p.ErrNotFound) {
-		raw, err = s.Network.Request(ctx, to, protocol, encodeRequest(d.Receipt, d.share(i)))
+		raw, err = s.Network.Request(ctx, to, protocol, encodeRequest(d.Receipt, d.percent, d.share(i)))
 	}
 	if err == nil && len(raw) == 0 {
 		err = api.ErrBlobQuota

@@ -57,14 +57,14 @@ func (s *Store) loadEpoch(e types.Epoch) error {
 		if strings.HasSuffix(name, atomicfile.TempSuffix) {
 			err = errors.Join(err, os.Remove(path))
 		} else if id.Commitment.UnmarshalText([]byte(name)) == nil {
-			s.loadShare(id, path, pending)
+			err = errors.Join(err, s.loadShare(id, path, pending))
 		}
 	}
 	return err
 }
 
 // loadShare accounts for one file. If its header is unreadable, the file has no author and stays as long as its epoch.
-func (s *Store) loadShare(id blob.ID, path string, pending bool) {
+func (s *Store) loadShare(id blob.ID, path string, pending bool) error {
 	raw, size := make([]byte, headerSize), int64(0)
 	if f, err := os.Open(path); err == nil {
 		_, _ = io.ReadFull(f, raw) // The checksum detects a failure.
@@ -73,10 +73,14 @@ func (s *Store) loadShare(id blob.ID, path string, pending bool) {
 	}
 	h, err := decodeHeader(raw)
 	s.charge(id.Epoch, h.author, costOf(size))
-	if pending && err == nil {
+	if pending && err != nil { // A later receipt would replace the unknown heights with its own.
+		return os.Rename(path, s.path(id))
+	}
+	if pending {
 		s.pending[id] = &pendingShare{header: h, charged: usage{h.author: costOf(size)}}
 		s.pending[id].next.Store(uint64(h.from))
 	}
+	return nil
 }
 
 func (s *Store) readUsage(e types.Epoch) (usage, error) {

@@ -14,38 +14,25 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// ProtoReceipt is the protocol that Receive serves. A request is a receipt followed by the recipient's share, which is
-// omitted if a relay has pushed it. The response is the signature, or is empty if the author's quota is used up.
-var ProtoReceipt = p2p.Protocol{Name: "blob-receipt", MaxRequest: 4 * blob.MaxSize, MaxResponse: len(types.Signature{}),
-	Timeout: 10 * time.Second, Concurrent: 512, PerPeer: 32, Rate: 200, Turn: p2p.TurnBlobs}
-
 // A request without a share waits for the relay's copy for at most relayWait.
 const (
 	relayWait = 300 * time.Millisecond
 	relayPoll = 10 * time.Millisecond
 )
 
-func encodeRequest(r blob.Receipt, share []byte) []byte {
-	w := types.Writer{}
-	w.Grow(blob.ReceiptSize + len(share))
-	r.Write(&w)
-	w.Raw(share)
-	return w.Bytes()
-}
-
 // Receive responds to an author's request for a receipt.
 func (s *Service) Receive(ctx context.Context, from p2p.Caller, request []byte) ([]byte, error) {
-	if len(request) < blob.ReceiptSize {
+	if len(request) < requestHeader || request[blob.ReceiptSize] > wholeQuota {
 		return nil, fmt.Errorf("%w: request of %d bytes", types.ErrMalformed, len(request))
 	}
-	r, share := blob.ReadReceipt(types.NewReader(request)), request[blob.ReceiptSize:]
+	r, share := blob.ReadReceipt(types.NewReader(request)), request[requestHeader:]
 	for began := time.Now(); len(share) == 0; {
 		if share = s.Data.Relayed(r); share == nil &&
 			(s.Upload == nil || time.Since(began) >= relayWait || clock.Sleep(ctx, relayPoll) != nil) {
 			return nil, p2p.ErrNotFound
 		}
 	}
-	sig, err := s.accept(ctx, from.Operator, r, share, 1)
+	sig, err := s.accept(ctx, from.Operator, r, share, request[blob.ReceiptSize])
 	s.metrics.receipts.WithLabelValues(resultOf(err)).Inc()
 	if errors.Is(err, api.ErrBlobQuota) {
 		return nil, nil
@@ -53,10 +40,10 @@ func (s *Service) Receive(ctx context.Context, from p2p.Caller, request []byte) 
 	return sig[:], err
 }
 
-// accept verifies a share, syncs it to disk, and only then signs its receipt. The author may use the given part of its
-// quota.
+// accept verifies a share, syncs it to disk, and only then signs its receipt. The author may use the given percentage
+// of its quota.
 func (s *Service) accept(ctx context.Context, author types.Address, r blob.Receipt, share []byte,
-	part float64) (sig types.Signature, err error) {
+	percent uint8) (sig types.Signature, err error) {
 	until := r.Until(&s.Params)
 	if !r.Covers(&s.Params, r.From) || until <= s.Chain.Tip() {
 		return sig, fmt.Errorf("%w: height %d is too old, or is not in epoch %d", api.ErrBlobBusy, r.From, r.Epoch)
@@ -68,7 +55,7 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	if err := s.Data.VerifyShare(ctx, r, share); err != nil {
 		return sig, err
 	}
-	err = s.Store.put(r.ID(), header{author, r.From, until}, part*stakeOf(com, index), share)
+	err = s.Store.put(r.ID(), header{author, r.From, until}, float64(percent)/wholeQuota*stakeOf(com, index), share)
 	if err == nil {
 		if sig, err = s.signInTurn(ctx, r); err == nil {
 			return sig, nil

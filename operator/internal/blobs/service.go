@@ -50,9 +50,9 @@ type Config struct {
 	Network   p2p.Requester
 	// Upload sends a blob to a relay, which pushes the shares. It is nil if this node has no relay.
 	Upload func(ctx context.Context, r blob.Receipt, data []byte) error
-	// FreePart is the fraction of this node's quota up to which it accepts blobs without a reservation.
-	FreePart float64
-	Log      zerolog.Logger
+	// Reservations is set if this node offers reservations. Free blobs then only get half of its quota.
+	Reservations bool
+	Log          zerolog.Logger
 }
 
 // Service disperses, stores and serves blobs. It is safe for concurrent use.
@@ -90,7 +90,14 @@ func (s *Service) Blob(ctx context.Context, h types.Height, ns types.NamespaceID
 	if err != nil {
 		return nil, err
 	}
-	return s.Data.Opening(ctx, ref.Receipt)
+	opening, err := s.Data.Opening(ctx, ref.Receipt)
+	if errors.Is(err, availability.ErrUnavailable) {
+		// An archive still has the reference after all operators have deleted their shares.
+		if horizon, unknown := s.Chain.Horizon(); unknown == nil && h < horizon {
+			return nil, fmt.Errorf("%w: the blobs of height %d", api.ErrPruned, h)
+		}
+	}
+	return opening, err
 }
 
 // referenceAt returns a final transaction if it is a valid reference. Otherwise the error wraps api.ErrNotFound.

@@ -30,6 +30,7 @@ type fixture struct {
 	tip, horizon, missing types.Height
 	blocks                map[types.Height]payload.Transaction
 	free                  uint64
+	padding               int             // the additional bytes of a submitted blob
 	replies               map[byte][]byte // replace the signatures of other operators
 }
 
@@ -56,10 +57,10 @@ func (f *fixture) start(dir string) {
 		f.want(layer.Open(e, f.table.Weights(), availability.Membership{Member: true}), nil)
 	}
 	store := NewStore(dir, Limits{Bytes: 10 * minCost, KeepFree: 1 << 20, Free: func() uint64 { return f.free }})
-	data, err := availability.NewBlobs(layer, store.Share, nil, 1<<20)
+	data, err := availability.NewBlobs(layer, store.Share, f, 1<<20)
 	f.want(errors.Join(err, store.load()), nil)
 	f.Service = New(Config{Params: types.Params{EpochBlocks: 16}, Crypto: verify.BLS{}, Chain: f, Store: store,
-		Data: data, Network: f, FreePart: 1, Sign: func(s types.Statement) (types.Signature, error) {
+		Data: data, Network: f, Sign: func(s types.Statement) (types.Signature, error) {
 			if share, _ := store.Share(s.(blob.Receipt).ID()); share == nil {
 				f.t.Error("a receipt was signed before its share was stored")
 			}
@@ -101,6 +102,10 @@ func (f *fixture) Request(_ context.Context, to types.Address, _ p2p.Protocol, b
 	return sig[:], nil
 }
 
+func (f *fixture) Fetch(context.Context, types.Epoch, types.OperatorIndex, []byte, int) ([]byte, error) {
+	return nil, p2p.ErrNotFound
+}
+
 func (f *fixture) want(got, want error) {
 	f.t.Helper()
 	if !errors.Is(got, want) {
@@ -115,7 +120,7 @@ func (f *fixture) newBlob(from types.Height, id int) *blobtest.Blob {
 
 func (f *fixture) send(author byte, b *blobtest.Blob) error {
 	sig, err := f.Receive(f.t.Context(), p2p.Caller{Operator: types.Address{author}},
-		encodeRequest(b.Receipt, b.Shares[0]))
+		encodeRequest(b.Receipt, wholeQuota, b.Shares[0]))
 	if err == nil && len(sig) == 0 {
 		return api.ErrBlobQuota
 	}
@@ -134,7 +139,8 @@ func (f *fixture) advance(tip types.Height, stored ...*blobtest.Blob) {
 		f.want(err, nil)
 	}
 	for i, b := range stored {
-		if share, _ := f.Store.Share(b.ID()); !bytes.Equal(share, b.Shares[0]) {
+		if share, _ := f.Store.Share(b.ID()); !bytes.Equal(share, b.Shares[0]) ||
+			f.Store.shareSize(b.ID()) < len(share) {
 			f.t.Fatalf("height %d: share %d is missing", tip, i)
 		}
 	}
@@ -183,7 +189,18 @@ func TestServiceKeepsShareWithDamagedHeader(t *testing.T) {
 	damaged[5] ^= 1
 	f.want(os.WriteFile(f.Store.path(b.ID())+pendingSuffix, damaged, 0o600), nil)
 	f.start(f.Store.dir)
+	f.want(f.send(2, f.newBlob(9, 1)), nil) // This receipt for the same blob is never ordered.
 	f.advance(40, b)
+}
+
+func TestBlobIsReportedAsPrunedOnlyAfterTheRetentionPeriod(t *testing.T) {
+	f := newFixture(t)
+	f.orderAt(5, f.newBlob(1, 1))
+	for horizon, want := range map[types.Height]error{5: availability.ErrUnavailable, 6: api.ErrPruned} {
+		f.horizon = horizon
+		_, err := f.Blob(t.Context(), 5, 0, 0)
+		f.want(err, want)
+	}
 }
 
 func TestServiceLimitsAuthorsByStakeAndFreeSpace(t *testing.T) {
@@ -220,12 +237,17 @@ func TestServiceSignsNoReceiptThatItCannotHonor(t *testing.T) {
 		}
 	}
 	f := newFixture(t)
-	f.want(f.send(9, f.newBlob(1, 1)), api.ErrBlobsOff)
+	b := f.newBlob(1, 1)
+	f.want(f.send(9, b), api.ErrBlobsOff)
+	_, err := f.Receive(t.Context(), p2p.Caller{}, encodeRequest(b.Receipt, wholeQuota+1, b.Shares[0]))
+	f.want(err, types.ErrMalformed)
 }
 
 // submit submits a blob. Its references are ordered after the given numbers of blocks.
 func (f *fixture) submit(id byte, reserved bool, delays ...types.Height) error {
-	at, err := f.Submit(f.t.Context(), Submission{Data: []byte{0, 0, 0, 1, id}, Reserved: reserved, OnSend: func() {},
+	data, err := blob.Pack([][]byte{append(make([]byte, f.padding), id)})
+	f.want(err, nil)
+	at, err := f.Submit(f.t.Context(), Submission{Data: data, Reserved: reserved, OnSend: func() {},
 		Queue: func(tx payload.Transaction, _ types.Hash) error {
 			f.blocks[f.tip+delays[0]], delays = tx, delays[1:]
 			return nil
@@ -246,9 +268,13 @@ func TestSubmitDispersesAgainIfTheReferenceExpires(t *testing.T) {
 
 func TestSubmitKeepsPartOfTheQuotaForReservations(t *testing.T) {
 	f := newFixture(t)
-	f.FreePart = 0.5
+	f.Reservations, f.Store.limits.Bytes = true, 20*minCost // Small free blobs get one of this node's four shares.
 	f.want(f.submit(1, false, 1), nil)
 	f.want(f.submit(2, false, 1), api.ErrBlobQuota)
+	f.padding = smallBlob
+	f.Store.limits.Bytes *= 4 // Large ones get 8 of 16, and each needs about three.
+	f.want(errors.Join(f.submit(3, false, 1), f.submit(4, false, 1)), nil)
+	f.want(f.submit(5, false, 1), api.ErrBlobQuota)
 	f.freeRate.SetBurst(0)
 	f.want(f.submit(2, false, 1), api.ErrBlobBusy)
 	f.want(f.submit(2, true, 1), nil)
@@ -282,10 +308,10 @@ func TestAwaitQuorumSkipsInvalidSignatures(t *testing.T) {
 
 func FuzzReceive(f *testing.F) {
 	b := newFixture(f).newBlob(1, 1)
-	f.Add(encodeRequest(b.Receipt, b.Shares[0]))
+	f.Add(encodeRequest(b.Receipt, wholeQuota, b.Shares[0]))
 	f.Fuzz(func(t *testing.T, request []byte) {
-		_, err := newFixture(t).Receive(t.Context(), p2p.Caller{}, request)
-		if err == nil && !bytes.HasSuffix(request, b.Shares[0]) {
+		sig, err := newFixture(t).Receive(t.Context(), p2p.Caller{}, request)
+		if err == nil && len(sig) > 0 && !bytes.HasSuffix(request, b.Shares[0]) {
 			t.Fatal("a changed share was accepted")
 		}
 	})

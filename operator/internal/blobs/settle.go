@@ -96,7 +96,9 @@ func (s *Service) referencesAt(ctx context.Context, h types.Height) (map[blob.ID
 				continue
 			}
 			if ref, err := blob.Decode(tx); err == nil && ref.Namespace == row.ID && ref.Covers(&s.Params, h) {
-				found[ref.ID()] = index
+				if _, repeated := found[ref.ID()]; !repeated { // Readers omit a repetition.
+					found[ref.ID()] = index
+				}
 			}
 		}
 		start = row.End

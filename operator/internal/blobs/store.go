@@ -88,6 +88,16 @@ func (s *Store) Share(id blob.ID) ([]byte, error) {
 	return nil, nil
 }
 
+// shareSize returns about the length of the result of Share, without reading the file.
+func (s *Store) shareSize(id blob.ID) int {
+	for _, suffix := range []string{pendingSuffix, ""} {
+		if info, err := os.Stat(s.path(id) + suffix); err == nil {
+			return int(info.Size())
+		}
+	}
+	return 0
+}
+
 // space returns the bytes that one author and all authors use, and the bytes that all of them may use.
 func (s *Store) space(author types.Address) (own, total, capacity int64) {
 	s.mu.Lock()

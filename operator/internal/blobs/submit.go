@@ -24,7 +24,12 @@ const (
 	dispersalBytes = 4 << 20
 	// queueTimeout is how long a blob waits for that limit before it is rejected.
 	queueTimeout = 2 * time.Second
+	// Blobs below smallBlob bytes only get half of the free quota, because they fill it at little cost to their sender.
+	smallBlob = 64 << 10
 )
+
+// wholeQuota is an author's quota in percent.
+const wholeQuota = 100
 
 // maxAttempts is how often a blob is dispersed if its reference expires before it is ordered.
 const maxAttempts = 3
@@ -109,7 +114,19 @@ func (s *Service) disperse(ctx context.Context, sub Submission, r blob.Receipt) 
 		return tx, nil
 	}
 	return s.collect(ctx, dispersal{Receipt: r, share: encoded.Share, data: sub.Data, reserved: sub.Reserved,
-		onSend: sub.OnSend})
+		percent: s.quotaPercent(sub), onSend: sub.OnSend})
+}
+
+// quotaPercent returns the part of this node's quota up to which operators are to accept a blob.
+func (s *Service) quotaPercent(sub Submission) uint8 {
+	percent := uint8(wholeQuota)
+	if !sub.Reserved && s.Reservations {
+		percent /= 2
+	}
+	if !sub.Reserved && len(sub.Data) < smallBlob {
+		percent /= 2
+	}
+	return percent
 }
 
 // recentReference returns the first reference to r's commitment in the blocks that were read recently, if it is valid.
