@@ -22,6 +22,11 @@ const (
 	minAdmittedBytes = 128 << 10
 	// rateWindow is the period over which throughput is measured.
 	rateWindow = 5 * time.Second
+	// In a large committee, a failed view stops finality for about one more transit time, and some leaders are always
+	// offline. The limit therefore grows by admitTransits transit times, and rateWindow by windowTransits. A shorter
+	// window would lower the limit just when the pending bytes rise.
+	admitTransits  = 2
+	windowTransits = 8
 	// sampleInterval is the time between two throughput samples.
 	sampleInterval = 250 * time.Millisecond
 	// lastBlockTime is the most time that is counted for the block that ends a busy period. Throughput is only measured
@@ -50,7 +55,7 @@ type admission struct {
 	last throughputSample // The time and the decided bytes at the previous call of bytesPerSecond.
 	// The elapsed time and decided bytes while busy. An idle chain does not show its capacity.
 	spent   throughputSample
-	samples []throughputSample // Samples of spent, oldest first. They cover rateWindow plus one earlier sample.
+	samples []throughputSample // Samples of spent, oldest first. They cover the window plus one earlier sample.
 }
 
 type throughputSample struct {
@@ -64,7 +69,7 @@ func (a *admission) admit(tx payload.Transaction) error {
 	have, least, limit := a.waiting(), min(a.block/8, minAdmittedBytes), a.block
 	if rate, known := a.bytesPerSecond(have > least); known {
 		limit = max(least, admitSeconds*rate, min(a.block, slowSeconds*rate))
-		limit += int(a.transitTime().Seconds() * float64(rate))
+		limit += int(admitTransits * a.transitTime().Seconds() * float64(rate))
 	}
 	// A transaction that is larger than the limit would never be admitted during a flood, so its size is capped.
 	if have > limit && a.ahead(tx.Namespace, min(len(tx.Data), limit/2)) > limit {
@@ -100,7 +105,7 @@ func (a *admission) bytesPerSecond(busy bool) (rate int, known bool) {
 	if n := len(a.samples); n == 0 || a.spent.at-a.samples[n-1].at >= sampleInterval {
 		a.samples = append(a.samples, a.spent)
 	}
-	for len(a.samples) > 1 && a.spent.at-a.samples[1].at >= rateWindow {
+	for len(a.samples) > 1 && a.spent.at-a.samples[1].at >= rateWindow+windowTransits*a.transitTime() {
 		a.samples = a.samples[1:]
 	}
 	span, ordered := a.spent.at-a.samples[0].at, a.spent.decided-a.samples[0].decided

@@ -10,9 +10,9 @@ import (
 )
 
 // Among 1,000 operators, a node sends one batch per second, which is final about 1.5 s later. The transactions that are
-// under way are not a backlog, so a load of 100 kB/s must be accepted.
+// under way are not a backlog, so a load of 100 kB/s must be accepted, also if a failed view stops finality for 4 s.
 func TestAdmissionAllowsForTransitTimeOfLargeCommittee(t *testing.T) {
-	const steps, size = 1400, 1000 // One transaction every 10 ms.
+	const steps, size = 4000, 1000 // One transaction every 10 ms.
 	acceptedWith := func(transit time.Duration) int {
 		step, accepted, decided, finalAt := 0, 0, 0, map[int]int{}
 		a := &admission{block: 4 << 20,
@@ -26,7 +26,7 @@ func TestAdmissionAllowsForTransitTimeOfLargeCommittee(t *testing.T) {
 			if decided = max(decided, finalAt[step]); a.admit(payload.Transaction{Data: make([]byte, size)}) == nil {
 				accepted += size
 			}
-			if step%100 == 0 {
+			if stalled := step > 2500 && step < 2900; step%100 == 0 && !stalled {
 				finalAt[step+150] = accepted
 			}
 		}

@@ -35,9 +35,21 @@ func TestWideAreaNodeAmongSimulatedPeers(t *testing.T) {
 		c.node = w.nodes[0]
 		c.mu.Unlock()
 		w.play("for=4")
+		accepted := w.load.accepted
 		phase := "for=" + strconv.FormatUint(testsize.Of(t, "WAN_SECONDS", 4, 4), 10)
 		if r := w.play(phase); r.Throughput < 50 || r.Latency > 5 || r.Rank.Era != 0 {
 			t.Error("want at least 50 kB/s and a median latency of at most 5 s, without a fallback era")
+		}
+		// The phase may end during a failed view, so its throughput does not show whether transactions were lost.
+		want, ended := uint64((accepted+w.load.accepted)/w.setup.txBytes), time.Now()
+		for w.status(0).Transactions < want && time.Since(ended) < 20*time.Second {
+			time.Sleep(wanStep)
+		}
+		got := w.status(0).Transactions
+		t.Logf("of %d transactions, %d were accepted, and %d were final %v after the load ended", w.load.serial, want,
+			got, time.Since(ended))
+		if got != want {
+			t.Error("want every accepted transaction to be ordered once")
 		}
 	})
 }
