@@ -26,6 +26,7 @@ const (
 	authorDeliversLate              // The other operators get them 400 ms late.
 	authorLagsSlightly              // They get them 120 ms late, which is mostly too little to be noticed.
 	authorCertifiesLate             // Certificates are announced 2 s late.
+	authorOmitsFew                  // A quarter of the operators get the request without its piece.
 	authorFaults                    // The number of values.
 )
 
@@ -53,6 +54,9 @@ func (f faultyAuthor) Send(to types.Address, class p2p.Class, body []byte) bool 
 		delay = 400 * time.Millisecond
 	case neglected && fault == authorLagsSlightly:
 		delay = 120 * time.Millisecond
+	case request && !neglected && fault == authorOmitsFew:
+		m.Piece = twohop.Piece{}
+		return f.Peers.Send(to, class, m.Encode())
 	case m.Kind == twohop.KindCertificate && fault == authorCertifiesLate:
 		delay = 2 * time.Second
 	default:
@@ -113,8 +117,12 @@ func TestWideAreaFaultyAuthorsDoNotSlowOthers(t *testing.T) {
 			runWAN(t, "n=7,entry=2,kB=4,tx=200,cheat=2", func(t *testing.T, w *wan) {
 				w.play("for=2")
 				accepted := w.load.accepted
-				if r := w.play(fmt.Sprint("for=8,fault=", fault)); r.Latency == 0 || r.Latency > 0.62 {
-					t.Errorf("the median latency is %.2f s, want at most 0.62 s", r.Latency)
+				limit := 0.62
+				if fault == authorOmitsFew {
+					limit = 1 // These batches are certified, so leaders must order them, and voters must fetch them.
+				}
+				if r := w.play(fmt.Sprint("for=8,fault=", fault)); r.Latency == 0 || r.Latency > limit {
+					t.Errorf("the median latency is %.2f s, want at most %.2f s", r.Latency, limit)
 				}
 				want := uint64((accepted+w.load.accepted)/w.setup.txBytes + w.load.cheats)
 				if w.play("for=8,kB=0,cheat=0"); w.status(0).Transactions != want {

@@ -45,6 +45,8 @@ type earlyState struct {
 	declined    deadlines[types.Hash]    // the batches that a leader has declined to send to this node
 	pausedUntil time.Time                // until then, all batches need certificates
 	view        *view                    // the current view
+	// withheldUntil is in the future if this node has recently waited in vain for the pieces of a certified batch.
+	withheldUntil time.Time
 }
 
 // view is the part of earlyState that ends with a view.

@@ -2,11 +2,14 @@ package batches
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 // This file handles a batch that a proposal refers to and that a voter lacks. If it has no certificate, all voters may
@@ -22,6 +25,9 @@ const (
 	declineSize = 12
 	// declinedFor is how long a voter does not request a declined batch again.
 	declinedFor = 5 * time.Second
+	// busyRetries is how often a voter repeats a request to a busy leader, half a round trip apart. That outlasts the
+	// two round trips in which the requests that wait in declines can occupy all of the leader's slots.
+	busyRetries = 4
 )
 
 // noteProposed watches this node's own proposal, and prepares for requests for its uncertified batches.
@@ -99,29 +105,74 @@ func (ex *Exchange) obtain(ctx context.Context, e types.Epoch, digest types.Hash
 		return nil, err
 	}
 	ex.fetched.add(fetchedBatch{e, digest, b, len(encoded)})
-	if !ex.isPending(digest) && !ex.isCertified(digest) {
+	if !ex.isPending(digest) && (!ex.isCertified(digest) || ex.suspectsWithholding(e)) {
 		ex.suspend(b.Author)
 	}
 	return b, nil
 }
 
-// awaitProposed waits for a batch that its proposal may have overtaken, and returns nil if it has to be fetched. It
-// waits half a round trip for the author's request, and two for the pieces. A certificate adds awaitPieces.
-func (ex *Exchange) awaitProposed(ctx context.Context, e types.Epoch, digest types.Hash, began time.Time) *batch.Batch {
-	if roundTrip := ex.earlyRoundTrip(e); roundTrip > 0 {
-		request, cancel := context.WithDeadline(ctx, began.Add(roundTrip/2))
-		defer cancel()
-		for next := ex.buffers.Finished(); !ex.isPending(digest) && request.Err() == nil; next = ex.buffers.Finished() {
-			select {
-			case <-next:
-			case <-request.Done():
-			}
+// retryProposer repeats a request that the proposer was too busy for, while the batch has no certificate. Possibly no
+// other operator has that batch, and asking all of them would take longer than the view.
+func (ex *Exchange) retryProposer(ctx context.Context, e types.Epoch, proposer types.OperatorIndex,
+	digest types.Hash) ([]byte, error) {
+	roundTrip := ex.earlyRoundTrip(e)
+	for range busyRetries {
+		if roundTrip == 0 || ex.isCertified(digest) || clock.Sleep(ctx, roundTrip/2) != nil {
+			break
 		}
-		pieces, cancel := context.WithDeadline(ctx, began.Add(2*roundTrip))
-		defer cancel()
-		if b := ex.awaitAssembled(pieces, digest); b != nil || !ex.isCertified(digest) {
-			return b
+		if response, err := ex.cfg.Network.Ask(ctx, Fetch, e, proposer, digest[:]); !errors.Is(err, p2p.ErrBusy) {
+			return response, err
 		}
 	}
-	return ex.awaitAssembled(ctx, digest)
+	return nil, p2p.ErrBusy
+}
+
+// awaitProposed waits for a batch that its proposal may have overtaken, and returns nil if it has to be fetched. It
+// waits half a round trip for the author's request, and two for the pieces, or awaitPieces with a certificate. All
+// batches of a proposal share these deadlines, so that an author cannot add to the wait by withholding many.
+func (ex *Exchange) awaitProposed(ctx context.Context, e types.Epoch, digest types.Hash, began time.Time) *batch.Batch {
+	roundTrip := ex.earlyRoundTrip(e)
+	if roundTrip == 0 {
+		return ex.awaitAssembled(ctx, digest)
+	}
+	if ex.suspectsWithholding(e) && ex.isCertified(digest) {
+		b, _ := ex.get(digest)
+		return b
+	}
+	request, cancel := context.WithDeadline(ctx, began.Add(roundTrip/2))
+	defer cancel()
+	for next := ex.buffers.Finished(); !ex.isPending(digest) && request.Err() == nil; next = ex.buffers.Finished() {
+		select {
+		case <-next:
+		case <-request.Done():
+		}
+	}
+	pieces, cancel := context.WithDeadline(ctx, began.Add(2*roundTrip))
+	defer cancel()
+	if b := ex.awaitAssembled(pieces, digest); b != nil || !ex.isCertified(digest) || ex.suspectsWithholding(e) {
+		return b
+	}
+	certified, cancel := context.WithDeadline(ctx, began.Add(awaitPieces))
+	defer cancel()
+	b := ex.awaitAssembled(certified, digest)
+	if b == nil && time.Since(began) >= awaitPieces && !ex.isCongested(e) {
+		ex.mu.Lock()
+		defer ex.mu.Unlock()
+		ex.early.withheldUntil = time.Now().Add(suspension)
+	}
+	return b
+}
+
+// isCongested reports whether queues can explain late pieces. The forwarders' queues are about as long as this node's.
+func (ex *Exchange) isCongested(e types.Epoch) bool {
+	return ex.cfg.Peers.Queued() > ex.earlyRoundTrip(e)/2
+}
+
+// suspectsWithholding reports whether the missing pieces of a certified batch will probably never arrive. It does not
+// distinguish between authors, because they could take turns.
+func (ex *Exchange) suspectsWithholding(e types.Epoch) bool {
+	ex.mu.Lock()
+	recent := time.Now().Before(ex.early.withheldUntil)
+	ex.mu.Unlock()
+	return recent && !ex.isCongested(e)
 }

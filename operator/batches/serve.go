@@ -7,6 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 // Serve handles a request from an authenticated operator. If the error wraps ErrOffence, the caller should penalize
@@ -193,6 +194,9 @@ func (ex *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
 			continue
 		}
 		encoded, err := ex.cfg.Network.Ask(ctx, Fetch, e, i, digest[:])
+		if proposed && i == from[0] && errors.Is(err, p2p.ErrBusy) {
+			encoded, err = ex.retryProposer(ctx, e, i, digest)
+		}
 		if ctx.Err() != nil {
 			return nil, nil, ctx.Err()
 		}
