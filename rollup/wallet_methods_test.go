@@ -148,6 +148,10 @@ var walletCalls = []walletCall{
 	{call: `debug_traceBlockFromFile "block"`, waits: true, fails: "disabled"},
 	{call: `debug_standardTraceBlockToFile $oldHash`, waits: true, fails: "disabled"},
 	{call: `debug_standardTraceBadBlockToFile $oldHash`, waits: true, fails: "disabled"},
+
+	// go-ethereum registers this method by accident. Its parameter is a Go channel, which JSON cannot encode.
+	{call: `eth_subscribeSyncStatus null`, waits: true, fails: "missing value"},
+	{call: `eth_subscribeSyncStatus {}`, waits: true, fails: "invalid argument"},
 }
 
 // The list of methods comes from go-ethereum's registry, so it includes those that a new version adds.

@@ -11,7 +11,6 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/eth"
-	"github.com/ethereum/go-ethereum/eth/downloader"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/eth/filters"
 	"github.com/ethereum/go-ethereum/eth/tracers"
@@ -108,9 +107,6 @@ func (s *Server) apis(backend *eth.Ethereum, version string) []rpc.API {
 		rpc.API{Namespace: "debug", Service: noFiles{}},
 		rpc.API{Namespace: "web3", Service: web3{version}})
 	for _, api := range backend.APIs() {
-		if _, replaced := api.Service.(*downloader.DownloaderAPI); replaced && s.gate != nil {
-			continue // it would also serve eth_subscribeSyncStatus, which is meant for Go callers
-		}
 		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
 			apis = append(apis, api)
 		}
