@@ -37,6 +37,7 @@ type walletBarrier struct {
 type walletRequest struct {
 	shown  uint64 // the newest block that was shown before the request, or by one of its calls
 	waited time.Duration
+	fees   bool // see estimatesFees
 }
 
 func (r *walletRequest) saw(block uint64) { r.shown = max(r.shown, block) }
@@ -52,12 +53,15 @@ func requestOf(ctx context.Context) *walletRequest {
 }
 
 // Begin implements evmnode.Barrier.
-func (b *walletBarrier) Begin(ctx context.Context) context.Context {
-	return context.WithValue(ctx, walletRequestKey{}, &walletRequest{shown: b.newest()})
+func (b *walletBarrier) Begin(ctx context.Context, calls map[string]int) context.Context {
+	return context.WithValue(ctx, walletRequestKey{}, &walletRequest{shown: b.newest(), fees: estimatesFees(calls)})
 }
 
 // Await implements evmnode.Barrier.
 func (b *walletBarrier) Await(ctx context.Context, method string, params json.RawMessage) error {
+	if requestOf(ctx).fees && readsLatestHeader(method, params) {
+		return nil
+	}
 	if shown := requestOf(ctx).shown; shown > b.head() {
 		if err := b.awaitBlock(ctx, min(shown, neededBlock(b.s.d.own(), method, params))); err != nil {
 			return err

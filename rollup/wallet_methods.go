@@ -6,6 +6,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core"
+	"github.com/ethereum/go-ethereum/rpc"
 )
 
 // allShown is the result of neededBlock for a call that depends on every receipt that the port has shown.
@@ -68,6 +69,22 @@ func neededForHistory(chain *core.BlockChain, method string, params json.RawMess
 		}
 	}
 	return allShown
+}
+
+// estimatesFees reports whether a batch only requests blocks to estimate fees. Before each transaction, ethers sends
+// these three methods together, and only reads the block's base fee. Like the two suggestions, that may come from the
+// last final block. A further request for a block is the application's own, so the batch then waits as usual.
+func estimatesFees(calls map[string]int) bool {
+	return calls["eth_getBlockByNumber"] <= min(calls["eth_gasPrice"], calls["eth_maxPriorityFeePerGas"])
+}
+
+// readsLatestHeader reports whether a call requests the latest block without its full transactions.
+func readsLatestHeader(method string, params json.RawMessage) bool {
+	if method != "eth_getBlockByNumber" {
+		return false
+	}
+	tag, full := param[blockTag](params, 0), param[bool](params, 1)
+	return tag != nil && tag.number == rpc.LatestBlockNumber && full != nil && !*full
 }
 
 // param returns one of a call's first four parameters. It returns nil if the parameter is missing, null or invalid.

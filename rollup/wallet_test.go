@@ -96,6 +96,35 @@ func TestWalletPortReturnsAnErrorInsteadOfAnOlderState(t *testing.T) {
 	w.wantError(err, "is not final after")
 }
 
+func TestWalletPortEstimatesFeesForEthersWithoutWaiting(t *testing.T) {
+	w := newWalletWorld(t, withoutWaiting)
+	own := (*hexutil.Big)(w.preconfirm(w.payment(w.wallet, 0, 1)).BlockNumber)
+	call := func(method string, args ...any) rpc.BatchElem {
+		return rpc.BatchElem{Method: method, Args: args, Result: new(any)}
+	}
+	const block = "eth_getBlockByNumber"
+	latest, price, tip := call(block, "latest", false), call("eth_gasPrice"), call("eth_maxPriorityFeePerGas")
+	for name, c := range map[string]struct {
+		batch []rpc.BatchElem
+		waits bool
+	}{
+		"one estimate":        {[]rpc.BatchElem{latest, price, tip}, false},
+		"two estimates":       {[]rpc.BatchElem{latest, price, tip, call("eth_chainId"), latest, price, tip}, false},
+		"a further block":     {[]rpc.BatchElem{latest, latest, price, tip}, true},
+		"only the gas price":  {[]rpc.BatchElem{latest, price}, true},
+		"the receipt's block": {[]rpc.BatchElem{call(block, own, false), price, tip}, true},
+		"with transactions":   {[]rpc.BatchElem{call(block, "latest", true), price, tip}, true},
+		"another method":      {[]rpc.BatchElem{call("eth_getBlockReceipts", "latest"), latest, price, tip}, true},
+	} {
+		ok(t, w.port.BatchCall(c.batch))
+		if err := c.batch[0].Error; (err != nil) != c.waits {
+			t.Errorf("%s: got the error %v", name, err)
+		} else if c.waits {
+			w.wantError(err, "is not final after")
+		}
+	}
+}
+
 func TestWalletPortForgetsReceiptsAfterARollback(t *testing.T) {
 	w := newWalletWorld(t, withoutWaiting)
 	w.preconfirm(w.payment(w.wallet, 0, 1))

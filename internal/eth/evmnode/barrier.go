@@ -8,8 +8,8 @@ import (
 
 // Barrier delays calls until the chain is recent enough for them.
 type Barrier interface {
-	// Begin returns the context for the calls of one request or batch.
-	Begin(ctx context.Context) context.Context
+	// Begin returns the context for the calls of one request or batch, given the number of calls of each method.
+	Begin(ctx context.Context, calls map[string]int) context.Context
 	// Await returns when a call may be executed. If it returns an error, the client gets that instead of a result.
 	Await(ctx context.Context, method string, params json.RawMessage) error
 }
@@ -21,7 +21,7 @@ func (s *Server) SetBarrier(b Barrier) { s.gate.barrier = b }
 // serveInTurn is like serve, but each call passes the barrier after the previous one has been executed, because that
 // one can change what the next must wait for.
 func (g *gate) serveInTurn(ctx context.Context, remote string, m message, out *boundedResponse) error {
-	ctx = g.barrier.Begin(ctx)
+	ctx = g.begin(ctx, m)
 	for _, c := range m.calls {
 		if ctx.Err() != nil || out.overflow {
 			return nil // the caller reports both
@@ -56,13 +56,21 @@ func (g *gate) awaitAll(ctx context.Context, m message) *rejection {
 	if g.barrier == nil {
 		return nil
 	}
-	ctx = g.barrier.Begin(ctx)
+	ctx = g.begin(ctx, m)
 	for _, c := range m.calls {
 		if rejected := g.await(ctx, c); rejected != nil {
 			return rejected
 		}
 	}
 	return nil
+}
+
+func (g *gate) begin(ctx context.Context, m message) context.Context {
+	calls := map[string]int{}
+	for _, c := range m.calls {
+		calls[c.Method]++
+	}
+	return g.barrier.Begin(ctx, calls)
 }
 
 func (g *gate) await(ctx context.Context, c call) *rejection {

@@ -11,8 +11,8 @@ import (
 // rejectingBarrier lets every method pass except one.
 type rejectingBarrier string
 
-func (b rejectingBarrier) install(s *Server)                       { s.SetBarrier(b) }
-func (rejectingBarrier) Begin(ctx context.Context) context.Context { return ctx }
+func (b rejectingBarrier) install(s *Server)                                         { s.SetBarrier(b) }
+func (rejectingBarrier) Begin(ctx context.Context, _ map[string]int) context.Context { return ctx }
 
 func (b rejectingBarrier) Await(_ context.Context, method string, _ json.RawMessage) error {
 	if method == string(b) {
