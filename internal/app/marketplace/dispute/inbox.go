@@ -18,9 +18,13 @@ const (
 	// lookupsPerPoll limits the L1 requests for the bonds of unknown signers, because every forged message has a new
 	// signer. The contract's events name the active buyers, so their messages do not depend on this limit.
 	lookupsPerPoll = 8
-	// maxLate is the maximum number of messages that are held for rounds that have already ended. Anyone can replay old
-	// messages, so further ones are dropped and counted until the queue has been worked off.
+	// maxLate is the maximum number of checked messages that are held for rounds that have already ended. Anyone can
+	// replay old messages, so further ones are dropped and counted until the queue has been worked off. Half of the
+	// space is only for the first message of a run, which needs its own padding.
 	maxLate = 100_000
+	// maxUnchecked is the maximum number of unchecked messages for those rounds. Further ones are checked at once, so
+	// forged messages never displace evidence.
+	maxUnchecked = 100_000
 	// maxUnpadded is the number of preconfirmations outside runs that are read from a block of a padded marketplace.
 	maxUnpadded = 4
 )
@@ -32,14 +36,15 @@ type inbox struct {
 	metrics  *metrics
 	scanner  *scanner // Only add uses it.
 
-	mu      sync.Mutex // mu guards the following fields.
-	next    types.Height
-	read    time.Time // When the last block was added.
-	bonded  map[common.Address]bool
-	lookups int
-	queue   []*entry // Oldest first.
-	entries map[Key]*entry
-	late    int
+	mu        sync.Mutex // mu guards the following fields.
+	next      types.Height
+	read      time.Time // When the last block was added.
+	bonded    map[common.Address]bool
+	lookups   int
+	queue     []*entry // Oldest first.
+	entries   map[Key]*entry
+	late      int // Counts toward maxLate.
+	unchecked int // Counts toward maxUnchecked.
 }
 
 // entry is a record that has not been judged yet.
@@ -48,7 +53,7 @@ type entry struct {
 	since   types.Height // The first block with one of its messages.
 	closed  bool         // No further message can be in time.
 	partial bool         // The record may lack the messages that were included in time.
-	late    int          // The number of messages that were added after it was closed.
+	late    int          // The number of checked messages that were added after it was closed.
 	// unchecked holds the runs that arrived after it was closed, without their first message.
 	unchecked [][]*market.Preconfirmation
 }
@@ -140,7 +145,7 @@ func (in *inbox) addMessage(key Key, p *market.Preconfirmation, at *Location, h 
 // addUnchecked holds the rest of a run of a closed round until that round is judged. Replayed messages can then be
 // recognized without a signature check. The caller holds mu.
 func (in *inbox) addUnchecked(key Key, run []market.Placed) {
-	if in.late >= maxLate {
+	if in.late >= maxLate/2 {
 		in.metrics.dropped.Add(float64(len(run)))
 		return
 	}
@@ -150,7 +155,13 @@ func (in *inbox) addUnchecked(key Key, run []market.Placed) {
 		heads[i].Data = nil
 	}
 	e := in.entries[key]
-	e.unchecked, e.late, in.late = append(e.unchecked, heads), e.late+len(run), in.late+len(run)
+	if in.unchecked+len(run) <= maxUnchecked {
+		e.unchecked, in.unchecked = append(e.unchecked, heads), in.unchecked+len(run)
+		return
+	}
+	before := e.Len()
+	e.addUnchecked(heads)
+	e.late, in.late = e.late+e.Len()-before, in.late+e.Len()-before
 }
 
 // isBonded reports whether a signer is known to have a bond. It looks up a limited number of unknown signers.
@@ -230,6 +241,9 @@ func (in *inbox) postpone(key Key) {
 
 func (in *inbox) remove(e *entry) {
 	delete(in.entries, e.Key)
+	for _, run := range e.unchecked {
+		in.unchecked -= len(run)
+	}
 	in.queue, in.late = slices.DeleteFunc(in.queue, func(other *entry) bool { return other == e }), in.late-e.late
 }
 

@@ -68,3 +68,31 @@ func TestInboxTakesAFewUnpaddedMessagesAsEvidenceOnly(t *testing.T) {
 		t.Errorf("%d checks found %d messages, of which %d count", *checks, e.Len(), e.Counted())
 	}
 }
+
+func TestInboxKeepsLateEvidenceAfterAFlood(t *testing.T) {
+	const flood = maxLate + maxUnchecked
+	forged := append(messagesOf(bondedSigner, 0, 1), messagesOf(otherSigner, 1, market.MaxRun)...)
+	for name, c := range map[string]struct {
+		run      func(first uint32) [][]byte
+		evidence uint32 // The length of a run that must still be accepted.
+	}{
+		"forged":   {func(uint32) [][]byte { return forged }, market.MaxRun},
+		"replayed": {func(first uint32) [][]byte { return messagesOf(bondedSigner, first, first+market.MaxRun) }, 1},
+	} {
+		in, _ := countingInbox(t, 100)
+		add := func(run [][]byte) {
+			in.add(t.Context(), &client.Namespace{TimestampMs: 100_000, Bytes: in.scanner.market.Pack(run...)[0]})
+		}
+		for first := uint32(0); first < flood; first += market.MaxRun {
+			add(c.run(first))
+		}
+		add(messagesOf(bondedSigner, flood, flood+c.evidence))
+		e := in.entries[bondedKey]
+		if e.byNumber[flood+c.evidence-1] == nil || in.unchecked > maxUnchecked {
+			t.Errorf("%s: the evidence was dropped, or %d unchecked messages are too many", name, in.unchecked)
+		}
+		if in.remove(e); in.late != 0 || in.unchecked != 0 {
+			t.Errorf("%s: the space of %d and %d messages was not released", name, in.late, in.unchecked)
+		}
+	}
+}
