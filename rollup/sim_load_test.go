@@ -69,7 +69,13 @@ func (s *simulation) submit() {
 		if g.Terms.Version >= derive.Version3 && !s.chance(4) {
 			data = s.label(data)
 		}
+		if g.Terms.Blobs && s.chance(2) {
+			data = s.disperse(g, data, minBlobBytes).Encode(1)
+		}
 		s.mempool = append(s.mempool, payload.Transaction{Namespace: g.Terms.Namespace, Data: data})
+	}
+	if g.Terms.Blobs {
+		s.submitRivalBlobs(g)
 	}
 	first := s.sign(s.user, g)
 	if g.Terms.Version >= derive.Version3 && s.chance(3) { // a forgery that is labeled with the user's position

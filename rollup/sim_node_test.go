@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/blob"
 )
 
 // simNode is a node's real deriver, L1 reader and go-ethereum chains. The simulation replaces only the goroutines that
@@ -23,7 +24,8 @@ type simNode struct {
 	provider *simProvider
 	checked  uint64 // the last finalized block that the test has checked since the node started
 
-	lastDelivery delivery // the state of the download on an encrypted rollup
+	lastDelivery delivery      // the state of the download on an encrypted rollup
+	blobReaders  []blob.Reader // the same on a rollup with blobs, for each chain
 }
 
 func (s *simulation) newNode(g *Genesis) *simNode {
@@ -51,7 +53,7 @@ func (n *simNode) start() {
 	l1.source = n.provider
 	n.deriver, err = newDeriver(chains, l1, zerolog.Nop())
 	ok(t, err)
-	n.checked, n.lastDelivery = 0, delivery{}
+	n.checked, n.lastDelivery, n.blobReaders = 0, delivery{}, make([]blob.Reader, len(chains))
 }
 
 func (n *simNode) stop() {
@@ -109,6 +111,9 @@ func (n *simNode) run(steps, downloads int) {
 		var namespaces []*client.Namespace
 		for _, c := range n.chains {
 			namespaces = append(namespaces, n.sim.sequencer.namespace(height, c.genesis.Terms.Namespace))
+		}
+		if n.genesis.Terms.Blobs {
+			n.readBlobs(namespaces)
 		}
 		ok(t, n.blocks.put(namespaces))
 	}

@@ -46,6 +46,7 @@ type simulation struct {
 	l1        simL1
 	sequencer simSequencer
 	mempool   []payload.Transaction
+	blobs     simBlobs
 	user      *simAccount // has ETH from the genesis, and uses the sequencer
 	depositor *simAccount // has ETH from deposits, and uses the inbox
 
@@ -61,7 +62,7 @@ type simulation struct {
 var simGenesisWei = new(big.Int).Mul(big.NewInt(100), big.NewInt(params.Ether))
 
 // newSimulation uses the lowest bits of the seed to choose the version of the rules, the number of rollups, and whether
-// their mempool is encrypted.
+// they have an encrypted mempool or blobs.
 func newSimulation(t *testing.T, seed uint64) *simulation {
 	s := &simulation{t: t, random: rand.New(rand.NewPCG(seed, 0)), finalized: map[uint64][]common.Hash{},
 		withdrawn: new(big.Int), l1: simL1{entries: map[common.Address][]registry.Entry{}}}
@@ -72,7 +73,7 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 		rules.Encrypted = seed/4%2 == 1
 	}
 	if seed%2 == 1 && seed%3 != 1 {
-		rules.Version = derive.Version3
+		rules.Version, rules.Blobs = derive.Version3, !rules.Encrypted && seed/8%2 == 1
 	}
 	members, small := testPartners[:1+seed/2%2], s.chance(2)
 	for i, own := range members {

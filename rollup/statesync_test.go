@@ -30,6 +30,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -69,6 +70,17 @@ func (w *world) useNewContract() {
 			Rules: derive.Rules{FeeRecipient: common.Address{0xfe}}},
 		Balances: map[common.Address]*big.Int{w.L1.Account(2).Address: big.NewInt(params.Ether)}})
 	ok(w.t, err)
+}
+
+// useBlobs is like useNewContract, for a rollup with version 3 of the rules whose transactions are all in blobs.
+func (w *world) useBlobs() {
+	w.useNewContract()
+	terms := w.genesis.Terms
+	terms.Namespace, terms.Version, terms.Blobs = blobchaintest.Namespace, derive.Version3, true
+	g, err := BuildGenesis(GenesisParams{ChainID: 4242, StartL1Block: w.named, Timestamp: w.head().Time, Terms: terms,
+		Balances: map[common.Address]*big.Int{w.L1.Account(2).Address: big.NewInt(params.Ether)}})
+	ok(w.t, err)
+	w.genesis, w.seq.Epochs = g, w.Start.Params
 }
 
 // attestRoot makes the only attester attest to a root, and waits until that is final.
@@ -130,6 +142,7 @@ func TestSyncStateJoinsAfterOperatorsHavePruned(t *testing.T) {
 	for name, setUp := range map[string]func(*world){
 		"released contract, with a partner": (*world).addPartner,
 		"new contract and rules":            (*world).useNewContract,
+		"version 3, with blobs":             (*world).useBlobs,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -12,7 +12,6 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/params"
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
@@ -20,11 +19,10 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
-	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
-	operatorapi "github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
@@ -36,7 +34,7 @@ type world struct {
 	*avstest.Fixture
 	t        *testing.T
 	seq      *apitest.Chain
-	op       *apitest.Node
+	op       *blobchaintest.Operator
 	server   *httptest.Server
 	genesis  *Genesis
 	contract *bindings.Rollup
@@ -57,12 +55,8 @@ func newWorld(t *testing.T) *world {
 	table, err := w.Start.Committee(0)
 	ok(t, err)
 	w.seq = apitest.Start(t, w.Start.Domain, table, []*bls.SecretKey{w.Key(0)})
-	w.op = apitest.NewNode(w.seq, mempool.DefaultLimits())
-	limits := operatorapi.DefaultLimits()
-	limits.Rate, limits.Burst = 1e6, 1<<20
-	s, err := operatorapi.New(w.op, prometheus.NewRegistry(), zerolog.Nop(), time.Now, limits)
-	ok(t, err)
-	w.server = httptest.NewServer(s.Handler())
+	w.op = blobchaintest.On(t, w.seq)
+	w.server = httptest.NewServer(w.op.Handler(w.op))
 	t.Cleanup(w.server.Close)
 	t.Cleanup(w.server.CloseClientConnections)
 	w.signer, err = w.L1.Signer(0)
@@ -115,10 +109,16 @@ func (w *world) sequence() {
 	w.nonce++
 	raw, err := tx.MarshalBinary()
 	ok(w.t, err)
+	if w.genesis.Terms.Blobs {
+		batch, err := (&submitter{labeled: true}).encode([]pendingTx{{from: w.L1.Account(2).Address, raw: raw}},
+			time.Unix(0, 0))
+		ok(w.t, err)
+		raw = w.op.Reference(max(w.seq.Tip(), 4)-3, string(batch)) // a late node must search earlier blocks for it
+	}
 	ms := (w.head().Time + 1) * 1000
 	w.op.Do(func(c *apitest.Chain) {
 		c.Amend = func(b *types.Block) { b.Header.TimestampMs, b.Header.L1.Number = ms, w.named }
-		c.Append(payload.Transaction{Namespace: 4242, Data: raw})
+		c.Append(payload.Transaction{Namespace: w.genesis.Terms.Namespace, Data: raw})
 		c.Append()
 	})
 }

@@ -43,6 +43,11 @@ func New(t testing.TB, next int) *Operator {
 	for len(c.Blocks) < next {
 		c.Append()
 	}
+	return On(t, c)
+}
+
+// On returns an operator of an existing chain.
+func On(t testing.TB, c *apitest.Chain) *Operator {
 	return &Operator{Node: apitest.NewNode(c, mempool.DefaultLimits()), Chain: c, t: t}
 }
 
