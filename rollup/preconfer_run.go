@@ -104,16 +104,18 @@ func (p *Preconfer) submit(ctx context.Context, messages [][]byte) error {
 }
 
 func (p *Preconfer) pay(ctx context.Context, messages [][]byte) error {
-	var txs []payload.Transaction
-	for _, data := range packMessages(p.market, messages, p.settings.Now()) {
-		txs = append(txs, payload.Transaction{Namespace: p.market.Namespace, Data: data})
-	}
-	if len(txs) == 0 {
+	if len(messages) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, submitTimeout)
 	defer cancel()
-	return p.settings.Pay(ctx, txs)
+	return sendInParts(messages, mayExceedBundleLimit, func(part [][]byte) error {
+		var txs []payload.Transaction
+		for _, data := range packMessages(p.market, part, p.settings.Now()) {
+			txs = append(txs, payload.Transaction{Namespace: p.market.Namespace, Data: data})
+		}
+		return p.settings.Pay(ctx, txs)
+	})
 }
 
 // pending returns the preconfirmations that are not final and can still count.

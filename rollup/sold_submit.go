@@ -56,10 +56,12 @@ func packMessages(m *market.Marketplace, messages [][]byte, now time.Time) (out 
 func submitMessages(ctx context.Context, nodes *client.Client, m *market.Marketplace, messages [][]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, submitTimeout)
 	defer cancel()
-	for _, data := range packMessages(m, messages, time.Now()) {
-		if _, err := nodes.Submit(ctx, m.Namespace, data); err != nil {
-			return fmt.Errorf("submit to the marketplace's namespace: %w", err)
+	return sendInParts(messages, exceedsSizeLimit, func(part [][]byte) error {
+		for _, data := range packMessages(m, part, time.Now()) {
+			if _, err := nodes.Submit(ctx, m.Namespace, data); err != nil {
+				return fmt.Errorf("submit to the marketplace's namespace: %w", err)
+			}
 		}
-	}
-	return nil
+		return nil
+	})
 }

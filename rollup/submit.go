@@ -38,8 +38,7 @@ const (
 )
 
 // submitter sends the pool's executable transactions to the sequencer, in nonce order. It resubmits a transaction for
-// as long as the pool holds it. A resubmission has one batch per account, because a leader that censors one account
-// drops the entire batch. One goroutine owns the submitter.
+// as long as the pool holds it. One goroutine owns the submitter.
 type submitter struct {
 	pool      *txpool.TxPool
 	chain     *core.BlockChain
@@ -53,6 +52,9 @@ type submitter struct {
 	log       zerolog.Logger
 	due       map[common.Hash]time.Time // when to resubmit each submitted transaction
 	failing   bool
+
+	paddedSize   int       // the size to which batches are padded, or 0
+	resubmitFrom time.Time // the earliest time for the next resubmission
 
 	publishBlob func(context.Context, [][]byte) error // nil unless the node submits blobs
 	blobsFrom   time.Time                             // the end of the backoff after a blob has failed
@@ -70,6 +72,9 @@ func (n *Node) newSubmitter() *submitter {
 		gateway:   n.from.Gateway,
 		labeled:   terms.Version >= derive.Version3,
 		log:       n.from.Log,
+	}
+	if s.gateway == nil {
+		s.paddedSize = paddedSize(terms)
 	}
 	if terms.Blobs && s.gateway == nil {
 		s.publishBlob = n.publishBlob
@@ -162,24 +167,29 @@ type pendingTx struct {
 	raw  []byte
 }
 
+// size includes the label.
+func (tx pendingTx) size() int { return len(tx.from) + len(tx.raw) }
+
 // batches groups the transactions that need to be submitted or resubmitted now. It forgets those that have left the
 // pool.
-func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
+func (s *submitter) batches(now time.Time) [][]pendingTx {
 	fee, _ := uint256.FromBig(eip1559.CalcBaseFee(s.chain.Config(), s.chain.CurrentBlock()))
 	accounts, _ := s.pool.Pending(txpool.PendingFilter{BaseFee: fee})
 	kept := make(map[common.Hash]time.Time, len(s.due))
-	size, signer := batchBytes, gethtypes.LatestSigner(s.chain.Config())
+	signer := gethtypes.LatestSigner(s.chain.Config())
+	var fresh []pendingTx
+	var again [][]pendingTx
 	for _, account := range s.byArrival(accounts) {
-		alone := false
+		var list []pendingTx
+		overdue := false
 		for _, lazy := range account {
 			due, submitted := s.due[lazy.Hash]
-			if now.Before(due) {
+			if now.Before(due) || submitted && now.Before(s.resubmitFrom) {
 				kept[lazy.Hash] = due
 				continue
 			}
-			if submitted && !alone {
-				// Treat the current batch as full, so that this account's resubmitted transactions start a new one.
-				alone, size = true, batchBytes
+			if submitted && !overdue {
+				overdue = true
 				s.overdue(due.Add(-resubmitAfter))
 			}
 			tx := lazy.Resolve()
@@ -191,16 +201,29 @@ func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 			if err != nil || senderErr != nil {
 				continue // cannot happen, because the pool has validated it
 			}
-			if size+len(from)+len(raw) > batchBytes {
-				out, size = append(out, nil), 0
-			}
-			out[len(out)-1], size = append(out[len(out)-1], pendingTx{lazy.Hash, from, raw}), size+len(from)+len(raw)
+			list = append(list, pendingTx{lazy.Hash, from, raw})
 		}
-		if alone {
-			size = batchBytes
+		if overdue {
+			again = append(again, list)
+		} else {
+			fresh = append(fresh, list...)
 		}
 	}
-	s.due = kept
+	if s.due = kept; len(again) > 0 && s.paddedSize > 0 {
+		s.resubmitFrom = now.Add(resubmitInterval)
+	}
+	return append(resubmission(again, s.paddedSize), splitBySize(fresh)...)
+}
+
+// splitBySize divides transactions into batches of at most batchBytes. A larger transaction gets its own batch.
+func splitBySize(list []pendingTx) (out [][]pendingTx) {
+	size := batchBytes
+	for _, tx := range list {
+		if size+tx.size() > batchBytes {
+			out, size = append(out, nil), 0
+		}
+		out[len(out)-1], size = append(out[len(out)-1], tx), size+tx.size()
+	}
 	return out
 }
 
@@ -230,15 +253,19 @@ func (s *submitter) byArrival(accounts map[common.Address][]*txpool.LazyTransact
 	return out
 }
 
+// submit sends a batch, in parts if necessary. A transaction that is too large by itself waits for its resubmission,
+// so that it does not block the others.
 func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
-	now := time.Now()
-	if err := s.send(ctx, list, now); exceedsSizeLimit(err) && len(list) > 1 {
-		return s.submitHalves(ctx, list)
-	} else if err != nil {
-		return fmt.Errorf("submit %d transactions: %w", len(list), err)
-	}
-	s.markSubmitted(list, now)
-	return nil
+	return sendInParts(list, exceedsSizeLimit, func(part []pendingTx) error {
+		now := time.Now()
+		if err := s.send(ctx, part, now); exceedsSizeLimit(err) && len(part) == 1 {
+			s.log.Warn().Err(err).Stringer("tx", part[0].hash).Msg("a transaction is too large for the sequencer")
+		} else if err != nil {
+			return fmt.Errorf("submit %d transactions: %w", len(part), err)
+		}
+		s.markSubmitted(part, now)
+		return nil
+	})
 }
 
 func (s *submitter) markSubmitted(list []pendingTx, now time.Time) {

@@ -1,0 +1,66 @@
+package rollup
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/rollup/derive"
+)
+
+func TestResubmissionLimitsPaddingAndSeparatesAccounts(t *testing.T) {
+	var accounts [][]pendingTx
+	for i := range byte(250) {
+		accounts = append(accounts, []pendingTx{{from: common.Address{i}, raw: make([]byte, 110)}})
+	}
+	if got := len(resubmission(accounts, 0)); got != len(accounts) {
+		t.Errorf("without padding, %d accounts have %d batches", len(accounts), got)
+	}
+	limit := len(accounts)*accounts[0][0].size()/derive.MinBatchBytes + isolatedAccounts + 1
+	alone := map[common.Address]bool{}
+	for attempt := 0; len(alone) < len(accounts); attempt++ {
+		batches := resubmission(accounts, derive.MinBatchBytes)
+		if count := len(slices.Concat(batches...)); len(batches) > limit || count != len(accounts) {
+			t.Fatalf("%d transactions are in %d batches, and the limit is %d", count, len(batches), limit)
+		}
+		for _, batch := range batches {
+			if len(batch) == 1 {
+				alone[batch[0].from] = true
+			}
+		}
+		if attempt == 10_000 {
+			t.Fatalf("only %d accounts ever had their own batch", len(alone))
+		}
+	}
+}
+
+func TestSubmitterSpacesPaddedResubmissions(t *testing.T) {
+	w := newWalletWorld(t)
+	s, start, reports := w.node.newSubmitter(), time.Now(), 0
+	s.paddedSize, s.overdue = derive.MinBatchBytes, func(time.Time) { reports++ }
+	for i, step := range []struct {
+		at     time.Duration
+		sender *simAccount // sends a new transaction
+		want   int
+	}{
+		{0, w.wallet, 1},
+		{time.Second, w.user, 1},
+		{resubmitAfter, nil, 1},
+		{resubmitAfter + time.Second, nil, 0},
+		{resubmitAfter + resubmitInterval, nil, 1},
+	} {
+		if step.sender != nil {
+			ok(t, w.first.Call(nil, "eth_sendRawTransaction", w.payment(step.sender, 0, 1)))
+			ok(t, s.pool.Sync())
+		}
+		got := slices.Concat(s.batches(start.Add(step.at))...)
+		if s.markSubmitted(got, start.Add(step.at)); len(got) != step.want {
+			t.Errorf("step %d: submitted %d transactions, want %d", i, len(got), step.want)
+		}
+	}
+	if reports != 2 {
+		t.Errorf("reported %d overdue submissions, want 2", reports)
+	}
+}
