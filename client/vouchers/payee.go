@@ -27,6 +27,9 @@ const (
 // ErrBusy means that too many unknown payers were looked up on Ethereum in this second. Retry later.
 var ErrBusy = errors.New("too many requests for unknown payers")
 
+// ErrUnderpaid means that a voucher adds less than a price to what its payer has already paid.
+var ErrUnderpaid = errors.New("the voucher does not pay the price")
+
 // Deposit is the state of a payer in the contract, with respect to one payee.
 type Deposit struct {
 	BalanceGwei  uint64 // The balance backs the vouchers of all payees.
@@ -161,6 +164,13 @@ func (p *Payee) covering(ctx context.Context, payer types.Address, total uint64)
 // Accept stores a payer's voucher, unless it already has one with at least that total. The error wraps ErrInvalid or
 // ErrDeposit if the voucher could not be redeemed.
 func (p *Payee) Accept(ctx context.Context, payer types.Address, v *Voucher) error {
+	return p.Collect(ctx, payer, v, 0, nil)
+}
+
+// Collect is like Accept, but the error wraps ErrUnderpaid unless the voucher raises the payer's total by at least
+// gwei. Two concurrent sales can therefore not count the same increase. If prepare is not nil, it must succeed directly
+// before the voucher is stored, and must not call the Payee.
+func (p *Payee) Collect(ctx context.Context, payer types.Address, v *Voucher, gwei uint64, prepare func() error) error {
 	if err := v.Check(p.Contract(), payer, p.cfg.Self); err != nil {
 		return err
 	}
@@ -171,8 +181,16 @@ func (p *Payee) Accept(ctx context.Context, payer types.Address, v *Voucher) err
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r := p.record(payer, d)
-	if v.TotalGwei <= r.TotalGwei {
+	switch added := v.TotalGwei - min(v.TotalGwei, r.TotalGwei); {
+	case added < gwei:
+		return fmt.Errorf("%w of %d gwei: its total is %d, and %s has already paid %d for other purchases",
+			ErrUnderpaid, gwei, v.TotalGwei, payer, r.TotalGwei)
+	case added == 0:
 		return nil
+	case prepare != nil:
+		if err := prepare(); err != nil {
+			return err
+		}
 	}
 	r.Received = Received{v.TotalGwei, v}
 	if err := p.ledger.write(r); err != nil {

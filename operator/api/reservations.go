@@ -52,7 +52,7 @@ func (s *Server) purchase(r *http.Request) (any, error) {
 	if err := decoder.Decode(&p); err != nil {
 		return nil, badRequest("Send a ReservationPurchase (docs/openapi.yaml).", "invalid purchase: %v", err)
 	}
-	return s.book.Purchase(r.Context(), &p)
+	return s.book.Purchase(r.Context(), &p, httpx.ClientOf(r.RemoteAddr))
 }
 
 // checkedHeader is the result of checking a request's reservation header.
@@ -86,7 +86,7 @@ func (s *Server) claim(r *http.Request, hash types.Hash) (context.Context, error
 	if c.ticket == nil {
 		return r.Context(), c.err
 	}
-	claim, err := c.ticket.Claim(hash)
+	claim, err := c.ticket.Claim(r.Context(), hash)
 	return reservations.WithClaim(r.Context(), claim), err
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/bundles"
 	"github.com/espresso-avs/espresso/client/vouchers"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -45,6 +46,7 @@ type bidState struct {
 	leaders      map[types.Address]*leaderRecord
 	pending      PendingList
 	space        spaceRecords
+	isOperator   bool // See NoteTable.
 }
 
 // leaderRecord is what a builder knows about an operator that requests offers.
@@ -113,7 +115,26 @@ func (b *Builder) checkBid(bundle *market.Bundle, s *bundles.Submission) error {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if s.Voucher != nil && b.bids.isOperator {
+		return fmt.Errorf("%w, because its account %s is also an operator; run the builder with a different account",
+			ErrNoVouchers, b.cfg.Account.Address())
+	}
 	return cmp.Or(b.checkHeight(bundle), b.checkSpace(bundle))
+}
+
+// NoteTable stops accepting vouchers if the builder's account is in a stake table. That operator's node has its own
+// record of the same running totals, so one voucher would pay both. Call it at startup. NoteDecided checks the later
+// tables.
+func (b *Builder) NoteTable(com *committee.Committee) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.noteTable(com)
+}
+
+func (b *Builder) noteTable(com *committee.Committee) {
+	if b.cfg.Payments != nil && !b.bids.isOperator {
+		_, b.bids.isOperator = com.Index(b.cfg.Account.Address())
+	}
 }
 
 // checkHeight rejects a bundle with a bid that has expired, or is valid for too long. The limit ensures that a builder

@@ -375,6 +375,7 @@ func (b *Builder) NoteDecided(w *types.Words) {
 	b.head, b.height = w.Slot, w.Height
 	if com, ok := b.cfg.Tables.Committee(w.Slot.Epoch); ok {
 		b.leaders.Saw(com, w)
+		b.noteTable(com)
 	}
 	var passed []*offeredPayload
 	for _, p := range b.offered {

@@ -64,6 +64,9 @@ func (b *Buyer) SellSpace(ctx context.Context, s *Space) []SoldBundle {
 	case ctx.Err() != nil:
 	case err == nil || errors.Is(err, context.DeadlineExceeded):
 		b.noteDelivery(best.from, err)
+	case errors.Is(err, vouchers.ErrUnderpaid):
+		b.cfg.Log.Warn().Err(err).Str("builder", httpx.Redact(best.from)).
+			Msg("skipped a builder's bundles, because its account paid for a reservation at the same time")
 	default:
 		b.ban(best.from, err)
 	}
@@ -239,7 +242,7 @@ func (b *Buyer) claimSpace(ctx context.Context, s *Space, bid *spaceBid) (sold [
 	}
 	check, cancel := context.WithTimeout(ctx, b.cfg.Patience) // The deposit is usually cached.
 	defer cancel()
-	if err := b.cfg.Vouchers.Accept(check, bid.account, d.Voucher); err != nil {
+	if err := b.cfg.Vouchers.Collect(check, bid.account, d.Voucher, bid.feeGwei, nil); err != nil {
 		return nil, err
 	}
 	return sold, nil

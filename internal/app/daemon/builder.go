@@ -57,6 +57,9 @@ func runBuilder(ctx context.Context, r *Runner, cfg *builders.Config, account bu
 	b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: tables.domain, Tables: tables,
 		Account: account, Price: cfg.Price, Payments: pay.Payments,
 		MaxBytes: cfg.Payload.MaxBytes, Pool: cfg.Payload.Limits(), Bundles: cfg.Payload.MaxBundles, Now: time.Now})
+	for _, table := range tables.known { // No other goroutine uses tables yet.
+		b.NoteTable(table)
+	}
 	decided, err := newDecidedBlocks(cfg.Operators, tables.domain, b, log)
 	if err != nil {
 		return err

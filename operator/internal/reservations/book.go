@@ -24,7 +24,7 @@ type Payee interface {
 	Record(ctx context.Context, payer types.Address) (vouchers.Record, error)
 	Cached(payer types.Address) vouchers.Record
 	Covers(ctx context.Context, payer types.Address, totalGwei uint64) error
-	Accept(ctx context.Context, payer types.Address, v *vouchers.Voucher) error
+	Collect(ctx context.Context, payer types.Address, v *vouchers.Voucher, gwei uint64, prepare func() error) error
 }
 
 // Config holds the settings and dependencies of a Book. All rates are in kB/s.
@@ -47,6 +47,7 @@ type Book struct {
 	cfg     Config
 	key     types.Hash // The accounts' secrets are derived from it.
 	metrics metrics
+	lookups *lookups
 
 	selling sync.Mutex // Serializes purchases, and guards the file. It is locked before mu.
 
@@ -70,7 +71,8 @@ func (b *Book) reject(reason, format string, args ...any) error {
 // Open returns the Book in cfg.File, which it creates if necessary. It completes a purchase that a crash interrupted
 // after the payment.
 func Open(cfg Config) (*Book, error) {
-	b := &Book{cfg: cfg, metrics: newMetrics(), accounts: map[types.Address]*account{}, opened: cfg.Now()}
+	b := &Book{cfg: cfg, metrics: newMetrics(), lookups: newLookups(), accounts: map[types.Address]*account{},
+		opened: cfg.Now()}
 	for address, rate := range cfg.Grants {
 		b.accounts[address] = &account{granted: rate}
 	}
@@ -100,7 +102,7 @@ func (b *Book) Offer() schema.ReservationOffer {
 
 // Reservation returns the state of an account, which need not hold a reservation.
 func (b *Book) Reservation(ctx context.Context, address types.Address) *schema.Reservation {
-	if b.cfg.Payee != nil {
+	if b.cfg.Payee != nil && (b.hasPaid(address) || b.lookups.queries.AllowN(b.cfg.Now(), 1)) {
 		ctx, cancel := context.WithTimeout(ctx, depositTimeout)
 		defer cancel()
 		// This refreshes the redeemed total, which only matters if vouchers were lost. A purchase checks it again.

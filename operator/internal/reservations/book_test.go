@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ethereum/go-ethereum/crypto"
@@ -92,7 +93,7 @@ func (s *shop) expect(err error, reason string) {
 
 func (s *shop) buy(p *schema.ReservationPurchase, reason string) {
 	s.t.Helper()
-	_, err := s.Purchase(s.t.Context(), p)
+	_, err := s.Purchase(s.t.Context(), p, netip.Prefix{})
 	s.expect(err, reason)
 }
 
@@ -104,7 +105,7 @@ func (s *shop) holds(by *vouchers.Payer, rate, paid uint64) {
 }
 
 func (s *shop) secret(by *vouchers.Payer) types.Hash {
-	return *must(s.Purchase(s.t.Context(), s.order(by, 0, 0))).Secret
+	return *must(s.Purchase(s.t.Context(), s.order(by, 0, 0), netip.Prefix{})).Secret
 }
 
 func (s *shop) sign(by reserved.Signer, secret types.Hash, hash byte, lead time.Duration) string {
@@ -116,7 +117,7 @@ func (s *shop) claim(header string, hash byte) (*Claim, error) {
 	if ticket == nil {
 		return nil, err
 	}
-	return ticket.Claim(types.Hash{hash})
+	return ticket.Claim(s.t.Context(), types.Hash{hash})
 }
 
 func TestPurchaseChargesOnce(t *testing.T) {
@@ -143,9 +144,12 @@ type crashingPayee struct {
 	stores bool
 }
 
-func (c crashingPayee) Accept(ctx context.Context, payer types.Address, v *vouchers.Voucher) error {
+func (c crashingPayee) Collect(ctx context.Context, payer types.Address, v *vouchers.Voucher, gwei uint64,
+	prepare func() error) error {
 	if c.stores {
-		c.Payee.Accept(ctx, payer, v)
+		c.Payee.Collect(ctx, payer, v, gwei, prepare)
+	} else {
+		prepare()
 	}
 	return errors.New("crash")
 }
@@ -154,7 +158,7 @@ func TestPurchaseSurvivesCrashAroundPayment(t *testing.T) {
 	for stored := range uint64(2) {
 		s := newShop(t)
 		s.cfg.Payee = crashingPayee{s.payee, stored == 1}
-		if _, err := s.Purchase(t.Context(), s.order(s.ann, 10, 100)); err == nil {
+		if _, err := s.Purchase(t.Context(), s.order(s.ann, 10, 100), netip.Prefix{}); err == nil {
 			t.Fatal("the purchase succeeded")
 		}
 		s.restart()
@@ -323,4 +327,55 @@ func TestChargeMetersTheRate(t *testing.T) {
 		}
 		s.pass(time.Second)
 	}
+}
+
+// racingPayee receives the same total for something else, just before each sale.
+type racingPayee struct{ *vouchers.Payee }
+
+func (r racingPayee) Collect(ctx context.Context, payer types.Address, v *vouchers.Voucher, gwei uint64,
+	prepare func() error) error {
+	r.Accept(ctx, payer, v)
+	return r.Payee.Collect(ctx, payer, v, gwei, prepare)
+}
+
+func TestPurchaseDoesNotCountAPaymentForSomethingElse(t *testing.T) {
+	s := newShop(t)
+	s.cfg.Payee = racingPayee{s.payee}
+	s.buy(s.order(s.ann, 10, 100), schema.ReasonReservationUnpaid)
+	s.restart()
+	s.holds(s.ann, 0, 1000)
+
+	s.cfg.Payee = crashingPayee{s.payee, false}
+	p := s.order(s.bob, 10, 100)
+	s.Purchase(t.Context(), p, netip.Prefix{})
+	s.restart()
+	s.payee.Accept(t.Context(), p.Account, (*vouchers.Voucher)(p.Voucher))
+	s.restart()
+	s.holds(s.bob, 0, 1000)
+}
+
+func TestRequestsForUnknownAccountsDoNotBlockAFirstPurchase(t *testing.T) {
+	s := newShop(t)
+	for i := range byte(25) {
+		s.Reservation(t.Context(), types.Address{i})
+		stranger := must(vouchers.OpenPayer(t.TempDir(), s.Contract(), vouchers.Key(must(crypto.GenerateKey()))))
+		s.Purchase(t.Context(), s.order(stranger, 100, 3600), netip.MustParsePrefix("192.0.2.1/32"))
+		stranger.Close()
+	}
+	s.buy(s.order(s.ann, 10, 100), "")
+}
+
+func TestHeaderDatedAheadCannotBeReplayedAfterARestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newShop(t)
+		s.now, s.config.Now = time.Now(), time.Now
+		s.restart()
+		s.buy(s.order(s.ann, 10, 100), "")
+		header := s.sign(s.ann.Account(), s.secret(s.ann), 1, reserved.MaxClockLead)
+		must(s.claim(header, 1))
+		time.Sleep(time.Millisecond)
+		s.restart()
+		_, err := s.claim(header, 1)
+		s.expect(err, schema.ReasonReservationExpired)
+	})
 }

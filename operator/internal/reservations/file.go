@@ -56,10 +56,14 @@ func (b *Book) load() error {
 			b.addTerm(address, t)
 		}
 	}
-	if s := stored.Pending; s != nil && b.cfg.Payee != nil && b.cfg.Payee.Cached(s.Account).TotalGwei >= s.TotalGwei {
+	s := stored.Pending
+	if s == nil || b.cfg.Payee == nil {
+		return nil
+	}
+	if b.cfg.Payee.Cached(s.Account).TotalGwei >= s.TotalGwei {
 		b.addTerm(s.Account, s.Term)
 	}
-	return nil
+	return b.save(nil) // Otherwise, a later payment for something else would complete an unpaid sale.
 }
 
 // save stores the current terms durably, together with a pending sale, which may be nil.

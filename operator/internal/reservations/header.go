@@ -1,6 +1,7 @@
 package reservations
 
 import (
+	"context"
 	"math"
 	"net/netip"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
 // spareRequests is the number of requests per second that an account gets for retries and renewals. It also gets enough
@@ -68,8 +70,10 @@ func (b *Book) checkUnused(h reserved.Header, now time.Time) error {
 	return nil
 }
 
-// Claim returns an *Error unless the account has signed the header for the data with the given hash.
-func (t *Ticket) Claim(hash types.Hash) (*Claim, error) {
+// Claim returns an *Error unless the account has signed the header for the data with the given hash. If the
+// header is dated ahead, Claim waits until that time. Every header that took effect is then older than the next start
+// of the node, and cannot be replayed after it.
+func (t *Ticket) Claim(ctx context.Context, hash types.Hash) (*Claim, error) {
 	b := t.book
 	if t.header.Hash != hash {
 		return nil, b.reject(schema.ReasonReservationInvalid, "invalid %s header: it is for the hash %s instead of %s",
@@ -77,6 +81,11 @@ func (t *Ticket) Claim(hash types.Hash) (*Claim, error) {
 	}
 	if err := b.cfg.Seller.VerifyHeader(t.header); err != nil {
 		return nil, b.reject(schema.ReasonReservationInvalid, "invalid %s header: %v", reserved.HeaderName, err)
+	}
+	if lead := time.UnixMilli(int64(t.header.SignedMillis)).Sub(b.cfg.Now()); lead > 0 {
+		if err := clock.Sleep(ctx, min(lead, reserved.MaxClockLead)); err != nil {
+			return nil, err
+		}
 	}
 	if t.Excess {
 		b.mu.Lock()

@@ -3,6 +3,7 @@ package reservations
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/reserved"
@@ -20,7 +21,8 @@ const (
 
 // Purchase stores the requested term, and returns the account's reservation with its secret. It only keeps the voucher
 // if it adds something to the reservation, so a repeated or rejected purchase costs nothing. A rejection is an *Error.
-func (b *Book) Purchase(ctx context.Context, p *schema.ReservationPurchase) (*schema.Reservation, error) {
+func (b *Book) Purchase(ctx context.Context, p *schema.ReservationPurchase,
+	client netip.Prefix) (*schema.Reservation, error) {
 	if err := b.checkTime("purchase", p.SignedMillis, b.cfg.Now()); err != nil {
 		return nil, err
 	}
@@ -29,7 +31,7 @@ func (b *Book) Purchase(ctx context.Context, p *schema.ReservationPurchase) (*sc
 	}
 	cost, err := b.quote(p)
 	if err == nil && cost > 0 {
-		err = b.checkVoucher(ctx, p) // This may wait for Ethereum, so it must not block other purchases.
+		err = b.checkVoucher(ctx, p, client) // This may wait for Ethereum, so it must not block other purchases.
 	}
 	if err != nil {
 		return nil, err
@@ -85,13 +87,16 @@ func (b *Book) availableTo(address types.Address) uint64 {
 	return max(min(own, forRenewal-min(forRenewal, others)), forSale-min(forSale, others))
 }
 
-func (b *Book) checkVoucher(ctx context.Context, p *schema.ReservationPurchase) error {
+func (b *Book) checkVoucher(ctx context.Context, p *schema.ReservationPurchase, client netip.Prefix) error {
 	if p.Voucher == nil {
 		return b.reject(schema.ReasonReservationUnpaid, "the purchase is not free, and has no voucher")
 	}
 	if err := (*vouchers.Voucher)(p.Voucher).Check(b.cfg.Payee.Contract(), p.Account,
 		b.cfg.Seller.Operator); err != nil {
 		return b.reject(schema.ReasonReservationUnpaid, "%v", err)
+	}
+	if !b.hasPaid(p.Account) && !b.lookups.allowPurchase(client, b.cfg.Now()) {
+		return b.reject(schema.ReasonUnavailable, "too many purchases for new accounts came from this IP address")
 	}
 	switch err := b.cfg.Payee.Covers(ctx, p.Account, p.Voucher.TotalGwei); {
 	case errors.Is(err, vouchers.ErrDeposit):
@@ -111,17 +116,15 @@ func (b *Book) sell(ctx context.Context, p *schema.ReservationPurchase) error {
 	if err != nil || cost == 0 {
 		return err
 	}
-	if want := b.cfg.Payee.Cached(p.Account).TotalGwei + cost; p.Voucher.TotalGwei < want {
-		return b.reject(schema.ReasonReservationUnpaid,
-			"the purchase costs %d gwei, so the voucher's total must be %d instead of %d", cost, want,
-			p.Voucher.TotalGwei)
-	}
-	if err := b.save(&sale{p.Account, p.ReservationTerm, p.Voucher.TotalGwei}); err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(ctx, depositTimeout)
 	defer cancel()
-	if err := b.cfg.Payee.Accept(ctx, p.Account, (*vouchers.Voucher)(p.Voucher)); err != nil {
+	err = b.cfg.Payee.Collect(ctx, p.Account, (*vouchers.Voucher)(p.Voucher), cost, func() error {
+		return b.save(&sale{p.Account, p.ReservationTerm, p.Voucher.TotalGwei})
+	})
+	if errors.Is(err, vouchers.ErrUnderpaid) {
+		return b.reject(schema.ReasonReservationUnpaid, "%v", err)
+	}
+	if err != nil {
 		return err
 	}
 	b.addTerm(p.Account, p.ReservationTerm)
