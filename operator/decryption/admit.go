@@ -17,6 +17,11 @@ const (
 	maxBacklog          = encrypted.ShareWindow / 2
 )
 
+// maxJobsAhead limits the jobs that a free ciphertext may wait for, unless its namespace has none. That also limits the
+// wait of a reserved one. It cannot go first, because only its seller knows that it is reserved, and because readers
+// need the earlier keys of its namespace anyway.
+const maxJobsAhead = 64
+
 // ErrBacklog means that this node is too far behind with decryption to accept another ciphertext.
 var ErrBacklog = errors.New("the node is behind with decrypting transactions")
 
@@ -35,7 +40,8 @@ func (s *Service) Admit(ns types.NamespaceID, tx []byte, fair bool) error {
 		return err
 	}
 	com, ok := s.nextCommittee()
-	if own, overall := s.backlog(ns); !ok || own > maxNamespaceBacklog || overall > maxBacklog {
+	if own, overall := s.backlog(ns); !ok || own > maxNamespaceBacklog || overall > maxBacklog ||
+		s.queue.ahead(ns) >= maxJobsAhead {
 		return ErrBacklog
 	}
 	if fair { // Fair ordering has its own limit on new namespaces.

@@ -87,3 +87,14 @@ func (q *queue) backlog(ns types.NamespaceID, tip types.Height) (own, overall ty
 	}
 	return age(q.jobs[ns]), overall
 }
+
+// ahead returns about how many jobs run until a namespace's queued jobs are done.
+func (q *queue) ahead(ns types.NamespaceID) (sum int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	own := len(q.jobs[ns])
+	for _, jobs := range q.jobs {
+		sum += min(len(jobs), own)
+	}
+	return sum
+}

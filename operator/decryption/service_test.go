@@ -309,6 +309,26 @@ func TestAdmitLimitsNewNamespacesAndCheckHasNoLimits(t *testing.T) {
 	}
 }
 
+func TestAdmitLimitsTheFreeWorkBeforeAReservedCiphertext(t *testing.T) {
+	w := newNetwork(t, 4)
+	tx := w.Encrypt(testScope, []byte("secret"))
+	for _, namespaces := range []types.NamespaceID{1, 16} {
+		s, queued := w.newService(0), 0
+		for s.scanned = w.Tip(); s.Admit(42, tx, false) == nil; queued += int(namespaces) {
+			if queued >= maxJobsAhead {
+				t.Fatalf("a free ciphertext was accepted after %d jobs in %d namespaces", queued, namespaces)
+			}
+			for ns := range namespaces {
+				s.queue.push(42+ns, job{height: w.Tip()})
+			}
+		}
+		other := w.Encrypt(encrypted.Scope{Separator: testScope.Separator, Namespace: 7}, []byte("secret"))
+		if err := errors.Join(s.Check(42, tx, false), s.Admit(7, other, false)); err != nil || queued != maxJobsAhead {
+			t.Errorf("after %d jobs, a reserved ciphertext and an idle namespace got %v", queued, err)
+		}
+	}
+}
+
 func TestReceiveLimitsEachSenderSeparately(t *testing.T) {
 	w := newNetwork(t, 7)
 	s, shares := w.newService(0), make([]byte, encrypted.KeyBytes)

@@ -1,12 +1,13 @@
 // Package places limits the rate at which free submissions open namespaces.
 //
 // Much of an operator's work is per namespace, and a sender can use a new one for each transaction. A namespace that is
-// used repeatedly becomes established, and is exempt from the limit. No later flood can take its place.
+// used repeatedly becomes established, and is exempt from the limit. No later flood can take the place of the oldest
+// ones. The other places go to the namespaces that were used most recently, so idle ones cannot occupy them.
 package places
 
 import (
-	"maps"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,6 +20,8 @@ import (
 
 const (
 	maxEstablished = 128
+	// protected is the number of places, starting with the oldest, that are never given to a different namespace.
+	protected = maxEstablished / 2
 	// lifetime is how long an unused namespace keeps its place.
 	lifetime = 10 * time.Minute
 	// maxSeen is the number of other namespaces that a Table remembers, in order to notice their second use.
@@ -39,22 +42,22 @@ func SigningRate(operators int) float64 { return signingRate / float64(operators
 // Table holds the established namespaces of one kind of work. It is safe for concurrent use.
 type Table struct {
 	mu          sync.Mutex // Guards the fields below.
-	established map[types.NamespaceID]*place
-	count       uint64 // The number of places that were ever assigned.
+	established []place    // Oldest first.
+	count       uint64     // The number of places that were ever assigned.
 	seen        lru.BasicLRU[types.NamespaceID, struct{}]
 	// Namespaces that were seen before have their own limit, so a retry gets past a flood that never repeats one.
 	first, repeated *rate.Limiter
 }
 
 type place struct {
+	ns        types.NamespaceID
 	seniority uint64
 	used      time.Time
 }
 
 // New returns an empty Table.
 func New() *Table {
-	return &Table{established: map[types.NamespaceID]*place{},
-		seen: lru.NewBasicLRU[types.NamespaceID, struct{}](maxSeen)}
+	return &Table{seen: lru.NewBasicLRU[types.NamespaceID, struct{}](maxSeen)}
 }
 
 // Admit records a submission, and returns the seniority of its namespace, which is lower if that was established
@@ -62,9 +65,9 @@ func New() *Table {
 func (t *Table) Admit(ns types.NamespaceID, now time.Time, perSecond float64) (seniority uint64, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if p := t.established[ns]; p != nil {
-		p.used = now
-		return p.seniority, nil
+	if i := slices.IndexFunc(t.established, func(p place) bool { return p.ns == ns }); i >= 0 {
+		t.established[i].used = now
+		return t.established[i].seniority, nil
 	}
 	t.setRate(now, perSecond)
 	repeated := t.seen.Contains(ns)
@@ -89,13 +92,15 @@ func (t *Table) setRate(now time.Time, perSecond float64) {
 	}
 }
 
-// establish gives a namespace a place if one is free, and returns its seniority.
+// establish gives a namespace a place, and returns its seniority. If none is free, it evicts the least recently used
+// namespace that is not protected.
 func (t *Table) establish(ns types.NamespaceID, now time.Time) uint64 {
-	maps.DeleteFunc(t.established, func(_ types.NamespaceID, p *place) bool { return now.Sub(p.used) > lifetime })
+	t.established = slices.DeleteFunc(t.established, func(p place) bool { return now.Sub(p.used) > lifetime })
 	if len(t.established) == maxEstablished {
-		return Newcomer
+		idle := slices.MinFunc(t.established[protected:], func(a, b place) int { return a.used.Compare(b.used) })
+		t.established = slices.DeleteFunc(t.established, func(p place) bool { return p.ns == idle.ns })
 	}
 	t.count++
-	t.established[ns] = &place{t.count, now}
+	t.established = append(t.established, place{ns, t.count, now})
 	return t.count
 }

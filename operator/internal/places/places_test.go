@@ -24,7 +24,7 @@ func TestTableLimitsNewNamespacesButAdmitsARetry(t *testing.T) {
 	}
 }
 
-func TestTableKeepsAPlaceForAsLongAsItIsUsed(t *testing.T) {
+func TestTableKeepsOldAndActivePlacesDuringAFlood(t *testing.T) {
 	table, now := New(), time.Unix(1, 0)
 	useTwice := func(ns types.NamespaceID) uint64 {
 		now = now.Add(time.Second)
@@ -32,14 +32,20 @@ func TestTableKeepsAPlaceForAsLongAsItIsUsed(t *testing.T) {
 		seniority, _ := table.Admit(ns, now, 1)
 		return seniority
 	}
-	for ns := range types.NamespaceID(2 * maxEstablished) {
-		if got := useTwice(ns); (got == Newcomer) != (ns >= maxEstablished) {
-			t.Fatalf("namespace %d has the seniority %d", ns, got)
-		}
+	for ns := range types.NamespaceID(maxEstablished) {
+		useTwice(ns)
 	}
-	useTwice(0)
-	now = now.Add(lifetime - time.Minute)
-	if late, first := useTwice(1000), useTwice(0); late == Newcomer || first != 1 {
-		t.Errorf("after the flood, a new namespace has the seniority %d, and the first one has %d", late, first)
+	for ns := range types.NamespaceID(maxEstablished) {
+		if got := useTwice(1000); got != maxEstablished+1 {
+			t.Fatalf("an active namespace that found all places taken has the seniority %d", got)
+		}
+		useTwice(2000 + ns)
+	}
+	if first := useTwice(0); first != 1 || len(table.established) != maxEstablished {
+		t.Errorf("the first of %d namespaces has the seniority %d", len(table.established), first)
+	}
+	now = now.Add(lifetime - time.Second)
+	if useTwice(3000); len(table.established) != 2 {
+		t.Errorf("%d places are taken, but only 2 were used recently", len(table.established))
 	}
 }
