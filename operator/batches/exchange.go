@@ -162,6 +162,7 @@ type Exchange struct {
 	metrics     metrics
 
 	deferredReserved bool // whether the last batch had no space for reserved data; only the producer uses it
+	extraReserved    bool // whether the last call of lendExtra preferred reserved data; only the producer uses it
 
 	mu          sync.Mutex // guards the fields below
 	pool        *batch.Pool

@@ -29,7 +29,7 @@ func (ex *Exchange) lendAtLeastOne(limit int) (txs []payload.Transaction, hashes
 	if ex.deferredReserved {
 		space -= size
 	}
-	next, nextHash := ex.cfg.Pool.Lend(space, 1)
+	next, nextHash := ex.lendExtra(space)
 	if ex.deferredReserved = len(next) > 0 && size+next[0].Size() > ex.cfg.Bytes; ex.deferredReserved {
 		ex.cfg.Pool.Reclaim(hashes)
 		return next, nextHash
@@ -37,4 +37,16 @@ func (ex *Exchange) lendAtLeastOne(limit int) (txs []payload.Transaction, hashes
 	add(next, nextHash)
 	add(ex.cfg.Pool.Lend(limit-size, batch.MaxTxs-len(txs)))
 	return txs, hashes
+}
+
+// lendExtra takes the one transaction that may exceed a batch's limit. A reserved one is preferred at least every other
+// time, because the share of free data would otherwise keep large reserved transactions out.
+func (ex *Exchange) lendExtra(space int) (txs []payload.Transaction, hashes []types.Hash) {
+	if pool, ok := ex.cfg.Pool.(reservingPool); ok && !ex.extraReserved {
+		txs, hashes = pool.LendReserved(space, 1)
+	}
+	if ex.extraReserved = len(txs) > 0; ex.extraReserved {
+		return txs, hashes
+	}
+	return ex.cfg.Pool.Lend(space, 1)
 }

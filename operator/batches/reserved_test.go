@@ -44,3 +44,16 @@ func TestBatchesStarveNeitherReservedNorLargeFreeTransactions(t *testing.T) {
 		}
 	}
 }
+
+func TestBatchIncludesLargeReservedTransactionAmongSmallOnes(t *testing.T) {
+	pool := mempool.New(mempool.DefaultLimits())
+	ex := &Exchange{cfg: Config{Pool: lanePool{pending: pool}, Bytes: 10_000}}
+	pool.Add(payload.Transaction{Data: []byte("free")})
+	for i, size := range []int{500, 5000} {
+		tx := payload.Transaction{Data: make([]byte, size)}
+		pool.AddReserved(tx, tx.Hash(), mempool.Lane{Account: types.Address{byte(i)}, Rate: 1000})
+	}
+	if ex.lendAtLeastOne(1000); pool.ReadySize() >= 5000 {
+		t.Error("the free transaction took the place of the large reserved one")
+	}
+}
