@@ -34,6 +34,19 @@ const buildersTurn = 4
 // wait for one more view, which is far less than counts as censorship (Rule R7(c)).
 func isBuildersTurn(s types.Slot) bool { return s.View%buildersTurn == 0 }
 
+// congestedPart is the factor by which a payload with paid data shrinks while batches fill the links.
+const congestedPart = 3
+
+// saleLimit returns the size limit for a payload with paid data, given the size that this node can upload in time. Its
+// shares go before the pieces of batches, which carry all reserved data. On full links, those pieces cannot catch up
+// before the builders' next turn. The links count as full if the pending batches are 1.5 times that size.
+func (c *payloadComposer) saleLimit(upload int) int {
+	if upload < c.limit && 2*c.batches.Bytes() > 3*upload {
+		return upload / congestedPart
+	}
+	return upload
+}
+
 // buyPayload buys the best payload that external builders offer. It returns nil if there is none, or if the payload
 // repeats a transaction from an ancestor.
 func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayload,
@@ -50,6 +63,7 @@ func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayloa
 	limit := c.limit
 	if c.shareLimit != nil && c.batches.Bytes() > 0 { // The batches wait for as long as the upload takes.
 		limit, _ = c.shareLimit()
+		limit = c.saleLimit(limit)
 	}
 	p, err := c.buyer.Buy(ctx, r.Slot, r.Parent, r.Height, limit)
 	if err != nil {

@@ -140,7 +140,8 @@ func (c *spaceComposer) sell(ctx context.Context, r *hotshot.BuildPayload, d *dr
 	free := d.size() + d.limit/freePart
 	switch {
 	case byReference:
-		free = d.limit / turnFreePart
+		limit := c.saleLimit(d.limit) // The duty transactions still fit.
+		d.limit, d.capacity, free = limit, limit-d.size(), limit/turnFreePart
 	case followsBoughtPayload(r): // That block had no free part, so this one makes up for it.
 		free = d.limit
 	}

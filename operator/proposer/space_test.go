@@ -145,6 +145,16 @@ func TestSpaceComposerSellsOnlyInBuildersTurnOnSlowLinks(t *testing.T) {
 	}
 }
 
+func TestSpaceComposerSellsLessWhileBatchesFillTheLinks(t *testing.T) {
+	for certified, want := range map[int]int{90: 4500, 91: 1500} {
+		c := testSpaceComposer(sized(nsCertified, certified, 100), &greedyBuilder{txs: sized(nsPaid, 100, 100)}, true)
+		c.links = func() (bool, int) { return true, 72_000 } // The upload limit is 6,000 bytes.
+		if _, got := composeView(t, c, 4); got[nsPaid] != want || got[nsCertified] != want/3 {
+			t.Errorf("with %d certified transactions, got the sizes %v, want %d paid bytes", certified, got, want)
+		}
+	}
+}
+
 func TestSpaceComposerChargesOnceIfViewIsComposedTwice(t *testing.T) {
 	builder := &greedyBuilder{txs: sized(nsPaid, 1, 100)}
 	c := testSpaceComposer(nil, builder, false)
