@@ -64,9 +64,6 @@ func (b *Buyer) SellSpace(ctx context.Context, s *Space) []SoldBundle {
 	case ctx.Err() != nil:
 	case err == nil || errors.Is(err, context.DeadlineExceeded):
 		b.noteDelivery(best.from, err)
-	case errors.Is(err, vouchers.ErrUnderpaid):
-		b.cfg.Log.Warn().Err(err).Str("builder", httpx.Redact(best.from)).
-			Msg("skipped a builder's bundles, because its account paid for a reservation at the same time")
 	default:
 		b.ban(best.from, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/espresso-avs/espresso/client/bundles"
 	"github.com/espresso-avs/espresso/client/vouchers"
@@ -53,6 +54,10 @@ func TestSellSpaceDoesNotCountAConcurrentPayment(t *testing.T) {
 	for f.leaderOf(next) != f.leaderOf(1) {
 		next++
 	}
+	if len(seller.SellSpace(t.Context(), f.space(next, 1<<20))) > 0 {
+		t.Error("a builder that won without paying is not banned")
+	}
+	f.now = f.now.Add(11 * time.Minute)
 	if sold := seller.SellSpace(t.Context(), f.space(next, 1<<20)); len(sold) != 1 || payee.ReceivedGwei() != 140 {
 		t.Errorf("the next sale has %d bundles, and the total is %d gwei", len(sold), payee.ReceivedGwei())
 	}

@@ -137,11 +137,15 @@ func (c *spaceComposer) addDuties(d *draft, duties []*duty) (overdue bool, err e
 // sell fills the free part, and offers the rest of the payload to builders.
 func (c *spaceComposer) sell(ctx context.Context, r *hotshot.BuildPayload, d *draft,
 	byReference bool) ([]builders.SoldBundle, error) {
+	unsold := c.soldSlot != r.Slot || len(c.sold) == 0
+	if byReference && unsold {
+		limit := c.saleLimit(d.limit) // The duty transactions still fit.
+		d.limit, d.capacity = limit, limit-d.size()
+	}
 	free := d.size() + d.limit/freePart
 	switch {
 	case byReference:
-		limit := c.saleLimit(d.limit) // The duty transactions still fit.
-		d.limit, d.capacity, free = limit, limit-d.size(), limit/turnFreePart
+		free = d.limit / turnFreePart
 	case followsBoughtPayload(r): // That block had no free part, so this one makes up for it.
 		free = d.limit
 	}
@@ -151,7 +155,7 @@ func (c *spaceComposer) sell(ctx context.Context, r *hotshot.BuildPayload, d *dr
 	if err := d.fillFreePart(free); err != nil {
 		return nil, err
 	}
-	if c.soldSlot != r.Slot || len(c.sold) == 0 {
+	if unsold {
 		c.soldSlot = r.Slot
 		c.sold = c.seller.SellSpace(ctx, &builders.Space{Slot: r.Slot, Height: r.Height, Room: d.capacity,
 			Pending: d.txs[d.duties:], Hashes: d.hashes[d.duties:], Excluded: d.excluded})

@@ -152,6 +152,10 @@ func TestSpaceComposerSellsLessWhileBatchesFillTheLinks(t *testing.T) {
 		if _, got := composeView(t, c, 4); got[nsPaid] != want || got[nsCertified] != want/3 {
 			t.Errorf("with %d certified transactions, got the sizes %v, want %d paid bytes", certified, got, want)
 		}
+		c.batches = certifiedQueue{txs: sized(nsCertified, 200, 100)}
+		if _, got := composeView(t, c, 4); got[nsPaid] != want {
+			t.Errorf("the second payload of the view has %d of %d paid bytes", got[nsPaid], want)
+		}
 	}
 }
 
