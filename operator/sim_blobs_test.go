@@ -69,17 +69,20 @@ func (s *sim) submitBlob(first *simTx) {
 	if err == nil {
 		s.accept(first)
 		s.accept(second)
-	} else if due && o.isUndisturbed() && !s.wasLoaded() {
+	} else if due && o.isUndisturbed() && s.largestRecentLoad() == 0 {
 		s.failf("node %d rejects a blob: %v", o.index, err)
 	}
 }
 
-// wasLoaded reports whether the data of a load or a flood can still be pending.
-func (s *sim) wasLoaded() bool {
-	return slices.ContainsFunc(s.scenario.Events, func(e simEvent) bool {
+// largestRecentLoad returns the size of the largest transaction of a load or a flood that can still be pending, or 0.
+func (s *sim) largestRecentLoad() (bytes int) {
+	for _, e := range s.scenario.Events {
 		age := time.Since(s.began) - time.Duration(e.At)*time.Second
-		return e.Rate > 0 && age > 0 && age < time.Duration(e.For)*time.Second+simDeliveryLimit
-	})
+		if e.Rate > 0 && age > 0 && age < time.Duration(e.For)*time.Second+simDeliveryLimit {
+			bytes = max(bytes, e.Bytes)
+		}
+	}
+	return bytes
 }
 
 // sendBadBlobs makes an operator a faulty author of blobs for the duration of the event.

@@ -178,7 +178,7 @@ func (s *sim) checkUnhealthy(o *simOperator, why string) {
 
 func (s *sim) checkPending(tx *simTx) {
 	waited := time.Since(tx.accepted)
-	if tx.reserved && s.exceeds(waited, simReservedLimit) && tx.entry.isUndisturbed() {
+	if tx.reserved && s.exceeds(waited, s.reservedLimit()) && tx.entry.isUndisturbed() {
 		s.failf("%v is late, although it has a reservation", tx)
 	}
 	if !s.exceeds(waited, simDeliveryLimit) {

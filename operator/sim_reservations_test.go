@@ -16,13 +16,14 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 const (
 	simReservedKB    = 8
 	simPricePerMB    = 1_000_000 // In gwei. A kB/s thus costs one gwei per millisecond.
 	simTerm          = 20 * time.Second
-	simReservedLimit = 10 * time.Second // From acceptance to delivery, whatever others submit.
+	simReservedLimit = 10 * time.Second // From acceptance to delivery, even during a flood.
 )
 
 // simBuyer is a rollup that buys a rate from the first and the last operator.
@@ -134,6 +135,12 @@ func (b *simBuyer) checkSpending() {
 	if spent := b.SpentGwei(); spent > limit {
 		b.s.failf("the buyer has paid %d gwei, want at most %d", spent, limit)
 	}
+}
+
+// reservedLimit returns the time for delivering a reserved transaction. It cannot overtake a large transaction that is
+// already being uploaded, or one that is in the same batch.
+func (s *sim) reservedLimit() time.Duration {
+	return simReservedLimit + 2*twohop.UploadTime(s.largestRecentLoad(), int(s.setup.mbit*125_000))
 }
 
 // isUndisturbed reports whether no fault has affected the operator recently, and no operator is about to leave.
