@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -83,10 +84,12 @@ func (c indexedBlocks) Payload(ctx context.Context, b *types.Block) ([]byte, []t
 	return data.Payload, data.Namespaces, nil
 }
 
-// rejectDuty rejects a user's transaction that looks like a decryption key, a list or a cut-off. Only operators produce
-// those. Invalid ones would cost every reader pairings, and would make it ignore the lists that follow them in a block.
+// rejectDuty rejects a user's transaction that looks like a decryption key, a list, a cut-off or a blob's reference.
+// Only operators produce those. Invalid ones would cost every reader pairings, and can make it ignore the lists that
+// follow them in a block.
 func (v *apiView) rejectDuty(data []byte) error {
-	if (encrypted.IsKeys(data) || fair.IsTagged(data)) && v.tables.Newest().Protocol() >= fair.Protocol {
+	if (encrypted.IsKeys(data) || fair.IsTagged(data)) && v.tables.Newest().Protocol() >= fair.Protocol ||
+		blob.IsReference(data) && v.tables.Newest().Protocol() >= blob.Protocol {
 		return api.BadRequest("Change the first 16 bytes of the transaction.",
 			"the transaction starts with %q, which is reserved for operators", data[:16])
 	}

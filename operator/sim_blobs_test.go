@@ -129,7 +129,7 @@ func (s *sim) sendBadBlob(p *simProcess, fault string) {
 			signature := s.keys[0].Sign(types.Hash{})
 			copy(tx.Data[len(blob.Magic)+blob.ReceiptSize:], signature[:])
 		}
-		_, _ = p.view.Submit(s.t.Context(), tx)
+		_ = p.view.enqueue(tx, tx.Hash(), nil)
 	}
 }
 

@@ -29,10 +29,14 @@ func (w *wan) disperseBadBlob() (blob.ID, []byte) {
 	return b.ID(), tx
 }
 
-// orderReference submits a reference as an ordinary transaction.
+// orderReference puts a reference into the mempool of a faulty operator. A user cannot submit it.
 func (w *wan) orderReference(tx []byte) schema.OrderedBlob {
-	hash, err := w.views[0].Submit(w.t.Context(), payload.Transaction{Namespace: wanBlobNamespace, Data: tx})
-	w.must(err)
+	reference := payload.Transaction{Namespace: wanBlobNamespace, Data: tx}
+	hash, err := w.views[0].Submit(w.t.Context(), reference)
+	if err == nil {
+		w.t.Error("a user submitted a reference")
+	}
+	w.must(w.views[0].enqueue(reference, hash, nil))
 	var at *api.Location
 	w.until("the reference", func() bool { at, _ = w.views[0].Transaction(w.t.Context(), hash); return at != nil })
 	return schema.OrderedBlob{Height: uint64(at.Height), Index: uint32(at.Index)}

@@ -105,7 +105,11 @@ func NewBuilder(cfg BuilderConfig) *Builder {
 }
 
 // Add adds a transaction to the pool and returns its hash. If the pool rejects it, the error is a *mempool.Refusal.
+// It wraps market.ErrBundle if only operators may produce such a transaction.
 func (b *Builder) Add(tx payload.Transaction) (types.Hash, error) {
+	if err := rejectDuties(tx); err != nil {
+		return tx.Hash(), err
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.pool.Add(tx)
@@ -115,7 +119,7 @@ func (b *Builder) Add(tx payload.Transaction) (types.Hash, error) {
 // is too large, has expired or contains a finalized transaction. It wraps ErrFull if the pool is full.
 func (b *Builder) AddBundle(bundle *market.Bundle) (types.Hash, error) {
 	id := bundle.ID()
-	if err := bundle.Check(b.cfg.MaxBytes); err != nil {
+	if err := errors.Join(bundle.Check(b.cfg.MaxBytes), rejectDuties(bundle.Transactions...)); err != nil {
 		return id, err
 	}
 	b.mu.Lock()
