@@ -115,7 +115,7 @@ bench-reservations: ## measure reserved rates during floods; select scenarios wi
 	WAN_RESERVATIONS=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaReservationBenchmark$$/$(FLOODS)' ./operator
 
 bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario measures CPU time and memory
-	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=3;for=10)'
+	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=8;for=10)'
 
 BLOBS ?= n=16,entry=16,readers=16,blobkB=13000 n=32,entry=32,readers=32,blobkB=26000 n=64,entry=64,blobkB=52000 \
   n=16,entry=16,readers=16,skew=1,blobkB=13000 n=16,entry=1,blobkB=1500 n=16,entry=1,relay=1000,blobkB=4000 \
