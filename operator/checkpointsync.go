@@ -36,6 +36,9 @@ const (
 	l1Retry    = 2 * time.Second
 )
 
+// errOperatorsUnknown ends an attempt early. The endpoint may have pruned the L1 block, so a retry needs a newer one.
+var errOperatorsUnknown = errors.New("the operators at the checkpoint are unknown")
+
 // checkpointSource is an L1 that can report the light client's latest checkpoint. The Ethereum type implements it.
 type checkpointSource interface {
 	LatestAnchor(ctx context.Context) (*registry.Anchor, error)
@@ -73,7 +76,7 @@ func Open(ctx context.Context, cfg Config, deps Dependencies) (*Node, error) {
 		case errors.Is(err, epochs.ErrNoSchedule):
 			deps.Log.Warn().Str("reason", err.Error()).Msg("syncing from the genesis block")
 			return New(cfg, deps)
-		case err != nil && !errors.Is(err, context.DeadlineExceeded):
+		case err != nil && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, errOperatorsUnknown):
 			return nil, fmt.Errorf("start from the checkpoint at height %d: %w", anchor.Height, err)
 		}
 	}
@@ -127,13 +130,10 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 	ctx, cancel := context.WithTimeout(ctx, syncAttempt)
 	defer cancel()
 	n.consensus = nil // This makes the node drop consensus messages.
-	var members []committee.Member
-	var sockets []string
-	if err := n.retryL1(ctx, func() (err error) {
-		members, sockets, err = n.deps.L1.Table(ctx, a.At)
-		return err
-	}); err != nil {
-		return err
+	members, sockets, err := n.deps.L1.Table(ctx, a.At)
+	if err != nil {
+		n.deps.Log.Warn().Err(err).Msg("failed to read the operators at the latest checkpoint from L1; check l1_rpc")
+		return errors.Join(errOperatorsUnknown, clock.Sleep(ctx, l1Retry))
 	}
 	self := committee.Member{Operator: n.self, Key: n.signer.Public()} // It may have deregistered.
 	n.epochs.AdmitOnly(append(slices.Clone(members), self), sockets)
@@ -149,7 +149,7 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 		}
 		return nil
 	})
-	err := n.epochs.StartFrom(running, &epochs.Checkpoint{Height: a.Height, Block: a.Block, Table: a.Table,
+	err = n.epochs.StartFrom(running, &epochs.Checkpoint{Height: a.Height, Block: a.Block, Table: a.Table,
 		NextTable: a.NextTable})
 	cancel()
 	if failed := group.Wait(); failed != nil && !errors.Is(failed, context.Canceled) && err != nil {

@@ -28,13 +28,29 @@ import (
 // checkpointL1 is an L1 whose light client has the checkpoint that the test sets.
 type checkpointL1 struct {
 	*changingL1
-	anchor atomic.Pointer[registry.Anchor]
+	anchor      atomic.Pointer[registry.Anchor]
+	stale       atomic.Bool // If set, the next checkpoint is read at prunedL1Block.
+	prunedReads atomic.Int32
+}
+
+// prunedL1Block is a block whose state the endpoint no longer has.
+var prunedL1Block = types.L1Ref{Number: 1, Hash: types.Hash{0xde, 0xad}}
+
+// Table implements L1.
+func (c *checkpointL1) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
+	if at == prunedL1Block {
+		c.prunedReads.Add(1)
+		return nil, nil, errors.New("historical state is not available")
+	}
+	return c.changingL1.Table(ctx, at)
 }
 
 // LatestAnchor implements checkpointSource.
 func (c *checkpointL1) LatestAnchor(context.Context) (*registry.Anchor, error) {
 	a := *c.anchor.Load()
-	a.At = c.ref(c.head())
+	if a.At = c.ref(c.head()); c.stale.Swap(false) {
+		a.At = prunedL1Block
+	}
 	return &a, nil
 }
 
@@ -138,7 +154,11 @@ func TestOperatorStartsFromCheckpoint(t *testing.T) {
 		t.Fatal("the test needs a suspended leader at the checkpoint")
 	}
 	w.checkFalseHistoryIsRejected(l1, 4)
+	l1.stale.Store(true)
 	w.run(4)
+	if got := l1.prunedReads.Load(); got != 1 {
+		t.Errorf("the pruned L1 block was read %d times, want once", got)
+	}
 	if got := w.nodes[4].tip.Height; got != w.start.Params.First(3) {
 		t.Fatalf("the new operator started at height %d", got)
 	}
