@@ -115,6 +115,9 @@ func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee
 		return 0
 	}
 	epoch, uplink := n.progress.Epoch(), n.cfg.P2P.UplinkMbit
+	if table, known := n.tables.Table(epoch); known && table.Protocol() < types.ProtocolKeptTable {
+		return 0 // The model of the capacity assumes that batches travel in two hops.
+	}
 	if !renewal && uplink == 0 {
 		uplink = float64(n.network.Uplink()) * 8 / 1e6
 	}

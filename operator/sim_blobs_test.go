@@ -36,7 +36,7 @@ type simBlobLog struct {
 func (s *sim) supports(kind string) bool {
 	table, _ := s.simLedger.Committee(s.start.Params.EpochOf(s.height() - min(s.height(), 8))) // Nodes may lag.
 	return (kind != simBlobs || table.Protocol() >= blob.Protocol) &&
-		(kind != simFair || table.Protocol() >= fair.Protocol)
+		(kind != simFair && kind != simReserved || table.Protocol() >= fair.Protocol)
 }
 
 func (s *sim) newVerifier() *client.Verifier {

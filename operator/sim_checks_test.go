@@ -178,7 +178,9 @@ func (s *sim) checkUnhealthy(o *simOperator, why string) {
 
 func (s *sim) checkPending(tx *simTx) {
 	waited := time.Since(tx.accepted)
-	if tx.reserved && s.exceeds(waited, s.reservedLimit()) && tx.entry.isUndisturbed() {
+	// A seller that withholds its own batches breaks its promise, so the limit only starts when it has stopped.
+	if tx.reserved && s.exceeds(min(waited, time.Since(tx.entry.faultyUntil)), s.reservedLimit()) &&
+		tx.entry.isUndisturbed() {
 		s.failf("%v is late, although it has a reservation", tx)
 	}
 	if !s.exceeds(waited, simDeliveryLimit) {

@@ -163,6 +163,7 @@ func (o *simOperator) loseStore(e simEvent) {
 
 // sendBadBatches does not count as a disruption, because the other operators must not suffer from it.
 func (o *simOperator) sendBadBatches(e simEvent) {
+	o.faultyUntil = time.Now().Add(time.Duration(e.For) * time.Second)
 	o.fault.Store(1 + o.s.random.Int32N(int32(authorFaults)-1))
 	o.s.sleepSeconds(e.For)
 	o.fault.Store(int32(authorHonest))

@@ -39,6 +39,7 @@ type simOperator struct {
 	// These are the last times at which the node could not be expected to get a transaction ordered, and at which
 	// it could not be expected to get one delivered in a protected namespace.
 	excused, excusedProtected time.Time
+	faultyUntil               time.Time // The end of its last bad-batches event.
 }
 
 // simProcess is one run of a node.

@@ -43,6 +43,9 @@ func (s *sim) startReservedTraffic() {
 	nodes, err := client.New([]string{"http://" + s.userAddress(1)}, client.WithReservation(b))
 	s.must(err)
 	s.spawn(func() {
+		for !s.supports(simReserved) && !s.quiet {
+			s.sleep(time.Second)
+		}
 		for b.start(); !s.quiet; b.pause(nodes) {
 			b.submit(nodes, pickOne(s.random, simReserved, simFair, simBlobs), 16+s.random.IntN(2000))
 			if s.random.IntN(10) == 0 {

@@ -254,3 +254,18 @@ func TestOperatorOffersOnlyItsShareOfTheCommittee(t *testing.T) {
 		})
 	})
 }
+
+func TestOperatorSellsNoRateBeforeProtocol3(t *testing.T) {
+	t.Parallel()
+	for _, protocol := range []int{2, 3} {
+		t.Run(fmt.Sprint(protocol), func(t *testing.T) {
+			settings := fmt.Sprintf("n=4,protocol=%d,%s", protocol, wanSelling)
+			runWANWith(t, settings, acceptVouchers, func(t *testing.T, w *wan) {
+				w.until("a block", func() bool { return w.views[0].Tip() > 0 })
+				if unsold := w.nodes[0].reservations.Offer().UnsoldKBPerSecond; (unsold > 0) != (protocol == 3) {
+					t.Errorf("the operator offers %d kB/s", unsold)
+				}
+			})
+		})
+	}
+}
