@@ -120,6 +120,9 @@ func (c Certify) Answer(v *verify.Verifier) (Certified, error) {
 	} else {
 		out.QC, out.Bad, err = v.Certify(c.Vote, c.Parts)
 	}
+	if err != nil && verify.ReasonOf(err) == verify.UnknownEpoch {
+		return out, nil // The machine has left that epoch since it asked, and ignores the result.
+	}
 	return out, err
 }
 

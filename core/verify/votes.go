@@ -48,6 +48,10 @@ func (c *check) signers(e types.Epoch, signers types.Bitmap) error {
 // common. It verifies their sum with one pairing, and bisects only if that fails. It returns the certificate, or the
 // invalid parts, or an error if the parts have too little stake.
 func (v *Verifier) Certify(vote types.Vote, parts []types.Part) (*Verified[*types.QC], []types.Part, error) {
+	com, ok := v.cfg.Committees.Committee(vote.Slot.Epoch)
+	if !ok {
+		return nil, nil, rejectf(UnknownEpoch, "epoch %d", vote.Slot.Epoch)
+	}
 	sum, err := v.add(parts)
 	if err == nil {
 		q := &types.QC{Slot: vote.Slot, Block: vote.Block, Justify: vote.Justify, Signers: sum.Signers, Sig: sum.Sig}
@@ -55,7 +59,7 @@ func (v *Verifier) Certify(vote types.Vote, parts []types.Part) (*Verified[*type
 			return &Verified[*types.QC]{q}, nil, nil
 		}
 	}
-	if bad := v.badParts(vote, parts); len(bad) > 0 {
+	if bad := v.badParts(com, vote, parts); len(bad) > 0 {
 		return nil, bad, nil
 	}
 	return nil, nil, err
@@ -63,11 +67,15 @@ func (v *Verifier) Certify(vote types.Vote, parts []types.Part) (*Verified[*type
 
 // Combine is like Certify, but does not require a quorum. It returns one verified aggregate, or the invalid parts.
 func (v *Verifier) Combine(vote types.Vote, parts []types.Part) (*types.Part, []types.Part, error) {
+	com, ok := v.cfg.Committees.Committee(vote.Slot.Epoch)
+	if !ok {
+		return nil, nil, rejectf(UnknownEpoch, "epoch %d", vote.Slot.Epoch)
+	}
 	sum, err := v.add(parts)
-	if err == nil && v.holds(vote, sum) {
+	if err == nil && v.holds(com, vote, sum) {
 		return &sum, nil, nil
 	}
-	if bad := v.badParts(vote, parts); len(bad) > 0 {
+	if bad := v.badParts(com, vote, parts); len(bad) > 0 {
 		return nil, bad, nil
 	}
 	return nil, nil, err
@@ -96,18 +104,17 @@ func (v *Verifier) add(parts []types.Part) (sum types.Part, err error) {
 
 // badParts finds the invalid votes and partial aggregates by bisection, treating a set whose sum verifies as valid.
 // Signers could craft invalid signatures whose errors cancel out, but the sum then still proves that all of them voted.
-func (v *Verifier) badParts(vote types.Vote, parts []types.Part) []types.Part {
-	if sum, err := v.add(parts); len(parts) == 0 || err == nil && v.holds(vote, sum) {
+func (v *Verifier) badParts(com Committee, vote types.Vote, parts []types.Part) []types.Part {
+	if sum, err := v.add(parts); len(parts) == 0 || err == nil && v.holds(com, vote, sum) {
 		return nil
 	}
 	if len(parts) == 1 {
 		return parts
 	}
 	mid := len(parts) / 2
-	return slices.Concat(v.badParts(vote, parts[:mid]), v.badParts(vote, parts[mid:]))
+	return slices.Concat(v.badParts(com, vote, parts[:mid]), v.badParts(com, vote, parts[mid:]))
 }
 
-func (v *Verifier) holds(vote types.Vote, p types.Part) bool {
-	com, ok := v.cfg.Committees.Committee(vote.Slot.Epoch)
-	return ok && v.cfg.Crypto.Verify(Claim{com, p.Signers, types.Digest(v.separator, vote), p.Sig}) == nil
+func (v *Verifier) holds(com Committee, vote types.Vote, p types.Part) bool {
+	return v.cfg.Crypto.Verify(Claim{com, p.Signers, types.Digest(v.separator, vote), p.Sig}) == nil
 }

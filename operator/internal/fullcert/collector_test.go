@@ -195,6 +195,18 @@ func TestCollectorRejectsForgedVotesAndCertificates(t *testing.T) {
 	}
 }
 
+func TestCollectorBlamesNobodyAfterTheEpochIsForgotten(t *testing.T) {
+	w := newNetwork(t, types.ProtocolLatest)
+	w.run(0)
+	for _, node := range w.nodes {
+		node.cfg.Verifier = verify.New(verify.Config{Domain: w.chain.Domain, Committees: verify.FixedCommittees{},
+			Crypto: verify.BLS{}, Params: types.DefaultParams()})
+	}
+	if w.run(1); len(w.forged) > 0 {
+		t.Errorf("the honest operators %v were reported", w.forged)
+	}
+}
+
 // Releases before protocol 3 would disconnect a peer that sends these frames.
 func TestCollectorSendsNothingBeforeProtocol3(t *testing.T) {
 	w := newNetwork(t, types.ProtocolSuspension)
