@@ -140,6 +140,9 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 		}
 		// Post the block of epoch e that fixes a later stake table, signed by the operators of epoch e.
 		call := g.pair(e, params.Root(e), 0, 0)
+		for k := 1; e == 0 && len(call.Certificate.Roots) > 1; k++ { // Its digest depends on a random L1 block hash.
+			call = g.pair(e, params.Root(e), k, 0)
+		}
 		tx, err := w.post(call)
 		r := w.sent("root", tx, err)
 		if e == 0 {
@@ -194,6 +197,13 @@ func (g *gasChain) tableOf(epoch avs.Epoch, n int) {
 	g.later[epoch] = table
 }
 
+// fixedHeader returns the same header in every run, because the gas for hashing to the curve depends on the digest.
+func fixedHeader() avs.Header {
+	return avs.Header{Payload: avs.Keccak([]byte("payload")), PayloadSize: 1_000_000, DACert: avs.Keccak([]byte("da")),
+		L1: avs.L1Ref{Number: 1000, Hash: avs.Keccak([]byte("l1"))}, TimestampMs: 1_800_000_000_000,
+		TreeRoot: avs.Keccak([]byte("tree")), Proposer: 3}
+}
+
 // pair returns a finality proof for a made-up parent and child block. They need no ancestors, because the contract only
 // checks these two.
 func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int) calldata.CheckpointCall {
@@ -202,10 +212,7 @@ func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int)
 	parent := avs.Words{
 		Slot: avs.Slot{Epoch: epoch, View: 1_000_000}, Height: height, Parent: avs.Keccak([]byte{byte(variant)}),
 		Justify: avs.Slot{Epoch: epoch, View: 999_999},
-		Header: avs.Header{Payload: avs.Keccak([]byte("payload")), PayloadSize: 1_000_000,
-			DACert: avs.Keccak([]byte("da")),
-			L1:     avs.L1Ref{Number: 1000, Hash: avs.Keccak([]byte("l1"))}, TimestampMs: 1_800_000_000_000,
-			TreeRoot: avs.Keccak([]byte("tree")), Proposer: 3},
+		Header:  fixedHeader(),
 	}
 	if height == params.Root(epoch) {
 		parent.Header.L1 = g.w.l1Ref(1)
@@ -271,7 +278,7 @@ func consistencyGas(g *gasChain, levels int) uint64 {
 	w.t.Helper()
 	height := avs.Height(1<<levels - 15)
 	previous := avs.Words{Slot: avs.Slot{Epoch: params.EpochOf(height), View: 1_000_000}, Height: height,
-		Parent: g.leaves[0], Header: g.blocks[0].Header}
+		Parent: avs.Keccak([]byte("parent")), Header: fixedHeader()}
 	path := make([][32]byte, levels)
 	for level := range path { // The left siblings make up the tree before the previous block.
 		path[level] = avs.Keccak([]byte{byte(level)})
