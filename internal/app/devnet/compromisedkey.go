@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
 // compromisedKey signs with an operator's key but without slashing protection, so it can sign anything.
@@ -152,14 +153,16 @@ func (c *compromisedKey) signTwice(ctx context.Context, network *p2p.Network) (f
 }
 
 // findEvidence returns the receiver's evidence against the key's owner, or nil if there is none yet. It ignores
-// the offenses of epochs before since, which an earlier run has committed.
+// the offenses of epochs before since, which an earlier run has committed. If the first vote conflicts with a
+// certificate, it waits until the second one has replaced that, because only two votes can be submitted in a dry run.
 func (c *compromisedKey) findEvidence(ctx context.Context, since types.Epoch) *schema.Evidence {
 	var list []schema.Evidence
 	if err := c.node.Get(ctx, "/v0/evidence", &list); err != nil {
 		return nil
 	}
 	for i := range list {
-		if list[i].Operator == c.operator && list[i].Slot.Epoch >= since {
+		e, err := evidence.Decode(list[i].Bytes)
+		if err == nil && e.Provable() && list[i].Operator == c.operator && list[i].Slot.Epoch >= since {
 			return &list[i]
 		}
 	}
