@@ -170,6 +170,17 @@ func TestServiceDeletesSharesOnlyAfterReadingTheirWholeWindow(t *testing.T) {
 	f.advance(50)
 }
 
+func TestServiceDoesNotWaitForAnExpiredBlock(t *testing.T) {
+	f := newFixture(t)
+	retained, never := f.newBlob(3, 1), f.newBlob(3, 2)
+	f.want(errors.Join(f.send(1, retained), f.send(1, never)), nil)
+	f.orderAt(11, retained)
+	f.missing, f.horizon = 10, 10
+	f.advance(40, retained, never)
+	f.horizon = 11
+	f.advance(40, retained)
+}
+
 func TestServiceHonorsEveryReceiptForOneBlob(t *testing.T) {
 	for _, ordered := range []int{0, 1} {
 		f := newFixture(t)

@@ -43,7 +43,7 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 // settle retains the pending shares that a block up to tip refers to. It deletes a share only if it has read every
-// block that could refer to it. A share therefore stays pending for as long as one of those blocks is missing.
+// retained block that could refer to it. A share therefore stays pending for as long as one of those is missing.
 func (s *Service) settle(ctx context.Context, tip types.Height) (failure error) {
 	unreadable := map[types.Height]bool{}
 	for id, p := range s.Store.pendingShares() {
@@ -51,6 +51,10 @@ func (s *Service) settle(ctx context.Context, tip types.Height) (failure error) 
 		for ; h <= min(tip, p.until) && !unreadable[h]; h++ {
 			references, err := s.referencesAt(ctx, h)
 			if err != nil {
+				if horizon, failed := s.Chain.Horizon(); failed == nil && h < horizon {
+					h = horizon - 1 // The blobs of earlier blocks have expired too.
+					continue
+				}
 				unreadable[h], failure = true, err
 				break
 			}
