@@ -124,9 +124,8 @@ func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte)
 	case hotshot.Voted:
 		// The signature has not been verified yet, but the connection is authenticated. Checking the sender stops a
 		// peer from displacing another operator's vote with a forged one.
-		if by := e.Sender(); in.operatorAt(e.Claim.Value().Epoch(), by) != from {
-			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf(
-				"the message claims to be from operator %d", by)}
+		if err := in.checkSender(e.Claim.Value().Epoch(), e.Sender(), from); err != nil {
+			return nil, err
 		}
 		if m, ok := e.Claim.Value().(*types.VoteMsg); ok {
 			in.doppelganger.HearVote(m, frame)
@@ -135,15 +134,27 @@ func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte)
 		// The leader's signature only covers the block's namespace table (the payload's index by rollup) indirectly,
 		// through the payload. A peer that relayed a proposal could change the table, and then no share of the payload
 		// would match.
-		if p, ok := e.Message.Value().(*types.ProposalMsg); ok &&
-			in.operatorAt(p.Epoch(), p.Block.Header.Proposer) != from {
-			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf(
-				"the proposal belongs to operator %d",
-				p.Block.Header.Proposer)}
+		if p, ok := e.Message.Value().(*types.ProposalMsg); ok {
+			if err := in.checkSender(p.Epoch(), p.Block.Header.Proposer, from); err != nil {
+				return nil, err
+			}
 		}
 		in.doppelganger.Observe(e.Message.Value(), frame, from)
 	}
 	return event, nil
+}
+
+// checkSender returns a *verify.Error unless a message of the given member came from that member. The stake table may
+// have been dropped since the message was verified, which is not the sender's fault.
+func (in *ingress) checkSender(e types.Epoch, i types.OperatorIndex, from types.Address) error {
+	switch com, known := in.tables.Table(e); {
+	case !known:
+		return &verify.Error{Reason: verify.UnknownEpoch, Detail: fmt.Errorf("epoch %d", e)}
+	case !com.Has(i) || com.Operator(i) != from:
+		return &verify.Error{Reason: verify.NotItsSigner,
+			Detail: fmt.Errorf("the message claims to be from operator %d", i)}
+	}
+	return nil
 }
 
 // operatorAt returns the address of a committee member, or the zero address if there is no such member.
