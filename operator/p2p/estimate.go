@@ -33,10 +33,20 @@ const (
 	firstGain  = 0.002
 	gainGrowth = 1.2
 	maxGain    = 0.1
+	// While the speed is unknown, a window limits the bytes that follow the last probes that have arrived. It starts at
+	// firstWindow, which takes a second at 4 Mbit/s. It grows to windowRounds times the most data that one round has
+	// carried without a long delay.
+	firstWindow  = 512 << 10
+	windowRounds = 3
+	// windowDecay is the divisor of the part by which the window shrinks in each round. Probes miss a queue that only
+	// affects a few connections, and the resulting window must not last.
+	windowDecay = 100
+	// windowSpread is the time over which a window is sent, so that writers take turns and all probes meet the queue.
+	windowSpread = 50 * time.Millisecond
 )
 
 // uplinkEstimate estimates the speed of the uplink from the queueing delay that probes measure. It stays unknown until
-// the node's own data congests the uplink, so a link that is fast enough is never paced.
+// the node's own data congests the uplink.
 type uplinkEstimate struct {
 	speed        float64 // In bytes per second, or 0 if it is unknown.
 	congested    bool
@@ -48,6 +58,7 @@ type uplinkEstimate struct {
 	previousLeft time.Time  // When the probes of the previous round left the queue.
 	droppedAt    time.Time  // When the uplink last became much slower. Earlier data is not used.
 	earlierPace  float64    // The pace before the previous round. It applied while that round's probes were under way.
+	carried      int64      // The most bytes between two rounds that caused no long delay.
 }
 
 // update processes a round of probes. They were sent at the end of history, and were queued for the given delay.
@@ -57,7 +68,9 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 	limited := float64(now.bytes-e.previous.bytes) >= 0.9*allowed
 	e.earlierPace = e.pace()
 	measured, earlier := 0.0, e.unconfirmed
-	if delay >= longDelay && (e.speed > 0 || earlier > 0) && e.followDrop(history, delay) {
+	if delay < longDelay {
+		e.carried = max(e.carried-e.carried/windowDecay, now.bytes-e.previous.bytes)
+	} else if e.followDrop(history, delay) {
 		return
 	}
 	if delay >= congestedDelay {
@@ -96,6 +109,9 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 // followDrop lowers the estimate after a long delay, and reports whether it did. It only uses the data that was sent
 // since the previous round, because earlier data left at the earlier speed. The cause may also have been a short
 // outage, so the estimate then grows at the highest rate until it meets congestion again.
+//
+// It also sets the first estimate if that data filled most of the window. The window then lets the queue empty, so a
+// second round could not confirm the delay.
 func (e *uplinkEstimate) followDrop(history []sentBefore, delay time.Duration) bool {
 	now := history[len(history)-1]
 	recent := append([]sentBefore{e.previous}, historySince(history, e.previous.at)...)
@@ -103,7 +119,8 @@ func (e *uplinkEstimate) followDrop(history []sentBefore, delay time.Duration) b
 		recent[i].at = later(recent[i].at, e.previousLeft)
 	}
 	measured := drainSpeed(recent, delay)
-	if measured == 0 || measured > dropFraction*max(e.speed, e.unconfirmed) {
+	firstBurst := e.speed == 0 && e.unconfirmed == 0 && 2*(now.bytes-e.previous.bytes) >= e.window()
+	if measured == 0 || !firstBurst && measured > dropFraction*max(e.speed, e.unconfirmed) {
 		return false
 	}
 	e.speed, e.certain = max(measured, minUplink), max(measured, minUplink)
@@ -126,6 +143,17 @@ func (e *uplinkEstimate) pace() float64 {
 		return max(minDrainFraction, min(drainFraction, 1-e.delay.Seconds()/drainTime.Seconds())) * e.speed
 	}
 	return pacedFraction * e.speed
+}
+
+func (e *uplinkEstimate) window() int64 { return max(firstWindow, windowRounds*e.carried) }
+
+// limits returns the arguments for pacer.setLimits.
+func (e *uplinkEstimate) limits() (bytesPerSecond float64, windowEnd int64) {
+	spread := float64(e.window()) / windowSpread.Seconds()
+	if e.speed > 0 || spread > maxUplink {
+		return e.pace(), 0
+	}
+	return spread, e.previous.bytes + e.window()
 }
 
 // drainSpeed returns the speed of an uplink on which a probe, sent at the end of history, was queued for the given

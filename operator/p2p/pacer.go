@@ -40,6 +40,9 @@ type pacer struct {
 	sent      int64
 	history   []sentBefore    // Oldest first.
 	held      <-chan struct{} // No bulk data is sent until this channel is closed. It may be nil.
+	// Unless windowEnd is 0, bulk data stops when sent reaches it. windowMoved is closed when it changes.
+	windowEnd   int64
+	windowMoved chan struct{}
 }
 
 // sentBefore is the total number of bytes that the node had sent before a point in time.
@@ -64,21 +67,43 @@ func (p *pacer) holdUntil(released <-chan struct{}) {
 	p.held = released
 }
 
-// awaitRelease waits while bulk data is stopped, and returns how long that took.
-func (p *pacer) awaitRelease(ctx context.Context) (time.Duration, error) {
+// setLimits sets the rate, and stops bulk data once the node has sent windowEnd bytes in total. Zero means no limit.
+func (p *pacer) setLimits(bytesPerSecond float64, windowEnd int64) {
 	p.mu.Lock()
-	held := p.held
-	p.mu.Unlock()
-	if held == nil {
-		return 0, nil
+	defer p.mu.Unlock()
+	if p.windowMoved != nil {
+		close(p.windowMoved)
 	}
-	began := time.Now()
+	p.rate, p.windowEnd, p.windowMoved = bytesPerSecond, windowEnd, make(chan struct{})
+}
+
+// stoppedUntil returns the channel for which bulk data must wait, or nil.
+func (p *pacer) stoppedUntil() <-chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.windowEnd > 0 && p.sent >= p.windowEnd {
+		return p.windowMoved
+	}
 	select {
-	case <-held:
-		return time.Since(began), nil
-	case <-ctx.Done():
-		return 0, ctx.Err()
+	case <-p.held:
+		return nil
+	default:
+		return p.held
 	}
+}
+
+// awaitRelease waits while bulk data is stopped, and returns how long that took.
+func (p *pacer) awaitRelease(ctx context.Context) (waited time.Duration, err error) {
+	for released := p.stoppedUntil(); released != nil; released = p.stoppedUntil() {
+		began := time.Now()
+		select {
+		case <-released:
+			waited += time.Since(began)
+		case <-ctx.Done():
+			return 0, ctx.Err()
+		}
+	}
+	return waited, nil
 }
 
 // book moves next by the time that a write takes, and returns when that time begins. The caller must hold mu.
@@ -143,7 +168,7 @@ func (p *pacer) await(ctx context.Context, want int) (size int, waited time.Dura
 func (p *pacer) backlog(bytes int) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.rate == 0 {
+	if p.rate == 0 || p.windowEnd > 0 { // The speed of the uplink is unknown.
 		return 0
 	}
 	return max(0, time.Until(p.next)) + time.Duration(float64(bytes)/p.rate*float64(time.Second))

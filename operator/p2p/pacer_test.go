@@ -147,3 +147,14 @@ func TestUplinkEstimateRecoversFromAnOutage(t *testing.T) {
 		}
 	})
 }
+
+// Unpaced, the burst would delay votes by six seconds.
+func TestPacerLimitsTheFirstBurstOnAnUnknownUplink(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		f := newFlood(s, 4, nil)
+		s.nodes[0].Broadcast(p2p.ClassPiece, make([]byte, 500_000))
+		if arrived, wait := f.run(0, 10*time.Second); arrived < 2.3 || wait > 1500*time.Millisecond {
+			t.Error("want all pieces, and votes within 1.5 s")
+		}
+	})
+}

@@ -16,7 +16,9 @@ const writeBatch = 64 << 10
 // writeFrames writes the queued frames of one class to a stream until the link ends.
 func (n *Network) writeFrames(l *link, class Class) {
 	optional := class >= classes
-	if optional && !l.awaitFrame(class) {
+	// The stream for pieces opens early. Otherwise the nearest peers would get all of the pacer's first window, and the
+	// probes to the others would miss that queue.
+	if optional && class != ClassPiece && !l.awaitFrame(class) {
 		return
 	}
 	began := time.Now()

@@ -19,7 +19,8 @@ const (
 	// probedPeerTurn is how often one probed peer is replaced. It limits the effects of clock drift, of route changes
 	// and of peers that report wrong times.
 	probedPeerTurn = 10 * time.Second
-	// probeGrace is how long a round waits for the remaining probes once most peers have responded.
+	// probeGrace is how long a round waits for the remaining probes once most peers have responded. It waits twice as
+	// long once a third has, so that silent peers cannot keep the pacer's window closed.
 	probeGrace = 250 * time.Millisecond
 	// pauseCheckInterval is how often a round checks for overdue probes, and for a pause of this process.
 	pauseCheckInterval = 20 * time.Millisecond
@@ -53,7 +54,7 @@ func (n *Network) RoundTrip() time.Duration {
 }
 
 // Queued returns how long the pacer needs for the queued frames of ClassPiece. It extrapolates from the operator with
-// the median queue, so that a few slow peers do not affect it. It returns 0 if the node does not pace its data.
+// the median queue, so that a few slow peers do not affect it. It returns 0 if the uplink's speed is unknown.
 func (n *Network) Queued() time.Duration {
 	var sizes []int
 	for _, l := range n.activeLinks() {
@@ -122,6 +123,8 @@ func (n *Network) estimateUplink(ctx context.Context) {
 	var probed sentBefore
 	ticker := time.NewTicker(probeInterval)
 	defer ticker.Stop()
+	n.pacer.setLimits(estimate.limits())
+	defer n.pacer.setLimits(0, 0)
 	for replaced := time.Now(); ; {
 		select {
 		case <-ctx.Done():
@@ -159,7 +162,7 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 	e.update(history, delay)
 	n.background.adapt(delay, e.speed)
 	n.uplink.Store(int64(e.speed))
-	n.pacer.setRate(e.pace())
+	n.pacer.setLimits(e.limits())
 	n.pacer.holdUntil(nil)
 }
 
@@ -207,7 +210,9 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue fun
 		case delay := <-results:
 			round.noteRunning(time.Now())
 			if delay >= 0 {
-				round.delays = append(round.delays, delay)
+				if round.delays = append(round.delays, delay); len(round.delays) == (len(peers)-1)/3+1 {
+					defer time.AfterFunc(2*probeGrace, cancel).Stop()
+				}
 			}
 			if ended++; ended == len(peers)/2+1 {
 				defer time.AfterFunc(probeGrace, cancel).Stop()
