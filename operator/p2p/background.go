@@ -24,9 +24,10 @@ const (
 	urgentBackground = 128
 	// Unless the speed of the uplink is configured, background data starts at firstBackgroundRate bytes per second. The
 	// rate is multiplied by backgroundGrowth after each round of probes in which it was used up without causing a
-	// queue. The factor is startGrowth instead until the first queue, but only up to usualBackgroundRate.
+	// queue. The factor is startGrowth instead until the first queue, but only up to usualBackgroundRate. That is about
+	// what the chain's own traffic leaves of 50 Mbit/s. A faster start causes a queue, and then a long backoff.
 	firstBackgroundRate = 4e6 / 8
-	usualBackgroundRate = 40e6 / 8
+	usualBackgroundRate = 28e6 / 8
 	startGrowth         = 1.5
 	backgroundGrowth    = 1.05
 	// After a queue, the factor is backgroundBackoff, or down to a half if the queue was long.

@@ -47,7 +47,7 @@ func TestBackgroundRateFollowsQueueingDelay(t *testing.T) {
 		}
 		idle := after(congestedDelay)
 		floodBackground(t.Context(), n)
-		if free, congested := after(0), after(congestedDelay); idle != 1 || free < 10 || congested > free/2 {
+		if free, congested := after(0), after(congestedDelay); idle != 1 || free < 8 || congested > free/2 {
 			t.Errorf("the rate is %.2f while idle, %.2f without a queue and %.2f with one", idle, free, congested)
 		}
 		if n.background.adapt(time.Second, 1e7); n.background.rate != 5e6 {
