@@ -27,6 +27,7 @@ type link struct {
 	queues        [allClasses]*queue
 	budgets       [allClasses]*budget
 	requests      *client
+	streams       newStreams
 	invalidGossip *rate.Limiter // Limits the invalid announcements from this operator.
 	relayLimiter  *rate.Limiter // Limits the bytes that this node relays for this operator.
 	loopback      bool          // Set if the connection has a loopback address.

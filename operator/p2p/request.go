@@ -246,9 +246,13 @@ func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request [
 	deadline, _ := ctx.Deadline()
 	var answer []byte
 	began := time.Now()
+	opened, _ := l.streams.counts()
 	if err = s.SetDeadline(deadline); err == nil {
 		named = transferStream{named, progress}
 		answer, err = exchange(s, named, n.requestWriter(ctx, l, p, named, len(request)), request, p.MaxResponse)
+	}
+	if err == nil || ctx.Err() == nil && !isTimeout(err) {
+		l.streams.confirm(opened)
 	}
 	if err == nil {
 		l.noteRoundTrip(time.Since(began))
@@ -266,6 +270,9 @@ func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request [
 func (n *Network) requestStream(ctx context.Context, l *link, p *Protocol) (network.Stream, io.ReadWriter, error) {
 	if s := n.idle.take(idleKey{l, p.Name}); s != nil {
 		return s, s, nil
+	}
+	if err := n.awaitNewStream(ctx, l, p); err != nil {
+		return nil, nil, fmt.Errorf("open stream: %w", err)
 	}
 	s, err := l.conn.NewStream(ctx)
 	if err != nil {
