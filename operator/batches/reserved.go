@@ -13,7 +13,8 @@ type reservingPool interface {
 
 // lendAtLeastOne takes up to limit bytes of transactions from the mempool. The first one after the reserved ones may
 // exceed that limit. If only the very first could, steady reserved traffic would keep large free transactions out.
-func (ex *Exchange) lendAtLeastOne(limit int) (txs []payload.Transaction, hashes []types.Hash) {
+// After the reserved transactions, it takes up to free bytes, or a third of their size if that is more.
+func (ex *Exchange) lendAtLeastOne(limit, free int) (txs []payload.Transaction, hashes []types.Hash) {
 	size := 0
 	add := func(more []payload.Transaction, moreHashes []types.Hash) {
 		txs, hashes = append(txs, more...), append(hashes, moreHashes...)
@@ -24,6 +25,7 @@ func (ex *Exchange) lendAtLeastOne(limit int) (txs []payload.Transaction, hashes
 	if pool, ok := ex.cfg.Pool.(reservingPool); ok {
 		add(pool.LendReserved(3*limit/4, 3*batch.MaxTxs/4))
 	}
+	limit = min(limit, size+max(free, size/3))
 	// A transaction that needs a whole batch takes the place of the reserved ones, but not twice in a row.
 	space := ex.cfg.Bytes
 	if ex.deferredReserved {

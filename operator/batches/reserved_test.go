@@ -34,7 +34,7 @@ func TestBatchesStarveNeitherReservedNorLargeFreeTransactions(t *testing.T) {
 			pool.Add(payload.Transaction{Data: binary.BigEndian.AppendUint16(make([]byte, size), i)})
 			tx := payload.Transaction{Namespace: 1, Data: binary.BigEndian.AppendUint16(make([]byte, 100), i)}
 			pool.AddReserved(tx, tx.Hash(), mempool.Lane{Rate: 1000})
-			txs, _ := ex.lendAtLeastOne(1000)
+			txs, _ := ex.lendAtLeastOne(1000, 1000)
 			for _, tx := range txs {
 				got[tx.Namespace]++
 			}
@@ -53,7 +53,29 @@ func TestBatchIncludesLargeReservedTransactionAmongSmallOnes(t *testing.T) {
 		tx := payload.Transaction{Data: make([]byte, size)}
 		pool.AddReserved(tx, tx.Hash(), mempool.Lane{Account: types.Address{byte(i)}, Rate: 1000})
 	}
-	if ex.lendAtLeastOne(1000); pool.ReadySize() >= 5000 {
+	if ex.lendAtLeastOne(1000, 1000); pool.ReadySize() >= 5000 {
 		t.Error("the free transaction took the place of the large reserved one")
+	}
+}
+
+func TestBatchLimitsFreeDataSeparately(t *testing.T) {
+	for reserved, wantFree := range map[int]int{0: 2, 3: 2, 30: 10} {
+		pool := mempool.New(mempool.DefaultLimits())
+		ex := &Exchange{cfg: Config{Pool: lanePool{pending: pool}, Bytes: 100_000}}
+		for i := range 50 {
+			data := append(make([]byte, 1000), byte(i))
+			pool.Add(payload.Transaction{Data: data})
+			if tx := (payload.Transaction{Namespace: 1, Data: data}); i < reserved {
+				pool.AddReserved(tx, tx.Hash(), mempool.Lane{Rate: 100_000})
+			}
+		}
+		var got [2]int
+		txs, _ := ex.lendAtLeastOne(50_000, 2500)
+		for _, tx := range txs {
+			got[tx.Namespace]++
+		}
+		if want := [2]int{wantFree, reserved}; got != want {
+			t.Errorf("got %v free and reserved transactions, want %v", got, want)
+		}
 	}
 }

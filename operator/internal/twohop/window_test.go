@@ -17,3 +17,30 @@ func TestWindowLimitsTheNumberOfSmallBatches(t *testing.T) {
 		t.Error("the window is still full after a batch was certified")
 	}
 }
+
+func TestWindowIsSharedByManyAuthorsExceptForReservedData(t *testing.T) {
+	w, now := NewWindow(4<<20), time.Now()
+	expect := func(when string, free, total int) {
+		t.Helper()
+		if w.FreeBytes() != free/windowBatches || w.BatchBytes() != total/windowBatches {
+			t.Errorf("%s, a batch has %d bytes, of which %d may be free", when, w.BatchBytes(), w.FreeBytes())
+		}
+	}
+	certify := func(took time.Duration) {
+		for range 50 {
+			size := w.FreeBytes()
+			w.Sent(size)
+			w.Done(size, now, now.Add(took), time.Second, false)
+		}
+	}
+	w.SetAuthors(64)
+	expect("at first", firstWindow/8, minWindow)
+	certify(2 * time.Second)
+	expect("after late certificates", minWindow/8, minWindow)
+	w.SetAuthors(1)
+	expect("without other authors", minWindow, minWindow)
+	w.SetAuthors(64)
+	certify(2 * time.Second)
+	certify(0)
+	expect("after fast certificates", 4<<20, 4<<20)
+}
