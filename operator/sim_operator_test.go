@@ -171,7 +171,10 @@ func (s *sim) historyHeight() types.Height {
 func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Block) {
 	var released atomic.Int64
 	return func(ctx context.Context, b *types.Block) {
-		if b.Height < p.history && !o.s.historyDue.Load() {
+		// A node that restarts with blocks and batches must first index the blocks that may contain those batches.
+		settled := p.node.indexer.absence.Load().settled
+		required := settled > settleBlocks && b.Height <= settled
+		if b.Height < p.history && !required && !o.s.historyDue.Load() {
 			_ = clock.Sleep(ctx, 5*time.Second) // The indexer notices by itself that the node stops.
 		}
 		for o.slow.Load() && clock.Sleep(ctx, time.Second) == nil {
