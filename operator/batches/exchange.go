@@ -163,6 +163,7 @@ type Exchange struct {
 
 	deferredReserved bool // whether the last batch had no space for reserved data; only the producer uses it
 	extraReserved    bool // whether the last call of lendExtra preferred reserved data; only the producer uses it
+	lentReserved     bool // whether reserved transactions were waiting for the latest batch
 
 	mu          sync.Mutex // guards the fields below
 	pool        *batch.Pool

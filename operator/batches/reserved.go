@@ -32,6 +32,7 @@ func (ex *Exchange) lendAtLeastOne(limit, free int) (txs []payload.Transaction, 
 		space -= size
 	}
 	next, nextHash := ex.lendExtra(space)
+	ex.lentReserved = size > 0 || ex.extraReserved
 	if ex.deferredReserved = len(next) > 0 && size+next[0].Size() > ex.cfg.Bytes; ex.deferredReserved {
 		ex.cfg.Pool.Reclaim(hashes)
 		return next, nextHash

@@ -103,6 +103,9 @@ func (ex *Exchange) scheduleBatch(n int, latest *batch.Batch) time.Duration {
 	if latest.Size() <= smallBatch && ex.pool.Count(latest.Author) < fewBatches {
 		interval = twohop.ShortInterval(n, authors)
 	}
+	if ex.lentReserved {
+		interval = min(interval, twohop.ReservedInterval(n, authors))
+	}
 	ex.nextBatch = ex.composed.Add(interval)
 	return interval
 }

@@ -27,6 +27,8 @@ const (
 	// busyAuthors is the number of authors that may each send a batch per interval. If there are more, they all wait
 	// longer, because every batch costs every operator a signature and a disk sync.
 	busyAuthors = 8
+	// reservedAuthors is the number of authors above which Interval takes too much of a reserved transaction's time.
+	reservedAuthors = 32
 	// minPatience is the shortest time that an author waits for signatures before the retry round.
 	minPatience = 500 * time.Millisecond
 	// assumedUplink, in bytes per second, is used until the uplink has been measured. It adds at most maxAssumedWait to
@@ -45,6 +47,12 @@ func Interval(n, authors int) time.Duration {
 // ShortInterval replaces Interval for small batches. Fewer than busyAuthors authors then share the same total rate.
 func ShortInterval(n, authors int) time.Duration {
 	return max(minInterval, time.Duration(n)*intervalPerOperator, Interval(n, 1)*time.Duration(authors)/busyAuthors)
+}
+
+// ReservedInterval limits the interval after a batch with reserved data. Beyond reservedAuthors authors, it is shorter
+// than Interval, but at least half as long.
+func ReservedInterval(n, authors int) time.Duration {
+	return Interval(n, max(min(authors, reservedAuthors), (authors+1)/2))
 }
 
 // ExtraDelay returns about how much longer a transaction needs to become final among n operators than among 100. It

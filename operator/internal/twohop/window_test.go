@@ -44,3 +44,11 @@ func TestWindowIsSharedByManyAuthorsExceptForReservedData(t *testing.T) {
 	certify(0)
 	expect("after fast certificates", 4<<20, 4<<20)
 }
+
+func TestReservedIntervalAtMostDoublesTheBatchRate(t *testing.T) {
+	for authors, ms := range map[int]time.Duration{1: 100, 16: 200, 48: 400, 64: 400, 96: 600} {
+		if got := ReservedInterval(100, authors); got != ms*time.Millisecond {
+			t.Errorf("with %d authors, the interval is %v, want %d ms", authors, got, ms)
+		}
+	}
+}
