@@ -146,3 +146,15 @@ func TestRelaySinkRejectsForgedNamespaceTable(t *testing.T) {
 		}
 	}
 }
+
+// The node may drop a stake table after it has verified a message, and before it checks the sender.
+func TestIngressDoesNotBlameSenderForADroppedStakeTable(t *testing.T) {
+	w := epochstest.NewGenesis(t, 4)
+	in := newTestIngress(w)
+	in.tables = epochs.NewTables(w.Members[0].Operator, w.Params) // Only the verifier still has the table.
+	m, leader := proposal(w)
+	_, err := in.decode(t.Context(), w.Members[leader].Operator, types.EncodeMessage(m))
+	if verify.ReasonOf(err) != verify.UnknownEpoch {
+		t.Errorf("got %v, want an unknown epoch, which does not disconnect the sender", err)
+	}
+}
