@@ -163,7 +163,7 @@ type Exchange struct {
 
 	deferredReserved bool // whether the last batch had no space for reserved data; only the producer uses it
 	extraReserved    bool // whether the last call of lendExtra preferred reserved data; only the producer uses it
-	lentReserved     bool // whether reserved transactions were waiting for the latest batch
+	lentReserved     bool // whether reserved data was waiting for the last batch; only the producer uses it
 
 	mu          sync.Mutex // guards the fields below
 	pool        *batch.Pool

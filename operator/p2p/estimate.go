@@ -59,6 +59,7 @@ type uplinkEstimate struct {
 	droppedAt    time.Time  // When the uplink last became much slower. Earlier data is not used.
 	earlierPace  float64    // The pace before the previous round. It applied while that round's probes were under way.
 	carried      int64      // The most bytes between two rounds that caused no long delay.
+	slowWindow   float64    // The speed that the latest full window showed, or 0 if it caused no long delay.
 }
 
 // update processes a round of probes. They were sent at the end of history, and were queued for the given delay.
@@ -69,7 +70,7 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 	e.earlierPace = e.pace()
 	measured, earlier := 0.0, e.unconfirmed
 	if delay < longDelay {
-		e.carried = max(e.carried-e.carried/windowDecay, now.bytes-e.previous.bytes)
+		e.noteCarried(now)
 	} else if e.followDrop(history, delay) {
 		return
 	}
@@ -110,8 +111,8 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 // since the previous round, because earlier data left at the earlier speed. The cause may also have been a short
 // outage, so the estimate then grows at the highest rate until it meets congestion again.
 //
-// It also sets the first estimate if that data filled most of the window. The window then lets the queue empty, so a
-// second round could not confirm the delay.
+// It also sets the first estimate once two windows in a row were delayed. The queue empties between two windows, so
+// those need not be consecutive rounds.
 func (e *uplinkEstimate) followDrop(history []sentBefore, delay time.Duration) bool {
 	now := history[len(history)-1]
 	recent := append([]sentBefore{e.previous}, historySince(history, e.previous.at)...)
@@ -119,8 +120,13 @@ func (e *uplinkEstimate) followDrop(history []sentBefore, delay time.Duration) b
 		recent[i].at = later(recent[i].at, e.previousLeft)
 	}
 	measured := drainSpeed(recent, delay)
-	firstBurst := e.speed == 0 && e.unconfirmed == 0 && 2*(now.bytes-e.previous.bytes) >= e.window()
-	if measured == 0 || !firstBurst && measured > dropFraction*max(e.speed, e.unconfirmed) {
+	if measured > 0 && e.speed == 0 && e.unconfirmed == 0 && e.fillsWindow(now) {
+		if e.slowWindow == 0 {
+			e.slowWindow = measured
+			return false
+		}
+		measured, e.slowWindow = max(measured, e.slowWindow), 0
+	} else if measured == 0 || measured > dropFraction*max(e.speed, e.unconfirmed) {
 		return false
 	}
 	e.speed, e.certain = max(measured, minUplink), max(measured, minUplink)
@@ -146,6 +152,19 @@ func (e *uplinkEstimate) pace() float64 {
 }
 
 func (e *uplinkEstimate) window() int64 { return max(firstWindow, windowRounds*e.carried) }
+
+// fillsWindow reports whether the data since the previous round is most of a window.
+func (e *uplinkEstimate) fillsWindow(now sentBefore) bool {
+	return 2*(now.bytes-e.previous.bytes) >= e.window()
+}
+
+// noteCarried records that the data since the previous round has caused no long delay.
+func (e *uplinkEstimate) noteCarried(now sentBefore) {
+	if e.fillsWindow(now) {
+		e.slowWindow = 0
+	}
+	e.carried = max(e.carried-e.carried/windowDecay, now.bytes-e.previous.bytes)
+}
 
 // limits returns the arguments for pacer.setLimits.
 func (e *uplinkEstimate) limits() (bytesPerSecond float64, windowEnd int64) {

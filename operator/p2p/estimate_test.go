@@ -98,3 +98,28 @@ func TestRoundTripIgnoresDelaysOnTheSameMachine(t *testing.T) {
 		t.Errorf("the round trip is %v, and data is paced: %t", n.RoundTrip(), n.usesUplink(l))
 	}
 }
+
+func TestUplinkEstimateNeedsTwoDelayedWindowsInARow(t *testing.T) {
+	var e uplinkEstimate
+	now := sentBefore{at: time.Unix(1, 0)}
+	round := func(bytes int64, delay time.Duration) {
+		e.update([]sentBefore{now, {now.at, now.bytes + bytes}}, delay)
+		now = sentBefore{now.at.Add(delay + probeInterval), now.bytes + bytes}
+	}
+	for _, delay := range []time.Duration{time.Second, 0, time.Second} {
+		round(e.window(), delay)
+		round(0, 0)
+	}
+	if e.speed != 0 || e.window() < 2*firstWindow {
+		t.Errorf("after single delays, the estimate is %v and the window is %d", e.speed, e.window())
+	}
+	for range 200 {
+		round(0, 0)
+	}
+	if e.window() != firstWindow {
+		t.Errorf("the window is still %d on an idle link", e.window())
+	}
+	if round(firstWindow, time.Second); e.speed == 0 {
+		t.Error("there is no estimate after a second delayed window")
+	}
+}

@@ -19,6 +19,8 @@ const (
 	paceChunk = 3 * time.Millisecond
 	minChunk  = 4 << 10
 	maxChunk  = 64 << 10
+	// windowChunk replaces paceChunk while a window applies, so that about 100 peers each get a part of it.
+	windowChunk = windowSpread / 128
 	// paceBurst is how much unused uplink time later writes may use. It makes up for timers that fire late.
 	paceBurst = 5 * time.Millisecond
 	// maxUrgentDebt is the longest time for which a burst of urgent data delays bulk data.
@@ -40,9 +42,10 @@ type pacer struct {
 	sent      int64
 	history   []sentBefore    // Oldest first.
 	held      <-chan struct{} // No bulk data is sent until this channel is closed. It may be nil.
-	// Unless windowEnd is 0, bulk data stops when sent reaches it. windowMoved is closed when it changes.
+	// Unless windowEnd is 0, bulk data stops when sent+booked reaches it. windowMoved is closed when it changes.
 	windowEnd   int64
 	windowMoved chan struct{}
+	booked      int64 // The bytes of the chunks that are waiting for their turn.
 }
 
 // sentBefore is the total number of bytes that the node had sent before a point in time.
@@ -81,7 +84,7 @@ func (p *pacer) setLimits(bytesPerSecond float64, windowEnd int64) {
 func (p *pacer) stoppedUntil() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.windowEnd > 0 && p.sent >= p.windowEnd {
+	if p.windowEnd > 0 && p.sent+p.booked >= p.windowEnd {
 		return p.windowMoved
 	}
 	select {
@@ -147,16 +150,23 @@ func (p *pacer) await(ctx context.Context, want int) (size int, waited time.Dura
 	p.mu.Lock()
 	now := time.Now()
 	if size = min(want, maxChunk); p.rate > 0 {
-		size = min(size, max(minChunk, int(p.rate*paceChunk.Seconds())))
+		turn := paceChunk
+		if p.windowEnd > 0 {
+			turn = windowChunk
+		}
+		size = min(size, max(minChunk, int(p.rate*turn.Seconds())))
 		waited = max(0, p.book(now, size).Sub(now))
 		p.bulkUntil = p.next
 	}
 	if waited > 0 {
+		p.booked += int64(size)
 		p.mu.Unlock()
-		if err := clock.Sleep(ctx, waited); err != nil {
+		err := clock.Sleep(ctx, waited)
+		p.mu.Lock()
+		if p.booked -= int64(size); err != nil {
+			p.mu.Unlock()
 			return 0, 0, err
 		}
-		p.mu.Lock()
 		now = time.Now()
 	}
 	p.record(now, size)

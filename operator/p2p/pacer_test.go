@@ -158,3 +158,15 @@ func TestPacerLimitsTheFirstBurstOnAnUnknownUplink(t *testing.T) {
 		}
 	})
 }
+
+func TestPacerWindowDoesNotWaitForSilentPeers(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		f := newFlood(s, 1000, nil)
+		for _, host := range s.hosts[1:4] {
+			host.SetZone(1)
+		}
+		if arrived, _ := f.run(20, 3*time.Second); arrived < 8 || s.nodes[0].Queued() != 0 {
+			t.Error("want the other half of the pieces to arrive, without an estimate of the queue")
+		}
+	})
+}

@@ -19,8 +19,7 @@ const (
 	// probedPeerTurn is how often one probed peer is replaced. It limits the effects of clock drift, of route changes
 	// and of peers that report wrong times.
 	probedPeerTurn = 10 * time.Second
-	// probeGrace is how long a round waits for the remaining probes once most peers have responded. It waits twice as
-	// long once a third has, so that silent peers cannot keep the pacer's window closed.
+	// probeGrace is how long a round waits for the remaining probes once most peers have responded.
 	probeGrace = 250 * time.Millisecond
 	// pauseCheckInterval is how often a round checks for overdue probes, and for a pause of this process.
 	pauseCheckInterval = 20 * time.Millisecond
@@ -113,6 +112,7 @@ func (n *Network) serveProbe(context.Context, Caller, []byte) ([]byte, error) {
 type probedPeer struct {
 	link     *link
 	measured bool
+	silent   bool          // Set if its latest probe timed out, although that of another peer arrived in time.
 	fastest  time.Duration // The shortest one-way delay so far, plus the unknown offset between the clocks.
 }
 
@@ -158,6 +158,11 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 		if e.speed > 0 {
 			n.pacer.holdUntil(released)
 		}
+	}, func() {
+		if early := *e; e.speed == 0 { // The window does not wait for the slowest peers.
+			early.update(history, 0)
+			n.pacer.setLimits(early.limits())
+		}
 	})
 	e.update(history, delay)
 	n.background.adapt(delay, e.speed)
@@ -166,12 +171,15 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 	n.pacer.holdUntil(nil)
 }
 
-// refillProbedPeers replaces the peers that can no longer be probed with random ones.
+// refillProbedPeers replaces the peers that can no longer be probed with random ones. In a large committee, it also
+// replaces silent ones, because a faulty minority could be most of the probed peers.
 func (n *Network) refillProbedPeers(peers []*probedPeer) []*probedPeer {
 	usable := func(l *link) bool {
 		return l.ctx.Err() == nil && !l.isLocal() && time.Now().After(l.probeAfter)
 	}
-	peers = slices.DeleteFunc(peers, func(p *probedPeer) bool { return !usable(p.link) })
+	peers = slices.DeleteFunc(peers, func(p *probedPeer) bool {
+		return !usable(p.link) || p.silent && n.Connected() >= 2*probedPeers
+	})
 	if len(peers) == probedPeers {
 		return peers
 	}
@@ -188,8 +196,9 @@ func (n *Network) refillProbedPeers(peers []*probedPeer) []*probedPeer {
 
 // probeAll returns the queueing delay of the uplink, or 0 if it is unknown. A congested uplink delays the probes to all
 // peers. The result is therefore the second lowest delay of five, which up to three slow or lying peers cannot raise.
-// It calls overdue while too few peers have responded within their round-trip time plus longDelay.
-func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue func()) time.Duration {
+// It calls overdue while too few peers have responded within their round-trip time plus longDelay. It calls inTime as
+// soon as the result is sure to be below longDelay.
+func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue, inTime func()) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, protoProbe.Timeout)
 	defer cancel()
 	round, ticker := newProbeRound(time.Now()), time.NewTicker(pauseCheckInterval)
@@ -200,6 +209,7 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue fun
 		roundTrip = max(roundTrip, time.Duration(p.link.roundTrip.Load()))
 		go func() { results <- n.probe(ctx, p) }()
 	}
+	prompt := 0
 	for ended := 0; ended < len(peers); {
 		select {
 		case <-ticker.C:
@@ -210,14 +220,21 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue fun
 		case delay := <-results:
 			round.noteRunning(time.Now())
 			if delay >= 0 {
-				if round.delays = append(round.delays, delay); len(round.delays) == (len(peers)-1)/3+1 {
-					defer time.AfterFunc(2*probeGrace, cancel).Stop()
+				round.delays = append(round.delays, delay)
+			}
+			if delay >= 0 && delay < longDelay {
+				if prompt++; prompt == (len(peers)-1)/3+1 {
+					inTime()
+					defer time.AfterFunc(2*probeGrace, cancel).Stop() // The other peers may all be silent.
 				}
 			}
 			if ended++; ended == len(peers)/2+1 {
 				defer time.AfterFunc(probeGrace, cancel).Stop()
 			}
 		}
+	}
+	for _, p := range peers {
+		p.silent = p.silent && prompt > 0
 	}
 	return round.delay()
 }
@@ -257,7 +274,7 @@ func (n *Network) probe(ctx context.Context, p *probedPeer) time.Duration {
 	response, err := n.roundTrip(ctx, p.link, &protoProbe, nil)
 	n.metrics.asked(protoProbe.Name, err)
 	longest := max(0, time.Since(n.created)-sent-time.Duration(p.link.roundTrip.Load()))
-	if ctx.Err() != nil || isTimeout(err) {
+	if p.silent = ctx.Err() != nil || isTimeout(err); p.silent {
 		return longest
 	}
 	if err != nil || len(response) != 8 {
