@@ -72,7 +72,6 @@ func (ex *Exchange) usesTwoHops(com verify.Committee) bool {
 // it. It returns the time until the next batch is due, or 0 if it created none.
 func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, com verify.Committee,
 	author batch.Author) (time.Duration, error) {
-	ex.window.SetAuthors(ex.Authors(com.N()))
 	limit := min(ex.window.BatchBytes(), ex.cfg.Bytes)
 	ex.mu.Lock()
 	due := !time.Now().Before(ex.nextBatch)
@@ -83,7 +82,7 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	if limit == 0 || overQuota || !due && (limit < largest || !ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
 		return 0, nil
 	}
-	txs, hashes := ex.lendAtLeastOne(limit, ex.window.FreeBytes())
+	txs, hashes := ex.lendAtLeastOne(limit, twohop.FreeBytes(limit, ex.Authors(com.N()), ex.cfg.Peers.Queued()))
 	b, digest, encoded, err := ex.compose(com.Protocol(), author, txs, hashes)
 	if b == nil || err != nil {
 		return 0, err

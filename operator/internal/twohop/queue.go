@@ -14,7 +14,19 @@ const (
 	MaxQueued = time.Second
 	// freeSpaceParts divides the free space of the upload queue. One author may use one such part.
 	freeSpaceParts = 2
+	// crowdedQueue is the length of the upload queue at which FreeBytes would reach zero without its minimum.
+	crowdedQueue = 200 * time.Millisecond
 )
+
+// FreeBytes returns the part of a batch's size limit that data without a reservation may use. With more than
+// busyAuthors authors, even the smallest windows fill the forwarders' queues, where reserved data has no priority. The
+// part then shrinks as the author's own upload queue grows, which is about as long as those of the others.
+func FreeBytes(limit, authors int, queued time.Duration) int {
+	if authors <= busyAuthors {
+		return limit
+	}
+	return max(int(float64(limit)*(1-queued.Seconds()/crowdedQueue.Seconds())), limit*busyAuthors/(2*authors))
+}
 
 // QueueShares divides a forwarder's upload queue between authors. An author may only add a piece while it occupies less
 // than half as much of the queue as is free. One author then gets a third of the queue, two get a quarter each, and so

@@ -38,3 +38,13 @@ func TestQueueSharesLeaveRoomForAnHonestAuthor(t *testing.T) {
 		}
 	}
 }
+
+func TestFreeBytesOnlyShrinksWithManyAuthorsAndAQueue(t *testing.T) {
+	for _, c := range []struct{ authors, queuedMs, want int }{
+		{8, 1000, 64_000}, {64, 0, 64_000}, {64, 100, 32_000}, {16, 1000, 16_000}, {64, 1000, 4000},
+	} {
+		if got := FreeBytes(64_000, c.authors, time.Duration(c.queuedMs)*time.Millisecond); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
+	}
+}

@@ -6,8 +6,7 @@ import (
 )
 
 const (
-	// minWindow and firstWindow are the smallest and the initial size of a Window, in bytes. More than busyAuthors
-	// authors share the sizes of busyAuthors windows, because all their pieces wait in the same queues.
+	// minWindow and firstWindow are the smallest and the initial size of a Window, in bytes.
 	minWindow   = 128 << 10
 	firstWindow = 256 << 10
 	// windowStep is added for each batch that is certified in time. It makes the windows of several authors converge.
@@ -83,8 +82,6 @@ type Window struct {
 	mu       sync.Mutex // Guards the fields below.
 	size     int
 	inFlight int
-	authors  int           // The number of active authors, but at least busyAuthors.
-	peak     int           // The highest value that authors has had.
 	batches  int           // The number of batches in flight.
 	latency  time.Duration // A moving average of the time to certify a batch without a retry.
 	// lastSent and lastDone are when the most recent batch that needed no retry was sent and was certified.
@@ -92,24 +89,7 @@ type Window struct {
 }
 
 // NewWindow returns a window that never grows beyond limit bytes.
-func NewWindow(limit int) *Window {
-	return &Window{limit: limit, size: min(firstWindow, limit), authors: busyAuthors, peak: busyAuthors}
-}
-
-// SetAuthors records the number of active authors. If that is the highest so far, the window gives up a part of its
-// initial size. It keeps what it has gained since then.
-func (w *Window) SetAuthors(authors int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.authors = max(authors, busyAuthors); w.authors > w.peak {
-		w.size -= firstWindow*busyAuthors/w.peak - firstWindow*busyAuthors/w.authors
-		w.peak = w.authors
-	}
-	w.size = max(w.size, w.floor())
-}
-
-// floor returns the smallest size of the window. The caller must hold mu.
-func (w *Window) floor() int { return min(minWindow*busyAuthors/w.authors, w.limit) }
+func NewWindow(limit int) *Window { return &Window{limit: limit, size: min(firstWindow, limit)} }
 
 // Scale enlarges a new window for the batch interval of n operators, so that an author starts with the same bytes per
 // second as in a small committee.
@@ -124,18 +104,9 @@ func (w *Window) Scale(n int) {
 func (w *Window) BatchBytes() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	size := max(w.size, min(minWindow, w.limit))
-	if w.inFlight >= size || w.batches >= maxInFlight {
+	if w.inFlight >= w.size || w.batches >= maxInFlight {
 		return 0
 	}
-	return size / windowBatches
-}
-
-// FreeBytes returns the limit for the next batch's data that has no reservation. It is below BatchBytes if the window
-// is below minWindow, which reserved data can always use.
-func (w *Window) FreeBytes() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
 	return w.size / windowBatches
 }
 
@@ -158,7 +129,7 @@ func (w *Window) Done(size int, sent, now time.Time, target time.Duration, retri
 	change := int(float64(size) * max(-0.5, 1-took.Seconds()/target.Seconds()))
 	switch {
 	case change < 0:
-		w.size = max(w.size+change, w.floor())
+		w.size = max(w.size+change, minWindow)
 	// A window that is mostly unused has not shown that it is too small, unless it limited the size of the batch. Whole
 	// transactions may fill only half of that limit.
 	case 2*w.inFlight >= w.size || 2*windowBatches*size >= w.size:
