@@ -47,6 +47,9 @@ type admission struct {
 	// transit returns the additional time that a transaction needs in a large committee, even if there is no backlog.
 	// The bytes that are under way for that long do not count against the limit. It may be nil.
 	transit func() time.Duration
+	// sendable returns the most bytes of transactions that the uplink carries per second, or 0 if that is unknown. It
+	// may be nil.
+	sendable func() int
 
 	mu sync.Mutex
 	// busy is true if, at the previous call of bytesPerSecond, more bytes were pending than the lowest possible limit
@@ -70,12 +73,25 @@ func (a *admission) admit(tx payload.Transaction) error {
 	if rate, known := a.bytesPerSecond(have > least); known {
 		limit = max(least, admitSeconds*rate, min(a.block, slowSeconds*rate))
 		limit += int(admitTransits * a.transitTime().Seconds() * float64(rate))
+	} else if have > least && a.sendable != nil {
+		// Measuring the throughput can take a whole rateWindow, and a slow uplink needs a minute for a full block.
+		if rate := a.sendable(); rate > 0 {
+			limit = max(least, min(a.block, slowSeconds*rate))
+		}
 	}
 	// A transaction that is larger than the limit would never be admitted during a flood, so its size is capped.
 	if have > limit && a.ahead(tx.Namespace, min(len(tx.Data), limit/2)) > limit {
 		return &mempool.Refusal{Reason: mempool.Busy, Have: have, Limit: limit}
 	}
 	return nil
+}
+
+// sendableRate implements admission.sendable.
+func (n *Node) sendableRate() int {
+	if n.batches.TwoHops() {
+		return n.network.Uplink() * 2 / 3
+	}
+	return n.network.Uplink() / max(1, n.network.Connected()) // Each peer gets the whole batch.
 }
 
 func (a *admission) transitTime() time.Duration {

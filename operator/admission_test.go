@@ -142,3 +142,12 @@ func TestAdmissionAcceptsLargeTransactionDuringFlood(t *testing.T) {
 		t.Error("large transactions in further namespaces make the backlog grow without a limit")
 	}
 }
+
+func TestAdmissionUsesTheUplinkUntilThroughputIsKnown(t *testing.T) {
+	for sendable, want := range map[int]int{0: 1000, 10: 125, 100: 300, 5000: 1000} {
+		a := newAdmissionTest(1000)
+		if a.sendable = func() int { return sendable }; a.refuses(want) || !a.refuses(want+1) {
+			t.Errorf("at %d bytes per second, the limit is not %d", sendable, want)
+		}
+	}
+}

@@ -91,7 +91,7 @@ func (n *Node) newAPIView() *apiView {
 		socket:     n.network.SocketProblem,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
-			transit: n.batches.ExtraDelay, ahead: n.pool.BytesAhead, waiting: func() int {
+			transit: n.batches.ExtraDelay, ahead: n.pool.BytesAhead, sendable: n.sendableRate, waiting: func() int {
 				_, bytes := n.pool.Size()
 				return bytes
 			}},
