@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/pprof"
 	"sync/atomic"
 	"testing/synctest"
 	"time"
@@ -86,6 +87,8 @@ func (o *simOperator) serving() *simProcess {
 	return nil
 }
 
+func (o *simOperator) isStopping() bool { return o.process != nil && o.process.stopping.Load() }
+
 // supervise starts the node whenever it may run. Only a full disk or a replaced key may end a node unasked.
 func (o *simOperator) supervise() {
 	for s := o.s; ; s.sleep(time.Second) {
@@ -99,7 +102,11 @@ func (o *simOperator) supervise() {
 		}
 		o.process = p
 		var err error
-		s.withoutTurn(func() { err = o.runProcess(ctx, p) })
+		s.withoutTurn(func() {
+			pprof.Do(ctx, pprof.Labels("node", fmt.Sprint(o.index)), func(ctx context.Context) {
+				err = o.runProcess(ctx, p)
+			})
+		})
 		replaced := !o.member.Key.Equal(o.key.Public()) && errors.Is(err, ErrKeyReplaced)
 		if stop(); !p.stopping.Load() && !replaced {
 			s.failf("node %d ended by itself: %v", o.index, err)

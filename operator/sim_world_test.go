@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime/pprof"
 	"slices"
 	"strings"
 	"sync"
@@ -185,6 +186,9 @@ func (s *sim) runScenario() {
 	if s.t.Failed() {
 		for _, o := range s.operators {
 			s.t.Log(o)
+		}
+		if slices.ContainsFunc(s.operators, (*simOperator).isStopping) {
+			s.must(pprof.Lookup("goroutine").WriteTo(s.t.Output(), 1))
 		}
 	}
 }

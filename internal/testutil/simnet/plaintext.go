@@ -40,14 +40,16 @@ func (h *Host) Security(key crypto.PrivKey) sec.SecureTransport {
 	return plaintext{key}
 }
 
-// plaintext is a libp2p security transport that exchanges public keys, and neither authenticates nor encrypts.
+// plaintext is a libp2p security transport that exchanges public keys, and neither authenticates nor encrypts. Like
+// TLS, it closes the connection if the context ends during the handshake.
 type plaintext struct{ key crypto.PrivKey }
 
 // ID implements sec.SecureTransport.
 func (plaintext) ID() protocol.ID { return "/simulated/1" }
 
 // SecureOutbound implements sec.SecureTransport.
-func (p plaintext) SecureOutbound(_ context.Context, c net.Conn, want peer.ID) (sec.SecureConn, error) {
+func (p plaintext) SecureOutbound(ctx context.Context, c net.Conn, want peer.ID) (sec.SecureConn, error) {
+	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	if err := p.sendKey(c); err != nil {
 		return nil, err
 	}
@@ -55,7 +57,8 @@ func (p plaintext) SecureOutbound(_ context.Context, c net.Conn, want peer.ID) (
 }
 
 // SecureInbound implements sec.SecureTransport.
-func (p plaintext) SecureInbound(_ context.Context, c net.Conn, want peer.ID) (sec.SecureConn, error) {
+func (p plaintext) SecureInbound(ctx context.Context, c net.Conn, want peer.ID) (sec.SecureConn, error) {
+	defer context.AfterFunc(ctx, func() { _ = c.Close() })()
 	secure, err := p.receiveKey(c, want)
 	if err != nil {
 		return nil, err
