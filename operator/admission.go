@@ -38,7 +38,7 @@ const (
 // node's own transactions are decided. That rate also reflects the backlog of the other nodes, which this node cannot
 // observe directly. It is safe for concurrent use.
 type admission struct {
-	block   int           // The maximum block size in bytes, which is the limit until throughput is known.
+	block   int           // The maximum block size in bytes, which is the highest limit until throughput is known.
 	waiting func() int    // Returns the bytes that this node has accepted and that are not decided yet.
 	decided func() uint64 // Returns the bytes that this node has accepted and that were decided, since startup.
 	now     func() time.Time
@@ -76,7 +76,8 @@ func (a *admission) admit(tx payload.Transaction) error {
 	} else if have > least && a.sendable != nil {
 		// Measuring the throughput can take a whole rateWindow, and a slow uplink needs a minute for a full block.
 		if rate := a.sendable(); rate > 0 {
-			limit = max(least, min(a.block, slowSeconds*rate))
+			seconds := slowSeconds + admitTransits*a.transitTime().Seconds()
+			limit = max(least, min(a.block, int(seconds*float64(rate))))
 		}
 	}
 	// A transaction that is larger than the limit would never be admitted during a flood, so its size is capped.

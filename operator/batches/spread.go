@@ -79,10 +79,11 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	overQuota := 4*(ex.pool.Backlog(author)+limit) > 3*ex.authorBytes
 	ex.mu.Unlock()
 	largest := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes)
-	if limit == 0 || overQuota || !due && (limit < largest || !ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
+	free := twohop.FreeBytes(limit, ex.Authors(com.N()), ex.cfg.Peers.Queued())
+	if limit == 0 || overQuota || !due && (free < largest || !ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
 		return 0, nil
 	}
-	txs, hashes := ex.lendAtLeastOne(limit, twohop.FreeBytes(limit, ex.Authors(com.N()), ex.cfg.Peers.Queued()))
+	txs, hashes := ex.lendAtLeastOne(limit, free)
 	b, digest, encoded, err := ex.compose(com.Protocol(), author, txs, hashes)
 	if b == nil || err != nil {
 		return 0, err

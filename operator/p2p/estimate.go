@@ -103,7 +103,7 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 		e.speed *= 1 + firstGain/10
 	}
 	if e.speed > maxUplink {
-		e.speed, e.gain = 0, 0
+		e.speed, e.gain, e.slowWindow = 0, 0, 0
 	}
 }
 

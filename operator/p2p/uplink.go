@@ -19,7 +19,8 @@ const (
 	// probedPeerTurn is how often one probed peer is replaced. It limits the effects of clock drift, of route changes
 	// and of peers that report wrong times.
 	probedPeerTurn = 10 * time.Second
-	// probeGrace is how long a round waits for the remaining probes once most peers have responded.
+	// probeGrace is how long a round waits for the remaining probes once most peers have responded. It waits twice as
+	// long once a third has, because the others may all be silent.
 	probeGrace = 250 * time.Millisecond
 	// pauseCheckInterval is how often a round checks for overdue probes, and for a pause of this process.
 	pauseCheckInterval = 20 * time.Millisecond
@@ -225,11 +226,12 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue, in
 			if delay >= 0 && delay < longDelay {
 				if prompt++; prompt == (len(peers)-1)/3+1 {
 					inTime()
-					defer time.AfterFunc(2*probeGrace, cancel).Stop() // The other peers may all be silent.
 				}
 			}
 			if ended++; ended == len(peers)/2+1 {
 				defer time.AfterFunc(probeGrace, cancel).Stop()
+			} else if ended == (len(peers)-1)/3+1 {
+				defer time.AfterFunc(2*probeGrace, cancel).Stop()
 			}
 		}
 	}
