@@ -25,7 +25,7 @@ type Health struct {
 	l1AdvancedAt time.Time // When the latest L1 block last advanced. It is zero unless WatchL1Head runs.
 	pace         epochPace
 	voteDue      bool      // Set if this node has entered a view as a member since its last vote.
-	votedAt      time.Time // When this node last voted, was last not a member, or entered its first view.
+	votedAt      time.Time // When this node last voted, was last not a member, or started.
 	advice       string    // Replaces the usual explanation of why the node is not a member.
 }
 
@@ -36,7 +36,7 @@ const voteTimeout = 90 * time.Second
 func (h *Health) NoteVoteDue(due bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.voteDue = due; !due || h.votedAt.IsZero() {
+	if h.voteDue = due; !due {
 		h.votedAt = h.now()
 	}
 }

@@ -50,8 +50,8 @@ type Progress struct {
 
 // New returns the progress of a node that has not decided any block.
 func New(now func() time.Time) *Progress {
-	return &Progress{Health: &Health{now: now, l1SeenAt: now()}, now: now, startedAt: now(), indexedAt: now(),
-		indexedChanged: make(chan struct{}), down: map[string]bool{}}
+	return &Progress{Health: &Health{now: now, l1SeenAt: now(), votedAt: now()}, now: now, startedAt: now(),
+		indexedAt: now(), indexedChanged: make(chan struct{}), down: map[string]bool{}}
 }
 
 // EnterRank records the state machine's new epoch, era and view. It reports whether this is the first view of an epoch,

@@ -29,3 +29,14 @@ func TestSigningIsDownIfAMemberDoesNotVote(t *testing.T) {
 		}
 	}
 }
+
+func TestSigningIsDownUntilTheFirstVoteAfterALongStart(t *testing.T) {
+	now := time.Unix(1_000, 0)
+	p := New(func() time.Time { return now })
+	now = now.Add(voteTimeout)
+	p.EnterRank(types.Rank{View: 1})
+	p.Health.NoteVoteDue(true)
+	if got := p.Health.signing(true); got.Status != api.Down {
+		t.Errorf("got %+v before the first vote", got)
+	}
+}
