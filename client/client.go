@@ -36,6 +36,7 @@ type Client struct {
 	verdicts      sync.Map // the last verdict of isStale for each nodeURL
 
 	accepted, failed atomic.Uint64 // the results of submissions
+	freeTarget       freeTarget
 }
 
 // Option configures a Client.

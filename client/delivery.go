@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -28,11 +29,51 @@ type DeliveryWatcher interface {
 type DeliveryCheck func(ctx context.Context, sellers []string, due time.Time) (missing, known bool)
 
 // ReportOverdue reports that data which was submitted at the given time has not arrived. The client then prefers
-// another operator of its reservation, unless it has already switched since that time.
+// another node, and another operator of its reservation, unless it has already switched since that time.
 func (c *Client) ReportOverdue(submitted time.Time) {
 	if w, ok := c.reservation.(DeliveryWatcher); ok {
 		w.ReportOverdue(submitted)
 	}
+	if base := c.freeTarget.since(submitted); base != "" {
+		c.tryLast(base)
+	}
+}
+
+// tryLast moves a node to the end of the client's list. It forgets which nodes were behind, because those would still
+// come after it. Submissions have their own check for stale nodes.
+func (c *Client) tryLast(base nodeURL) {
+	for _, m := range c.group.Ordered() {
+		if c.group.SetBehind(m, false); m.Endpoint == base {
+			c.group.Failed(m)
+		}
+	}
+}
+
+// freeTarget is the node that has accepted the latest free submission. The zero value is ready to use.
+type freeTarget struct {
+	mu            sync.Mutex // guards the fields below
+	base          nodeURL
+	accepted      time.Time
+	otherAccepted time.Time // when a different node last accepted one
+}
+
+func (f *freeTarget) set(base nodeURL) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if base != f.base {
+		f.otherAccepted = f.accepted
+	}
+	f.base, f.accepted = base, time.Now()
+}
+
+// since returns the node if it is the only one that has accepted free submissions since t, and "" otherwise.
+func (f *freeTarget) since(t time.Time) nodeURL {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if t.After(f.otherAccepted) && !t.After(f.accepted) {
+		return f.base
+	}
+	return ""
 }
 
 // deliveryCheck looks a transaction up at the sellers and at the client's nodes. Their responses have no proofs, so the
@@ -50,10 +91,8 @@ func (c *Client) deliveryCheck(hash types.Hash) DeliveryCheck {
 				known, lead = true, lead-1
 			}
 		}
-		for _, m := range c.group.Ordered() {
-			if lead > 0 && m.Endpoint == nodeURL(sellers[0]) {
-				c.group.Failed(m) // It would drop free data too.
-			}
+		if lead > 0 {
+			c.tryLast(nodeURL(sellers[0])) // It would drop free data too.
 		}
 		return lead > 0, known
 	}

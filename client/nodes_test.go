@@ -188,3 +188,28 @@ func TestSubmitReachesAStaleNodeIfTheOtherOneHangs(t *testing.T) {
 		synctest.Wait()
 	})
 }
+
+func TestClientSwitchesItsNodeOnceForOverdueData(t *testing.T) {
+	blocks := chain(t)
+	first, second := node(blocks), node(blocks)
+	blocks.Wait(time.Since(first.Status().LastDecide) + time.Hour)
+	for range 4 {
+		blocks.Append()
+	}
+	c := dial(t, serve(t, first).URL, serve(t, second).URL)
+	submit := func(data string, wantFirst bool) time.Time {
+		t.Helper()
+		began := time.Now()
+		hash, err := c.Submit(t.Context(), 9, []byte(data))
+		if err != nil || first.Waits(hash) != wantFirst || second.Waits(hash) == wantFirst {
+			t.Fatalf("transaction %s went to the wrong node (%v)", data, err)
+		}
+		return began
+	}
+	a, b := submit("a", true), submit("b", true)
+	c.ReportOverdue(a)
+	submit("c", false)
+	c.ReportOverdue(b) // The second node is not responsible for this one.
+	c.ReportOverdue(submit("d", false))
+	submit("e", true)
+}

@@ -57,7 +57,13 @@ func (c *Client) tryReserved(ctx context.Context, hash types.Hash, size int, sub
 		c.accepted.Add(1)
 		return nil
 	}
-	err := c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) error { return submit(ctx, base, nil) })
+	err := c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) error {
+		err := submit(ctx, base, nil)
+		if err == nil {
+			c.freeTarget.set(base)
+		}
+		return err
+	})
 	if err != nil {
 		c.failed.Add(1)
 		return err

@@ -110,7 +110,7 @@ func TestBlobsThatDoNotCountAreSubmittedAsOrdinaryBatches(t *testing.T) {
 	} {
 		o, blobs := blobchaintest.New(t, 1), 0
 		n := blobNode(t, o, o.Serve(floodedAuthor{o, c.junk}))
-		s := submitter{labeled: true, log: zerolog.Nop(), due: map[common.Hash]time.Time{}}
+		s := submitter{labeled: true, log: zerolog.Nop(), due: map[common.Hash]submittedTx{}}
 		s.publishBlob = func(_ context.Context, batches [][]byte) error {
 			blobs++
 			return n.publishBlob(t.Context(), batches) // without the timeout, which a busy machine could exceed

@@ -4,6 +4,9 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/ethereum/go-ethereum/common"
+	"golang.org/x/time/rate"
+
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
@@ -15,6 +18,43 @@ const (
 	// isolatedAccounts is the number of accounts in a resubmission that get their own batch despite its padding.
 	isolatedAccounts = 4
 )
+
+type accountNonce struct {
+	account common.Address
+	nonce   uint64
+}
+
+// submittedTx is a transaction that has been submitted and is still in the pool.
+type submittedTx struct {
+	accountNonce
+	due time.Time // when to resubmit it
+}
+
+// inheritDueTimes gives each replacement the due time of the transaction that it has pushed out of the pool. Otherwise,
+// the transaction of a wallet that keeps raising its fee would never be overdue.
+func inheritDueTimes(fresh []pendingTx, before, remaining map[common.Hash]submittedTx) {
+	removed := map[accountNonce]time.Time{}
+	for hash, tx := range before {
+		if _, ok := remaining[hash]; !ok {
+			removed[tx.accountNonce] = tx.due
+		}
+	}
+	for i, tx := range fresh {
+		fresh[i].due = removed[accountNonce{tx.from, tx.nonce}]
+	}
+}
+
+// overdueReporter returns a function that makes the node submit to another operator. It logs at most once per minute.
+func (n *Node) overdueReporter() func(submitted time.Time) {
+	warning := rate.Sometimes{Interval: time.Minute}
+	return func(submitted time.Time) {
+		n.from.Nodes.ReportOverdue(submitted)
+		warning.Do(func() {
+			n.from.Log.Warn().Time("submitted", submitted).
+				Msg("a transaction is overdue; submitting it again, to another operator if possible")
+		})
+	}
+}
 
 // paddedSize returns the size to which a rollup's batches are padded, or 0.
 func paddedSize(terms *Terms) int {

@@ -1,11 +1,13 @@
 package rollup
 
 import (
+	"math/big"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
@@ -62,5 +64,25 @@ func TestSubmitterSpacesPaddedResubmissions(t *testing.T) {
 	}
 	if reports != 2 {
 		t.Errorf("reported %d overdue submissions, want 2", reports)
+	}
+}
+
+func TestSubmitterReportsATransactionThatKeepsBeingReplaced(t *testing.T) {
+	w := newWalletWorld(t)
+	s, start := w.node.newSubmitter(), time.Now()
+	var reports []time.Duration
+	s.overdue = func(submitted time.Time) { reports = append(reports, submitted.Sub(start)) }
+	for second := range int64(resubmitAfter/time.Second) + 2 {
+		if second%4 == 0 {
+			fee := big.NewInt(10e9 << (second / 4))
+			tx := gethtypes.MustSignNewTx(w.wallet.key, gethtypes.LatestSigner(s.chain.Config()),
+				&gethtypes.DynamicFeeTx{GasTipCap: fee, GasFeeCap: fee, Gas: 50_000, To: &common.Address{0xee}})
+			ok(t, s.pool.Add([]*gethtypes.Transaction{tx}, true)[0])
+		}
+		now := start.Add(time.Duration(second) * time.Second)
+		s.markSubmitted(slices.Concat(s.batches(now)...), now)
+	}
+	if !slices.Equal(reports, []time.Duration{0}) {
+		t.Errorf("reported the submissions at %v as overdue, want only the first", reports)
 	}
 }

@@ -1,6 +1,7 @@
 package rollup
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"errors"
@@ -50,7 +51,7 @@ type submitter struct {
 	pause     time.Duration     // the wait after each submission
 	labeled   bool              // the rules have labeled batches
 	log       zerolog.Logger
-	due       map[common.Hash]time.Time // when to resubmit each submitted transaction
+	due       map[common.Hash]submittedTx
 	failing   bool
 
 	paddedSize   int       // the size to which batches are padded, or 0
@@ -66,7 +67,7 @@ func (n *Node) newSubmitter() *submitter {
 		pool:      n.chain.TxPool(),
 		chain:     n.chain.BlockChain(),
 		publish:   n.protectedSubmit(),
-		overdue:   n.from.Nodes.ReportOverdue,
+		overdue:   n.overdueReporter(),
 		namespace: terms.Namespace,
 		key:       n.from.Key,
 		gateway:   n.from.Gateway,
@@ -165,6 +166,9 @@ type pendingTx struct {
 	hash common.Hash
 	from common.Address
 	raw  []byte
+
+	nonce uint64
+	due   time.Time // the time of resubmission that it inherits from a replaced transaction, or zero
 }
 
 // size includes the label.
@@ -175,7 +179,7 @@ func (tx pendingTx) size() int { return len(tx.from) + len(tx.raw) }
 func (s *submitter) batches(now time.Time) [][]pendingTx {
 	fee, _ := uint256.FromBig(eip1559.CalcBaseFee(s.chain.Config(), s.chain.CurrentBlock()))
 	accounts, _ := s.pool.Pending(txpool.PendingFilter{BaseFee: fee})
-	kept := make(map[common.Hash]time.Time, len(s.due))
+	kept := make(map[common.Hash]submittedTx, len(s.due))
 	signer := gethtypes.LatestSigner(s.chain.Config())
 	var fresh []pendingTx
 	var again [][]pendingTx
@@ -183,14 +187,14 @@ func (s *submitter) batches(now time.Time) [][]pendingTx {
 		var list []pendingTx
 		overdue := false
 		for _, lazy := range account {
-			due, submitted := s.due[lazy.Hash]
-			if now.Before(due) || submitted && now.Before(s.resubmitFrom) {
-				kept[lazy.Hash] = due
+			earlier, submitted := s.due[lazy.Hash]
+			if now.Before(earlier.due) || submitted && now.Before(s.resubmitFrom) {
+				kept[lazy.Hash] = earlier
 				continue
 			}
 			if submitted && !overdue {
 				overdue = true
-				s.overdue(due.Add(-resubmitAfter))
+				s.overdue(earlier.due.Add(-resubmitAfter))
 			}
 			tx := lazy.Resolve()
 			if tx == nil {
@@ -201,7 +205,7 @@ func (s *submitter) batches(now time.Time) [][]pendingTx {
 			if err != nil || senderErr != nil {
 				continue // cannot happen, because the pool has validated it
 			}
-			list = append(list, pendingTx{lazy.Hash, from, raw})
+			list = append(list, pendingTx{hash: lazy.Hash, from: from, raw: raw, nonce: tx.Nonce()})
 		}
 		if overdue {
 			again = append(again, list)
@@ -209,6 +213,7 @@ func (s *submitter) batches(now time.Time) [][]pendingTx {
 			fresh = append(fresh, list...)
 		}
 	}
+	inheritDueTimes(fresh, s.due, kept)
 	if s.due = kept; len(again) > 0 && s.paddedSize > 0 {
 		s.resubmitFrom = now.Add(resubmitInterval)
 	}
@@ -270,7 +275,7 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 
 func (s *submitter) markSubmitted(list []pendingTx, now time.Time) {
 	for _, tx := range list {
-		s.due[tx.hash] = now.Add(resubmitAfter)
+		s.due[tx.hash] = submittedTx{accountNonce{tx.from, tx.nonce}, cmp.Or(tx.due, now.Add(resubmitAfter))}
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 func TestSubmitterSplitsABatchThatIsTooLarge(t *testing.T) {
-	s, sent := submitter{due: map[common.Hash]time.Time{}, log: zerolog.Nop()}, 0
+	s, sent := submitter{due: map[common.Hash]submittedTx{}, log: zerolog.Nop()}, 0
 	s.publish = func(_ context.Context, data []byte) error {
 		if len(data) > 2500 {
 			return &client.Error{Status: http.StatusRequestEntityTooLarge}

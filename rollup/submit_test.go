@@ -30,10 +30,10 @@ func TestSubmitterPausesOnlyAfterABatch(t *testing.T) {
 
 // Each account has an old transaction that was submitted, and a new one. The new ones arrived in the opposite order.
 func TestSubmitterOrdersAccountsByTheirNewTransactions(t *testing.T) {
-	s, accounts := submitter{due: map[common.Hash]time.Time{}}, map[common.Address][]*txpool.LazyTransaction{}
+	s, accounts := submitter{due: map[common.Hash]submittedTx{}}, map[common.Address][]*txpool.LazyTransaction{}
 	for i := range byte(20) {
 		old := &txpool.LazyTransaction{Hash: common.Hash{i}, Time: time.Unix(int64(20-i), 0)}
-		s.due[old.Hash] = old.Time
+		s.due[old.Hash] = submittedTx{due: old.Time}
 		accounts[common.Address{i}] = []*txpool.LazyTransaction{old,
 			{Hash: common.Hash{i, 1}, Time: time.Unix(100+int64(i), 0)}}
 	}
