@@ -29,6 +29,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 const epochBlocks = types.MinEpochBlocks
@@ -132,12 +133,11 @@ func startWith(t testing.TB, cfg node.Config, trust node.Trust, kept archive.Arc
 
 func freeAddress(t testing.TB) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := p2p.Loopback()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return address
 }
 
 // disk returns an archive that is closed when the test ends.

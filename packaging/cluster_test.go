@@ -7,7 +7,6 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 const chart = "helm/espresso-operator"
@@ -159,10 +159,9 @@ func write(t *testing.T, file, text string) {
 // freePort returns an unused address on this machine.
 func freePort(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	address, err := p2p.Loopback()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return address
 }

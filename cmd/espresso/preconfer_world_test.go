@@ -5,7 +5,6 @@ import (
 	"crypto/ecdsa"
 	"fmt"
 	"math/big"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,6 +26,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
@@ -206,10 +206,9 @@ func (w *soldWorld) awaitL1() {
 }
 
 func (w *soldWorld) freeAddress() string {
-	listener, err := new(net.ListenConfig).Listen(w.t.Context(), "tcp", "127.0.0.1:0")
+	address, err := p2p.Loopback()
 	w.ok(err)
-	w.ok(listener.Close())
-	return listener.Addr().String()
+	return address
 }
 
 // nodePorts holds the host:port of a rollup node's two JSON-RPC servers.

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -21,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/offense"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -33,9 +33,8 @@ func (f *slasherFixture) configure(table *committee.Committee) (path string, cfg
 	})
 	node := httptest.NewServer(mux)
 	f.t.Cleanup(node.Close)
-	free, err := new(net.ListenConfig).Listen(f.t.Context(), "tcp", "127.0.0.1:0")
+	free, err := p2p.Loopback()
 	f.must(err)
-	f.must(free.Close())
 	f.must(f.Deployment.Save(filepath.Join(f.dir, "deployment.json")))
 	f.must(os.WriteFile(filepath.Join(f.dir, "password"), []byte("correct horse\n"), 0o600))
 	password, err := keystore.ReadPasswordFile(filepath.Join(f.dir, "password"))
@@ -50,7 +49,7 @@ listen: %s
 account: {keystore: key.json, password_file: password, confirmations: 1, poll: 20ms}
 poll: 20ms
 log_level: error
-`, f.L1.HTTP(), node.URL, free.Addr()), 0o600))
+`, f.L1.HTTP(), node.URL, free), 0o600))
 	cfg, err = slasher.LoadConfig(path)
 	f.must(err)
 	return path, cfg

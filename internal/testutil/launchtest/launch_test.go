@@ -4,8 +4,6 @@ package launchtest
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -64,7 +62,7 @@ func followGuide(t *testing.T, bin string, l1 *ethereum) {
 
 // newLaunch opens the reader's shell, with the binary in the directory bin and the sample files of a checkout.
 func newLaunch(t *testing.T, bin, repository string, l1 *ethereum) *launch {
-	port := freePorts(t, 10)
+	port := freePorts(t)
 	l := &launch{t: t, dir: t.TempDir(), l1: l1, apiPort: port + 5}
 	l.sh = startShell(t, l.dir, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"HOME=" + t.TempDir(), "XDG_STATE_HOME=", "REPO=" + repository, "RPC=" + l1.url,
@@ -94,6 +92,8 @@ func runSteps(t *testing.T, sh *shell, steps []step, prepare func(note string)) 
 		output, err := sh.run(t, s.commands, slices.Contains(s.notes, "exits with code 1"))
 		t.Logf("%s (%v)\n%s\n%s", s.heading, time.Since(began).Round(time.Second), s.commands, output)
 		if err != nil {
+			sh.failure = fmt.Sprintf("%s%s: %v. The step's output ends with:\n%s", lastProblems(sh.dir), s.heading,
+				err, lastLines(output, 3))
 			t.Fatalf("%s: %v", s.heading, err)
 		}
 		if line := missingLine(output, s.output); line != "" {
@@ -169,36 +169,4 @@ func (l *launch) address(name string) common.Address {
 	text, err := os.ReadFile(filepath.Join(l.dir, "keys", name+".address"))
 	must(l.t, err)
 	return common.HexToAddress(strings.TrimSpace(string(text)))
-}
-
-// showLogs prints the end of each program's log if the test failed.
-func showLogs(t *testing.T, dir string) {
-	if !t.Failed() {
-		return
-	}
-	files, _ := filepath.Glob(filepath.Join(dir, "*.log"))
-	for _, file := range files {
-		text, _ := os.ReadFile(file)
-		t.Logf("%s:\n%s", filepath.Base(file), text[max(0, len(text)-6000):])
-	}
-}
-
-// freePorts returns the first of count consecutive free ports, below the range of outgoing connections.
-func freePorts(t *testing.T, count int) int {
-	t.Helper()
-	isTaken := func(port int) bool {
-		listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", fmt.Sprint("127.0.0.1:", port))
-		return err != nil || listener.Close() != nil
-	}
-	for range 100 {
-		first, free := 10_000+rand.IntN(20_000), 0
-		for free < count && !isTaken(first+free) {
-			free++
-		}
-		if free == count {
-			return first
-		}
-	}
-	t.Fatal("found no free ports")
-	return 0
 }

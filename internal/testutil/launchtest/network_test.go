@@ -51,7 +51,7 @@ type devnetEvent struct {
 
 // startNetwork starts a devnet with the given flags, and waits until it has posted a few checkpoints.
 func startNetwork(t *testing.T, flags ...string) *network {
-	n := &network{t: t, dir: t.TempDir(), binary: filepath.Join(buildBinary(t), "espresso"), port: freePorts(t, 20),
+	n := &network{t: t, dir: t.TempDir(), binary: filepath.Join(buildBinary(t), "espresso"), port: freePorts(t),
 		services: map[string]*service{}}
 	t.Cleanup(func() { showLogs(t, n.dir) })
 	n.devnet = n.start("devnet", append([]string{"devnet", "--processes", "--json", "--data-dir", "net",

@@ -26,7 +26,7 @@ func TestReplacementGuide(t *testing.T) {
 	if os.Getenv("REPLACE_TEST") == "" {
 		t.Skip("takes several minutes: run `make replace-test OLD=/path/to/binary`")
 	}
-	bin, port := buildBinary(t), freePorts(t, 10)
+	bin, port := buildBinary(t), freePorts(t)
 	r := &replacement{t: t, dir: t.TempDir(), l1: dial(t, fmt.Sprint("127.0.0.1:", port))}
 	defer showLogs(t, r.dir)
 	var err error

@@ -26,7 +26,7 @@ func TestRollupGuide(t *testing.T) {
 	if os.Getenv("ROLLUP_TEST") == "" {
 		t.Skip("takes several minutes: run `make rollup-test`")
 	}
-	bin, dir, port := buildBinary(t), t.TempDir(), freePorts(t, 20)
+	bin, dir, port := buildBinary(t), t.TempDir(), freePorts(t)
 	defer showLogs(t, dir)
 	sh := startShell(t, dir, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"HOME=" + t.TempDir(), "XDG_STATE_HOME=", fmt.Sprint("L1_PORT=", port), fmt.Sprint("API_PORT=", port+1),

@@ -23,9 +23,11 @@ const stopLimit = 15 * time.Second
 
 // shell is one bash session, like the terminal of a reader who follows the guide.
 type shell struct {
+	dir     string
 	scratch string
 	input   io.Writer
 	codes   chan string // the exit code of each block of commands
+	failure string      // a summary of the failed step, which is printed after the logs
 }
 
 func startShell(t *testing.T, dir string, env []string) *shell {
@@ -38,9 +40,12 @@ func startShell(t *testing.T, dir string, env []string) *shell {
 	must(t, err)
 	output, err := bash.StdoutPipe()
 	must(t, err)
-	s := &shell{scratch: t.TempDir(), input: input, codes: make(chan string, 1)}
+	s := &shell{dir: dir, scratch: t.TempDir(), input: input, codes: make(chan string, 1)}
 	must(t, bash.Start())
 	t.Cleanup(func() {
+		if s.failure != "" {
+			t.Log(s.failure)
+		}
 		// A devnet needs SIGTERM and a moment to stop its services, which have their own process groups.
 		_ = syscall.Kill(-bash.Process.Pid, syscall.SIGTERM)
 		_ = bash.Wait() // it was killed
