@@ -151,3 +151,11 @@ func TestAdmissionUsesTheUplinkUntilThroughputIsKnown(t *testing.T) {
 		}
 	}
 }
+
+func TestAdmissionAddsTransitTimeUntilThroughputIsKnown(t *testing.T) {
+	a := newAdmissionTest(1000)
+	a.sendable, a.transit = func() int { return 100 }, func() time.Duration { return time.Second }
+	if a.refuses(500) || !a.refuses(501) {
+		t.Error("the limit is not three seconds plus two transit times")
+	}
+}

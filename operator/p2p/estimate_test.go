@@ -123,3 +123,17 @@ func TestUplinkEstimateNeedsTwoDelayedWindowsInARow(t *testing.T) {
 		t.Error("there is no estimate after a second delayed window")
 	}
 }
+
+func TestSilentPeersStopBeingProbedOnlyInALargeCommittee(t *testing.T) {
+	for connected, want := range map[int]int{2*probedPeers - 1: 2, 2 * probedPeers: 1} {
+		n := &Network{operators: map[types.Address]*link{}}
+		for i := range connected {
+			n.operators[types.Address{byte(i)}] = &link{ctx: t.Context(), loopback: true} // Local peers are not added.
+		}
+		responsive := &probedPeer{link: &link{ctx: t.Context()}}
+		kept := n.refillProbedPeers([]*probedPeer{responsive, {link: &link{ctx: t.Context()}, silent: true}})
+		if len(kept) != want || kept[0] != responsive {
+			t.Errorf("with %d peers, %d are still probed; want %d, with the responsive one", connected, len(kept), want)
+		}
+	}
+}
