@@ -1,7 +1,7 @@
 # Enforces the import rules of docs/internals/architecture.md and the coding conventions.
 version: "2"
 run:
-  timeout: 20m
+  timeout: 1h # .ci/run gives the linter only the processor time that the tests leave.
   tests: true
 linters:
   default: none
