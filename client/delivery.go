@@ -29,19 +29,20 @@ type DeliveryWatcher interface {
 type DeliveryCheck func(ctx context.Context, sellers []string, due time.Time) (missing, known bool)
 
 // ReportOverdue reports that data which was submitted at the given time has not arrived. The client then prefers
-// another node, and another operator of its reservation, unless it has already switched since that time.
+// another node for free data and another seller for reserved data, unless it has already switched since that time.
 func (c *Client) ReportOverdue(submitted time.Time) {
 	if w, ok := c.reservation.(DeliveryWatcher); ok {
 		w.ReportOverdue(submitted)
 	}
-	if base := c.freeTarget.since(submitted); base != "" {
-		c.tryLast(base)
-	}
+	c.tryLast(c.freeTarget.since(submitted))
 }
 
 // tryLast moves a node to the end of the client's list. It forgets which nodes were behind, because those would still
 // come after it. Submissions have their own check for stale nodes.
 func (c *Client) tryLast(base nodeURL) {
+	if !slices.Contains(c.urls, base) {
+		return
+	}
 	for _, m := range c.group.Ordered() {
 		if c.group.SetBehind(m, false); m.Endpoint == base {
 			c.group.Failed(m)

@@ -83,7 +83,7 @@ func (s *submitter) submitBlobs(ctx context.Context, batches [][]pendingTx) [][]
 			break
 		}
 		for _, batch := range batches[:len(encoded)] {
-			s.markSubmitted(batch, time.Now())
+			s.markNotDropped(batch, time.Now())
 		}
 		batches = batches[len(encoded):]
 	}

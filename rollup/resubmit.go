@@ -26,8 +26,9 @@ type accountNonce struct {
 
 // submittedTx is a transaction that has been submitted and is still in the pool.
 type submittedTx struct {
-	accountNonce
-	due time.Time // when to resubmit it
+	slot       accountNonce
+	due        time.Time // when to resubmit it
+	notDropped bool
 }
 
 // inheritDueTimes gives each replacement the due time of the transaction that it has pushed out of the pool. Otherwise,
@@ -35,8 +36,8 @@ type submittedTx struct {
 func inheritDueTimes(fresh []pendingTx, before, remaining map[common.Hash]submittedTx) {
 	removed := map[accountNonce]time.Time{}
 	for hash, tx := range before {
-		if _, ok := remaining[hash]; !ok {
-			removed[tx.accountNonce] = tx.due
+		if _, ok := remaining[hash]; !ok && !tx.notDropped {
+			removed[tx.slot] = tx.due
 		}
 	}
 	for i, tx := range fresh {
@@ -44,7 +45,7 @@ func inheritDueTimes(fresh []pendingTx, before, remaining map[common.Hash]submit
 	}
 }
 
-// overdueReporter returns a function that makes the node submit to another operator. It logs at most once per minute.
+// overdueReporter returns a function that reports to the sequencer's client, and logs at most once per minute.
 func (n *Node) overdueReporter() func(submitted time.Time) {
 	warning := rate.Sometimes{Interval: time.Minute}
 	return func(submitted time.Time) {

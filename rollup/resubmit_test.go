@@ -86,3 +86,18 @@ func TestSubmitterReportsATransactionThatKeepsBeingReplaced(t *testing.T) {
 		t.Errorf("reported the submissions at %v as overdue, want only the first", reports)
 	}
 }
+
+// If the second nonce waited for its own timer, later ones would expire, and the next operator would be blamed.
+func TestSubmitterResubmitsLaterNoncesWithAnOverdueOne(t *testing.T) {
+	w := newWalletWorld(t)
+	s, start := w.node.newSubmitter(), time.Now()
+	s.overdue = func(time.Time) {}
+	for nonce, at := range []time.Time{start, start.Add(resubmitAfter - time.Second)} {
+		ok(t, w.first.Call(nil, "eth_sendRawTransaction", w.payment(w.wallet, uint64(nonce), 0)))
+		ok(t, s.pool.Sync())
+		s.markSubmitted(slices.Concat(s.batches(at)...), at)
+	}
+	if got := slices.Concat(s.batches(start.Add(resubmitAfter))...); len(got) != 2 {
+		t.Errorf("resubmitted %d transactions, want 2", len(got))
+	}
+}

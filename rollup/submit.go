@@ -188,14 +188,15 @@ func (s *submitter) batches(now time.Time) [][]pendingTx {
 		overdue := false
 		for _, lazy := range account {
 			earlier, submitted := s.due[lazy.Hash]
-			if now.Before(earlier.due) || submitted && now.Before(s.resubmitFrom) {
+			// An account's later transactions follow an overdue one, because they cannot have been executed either.
+			if !overdue && (now.Before(earlier.due) || submitted && now.Before(s.resubmitFrom)) {
 				kept[lazy.Hash] = earlier
 				continue
 			}
-			if submitted && !overdue {
-				overdue = true
+			if submitted && !overdue && !earlier.notDropped {
 				s.overdue(earlier.due.Add(-resubmitAfter))
 			}
+			overdue = overdue || submitted
 			tx := lazy.Resolve()
 			if tx == nil {
 				continue
@@ -265,6 +266,8 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 		now := time.Now()
 		if err := s.send(ctx, part, now); exceedsSizeLimit(err) && len(part) == 1 {
 			s.log.Warn().Err(err).Stringer("tx", part[0].hash).Msg("a transaction is too large for the sequencer")
+			s.markNotDropped(part, now)
+			return nil
 		} else if err != nil {
 			return fmt.Errorf("submit %d transactions: %w", len(part), err)
 		}
@@ -275,7 +278,15 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 
 func (s *submitter) markSubmitted(list []pendingTx, now time.Time) {
 	for _, tx := range list {
-		s.due[tx.hash] = submittedTx{accountNonce{tx.from, tx.nonce}, cmp.Or(tx.due, now.Add(resubmitAfter))}
+		s.due[tx.hash] = submittedTx{slot: accountNonce{tx.from, tx.nonce}, due: cmp.Or(tx.due, now.Add(resubmitAfter))}
+	}
+}
+
+// markNotDropped is like markSubmitted, for transactions that were rejected or are known to be ordered. No operator is
+// at fault if they become overdue.
+func (s *submitter) markNotDropped(list []pendingTx, now time.Time) {
+	for _, tx := range list {
+		s.due[tx.hash] = submittedTx{due: now.Add(resubmitAfter), notDropped: true}
 	}
 }
 

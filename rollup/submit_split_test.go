@@ -32,6 +32,9 @@ func TestSubmitterSplitsABatchThatIsTooLarge(t *testing.T) {
 	if err := s.submit(t.Context(), list); err != nil || sent != 5 || len(s.due) != len(list) {
 		t.Errorf("sent %d transactions, want all but the first; %d are not due: %v", sent, len(s.due), err)
 	}
+	if !s.due[list[0].hash].notDropped || s.due[list[1].hash].notDropped {
+		t.Error("only the rejected transaction must be marked as not dropped")
+	}
 }
 
 func TestPreconferSplitsABundleThatIsTooLarge(t *testing.T) {
