@@ -1,6 +1,7 @@
-// Package testsize chooses how much work a randomized or exhaustive test does. By default, every test runs with a small
-// number of seeds or cases. TEST_SIZE=full, which CI sets, selects the full numbers. Most tests also have their own
-// variable, and HUNT_FOR runs them for a given time instead. The package also keeps tests from passing without running.
+// Package testsize chooses which tests run, and how much work they do. By default, only the first tier runs, with a
+// small number of seeds or cases. TEST_SIZE=slow adds the second tier, which starts whole networks. TEST_SIZE=full also
+// selects the full numbers. Most randomized tests have their own variable too, and HUNT_FOR runs them for a given time
+// instead. The package also keeps tests from passing without running.
 package testsize
 
 import (
