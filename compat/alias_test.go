@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,6 +22,7 @@ const Limit uint64 = 5
 var Default Store
 type options struct { Retries int }
 type Client struct { options }
+type Batch struct { Items []int; Limits struct { Bytes int } }
 `
 
 // offers returns the exported API of a source file, and a function that resolves its type aliases.
@@ -44,6 +46,7 @@ func offers(t *testing.T, source string) (entries []compat.Entry, rename func(st
 // Additions, and renames that keep an alias, are allowed. Every other change must be reported.
 func TestCheckReportsOnlyBreakingChanges(t *testing.T) {
 	old, _ := offers(t, released)
+	old = slices.DeleteFunc(old, func(e compat.Entry) bool { return e.Beyond })
 	for change, c := range map[string]struct {
 		from, to string
 		want     string // An empty string means that the change is compatible.
@@ -68,6 +71,12 @@ func TestCheckReportsOnlyBreakingChanges(t *testing.T) {
 		"another value":                {`"full"`, `"busy"`, "p.Full changed"},
 		"a method for users to write": {"Ask() Store", "Ask() Store; Tell()",
 			"p.Source, which users implement changed"},
+		"a slice in a comparable struct": {"Path string", "Path string; Tags []string",
+			`p.Store, as an operand of == changed from "comparable" to "not comparable"`},
+		"a function in an unexported part": {"Retries int", "Retries int; now func()", "p.Client, as an operand of =="},
+		"a map in an anonymous struct":     {"Bytes int", "Bytes int; Of map[int]int", "p.Batch.Limits, as an operand"},
+		"a slice behind a pointer":         {"Path string", "Path string; Tags *[]string", ""},
+		"a second slice":                   {"Items []int", "Items, More []int", ""},
 	} {
 		now, rename := offers(t, strings.ReplaceAll(released, c.from, c.to))
 		lost := strings.Join(compat.List{File: "p.txt", Now: now, Rename: rename}.Lost(old), "\n")

@@ -61,6 +61,7 @@ func (a *api) typ(name string, t types.Type) {
 	switch u := t.Underlying().(type) {
 	case *types.Struct:
 		a.add(name, "type struct")
+		a.comparison(name, u)
 		a.fields(name, u)
 	case *types.Interface:
 		a.add(name, "type interface")
@@ -70,6 +71,17 @@ func (a *api) typ(name string, t types.Type) {
 		a.add(name, "type "+text(u))
 	}
 	a.methods(name, t)
+}
+
+// comparison records that users can compare a struct with == or use it as a map key. Any new field can prevent that,
+// even an unexported one.
+func (a *api) comparison(name string, s *types.Struct) {
+	e := compat.Entry{Name: name + ", as an operand of ==", Meaning: "comparable",
+		Advice: "put each new slice, map or function behind a pointer, also in the types of its fields"}
+	if !types.Comparable(s) {
+		e.Meaning, e.Beyond = "not comparable", true
+	}
+	a.entries = append(a.entries, e)
 }
 
 func (a *api) fields(name string, s *types.Struct) {
@@ -89,6 +101,7 @@ func (a *api) fields(name string, s *types.Struct) {
 		// Record the fields of an anonymous struct one by one, so that adding a field to it stays compatible.
 		case nameless != nil:
 			meaning = "field struct"
+			a.comparison(name+"."+f.Name(), nameless)
 			a.fields(name+"."+f.Name(), nameless)
 		}
 		for _, form := range []string{"json", "yaml"} {
@@ -141,6 +154,6 @@ func (a *api) face(name string, t *types.Interface) {
 	if others && len(names) > 0 {
 		a.entries = append(a.entries, compat.Entry{Name: name + ", which users implement", Meaning: strings.Join(names,
 			" "),
-			Advice: "put a new method into an interface of its own, and ask with a type assertion who has it"})
+			Advice: "put a new method into an interface of its own, and discover it with a type assertion"})
 	}
 }
