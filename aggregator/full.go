@@ -32,6 +32,8 @@ type FullSource interface {
 	Full(ctx context.Context, top types.Height) ([]*types.Checkpoint, error)
 }
 
+var _ FullSource = Node{}
+
 // Full requests GET /v0/checkpoint/full/{height}.
 func (n Node) Full(ctx context.Context, top types.Height) ([]*types.Checkpoint, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/checkpoint/full/%d", top), operatorapi.MaxTable)

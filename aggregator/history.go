@@ -22,6 +22,8 @@ type HistorySource interface {
 	String() string
 }
 
+var _ HistorySource = Node{}
+
 // Header requests GET /v0/availability/header/{height}.
 func (n Node) Header(ctx context.Context, height types.Height) (*types.Words, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/availability/header/%d", height), operatorapi.MaxCheckpoint)

@@ -23,6 +23,8 @@ type Source interface {
 	String() string
 }
 
+var _ Source = Node{}
+
 // ErrNotFound means that the source has no such checkpoint yet.
 var ErrNotFound = operatorapi.ErrNothing
 

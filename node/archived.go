@@ -3,7 +3,10 @@ package node
 import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/api"
 )
+
+var _ api.Archiver = (*view)(nil)
 
 // Archived implements api.Archiver.
 func (v *view) Archived() *schema.Archive {

@@ -63,6 +63,8 @@ func newDealings(v *view) *dealings {
 		cache: lru.NewCache[types.Hash, []byte](cachedDealings)}
 }
 
+var _ api.DealingStore = (*view)(nil)
+
 // Dealing implements api.DealingStore. It asks the upstream nodes for a dealing that is not stored, which is the case
 // until its epoch begins.
 func (v *view) Dealing(ctx context.Context, e types.Epoch, hash types.Hash) ([]byte, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -23,6 +24,8 @@ func (v *view) KeepsFrom(context.Context) (types.Height, error) {
 	}
 	return v.TablesFrom(), nil
 }
+
+var _ optional.TablePruner = (*view)(nil)
 
 // TablesFrom returns the first height whose payload data is retained. That data is needed to verify a block's namespace
 // table, which lists the namespaces in the payload.

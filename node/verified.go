@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -84,6 +85,8 @@ func (s *verifiedSet) strip(stored *types.Block) *types.Block {
 	}
 	return b
 }
+
+var _ optional.TableVerifier = (*view)(nil)
 
 // WithTable implements api.LazyVerifier.
 func (v *view) WithTable(ctx context.Context, b *types.Block) (*types.Block, error) {

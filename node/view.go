@@ -324,5 +324,7 @@ func (v *view) News() explorer.News {
 	return v.events()
 }
 
+var _ explorer.PartialArchive = (*view)(nil)
+
 // KeptNamespaces implements explorer.PartialArchive.
 func (v *view) KeptNamespaces() []types.NamespaceID { return v.keep.Namespaces }

@@ -283,6 +283,8 @@ func (v *apiView) NewEvidence(ctx context.Context, n int) ([]api.Evidence, error
 	}
 }
 
+var _ api.FallbackReader = (*apiView)(nil)
+
 // FallbackCommit implements api.FallbackReader.
 func (v *apiView) FallbackCommit() (commit schema.FallbackCommit, err error) {
 	content, err := os.ReadFile(v.fallbackFile)

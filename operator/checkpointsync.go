@@ -44,6 +44,8 @@ type checkpointSource interface {
 	LatestAnchor(ctx context.Context) (*registry.Anchor, error)
 }
 
+var _ checkpointSource = Ethereum{}
+
 // LatestAnchor returns the latest checkpoint as of the finalized L1 block.
 func (e Ethereum) LatestAnchor(ctx context.Context) (*registry.Anchor, error) {
 	return registry.LatestAnchor(ctx, e.Chain, e.deployment)

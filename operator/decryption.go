@@ -150,6 +150,8 @@ func (v *apiView) admitCiphertext(tx payload.Transaction, fair bool, lane mempoo
 	}
 }
 
+var _ api.DealingStore = (*apiView)(nil)
+
 // Dealing implements api.DealingStore.
 func (v *apiView) Dealing(_ context.Context, _ types.Epoch, hash types.Hash) ([]byte, error) {
 	raw, err := v.dealing(hash)

@@ -24,6 +24,8 @@ type slasherSource interface {
 	CheckSlashers(ctx context.Context, at types.L1Ref) error
 }
 
+var _ slasherSource = Ethereum{}
+
 // electedGate decides whether this node may report readiness for protocol 4. That protocol has a new type of timeout,
 // which the slasher contract must be able to verify, and which the node's signer must be able to sign.
 type electedGate struct {

@@ -25,6 +25,8 @@ func (v *apiView) KeepsFrom(context.Context) (types.Height, error) {
 	return max(h, v.FirstHeight()), apiError(err)
 }
 
+var _ api.Archiver = (*apiView)(nil)
+
 // Archived implements api.Archiver.
 func (v *apiView) Archived() *schema.Archive {
 	if !v.retain.Archive {

@@ -32,6 +32,8 @@ type l1EventSource interface {
 	News(ctx context.Context, operator types.Address, from uint64, to types.L1Ref) (*registry.News, error)
 }
 
+var _ l1EventSource = Ethereum{}
+
 // News returns the checkpoints and slashes in a range of L1 blocks, and any pending ejection of the operator.
 func (e Ethereum) News(
 	ctx context.Context, operator types.Address, from uint64, to types.L1Ref,

@@ -30,6 +30,8 @@ type dataFetcher struct {
 	peers func() []types.Address // Returns the connected operators.
 }
 
+var _ availability.OutsiderFetcher = dataFetcher{}
+
 // Outsiders implements availability.OutsiderFetcher.
 func (f dataFetcher) Outsiders(e types.Epoch) int { return len(f.outsiders(e)) }
 
@@ -59,6 +61,8 @@ func (f dataFetcher) Fetch(ctx context.Context, e types.Epoch, to types.Operator
 	limit int) ([]byte, error) {
 	return f.request(ctx, e, to, protoData, request, limit)
 }
+
+var _ availability.RangeFetcher = dataFetcher{}
 
 // FetchRange implements availability.RangeFetcher.
 func (f dataFetcher) FetchRange(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte,

@@ -106,7 +106,7 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 func (n *Node) Run(ctx context.Context) error {
 	n.pruneIfDiskIsLow(ctx)
 	group, ctx := errgroup.WithContext(ctx)
-	if remote, ok := n.signer.(interface{ StopWaiting() }); ok {
+	if remote, ok := n.signer.(waitingSigner); ok {
 		context.AfterFunc(ctx, remote.StopWaiting) // An offline signer must not keep the node from exiting.
 	}
 	for _, run := range []func(context.Context) error{

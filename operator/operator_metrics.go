@@ -21,6 +21,8 @@ type slashSource interface {
 	SlashedPart(ctx context.Context, operator types.Address, at types.L1Ref) (float64, error)
 }
 
+var _ slashSource = Ethereum{}
+
 // SlashedPart returns the fraction of the operator's stake that has been slashed as of an L1 block.
 func (e Ethereum) SlashedPart(ctx context.Context, operator types.Address, at types.L1Ref) (float64, error) {
 	return registry.SlashedPart(ctx, e.Chain, e.deployment, operator, at)
@@ -31,6 +33,8 @@ func (e Ethereum) SlashedPart(ctx context.Context, operator types.Address, at ty
 type ejectionSource interface {
 	PendingEjection(ctx context.Context, operator types.Address) (*registry.Ejection, error)
 }
+
+var _ ejectionSource = Ethereum{}
 
 // PendingEjection returns the operator's pending ejection, or nil if there is none. It reads the latest L1 block,
 // because the time to contest also passes while Ethereum does not finalize.

@@ -22,6 +22,8 @@ type releaseSource interface {
 	Releases(ctx context.Context, from, to uint64) ([]registry.Release, error)
 }
 
+var _ releaseSource = Ethereum{}
+
 const (
 	// releaseLookBack is how many L1 blocks before its first start a node searches for release announcements: one week.
 	releaseLookBack = 50_400

@@ -3,11 +3,23 @@ package operator
 import (
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/progress"
+	"github.com/espresso-avs/espresso/operator/vault/remote"
+)
+
+// offlineReporter is a Signer that can be unreachable.
+type offlineReporter interface{ Offline() bool }
+
+// waitingSigner is a Signer whose calls wait while it is unreachable, until StopWaiting is called.
+type waitingSigner interface{ StopWaiting() }
+
+var (
+	_ offlineReporter = (*remote.Client)(nil)
+	_ waitingSigner   = (*remote.Client)(nil)
 )
 
 // markSignerOffline reports in the signing service that a remote signer is unreachable.
 func markSignerOffline(services []api.Service, signer Signer) {
-	if remote, ok := signer.(interface{ Offline() bool }); !ok || !remote.Offline() {
+	if s, ok := signer.(offlineReporter); !ok || !s.Offline() {
 		return
 	}
 	for i := range services {

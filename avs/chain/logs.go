@@ -8,6 +8,7 @@ import (
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
@@ -105,6 +106,11 @@ func (s logSource) HeaderByNumber(ctx context.Context, number *big.Int) (*gethty
 	}
 	return &reply.Header, nil
 }
+
+var (
+	_ ethlogs.ReceiptSource = logSource{}
+	_ ethlogs.ReceiptSource = (*ethclient.Client)(nil)
+)
 
 // BlockReceipts lets package ethlogs find a contract that emitted a log in a block.
 func (s logSource) BlockReceipts(ctx context.Context, block rpc.BlockNumberOrHash) ([]*gethtypes.Receipt, error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/crypto"
+	"github.com/ethereum/go-ethereum/ethclient"
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
@@ -173,12 +174,17 @@ func (u *Unfinished) checkUnused(ctx context.Context, backend Backend, block *bi
 	return nil
 }
 
+// nonceReader is a Backend that reads the nonce of an account at a block.
+type nonceReader interface {
+	NonceAt(ctx context.Context, account common.Address, block *big.Int) (uint64, error)
+}
+
+var _ nonceReader = (*ethclient.Client)(nil)
+
 // minedNonce returns the account's nonce at a block. Backend does not require NonceAt, so it may have to use the
 // pending nonce, which is the same if the account has no pending transactions.
 func minedNonce(ctx context.Context, backend Backend, account common.Address, block *big.Int) (uint64, error) {
-	if reader, ok := backend.(interface {
-		NonceAt(context.Context, common.Address, *big.Int) (uint64, error)
-	}); ok {
+	if reader, ok := backend.(nonceReader); ok {
 		return reader.NonceAt(ctx, account, block)
 	}
 	return backend.PendingNonceAt(ctx, account)

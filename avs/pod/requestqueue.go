@@ -9,6 +9,7 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPod"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/ethereum/go-ethereum/params"
 )
 
@@ -43,6 +44,8 @@ const (
 type storageReader interface {
 	StorageAt(ctx context.Context, account common.Address, key common.Hash, block *big.Int) ([]byte, error)
 }
+
+var _ storageReader = (*ethclient.Client)(nil)
 
 // awaitQueue waits until the system contract has passed all of the pod's withdrawal or consolidation requests to the
 // beacon chain.

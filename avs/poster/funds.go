@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/ethclient"
 )
 
 // ErrInsufficientFunds means that the account's balance does not cover a transaction's value and its maximum fee.
@@ -67,12 +68,20 @@ func (p *Poster) checkBalance(ctx context.Context, v *chainState, replaced *nonc
 	return covers(p.signer.Address, v.balance, total)
 }
 
+// balanceReader is a Chain that reads the balance of an account at a block.
+type balanceReader interface {
+	BalanceAt(ctx context.Context, account common.Address, block *big.Int) (*big.Int, error)
+}
+
+var (
+	_ balanceReader = (*Endpoints)(nil)
+	_ balanceReader = (*ethclient.Client)(nil)
+)
+
 // balanceAt reads a balance. It returns errors.ErrUnsupported if the chain has no method for that, because Chain does
 // not require one.
 func balanceAt(ctx context.Context, chain Chain, account common.Address, block *big.Int) (*big.Int, error) {
-	reader, ok := chain.(interface {
-		BalanceAt(ctx context.Context, account common.Address, block *big.Int) (*big.Int, error)
-	})
+	reader, ok := chain.(balanceReader)
 	if !ok {
 		return nil, errors.ErrUnsupported
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/internal/health"
 )
@@ -15,6 +16,8 @@ type account interface {
 	Health() error
 	Metric() prometheus.Collector
 }
+
+var _ account = (*poster.Poster)(nil)
 
 // AccountHealth returns the result of the transaction manager's Health method, or nil if it has none.
 func AccountHealth(manager any) error {

@@ -34,6 +34,8 @@ type simulator interface {
 		block *rpc.BlockNumberOrHash) ([]ethclient.SimulateBlockResult, error)
 }
 
+var _ simulator = (*ethclient.Client)(nil)
+
 // Run simulates the calls in sequence, and returns the gas that each one needs. It returns a *Refusal for the first
 // call that fails. If the node cannot simulate, both results are nil.
 func Run(ctx context.Context, chain any, calls []ethereum.CallMsg) ([]uint64, error) {

@@ -15,6 +15,8 @@ type linker interface {
 	PutLinkedPayload(epoch types.Epoch, commitment types.Hash, head, data []byte, parts []store.Part) error
 }
 
+var _ linker = store.Unsynced{}
+
 // DisperseLinked prepares a leader's payload like Disperse, when its bytes are already on disk in the given parts of
 // the mempool's batch files. Voters rebuild it from their own copies of the batches, so erasure-coded shares are only
 // computed if one is requested.

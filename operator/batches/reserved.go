@@ -4,12 +4,8 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 )
-
-// reservingPool is a Pool that can lend its reserved transactions separately.
-type reservingPool interface {
-	LendReserved(limit, count int) ([]payload.Transaction, []types.Hash)
-}
 
 // lendAtLeastOne takes up to limit bytes of transactions from the mempool. The first one after the reserved ones may
 // exceed that limit. If only the very first could, steady reserved traffic would keep large free transactions out.
@@ -22,7 +18,7 @@ func (ex *Exchange) lendAtLeastOne(limit, free int) (txs []payload.Transaction, 
 			size += tx.Size()
 		}
 	}
-	if pool, ok := ex.cfg.Pool.(reservingPool); ok {
+	if pool, ok := ex.cfg.Pool.(optional.ReservingPool); ok {
 		add(pool.LendReserved(3*limit/4, 3*batch.MaxTxs/4))
 	}
 	limit = min(limit, size+max(free, size/3))
@@ -45,7 +41,7 @@ func (ex *Exchange) lendAtLeastOne(limit, free int) (txs []payload.Transaction, 
 // lendExtra takes the one transaction that may exceed a batch's limit. A reserved one is preferred at least every other
 // time, because the share of free data would otherwise keep large reserved transactions out.
 func (ex *Exchange) lendExtra(space int) (txs []payload.Transaction, hashes []types.Hash) {
-	if pool, ok := ex.cfg.Pool.(reservingPool); ok && !ex.extraReserved {
+	if pool, ok := ex.cfg.Pool.(optional.ReservingPool); ok && !ex.extraReserved {
 		txs, hashes = pool.LendReserved(space, 1)
 	}
 	if ex.extraReserved = len(txs) > 0; ex.extraReserved {

@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
@@ -49,7 +50,7 @@ func (s *server) syncStatus(r *http.Request) (any, error) {
 	}
 	from, end := uint64(kept), uint64(s.node.Tip())+1
 	chain, data := retained(uint64(s.firstHeight()), end), retained(from, end)
-	if full, ok := s.node.(tablePruner); ok {
+	if full, ok := s.node.(optional.TablePruner); ok {
 		chain = retained(uint64(full.TablesFrom()), end)
 	}
 	out := syncStatus{Leaves: chain, VidCommon: chain, Blocks: data, VidShares: data}
@@ -58,12 +59,6 @@ func (s *server) syncStatus(r *http.Request) (any, error) {
 		out.Pruned = &last
 	}
 	return out, nil
-}
-
-// tablePruner is a full node, which only serves the namespace tables of the blocks whose payloads it retains.
-// Espresso's "leaf" and "VID common" responses contain that table, so they count as pruned with it.
-type tablePruner interface {
-	TablesFrom() types.Height
 }
 
 // retained describes a resource that is pruned below the height from, and present from there to end.

@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/optional"
 )
 
 // One scan ends at the first of these limits. It always finishes the block that it has started.
@@ -147,7 +148,7 @@ func (s *Scanner) transactions(ctx context.Context, b *types.Block, r Range) (
 	}
 	ctx, cancel := context.WithTimeout(ctx, payloadTimeout)
 	defer cancel()
-	if lazy, ok := s.archive.(tableVerifier); ok {
+	if lazy, ok := s.archive.(optional.TableVerifier); ok {
 		if b, err = lazy.WithTable(ctx, b); err != nil {
 			return nil, 0, err
 		}

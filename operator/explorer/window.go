@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 )
 
 // These constants limit the window, which is the list of recent blocks that the explorer keeps in memory.
@@ -126,15 +127,10 @@ func readEntry(ctx context.Context, chain Chain, h types.Height) (entry, error) 
 	if err != nil {
 		return entry{}, fmt.Errorf("read block %d: %w", h, err)
 	}
-	if lazy, ok := chain.(tableVerifier); ok {
+	if lazy, ok := chain.(optional.TableVerifier); ok {
 		if full, err := lazy.WithTable(ctx, b); err == nil { // otherwise the entry is marked as pruned
 			b = full
 		}
 	}
 	return newEntry(b), ctx.Err()
-}
-
-// tableVerifier is a Chain that verifies namespace tables on demand (api.LazyVerifier).
-type tableVerifier interface {
-	WithTable(ctx context.Context, b *types.Block) (*types.Block, error)
 }

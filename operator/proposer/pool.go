@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/operator/batches"
 )
 
@@ -229,6 +230,8 @@ func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	}
 	return p.value.Lend(limit, count, p.batchBefore)
 }
+
+var _ optional.ReservingPool = (*Pool)(nil)
 
 // LendReserved is like Lend, but only returns reserved transactions, and none whose route is the leader.
 func (p *Pool) LendReserved(limit, count int) ([]payload.Transaction, []types.Hash) {

@@ -8,6 +8,8 @@ type ShareDecrypter interface {
 	DecryptShare(public [64]byte, encrypted [128]byte) ([128]byte, error)
 }
 
+var _ ShareDecrypter = (*Vault)(nil)
+
 // DecryptShare decrypts one of the operator's secret shares of an epoch's decryption key. Nothing is recorded, because
 // the result is not a signature and cannot be slashed. It fails if the share was not dealt to this key, or if signing
 // has stopped.

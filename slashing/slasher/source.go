@@ -38,6 +38,8 @@ type FallbackSource interface {
 	FallbackCommit(ctx context.Context) (*types.Checkpoint, []types.Message, error)
 }
 
+var _ FallbackSource = Node{}
+
 // Limits of one response from an operator.
 const (
 	maxResponseBytes = 8 << 20

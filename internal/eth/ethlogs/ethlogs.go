@@ -36,8 +36,8 @@ type Source interface {
 	FilterLogs(ctx context.Context, q ethereum.FilterQuery) ([]types.Log, error)
 }
 
-// receiptSource is a Source that also serves the receipts of a block.
-type receiptSource interface {
+// ReceiptSource is a Source that also serves the receipts of a block.
+type ReceiptSource interface {
 	BlockReceipts(ctx context.Context, block rpc.BlockNumberOrHash) ([]*types.Receipt, error)
 }
 
@@ -101,7 +101,7 @@ func probe(ctx context.Context, src Source, from, block uint64) error {
 
 // firstEmitter returns a list with one contract that emitted a log in a block, or nil if the receipts are unavailable.
 func firstEmitter(ctx context.Context, src Source, block uint64) []common.Address {
-	source, ok := src.(receiptSource)
+	source, ok := src.(ReceiptSource)
 	if !ok {
 		return nil
 	}

@@ -13,6 +13,8 @@ type sealedShare struct {
 	encrypted [128]byte
 }
 
+var _ vault.ShareDecrypter = (*Client)(nil)
+
 // DecryptShare calls Vault.DecryptShare on the signer. It fails if the signer runs a release that does not support
 // encrypted transactions.
 func (c *Client) DecryptShare(public [64]byte, encrypted [128]byte) ([128]byte, error) {

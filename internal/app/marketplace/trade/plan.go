@@ -23,6 +23,11 @@ type reporter interface {
 	report(context.Context, *Session, *Plan) error
 }
 
+var (
+	_ reporter = Settle{}
+	_ reporter = FormGroup{}
+)
+
 // Run plans an action and simulates it. If the account has a Sender, it also sends the transactions.
 func (s *Session) Run(ctx context.Context, on txplan.Account, action Action) (*Plan, error) {
 	s.on = on

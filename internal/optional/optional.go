@@ -1,0 +1,26 @@
+// Package optional declares interfaces that one package discovers with a type assertion and another one implements.
+// The implementation needs the name for its compile-time check, but a public package could never change that name.
+package optional
+
+import (
+	"context"
+
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// ReservingPool is a batches.Pool that can lend its reserved transactions separately.
+type ReservingPool interface {
+	LendReserved(limit, count int) ([]payload.Transaction, []types.Hash)
+}
+
+// TableVerifier is an explorer.Chain that verifies namespace tables on demand (api.LazyVerifier).
+type TableVerifier interface {
+	WithTable(ctx context.Context, b *types.Block) (*types.Block, error)
+}
+
+// TablePruner is a full node, which only serves the namespace tables of the blocks whose payloads it retains.
+// Espresso's "leaf" and "VID common" responses contain that table, so they count as pruned with it.
+type TablePruner interface {
+	TablesFrom() types.Height
+}
