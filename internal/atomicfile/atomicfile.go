@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/espresso-avs/espresso/internal/fsync"
 )
 
 // TempSuffix ends the name of every temporary file. A crash can leave such a file behind, and it is safe to delete.
@@ -28,7 +30,7 @@ func WriteFunc(path string, perm fs.FileMode, write func(io.Writer) error) error
 		return err
 	}
 	if err = write(temp); err == nil {
-		err = errors.Join(temp.Chmod(perm), temp.Sync())
+		err = errors.Join(temp.Chmod(perm), fsync.File(temp))
 	}
 	if err = errors.Join(err, temp.Close()); err == nil {
 		err = os.Rename(temp.Name(), path)
@@ -45,5 +47,21 @@ func SyncDir(dir string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(d.Sync(), d.Close())
+	return errors.Join(fsync.File(d), d.Close())
+}
+
+// MkdirAll is like os.MkdirAll, but the directories that it creates survive a power failure.
+func MkdirAll(dir string, perm fs.FileMode) error {
+	dir = filepath.Clean(dir)
+	parent := filepath.Dir(dir)
+	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) || parent == dir {
+		return os.MkdirAll(dir, perm)
+	}
+	if err := MkdirAll(parent, perm); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, perm); err != nil {
+		return err
+	}
+	return SyncDir(parent)
 }

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/fsync/pebblefs"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
@@ -207,7 +207,7 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	x.buffers = twohop.NewBuffers(x.authorBytes, max(earlyRoom/max(operators, 1), minEarlyBytes))
 	x.early, x.watched = newEarlyState(), make(chan watchedProposal, maxWatched)
 	x.window.Scale(operators)
-	d, found, err := openDisk(vfs.Default, cfg.Dir)
+	d, found, err := openDisk(pebblefs.Default, cfg.Dir)
 	if err != nil {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/filelock"
+	"github.com/espresso-avs/espresso/internal/fsync"
 )
 
 // disk is the set of file operations that the vault performs in its directory. The crash-point tests replace it with an
@@ -33,7 +34,7 @@ type directory string
 type osFile struct{ *os.File }
 
 // Sync calls fdatasync if the operating system has it, and fsync otherwise.
-func (f osFile) Sync() error { return datasync(f.File) }
+func (f osFile) Sync() error { return fsync.Data(f.File) }
 
 func (d directory) Open(name string) (file, error) {
 	f, err := os.OpenFile(d.path(name), os.O_RDWR, 0)

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/filelock"
+	"github.com/espresso-avs/espresso/internal/fsync"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -228,7 +229,7 @@ func (s *Store) load(path string) error {
 	if _, err := s.file.Seek(int64(good), 0); err != nil {
 		return fmt.Errorf("seek evidence store: %w", err)
 	}
-	return errors.Join(s.file.Sync(), atomicfile.SyncDir(filepath.Dir(path)))
+	return errors.Join(fsync.File(s.file), atomicfile.SyncDir(filepath.Dir(path)))
 }
 
 // replay applies every complete record in b, and returns the offset after the last one.
@@ -416,7 +417,7 @@ func (s *Store) write(rec *record) error {
 		s.broken = err
 		return fmt.Errorf("%w: %w", ErrWrite, err)
 	}
-	if err := s.file.Sync(); err != nil {
+	if err := fsync.File(s.file); err != nil {
 		s.broken = err
 		return fmt.Errorf("%w: sync: %w", ErrWrite, err)
 	}
