@@ -94,7 +94,7 @@ func (s *state) save(path string) error {
 	if err != nil {
 		return fmt.Errorf("encode aggregator state: %w", err)
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := atomicfile.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("create the data directory: %w", err)
 	}
 	if err := atomicfile.Write(path, b, 0o600); err != nil {

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/slashing/cases"
@@ -45,7 +45,7 @@ func (n *Node) operatorOfKey() (types.Address, error) {
 // openStores opens the block store and the evidence store. It checks that the stored chain has the expected genesis
 // block.
 func (n *Node) openStores() (err error) {
-	if err := os.MkdirAll(n.cfg.DataDir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(n.cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("create data directory: %w", err)
 	}
 	if n.disk, err = store.Open(filepath.Join(n.cfg.DataDir, "store"), store.Options{CacheMB: n.cfg.Storage.CacheMB,

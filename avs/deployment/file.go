@@ -127,7 +127,7 @@ func (d *Deployment) Save(path string) error {
 
 // writeFile atomically writes a file, and creates its directory if necessary.
 func writeFile(path string, content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+	if err := atomicfile.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
 	return atomicfile.Write(path, content, 0o644)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math/big"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -20,6 +19,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 // Chain is the part of an Ethereum client that a Poster needs. *ethclient.Client implements it.
@@ -115,7 +115,7 @@ func Open(cfg Config, chain Chain, signer Signer, log zerolog.Logger) (*Poster, 
 	if cfg.Journal == "" || signer.Sign == nil {
 		return nil, errors.New("the transaction manager requires a journal file and a signer")
 	}
-	if err := os.MkdirAll(filepath.Dir(cfg.Journal), 0o700); err != nil {
+	if err := atomicfile.MkdirAll(filepath.Dir(cfg.Journal), 0o700); err != nil {
 		return nil, fmt.Errorf("create the journal directory: %w", err)
 	}
 	held, err := lockJournal(cfg.Journal + ".lock")

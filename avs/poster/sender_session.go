@@ -13,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
@@ -75,7 +76,7 @@ func (s *Sender) path() string {
 
 // lock waits until no other command uses the journal.
 func (s *Sender) lock(ctx context.Context) (io.Closer, error) {
-	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(s.cfg.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the directory of the transaction journal: %w", err)
 	}
 	for first := true; ; first = false {

@@ -72,7 +72,7 @@ func (r *Record) saveIfMissing(path string) {
 	if errors.Is(err, errVersion) || err == nil && old != nil && reflect.DeepEqual(old, r) {
 		return
 	}
-	if os.MkdirAll(filepath.Dir(path), 0o700) == nil {
+	if atomicfile.MkdirAll(filepath.Dir(path), 0o700) == nil {
 		_ = r.Save(path)
 	}
 }

@@ -43,7 +43,7 @@ type ledger struct {
 
 // openLedger locks a directory, and returns the records in it that belong to the contract.
 func openLedger(dir, kind string, c Contract) (*ledger, []Record, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(dir, 0o700); err != nil {
 		return nil, nil, fmt.Errorf("create the voucher directory: %w", err)
 	}
 	lock, err := filelock.Acquire(filepath.Join(dir, kind+".lock"))

@@ -199,7 +199,7 @@ func (d *Disk) makeBlobDir(dir string) error {
 	if _, err := os.Stat(dir); err == nil {
 		return nil
 	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	return errors.Join(atomicfile.SyncDir(d.blobDir), atomicfile.SyncDir(filepath.Dir(d.blobDir)))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 // Vault signs statements with one key for one domain, subject to slashing protection.
@@ -46,7 +47,7 @@ func Init(dir string, key *bls.SecretKey, domain types.Domain) error {
 
 // lockDirectory creates the directory if necessary, and locks it.
 func lockDirectory(dir string) (io.Closer, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create slashing protection directory: %w", err)
 	}
 	return directory(dir).lock()

@@ -158,7 +158,7 @@ func Open(path string) (*Store, error) { return openWith(path, MaxCases) }
 func InMemory(limit int) *Store { return newStore(nil, limit) }
 
 func openWith(path string, limit int) (*Store, error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := atomicfile.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("create the directory of the evidence store: %w", err)
 	}
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)

@@ -87,7 +87,7 @@ func (h *history) update(change func(roots map[uint64]common.Hash) error) error 
 	if h.path == "" {
 		return change(h.memory)
 	}
-	if err := os.MkdirAll(filepath.Dir(h.path), 0o700); err != nil {
+	if err := atomicfile.MkdirAll(filepath.Dir(h.path), 0o700); err != nil {
 		return fmt.Errorf("create the directory of the attestation history: %w", err)
 	}
 	lock, err := filelock.Acquire(h.path + ".lock")

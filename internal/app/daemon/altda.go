@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/altda"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/node"
 )
 
@@ -28,7 +29,7 @@ func AltDA(ctx context.Context, config string) error {
 func runAltDA(ctx context.Context, r *Runner, cfg altda.Config) error {
 	log, listener := r.Log, r.Listener()
 	if cfg.Table == "" {
-		if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
+		if err := atomicfile.MkdirAll(cfg.DataDir, 0o700); err != nil {
 			return fmt.Errorf("data_dir: %w", err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
@@ -36,7 +37,7 @@ func Node(ctx context.Context, config string, fatal func(error)) error {
 
 func runNode(ctx context.Context, r *Runner, cfg node.Config, fatal func(error)) (err error) {
 	log, listener := r.Log, r.Listener()
-	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
 	defer keepReserve(ctx, cfg.DataDir, fmt.Sprint(cfg.Keep), log)()

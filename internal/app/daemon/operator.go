@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/market"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -63,7 +64,7 @@ func runOperator(ctx context.Context, r *Runner, cfg operator.Config, fatal func
 		return InputError{err}
 	}
 	defer l1.Close()
-	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("create data directory: %w", err)
 	}
 	if err := l1.Resume(filepath.Join(cfg.DataDir, "l1.position")); err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/buyer"
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -103,7 +104,7 @@ func (s *preconferService) load() error {
 	if s.settings.Key, err = keystore.LoadECDSA(s.cfg.Account.Keystore, password); err != nil {
 		return err
 	}
-	return os.MkdirAll(s.cfg.DataDir, 0o700)
+	return atomicfile.MkdirAll(s.cfg.DataDir, 0o700)
 }
 
 // connect opens the account's transaction manager, which also locks the key against other processes, and the contract.

@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/buyer"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -61,7 +62,7 @@ func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rol
 		return err
 	}
 	defer l1.Close()
-	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
 	own, err := r.openReservation(ctx, cfg.Reservation, cfg.DataDir, deployment)
@@ -133,7 +134,7 @@ func rollupPoster(cfg *rollup.Config, log zerolog.Logger) rollup.Poster {
 		Timeout: 5 * time.Second, LogLevel: cfg.LogLevel}}
 	a.Every.Blocks = math.MaxUint64 // post checkpoints by elapsed time only, never by block count
 	return func(ctx context.Context, every time.Duration) error {
-		if err := os.MkdirAll(a.DataDir, 0o700); err != nil {
+		if err := atomicfile.MkdirAll(a.DataDir, 0o700); err != nil {
 			return fmt.Errorf("directory for checkpoints: %w", err)
 		}
 		a.Every.Time = every

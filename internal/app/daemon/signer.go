@@ -12,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -152,7 +153,7 @@ func logHealth(ctx context.Context, s *remote.Server, check health.Check, log ze
 // WriteCertificates generates TLS certificates and keys for the signer and the node in dir. It returns an error if any
 // of the files already exists.
 func WriteCertificates(dir string) error {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("create the certificate directory: %w", err)
 	}
 	for _, name := range []string{"signer", "node"} {

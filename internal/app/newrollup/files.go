@@ -119,7 +119,7 @@ func (o *Output) Check(chains []Chain) error {
 // Prepare creates the directory and copies the network's files into it. Call it before Deploy, so that a directory
 // that cannot be written costs no gas.
 func (o *Output) Prepare() error {
-	if err := os.MkdirAll(o.Dir, 0o750); err != nil {
+	if err := atomicfile.MkdirAll(o.Dir, 0o750); err != nil {
 		return fmt.Errorf("--dir: %w", err)
 	}
 	target := filepath.Join(o.Dir, deploymentFile)

@@ -86,7 +86,7 @@ func (l Layout) setPaths(c *operator.Config) {
 
 // lock creates the directory of the keys, and excludes other calls of Init from it.
 func (l Layout) lock() (io.Closer, error) {
-	if err := os.MkdirAll(l.keys(), 0o700); err != nil {
+	if err := atomicfile.MkdirAll(l.keys(), 0o700); err != nil {
 		return nil, err
 	}
 	lock, err := filelock.AcquireExisting(l.keys())

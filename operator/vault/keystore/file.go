@@ -22,7 +22,7 @@ const maxFile = 64 << 10
 // taken. It cannot use atomicfile.Write, which would replace an existing key.
 func createFile(path string, content []byte) error {
 	dir := filepath.Dir(path)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("create key directory: %w", err)
 	}
 	tmp, err := os.CreateTemp(dir, ".key-*") // CreateTemp uses mode 0600.
