@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -274,18 +275,32 @@ func (l *loop) store(s hotshot.Store) error {
 	return err
 }
 
-// persist concurrently syncs two things: the data that a vote attests to (shares, payload and blocks), and the safety
-// record with the statements that this step will sign. A crash may keep one without the other, which is safe. A missing
-// block is fetched from peers, and a block without its record was never voted for.
+// persist syncs two things: the data that a vote attests to (shares, payload and blocks), and the safety record with
+// the statements that this step will sign. It usually syncs them concurrently, so a crash may keep one without the
+// other. A missing block is then fetched from peers, and a block without its record was never voted for.
 func (l *loop) persist(p hotshot.Persist, statements []types.Statement) error {
-	data := make(chan error, 1)
-	go func() { data <- l.executor.storeBlocks(l.pendingBlocks) }()
-	err := l.signer.Persist(hotshot.EncodeRecord(p.Record), statements...)
-	if failed := <-data; failed != nil {
-		err = errors.Join(err, fmt.Errorf("store blocks and shares before signing: %w", failed))
+	blocks := l.pendingBlocks
+	l.pendingBlocks = blocks[:0]
+	var data errgroup.Group
+	data.Go(func() error {
+		if err := l.executor.storeBlocks(blocks); err != nil {
+			return fmt.Errorf("store blocks and shares before signing: %w", err)
+		}
+		return nil
+	})
+	if slices.ContainsFunc(statements, needsDataFirst) && data.Wait() != nil {
+		return data.Wait()
 	}
-	l.pendingBlocks = l.pendingBlocks[:0]
-	return err
+	err := l.signer.Persist(hotshot.EncodeRecord(p.Record), statements...)
+	return errors.Join(err, data.Wait())
+}
+
+// needsDataFirst reports whether a restarted node would vote for the statement's block without checking that it has the
+// shares. dropVoteWithoutShares only covers the steady vote for another leader's block.
+func needsDataFirst(s types.Statement) bool {
+	vote, isVote := s.(types.Vote)
+	_, isProposal := s.(types.Proposal)
+	return isProposal || isVote && !vote.Slot.Era.Steady()
 }
 
 // statementsToSign returns the statements that will be signed before the next Persist effect.
