@@ -1,7 +1,9 @@
 package operator
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -9,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -61,6 +64,17 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 	x.Handle(n.network)
 	n.registry.MustRegister(x.Metrics()...)
 	return x, x.EnterEpoch(n.tip.Slot.Epoch)
+}
+
+// removeBatches deletes the pending batches before the node starts with a new store or from a checkpoint. Nothing then
+// shows which blocks contain their transactions. The indexer could skip those blocks, and this node would propose the
+// transactions again.
+func (n *Node) removeBatches() error {
+	err := errors.Join(os.RemoveAll(filepath.Join(n.cfg.DataDir, "batches")), atomicfile.SyncDir(n.cfg.DataDir))
+	if err != nil {
+		return fmt.Errorf("remove the batches of an earlier store: %w", err)
+	}
+	return nil
 }
 
 // decidedIndex adapts the transaction index to batches.Chain.

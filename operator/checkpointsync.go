@@ -70,7 +70,9 @@ func Open(ctx context.Context, cfg Config, deps Dependencies) (*Node, error) {
 			return n, nil
 		}
 		// The node's components were created for the genesis block, so they are created again afterward.
-		err = n.syncCheckpoint(ctx, anchor)
+		if err = n.removeBatches(); err == nil {
+			err = n.syncCheckpoint(ctx, anchor)
+		}
 		if closeErr := n.close(); closeErr != nil || ctx.Err() != nil {
 			return nil, errors.Join(closeErr, ctx.Err())
 		}

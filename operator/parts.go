@@ -3,7 +3,6 @@ package operator
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"runtime"
 
@@ -100,13 +99,6 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 
 // openBatches creates the local mempool, and the exchange that has a quorum store pending transactions in batches.
 func (n *Node) openBatches() (err error) {
-	if n.tip.Height == 0 {
-		// If the store was removed, nothing shows which blocks contain the transactions of the remaining batches. The
-		// indexer could skip those blocks, and this node would then propose the transactions again.
-		if err := os.RemoveAll(filepath.Join(n.cfg.DataDir, "batches")); err != nil {
-			return fmt.Errorf("remove the batches of an earlier store: %w", err)
-		}
-	}
 	limits := &n.cfg.Payload
 	n.pool = proposer.NewPool(mempool.Limits{Bytes: limits.MempoolBytes, NamespaceBytes: limits.NamespaceBytes,
 		TxBytes: n.txLimit()}, decidedIndex{n.disk})

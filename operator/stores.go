@@ -54,6 +54,9 @@ func (n *Node) openStores() (err error) {
 	}
 	genesis := n.deps.Start.Genesis
 	if n.disk.Tip() == nil {
+		if err := n.removeBatches(); err != nil {
+			return err
+		}
 		tree := types.EmptyTree().Append(genesis.Hash())
 		agenda := hotshot.EncodeAgenda(hotshot.FirstAgenda(genesis, n.deps.Start.protocol()))
 		if err := n.disk.Decide([]store.Decided{{Block: genesis, Hash: genesis.Hash(), Tree: tree, Agenda: agenda}},
