@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"time"
@@ -74,23 +75,15 @@ func (s *sim) submitBlob(first *simTx) {
 	}
 }
 
-// largestRecentLoad returns the size of the largest transaction of a load or a flood that can still be pending, or 0.
-func (s *sim) largestRecentLoad() (bytes int) {
-	for _, e := range s.scenario.Events {
-		age := time.Since(s.began) - time.Duration(e.At)*time.Second
-		if e.Rate > 0 && age > 0 && age < time.Duration(e.For)*time.Second+simDeliveryLimit {
-			bytes = max(bytes, e.Bytes)
-		}
-	}
-	return bytes
-}
-
-// sendBadBlobs makes an operator a faulty author of blobs for the duration of the event.
+// sendBadBlobs makes an operator a faulty author of blobs for the duration of the event, and until it has committed
+// every kind of fault.
 func (o *simOperator) sendBadBlobs(e simEvent) {
-	s := o.s
-	for end := time.Now().Add(time.Duration(e.For) * time.Second); time.Now().Before(end); s.sleep(time.Second) {
-		if p := o.serving(); p != nil && s.supports(simBlobs) {
-			s.sendBadBlob(p, pickOne(s.random, simBadEncoding, simBadReference, simUnreferenced, simReplayed))
+	s, faults := o.s, []string{simBadEncoding, simBadReference, simUnreferenced, simReplayed}
+	end := time.Now().Add(time.Duration(e.For) * time.Second)
+	isMissing := func(fault string) bool { return s.counts[fault] == 0 }
+	for ; time.Now().Before(end) || slices.ContainsFunc(faults, isMissing); s.sleep(time.Second) {
+		if p := o.serving(); p != nil {
+			s.sendBadBlob(p, pickOne(s.random, faults...))
 		}
 	}
 }
@@ -137,7 +130,7 @@ func (s *sim) sendBadBlob(p *simProcess, fault string) {
 func (s *sim) checkBlobs(running []*simOperator, end types.Height) {
 	first := types.Height(1)
 	for _, o := range running {
-		first = max(first, s.firstRetained(o))
+		first = max(first, s.firstRetained(o.retention())) // An operator serves no blob without its block.
 		for _, r := range s.blobLog.unreferenced {
 			s.expect(simRecoveryLimit, func() error {
 				files, err := filepath.Glob(filepath.Join(o.cfg.DataDir, "blobs", "*", r.Commitment.String()+"*"))
@@ -149,16 +142,30 @@ func (s *sim) checkBlobs(running []*simOperator, end types.Height) {
 	if first >= end {
 		return
 	}
-	from := first + types.Height(s.random.Uint64N(uint64(end-first))/2)
-	s.rereadBlobs(from, end, s.operatorURLs()...)
+	s.rereadBlobs(first, end, s.operatorURLs()...)
+	for _, o := range running {
+		s.rereadBlobs(s.sampleOfBlobs(first, end, o))
+	}
 	for _, r := range s.readers {
 		if r.fullNode != "" && r.first == 1 {
-			s.rereadBlobs(from, end, r.fullNode)
+			s.rereadBlobs(first, end, r.fullNode)
 		}
 	}
 }
 
+// sampleOfBlobs returns a few heights from first to end that start with a blob, and the URL of the operator that must
+// serve them by itself.
+func (s *sim) sampleOfBlobs(first, end types.Height, o *simOperator) (from, to types.Height, url string) {
+	first = max(first, s.firstRetained(o.retention()))
+	heights := slices.DeleteFunc(slices.Sorted(maps.Values(s.references)), func(h types.Height) bool {
+		return h < first || h > end
+	})
+	from = pickOne(s.random, append(heights, end)...)
+	return from, min(from+32, end), o.url()
+}
+
 func (s *sim) rereadBlobs(from, end types.Height, urls ...string) {
+	v := s.latestCheckpoint().Verifier()
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*simRecoveryLimit)
 	defer cancel()
 	nodes, next, err := s.newClient(urls...), from, error(nil)
@@ -172,24 +179,8 @@ func (s *sim) rereadBlobs(from, end types.Height, urls ...string) {
 		})
 		return err
 	}
-	s.withoutTurn(func() { err = nodes.FollowBlobs(ctx, s.newVerifier(), from, simNamespaces[simBlobs], compare) })
+	s.withoutTurn(func() { err = nodes.FollowBlobs(ctx, v, from, simNamespaces[simBlobs], compare) })
 	if !errors.Is(err, io.EOF) {
 		s.failf("a reader of blobs at %v started at height %d, and stopped before %d: %v", urls, from, next, err)
-	}
-}
-
-// addFaultyAuthors adds the rollup with blobs, and operators that send their batches or blobs wrongly.
-func (g *simGenerator) addFaultyAuthors() {
-	if g.chance(30) {
-		e := simEvent{At: 5 + g.IntN(g.faultsAt), Do: "bad-batches", For: 40, Nodes: g.someNodes((g.n - 1) / 3)}
-		g.add(e)
-		g.add(simEvent{At: e.At, Do: "load", For: 10, Nodes: e.Nodes, Rate: 3, Bytes: pickOne(g.Rand, 200, 20_000)})
-	}
-	if !g.chance(60) {
-		return
-	}
-	g.Traffic = append(g.Traffic, simBlobs)
-	if g.chance(70) {
-		g.add(simEvent{At: 5 + g.IntN(g.faultsAt+20), Do: "bad-blobs", For: 20, Nodes: g.someNodes(1)})
 	}
 }

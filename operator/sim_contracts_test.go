@@ -55,6 +55,7 @@ func (e *simEthereum) startLightClient(members []committee.Member) {
 	start.Params = types.DefaultParams()
 	start.Params.EpochBlocks, start.Params.BeaconSteps = uint64(e.w.setup.epochBlocks), 100
 	start.Params.RootLag = simL1States + simL1Finality
+	start.Params.DADraws = cmp.Or(e.scenario.DADraws, start.Params.DADraws)
 	table, err := committee.New(0, types.Hash{}, members)
 	e.w.must(err)
 	at := types.L1Ref{Number: 1, Hash: types.Hash(e.blocks[1].header.Hash())}
@@ -114,13 +115,13 @@ func (e *simEthereum) results(b *simL1State, function string, args []any) []any 
 	case "SNAPSHOT_BLOCKS":
 		return []any{big.NewInt(1)}
 	case "DEALLOCATION_DELAY", "minWithdrawalDelayBlocks":
-		return []any{uint32(simL1Window)}
+		return []any{uint32(e.scenario.window())}
 	case "LIGHT_CLIENT":
 		return []any{e.deployment.LightClient}
 	case "getSlasher":
 		return []any{e.deployment.Slasher}
 	case "epochAge":
-		return []any{true, uint64(1), uint64(1 + simL1Window/2)}
+		return []any{true, uint64(1), 1 + e.scenario.window()/2}
 	case "finalized":
 		return []any{uint64(b.checkpoint.Height), b.checkpoint.Block, uint64(b.checkpoint.Epoch), b.checkpoint.L1Block}
 	case "tableOf":

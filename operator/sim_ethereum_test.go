@@ -40,7 +40,7 @@ const (
 type simEthereum struct {
 	w          *wan
 	deployment *deploy.Deployment
-	prunes     bool
+	scenario   *simScenario
 
 	mu        sync.Mutex // Guards the fields below.
 	blocks    []*simL1State
@@ -61,7 +61,7 @@ type simL1State struct {
 
 // newSimEthereum starts the light client in block 2, and sets w.start.
 func newSimEthereum(w *wan, c *simScenario) *simEthereum {
-	e := &simEthereum{w: w, deployment: newSimDeployment(w), prunes: c.PrunedL1, faults: map[string]int{},
+	e := &simEthereum{w: w, deployment: newSimDeployment(w), scenario: c, faults: map[string]int{},
 		byHash: map[common.Hash]*simL1State{}}
 	e.next.members = map[common.Address]committee.Member{}
 	e.mine()
@@ -167,7 +167,7 @@ func (e *simEthereum) execute(r simRPCRequest) (any, error) {
 		return e.filterLogs(r.Params[0])
 	case "eth_call", "eth_getCode":
 		b := e.block(r.Params[1])
-		if b.header == nil || e.prunes && int(b.header.Number.Int64())+simL1States < len(e.blocks) {
+		if b.header == nil || e.scenario.PrunedL1 && int(b.header.Number.Int64())+simL1States < len(e.blocks) {
 			return nil, errors.New("historical state is not available")
 		}
 		if r.Method == "eth_getCode" {

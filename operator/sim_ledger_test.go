@@ -2,12 +2,14 @@ package operator
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
 	"sync"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/fair"
@@ -21,6 +23,9 @@ type simLedger struct {
 	tables      sync.Map // The *committee.Committee of each epoch. The builder reads it without the turn.
 	submitted   map[types.Hash]*simTx
 	pending     map[types.Hash]*simTx
+	ordered     map[types.Hash]types.Height         // Every transaction of the chain.
+	payloads    map[types.Availability]types.Height // The last height of each payload.
+	references  map[blob.ID]types.Height            // The first valid height of each blob.
 	orderedSize int
 	onBlock     func(*simBlock) // It may be nil.
 }
@@ -40,7 +45,7 @@ type simTx struct {
 	payload.Transaction
 	kind      string
 	entry     *simOperator // Nil if the transaction does not depend on one node.
-	process   *simProcess
+	process   *simProcess  // Nil if the transaction must survive a restart of that node.
 	accepted  time.Time
 	delivered types.Height
 	plaintext *simTx // Set for a ciphertext.
@@ -51,6 +56,8 @@ type simTx struct {
 func (l *simLedger) begin(start *Start) {
 	l.blocks = []*simBlock{{Block: start.Genesis, at: time.Now()}}
 	l.submitted, l.pending = map[types.Hash]*simTx{}, map[types.Hash]*simTx{}
+	l.ordered, l.payloads = map[types.Hash]types.Height{}, map[types.Availability]types.Height{}
+	l.references = map[blob.ID]types.Height{}
 	l.tables.Store(types.Epoch(0), start.Tables[0])
 }
 
@@ -113,7 +120,12 @@ func (s *sim) addBlock(b *simBlock) {
 	}
 	b.at = time.Now()
 	s.blocks, s.orderedSize = append(s.blocks, b), s.orderedSize+len(b.payload)
+	s.payloads[types.Availability{Epoch: b.Slot.Epoch, Payload: b.Header.Payload}] = b.Height
 	for tx := range b.transactions() {
+		s.ordered[tx.Hash()] = b.Height
+		if ref, err := blob.Decode(tx.Data); err == nil && ref.Covers(&s.start.Params, b.Height) {
+			s.references[ref.ID()] = cmp.Or(s.references[ref.ID()], b.Height)
+		}
 		if _, ok := s.submitted[tx.Hash()]; ok {
 			s.deliver(tx, b.Height)
 		} else if fair.IsList(tx.Data) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/pprof"
+	"slices"
 	"sync/atomic"
 	"testing/synctest"
 	"time"
@@ -18,8 +19,10 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/testutil/simdisk"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // simOperator is an operator's machine, whose supervisor runs the node unless an event holds it off.
@@ -32,26 +35,33 @@ type simOperator struct {
 	process  *simProcess // Nil while the node is not running.
 	holds    int         // The number of events that keep the node off.
 	zone     int
+	left     bool // Set once it has left the committee for good.
 	synced   bool // False from the loss of the store until the node has reached the tip.
 	diskFull atomic.Bool
 	slow     atomic.Bool  // If set, the indexer makes no progress.
 	fault    atomic.Int32 // The authorFault for its batches.
 
-	// These are the last times at which the node could not be expected to get a transaction ordered, and at which
-	// it could not be expected to get one delivered in a protected namespace.
-	excused, excusedProtected time.Time
-	faultyUntil               time.Time // The end of its last bad-batches event.
+	disk     *simdisk.Disk
+	signed   simSignatures
+	promises []*simPromise
+
+	simExcuses
+	outside     time.Time    // When it was last running outside the committee.
+	faultyUntil time.Time    // The end of its last bad-batches event.
+	eraTimedOut atomic.Int64 // When it signed an era timeout, in Unix seconds. It is 0 once it has voted again.
 }
 
 // simProcess is one run of a node.
 type simProcess struct {
 	node     *Node // Nil until the node has started.
 	view     *apiView
+	store    atomic.Pointer[store.Store] // The node's store, for the signer.
 	began    time.Time
 	stop     context.CancelFunc
 	stopping atomic.Bool // Set once the simulation has caused the node to end.
 	killed   atomic.Bool
 	voted    atomic.Int64 // The time of the last vote, in Unix seconds.
+	expected time.Time    // The time since which the node has been running as a member.
 	advanced time.Time    // When the API's tip last rose.
 	tip      types.Height
 	history  types.Height // The blocks before this height take very long to index.
@@ -76,6 +86,11 @@ func (s *sim) newOperator(i int) *simOperator {
 			Patience: 250 * time.Millisecond, PricePerKiBGwei: 9}
 	}
 	s.must(decodeKnownYAML(s.scenario.Operators[i].Config, &o.cfg))
+	o.voting.fault = s.began.Add(simDeliveryLimit - simRecoveryLimit) // A new network must start sooner.
+	o.signed.votes, o.signed.whole = map[types.Vote]bool{}, map[types.Hash]bool{}
+	var err error
+	o.disk, err = simdisk.Attach(o.cfg.DataDir)
+	s.must(err)
 	return o
 }
 
@@ -109,7 +124,7 @@ func (o *simOperator) supervise() {
 		})
 		replaced := !o.member.Key.Equal(o.key.Public()) && errors.Is(err, ErrKeyReplaced)
 		if stop(); !p.stopping.Load() && !replaced {
-			s.failf("node %d ended by itself: %v", o.index, err)
+			o.failExit(fmt.Sprintf("node %d ended by itself: %v", o.index, err), err)
 		}
 		if o.process = nil; !p.stopping.Swap(true) || o.diskFull.Load() {
 			s.sleep(10 * time.Second)
@@ -143,8 +158,9 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 	if err != nil {
 		return err
 	}
-	s.withTurn(func() { p.node, p.view, p.advanced = node, node.newAPIView(), time.Now() })
-	p.voted.Store(time.Now().Unix())
+	p.store.Store(node.disk)
+	s.withTurn(func() { p.node, p.view, p.advanced, p.expected = node, node.newAPIView(), time.Now(), time.Now() })
+	s.spawn(func() { o.watchPromises(p) })
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))
 	s.spawn(func() {
 		defer stop() // The store must stay open until this goroutine no longer reads it.
@@ -154,7 +170,13 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 }
 
 func (o *simOperator) batchPeers(honest batches.Peers) batches.Peers {
-	return faultyAuthor{honest, func() authorFault { return authorFault(o.fault.Load()) }}
+	return faultyAuthor{honest, func() authorFault {
+		fault := authorFault(o.fault.Load())
+		if fault != authorHonest {
+			o.s.badBatches.Add(1)
+		}
+		return fault
+	}}
 }
 
 func (s *sim) dialEthereum(log zerolog.Logger) *chain.Chain {
@@ -182,6 +204,7 @@ func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Blo
 		settled := p.node.indexer.absence.Load().settled
 		required := settled > settleBlocks && b.Height <= settled
 		if b.Height < p.history && !required && !o.s.historyDue.Load() {
+			o.s.slowBlocks.Add(1)
 			_ = clock.Sleep(ctx, 5*time.Second) // The indexer notices by itself that the node stops.
 		}
 		for o.slow.Load() && clock.Sleep(ctx, time.Second) == nil {
@@ -193,36 +216,45 @@ func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Blo
 	}
 }
 
-// switchOff stops the node until switchOn is called. If kill is set, the node sends nothing more, and its files stay
-// as they are at this instant.
+// switchOff stops the node until switchOn is called. If kill is set, the machine loses power: the node sends nothing
+// more, and everything that it has not synced is lost.
 func (o *simOperator) switchOff(kill bool) {
-	s, p, image := o.s, o.process, o.cfg.DataDir+".image"
+	s, p := o.s, o.process
 	o.holds++
-	s.noteDisruption()
-	if p == nil {
-		return
-	}
-	if kill = !p.stopping.Swap(true) && kill; kill {
+	s.updateExcuses()
+	var image simdisk.Image
+	if kill {
 		synctest.Wait()
-		s.must(os.CopyFS(image, os.DirFS(o.cfg.DataDir)))
-		p.killed.Store(true)
+		image = o.disk.Image(".")
 		s.hosts[o.index].SetDown(true)
 	}
-	p.stop()
-	s.expect(time.Minute, func() error {
-		return errorIf(o.process == p, "node %d does not stop", o.index)
-	})
+	if p != nil {
+		p.killed.Store(kill || p.killed.Load())
+		p.stopping.Store(true)
+		o.keepCertified(p)
+		p.stop()
+		s.expect(time.Minute, func() error { return errorIf(o.process == p, "node %d does not stop", o.index) })
+	}
 	if kill {
-		s.must(errors.Join(os.RemoveAll(o.cfg.DataDir), os.Rename(image, o.cfg.DataDir),
-			os.Chmod(filepath.Join(o.cfg.DataDir, "identity"), 0o600)))
+		s.must(o.disk.Restore(image))
 		s.hosts[o.index].SetDown(false)
 	}
 }
 
-func (o *simOperator) switchOn() {
-	o.holds--
-	o.s.noteDisruption()
+// keepCertified marks the transactions of a stopping process that must survive it, because their batch has a
+// certificate. The others are only in its memory.
+func (o *simOperator) keepCertified(p *simProcess) {
+	for hash, tx := range o.s.pending {
+		if tx.process == p && slices.ContainsFunc(o.s.operators, func(peer *simOperator) bool {
+			return peer != o && peer.serving() != nil && peer.process.node.batches.HasCertified(hash)
+		}) {
+			tx.process, tx.reserved = nil, false
+			o.s.counts["certified transactions at a restart"]++
+		}
+	}
 }
+
+func (o *simOperator) switchOn() { o.holds-- }
 
 // problems returns the reasons that /healthz reports.
 func (p *simProcess) problems() (reasons []string) {

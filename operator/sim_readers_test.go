@@ -98,13 +98,18 @@ func (s *sim) startClient(simEvent) {
 	s.spawn(func() { s.followFromCheckpoint(r, s.newClient(s.operatorURLs()...)) })
 }
 
+// latestCheckpoint reads the light client as a new client does. It waits while Ethereum is unreachable.
+func (s *sim) latestCheckpoint() (checkpoint *l1.Checkpoint) {
+	for ; checkpoint == nil; s.sleep(time.Second) {
+		s.withoutTurn(func() { checkpoint, _ = l1.Dial(s.t.Context(), s.path("deployment.json"), "http://"+simL1Address) })
+	}
+	return checkpoint
+}
+
 // followFromCheckpoint reads the ordinary namespace, and compares it with the ledger.
 func (s *sim) followFromCheckpoint(r *simReader, nodes *client.Client) {
 	ctx, ns := s.t.Context(), simNamespaces[simOrdinary]
-	var checkpoint *l1.Checkpoint
-	for ; checkpoint == nil; s.sleep(time.Second) {
-		s.withoutTurn(func() { checkpoint, _ = l1.Dial(ctx, s.path("deployment.json"), "http://"+simL1Address) })
-	}
+	checkpoint := s.latestCheckpoint()
 	from := checkpoint.Anchor.Height + 1
 	r.first = cmp.Or(r.first, from)
 	receive := s.receiveBlocks(r, func(b *client.Namespace) {

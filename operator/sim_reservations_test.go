@@ -32,6 +32,7 @@ type simBuyer struct {
 	s       *sim
 	sellers []*simOperator
 	stop    func()
+	ready   bool   // Set once it has had time to buy the rate.
 	tx      *simTx // The transaction that is being sent.
 	err     error  // Why no seller accepted it.
 }
@@ -39,6 +40,7 @@ type simBuyer struct {
 // startReservedTraffic submits within the reserved rate, and restarts the buyer now and then.
 func (s *sim) startReservedTraffic() {
 	b := &simBuyer{s: s, sellers: []*simOperator{s.operators[0], s.operators[len(s.operators)-1]}}
+	s.buyer = b
 	// No server has this address, so a submission cannot succeed as free data.
 	nodes, err := client.New([]string{"http://" + s.userAddress(1)}, client.WithReservation(b))
 	s.must(err)
@@ -48,8 +50,9 @@ func (s *sim) startReservedTraffic() {
 		}
 		for b.start(); !s.quiet; b.pause(nodes) {
 			b.submit(nodes, pickOne(s.random, simReserved, simFair, simBlobs), 16+s.random.IntN(2000))
-			if s.random.IntN(10) == 0 {
+			if s.random.IntN(10) == 0 && s.active["flood"] == 0 {
 				s.counts["buyer restarts"]++
+				b.ready = false
 				s.withoutTurn(b.stop)
 				b.start()
 			}
@@ -86,6 +89,7 @@ func (b *simBuyer) start() {
 		s.must(b.Close())
 	}
 	s.sleep(simReservedLimit)
+	b.ready = true
 }
 
 // Send implements client.Reservation, and records where the transaction went.
@@ -120,7 +124,8 @@ func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
 	})
 	switch {
 	case err != nil && slices.ContainsFunc(b.sellers, (*simOperator).isUndisturbed):
-		s.failf("no seller accepts a %s transaction within the reserved rate: %v; %v", kind, b.err, b.Err())
+		s.failStalled(fmt.Sprintf("no seller accepts a %s transaction within the reserved rate: %v; %v", kind, b.err,
+			b.Err()))
 	case err != nil:
 	case kind == simBlobs:
 		tx.entry = nil // The blob is final.
@@ -128,7 +133,9 @@ func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
 	case tx.entry.serving() != nil:
 		tx.process = tx.entry.serving()
 		s.accept(tx)
-		s.counts["reserved transactions during floods"] += min(s.active["flood"], 1)
+		if s.active["flood"] > 0 && tx.entry.isUndisturbed() {
+			s.counts[simReservedInFlood]++
+		}
 	}
 }
 
@@ -146,16 +153,19 @@ func (s *sim) reservedLimit() time.Duration {
 	return simReservedLimit + 2*twohop.UploadTime(s.largestRecentLoad(), int(s.setup.mbit*125_000))
 }
 
-// isUndisturbed reports whether no fault has affected the operator recently, and no operator is about to leave.
-func (o *simOperator) isUndisturbed() bool {
-	s := o.s
-	return s.exceeds(time.Since(o.excusedProtected), simRecoveryLimit) && time.Since(s.began) > simReservedLimit &&
-		s.active["leave"]+s.active["rotate-key"] == 0
+// flood repeats a flood until the rollup with the reservation has competed with one. Another fault can prevent that.
+func (s *sim) flood(e simEvent) {
+	for s.floodOnce(e); s.buyer != nil && s.counts[simReservedInFlood] < simMinReservedInFlood; s.floodOnce(e) {
+		s.active[e.Do]--
+		s.awaitOccasion(e)
+		s.active[e.Do]++
+	}
 }
 
-// flood sends free data to all nodes. With one namespace, it uses that of the rollup with the reservation.
-func (s *sim) flood(e simEvent) {
+// floodOnce sends free data to all nodes. With one namespace, it uses that of the rollup with the reservation.
+func (s *sim) floodOnce(e simEvent) {
 	for i := range e.Rate * e.For {
+		s.noteLoad(e)
 		o, ns := s.operators[i%len(s.operators)], simNamespaces[simReserved]
 		if e.Namespaces > 1 {
 			ns = types.NamespaceID(1000 + i%e.Namespaces)
@@ -167,23 +177,5 @@ func (s *sim) flood(e simEvent) {
 			_, _ = p.view.Submit(s.t.Context(), payload.Transaction{Namespace: ns, Data: data})
 		}
 		s.sleep(time.Second / time.Duration(e.Rate))
-	}
-}
-
-// addReservations adds the rollup with a reservation, and a flood. Only slow links are cheap to fill.
-func (g *simGenerator) addReservations() {
-	if !g.chance(60) {
-		return
-	}
-	g.Traffic = append(g.Traffic, simReserved)
-	e := simEvent{At: pickOne(g.Rand, 10, 10, g.faultsAt), Do: "flood", For: 20, Rate: 250, Bytes: 16,
-		Namespaces: pickOne(g.Rand, 1, 64, 4096), Fair: g.chance(35)}
-	if e.Fair {
-		e.For, e.Rate = 10, 100
-	} else if g.mbit <= 10 {
-		e.Bytes = 500 * g.mbit
-	}
-	if g.chance(70) {
-		g.add(e)
 	}
 }

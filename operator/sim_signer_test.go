@@ -87,12 +87,15 @@ func (k simSigner) Sign(statement types.Statement) (types.Signature, error) {
 	if err != nil {
 		return signature, err
 	}
+	s := k.o.s
 	if _, isVote := statement.(types.Vote); isVote {
 		k.p.voted.Store(time.Now().Unix())
+		k.o.eraTimedOut.Store(0)
+	} else if timeout, ok := statement.(types.Timeout); ok && timeout.View == types.ViewEra {
+		k.o.eraTimedOut.CompareAndSwap(0, time.Now().Unix())
 	}
-	s := k.o.s
-	if timeout, ok := statement.(types.Timeout); ok && timeout.View == types.ViewEra {
-		s.eraTimedOut.Store(time.Now().Unix())
+	if vote, isVote := statement.(types.Vote); !isVote || k.o.signed.isNew(vote) { // A restart repeats votes.
+		k.o.noteSignature(k.p, statement)
 	}
 	if !k.Public().Equal(k.o.member.Key) {
 		s.audit.doubtful.Store(s.start.Domain.Digest(statement), nil)
@@ -108,9 +111,11 @@ type simAudit struct {
 	verify.BLS
 	digests  sync.Map
 	doubtful sync.Map // The digests that a node has signed with a key that its operator has replaced.
+	batches  sync.Map // The hashes of the transactions of each signed batch, by digest.
 
-	mu     sync.Mutex // Guards signed.
-	signed map[types.Hash][]types.Statement
+	mu         sync.Mutex // Guards the fields below.
+	signed     map[types.Hash][]types.Statement
+	situations map[string]uint // See isSample.
 }
 
 // Verify skips the pairings if all messages were really signed by some operator, because they would take most of the

@@ -91,10 +91,29 @@ func (s *sim) submitTo(o *simOperator, tx *simTx) error {
 
 func (s *sim) submitLoad(e simEvent) {
 	for i := range e.Rate * e.For {
+		s.noteLoad(e)
 		ns := types.NamespaceID(1000 + i%max(1, e.Namespaces))
 		_ = s.submitTo(s.operators[e.Nodes[i%len(e.Nodes)]], s.newTx(simOrdinary, ns, e.Bytes))
 		s.sleep(time.Second / time.Duration(e.Rate))
 	}
+}
+
+// noteLoad records that a load or a flood is submitting a transaction.
+func (s *sim) noteLoad(e simEvent) {
+	s.loads[e.Bytes] = time.Now()
+	if float64(e.Rate*e.Bytes) >= s.setup.mbit*125_000 {
+		s.overloaded = time.Now()
+	}
+}
+
+// largestRecentLoad returns the size of the largest transaction of a load or a flood that can still be pending, or 0.
+func (s *sim) largestRecentLoad() (bytes int) {
+	for size, last := range s.loads {
+		if time.Since(last) < simDeliveryLimit {
+			bytes = max(bytes, size)
+		}
+	}
+	return bytes
 }
 
 func (s *sim) encryptingUser(nodes *client.Client, v *client.Verifier) func(*simTx) {

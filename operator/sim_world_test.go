@@ -50,16 +50,25 @@ type sim struct {
 	ethereum      *simEthereum
 	audit         simAudit
 	blobLog       simBlobLog
+	buyer         *simBuyer // Nil without reserved traffic.
 	operators     []*simOperator
 	readers       []*simReader
 	users         *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.
 	local         sync.Map       // The *pipetest.Listener of each server that is reached without delay, by address.
 	active        map[string]int // The number of events of each kind that are in progress.
 	counts        map[string]int
+	restoring     bool                  // If set, an operator has lost its data and is syncing.
 	quiet         bool                  // If set, users submit no more transactions.
 	historyDue    atomic.Bool           // If set, history is no longer slow.
 	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
-	eraTimedOut   atomic.Int64          // When an operator last signed an era timeout, in Unix seconds.
+
+	loads            map[int]time.Time          // When a load last had transactions of each size.
+	overloaded       time.Time                  // When a load last exceeded the capacity.
+	ethereumImpaired time.Time                  // When Ethereum last had a fault.
+	loneEraTimeout   time.Time                  // See noteLoneEraTimeout.
+	failure          atomic.Pointer[simFailure] // The first failure, which ends the run.
+	badBatches       atomic.Int64               // The number of messages that faulty authors have handled.
+	slowBlocks       atomic.Int64               // The number of old blocks that were slow to index.
 }
 
 // simHostKey is the key of the context value that holds the host from which a service connects.
@@ -68,7 +77,7 @@ type simHostKey struct{}
 func newSim(t *testing.T, scenario *simScenario) *sim {
 	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
 		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
-		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}}
+		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}, loads: map[int]time.Time{}}
 	s.turn <- struct{}{}
 	if len(scenario.Operators) != len(s.hosts) {
 		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
@@ -77,6 +86,9 @@ func newSim(t *testing.T, scenario *simScenario) *sim {
 	s.users.SetZone(simnet.AnyZone)
 	httpx.DialContext, httpx.ListenTCP = s.dialSocket, s.listenSocket
 	httpx.SharedTransport = httpx.NewClient(httpx.ClientOptions{}).Transport
+	for i, host := range s.hosts { // A socket does not have to name the network key, which changes with the machine.
+		s.start.Sockets[i] = host.Addr().String() + ":9470"
+	}
 	s.ethereum = newSimEthereum(s.wan, scenario)
 	go func() { _ = http.Serve(s.listenLocally(simL1Address), s.ethereum) }()
 	raw, err := s.ethereum.deployment.Encode()
@@ -144,11 +156,17 @@ func (s *sim) sleepUntil(holds func() bool) {
 	}
 }
 
-// failf reports the first failure of the run.
-func (s *sim) failf(format string, args ...any) {
-	if !s.t.Failed() {
-		s.t.Errorf("FAULT after %.1f s: %s", time.Since(s.began).Seconds(), fmt.Sprintf(format, args...))
-	}
+// simFailure describes why a run failed.
+type simFailure struct {
+	Known string // The name of the known failure, or "".
+	Text  string
+}
+
+// failf records the first failure of the run. It does not need the turn.
+func (s *sim) failf(format string, args ...any) { s.failKnown("", fmt.Sprintf(format, args...)) }
+
+func (s *sim) failKnown(name, text string) {
+	s.failure.CompareAndSwap(nil, &simFailure{name, fmt.Sprintf("after %.1f s: %s", time.Since(s.began).Seconds(), text)})
 }
 
 // runScenario plays the timeline, and applies the checks every second until the run ends or one fails.
@@ -166,6 +184,7 @@ func (s *sim) runScenario() {
 		}
 		s.spawn(func() {
 			s.sleep(time.Duration(e.At)*time.Second + time.Duration(s.random.IntN(1000))*time.Millisecond)
+			s.awaitOccasion(e)
 			s.counts[e.Do]++
 			s.active[e.Do]++
 			simActions[e.Do](s, e)
@@ -178,12 +197,12 @@ func (s *sim) runScenario() {
 		s.checkEndState()
 		done = true
 	})
-	for ; !done && !s.t.Failed(); s.sleep(time.Second) {
+	for ; !done && s.failure.Load() == nil && !s.t.Failed(); s.sleep(time.Second) {
 		if s.checkProgress(); time.Since(s.began) > simRunLimit {
 			s.failf("the run did not end; the events in progress are %v", s.active)
 		}
 	}
-	if s.t.Failed() {
+	if s.failure.Load() != nil {
 		for _, o := range s.operators {
 			s.t.Log(o)
 		}

@@ -4,4 +4,14 @@ package knownfailures
 var reasons = map[string]string{
 	"token-only-operator": "Registration only counts operator set 0. In the sample deployment, that set only has " +
 		"native ETH, so an operator that holds a liquid staking token cannot join.",
+	"lower-retention-deletes-shares": "The manual's advice for a full disk lowers storage.retention_l1_blocks, and " +
+		"the node then deletes shares of blobs that it has signed for.",
+	"move-loses-shares": "The manual's steps for moving to another machine do not copy the shares of blobs, and the " +
+		"node never restores them.",
+	"lone-era-timeout": "An operator can time out an era alone, and then does not vote until the epoch ends. If every " +
+		"quorum needs it, the chain stalls for 40 seconds.",
+	"overload-starves-non-member": "While the network is overloaded, a node outside the committee accepts " +
+		"transactions that it cannot get ordered within 30 seconds.",
+	"former-operator-without-store": "A former operator finds its address only in its store. If it removes the " +
+		"store, its node cannot start, and so cannot serve its shares.",
 }

@@ -1,0 +1,113 @@
+package operator
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// This file makes sure that a run exercises everything that its scenario lists.
+
+// The names of some entries of sim.counts.
+const (
+	simNodeSeconds     = "node-seconds"
+	simCheckedSeconds  = "node-seconds with progress checks"
+	simReservedInFlood = "reserved transactions during floods"
+)
+
+const (
+	simMinReservedInFlood = 10
+	simCoverageLimit      = 5 * time.Minute // The time for which the traffic may continue after the last event.
+)
+
+// awaitOccasion delays an event until it can have an effect.
+func (s *sim) awaitOccasion(e simEvent) {
+	all := func(holds func(*simOperator) bool) bool {
+		return !slices.ContainsFunc(e.Nodes, func(i int) bool { return !holds(s.operators[i]) })
+	}
+	s.sleepUntil(func() bool {
+		switch e.Do {
+		case "leave", "rotate-key", "bad-batches":
+			return all((*simOperator).isMember)
+		case "bad-blobs":
+			return all((*simOperator).isMember) && s.supports(simBlobs)
+		case "flood":
+			return s.buyer == nil || s.buyer.ready && slices.ContainsFunc(s.buyer.sellers, (*simOperator).isUndisturbed)
+		case "lose-store", "move", "lower-retention":
+			return all((*simOperator).hasDataToLose) && (!s.scenario.SlowHistory || s.historyHeight() > 0)
+		}
+		return true
+	})
+}
+
+// hasDataToLose reports whether the operator has signed for a final payload, and for a final blob if there are any.
+func (o *simOperator) hasDataToLose() bool {
+	hasPayload, hasBlob := false, !o.s.hasTraffic(simBlobs)
+	for _, p := range o.promises {
+		hasPayload = hasPayload || p.block != nil && p.block.Header.PayloadSize > 0 && p.block.Height <= o.s.height()
+		if r, ok := p.statement.(blob.Receipt); ok {
+			hasBlob = hasBlob || o.s.references[r.ID()] > 0
+		}
+	}
+	return hasPayload && hasBlob || o.left
+}
+
+// checkCoverage returns an error for each kind of traffic and each setting that has not had an effect yet. An event
+// only ends when it has had its effect.
+func (s *sim) checkCoverage() error {
+	var errs []error
+	need := func(listed, exercised bool, what string) {
+		errs = append(errs, errorIf(listed && !exercised, "the run has not exercised %s", what))
+	}
+	for _, kind := range s.scenario.Traffic {
+		need(true, s.counts[kind+" transactions"] > 0, fmt.Sprintf("the %s traffic", kind))
+	}
+	for _, r := range s.readers {
+		need(true, r.height > 0, r.name)
+	}
+	need(s.scenario.SlowHistory, s.slowBlocks.Load() > 0, "slow_history")
+	need(s.counts["relay"] > 0, s.hasRelayed(), "the relay")
+	need(s.anyRunning(func(o *simOperator) bool { return o.cfg.Storage.sharesOnly() }),
+		s.anyRunning((*simOperator).hasReducedPayload), "storage.shares_only")
+	need(s.anyRunning(func(o *simOperator) bool { return !o.cfg.Storage.Archive && o.retention() < simL1Window }),
+		s.anyRunning((*simOperator).hasPrunedPayload), "pruning")
+	return errors.Join(errs...)
+}
+
+func (s *sim) anyRunning(holds func(*simOperator) bool) bool {
+	return slices.ContainsFunc(s.operators, func(o *simOperator) bool { return o.serving() != nil && holds(o) })
+}
+
+func (s *sim) hasRelayed() bool {
+	files, _ := os.ReadDir(s.path("relay/shelf")) // The relay may not have created the directory yet.
+	return slices.ContainsFunc(files, func(f os.DirEntry) bool { return f.Name() != "lock" })
+}
+
+// hasReducedPayload reports whether the node has only its share left of a payload that it once had in full.
+func (o *simOperator) hasReducedPayload() bool {
+	return o.cfg.Storage.sharesOnly() && slices.ContainsFunc(o.promises, func(p *simPromise) bool {
+		a, ok := p.statement.(types.Availability)
+		return ok && !p.isBatch && p.lostBy == "" && o.lasts(p) && o.lacksPayload(a)
+	})
+}
+
+// hasPrunedPayload reports whether the node lacks a payload that is past its retention period.
+func (o *simOperator) hasPrunedPayload() bool {
+	for a, h := range o.s.payloads {
+		if len(o.s.blocks[h].payload) > 0 && !o.s.isRetained(h, o.retention()) && o.lacksPayload(a) {
+			return true
+		}
+	}
+	return false
+}
+
+func (o *simOperator) lacksPayload(a types.Availability) bool {
+	has, err := simFiles{store: o.process.node.disk}.hasPayload(a, false)
+	o.s.must(err)
+	return !has
+}
