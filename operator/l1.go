@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"slices"
+	"sync"
 
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/rs/zerolog"
@@ -79,12 +80,28 @@ func (n *Node) followL1(ctx context.Context) error {
 const maxL1Gap = 512
 
 // watchL1 delivers every finalized L1 block to the state machine in order, starting with block from. It only skips
-// blocks after a gap of more than maxL1Gap.
+// blocks after a gap of more than maxL1Gap. It calls noteFinalized even while deliver blocks, because the state machine
+// only starts once peers are connected, and finding them can need a newer operator set.
 func watchL1(ctx context.Context, l1 finalizedChain, from uint64,
 	noteFinalized func(types.L1Ref), deliver func(context.Context, hotshot.Event) error, log zerolog.Logger) error {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	newest := make(chan types.L1Ref, 1) // A newer block replaces the one that is queued.
+	watching.Go(func() {
+		defer close(newest)
+		for ref := range l1.Watch(ctx) {
+			noteFinalized(ref)
+			select {
+			case <-newest:
+			default:
+			}
+			newest <- ref
+		}
+	})
 	next := from
-	for ref := range l1.Watch(ctx) {
-		noteFinalized(ref)
+	for ref := range newest {
 		blocks, err := ancestry(ctx, l1, ref, next)
 		if err != nil {
 			log.Warn().Err(err).Uint64("l1_block", ref.Number).

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"math/big"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -49,4 +52,31 @@ func TestWatchL1LimitsHeadersAfterLongOutage(t *testing.T) {
 	if least := int(types.DefaultParams().RootLag) + 256; len(onIndexed) < least {
 		t.Errorf("%d blocks: an epoch root may name an older one", len(onIndexed))
 	}
+}
+
+// The state machine accepts no event until peers are connected. The node must follow L1 meanwhile, because a later
+// operator set can have the registration or the sockets that it needs to connect.
+func TestWatchL1NotesBlocksWhileTheStateMachineWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l1 := &changingL1{startedAt: time.Now(), every: time.Second}
+		var noted, delivered atomic.Uint64
+		started := make(chan struct{})
+		go watchL1(t.Context(), l1, 1, func(ref types.L1Ref) { noted.Store(ref.Number) },
+			func(_ context.Context, e hotshot.Event) error {
+				<-started
+				for _, ref := range e.(hotshot.L1Finalized).L1 {
+					if want := delivered.Add(1); ref != l1.ref(want) {
+						t.Errorf("delivered block %d, want %d", ref.Number, want)
+					}
+				}
+				return nil
+			}, zerolog.Nop())
+		if time.Sleep(9500 * time.Millisecond); noted.Load() != 10 {
+			t.Errorf("noted block %d, want 10", noted.Load())
+		}
+		close(started)
+		if synctest.Wait(); delivered.Load() != 10 {
+			t.Errorf("delivered %d blocks, want 10", delivered.Load())
+		}
+	})
 }
