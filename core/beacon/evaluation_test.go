@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func same(a, b Evaluation) bool { return bytes.Equal(a.Encode(), b.Encode()) }
@@ -31,6 +32,7 @@ func reload(t *testing.T, e Evaluation) Evaluation {
 
 // The test saves and restores the evaluation after each number of squarings, and expects the same result every time.
 func TestEvaluationResumesAtEverySquaring(t *testing.T) {
+	testsize.Slow(t)
 	input, delay := types.Keccak([]byte("resume")), Squarings(17*digit) // A power is stored at the last squaring.
 	want := evaluate(t, input, delay)
 	for stop := Squarings(0); stop <= delay; stop++ {

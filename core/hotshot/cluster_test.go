@@ -139,7 +139,7 @@ func newCluster(t testing.TB, n int) *cluster {
 // all machines.
 func newClusterOf(t testing.TB, n int, epochBlocks uint64, members func(types.Epoch) []types.OperatorIndex) *cluster {
 	t.Helper()
-	return newClusterWith(t, n, epochBlocks, members, types.ProtocolBase)
+	return newClusterWith(t, n, epochBlocks, members, types.ProtocolLatest)
 }
 
 // newClusterWith is like newClusterOf, and also sets the initial protocol.
@@ -293,9 +293,9 @@ func (cl *cluster) perform(r *replica, e hotshot.Effect) []hotshot.Event {
 		r.signed = append(r.signed, e.Statement)
 		return []hotshot.Event{hotshot.Signed{Statement: e.Statement, Sig: types.Signature{byte(r.index + 1)}}}
 	case hotshot.Send:
-		for _, to := range e.To {
-			cl.deliveries = append(cl.deliveries, delivery{r.index, cl.replicasIn(e.Message.Epoch())[to], e.Message})
-		}
+		cl.send(r.index, e.To, e.Message)
+	case hotshot.Relay:
+		cl.send(r.index, e.To, e.Proposal)
 	case hotshot.Broadcast:
 		cl.broadcast(r.index, e.Message)
 	case hotshot.SetTimer:
@@ -392,6 +392,12 @@ func (cl *cluster) persist(r *replica, e hotshot.Persist) {
 
 // broadcast queues a message for the members of its epoch. A handover, which proves that the epoch has ended, also goes
 // to the members of the next epoch.
+func (cl *cluster) send(from types.OperatorIndex, to []types.OperatorIndex, message types.Message) {
+	for _, i := range to {
+		cl.deliveries = append(cl.deliveries, delivery{from, cl.replicasIn(message.Epoch())[i], message})
+	}
+}
+
 func (cl *cluster) broadcast(from types.OperatorIndex, message types.Message) {
 	to := cl.replicasIn(message.Epoch())
 	if m, ok := message.(*types.HandOverMsg); ok {

@@ -103,20 +103,29 @@ func (cl *cluster) restartWith(change func(*hotshot.Record)) {
 
 // eraMutants break the rules of fallback eras.
 var eraMutants = map[string]ruleMutant{
-	"any lane":                       {hotshot.AnyLane, func(h *cluster) { unendorsedLane(h, true) }},
-	"unendorsed lane":                {hotshot.UnendorsedLane, func(h *cluster) { unendorsedLane(h, false) }},
-	"two coins":                      {hotshot.TwoCoins, oneCoinAnEra},
-	"hand-over without coins":        {hotshot.TwoCoins, handOverFromFallback},
-	"elected lane QC not merged":     {hotshot.LaneNotMerged, electedLaneIsMerged},
-	"tables cleared before the coin": {hotshot.TablesCleared, certificatesOutlastTheirEra},
-	"lane-2 vote counted":            {hotshot.LaneTwoCounts, secondLaneVotesWaitForTheCoin},
-	"two votes in a lane":            {hotshot.LaneTwice, oneVoteALaneSlot},
-	"no era-entry TC":                {hotshot.NoEntryTC, erasOpenWithACertificate},
+	"unendorsed lane":            {hotshot.UnendorsedLane, func(h *cluster) { unendorsedLane(h, false) }},
+	"two coins":                  {hotshot.TwoCoins, oneCoinAnEra},
+	"hand-over without coins":    {hotshot.TwoCoins, handOverFromFallback},
+	"elected lane QC not merged": {hotshot.LaneNotMerged, electedLaneIsMerged},
+	"lane-2 vote counted":        {hotshot.LaneTwoCounts, secondLaneVotesWaitForTheCoin},
+	"two votes in a lane":        {hotshot.LaneTwice, oneVoteALaneSlot},
+	"no era-entry TC":            {hotshot.NoEntryTC, erasOpenWithACertificate},
 }
 
 func TestScriptsDetectFallbackMutants(t *testing.T) {
 	for name, m := range eraMutants {
 		t.Run(name, m.dies)
+	}
+}
+
+// Starting with protocol 4, a node needs the elected lane of each earlier era (Rule R14), which hides these two mutants
+// from their scripts. The rules that they break are the only protection in earlier protocols.
+func TestScriptsDetectFallbackMutantsWithoutElectedLanes(t *testing.T) {
+	for name, m := range map[string]ruleMutant{
+		"any lane":                       {hotshot.AnyLane, func(h *cluster) { unendorsedLane(h, true) }},
+		"tables cleared before the coin": {hotshot.TablesCleared, certificatesOutlastTheirEra},
+	} {
+		t.Run(name, func(t *testing.T) { m.diesUnder(t, types.ProtocolKeptTable) })
 	}
 }
 

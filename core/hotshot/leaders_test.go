@@ -11,7 +11,7 @@ import (
 // newSuspendingCluster returns a cluster whose protocol suspends leaders.
 func newSuspendingCluster(t testing.TB, n int) *cluster {
 	t.Helper()
-	h := newClusterWith(t, n, types.MaxEpochBlocks, nil, types.ProtocolSuspension)
+	h := newCluster(t, n)
 	h.silent = true
 	h.startEpochs()
 	return h

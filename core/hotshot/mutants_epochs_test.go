@@ -63,7 +63,7 @@ func TestSimulatorKillsMutantsOfEpochs(t *testing.T) {
 		"high QC not raised by a vote": {honest(hotshot.HighNotRaised), "", false, 0},
 		"commit across a gap":          {honest(hotshot.GapCommit), "", false, 0},
 	} {
-		if !testsize.Full() && m.rare {
+		if !testsize.SecondTier() && m.rare {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -89,7 +89,7 @@ func TestRulesWithstandUntimedTwins(t *testing.T) {
 		seeds = 4
 	}
 	for seed := range seeds {
-		res, err := sim.Run(cfg, seed)
+		res, err := simulate(cfg, seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -104,7 +104,7 @@ func TestSimulatorKillsMutantsOfLeaders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	base := sim.Config{Operators: c, Protocol: types.ProtocolSuspension, ChaosMs: 20_000, Blocks: 60, Busy: true}
+	base := sim.Config{Operators: c, ChaosMs: 20_000, Blocks: 60, Busy: true}
 	for name, m := range map[string]struct {
 		change    func(*hotshot.Rules, hotshot.Config)
 		invariant string

@@ -42,7 +42,7 @@ func TestNodeContinuesAfterReceivingCoinsOutOfOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	for seed := range uint64(4) {
-		res, err := sim.Run(skipped(c), seed)
+		res, err := simulate(skipped(c), seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -83,7 +83,7 @@ func TestSimulatorKillsMutantsOfEras(t *testing.T) {
 		"high QC not raised, with lanes":  {honest(hotshot.HighNotRaised), "", false, 0},
 		"commit across a gap, with lanes": {honest(hotshot.GapCommit), "", false, 0},
 	} {
-		if !testsize.Full() && m.rare {
+		if !testsize.SecondTier() && m.rare {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package hotshot_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -16,13 +17,19 @@ type lowQuorum struct{ verify.Committee }
 
 func (l lowQuorum) Quorum() types.Weight { return l.Committee.Quorum() - 1 }
 
+// simulate is like sim.Run, but the default protocol is the latest one for every seed.
+func simulate(cfg sim.Config, seed uint64) (sim.Result, error) {
+	cfg.Protocol = cmp.Or(cfg.Protocol, types.ProtocolLatest)
+	return sim.Run(cfg, seed)
+}
+
 // wantViolation runs seeds until one violates the given invariant. If the environment variable HUNT_FOR is set, it
 // counts how many do.
 func wantViolation(t *testing.T, cfg sim.Config, from, within uint64, invariant string) {
 	t.Helper()
 	killed, seed := 0, from
 	for ; testsize.More(t, killed == 0 && seed < from+within); seed++ {
-		res, err := sim.Run(cfg, seed)
+		res, err := simulate(cfg, seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +76,7 @@ func TestSimulatorKillsMutants(t *testing.T) {
 		"record forgotten":   {func(s *sim.Config) { s.EffectBug = sim.BugSkipsPersist }, "honest operator", false},
 		"sign, then persist": {func(s *sim.Config) { s.EffectBug = sim.BugSignsFirst }, "honest operator", true},
 	} {
-		if !testsize.Full() && m.rare {
+		if !testsize.SecondTier() && m.rare {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -95,7 +102,7 @@ func TestRulesWithstandAmnesiacTwins(t *testing.T) {
 		seeds = 8
 	}
 	for seed := range seeds {
-		res, err := sim.Run(cfg, seed)
+		res, err := simulate(cfg, seed)
 		if err != nil {
 			t.Fatal(err)
 		}

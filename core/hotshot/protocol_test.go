@@ -16,7 +16,9 @@ func (cl *cluster) makeReady(e types.Epoch, p types.Protocol) {
 }
 
 func TestProtocolActivatesTwoEpochsAfterItsProposal(t *testing.T) {
-	h := newEpochCluster(t, 4, nil)
+	h := newClusterWith(t, 4, epochBlocks, nil, types.ProtocolBase)
+	h.silent = true
+	h.startEpochs()
 	h.run(epochBlocks + 2)
 	h.makeReady(1, types.ProtocolLatest)
 	h.run(5*epochBlocks + 1)

@@ -21,7 +21,13 @@ func (panickingTB) Fatalf(format string, args ...any) {
 
 // brokenBy runs a script with changed rules and returns its failure message, or "" if it passed.
 func brokenBy(t *testing.T, change func(*hotshot.Rules, hotshot.Config), story func(h *cluster)) (why string) {
-	h := newClusterOf(t, 4, epochBlocks, nil)
+	return brokenUnder(t, types.ProtocolLatest, change, story)
+}
+
+// brokenUnder is like brokenBy, and also sets the protocol.
+func brokenUnder(t *testing.T, p types.Protocol, change func(*hotshot.Rules, hotshot.Config),
+	story func(h *cluster)) (why string) {
+	h := newClusterWith(t, 4, epochBlocks, nil, p)
 	h.t, h.silent = panickingTB{t}, true
 	if change != nil {
 		h.newMachine = hotshot.Broken(change)
@@ -65,11 +71,16 @@ type ruleMutant struct {
 }
 
 // dies checks that the script passes with the real rules and fails with the broken one.
-func (m ruleMutant) dies(t *testing.T) {
-	if why := brokenBy(t, nil, m.story); why != "" {
-		t.Fatalf("under the rules: %s", why)
+func (m ruleMutant) dies(t *testing.T) { m.diesUnder(t, types.ProtocolLatest) }
+
+// diesUnder is like dies, but breaks the rule under protocol p. The real rules must pass under every protocol.
+func (m ruleMutant) diesUnder(t *testing.T, p types.Protocol) {
+	for each := types.ProtocolBase; each <= types.ProtocolLatest; each++ {
+		if why := brokenUnder(t, each, nil, m.story); why != "" {
+			t.Fatalf("under the rules of protocol %d: %s", each, why)
+		}
 	}
-	why := brokenBy(t, m.change, m.story)
+	why := brokenUnder(t, p, m.change, m.story)
 	if why == "" {
 		t.Fatal("the mutant lives")
 	}

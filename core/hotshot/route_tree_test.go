@@ -52,7 +52,9 @@ func TestTreeRouteDeliversVotesToNextLeader(t *testing.T) {
 	h, _ := newTreeCluster(t)
 	votes, parts := h.sent(types.KindVote), 0
 	for h.leader().index == 1 {
-		h.deliver()
+		if h.deliver() == 0 {
+			t.Fatal("the view does not end")
+		}
 		votes, parts = votes+h.sent(types.KindVote), parts+h.sent(types.KindPart)
 	}
 	if votes+parts != 15 || parts < 2 {

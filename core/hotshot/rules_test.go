@@ -342,8 +342,9 @@ func TestMessagesOfOtherErasAndEpochsAreRejected(t *testing.T) {
 	slot := types.Slot{Era: 2, View: 1}
 	body := types.Vote{Slot: slot, Justify: types.Rank{Era: 2}}
 	qc := types.QC{Slot: slot, Justify: types.Rank{Era: 2}, Signers: types.NewBitmap(0, 1, 2)}
+	lanes := types.ElectedLanes{1}
 	tc := types.TC{Era: 2, View: 2, Groups: []types.TCGroup{{High: qc.Rank(), Signers: types.NewBitmap(0, 1, 2)}},
-		Highest: qc}
+		Highest: qc, Lanes: lanes, Elected: lanes.Root()}
 	b := h.child(2, h.genesis, h.tree(), nil)
 	b.Slot.Era = 2
 	b.Header.Proposer = 2

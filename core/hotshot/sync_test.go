@@ -234,6 +234,7 @@ func TestPayloadForDifferentParentIsIgnored(t *testing.T) {
 
 // Certified blocks whose ancestors never arrive must not fill the memory.
 func TestSyncLimitsOrphans(t *testing.T) {
+	testsize.Slow(t)
 	if testsize.Raced {
 		t.Skip("17,000 blocks for one goroutine; plays without the race detector")
 	}

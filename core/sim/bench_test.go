@@ -59,13 +59,14 @@ func newCluster(b *testing.B, n int, disk bool) *cluster {
 		if err != nil {
 			b.Fatal(err)
 		}
-		committees := verify.FixedCommittees{table}
+		terms := committee.Terms{Expires: table.Expires(), Protocol: types.ProtocolLatest}
+		committees := verify.FixedCommittees{table.WithTerms(terms)}
 		nd := &node{index: types.OperatorIndex(i), key: keys[i], cluster: c, inbox: make(chan frame, 4096),
 			name: hotshot.Peer(fmt.Sprint(i))}
 		nd.verifier = verify.New(verify.Config{Domain: c.domain, Genesis: genesis.Hash(), Committees: committees,
 			Crypto: verify.BLS{}, Params: params})
 		nd.machine, err = hotshot.New(hotshot.Config{Operator: members[i].Operator, Genesis: genesis,
-			Committees: committees, Crypto: verify.BLS{}, Params: params, TauMs: 5000},
+			Committees: committees, Crypto: verify.BLS{}, Params: params, TauMs: 5000, Protocol: types.ProtocolLatest},
 			hotshot.DiskState{Record: hotshot.NewRecord(genesis.Hash())})
 		if err != nil {
 			b.Fatal(err)

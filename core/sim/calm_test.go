@@ -218,6 +218,9 @@ func TestChainStaysLiveWithOfflineStakeAndLoss(t *testing.T) {
 			cfg.GapTau = 300
 		}
 		t.Run(name, func(t *testing.T) {
+			if c.n > 10 {
+				testsize.Slow(t)
+			}
 			t.Parallel()
 			var gap, seed uint64
 			for ; testsize.More(t, seed < max(1, all*c.share/2000)); seed++ {

@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // watched records the proposers of finalized blocks and the skipped views in a run.
@@ -58,7 +59,7 @@ var thirds = map[int][]types.OperatorIndex{4: {2}, 7: {0, 5}, 16: {1, 4, 7, 8, 1
 // timeout.
 func leading(t *testing.T, n int, seconds uint64) sim.Config {
 	cfg := calmNetwork(t, n)
-	cfg.Protocol, cfg.Blocks, cfg.Busy = types.ProtocolSuspension, 1, true
+	cfg.Protocol, cfg.Blocks, cfg.Busy = types.ProtocolLatest, 1, true
 	cfg.DelayMs, cfg.TauMs, cfg.GapTau, cfg.PlayMs = 20, 2000, 60, 1000*seconds
 	return cfg
 }
@@ -81,6 +82,7 @@ func TestOfflineOperatorCostsOneView(t *testing.T) {
 // The view before an offline leader's view must succeed whether or not operators broadcast their votes. Otherwise its
 // honest leader would be suspended.
 func TestViewBeforeOfflineLeaderSucceeds(t *testing.T) {
+	testsize.Slow(t)
 	for _, n := range []int{4, 7, 16} {
 		for _, old := range []int{0, n / 2, n - 2, n - 1, n} {
 			for seed := range uint64(4) {
@@ -165,6 +167,7 @@ func TestSuspensionPrefersToReinstateLiveOperator(t *testing.T) {
 
 // A suspended operator leads again as soon as a block includes its vote, no matter how long it was offline.
 func TestReturningOperatorIsReinstatedQuickly(t *testing.T) {
+	testsize.Slow(t)
 	for n := range thirds {
 		for _, away := range []uint64{20, 100} {
 			cfg := leading(t, n, away+15)
@@ -217,6 +220,7 @@ func attacks(bad types.Bitmap) map[string]func(sim.Delivery) bool {
 
 // Suspensions get longer with each wasted view, and honest operators are never suspended.
 func TestOperatorsThatWasteViewsAreSuspended(t *testing.T) {
+	testsize.Slow(t)
 	for _, n := range []int{4, 7} {
 		for name, drop := range attacks(types.NewBitmap(thirds[n]...)) {
 			cfg := leading(t, n, 120)
@@ -240,6 +244,7 @@ func TestOperatorsThatWasteViewsAreSuspended(t *testing.T) {
 
 // Timestamps that are 12 s ahead shorten suspensions only once, because the chain's time then waits for real time.
 func TestFutureTimestampsShortenSuspensionsOnlyOnce(t *testing.T) {
+	testsize.Slow(t)
 	lost := map[uint64]int{}
 	for _, ahead := range []uint64{0, 11_900} {
 		cfg := leading(t, 7, 120)

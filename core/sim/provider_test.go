@@ -76,7 +76,7 @@ func TestPrunedLogsPreventOnlyTheUpgrade(t *testing.T) {
 			Blocks:      64,
 			Providers:   map[types.OperatorIndex]sim.Provider{3: {LogBlocks: logBlocks, OfflineMs: 2_000}},
 			Grown:       func(_ uint64, d *hotshot.Decided) { got = d.Agenda.Now.Protocol },
-		}, 0)
+		}, 4) // This seed begins with protocol 1.
 		if got != want {
 			t.Errorf("with the logs of %d blocks, the chain runs protocol %d, want %d", logBlocks, got, want)
 		}

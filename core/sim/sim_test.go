@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -18,8 +19,23 @@ func newOperators(t testing.TB, weights ...types.Weight) *sim.Operators {
 	return c
 }
 
+// protocolOf returns the protocol of a test that names none. Ten of 16 seeds run the latest one, including the first
+// four. The others cover the protocols that running networks still use.
+func protocolOf(seed uint64) types.Protocol {
+	switch seed % 16 {
+	case 4, 5:
+		return 0 // For these seeds, the simulator begins with protocol 1, and upgrades if the run has epochs.
+	case 8, 9:
+		return types.ProtocolSuspension
+	case 12, 13:
+		return types.ProtocolKeptTable
+	}
+	return types.ProtocolLatest
+}
+
 func run(t testing.TB, cfg sim.Config, seed uint64) sim.Result {
 	t.Helper()
+	cfg.Protocol = cmp.Or(cfg.Protocol, protocolOf(seed))
 	res, err := sim.Run(cfg, seed)
 	if err != nil {
 		t.Fatal(err)

@@ -19,20 +19,22 @@ func TestReinstatementNeedsAnEarlierVoteOfTheOperator(t *testing.T) {
 	later.Slot.View, elsewhere.Slot.Epoch = 2, 1
 	forged := alive(3, voted)
 	forged.Sig = w.sign(2, voted)
+	const latest = types.ProtocolLatest
 	for name, c := range map[string]struct {
 		protocol types.Protocol
 		who      types.OperatorIndex
 		vote     *types.Signed[types.Vote]
 		want     verify.Reason
 	}{
-		"its vote":                 {2, 3, alive(3, voted), ""},
-		"an epoch without":         {1, 3, alive(3, voted), verify.HeaderFields},
-		"no vote":                  {2, 3, nil, verify.Malformed}, // fails to decode
-		"another operator's":       {2, 3, alive(2, voted), verify.HeaderFields},
-		"a forged one":             {2, 3, forged, verify.BadSignature},
-		"of the block's own slot":  {2, 3, alive(3, later), verify.HeaderFields},
-		"of another epoch":         {2, 3, alive(3, elsewhere), verify.HeaderFields},
-		"an operator that is none": {2, 99, alive(3, voted), verify.HeaderFields},
+		"its vote":                 {latest, 3, alive(3, voted), ""},
+		"in protocol 2":            {types.ProtocolSuspension, 3, alive(3, voted), ""},
+		"an epoch without":         {types.ProtocolBase, 3, alive(3, voted), verify.HeaderFields},
+		"no vote":                  {latest, 3, nil, verify.Malformed}, // fails to decode
+		"another operator's":       {latest, 3, alive(2, voted), verify.HeaderFields},
+		"a forged one":             {latest, 3, forged, verify.BadSignature},
+		"of the block's own slot":  {latest, 3, alive(3, later), verify.HeaderFields},
+		"of another epoch":         {latest, 3, alive(3, elsewhere), verify.HeaderFields},
+		"an operator that is none": {latest, 99, alive(3, voted), verify.HeaderFields},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w.com = w.com.WithTerms(committee.Terms{Protocol: c.protocol})
@@ -47,11 +49,19 @@ func TestReinstatementNeedsAnEarlierVoteOfTheOperator(t *testing.T) {
 	}
 }
 
+func TestLeaderCheckRequiresTheLeaderInProtocol1(t *testing.T) {
+	w := newTestCommittee(t)
+	w.com = w.com.WithTerms(committee.Terms{Protocol: types.ProtocolBase})
+	b := w.block(1, w.genesis, types.HandOverQC(0, w.genesis.Hash()))
+	wantReason(t, w.newVerifier(), w.propose(b), "")
+	b.Header.Proposer = (b.Header.Proposer + 1) % 4
+	wantReason(t, w.newVerifier(), w.propose(b), verify.WrongLeader)
+}
+
 // If leaders can be suspended, the verifier accepts any member as the proposer, because a block alone does not show who
 // is suspended.
 func TestLeaderCheckAcceptsAnyMemberIfLeadersCanBeSuspended(t *testing.T) {
 	w := newTestCommittee(t)
-	w.com = w.com.WithTerms(committee.Terms{Protocol: types.ProtocolSuspension})
 	for i := range types.OperatorIndex(5) {
 		b := w.block(1, w.genesis, types.HandOverQC(0, w.genesis.Hash()))
 		b.Header.Proposer = i

@@ -56,7 +56,7 @@ func TestSimulatorKillsMutants(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cfg := sim.Config{Operators: c, Twins: []types.OperatorIndex{1}, ChaosMs: 15_000, Blocks: 3,
-				ByzantineStep: m.lie}
+				Protocol: types.ProtocolLatest, ByzantineStep: m.lie}
 			const seeds = 20
 			killed := false
 			for seed := uint64(0); seed < seeds && !killed; seed++ {

@@ -39,7 +39,7 @@ func newTestCommitteeOf(t testing.TB, n int) *testCommittee {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.com = com
+	w.com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	w.genesis = types.Genesis(types.GenesisParams{TimestampMs: 1000, EmptyPayload: types.Hash{5}})
 	w.verifier = w.newVerifier()
 	return w
@@ -166,7 +166,7 @@ func TestProposals(t *testing.T) {
 			verify.BadSignature},
 		"another block signed":   {func(m *types.ProposalMsg) { m.Block = other }, verify.BadSignature},
 		"no point":               {func(m *types.ProposalMsg) { m.Sig[0] ^= 1 }, verify.BadSignature},
-		"not the leader":         {func(m *types.ProposalMsg) { m.Block.Header.Proposer = wrong }, verify.WrongLeader},
+		"not a member":           {func(m *types.ProposalMsg) { m.Block.Header.Proposer = 4 }, verify.WrongLeader},
 		"another epoch":          {func(m *types.ProposalMsg) { m.Block.Slot.Epoch = 1 }, verify.UnknownEpoch},
 		"fallback era":           {func(m *types.ProposalMsg) { m.Block.Slot.Era = 1 }, verify.BadSlot},
 		"lane in a steady era":   {func(m *types.ProposalMsg) { m.Block.Slot.Lane = 1 }, verify.BadSlot},
