@@ -38,17 +38,28 @@ func TestBackgroundWritersShareOneTurn(t *testing.T) {
 func TestBackgroundRateFollowsQueueingDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &Network{background: newBackground()}
-		after := func(delay time.Duration) float64 {
-			for range 10 {
+		// after returns the rate in Mbit/s after that many rounds of probes.
+		after := func(rounds int, delay time.Duration) float64 {
+			for range rounds {
 				time.Sleep(probeInterval)
 				n.background.adapt(delay, 0)
 			}
-			return n.background.rate / firstBackgroundRate
+			return n.background.rate * 8 / 1e6
 		}
-		idle := after(congestedDelay)
+		if idle := after(10, congestedDelay); idle != 4 {
+			t.Errorf("the rate is %.1f Mbit/s while idle, want 4", idle)
+		}
 		floodBackground(t.Context(), n)
-		if free, congested := after(0), after(congestedDelay); idle != 1 || free < 8 || congested > free/2 {
-			t.Errorf("the rate is %.2f while idle, %.2f without a queue and %.2f with one", idle, free, congested)
+		// The fast start must end below what the chain's own traffic leaves of a 50 Mbit/s uplink.
+		if start := after(5, 0); start != 28 {
+			t.Errorf("the rate is %.1f Mbit/s after the fast start, want 28", start)
+		}
+		free := after(8, 0)
+		if free < 40 || free > 42 {
+			t.Errorf("the rate is %.1f Mbit/s after 13 rounds without a queue, want 40 to 42", free)
+		}
+		if congested := after(10, congestedDelay); congested > 0.35*free {
+			t.Errorf("the rate is %.1f Mbit/s with a queue, want at most 35%% of %.1f", congested, free)
 		}
 		if n.background.adapt(time.Second, 1e7); n.background.rate != 5e6 {
 			t.Errorf("the rate is %.0f, want half of a congested uplink", n.background.rate)

@@ -9,7 +9,8 @@ import (
 )
 
 // NewBareHost returns a libp2p host with a new identity that only dials, and has no resource limits.
-func NewBareHost() (host.Host, error) {
+// If simulation is nil, the host uses real sockets.
+func NewBareHost(simulation Simulation) (host.Host, error) {
 	key, _, err := crypto.GenerateEd25519Key(nil)
 	if err != nil {
 		return nil, err
@@ -24,5 +25,5 @@ func NewBareHost() (host.Host, error) {
 		return nil, err
 	}
 	h.Start()
-	return h, addTransports(h, connections, &Config{Identity: key})
+	return h, addTransports(h, connections, &Config{Identity: key, Simulation: simulation})
 }

@@ -109,7 +109,7 @@ func TestCircuitsAreForOperatorsOnly(t *testing.T) {
 	carrier, other := w.start(t, 0, nil), w.start(t, 1, nil)
 	introduce(t, carrier, other)
 	eventually(t, "connected", func() bool { return carrier.Connected() == 1 })
-	a := newAttacker(t)
+	a := w.newAttacker(t)
 	a.connect(carrier)
 	id, err := peer.Decode(carrier.ID())
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 func TestAdmissionIsNotBlockedBySilentPeers(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 1, func(c *p2p.Config) { c.Limits.Handshake = time.Hour })
-	stranger := newAttacker(t)
+	stranger := w.newAttacker(t)
 	stranger.connect(b)
 	for range 40 {
 		if _, err := stranger.stream(b, "hello").Write([]byte{1}); err != nil {
@@ -37,7 +37,7 @@ func TestAdmissionIsNotBlockedBySilentPeers(t *testing.T) {
 func TestBudgetLimitsPartialFrames(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 0, func(c *p2p.Config) { c.Limits.Stall = time.Hour })
-	a := newAttacker(t)
+	a := w.newAttacker(t)
 	a.listen(func(network.Stream) {})
 	a.join(b, w, 1)
 	var streams []network.Stream
@@ -69,7 +69,7 @@ func TestGossipDisconnectsPeerOnInvalidMessages(t *testing.T) {
 		c.Topics = []p2p.Topic{{Name: "evidence", MaxSize: 100,
 			Validate: func(context.Context, types.Address, []byte) error { return errors.New("does not verify") }}}
 	})
-	a := newAttacker(t)
+	a := w.newAttacker(t)
 	a.listen(func(network.Stream) {})
 	a.join(b, w, 1)
 	s := a.stream(b, "gossip")

@@ -25,9 +25,13 @@ type attacker struct {
 	t *testing.T
 }
 
-func newAttacker(t *testing.T) *attacker {
+func (cl *cluster) newAttacker(t *testing.T) *attacker {
 	t.Helper()
-	h, err := p2p.NewBareHost()
+	var simulation p2p.Simulation
+	if cl.links != nil {
+		simulation = cl.links.AddHost(1000)
+	}
+	h, err := p2p.NewBareHost(simulation)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +145,7 @@ func (a *attacker) join(n *replica, w *cluster, i int) {
 func TestAdmissionRequiresFreshProofOfOwnIdentity(t *testing.T) {
 	w := newCluster(t, 3)
 	n := w.start(t, 0, nil)
-	victim := newAttacker(t) // A second peer, whose admission proofs the attacker can observe.
+	victim := w.newAttacker(t) // A second peer, whose admission proofs the attacker can observe.
 	by := func(key int, id peer.ID, index int, expiry uint64, d types.Domain) func(types.Hash) []byte {
 		return func(challenge types.Hash) []byte {
 			b, err := p2p.Prove(signer{w.keys[key], d}, id, operatorAddress(index), expiry, challenge)
@@ -151,7 +155,7 @@ func TestAdmissionRequiresFreshProofOfOwnIdentity(t *testing.T) {
 			return b
 		}
 	}
-	a := newAttacker(t)
+	a := w.newAttacker(t)
 	a.connect(n)
 	recorded := by(1, a.ID(), 1, soon(), domain)(types.Hash{1})
 	for name, c := range map[string]struct {
@@ -197,30 +201,31 @@ func TestAdmissionRequiresFreshProofOfOwnIdentity(t *testing.T) {
 }
 
 func TestAdmissionDisconnectsPeerWithoutProof(t *testing.T) {
-	w := newCluster(t, 2)
-	n := w.start(t, 0, func(c *p2p.Config) { c.Limits.Handshake = 200 * time.Millisecond })
-	a := newAttacker(t)
-	a.connect(n)
-	for _, name := range []string{"consensus", "bulk"} {
-		s, err := a.open(n, name)
-		if errors.Is(err, network.ErrReset) {
-			continue
-		} else if err != nil {
-			t.Fatal(err)
+	simulateCluster(t, 2, func(t *testing.T, w *cluster) {
+		n := w.start(t, 0, nil)
+		a := w.newAttacker(t)
+		a.connect(n)
+		for _, name := range []string{"consensus", "bulk"} {
+			s, err := a.open(n, name)
+			if errors.Is(err, network.ErrReset) {
+				continue
+			} else if err != nil {
+				t.Fatal(err)
+			}
+			_, err = s.Write([]byte{0, 0, 0, 1, 1})
+			_, rerr := s.Read(make([]byte, 1))
+			if err == nil && rerr == nil {
+				t.Errorf("%s answered a stranger", name)
+			}
 		}
-		_, err = s.Write([]byte{0, 0, 0, 1, 1})
-		_, rerr := s.Read(make([]byte, 1))
-		if err == nil && rerr == nil {
-			t.Errorf("%s answered a stranger", name)
+		eventually(t, "stranger cut", func() bool { return len(a.Network().Peers()) == 0 })
+		if n.cuts(t, p2p.ReasonNoHello) == 0 || n.cuts(t, p2p.ReasonNotMember) == 0 {
+			t.Error("no reason counted")
 		}
-	}
-	eventually(t, "stranger cut", func() bool { return len(a.Network().Peers()) == 0 })
-	if n.cuts(t, p2p.ReasonNoHello) == 0 || n.cuts(t, p2p.ReasonNotMember) == 0 {
-		t.Error("no reason counted")
-	}
-	if len(n.frames) != 0 {
-		t.Error("a stranger's frame was handled")
-	}
+		if len(n.frames) != 0 {
+			t.Error("a stranger's frame was handled")
+		}
+	})
 }
 
 func TestNetworkSurvivesGarbageOnEveryProtocol(t *testing.T) {
@@ -230,7 +235,7 @@ func TestNetworkSurvivesGarbageOnEveryProtocol(t *testing.T) {
 			Validate: func(context.Context, types.Address, []byte) error { return errors.New("no") }}}
 	})
 	random := rand.NewChaCha8([32]byte{1})
-	a := newAttacker(t)
+	a := w.newAttacker(t)
 	for range 30 {
 		for _, name := range []string{"hello", "consensus", "bulk", "gossip"} {
 			a.connect(nodes[0])
@@ -270,8 +275,7 @@ func (a *attacker) garbage(n *replica, id protocol.ID, random *rand.ChaCha8) {
 	}
 }
 
-// stall is how long a peer may pause in the middle of a frame in these tests. It is long enough for an honest peer on a
-// busy machine.
+// stall is how long a peer may pause in the middle of a frame in these tests.
 const stall = 2 * time.Second
 
 // offenses lists ways to misbehave on a stream, each with the expected disconnect reason.
@@ -303,47 +307,45 @@ func sends(b []byte) func(network.Stream) error {
 func TestNetworkDisconnectsAndBansOffenders(t *testing.T) {
 	for name, c := range offenses {
 		t.Run(name, func(t *testing.T) {
-			if c.reason == p2p.ReasonStalled {
-				t.Parallel() // These cases mostly wait.
-			}
-			w := newCluster(t, 3)
-			n := w.startWithLowLimits(t, 0)
-			honest := w.start(t, 2, nil)
-			if err := honest.SetPeers([]p2p.Peer{{Operator: operatorAddress(0), Socket: n.Socket()}}); err != nil {
-				t.Fatal(err)
-			}
-			a := newAttacker(t)
-			a.listen(func(s network.Stream) {
-				if _, err := io.Copy(io.Discard, s); err != nil {
-					return // The node has disconnected the peer.
+			simulateCluster(t, 3, func(t *testing.T, w *cluster) {
+				n := w.startWithLowLimits(t, 0)
+				honest := w.start(t, 2, nil)
+				if err := honest.SetPeers([]p2p.Peer{{Operator: operatorAddress(0), Socket: n.Socket()}}); err != nil {
+					t.Fatal(err)
 				}
-			})
-			a.join(n, w, 1)
-			eventually(t, "honest connected", func() bool { return n.Connected() == 2 && honest.Connected() == 1 })
-			done := make(chan error, 1)
-			s := a.stream(n, "consensus")
-			go func() { done <- c.send(s) }()
-			honest.Broadcast(p2p.ClassConsensus, []byte("vote"))
-			eventually(t, "cut for "+string(c.reason), func() bool { return n.cuts(t, c.reason) == 1 })
-			if err := <-done; err != nil {
-				t.Errorf("send: %v", err)
-			}
-			eventually(t, "vote handled", func() bool { return n.drainFor("vote") })
-			if n.Connected() != 1 {
-				t.Errorf("%d connected, want the honest one", n.Connected())
-			}
-			if c.reason == p2p.ReasonStalled {
-				eventually(t, "admitted again", func() bool { return a.again(n, w, 1) })
-				if n.cuts(t, p2p.ReasonBanned) > 0 {
-					t.Error("a slow peer was banned")
+				a := w.newAttacker(t)
+				a.listen(func(s network.Stream) {
+					if _, err := io.Copy(io.Discard, s); err != nil {
+						return // The node has disconnected the peer.
+					}
+				})
+				a.join(n, w, 1)
+				eventually(t, "honest connected", func() bool { return n.Connected() == 2 && honest.Connected() == 1 })
+				done := make(chan error, 1)
+				s := a.stream(n, "consensus")
+				go func() { done <- c.send(s) }()
+				honest.Broadcast(p2p.ClassConsensus, []byte("vote"))
+				eventually(t, "cut for "+string(c.reason), func() bool { return n.cuts(t, c.reason) == 1 })
+				if err := <-done; err != nil {
+					t.Errorf("send: %v", err)
 				}
-				return
-			}
-			eventually(t, "ban counted", func() bool {
-				if a.again(n, w, 1) {
-					t.Fatal("admitted again at once")
+				eventually(t, "vote handled", func() bool { return n.drainFor("vote") })
+				if n.Connected() != 1 {
+					t.Errorf("%d connected, want the honest one", n.Connected())
 				}
-				return n.cuts(t, p2p.ReasonBanned) > 0
+				if c.reason == p2p.ReasonStalled {
+					eventually(t, "admitted again", func() bool { return a.again(n, w, 1) })
+					if n.cuts(t, p2p.ReasonBanned) > 0 {
+						t.Error("a slow peer was banned")
+					}
+					return
+				}
+				eventually(t, "ban counted", func() bool {
+					if a.again(n, w, 1) {
+						t.Fatal("admitted again at once")
+					}
+					return n.cuts(t, p2p.ReasonBanned) > 0
+				})
 			})
 		})
 	}
@@ -408,7 +410,7 @@ func TestNetworkDisconnectsSlowReaderWithoutBlocking(t *testing.T) {
 	if err := honest.SetPeers([]p2p.Peer{{Operator: operatorAddress(0), Socket: n.Socket()}}); err != nil {
 		t.Fatal(err)
 	}
-	a := newAttacker(t)
+	a := w.newAttacker(t)
 	hold := make(chan struct{})
 	t.Cleanup(func() { close(hold) })
 	a.listen(func(network.Stream) { <-hold }) // Accept the streams, but never read.

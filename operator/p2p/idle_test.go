@@ -46,7 +46,7 @@ func serveEcho(_ context.Context, _ p2p.Caller, request []byte) ([]byte, error) 
 func TestRequestReusesStreamOnlyIfOffered(t *testing.T) {
 	for offer, want := range map[string]int32{"": 3, "\x01": 1} {
 		w := newCluster(t, 2)
-		a, peer := w.start(t, 0, nil), newAttacker(t)
+		a, peer := w.start(t, 0, nil), w.newAttacker(t)
 		var streams atomic.Int32
 		peer.SetStreamHandler(p2p.ProtocolID(domain, "request/echo"), func(s network.Stream) {
 			defer s.Close()
@@ -77,7 +77,7 @@ func TestRequestReusesStreamOnlyIfOffered(t *testing.T) {
 
 func TestIdleStreamsAreBounded(t *testing.T) {
 	w := newCluster(t, 3)
-	b, peer := w.serving(t, echoProtocol, serveEcho), newAttacker(t)
+	b, peer := w.serving(t, echoProtocol, serveEcho), w.newAttacker(t)
 	peer.listen(func(network.Stream) {})
 	peer.join(b, w, 2)
 	offers := func(s network.Stream) bool {

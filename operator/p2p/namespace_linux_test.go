@@ -1,6 +1,8 @@
 package p2p_test
 
 import (
+	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"strings"
@@ -88,7 +90,18 @@ func TestNetworkKeepsDialingIPv6AfterFailures(t *testing.T) {
 		c.Limits.Backoff, c.Limits.BackoffTo = time.Millisecond, time.Millisecond
 	})
 	b := w.start(t, 1, func(c *p2p.Config) { c.Listen = []string{"[" + host + "]:0"} })
-	gone := p2p.Peer{Operator: operatorAddress(2), Socket: "/ip6/" + host + "/tcp/1/p2p/" + b.ID()}
+	broken, err := net.Listen("tcp", "["+host+"]:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer broken.Close()
+	go func() {
+		for c, err := broken.Accept(); err == nil; c, err = broken.Accept() {
+			c.Close()
+		}
+	}()
+	gone := p2p.Peer{Operator: operatorAddress(2),
+		Socket: fmt.Sprintf("/ip6/%s/tcp/%d/p2p/%s", host, broken.Addr().(*net.TCPAddr).Port, b.ID())}
 	if err := a.SetPeers([]p2p.Peer{gone}); err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -37,6 +38,7 @@ func (s signer) Sign(m types.Statement) (types.Signature, error) {
 type cluster struct {
 	keys  []*bls.SecretKey
 	table *committee.Committee
+	links *simnet.Network // If it is nil, the operators use real sockets.
 }
 
 func operatorAddress(i int) types.Address { return types.Address{0xE5, byte(i + 1)} }
@@ -87,6 +89,16 @@ func identity(t testing.TB) crypto.PrivKey {
 	return key
 }
 
+// simulateCluster calls test in virtual time, with a cluster on simulated links. Tests with short timeouts use it.
+func simulateCluster(t *testing.T, n int, test func(t *testing.T, w *cluster)) {
+	t.Helper()
+	simulate(t, func(t *testing.T, s *simulated) {
+		w := newCluster(t, n)
+		w.links = s.links
+		test(t, w)
+	})
+}
+
 // config returns the configuration of operator i, after applying change.
 func (cl *cluster) config(t testing.TB, i int, change func(*p2p.Config)) (p2p.Config, *replica) {
 	t.Helper()
@@ -108,6 +120,10 @@ func (cl *cluster) config(t testing.TB, i int, change func(*p2p.Config)) (p2p.Co
 		},
 		Limits: p2p.Limits{Backoff: 20 * time.Millisecond, BackoffTo: 200 * time.Millisecond,
 			Handshake: 5 * time.Second, Ban: time.Hour},
+	}
+	if cl.links != nil {
+		host := cl.links.AddHost(1000)
+		cfg.Listen, cfg.Simulation = []string{host.Addr().String() + ":9470"}, host
 	}
 	if change != nil {
 		change(&cfg)

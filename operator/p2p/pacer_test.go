@@ -100,7 +100,7 @@ func TestUplinkEstimateFollowsTheLink(t *testing.T) {
 			f.run(1.5*mbit, 14*time.Second)
 			arrived, wait := f.run(1.5*mbit, 6*time.Second)
 			estimate := float64(s.nodes[0].Uplink()) * 8 / 1e6
-			if arrived < 0.75*mbit || wait > 500*time.Millisecond || estimate < 0.6*mbit || estimate > 1.6*mbit {
+			if arrived < 0.75*mbit || wait > 250*time.Millisecond || estimate < 0.6*mbit || estimate > 1.6*mbit {
 				t.Errorf("the node does not use its uplink of %v Mbit/s well", mbit)
 			}
 		}

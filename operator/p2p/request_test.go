@@ -183,7 +183,7 @@ func TestRequestSlotsDisplaceSlowPeer(t *testing.T) {
 	a := w.start(t, 0, nil)
 	introduce(t, a, b)
 	eventually(t, "connected", func() bool { return a.Connected() == 1 })
-	slow := newAttacker(t)
+	slow := w.newAttacker(t)
 	slow.listen(func(network.Stream) {})
 	slow.join(b, w, 2)
 	// The probe can hold a slot just when an open request arrives, so every attempt opens one more.

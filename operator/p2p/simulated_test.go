@@ -169,6 +169,9 @@ func TestNetworkSendsUnderOneRequestPerSecondForAnOfflinePeer(t *testing.T) {
 
 // All peers connect at once, and then exchange frames of every class with the node.
 func TestNetworkAcceptsALargeCommittee(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	peers := int(testsize.Of(t, "P2P_PEERS", 1500, 100))
 	simulate(t, func(t *testing.T, s *simulated) {
 		hub := s.add(1000, nil)

@@ -33,36 +33,37 @@ func TestNetworkServesOnlyPublicRequestsToNonMembers(t *testing.T) {
 	closed := open
 	closed.Name, closed.Public = "closed", false
 	for _, public := range []bool{true, false} {
-		w := newCluster(t, 1)
-		cfg, n := w.config(t, 0, func(c *p2p.Config) { c.Public, c.Limits.Handshake = public, 300*time.Millisecond })
-		network, err := p2p.New(cfg)
-		if err != nil {
-			t.Fatal(err)
-		}
-		n.Network = network
-		for _, p := range []p2p.Protocol{open, closed} {
-			n.Handle(p, func(_ context.Context, from p2p.Caller, _ []byte) ([]byte, error) {
-				if from.Operator != (types.Address{}) {
-					return nil, errors.New("a stranger has an address")
-				}
-				return []byte("hello"), nil
-			})
-		}
-		n.run(t)
-		a := newAttacker(t)
-		a.connect(n)
-		if got := a.roundTrip(n, "open"); (got == "\x00\x00\x00\x00\x05hello") != public {
-			t.Errorf("public %v: open answered %q", public, got)
-		}
-		if got := a.roundTrip(n, "closed"); !strings.HasSuffix(got, string(p2p.ReasonNotPublic)) {
-			t.Errorf("public %v: closed answered %q", public, got)
-		}
-		if got := a.raw(n, "open", binary.BigEndian.AppendUint32(nil, 11)); strings.HasPrefix(got, "\x00") {
-			t.Errorf("public %v: an oversized request was answered with %q", public, got)
-		}
-		if !public {
-			eventually(t, "stranger cut", func() bool { return len(a.Network().Peers()) == 0 })
-		}
+		simulateCluster(t, 1, func(t *testing.T, w *cluster) {
+			cfg, n := w.config(t, 0, func(c *p2p.Config) { c.Public = public })
+			network, err := p2p.New(cfg)
+			if err != nil {
+				t.Fatal(err)
+			}
+			n.Network = network
+			for _, p := range []p2p.Protocol{open, closed} {
+				n.Handle(p, func(_ context.Context, from p2p.Caller, _ []byte) ([]byte, error) {
+					if from.Operator != (types.Address{}) {
+						return nil, errors.New("a stranger has an address")
+					}
+					return []byte("hello"), nil
+				})
+			}
+			n.run(t)
+			a := w.newAttacker(t)
+			a.connect(n)
+			if got := a.roundTrip(n, "open"); (got == "\x00\x00\x00\x00\x05hello") != public {
+				t.Errorf("public %v: open answered %q", public, got)
+			}
+			if got := a.roundTrip(n, "closed"); !strings.HasSuffix(got, string(p2p.ReasonNotPublic)) {
+				t.Errorf("public %v: closed answered %q", public, got)
+			}
+			if got := a.raw(n, "open", binary.BigEndian.AppendUint32(nil, 11)); strings.HasPrefix(got, "\x00") {
+				t.Errorf("public %v: an oversized request was answered with %q", public, got)
+			}
+			if !public {
+				eventually(t, "stranger cut", func() bool { return len(a.Network().Peers()) == 0 })
+			}
+		})
 	}
 }
 

@@ -33,13 +33,13 @@ func TestVisitorReportsReachabilityAndClockOffset(t *testing.T) {
 		}
 		return seen
 	}
-	listens := v.Listens()[0]
+	listens, began := v.Listens()[0], time.Now()
 	if seen := visit(a, 0, listens); seen.Answers != v.ID() || seen.Closed || seen.Up <= 0 || seen.Down <= 0 ||
-		seen.Ahead.Abs() > 5*time.Second {
+		seen.Ahead.Abs() > time.Second+time.Since(began) {
 		t.Errorf("%+v", seen)
 	}
 	if seen := visit(late, 1, port(free)); seen.Answers != "" || !seen.Closed ||
-		(seen.Ahead-time.Hour).Abs() > 5*time.Second {
+		(seen.Ahead-time.Hour).Abs() > time.Second+time.Since(began) {
 		t.Errorf("%+v", seen)
 	}
 	if seen := visit(a, 0, "[::1]"+port(free)); seen.Answers != "" || seen.Closed {
