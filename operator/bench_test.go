@@ -31,8 +31,7 @@ func BenchmarkViews(b *testing.B) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	for _, n := range []int{4, 7, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
-			w := newCluster(b, n, saturated)
-			w.followLatest()
+			w := newLoopbackCluster(b, n, saturated)
 			w.passEpochs()
 			w.quiet = true
 			w.runAll()
@@ -48,8 +47,7 @@ func BenchmarkViews(b *testing.B) {
 func BenchmarkThroughput(b *testing.B) {
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
-			w := newCluster(b, n, saturated)
-			w.followLatest()
+			w := newLoopbackCluster(b, n, saturated)
 			w.passEpochs()
 			w.quiet = true
 			w.runAll()
@@ -67,7 +65,7 @@ func BenchmarkPayload(b *testing.B) {
 	const size, tx = 5_000_000, 248_000
 	for _, n := range []int{4, 10} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
-			w := newCluster(b, n, func(c *Config) {
+			w := newLoopbackCluster(b, n, func(c *Config) {
 				saturated(c)
 				c.Payload.MaxBytes = size
 			})

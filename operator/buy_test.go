@@ -2,7 +2,6 @@ package operator
 
 import (
 	"context"
-	"net"
 	"testing"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/builders"
 )
 
@@ -54,58 +54,57 @@ func (cl *cluster) Committee(e types.Epoch) (*committee.Committee, bool) {
 // builder's fee, and every voter checks the builder's offer. Transactions submitted to operators are ordered
 // independently.
 func TestLeaderProposesBuilderPayload(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	url := "http://" + listener.Addr().String()
-	w := newCluster(t, 4, func(c *Config) {
-		fastViews(c)
-		c.Builders.URLs, c.Builders.Patience = []string{url}, c.Consensus.ViewTimeout/8
-	})
-	w.escrow = builderAccount{}
-	b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: w.start.Domain, Tables: w,
-		Account: builderAccount{}, Price: builders.Price{BaseGwei: 77},
-		MaxBytes: 1 << 20, Pool: mempool.DefaultLimits(), Bundles: 8, Now: time.Now})
-	swap := &market.Bundle{Transactions: []payload.Transaction{{Namespace: 1, Data: []byte("sell here")},
-		{Namespace: 2, Data: []byte("buy there")}}}
-	if _, err := b.AddBundle(swap); err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	served := make(chan error, 1)
-	go func() { served <- builders.NewServer(b, listener, zerolog.Nop()).Run(ctx) }()
-	defer func() {
-		cancel()
-		if err := <-served; err != nil {
-			t.Error(err)
+	testsize.Slow(t)
+	t.Parallel()
+	const url = "http://" + serverAddress
+	configure := func(c *Config) { c.Builders.URLs = []string{url} }
+	runCluster(t, 4, configure, func(t *testing.T, w *cluster) {
+		listener := w.listenForNodes()
+		w.escrow = builderAccount{}
+		b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: w.start.Domain, Tables: w,
+			Account: builderAccount{}, Price: builders.Price{BaseGwei: 77},
+			MaxBytes: 1 << 20, Pool: mempool.DefaultLimits(), Bundles: 8, Now: time.Now})
+		swap := &market.Bundle{Transactions: []payload.Transaction{{Namespace: 1, Data: []byte("sell here")},
+			{Namespace: 2, Data: []byte("buy there")}}}
+		if _, err := b.AddBundle(swap); err != nil {
+			t.Fatal(err)
 		}
-	}()
-	w.runAll()
-	node, onIndexed := w.nodes[0], make(chan struct{})
-	go func() { // A bundle that a leader bought but could not propose is offered again.
-		defer close(onIndexed)
-		for h := types.Height(1); node.progress.AwaitIndexed(ctx, h) == nil; h++ {
-			if block, err := node.disk.BlockAt(h); err == nil {
-				b.NoteDecided(&block.Words)
+		ctx, cancel := context.WithCancel(t.Context())
+		served := make(chan error, 1)
+		go func() { served <- builders.NewServer(b, listener, zerolog.Nop()).Run(ctx) }()
+		defer func() {
+			cancel()
+			if err := <-served; err != nil {
+				t.Error(err)
 			}
-		}
-	}()
+		}()
+		w.runAll()
+		node, onIndexed := w.nodes[0], make(chan struct{})
+		go func() { // A bundle that a leader bought but could not propose is offered again.
+			defer close(onIndexed)
+			for h := types.Height(1); node.progress.AwaitIndexed(ctx, h) == nil; h++ {
+				if block, err := node.disk.BlockAt(h); err == nil {
+					b.NoteDecided(&block.Words)
+				}
+			}
+		}()
 
-	defer func() {
-		cancel()
-		<-onIndexed
-	}()
-	at := w.awaitTransaction(0, swap.Transactions[0].Hash())
-	block, txs := w.block(1, at)
-	if len(txs) != 2 || txs[0] != swap.Transactions[0].Hash() || txs[1] != swap.Transactions[1].Hash() {
-		t.Fatalf("block %d has %d transactions", at, len(txs))
-	}
-	if block.Header.FeeGwei != 77 || block.Header.FeeAccount != (builderAccount{}).Address() || block.Builder == nil {
-		t.Fatalf("fee %d of %s, signature %v", block.Header.FeeGwei, block.Header.FeeAccount, block.Builder)
-	}
-	own, _ := w.block(2, w.awaitTransaction(2, w.submit(2, 3, "without a builder")))
-	if own.Header.FeeGwei != 0 || own.Builder != nil {
-		t.Fatalf("an own payload names a fee of %d", own.Header.FeeGwei)
-	}
+		defer func() {
+			cancel()
+			<-onIndexed
+		}()
+		at := w.awaitTransaction(0, swap.Transactions[0].Hash())
+		block, txs := w.block(1, at)
+		if len(txs) != 2 || txs[0] != swap.Transactions[0].Hash() || txs[1] != swap.Transactions[1].Hash() {
+			t.Fatalf("block %d has %d transactions", at, len(txs))
+		}
+		if block.Header.FeeGwei != 77 || block.Header.FeeAccount != (builderAccount{}).Address() ||
+			block.Builder == nil {
+			t.Fatalf("fee %d of %s, signature %v", block.Header.FeeGwei, block.Header.FeeAccount, block.Builder)
+		}
+		own, _ := w.block(2, w.awaitTransaction(2, w.submit(2, 3, "without a builder")))
+		if own.Header.FeeGwei != 0 || own.Builder != nil {
+			t.Fatalf("an own payload names a fee of %d", own.Header.FeeGwei)
+		}
+	})
 }

@@ -81,29 +81,28 @@ func (cl *cluster) syncCost() (requests, bytes float64) {
 
 // Both chains are older than the retention period, whose blocks an operator always fetches.
 func TestOperatorSyncCostDoesNotGrowWithTheChain(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 3, func(c *Config) {
-		c.Consensus.ViewTimeout, c.Consensus.MinBlockInterval = time.Second, 0
+	configure := func(c *Config) {
 		if c.Name == "node2" {
 			c.Storage.Retention = 1
 		}
-	})
-	w.members[2].Weight = 1
-	l1 := w.withCheckpoints(2)
-	short, long := types.Epoch(4), testsize.Choose[types.Epoch](40, 8)
-	w.run(0)
-	w.haltIn(short)
-	l1.post(t, w.nodes[0], w.start.Params.First(short-1)+8)
-	requests, bytes := w.syncCost()
-	w.haltIn(long)
-	l1.post(t, w.nodes[0], w.start.Params.First(long-1)+8)
-	for range 5 { // On a loaded machine, a node repeats requests that take too long.
+	}
+	runCluster(t, 3, configure, func(t *testing.T, w *cluster) {
+		w.members[2].Weight = 1
+		l1 := w.withCheckpoints(2)
+		short, long := types.Epoch(4), testsize.Choose[types.Epoch](40, 8)
+		w.run(0)
+		w.haltIn(short)
+		l1.post(t, w.nodes[0], w.start.Params.First(short-1)+8)
+		requests, bytes := w.syncCost()
+		w.haltIn(long)
+		l1.post(t, w.nodes[0], w.start.Params.First(long-1)+8)
 		longRequests, longBytes := w.syncCost()
 		t.Logf("%d epochs: %.0f requests, %.0f bytes; %d epochs: %.0f requests, %.0f bytes", short, requests, bytes,
 			long, longRequests, longBytes)
-		if bytes > 0 && longRequests <= 1.5*requests && longBytes <= 1.5*bytes {
-			return
+		if bytes == 0 || longRequests > 1.5*requests || longBytes > 1.5*bytes {
+			t.Error("the longer chain costs more than 1.5 times as much")
 		}
-	}
-	t.Error("the longer chain costs more than 1.5 times as much")
+	})
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
@@ -57,18 +58,11 @@ func (c *checkpointL1) LatestAnchor(context.Context) (*registry.Anchor, error) {
 // withCheckpoints gives the cluster short epochs, a different stake table in each of them, and a light client. The
 // first n operators are in the genesis table.
 func (cl *cluster) withCheckpoints(n int) *checkpointL1 {
-	p := types.DefaultParams()
-	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
-	cl.setGenesis(p, n)
+	cl.setGenesis(shortEpochs(), n)
 	l1 := &checkpointL1{changingL1: newChangingL1(cl, cl.members)}
 	l1.drifts = true
 	l1.anchor.Store(&registry.Anchor{Finality: registry.Finality{Block: cl.start.Genesis.Hash()}})
 	cl.l1 = l1
-	cl.t.Cleanup(func() {
-		for i := range cl.nodes {
-			cl.stop(i)
-		}
-	})
 	return l1
 }
 
@@ -131,48 +125,46 @@ func (cl *cluster) checkSameState(i int) {
 // Operator 4 is offline at first, so that the chain suspends it, and then starts from a checkpoint with a new key.
 // Operator 3 later loses its store, and starts from a checkpoint with a key that has signed.
 func TestOperatorStartsFromCheckpoint(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 5, func(c *Config) {
-		fastViews(c)
+	configure := func(c *Config) {
 		if c.Name == "node3" {
 			c.Storage.Retention, c.Storage.PruneBlocks = 1, true
 		}
+	}
+	runCluster(t, 5, configure, func(t *testing.T, w *cluster) {
+		l1 := w.withCheckpoints(5)
+		for i := range 4 {
+			w.run(i)
+		}
+		old := payload.Transaction{Namespace: 7, Data: []byte("before the checkpoint")}
+		at := w.awaitTransaction(0, w.submit(0, old.Namespace, string(old.Data)))
+		w.driveTo(0, w.start.Params.First(3)+2)
+		l1.post(t, w.nodes[0], w.start.Params.First(3)+2)
+		if leaders := scheduleOf(t, w.nodes[0], 3).Leaders; leaders == nil || len(leaders.Suspended) == 0 {
+			t.Fatal("the test needs a suspended leader at the checkpoint")
+		}
+		w.checkFalseHistoryIsRejected(l1, 4)
+		l1.stale.Store(true)
+		w.run(4)
+		if got := l1.prunedReads.Load(); got != 1 {
+			t.Errorf("the pruned L1 block was read %d times, want once", got)
+		}
+		if got := w.nodes[4].tip.Height; got != w.start.Params.First(3) {
+			t.Fatalf("the new operator started at height %d", got)
+		}
+		w.checkSameState(4)
+		var refusal *mempool.Refusal
+		if err := w.nodes[4].pool.Add(old, old.Hash()); !errors.As(err, &refusal) || refusal.Reason != mempool.Decided {
+			t.Errorf("the new operator does not reject the transaction of height %d as a duplicate: %v", at, err)
+		}
+		w.checkRestartAfterLostStore(l1, 3)
+		w.stop(1) // From now on, every decision needs both operators that started from a checkpoint.
+		w.awaitTransaction(4, w.submit(4, 7, "with their votes"))
+		if cases := w.nodes[0].evidence.Cases(); len(cases) > 0 {
+			t.Errorf("an operator signed conflicting messages: %+v", cases)
+		}
 	})
-	w.start.Protocol = types.ProtocolLatest
-	l1 := w.withCheckpoints(5)
-	for e, table := range w.start.Tables {
-		w.start.Tables[e] = table.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: types.ProtocolLatest})
-	}
-	for i := range 4 {
-		w.run(i)
-	}
-	old := payload.Transaction{Namespace: 7, Data: []byte("before the checkpoint")}
-	at := w.awaitTransaction(0, w.submit(0, old.Namespace, string(old.Data)))
-	w.driveTo(0, w.start.Params.First(3)+2)
-	l1.post(t, w.nodes[0], w.start.Params.First(3)+2)
-	if leaders := scheduleOf(t, w.nodes[0], 3).Leaders; leaders == nil || len(leaders.Suspended) == 0 {
-		t.Fatal("the test needs a suspended leader at the checkpoint")
-	}
-	w.checkFalseHistoryIsRejected(l1, 4)
-	l1.stale.Store(true)
-	w.run(4)
-	if got := l1.prunedReads.Load(); got != 1 {
-		t.Errorf("the pruned L1 block was read %d times, want once", got)
-	}
-	if got := w.nodes[4].tip.Height; got != w.start.Params.First(3) {
-		t.Fatalf("the new operator started at height %d", got)
-	}
-	w.checkSameState(4)
-	var refusal *mempool.Refusal
-	if err := w.nodes[4].pool.Add(old, old.Hash()); !errors.As(err, &refusal) || refusal.Reason != mempool.Decided {
-		t.Errorf("the new operator does not reject the transaction of height %d as a duplicate: %v", at, err)
-	}
-	w.checkRestartAfterLostStore(l1, 3)
-	w.stop(1) // From now on, every decision needs both operators that started from a checkpoint.
-	w.awaitTransaction(4, w.submit(4, 7, "with their votes"))
-	if cases := w.nodes[0].evidence.Cases(); len(cases) > 0 {
-		t.Errorf("an operator signed conflicting messages: %+v", cases)
-	}
 }
 
 // checkRestartAfterLostStore restarts node i, which prunes blocks, first with its store and then without it. It waits
@@ -209,7 +201,7 @@ func (cl *cluster) checkFalseHistoryIsRejected(l1 *checkpointL1, i int) {
 	anchor.Block[0]++
 	other.anchor.Store(&anchor)
 	cfg := DefaultConfig()
-	cfg.DataDir, cfg.P2P.Listen, cfg.API.Listen = cl.t.TempDir(), []string{cl.start.Sockets[i]}, "127.0.0.1:0"
+	cfg.DataDir = cl.t.TempDir()
 	key, err := vault.Observe(filepath.Join(cfg.DataDir, "vault"), cl.keys[i], cl.start.Domain)
 	if err != nil {
 		cl.t.Fatal(err)
@@ -226,6 +218,7 @@ func (cl *cluster) checkFalseHistoryIsRejected(l1 *checkpointL1, i int) {
 	}))
 	deps := Dependencies{Start: cl.start, L1: other, Members: slices.Clone(cl.members), Keeper: key, Now: time.Now,
 		Log: log}
+	cl.attach(cl.hosts[i], &cfg, &deps)
 	if n, err := Open(ctx, cfg, deps); n != nil || !rejected.Load() {
 		cl.t.Fatalf("the node did not reject its peers' chain: %v", err)
 	}

@@ -13,8 +13,7 @@ func TestLoadConfigAcceptsSampleFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := DefaultConfig()
-	want.Storage.SharesOnly = true // New configurations enable it, and files without the key keep whole payloads.
+	want := newOperatorConfig()
 	if cfg.P2P.Listen[0] != want.P2P.Listen[0] || !reflect.DeepEqual(cfg.API, want.API) ||
 		cfg.Consensus != want.Consensus || cfg.Payload != want.Payload || cfg.Storage != want.Storage {
 		t.Errorf("the file's numbers are not the defaults: %+v", cfg)

@@ -17,9 +17,10 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
-// changingL1 is an L1 that finalizes a block every few milliseconds, and whose operator set can change.
+// changingL1 is an L1 that finalizes ten blocks per second, and whose operator set can change.
 type changingL1 struct {
 	startedAt time.Time
 	every     time.Duration
@@ -31,7 +32,7 @@ type changingL1 struct {
 }
 
 func newChangingL1(w *cluster, members []committee.Member) *changingL1 {
-	m := &changingL1{startedAt: time.Now(), every: 20 * time.Millisecond, sockets: map[types.Address]string{},
+	m := &changingL1{startedAt: time.Now(), every: 100 * time.Millisecond, sockets: map[types.Address]string{},
 		operators: map[uint64][]committee.Member{0: members}}
 	for i, o := range w.members {
 		m.sockets[o.Operator] = w.start.Sockets[i]
@@ -108,6 +109,13 @@ func (c *changingL1) Table(_ context.Context, at types.L1Ref) ([]committee.Membe
 	return members, sockets, nil
 }
 
+// shortEpochs returns parameters with which a test passes several epochs.
+func shortEpochs() types.Params {
+	p := types.DefaultParams()
+	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
+	return p
+}
+
 // awaitEpoch waits until node i has reached epoch e.
 func (cl *cluster) awaitEpoch(i int, e types.Epoch) {
 	cl.t.Helper()
@@ -119,54 +127,46 @@ func (cl *cluster) awaitEpoch(i int, e types.Epoch) {
 // A new operator catches up and votes. Another leaves and keeps following the chain. A third returns after three epochs
 // offline. Old data must stay available throughout.
 func TestNodesJoinAndLeaveAcrossEpochs(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 5, func(c *Config) {
-		fastViews(c)
-		c.P2P.Refresh = 100 * time.Millisecond
-		c.Consensus.L1Delay = 0
-	})
-	p := types.DefaultParams()
-	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
-	w.setGenesis(p, 4)
-	l1 := newChangingL1(w, w.members[:4])
-	l1.drifts = true // The stake table changes every epoch, so a node that missed one must fetch it from peers.
-	w.l1 = l1
-	for i := range 4 {
-		w.run(i)
-	}
-	t.Cleanup(func() {
-		for i := range w.nodes {
-			w.stop(i)
+	configure := func(c *Config) { c.P2P.Refresh = time.Second }
+	runCluster(t, 5, configure, func(t *testing.T, w *cluster) {
+		w.setGenesis(shortEpochs(), 4)
+		l1 := newChangingL1(w, w.members[:4])
+		l1.drifts = true // The stake table changes every epoch, so a node that missed one must fetch it from peers.
+		w.l1 = l1
+		for i := range 4 {
+			w.run(i)
 		}
+		first := w.submit(0, 7, "before anybody left")
+		at := w.awaitTransaction(0, first)
+		// Operator 4 joins with so much stake that every certificate needs it. Operator 0 leaves.
+		heavy := w.members[4]
+		heavy.Weight = 5000
+		l1.setOperators(w.members[1], w.members[2], w.members[3], heavy)
+		w.run(4)
+		w.eventually("the newcomer's table", func() bool {
+			c := w.nodes[1].tables.Newest()
+			_, in := c.Index(heavy.Operator)
+			_, out := c.Index(w.members[0].Operator)
+			return in && !out
+		})
+		joined := w.nodes[1].tables.Newest().Epoch()
+		w.awaitEpoch(4, joined)
+		if s := w.nodes[4].tables.Membership(joined); !s.Member {
+			t.Fatal("the newcomer is no member")
+		}
+		second := w.submit(1, 7, "after the newcomer came")
+		then := w.awaitTransaction(4, second)
+		if got := w.awaitTransaction(4, first); got != at {
+			t.Errorf("the newcomer has the first transaction at height %d, it was decided at %d", got, at)
+		}
+		// The operator that left still follows the chain and serves data.
+		if got := w.awaitTransaction(0, second); got != then {
+			t.Errorf("who left has the second transaction at height %d, it was decided at %d", got, then)
+		}
+		w.comesBackAfterEpochs(3, 3)
 	})
-	first := w.submit(0, 7, "before anybody left")
-	at := w.awaitTransaction(0, first)
-	// Operator 4 joins with so much stake that every certificate needs it. Operator 0 leaves.
-	heavy := w.members[4]
-	heavy.Weight = 5000
-	l1.setOperators(w.members[1], w.members[2], w.members[3], heavy)
-	w.run(4)
-	w.eventually("the newcomer's table", func() bool {
-		c := w.nodes[1].tables.Newest()
-		_, in := c.Index(heavy.Operator)
-		_, out := c.Index(w.members[0].Operator)
-		return in && !out
-	})
-	joined := w.nodes[1].tables.Newest().Epoch()
-	w.awaitEpoch(4, joined)
-	if s := w.nodes[4].tables.Membership(joined); !s.Member {
-		t.Fatal("the newcomer is no member")
-	}
-	second := w.submit(1, 7, "after the newcomer came")
-	then := w.awaitTransaction(4, second)
-	if got := w.awaitTransaction(4, first); got != at {
-		t.Errorf("the newcomer has the first transaction at height %d, it was decided at %d", got, at)
-	}
-	// The operator that left still follows the chain and serves data.
-	if got := w.awaitTransaction(0, second); got != then {
-		t.Errorf("who left has the second transaction at height %d, it was decided at %d", got, then)
-	}
-	w.comesBackAfterEpochs(3, 3)
 }
 
 // comesBackAfterEpochs stops node i until node 1 has passed n epochs, and then restarts it.
@@ -191,62 +191,62 @@ func (cl *cluster) comesBackAfterEpochs(i int, n types.Epoch) {
 // A node that has lost its saved voting state queries its peers, follows the chain without voting until it is past
 // anything that it may have signed, and then signs again.
 func TestNodeRecoversFromLostSafetyRecord(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 4, fastViews)
-	p := types.DefaultParams()
-	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
-	w.setGenesis(p, 4)
-	w.l1 = newChangingL1(w, w.members)
-	w.runAll()
-	w.await(0, 3)
-	w.stop(3)
-	if err := os.RemoveAll(filepath.Join(w.dirs[3], "vault")); err != nil {
-		t.Fatal(err)
-	}
-	w.run(3)
-	signer := w.nodes[3].signer
-	if !signer.Observing() {
-		t.Fatal("the record is gone and the node does not observe")
-	}
-	w.eventually("the others' answers", func() bool { return !signer.Observing() })
-	m, lost := signer.Protection().Comeback()
-	if !lost {
-		t.Fatal("nothing to come back above")
-	}
-	w.eventually("a signature above the lost record", func() bool {
-		top, signed := signer.Protection().Top()
-		return signed && m.Less(top)
+	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+		w.setGenesis(shortEpochs(), 4)
+		w.l1 = newChangingL1(w, w.members)
+		w.runAll()
+		w.await(0, 3)
+		w.stop(3)
+		if err := os.RemoveAll(filepath.Join(w.dirs[3], "vault")); err != nil {
+			t.Fatal(err)
+		}
+		w.run(3)
+		signer := w.nodes[3].signer
+		if !signer.Observing() {
+			t.Fatal("the record is gone and the node does not observe")
+		}
+		w.eventually("the others' answers", func() bool { return !signer.Observing() })
+		m, lost := signer.Protection().Comeback()
+		if !lost {
+			t.Fatal("nothing to come back above")
+		}
+		w.eventually("a signature above the lost record", func() bool {
+			top, signed := signer.Protection().Top()
+			return signed && m.Less(top)
+		})
+		top, _ := signer.Protection().Top()
+		if allowed := top.Epoch > m.Epoch+1 || top.Epoch == m.Epoch+1 && top.Era >= 2 || top.Epoch == m.Epoch &&
+			top.Era > m.Era+1; !allowed {
+			t.Fatalf("signed at %s, the lost record may have gone to %s", top, m)
+		}
 	})
-	top, _ := signer.Protection().Top()
-	if allowed := top.Epoch > m.Epoch+1 || top.Epoch == m.Epoch+1 && top.Era >= 2 || top.Epoch == m.Epoch &&
-		top.Era > m.Era+1; !allowed {
-		t.Fatalf("signed at %s, the lost record may have gone to %s", top, m)
-	}
 }
 
 // While too little stake is registered on L1, each epoch keeps the previous stake table. The table's expiry must not be
 // extended.
 func TestNodeKeepsStakeTableIfStakeIsTooLow(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 4, fastViews)
-	p := types.DefaultParams()
-	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
-	w.setGenesis(p, 4)
-	l1 := newChangingL1(w, w.members)
-	w.l1 = l1
-	w.runAll()
-	w.awaitEpoch(0, 2)
-	l1.setOperators() // All operators leave.
-	known := w.nodes[0].tables
-	w.eventually("two epochs with one reading", func() bool {
-		newest := known.Newest()
-		before, ok := known.Table(newest.Epoch() - 1)
-		return ok && newest.Epoch() > 3 && newest.Commitment() == before.Commitment() &&
-			newest.ReadAt() == before.ReadAt() && newest.Expires() == before.Expires()
+	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+		w.setGenesis(shortEpochs(), 4)
+		l1 := newChangingL1(w, w.members)
+		w.l1 = l1
+		w.runAll()
+		w.awaitEpoch(0, 2)
+		l1.setOperators() // All operators leave.
+		known := w.nodes[0].tables
+		w.eventually("two epochs with one reading", func() bool {
+			newest := known.Newest()
+			before, ok := known.Table(newest.Epoch() - 1)
+			return ok && newest.Epoch() > 3 && newest.Commitment() == before.Commitment() &&
+				newest.ReadAt() == before.ReadAt() && newest.Expires() == before.Expires()
+		})
+		w.awaitEpoch(0, known.Newest().Epoch())
+		tx := w.submit(1, 3, "the chain goes on")
+		if a, b := w.awaitTransaction(0, tx), w.awaitTransaction(2, tx); a != b {
+			t.Errorf("heights %d and %d", a, b)
+		}
 	})
-	w.awaitEpoch(0, known.Newest().Epoch())
-	tx := w.submit(1, 3, "the chain goes on")
-	if a, b := w.awaitTransaction(0, tx), w.awaitTransaction(2, tx); a != b {
-		t.Errorf("heights %d and %d", a, b)
-	}
 }

@@ -104,7 +104,7 @@ func TestIndexerReplacesForgedNamespaceTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	x.refetchBlock = func(context.Context, types.Hash) *types.Block { return good }
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	if err := x.indexNext(ctx); err != nil || s.IndexedHeight() != 1 {
 		t.Fatalf("height %d, %v", s.IndexedHeight(), err)

@@ -11,9 +11,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/types"
 )
 
 // BenchmarkFullBlocks measures blocks full of 512-byte transactions, which every node batches, decides, stores and
@@ -26,12 +23,11 @@ func BenchmarkFullBlocks(b *testing.B) {
 	for _, c := range []struct{ n, mb int }{{4, 1}, {4, 5}, {16, 1}} {
 		b.Run(fmt.Sprintf("n=%d/MB=%d", c.n, c.mb), func(b *testing.B) {
 			size := c.mb * 1_000_000
-			w := newCluster(b, c.n, func(c *Config) {
+			w := newLoopbackCluster(b, c.n, func(c *Config) {
 				saturated(c)
 				c.Payload.MaxBytes = size
 			})
 			w.start.Params.MaxPayload = uint64(size)
-			w.followLatest()
 			w.passEpochs()
 			w.quiet = true
 			w.runAll()
@@ -40,14 +36,6 @@ func BenchmarkFullBlocks(b *testing.B) {
 			cpu := w.measureCosts(b, probe.sample)
 			b.ReportMetric(cpu/probe.report(), "cpu/least")
 		})
-	}
-}
-
-// followLatest starts the chain with the latest protocol version, like a newly deployed network.
-func (cl *cluster) followLatest() {
-	cl.start.Protocol = types.ProtocolLatest
-	for i, c := range cl.start.Tables {
-		cl.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: types.ProtocolLatest})
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault"
@@ -46,7 +47,7 @@ func (s staticL1) Header(context.Context, types.Hash) (*gethtypes.Header, error)
 	return nil, fmt.Errorf("there is no other block")
 }
 
-// cluster is a committee of running nodes on loopback.
+// cluster is a committee of running nodes. runCluster and newLoopbackCluster create one.
 type cluster struct {
 	t        testing.TB
 	start    Start
@@ -64,8 +65,27 @@ type cluster struct {
 	// signed, if set, is called for each statement that a node signs.
 	signed  func(i int, s types.Statement)
 	members []committee.Member
+
+	links *simnet.Network // Nil if the nodes use real sockets.
+	hosts []*simnet.Host  // The simulated host of each node.
 }
 
+// newLoopbackCluster returns n nodes that have not started yet, and that use real sockets and real time. Only
+// benchmarks and one test use it, because a busy machine changes its timing.
+func newLoopbackCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
+	t.Helper()
+	w := newCluster(t, n, cfg)
+	for range n {
+		socket, err := p2p.Loopback()
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.start.Sockets = append(w.start.Sockets, socket)
+	}
+	return w
+}
+
+// newCluster creates the keys, the data directories and the genesis block of n nodes, which have no sockets yet.
 func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 	t.Helper()
 	w := &cluster{t: t, cfg: cfg, nodes: make([]*Node, n), stops: make([]context.CancelFunc, n),
@@ -80,15 +100,11 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 		w.dirs = append(w.dirs, t.TempDir())
 		members = append(members, committee.Member{Operator: types.Address{0xa0, byte(i)}, Key: key.Public(),
 			Weight: 1000})
-		socket, err := p2p.Loopback()
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.start.Sockets = append(w.start.Sockets, socket)
 	}
 	w.members = members
 	// All clusters have the same keys. A different chain id keeps them apart if a node dials another cluster's port.
 	w.start.Domain = types.Domain{ChainID: 31337 + rand.Uint64N(1<<31), AVS: types.Address{0xe5}}
+	w.start.Protocol = types.ProtocolLatest
 	w.setGenesis(types.DefaultParams(), n)
 	for i := range n {
 		if err := vault.Init(filepath.Join(w.dirs[i], "vault"), w.keys[i], w.start.Domain); err != nil {
@@ -98,7 +114,7 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 	return w
 }
 
-// setGenesis puts the first n operators into the genesis stake table.
+// setGenesis puts the first n operators into the genesis stake table, which runs the protocol in cl.start.
 func (cl *cluster) setGenesis(p types.Params, n int) {
 	cl.t.Helper()
 	cl.start.Params, cl.start.Window, cl.start.Tables = p, 1<<40, nil
@@ -107,7 +123,8 @@ func (cl *cluster) setGenesis(p types.Params, n int) {
 		if err != nil {
 			cl.t.Fatal(err)
 		}
-		cl.start.Tables = append(cl.start.Tables, c)
+		terms := committee.Terms{Expires: c.Expires(), Protocol: cl.start.Protocol}
+		cl.start.Tables = append(cl.start.Tables, c.WithTerms(terms))
 	}
 	cl.start.Genesis = types.Genesis(types.GenesisParams{L1: types.L1Ref{Number: 1, Hash: types.Hash{1}},
 		TimestampMs: 1,
@@ -122,10 +139,10 @@ func (cl *cluster) run(i int) {
 	}
 }
 
-// tryRun starts a node, or returns the error of New.
-func (cl *cluster) tryRun(i int) error {
-	cl.t.Helper()
-	cfg := DefaultConfig()
+// config returns the configuration of node i. TestHarnessesUseTheSampleConfiguration lists how it differs from the
+// sample.
+func (cl *cluster) config(i int) Config {
+	cfg := newOperatorConfig()
 	cfg.Name, cfg.DataDir = fmt.Sprint("node", i), cl.dirs[i]
 	cfg.Key.Vault = filepath.Join(cl.dirs[i], "vault")
 	cfg.P2P.Listen = []string{cl.start.Sockets[i]}
@@ -136,6 +153,13 @@ func (cl *cluster) tryRun(i int) error {
 	if cl.cfg != nil {
 		cl.cfg(&cfg)
 	}
+	return cfg
+}
+
+// tryRun starts a node, or returns the error of New.
+func (cl *cluster) tryRun(i int) error {
+	cl.t.Helper()
+	cfg := cl.config(i)
 	log := zerolog.Nop()
 	if !cl.quiet {
 		log = zerolog.New(zerolog.NewTestWriter(cl.t)).Level(zerolog.WarnLevel)
@@ -160,8 +184,12 @@ func (cl *cluster) tryRun(i int) error {
 	for _, c := range cl.start.Tables {
 		start.Tables = append(start.Tables, ownTable(c))
 	}
-	node, err := Open(cl.t.Context(), cfg, Dependencies{Start: start, L1: l1, Members: cl.members, Keeper: signer,
-		Version: "test", Now: time.Now, Log: log, Empty: cl.empty, Escrow: cl.escrow, TreeFrom: cl.treeFrom})
+	deps := Dependencies{Start: start, L1: l1, Members: cl.members, Keeper: signer, Version: "test", Now: time.Now,
+		Log: log, Empty: cl.empty, Escrow: cl.escrow, TreeFrom: cl.treeFrom}
+	if cl.links != nil {
+		cl.attach(cl.hosts[i], &cfg, &deps)
+	}
+	node, err := Open(cl.t.Context(), cfg, deps)
 	if err != nil {
 		return errors.Join(err, key.Close())
 	}
@@ -192,11 +220,13 @@ func (cl *cluster) runAll() {
 	for i := range cl.nodes {
 		cl.run(i)
 	}
-	cl.t.Cleanup(func() {
-		for i := range cl.nodes {
-			cl.stop(i)
-		}
-	})
+	cl.t.Cleanup(cl.stopAll)
+}
+
+func (cl *cluster) stopAll() {
+	for i := range cl.nodes {
+		cl.stop(i)
+	}
 }
 
 func (cl *cluster) await(i int, h types.Height) {
@@ -233,8 +263,9 @@ func (cl *cluster) awaitTransaction(i int, tx types.Hash) types.Height {
 	}
 }
 
+// This is the only test of whole nodes with real sockets, TLS and real time.
 func TestNodesDecideTransactionOnce(t *testing.T) {
-	w := newCluster(t, 4, nil)
+	w := newLoopbackCluster(t, 4, nil)
 	w.runAll()
 	var txs []types.Hash
 	for k := range 40 {

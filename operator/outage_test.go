@@ -33,7 +33,7 @@ func (l *unreliableL1) Watch(ctx context.Context) <-chan types.L1Ref {
 	out := make(chan types.L1Ref)
 	go func() {
 		defer close(out)
-		for clock.Sleep(ctx, 20*time.Millisecond) == nil {
+		for wait := time.Duration(0); clock.Sleep(ctx, wait) == nil; wait = l.every {
 			if l.offline.Load() {
 				continue
 			}
@@ -94,26 +94,27 @@ func allOutages() (all []outage) {
 // TestChainContinuesAfterEthereumOutage runs four complete nodes. By default it runs a few outages. With
 // L1_OUTAGES=all, it runs all 192.
 func TestChainContinuesAfterEthereumOutage(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	outages := []outage{
 		{types.ProtocolLatest, 10, 20 * time.Minute, false, false},
 		{types.ProtocolSuspension, 9, 20 * time.Minute, false, false},
 		{types.ProtocolSuspension, 11, 2 * time.Hour, true, true},
 		{types.ProtocolLatest, 16, 48 * time.Hour, true, false},
-	}[:testsize.Choose(4, 1)]
+	}
 	if os.Getenv("L1_OUTAGES") == "all" {
 		outages = allOutages()
 	}
 	for _, o := range outages {
 		t.Run(o.String(), func(t *testing.T) {
 			t.Parallel()
-			runOutage(t, o)
+			runCluster(t, 4, nil, o.run)
 		})
 	}
 }
 
-func runOutage(t *testing.T, o outage) {
-	w, l1 := newOutageCluster(t, o)
+func (o outage) run(t *testing.T, w *cluster) {
+	l1 := o.prepare(w)
 	w.runAll()
 	params := &w.start.Params
 	// Nodes save the operator set of the block that is final at their start, and a root that names it needs no L1.
@@ -161,16 +162,12 @@ func runOutage(t *testing.T, o outage) {
 	}
 }
 
-// newOutageCluster returns four nodes, not yet started, whose endpoint goes offline at the outage's height.
-func newOutageCluster(t *testing.T, o outage) (*cluster, *unreliableL1) {
-	w := newCluster(t, 4, fastViews)
+// prepare gives four nodes that have not started an endpoint which goes offline at the outage's height.
+func (o outage) prepare(w *cluster) *unreliableL1 {
 	params := types.DefaultParams()
 	params.EpochBlocks, params.BeaconSteps = types.MinEpochBlocks, 2_000
-	w.setGenesis(params, 4)
 	w.start.Protocol = o.protocol
-	for i, c := range w.start.Tables {
-		w.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: o.protocol})
-	}
+	w.setGenesis(params, 4)
 	l1 := &unreliableL1{changingL1: newChangingL1(w, w.members), archive: o.archive}
 	l1.finalized.Store(100)
 	w.l1, w.quiet = l1, true
@@ -183,7 +180,7 @@ func newOutageCluster(t *testing.T, o outage) (*cluster, *unreliableL1) {
 			l1.offline.Store(true)
 		}
 	}
-	return w, l1
+	return l1
 }
 
 // votedHeights derives the heights of the first epoch's blocks from the votes for them.

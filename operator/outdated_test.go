@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 )
 
@@ -72,11 +73,11 @@ func isOffense(a, b types.Statement) bool {
 	return false
 }
 
-// clusterWithBackup returns a network in which operator 3 was backed up, continued to sign, and was then stopped. The
-// restore function restores the backup.
-func clusterWithBackup(t *testing.T) (w *cluster, p *signingHistory, restore func()) {
+// runWithBackup starts four nodes, backs up operator 3, lets it continue to sign, and stops it. The restore function
+// restores the backup.
+func runWithBackup(t *testing.T, w *cluster) (p *signingHistory, restore func()) {
 	t.Helper()
-	w, p = newCluster(t, 4, fastViews), &signingHistory{t: t}
+	p = &signingHistory{t: t}
 	w.signed = func(i int, s types.Statement) {
 		if i == 3 {
 			p.add(s)
@@ -93,7 +94,7 @@ func clusterWithBackup(t *testing.T) (w *cluster, p *signingHistory, restore fun
 	before := p.count()
 	w.eventually("many more signatures", func() bool { return p.count() > before+60 })
 	w.stop(3)
-	return w, p, func() {
+	return p, func() {
 		t.Helper()
 		if err := errors.Join(os.RemoveAll(w.dirs[3]), os.CopyFS(w.dirs[3], os.DirFS(backup))); err != nil {
 			t.Fatal(err)
@@ -103,36 +104,38 @@ func clusterWithBackup(t *testing.T) (w *cluster, p *signingHistory, restore fun
 
 // The whole data directory is restored from a backup, both while the other nodes run and before they start.
 func TestNodeSignsNothingSlashableAfterRestore(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	for name, alone := range map[string]bool{"beside the others": false, "before the others": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, p, restore := clusterWithBackup(t)
-			if alone {
-				for i := range 3 {
-					w.stop(i)
+			runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+				p, restore := runWithBackup(t, w)
+				if alone {
+					for i := range 3 {
+						w.stop(i)
+					}
 				}
-			}
-			restore()
-			signed := p.count()
-			w.run(3)
-			if alone {
-				for i := range 3 {
-					w.run(i)
+				restore()
+				signed := p.count()
+				w.run(3)
+				if alone {
+					for i := range 3 {
+						w.run(i)
+					}
 				}
-			}
-			signer := w.nodes[3].signer
-			w.eventually("the old record is given up", func() bool {
-				_,
-					back := signer.Protection().Comeback()
-				return back
+				signer := w.nodes[3].signer
+				w.eventually("the old record is given up", func() bool {
+					_, back := signer.Protection().Comeback()
+					return back
+				})
+				tip := w.nodes[0].disk.Tip().Height
+				w.await(0, tip+5)
+				w.await(3, tip+5) // The node still follows the chain.
+				if p.count() != signed {
+					t.Errorf("%d signatures from an old record", p.count()-signed)
+				}
 			})
-			tip := w.nodes[0].disk.Tip().Height
-			w.await(0, tip+5)
-			w.await(3, tip+5) // The node still follows the chain.
-			if p.count() != signed {
-				t.Errorf("%d signatures from an old record", p.count()-signed)
-			}
 		})
 	}
 }
@@ -140,49 +143,51 @@ func TestNodeSignsNothingSlashableAfterRestore(t *testing.T) {
 // All four nodes restart, and then two restart while another is offline. None may mistake its saved voting state for an
 // outdated copy.
 func TestNodesRestartTogetherWithoutRecovery(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 4, fastViews)
-	w.runAll()
-	w.await(0, 5)
-	for i := range 4 {
-		w.stop(i)
-	}
-	for i := range 4 {
-		w.run(i)
-	}
-	tip := w.nodes[0].disk.Tip().Height
-	w.await(0, tip+5)
-	w.stop(1)
-	w.stop(3)
-	w.run(3)
-	tip = w.nodes[0].disk.Tip().Height
-	w.await(3, tip+5)
-	for _, i := range []int{0, 2, 3} {
-		if w.nodes[i].mustObserve() {
-			t.Errorf("node %d observes", i)
+	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+		w.runAll()
+		w.await(0, 5)
+		for i := range 4 {
+			w.stop(i)
 		}
-	}
+		for i := range 4 {
+			w.run(i)
+		}
+		tip := w.nodes[0].disk.Tip().Height
+		w.await(0, tip+5)
+		w.stop(1)
+		w.stop(3)
+		w.run(3)
+		tip = w.nodes[0].disk.Tip().Height
+		w.await(3, tip+5)
+		for _, i := range []int{0, 2, 3} {
+			if w.nodes[i].mustObserve() {
+				t.Errorf("node %d observes", i)
+			}
+		}
+	})
 }
 
 // A copy of a node that starts while the original still signs must be reported as a duplicate instance, not as a
 // restored backup.
 func TestNodeStopsIfDuplicateInstanceSigns(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w, _, restore := clusterWithBackup(t)
-	w.run(3)
-	w.await(3, w.nodes[0].disk.Tip().Height+1)
-	real, stop, done := w.nodes[3], w.stops[3], w.done[3]
-	home := w.dirs[3]
-	w.dirs[3] = t.TempDir()
-	restore()
-	w.cfg = func(c *Config) {
-		fastViews(c)
-		c.P2P.Listen = []string{"127.0.0.1:0"}
-	}
-	w.run(3)
-	var s *doppelganger.Sighting
-	if err := <-w.done[3]; !errors.As(err, &s) {
-		t.Errorf("the twin ended with %v", err)
-	}
-	w.nodes[3], w.stops[3], w.done[3], w.dirs[3] = real, stop, done, home
+	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+		_, restore := runWithBackup(t, w)
+		w.run(3)
+		w.await(3, w.nodes[0].disk.Tip().Height+1)
+		real, stop, done := w.nodes[3], w.stops[3], w.done[3]
+		home := w.dirs[3]
+		w.dirs[3] = t.TempDir()
+		restore()
+		w.hosts[3] = w.addHost()
+		w.run(3)
+		var s *doppelganger.Sighting
+		if err := <-w.done[3]; !errors.As(err, &s) {
+			t.Errorf("the twin ended with %v", err)
+		}
+		w.nodes[3], w.stops[3], w.done[3], w.dirs[3] = real, stop, done, home
+	})
 }

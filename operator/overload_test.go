@@ -23,12 +23,11 @@ func BenchmarkOverload(b *testing.B) {
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			const size = 1_000_000
-			w := newCluster(b, n, func(c *Config) {
+			w := newLoopbackCluster(b, n, func(c *Config) {
 				saturated(c)
 				c.Payload.MaxBytes = size
 			})
 			w.start.Params.MaxPayload = size
-			w.followLatest()
 			w.passEpochs()
 			w.quiet = true
 			w.runAll()

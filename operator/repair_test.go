@@ -5,17 +5,19 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -72,8 +74,8 @@ func (cl *cluster) writeSegment() {
 	}
 }
 
-// ensureBlobFile makes the victim write a blob file if it has none. On a slow machine, every payload can consist of
-// transaction batches, and is then stored as links instead.
+// ensureBlobFile makes the victim write a blob file if it has none. Every payload can consist of transaction batches,
+// and is then stored as links instead.
 func (cl *cluster) ensureBlobFile() {
 	if files, _ := fs.Glob(os.DirFS(cl.dirs[victim]), "store/*.blob"); len(files) > 0 {
 		return
@@ -114,40 +116,65 @@ func (cl *cluster) fillStore() (responses []storedResponse) {
 // After any single file of its store is deleted, truncated or corrupted, an operator either serves only correct
 // responses and repairs itself, or names the directory to remove.
 func TestOperatorRepairsOrReportsEveryDamagedFile(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 4, func(c *Config) {
-		fastViews(c)
-		c.Consensus.MinBlockInterval = 100 * time.Millisecond
+	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+		w.quiet = true
+		responses, dir := w.fillStore(), filepath.Join(w.dirs[victim], "store")
+		w.stop(1) // without a quorum the chain stops growing, and node 0 only serves data
+		w.stop(2)
+		original := t.TempDir()
+		files := copyStore(t, original, dir)
+		for _, ext := range []string{".sst", ".blob", ".log", ".txs", ".bulk", ".linked"} {
+			if !slices.ContainsFunc(files, func(file string) bool { return filepath.Ext(file) == ext }) {
+				t.Fatalf("the store has no %s file: %v", ext, files)
+			}
+		}
+		// Virtual time does not allow the subtests of damagetest.Each.
+		for _, file := range files {
+			for _, kind := range slices.Sorted(maps.Keys(damagetest.Kinds)) {
+				t.Log(kind, file)
+				copyStore(t, dir, original)
+				if err := damagetest.Kinds[kind](filepath.Join(dir, file)); err != nil {
+					t.Fatal(err)
+				}
+				w.checkDamage(responses, dir, filepath.Ext(file))
+			}
+		}
+		if err := os.RemoveAll(dir); err != nil { // removing the directory, as the error advises, must fix the node
+			t.Fatal(err)
+		}
+		w.run(victim)
+		if reported, err := w.checkResponses(responses, dir, false); reported || err != nil {
+			t.Errorf("after removing the store: reported %t, %v", reported, err)
+		}
 	})
-	w.quiet = true
-	w.followLatest()
-	responses, dir := w.fillStore(), filepath.Join(w.dirs[victim], "store")
-	w.stop(1) // without a quorum the chain stops growing, and node 0 only serves data
-	w.stop(2)
-	damagetest.Each(t, dir, []string{".sst", ".blob", ".log", ".txs"}, func(sub *testing.T, file string) {
-		w.t = sub
-		defer func() { w.t = t }()
-		err, ext := w.tryRun(victim), filepath.Ext(file)
-		reported := false
-		if err == nil {
-			reported, err = w.checkResponses(responses, dir, ext == ".bulk" || ext == ".linked")
-		}
-		var damage *store.DamageError
-		if err != nil && (!errors.As(err, &damage) || !strings.Contains(damage.Remedy(), dir)) {
-			sub.Fatalf("the error does not name the directory to remove: %v", err)
-		}
-		if (reported || err != nil) && (ext == ".bulk" || ext == ".linked" || ext == ".txs") {
-			sub.Fatalf("the node did not repair this file: %v", err)
-		}
-		sub.Logf("reported by the health check: %t; exit error: %v", reported, err)
-	})
-	if err := os.RemoveAll(dir); err != nil { // removing the directory, as the error advises, must fix the node
+}
+
+// copyStore replaces the directory to with a copy of from, and returns the names of the files.
+func copyStore(t *testing.T, to, from string) []string {
+	t.Helper()
+	files, err := fs.Glob(os.DirFS(from), "*")
+	if err = errors.Join(err, os.RemoveAll(to), os.CopyFS(to, os.DirFS(from))); err != nil {
 		t.Fatal(err)
 	}
-	w.run(victim)
-	if reported, err := w.checkResponses(responses, dir, false); reported || err != nil {
-		t.Errorf("after removing the store: reported %t, %v", reported, err)
+	return files
+}
+
+// checkDamage runs the victim after a file with the given extension was damaged in its store, which is in dir.
+func (cl *cluster) checkDamage(responses []storedResponse, dir, ext string) {
+	reported, err := false, cl.tryRun(victim)
+	if err == nil {
+		reported, err = cl.checkResponses(responses, dir, ext == ".bulk" || ext == ".linked")
 	}
+	var damage *store.DamageError
+	if err != nil && (!errors.As(err, &damage) || !strings.Contains(damage.Remedy(), dir)) {
+		cl.t.Fatalf("the error does not name the directory to remove: %v", err)
+	}
+	if (reported || err != nil) && (ext == ".bulk" || ext == ".linked" || ext == ".txs") {
+		cl.t.Fatalf("the node did not repair this file: %v", err)
+	}
+	cl.t.Logf("reported by the health check: %t; exit error: %v", reported, err)
 }
 
 // checkResponses waits until the victim has given every response or has reported damage, and stops it. It returns the

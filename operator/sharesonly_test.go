@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // awaitDeleted waits until node i has deleted a block's payload, and checks that it has kept its share.
@@ -78,59 +79,57 @@ func (cl *cluster) wantStreamed(i int, blocks []*types.Block) {
 // The DA committee is one operator. The others delete their payloads. After that operator has gone offline, their APIs
 // give the same responses as it did, and a late node catches up from their shares.
 func TestSharesOnlyNodesServeAndCatchUpWithoutCommittee(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	w := newCluster(t, 4, func(c *Config) {
-		c.Storage.SharesOnly, c.Storage.RecentPayloads = true, time.Second
-		c.Consensus.MinBlockInterval = 50 * time.Millisecond
-		c.Consensus.ViewTimeout = 500 * time.Millisecond
-	})
-	params := types.DefaultParams()
-	params.DADraws, params.EpochBlocks = 1, types.MaxEpochBlocks
-	w.setGenesis(params, 4)
-	w.quiet = true
-	w.followLatest()
-	w.runAll()
-	member := int(w.nodes[0].daCommittee(0)[0])
-	others := slices.DeleteFunc([]int{0, 1, 2, 3}, func(i int) bool { return i == member })
-	late := others[2]
-	w.await(late, 2)
-	w.stop(late)
+	configure := func(c *Config) { c.Storage.RecentPayloads = time.Second }
+	runCluster(t, 4, configure, func(t *testing.T, w *cluster) {
+		params := types.DefaultParams()
+		params.DADraws, params.EpochBlocks = 1, types.MaxEpochBlocks
+		w.setGenesis(params, 4)
+		w.quiet = true
+		w.runAll()
+		member := int(w.nodes[0].daCommittee(0)[0])
+		others := slices.DeleteFunc([]int{0, 1, 2, 3}, func(i int) bool { return i == member })
+		late := others[2]
+		w.await(late, 2)
+		w.stop(late)
 
-	var blocks []*types.Block
-	responses := map[string]string{}
-	for _, size := range []int{10, 5000, 100_000, 400_000} {
-		tx := w.submit(member, 7, fmt.Sprintf("%*d", size, size))
-		h := w.awaitTransaction(member, tx)
-		w.await(member, h)
-		blocks = append(blocks, w.nodes[member].retainedBlock(h))
-		for _, path := range []string{fmt.Sprint("availability/payload/", h), fmt.Sprint("explorer/contents/", h),
-			fmt.Sprint("availability/block/", h, "/", h+1),
-			"availability/transaction/hash/" + schema.TxHash(tx).String() + "/noproof"} {
-			responses[path] = w.awaitResponse(member, "/v0/"+path)
-		}
-	}
-	for _, b := range blocks {
-		for _, i := range others[:2] {
-			w.await(i, b.Height)
-			w.awaitDeleted(i, b)
-		}
-		if record, err := w.nodes[member].disk.Payload(0, b.Header.Payload); record == nil {
-			t.Fatalf("the DA committee has deleted the payload at height %d: %v", b.Height, err)
-		}
-	}
-	w.stop(member)
-	w.run(late)
-	w.await(late, blocks[len(blocks)-1].Height)
-	w.wantStreamed(others[0], blocks)
-	for _, i := range others {
-		for path, want := range responses {
-			if got := w.awaitResponse(i, "/v0/"+path); got != want {
-				t.Errorf("node %d gives a different response for %s", i, path)
+		var blocks []*types.Block
+		responses := map[string]string{}
+		for _, size := range []int{10, 5000, 100_000, 400_000} {
+			tx := w.submit(member, 7, fmt.Sprintf("%*d", size, size))
+			h := w.awaitTransaction(member, tx)
+			w.await(member, h)
+			blocks = append(blocks, w.nodes[member].retainedBlock(h))
+			for _, path := range []string{fmt.Sprint("availability/payload/", h), fmt.Sprint("explorer/contents/", h),
+				fmt.Sprint("availability/block/", h, "/", h+1),
+				"availability/transaction/hash/" + schema.TxHash(tx).String() + "/noproof"} {
+				responses[path] = w.awaitResponse(member, "/v0/"+path)
 			}
 		}
 		for _, b := range blocks {
-			w.awaitResponse(i, fmt.Sprint("/v0/availability/block/", b.Height, "/namespace/7"))
-			w.awaitDeleted(i, b)
+			for _, i := range others[:2] {
+				w.await(i, b.Height)
+				w.awaitDeleted(i, b)
+			}
+			if record, err := w.nodes[member].disk.Payload(0, b.Header.Payload); record == nil {
+				t.Fatalf("the DA committee has deleted the payload at height %d: %v", b.Height, err)
+			}
 		}
-	}
+		w.stop(member)
+		w.run(late)
+		w.await(late, blocks[len(blocks)-1].Height)
+		w.wantStreamed(others[0], blocks)
+		for _, i := range others {
+			for path, want := range responses {
+				if got := w.awaitResponse(i, "/v0/"+path); got != want {
+					t.Errorf("node %d gives a different response for %s", i, path)
+				}
+			}
+			for _, b := range blocks {
+				w.awaitResponse(i, fmt.Sprint("/v0/availability/block/", b.Height, "/namespace/7"))
+				w.awaitDeleted(i, b)
+			}
+		}
+	})
 }

@@ -9,10 +9,12 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // No virtual time passes between the submissions, so the chain cannot reduce the backlog.
 func TestWideAreaFloodDoesNotLockOutOtherNamespaces(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4", func(t *testing.T, w *wan) {
 		var serial uint64

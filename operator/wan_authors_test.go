@@ -94,6 +94,7 @@ func unmeasuredTransaction(size int) payload.Transaction {
 
 // With a mean one-way delay of 50 ms, a transaction is final after 9 delays under a light load, and after 11 at 1 MB/s.
 func TestWideAreaLatencyMeetsTargets(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, testsize.Choose("n=16", "n=7"), func(t *testing.T, w *wan) {
 		for _, c := range []struct {
@@ -111,8 +112,9 @@ func TestWideAreaLatencyMeetsTargets(t *testing.T) {
 // Two of seven authors behave well at first. Their transactions must also be ordered exactly once, whether a leader
 // proposes them early or they need all three rounds.
 func TestWideAreaFaultyAuthorsDoNotSlowOthers(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	for fault := authorDeliversToFew; fault < testsize.Choose(authorFaults, authorDeliversLate); fault++ {
+	for fault := authorDeliversToFew; fault < authorFaults; fault++ {
 		t.Run(fmt.Sprint("fault ", fault), func(t *testing.T) {
 			runWAN(t, "n=7,entry=2,kB=4,tx=200,cheat=2", func(t *testing.T, w *wan) {
 				w.play("for=2")
@@ -154,6 +156,7 @@ func (w *wan) sendToOne(from, to int, seq uint64) {
 // Just under a third of the authors take turns to deliver large batches to the next leader alone. They abandon those
 // batches, and each one starts only after the others have been noticed.
 func TestWideAreaBatchesForLeaderAloneDoNotSlowOthers(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	n := int(testsize.Of(t, "WAN_OPERATORS", 16, 7))
 	runWAN(t, fmt.Sprint("entry=2,kB=4,tx=200,n=", n), func(t *testing.T, w *wan) {

@@ -17,6 +17,7 @@ import (
 
 // Two of seven operators withhold or corrupt pieces. Sending batches whole would allow about 200 kB/s on these links.
 func TestWideAreaBatchesSurviveFaultyForwarders(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=7,mbit=10,entry=1,kB=400,withhold=1,corrupt=1", func(t *testing.T, w *wan) {
 		w.play("for=2")
@@ -33,6 +34,7 @@ func TestWideAreaBatchesSurviveFaultyForwarders(t *testing.T) {
 // The network switches from protocol 2 to protocol 3 under load, and its nodes start to send batches in two hops. Every
 // accepted transaction must be ordered exactly once.
 func TestWideAreaUpgradeToTwoHopsLosesNoTransaction(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,mbit=10,entry=3,kB=150,epoch=24,protocol=2", func(t *testing.T, w *wan) {
 		for _, node := range w.nodes {
@@ -100,6 +102,7 @@ func (alwaysOffers) Run(context.Context) error         { return nil }
 
 // Certified batches are pending in almost every view. Builders must still sell blocks, without displacing the batches.
 func TestWideAreaLeadersBuyBlocksWhileBatchesArePending(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	var serial atomic.Uint64
 	runWANWith(t, "n=4,kB=600", func(w *wan, i int, deps *Dependencies) {
@@ -128,6 +131,7 @@ func TestWideAreaLeadersBuyBlocksWhileBatchesArePending(t *testing.T) {
 
 // Transactions that fill only a part of a batch, or that are larger than one, must not keep an author's window small.
 func TestWideAreaLargeTransactionsOpenTheWindow(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	loads := []string{"mbit=50,tx=1000000", "mbit=1000,tx=65536"}
 	for _, load := range loads[:testsize.Choose(2, 1)] {

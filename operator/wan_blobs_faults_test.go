@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -38,6 +39,7 @@ func (w *wan) orderBlob(i, size int) (at schema.OrderedBlob, readFrom func(node 
 }
 
 func TestBlobIsReadAlthoughItsRetrievalOutlastsARequest(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4"+smallDisk, func(t *testing.T, w *wan) {
 		at, _ := w.orderBlob(0, 4_000_000)
@@ -58,6 +60,7 @@ func TestBlobIsReadAlthoughItsRetrievalOutlastsARequest(t *testing.T) {
 }
 
 func TestBlobFloodDoesNotStallASlowUplinkOfUnknownSpeed(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=6,mbit=8,entry=6,kB=20,blobkB=6000"+smallDisk, func(t *testing.T, w *wan) {
 		w.play("for=2,blobkB=0")
@@ -68,6 +71,7 @@ func TestBlobFloodDoesNotStallASlowUplinkOfUnknownSpeed(t *testing.T) {
 }
 
 func TestBlobReadsSpareTheLargestOperator(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=7,skew=-1,entry=3,readers=3,blobkB=400,blob=100000"+smallDisk, func(t *testing.T, w *wan) {
 		if r := w.play("for=6"); r.Blobs.Read < 250 || r.Nodes[6].Upload > 150 {
@@ -78,6 +82,7 @@ func TestBlobReadsSpareTheLargestOperator(t *testing.T) {
 
 // The author has a far larger disk than the other operators.
 func TestFreeBlobsLeaveQuotaForReservationsOnEveryDisk(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWANWith(t, "n=4,blobs.disk_gb=0.0016,"+wanSelling+smallDisk, acceptVouchers, func(t *testing.T, w *wan) {
 		w.stop(1)
@@ -98,6 +103,7 @@ func TestFreeBlobsLeaveQuotaForReservationsOnEveryDisk(t *testing.T) {
 }
 
 func TestFreeBlobsCountTowardTheLimitOnNewNamespaces(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4"+smallDisk, func(t *testing.T, w *wan) {
 		var limit error
@@ -112,6 +118,7 @@ func TestFreeBlobsCountTowardTheLimitOnNewNamespaces(t *testing.T) {
 
 // Operator 3 replaces its key. In the end, a quorum needs its receipt, and a reader needs its shares.
 func TestBlobsSurviveAKeyRotation(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,pairings=1,epoch=16,p2p.refresh=1s"+smallDisk, func(t *testing.T, w *wan) {
 		_, readOld := w.orderBlob(3, 5000)
@@ -147,6 +154,7 @@ func (p excludingPeers) Send(to types.Address, class p2p.Class, body []byte) boo
 
 // Operator 3 misses every batch, and every leader declines to send it, even if it is certified.
 func TestBlobIsOrderedIfLeadersDeclineItsBatch(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	exclude := func(w *wan, _ int, deps *Dependencies) {
 		deps.simulation.peers = func(p batches.Peers) batches.Peers { return excludingPeers{p, w.members[3].Operator} }

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -45,6 +46,7 @@ func (w *wan) orderReference(tx []byte) schema.OrderedBlob {
 // Only five of seven operators ever have shares, and two of those are lost, including the author. Two of the other
 // three then leave the committee.
 func TestBlobsSurviveAuthorRelayAndAThirdOfTheStake(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=7,down=2,epoch=16,relay=1000,consensus.view_timeout=500ms,storage.shares_only=true,"+
 		"storage.recent_payloads=1s"+smallDisk, func(t *testing.T, w *wan) {
@@ -93,6 +95,7 @@ func TestBlobsSurviveAuthorRelayAndAThirdOfTheStake(t *testing.T) {
 }
 
 func TestBlobsAreOrderedOnceAndWithinTheQuota(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,pairings=1,blobs.disk_gb=0.0004"+smallDisk, func(t *testing.T, w *wan) {
 		tx := randomBlob(100_000)
@@ -119,6 +122,7 @@ func TestBlobsAreOrderedOnceAndWithinTheQuota(t *testing.T) {
 }
 
 func TestBlobFloodDelaysNeitherVotesNorTransactions(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=7,mbit=10,entry=7,kB=50,blobkB=4000,blob=200000,p2p.uplink_mbit=10"+smallDisk,
 		func(t *testing.T, w *wan) {
@@ -130,6 +134,7 @@ func TestBlobFloodDelaysNeitherVotesNorTransactions(t *testing.T) {
 }
 
 func TestRelaySendsTheSharesOfBlobs(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,entry=1,relay=1000,blobkB=1000,blob=250000"+smallDisk, func(t *testing.T, w *wan) {
 		if r := w.play("for=4"); r.Blobs.Read < 500 || r.Nodes[0].Upload > 1500 {
@@ -139,6 +144,7 @@ func TestRelaySendsTheSharesOfBlobs(t *testing.T) {
 }
 
 func TestReservationPaysForBlobs(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWANWith(t, "n=4,blobs.reserved_only=true,"+wanSelling+smallDisk, acceptVouchers, func(t *testing.T, w *wan) {
 		if _, err := w.submitBlob(1, randomBlob(1000)); !errors.Is(err, api.ErrBlobsOff) {

@@ -200,6 +200,7 @@ func (w *wan) checkNoPlaintextOnDisk() {
 // Two random operators of seven stop while a ciphertext waits for its key, so that views fail. The stake changes, and
 // an operator leaves. The operators keep only shares of old payloads.
 func TestWideAreaDecryptionSurvivesChurn(t *testing.T) {
+	testsize.Slow(t)
 	var audit shareAudit
 	const settings = "n=7,epoch=16,entry=1,storage.shares_only=true,storage.recent_payloads=5s"
 	runWANWith(t, settings, audit.install, func(t *testing.T, w *wan) {
@@ -251,6 +252,7 @@ func TestWideAreaDecryptionSurvivesChurn(t *testing.T) {
 
 // All leaders censor the ciphertext, so it is ordered in a fallback era, in which the losing proposals contain it too.
 func TestWideAreaDecryptionSurvivesAFallbackEra(t *testing.T) {
+	testsize.Slow(t)
 	var audit shareAudit
 	runWANWith(t, "n=4,epoch=48,consensus.view_timeout=700ms", audit.install, func(t *testing.T, w *wan) {
 		live := w.followDecrypted(0, w.awaitEncryptionKey())
@@ -292,6 +294,7 @@ func (m certifiedBlocks) Read(ctx context.Context, h types.Height) (*types.Block
 }
 
 func TestWideAreaAuditCatchesSharesBeforeFinality(t *testing.T) {
+	testsize.Slow(t)
 	var audit shareAudit
 	mutate := func(w *wan, i int, deps *Dependencies) {
 		audit.install(w, i, deps)
@@ -317,6 +320,7 @@ func TestWideAreaAuditCatchesSharesBeforeFinality(t *testing.T) {
 // While all key shares are withheld, the ciphertext waits, and a different namespace is not delayed. While ciphertexts
 // in other namespaces fill the network, keys still take few blocks.
 func TestWideAreaDecryptionIsIsolatedBetweenNamespaces(t *testing.T) {
+	testsize.Slow(t)
 	var audit shareAudit
 	runWANWith(t, "n=4,epoch=16,mbit=4", audit.install, func(t *testing.T, w *wan) {
 		live := w.followDecrypted(0, w.awaitEncryptionKey())

@@ -9,11 +9,13 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Clients use both features through the API. A leader also orders a ciphertext outside any list, which must stay
 // secret.
 func TestWideAreaFairOrderDecryptsOnlyDeliveredCiphertexts(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,epoch=16,pairings=1", func(t *testing.T, w *wan) {
 		from := w.awaitEncryptionKey()

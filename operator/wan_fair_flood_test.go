@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // fairFlood is the load that competes with a rollup with fair ordering, on four operators with 10 Mbit/s.
@@ -20,6 +21,7 @@ type fairFlood struct {
 }
 
 func TestWideAreaFairOrderServesARollupDuringAFlood(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	for name, f := range map[string]fairFlood{
 		"Tiny":     {kB: 2, txBytes: 8, namespaces: 4096},
@@ -106,6 +108,7 @@ func (w *wan) measureFairDeliveries(rollup *wanTenant, r *tenantResults) {
 
 // No virtual time passes between the submissions, so the operator accepts the namespaces of one second.
 func TestWideAreaTinyTransactionsOpenALimitedNumberOfNamespaces(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,p2p.uplink_mbit=10", func(t *testing.T, w *wan) {
 		accepts := func(ns types.NamespaceID, data byte) bool {

@@ -32,6 +32,7 @@ const (
 
 // One of seven operators is a dishonest leader. 200 transactions are sent 30 ms apart, to each honest operator in turn.
 func TestWideAreaFairOrderResistsADishonestLeader(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	count := testsize.Choose(200, 40)
 	t.Run("without fair ordering", func(t *testing.T) {
@@ -52,10 +53,8 @@ func TestWideAreaFairOrderResistsADishonestLeader(t *testing.T) {
 
 // Two of seven leaders leave out all lists, and try to order a cut-off instead.
 func TestWideAreaBribedLeadersCannotDropLists(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full")
-	}
 	t.Run("real operators", func(t *testing.T) {
 		runWANWith(t, fairNetwork, dishonestLeaders(2, askForCutOff), func(t *testing.T, w *wan) {
 			if r := w.race(100, 5, true, afterAnAttack); r.overtaken > fairWindow || r.lost > 0 {
@@ -75,6 +74,7 @@ func TestWideAreaBribedLeadersCannotDropLists(t *testing.T) {
 
 // Signatures are verified, because only they make a cut-off invalid in the next epoch.
 func TestWideAreaFairOrderContinuesInTheNextEpoch(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,epoch=16,pairings=1", func(t *testing.T, w *wan) {
 		done := func() bool { return w.nodes[0].progress.Epoch() > 0 }
@@ -86,6 +86,7 @@ func TestWideAreaFairOrderContinuesInTheNextEpoch(t *testing.T) {
 
 // One of four operators is offline, so every quorum needs the one that restarts. All signatures are verified.
 func TestWideAreaFairOrderContinuesAfterARestart(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,entry=1,down=1,pairings=1", func(t *testing.T, w *wan) {
 		w.race(10, 2, true, nil)
@@ -98,6 +99,7 @@ func TestWideAreaFairOrderContinuesAfterARestart(t *testing.T) {
 // A leader puts so many invalid lists in front of the real ones that readers ignore the rest of its blocks. Operators
 // must submit the ignored lists again.
 func TestWideAreaFairOrderSurvivesJunkInBlocks(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWANWith(t, "n=4", func(_ *wan, i int, deps *Dependencies) {
 		if i == 3 {

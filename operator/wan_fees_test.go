@@ -50,6 +50,7 @@ func (richPayers) Deposit(context.Context, types.Address, types.Address) (vouche
 // time by paying, duty transactions must be included without paying, and a payer that buys all the space it can must
 // leave half of the capacity to the spam. A payer that can wait must pay the lowest operator's price.
 func TestWideAreaFeesUnderSpam(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	const smallBlocks = "mbit=200,kB=1300,tx=2000,payload.max_bytes=65536,payload.max_transaction=32000"
 	scenarios := []struct {
@@ -60,7 +61,7 @@ func TestWideAreaFeesUnderSpam(t *testing.T) {
 		{"FullBlocksWithoutTwoHops", smallBlocks + ",protocol=2", 64 << 10},
 		{"SlowUplinks", "mbit=50,slow=3,slowmbit=10,p2p.uplink_mbit=10,kB=2600", 0},
 	}
-	for _, s := range scenarios[:testsize.Choose(len(scenarios), 1)] {
+	for _, s := range scenarios[:testsize.Choose(len(scenarios), 2)] {
 		t.Run(s.name, func(t *testing.T) {
 			settings := "n=4,builders.patience=250ms,builders.urls=[" + strconv.Quote(wanBuilderURL) + "]," +
 				"builders.price_per_kib_gwei=" + strconv.Itoa(wanPrices[0]) + "," + s.settings

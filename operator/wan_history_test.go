@@ -96,6 +96,7 @@ func (w *wan) checkGapIsUnavailable(i int) {
 }
 
 func TestOperatorWithLongerRetentionThanItsPeersCatchesUp(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,entry=1,epoch=24,kB=2,tx=200,storage.retention_l1_blocks=10", func(t *testing.T, w *wan) {
 		w.loadAndPrune(25)
@@ -114,9 +115,7 @@ func TestOperatorWithLongerRetentionThanItsPeersCatchesUp(t *testing.T) {
 // Operators 4 to 7 form the committee for a few epochs, and then switch off their nodes. Operators 0 to 3 follow the
 // chain throughout, and keep whole payloads. Operator 3 later loses its store.
 func TestOperatorFetchesPayloadsOfACommitteeThatLeft(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=8,entry=1,epoch=16,kB=2,tx=200", func(t *testing.T, w *wan) {
 		for _, first := range []int{4, 0} {
@@ -138,6 +137,7 @@ func TestOperatorFetchesPayloadsOfACommitteeThatLeft(t *testing.T) {
 }
 
 func TestOperatorPrunesAtStartup(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4,entry=1,kB=2,tx=200", func(t *testing.T, w *wan) {
 		w.loadAndPrune(8)

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
 	"slices"
@@ -39,8 +40,6 @@ type wan struct {
 	*cluster
 	setup   wanSettings
 	current atomic.Pointer[wanSettings] // The settings of the running phase.
-	links   *simnet.Network
-	hosts   []*simnet.Host
 	views   []*apiView
 	load    wanLoad
 	blobs   wanBlobs
@@ -92,7 +91,10 @@ func runInNewProcess(t *testing.T, env ...string) {
 		args = append(args, "-test.timeout", (time.Until(deadline) * 9 / 10).String())
 	}
 	process := exec.CommandContext(t.Context(), os.Args[0], args...)
-	process.Env = append(append(os.Environ(), env...), wanDirVariable+"="+t.TempDir())
+	// The process inherits the -cpu flag. It exits without cleaning up, so its temporary files also go into dir.
+	dir := t.TempDir()
+	process.Env = slices.Concat(os.Environ(), []string{fmt.Sprint("GOMAXPROCS=", runtime.GOMAXPROCS(0))}, env,
+		[]string{wanDirVariable + "=" + dir, "GOTMPDIR=" + dir})
 	process.Stdout = t.Output()
 	process.Stderr = process.Stdout
 	if err := process.Run(); err != nil {
@@ -139,13 +141,7 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependen
 	w := newWANHosts(t, text)
 	setup, n := w.setup, w.setup.operators
 	w.change = change
-	p := types.DefaultParams()
-	p.EpochBlocks, p.BeaconSteps = uint64(setup.epochBlocks), 1_000
-	w.setGenesis(p, n)
-	w.start.Protocol = types.Protocol(setup.protocol)
-	for i, c := range w.start.Tables {
-		w.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: w.start.Protocol})
-	}
+	w.createGenesis()
 	w.passEpochs()
 	if setup.relayMbit > 0 {
 		w.startRelay(setup.relayMbit)
@@ -160,6 +156,14 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependen
 		}
 	}
 	return w
+}
+
+// createGenesis starts the chain with all operators, and with the epoch length and the protocol of the settings.
+func (w *wan) createGenesis() {
+	p := types.DefaultParams()
+	p.EpochBlocks, p.BeaconSteps = uint64(w.setup.epochBlocks), 1_000
+	w.start.Protocol = types.Protocol(w.setup.protocol)
+	w.setGenesis(p, w.setup.operators)
 }
 
 func (w *wan) must(err error) {
@@ -201,9 +205,10 @@ func (w *wan) apply(s wanSettings) {
 	}
 }
 
-// config returns the configuration of node i.
+// config returns the configuration of node i. TestHarnessesUseTheSampleConfiguration lists how it differs from the
+// sample.
 func (w *wan) config(i int) Config {
-	cfg := DefaultConfig()
+	cfg := newOperatorConfig()
 	cfg.DataDir, cfg.Key.Vault, cfg.Key.Doppelganger = w.dirs[i], filepath.Join(w.dirs[i], "vault"), 0
 	cfg.P2P.Listen, cfg.API.Listen = []string{w.hosts[i].Addr().String() + ":9470"}, "127.0.0.1:0"
 	cfg.Storage.CacheMB, cfg.Consensus.L1Delay = 4, 2*time.Second // The simulated L1 has a block every second.

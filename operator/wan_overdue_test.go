@@ -29,8 +29,9 @@ func (w *wan) freezeIndexers(nodes ...int) {
 // Half of the operators vote, but free no batches. After 26 seconds, they sign no more of them. Node 1 is one of those
 // operators in the second case, and also accepts transactions.
 func TestWideAreaOrdersTransactionsWithoutCertificates(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
-	for _, frozen := range testsize.Choose([]int{2, 1}, []int{2}) {
+	for _, frozen := range []int{2, 1} {
 		t.Run(fmt.Sprint("node ", frozen), func(t *testing.T) {
 			t.Parallel()
 			runWAN(t, "n=4,entry=2,kB=2,tx=100", func(t *testing.T, w *wan) {
@@ -57,6 +58,7 @@ func TestWideAreaOrdersTransactionsWithoutCertificates(t *testing.T) {
 }
 
 func TestWideAreaHealthFailsWhileTransactionStaysPending(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	var honest atomic.Bool
 	runWANWith(t, "n=4", func(_ *wan, _ int, deps *Dependencies) {

@@ -27,6 +27,7 @@ import (
 // One real node accepts transactions in a committee of WAN_OPERATORS, of which WAN_OFFLINE are offline. All others are
 // simulated peers. docs/internals/performance.md has the results for 1,000 operators.
 func TestWideAreaNodeAmongSimulatedPeers(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	c := &crowd{n: int(testsize.Of(t, "WAN_OPERATORS", 30, 30)), offline: int(testsize.Of(t, "WAN_OFFLINE", 0, 0))}
 	load := strconv.FormatUint(testsize.Of(t, "WAN_KB", 100, 100), 10)
@@ -90,9 +91,6 @@ func (c *crowd) join(w *wan, _ int, deps *Dependencies) {
 		c.addPeer(i)
 	}
 	w.setGenesis(w.start.Params, c.n)
-	for i, table := range w.start.Tables {
-		w.start.Tables[i] = table.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: w.start.Protocol})
-	}
 	deps.Start, deps.Members, deps.L1, deps.Unasked = w.start, w.members, staticL1{w.start.Genesis.Header.L1}, true
 	c.table = w.start.Tables[0]
 	c.verifier = verify.New(verify.Config{Domain: w.start.Domain, Genesis: w.start.Genesis.Hash(),

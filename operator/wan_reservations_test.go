@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // reservedScenario is the load that competes with a rollup at node 1.
@@ -63,6 +64,7 @@ func TestWideAreaReservationBenchmark(t *testing.T) {
 }
 
 func TestWideAreaReservationIsServedDuringFlood(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	reservedScenario{namespaces: 1, txBytes: 8000, shared: true}.run(t, 4*time.Second, 3*time.Second, 3)
 }
@@ -146,6 +148,7 @@ func (s reservedScenario) startLoad(w *wan) *wanMarket {
 func acceptVouchers(_ *wan, _ int, deps *Dependencies) { deps.Vouchers = richPayers{} }
 
 func TestWideAreaReservationSurvivesStopAndRestartOfSeller(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	runWANWith(t, "n=4,"+wanSelling, acceptVouchers, func(t *testing.T, w *wan) {
 		apis := w.openAPIs()
@@ -191,6 +194,7 @@ func (a *wanAPIs) post(path, header string, body, out any) string {
 }
 
 func TestReservedSubmissionsPassAddressLimitAndChargeOnce(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	settings := "n=4,api.rate_per_second=0.001,api.burst=10," + wanSelling
 	runWANWith(t, settings, acceptVouchers, func(t *testing.T, w *wan) {
@@ -240,6 +244,7 @@ func TestReservedSubmissionsPassAddressLimitAndChargeOnce(t *testing.T) {
 }
 
 func TestOperatorOffersOnlyItsShareOfTheCommittee(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	settings := "n=4,entry=1,epoch=16,kB=2,tx=200,p2p.refresh=1s," + wanSelling
 	runWANWith(t, settings, acceptVouchers, func(t *testing.T, w *wan) {
@@ -256,6 +261,7 @@ func TestOperatorOffersOnlyItsShareOfTheCommittee(t *testing.T) {
 }
 
 func TestOperatorSellsNoRateBeforeProtocol3(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	for _, protocol := range []int{2, 3} {
 		t.Run(fmt.Sprint(protocol), func(t *testing.T) {

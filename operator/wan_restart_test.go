@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
@@ -33,6 +34,7 @@ func (w *wan) localConfig(i int) Config {
 // One operator is offline, so the chain needs the one that replaces its store. A checkpoint that is 4 epochs old makes
 // it sync from genesis.
 func TestOperatorVotesAfterReplacingItsStore(t *testing.T) {
+	testsize.Slow(t)
 	for _, age := range []types.Height{2, 4} {
 		t.Run(fmt.Sprint(age, " epochs old"), func(t *testing.T) {
 			runWAN(t, "n=4,entry=1,epoch=16,kB=2,tx=200", func(t *testing.T, w *wan) {
@@ -81,6 +83,7 @@ func (w *wan) leaveFor(epochs types.Epoch) {
 
 // The operator leaves, returns with a key that is not in the genesis table, and leaves again.
 func TestOperatorRotatesItsKeyAndRestartsAfterLeaving(t *testing.T) {
+	testsize.Slow(t)
 	runWAN(t, "n=4,entry=1,epoch=16,kB=2,tx=200,p2p.refresh=1s", func(t *testing.T, w *wan) {
 		w.leaveFor(0)
 		key, err := bls.NewSecretKey(rand.NewChaCha8([32]byte{2}))

@@ -19,9 +19,7 @@ import (
 // Two of seven operators with equal stakes are 40 ms farther away, so most ordinary certificates lack them. The code of
 // `espresso steward rewards` must still pay them within 5% of the others.
 func TestWideAreaDistantOperatorsEarnAsMuchAsNearOnes(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("this simulation needs 200 blocks; set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	t.Parallel()
 	const operators, first, end = 7, schema.FullInterval + 1, schema.FullInterval + 1 + schema.FullWindow
 	runWAN(t, "n=7,far=2,entry=1,kB=20", func(t *testing.T, w *wan) {

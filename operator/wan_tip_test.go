@@ -69,9 +69,7 @@ func (w *wan) checkWorksAtTip() {
 }
 
 func TestOperatorWorksAtTheTipAfterCheckpointStart(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,epoch=64,kB=2,tx=200", delay.install, func(t *testing.T, w *wan) {
@@ -88,9 +86,7 @@ func TestOperatorWorksAtTheTipAfterCheckpointStart(t *testing.T) {
 
 // Node 3 stops while it holds batches, which it must not propose again.
 func TestOperatorWorksAtTheTipAfterDowntime(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,kB=2,tx=200", delay.install, func(t *testing.T, w *wan) {
@@ -107,6 +103,7 @@ func TestOperatorWorksAtTheTipAfterDowntime(t *testing.T) {
 }
 
 func TestHealthFailsIfTheIndexerFallsBehind(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1", delay.install, func(t *testing.T, w *wan) {
@@ -121,9 +118,7 @@ func TestHealthFailsIfTheIndexerFallsBehind(t *testing.T) {
 
 // Each transaction is submitted once, while the indexer of another operator is more than fair.Memory blocks behind.
 func TestLaggingOperatorDoesNotRepeatFairLists(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,kB=1,tx=200", delay.install, func(t *testing.T, w *wan) {

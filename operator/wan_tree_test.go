@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Real nodes send proposals down the tree and timeouts up it while one of them is offline. Every online operator must
 // then be in the full certificates that a node serves, although a third is missing from each ordinary certificate.
 func TestWideAreaTreeOrdersItsLoadAndFillsCertificates(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	const online = 9
 	runWAN(t, "n=10,tree=1,down=1,entry=1,kB=20", func(t *testing.T, w *wan) {

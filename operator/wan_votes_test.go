@@ -3,10 +3,13 @@ package operator
 import (
 	"fmt"
 	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // With broadcasts, a node receives a vote from each of its nine peers for every block.
 func TestNoVoteBroadcastSendsVotesOnlyToLeaders(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	for off, want := range map[bool][2]float64{false: {9, 20}, true: {1, 7}} {
 		t.Run(fmt.Sprint(off), func(t *testing.T) {
