@@ -3,6 +3,7 @@ package api_test
 import (
 	"io"
 	"net"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -12,48 +13,50 @@ import (
 func TestServerDisconnectsSlowHeaders(t *testing.T) {
 	l := limits()
 	l.Header, l.Request = 100*time.Millisecond, 100*time.Millisecond
-	w := start(t, l)
-	var slow []net.Conn
-	for range 100 {
-		c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(w.base, "http://"))
-		if err != nil {
-			t.Fatal(err)
+	inVirtualTime(t, l, func(t *testing.T, w *fixture) {
+		var slow []net.Conn
+		for range 100 {
+			c, err := w.client.Transport.(*http.Transport).DialContext(t.Context(), "", "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer c.Close()
+			if _, err := c.Write([]byte("GET /v0/status HTTP/1.1\r\nHost: x\r\nX-Slow: ")); err != nil {
+				t.Fatal(err)
+			}
+			slow = append(slow, c)
 		}
-		defer c.Close()
-		if _, err := c.Write([]byte("GET /v0/status HTTP/1.1\r\nHost: x\r\nX-Slow: ")); err != nil {
-			t.Fatal(err)
+		var height uint64
+		if w.get("/v0/status/block-height", &height); height != 3 {
+			t.Fatalf("height %d", height)
 		}
-		slow = append(slow, c)
-	}
-	var height uint64
-	if w.get("/v0/status/block-height", &height); height != 3 {
-		t.Fatalf("height %d", height)
-	}
-	for i, c := range slow {
-		_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
-		if _, err := io.ReadAll(c); err != nil {
-			t.Fatalf("connection %d was not closed: %v", i, err)
+		for i, c := range slow {
+			_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+			if _, err := io.ReadAll(c); err != nil {
+				t.Fatalf("connection %d was not closed: %v", i, err)
+			}
 		}
-	}
+	})
 }
 
 func TestServerDisconnectsStalledBody(t *testing.T) {
 	l := limits()
 	l.Header, l.Request = 100*time.Millisecond, 100*time.Millisecond
-	w := start(t, l)
-	c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(w.base, "http://"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	if _, err := c.Write([]byte("POST /v0/submit/submit HTTP/1.1\r\nHost: x\r\nContent-Type: " +
-		"application/json\r\nContent-Length: 1000\r\n\r\n{")); err != nil {
-		t.Fatal(err)
-	}
-	_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
-	if b, err := io.ReadAll(c); err != nil || !strings.Contains(string(b), "400 Bad Request") {
-		t.Fatalf("%q, %v", b, err)
-	}
+	inVirtualTime(t, l, func(t *testing.T, w *fixture) {
+		c, err := w.client.Transport.(*http.Transport).DialContext(t.Context(), "", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		if _, err := c.Write([]byte("POST /v0/submit/submit HTTP/1.1\r\nHost: x\r\nContent-Type: " +
+			"application/json\r\nContent-Length: 1000\r\n\r\n{")); err != nil {
+			t.Fatal(err)
+		}
+		_ = c.SetReadDeadline(time.Now().Add(10 * time.Second))
+		if b, err := io.ReadAll(c); err != nil || !strings.Contains(string(b), "400 Bad Request") {
+			t.Fatalf("%q, %v", b, err)
+		}
+	})
 }
 
 func TestServerSurvivesMalformedHTTP(t *testing.T) {

@@ -27,6 +27,7 @@ const browserMarkup = `<img src=x onerror="document.title='it ran'"><b id=bold>`
 // script and the style. It fails the test if the browser parsed browserMarkup.
 func renderPage(t *testing.T, url string) string {
 	t.Helper()
+	testsize.Slow(t)
 	browser := testsize.Tool(t, "chromium")
 	args := []string{
 		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",

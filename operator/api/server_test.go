@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
 // clock is a clock that tests advance manually.
@@ -42,12 +44,13 @@ func (c *clock) add(d time.Duration) {
 	c.t = c.t.Add(d)
 }
 
-// fixture is a node whose API is served on a loopback port.
+// fixture is a node whose API is served on a loopback port, or through pipes.
 type fixture struct {
-	t    *testing.T
-	node *apitest.Node
-	base string
-	time *clock
+	t      *testing.T
+	node   *apitest.Node
+	base   string
+	time   *clock
+	client *http.Client
 }
 
 func limits() api.Limits {
@@ -57,9 +60,31 @@ func limits() api.Limits {
 	return l
 }
 
-// start serves a chain of three final blocks. The first has two namespaces, and the second is empty. A fourth block is
-// appended only to make the third one final.
+// start calls serve with a loopback port.
 func start(t *testing.T, l api.Limits, wrap ...func(api.Node) api.Node) *fixture {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return serve(t, listener, http.DefaultClient, l, wrap...)
+}
+
+// inVirtualTime calls test with a fixture that uses pipes, so that no timeout depends on the speed of the machine.
+func inVirtualTime(t *testing.T, l api.Limits, test func(t *testing.T, w *fixture)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		listener := pipetest.New()
+		client := listener.Client()
+		defer client.CloseIdleConnections()
+		test(t, serve(t, listener, client, l))
+	})
+}
+
+// serve serves a chain of three final blocks. The first has two namespaces, and the second is empty. A fourth block is
+// appended only to make the third one final.
+func serve(t *testing.T, listener net.Listener, client *http.Client, l api.Limits,
+	wrap ...func(api.Node) api.Node) *fixture {
 	t.Helper()
 	chain := apitest.NewChain(t, 1, 5, 5, 5, 5)
 	chain.Append(tx(7, "seven"), tx(42, "hello"), tx(42, "world"))
@@ -77,10 +102,6 @@ func start(t *testing.T, l api.Limits, wrap ...func(api.Node) api.Node) *fixture
 	if err != nil {
 		t.Fatal(err)
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- server.Serve(ctx, listener) }()
@@ -90,7 +111,7 @@ func start(t *testing.T, l api.Limits, wrap ...func(api.Node) api.Node) *fixture
 			t.Errorf("serve: %v", err)
 		}
 	})
-	return &fixture{t, node, "http://" + listener.Addr().String(), c}
+	return &fixture{t, node, "http://" + listener.Addr().String(), c, client}
 }
 
 func tx(ns types.NamespaceID, text string) payload.Transaction {
@@ -107,7 +128,7 @@ func (f *fixture) call(method, path, kind, body string) (int, http.Header, []byt
 	if kind != "" {
 		r.Header.Set("Content-Type", kind)
 	}
-	response, err := http.DefaultClient.Do(r)
+	response, err := f.client.Do(r)
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -441,8 +462,13 @@ func TestStatusTableAndMetrics(t *testing.T) {
 			t.Errorf("%s: %v, want %v", path, n, want)
 		}
 	}
-	var decide float64
+	var decide int64
+	last := w.node.Status().LastDecide
+	least := int64(time.Since(last).Seconds())
 	w.get("/v0/status/time-since-last-decide", &decide)
+	if most := int64(time.Since(last).Seconds()); decide < least || decide > most {
+		t.Errorf("%d seconds since the last decision, want %d to %d", decide, least, most)
+	}
 	var table schema.StakeTable
 	w.get("/v0/node/stake-table/current", &table)
 	if c, err := table.Committee(); err != nil || c.N() != 4 {

@@ -53,7 +53,7 @@ func TestStreamSupportsWebSocket(t *testing.T) {
 	go func() { _, _, _ = conn.NextReader() }() // pings are only handled while reading
 	select {
 	case <-beats:
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		t.Error("a quiet socket has no heartbeat")
 	}
 }

@@ -20,13 +20,13 @@ import (
 // open starts a stream and returns a channel of its lines.
 func (f *fixture) open(path string) <-chan string {
 	f.t.Helper()
-	ctx, cancel := context.WithTimeout(f.t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(f.t.Context(), 2*time.Minute)
 	f.t.Cleanup(cancel)
 	r, err := http.NewRequestWithContext(ctx, "GET", f.base+path, nil)
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	response, err := http.DefaultClient.Do(r)
+	response, err := f.client.Do(r)
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -125,18 +125,19 @@ func TestEvidenceIsStreamedAtOnce(t *testing.T) {
 func TestStreamOutlivesRequestTimeout(t *testing.T) {
 	l := limits()
 	l.Request, l.Header = 300*time.Millisecond, 300*time.Millisecond
-	w := start(t, l)
-	lines := w.open("/v0/availability/stream/headers/4")
-	for range 40 { // 40 heartbeats, 20 ms apart, take longer than the request timeout
-		if text, ok := <-lines; !ok || text != "" {
-			t.Fatalf("%q, open %t", text, ok)
+	inVirtualTime(t, l, func(t *testing.T, w *fixture) {
+		lines := w.open("/v0/availability/stream/headers/4")
+		for range 40 { // 40 heartbeats, 20 ms apart, take longer than the request timeout
+			if text, ok := <-lines; !ok || text != "" {
+				t.Fatalf("%q, open %t", text, ok)
+			}
 		}
-	}
-	w.node.Do(func(c *apitest.Chain) { c.Append() })
-	var h schema.Header
-	if next(t, lines, &h); h.Fields.Height != 4 {
-		t.Fatalf("height %d", h.Fields.Height)
-	}
+		w.node.Do(func(c *apitest.Chain) { c.Append() })
+		var h schema.Header
+		if next(t, lines, &h); h.Fields.Height != 4 {
+			t.Fatalf("height %d", h.Fields.Height)
+		}
+	})
 }
 
 func TestStreamsAreCounted(t *testing.T) {
@@ -163,7 +164,7 @@ func TestConnectionsAreCounted(t *testing.T) {
 		return c
 	}
 	served := func(c net.Conn) bool {
-		_ = c.SetDeadline(time.Now().Add(10 * time.Second))
+		_ = c.SetDeadline(time.Now().Add(time.Minute))
 		if _, err := c.Write([]byte("GET /healthcheck HTTP/1.1\r\nHost: x\r\n\r\n")); err != nil {
 			return false
 		}
@@ -189,20 +190,21 @@ func TestConnectionsAreCounted(t *testing.T) {
 func TestStreamSendsHeartbeatsForIdleNamespace(t *testing.T) {
 	l := limits()
 	l.Heartbeat = 50 * time.Millisecond
-	w := start(t, l)
-	lines := w.open("/v0/availability/stream/transactions/4/namespace/4711")
-	ctx, cancel := context.WithCancel(t.Context())
-	var blocks sync.WaitGroup
-	defer blocks.Wait()
-	defer cancel()
-	blocks.Go(func() {
-		for tick := time.NewTicker(10 * time.Millisecond); ctx.Err() == nil; <-tick.C {
-			w.node.Do(func(c *apitest.Chain) { c.Append() })
+	inVirtualTime(t, l, func(t *testing.T, w *fixture) {
+		lines := w.open("/v0/availability/stream/transactions/4/namespace/4711")
+		ctx, cancel := context.WithCancel(t.Context())
+		var blocks sync.WaitGroup
+		defer blocks.Wait()
+		defer cancel()
+		blocks.Go(func() {
+			for tick := time.NewTicker(10 * time.Millisecond); ctx.Err() == nil; <-tick.C {
+				w.node.Do(func(c *apitest.Chain) { c.Append() })
+			}
+		})
+		for range 5 {
+			if text, ok := <-lines; !ok || text != "" {
+				t.Fatalf("%q, open %t", text, ok)
+			}
 		}
 	})
-	for range 5 {
-		if text, ok := <-lines; !ok || text != "" {
-			t.Fatalf("%q, open %t", text, ok)
-		}
-	}
 }

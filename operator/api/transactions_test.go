@@ -10,19 +10,17 @@ import (
 )
 
 func TestTransactionListFollowsItsCursor(t *testing.T) {
-	w := start(t, limits())
-	var got []string
-	for cursor := "1000"; cursor != "" && len(got) <= 3; {
-		var page schema.TransactionPage
-		w.get("/v0/explorer/transactions?namespace=42&limit=2&before="+cursor, &page)
-		for _, listed := range page.Transactions {
-			got = append(got, string(listed.Start))
+	inVirtualTime(t, limits(), func(t *testing.T, w *fixture) {
+		var first, second schema.TransactionPage
+		w.get("/v0/explorer/transactions?namespace=42&limit=2", &first)
+		w.get("/v0/explorer/transactions?namespace=42&before="+first.Next, &second)
+		if len(first.Transactions) != 2 || string(first.Transactions[1].Start) != "world" {
+			t.Errorf("first page: %+v", first)
 		}
-		cursor = page.Next
-	}
-	if len(got) != 3 || got[1] != "world" || got[2] != "hello" {
-		t.Errorf("listed %q", got)
-	}
+		if len(second.Transactions) != 1 || string(second.Transactions[0].Start) != "hello" || second.Next != "" {
+			t.Errorf("second page: %+v", second)
+		}
+	})
 }
 
 func TestScanRoutesRejectInvalidParameters(t *testing.T) {

@@ -157,41 +157,43 @@ func equal(n int) []types.Weight {
 // All operators can vote without a share in the proposal and without any request. DA committee members hold the whole
 // payload.
 func TestSendDeliversPayloadBeforeProposal(t *testing.T) {
-	f := newDispatchCluster(t, 0, equal(12)...)
-	p, data := f.prepare(50_000)
-	if err := f.nodes[0].Send(t.Context(), p); err != nil {
-		t.Fatal(err)
-	}
-	b := f.block(p)
-	f.wantCertificate(b)
-	forged := *b // a share that was sent ahead must not be accepted for a block with another namespace table
-	forged.Namespaces = []types.Namespace{{ID: 99, End: uint32(len(data)), Count: 1}}
-	for i, l := range f.layers {
-		if !f.members.Has(types.OperatorIndex(i)) && types.OperatorIndex(i) != f.leader {
-			wantReason(t, "another table", l.Accept(t.Context(), &forged, nil), WrongLength)
+	synctest.Test(t, func(t *testing.T) {
+		f := newDispatchCluster(t, 0, equal(12)...)
+		p, data := f.prepare(50_000)
+		if err := f.nodes[0].Send(t.Context(), p); err != nil {
+			t.Fatal(err)
 		}
-	}
-	for i, l := range f.layers {
-		if op := types.OperatorIndex(i); op != f.leader && !p.Has(op) {
-			t.Errorf("operator %d has nothing", i)
+		b := f.block(p)
+		f.wantCertificate(b)
+		forged := *b // a share that was sent ahead must not be accepted for a block with another namespace table
+		forged.Namespaces = []types.Namespace{{ID: 99, End: uint32(len(data)), Count: 1}}
+		for i, l := range f.layers {
+			if !f.members.Has(types.OperatorIndex(i)) && types.OperatorIndex(i) != f.leader {
+				wantReason(t, "another table", l.Accept(t.Context(), &forged, nil), WrongLength)
+			}
 		}
-		if err := l.Accept(t.Context(), b, nil); err != nil {
-			t.Errorf("operator %d: %v", i, err)
+		for i, l := range f.layers {
+			if op := types.OperatorIndex(i); op != f.leader && !p.Has(op) {
+				t.Errorf("operator %d has nothing", i)
+			}
+			if err := l.Accept(t.Context(), b, nil); err != nil {
+				t.Errorf("operator %d: %v", i, err)
+			}
+			if holds, err := l.Holds(b); err != nil || !holds ||
+				!bytes.Equal(f.stores[i].shares[key{testEpoch, b.Header.Payload}], p.Share(types.OperatorIndex(i))) {
+				t.Errorf("operator %d does not hold its share: %v", i, err)
+			}
 		}
-		if holds, err := l.Holds(b); err != nil || !holds ||
-			!bytes.Equal(f.stores[i].shares[key{testEpoch, b.Header.Payload}], p.Share(types.OperatorIndex(i))) {
-			t.Errorf("operator %d does not hold its share: %v", i, err)
+		if len(f.asked) != 0 {
+			t.Errorf("asked %v", f.asked)
 		}
-	}
-	if len(f.asked) != 0 {
-		t.Errorf("asked %v", f.asked)
-	}
-	for _, i := range f.members.Members() {
-		if got, err := f.layers[i].Retrieve(t.Context(), b); err != nil || !bytes.Equal(got.Payload, data) ||
-			len(f.asked) != 0 {
-			t.Errorf("member %d does not hold the payload: %v", i, err)
+		for _, i := range f.members.Members() {
+			if got, err := f.layers[i].Retrieve(t.Context(), b); err != nil || !bytes.Equal(got.Payload, data) ||
+				len(f.asked) != 0 {
+				t.Errorf("member %d does not hold the payload: %v", i, err)
+			}
 		}
-	}
+	})
 }
 
 // The leader sends each share ahead of the proposal. If the proposal arrives first, the voter waits for that share
@@ -325,29 +327,31 @@ func (h *hangingRelay) Put(ctx context.Context, e types.Epoch, c types.Hash, b [
 }
 
 func TestSendDropsAndReportsInvalidSignatures(t *testing.T) {
-	f := newDispatchCluster(t, 0, equal(20)...)
-	bad := types.OperatorIndex(0)
-	for _, i := range f.members.Members() { // find a member that the threshold does not depend on
-		if i != f.leader && f.members.Draws(i) <= 20-f.members.Threshold() {
-			bad = i
-			break
+	synctest.Test(t, func(t *testing.T) {
+		f := newDispatchCluster(t, 0, equal(20)...)
+		bad := types.OperatorIndex(0)
+		for _, i := range f.members.Members() { // find a member that the threshold does not depend on
+			if i != f.leader && f.members.Draws(i) <= 20-f.members.Threshold() {
+				bad = i
+				break
+			}
 		}
-	}
-	sig := f.keys[bad].Sign(types.Hash{1})
-	f.pushes[bad] = func(context.Context, []byte) ([]byte, error) { return encodePushResponse(true, &sig), nil }
-	p, _ := f.prepare(20_000)
-	f.nodes[0].cfg.Pushes = 1 // so that the invalid signature arrives before the last one
-	if err := f.nodes[0].Send(t.Context(), p); err != nil {
-		t.Fatal(err)
-	}
-	b := f.block(p)
-	f.wantCertificate(b)
-	if b.DA.Signers.Has(bad) {
-		t.Error("the bad signature is in the certificate")
-	}
-	if r := f.reasons(); !r[report{bad, BadSignature}] && len(r) != 0 {
-		t.Errorf("reports %v", r)
-	}
+		sig := f.keys[bad].Sign(types.Hash{1})
+		f.pushes[bad] = func(context.Context, []byte) ([]byte, error) { return encodePushResponse(true, &sig), nil }
+		p, _ := f.prepare(20_000)
+		f.nodes[0].cfg.Pushes = 1 // so that the invalid signature arrives before the last one
+		if err := f.nodes[0].Send(t.Context(), p); err != nil {
+			t.Fatal(err)
+		}
+		b := f.block(p)
+		f.wantCertificate(b)
+		if b.DA.Signers.Has(bad) {
+			t.Error("the bad signature is in the certificate")
+		}
+		if r := f.reasons(); !r[report{bad, BadSignature}] && len(r) != 0 {
+			t.Errorf("reports %v", r)
+		}
+	})
 }
 
 // pushTest holds a message in which the leader sends a payload to one member of the DA committee, ahead of the

@@ -123,6 +123,9 @@ func sizeOfDirectory(t *testing.T, dir string) (size int64) {
 
 // Operator 0 has a real store. Its payloads arrive as links to batch files, with the size that they have at 3 MB/s.
 func TestSharesOnlyRetainsLittleAndLosesNothing(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	const operators, members, size = 64, 20, 430_000
 	w, dir, batches := newRangeCluster(t, operators, members), t.TempDir(), t.TempDir()
 	disk, err := store.Open(dir, store.SmallOptions())
@@ -241,23 +244,24 @@ func TestServeRangeLimitsRequestAndResponse(t *testing.T) {
 }
 
 func TestReaderFetchesAheadAndCaches(t *testing.T) {
-	w := newRangeCluster(t, 4, 2)
-	for range 100 {
-		w.add(3000)
-	}
-	for _, order := range []func([]*types.Block){func([]*types.Block) {}, slices.Reverse[[]*types.Block]} {
-		blocks, reader := slices.Clone(w.blocks), w.reader(1<<30)
-		order(blocks)
-		w.asked, w.ranges = nil, nil
-		for _, b := range slices.Concat(blocks, blocks) {
-			d, err := reader.Read(t.Context(), b)
-			w.wantPayload(int(b.Height-1), d, err)
+	synctest.Test(t, func(t *testing.T) {
+		w := newRangeCluster(t, 4, 2)
+		for range 100 {
+			w.add(3000)
 		}
-		// A request that takes long on a busy machine is repeated, so the limit is far above the usual 6.
-		if requests := len(w.asked) + len(w.ranges); requests > 50 || len(w.stores[0].payloads) > 0 {
-			t.Errorf("%d requests for 100 payloads, of which %d were stored", requests, len(w.stores[0].payloads))
+		for _, order := range []func([]*types.Block){func([]*types.Block) {}, slices.Reverse[[]*types.Block]} {
+			blocks, reader := slices.Clone(w.blocks), w.reader(1<<30)
+			order(blocks)
+			w.asked, w.ranges = nil, nil
+			for _, b := range slices.Concat(blocks, blocks) {
+				d, err := reader.Read(t.Context(), b)
+				w.wantPayload(int(b.Height-1), d, err)
+			}
+			if requests := len(w.asked) + len(w.ranges); requests > 6 || len(w.stores[0].payloads) > 0 {
+				t.Errorf("%d requests for 100 payloads, of which %d were stored", requests, len(w.stores[0].payloads))
+			}
 		}
-	}
+	})
 }
 
 func TestReaderCacheIsBounded(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 func (cl *cluster) receivedBatch(to *replica, author types.OperatorIndex, txs []payload.Transaction,
 	signers ...types.OperatorIndex) (hashes []types.Hash, cert []byte) {
 	cl.t.Helper()
-	b, err := batch.Make(batch.Author{Operator: author}, 1, txs)
+	b, err := makeBatch(batch.Author{Operator: author}, 1, txs)
 	must(cl.t, err)
 	_, err = to.x.Serve(cl.t.Context(), Disperse, address(author), b.Encode())
 	must(cl.t, err)

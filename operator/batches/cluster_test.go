@@ -1,6 +1,7 @@
 package batches
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -37,6 +38,8 @@ type cluster struct {
 	batchBytes int // the maximum batch size, or 0 for the default
 	gather     time.Duration
 	links      *slowLinks // if it is set, batches are sent in two hops
+	// firstProtocol is the protocol of epoch 0, or 0 for the latest one. The later epochs always run the latest one.
+	firstProtocol types.Protocol
 
 	mu    sync.Mutex // guards fault
 	fault func(k Kind, from, to types.OperatorIndex, response []byte) ([]byte, error)
@@ -76,6 +79,20 @@ func newClusterWith(t *testing.T, n, batchBytes int) *cluster {
 	return w
 }
 
+// newUpgradingCluster returns four operators in epoch 0, which is the last epoch of an earlier protocol. If links is
+// not nil, the operators use it.
+func newUpgradingCluster(t *testing.T, from types.Protocol, links *slowLinks) *cluster {
+	t.Helper()
+	w := &cluster{t: t, firstProtocol: from, links: links}
+	w.start(0, equalStakes(4))
+	return w
+}
+
+// makeBatch returns a batch in the format of the latest protocol.
+func makeBatch(author batch.Author, seq uint64, txs []payload.Transaction) (*batch.Batch, error) {
+	return batch.MakeHashed(types.ProtocolLatest, author, seq, txs, payload.Hashes(txs))
+}
+
 // start creates one operator for each stake, and starts them in the given epoch.
 func (cl *cluster) start(epoch types.Epoch, stakes []types.Weight) {
 	t, w := cl.t, cl
@@ -91,7 +108,8 @@ func (cl *cluster) start(epoch types.Epoch, stakes []types.Weight) {
 	}
 	first, err := committee.New(0, types.Hash{7}, members)
 	must(t, err)
-	for e := range types.Epoch(3) { // the protocol version changes after epoch 0
+	first = first.WithTerms(committee.Terms{Protocol: cmp.Or(w.firstProtocol, types.ProtocolLatest)})
+	for e := range types.Epoch(3) {
 		w.tables = append(w.tables, first.WithEpoch(e, types.Hash{8}))
 		first = first.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
 	}

@@ -278,7 +278,7 @@ func TestServeDoesNotSignAfterDiskFailure(t *testing.T) {
 	w := newCluster(t, 4)
 	a := w.nodes[1]
 	must(t, os.RemoveAll(a.dir))
-	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
+	b, err := makeBatch(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(t, err)
 	response, err := a.x.Serve(t.Context(), Disperse, address(0), b.Encode())
 	if err == nil || errors.Is(err, ErrOffence) || response != nil || a.signed != 0 {
@@ -302,13 +302,11 @@ func TestServeDoesNotSignAfterDiskFailure(t *testing.T) {
 func TestServeRejectsInvalidRequests(t *testing.T) {
 	w := newCluster(t, 4)
 	x := w.nodes[1].x
-	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
+	b, err := makeBatch(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(t, err)
-	future, err := batch.Make(batch.Author{Epoch: 1, Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
+	future, err := makeBatch(batch.Author{Epoch: 1, Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(t, err)
-	early, err := batch.MakeHashed(types.ProtocolLatest, b.Author, 1, b.Transactions(), b.Hashes())
-	must(t, err)
-	huge, err := batch.Make(batch.Author{Operator: 0}, 1,
+	huge, err := makeBatch(batch.Author{Operator: 0}, 1,
 		[]payload.Transaction{{Namespace: 1, Data: make([]byte, 1<<16)}})
 	must(t, err)
 	digest := b.Digest()
@@ -333,7 +331,6 @@ func TestServeRejectsInvalidRequests(t *testing.T) {
 		"a stranger":                {Disperse, 200, b.Encode(), ErrOffence},
 		"no batch":                  {Disperse, 0, []byte("x"), ErrOffence},
 		"what no payload can hold":  {Disperse, 0, huge.Encode(), ErrOffence},
-		"a coming protocol":         {Disperse, 0, early.Encode(), ErrOffence},
 		"a coming epoch":            {Disperse, 0, future.Encode(), ErrEpoch},
 		"too little weight":         {Announce, 0, cert([]types.OperatorIndex{0, 1}, 0, 1), ErrOffence},
 		"another signer":            {Announce, 0, cert([]types.OperatorIndex{0, 1, 2}, 0, 1, 3), ErrOffence},
@@ -454,7 +451,7 @@ func TestCertifiedTransactionsOutliveTheirEpoch(t *testing.T) {
 
 // FuzzServe checks that any request gets a response of bounded size or an error.
 func FuzzServe(f *testing.F) {
-	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
+	b, err := makeBatch(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(f, err)
 	digest := b.Digest()
 	f.Add(uint8(Disperse), b.Encode())
@@ -470,8 +467,18 @@ func FuzzServe(f *testing.F) {
 	})
 }
 
+func TestServeRejectsBatchOfALaterProtocol(t *testing.T) {
+	x := newUpgradingCluster(t, types.ProtocolBase, nil).nodes[1].x
+	b, err := makeBatch(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
+	must(t, err)
+	if response, err := x.Serve(t.Context(), Disperse, address(0), b.Encode()); !errors.Is(err, ErrOffence) ||
+		response != nil {
+		t.Errorf("%x, %v", response, err)
+	}
+}
+
 func TestBatchesOfBothProtocolsSurviveARestartAndShareAPayload(t *testing.T) {
-	w := newCluster(t, 4)
+	w := newUpgradingCluster(t, types.ProtocolBase, nil)
 	leader := w.nodes[1]
 	must(t, w.nodes[0].submit(tx(1, "before")))
 	leader.certified(1)

@@ -219,17 +219,19 @@ func TestTwoHopsWaitForNextEpoch(t *testing.T) {
 
 func TestTwoHopsAreNotUsedBeforeProtocol3(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		newSlowCluster(t, 0, equalStakes(4), func(_, _ types.OperatorIndex, m *twohop.Message) bool {
+		links := &slowLinks{uploaded: map[types.OperatorIndex]int{}}
+		links.alter = func(_, _ types.OperatorIndex, m *twohop.Message) bool {
 			t.Errorf("a message of kind %d was sent", m.Kind)
 			return false
-		}).certifyLarge()
+		}
+		newUpgradingCluster(t, types.ProtocolSuspension, links).certifyLarge()
 	})
 }
 
 // pieceRequest returns a request for a small batch, whose header names the given digest instead if that is not zero.
 func pieceRequest(t *testing.T, author batch.Author, digest types.Hash) *twohop.Message {
 	t.Helper()
-	b, err := batch.Make(author, 1, []payload.Transaction{tx(1, "small")})
+	b, err := makeBatch(author, 1, []payload.Transaction{tx(1, "small")})
 	must(t, err)
 	if digest.IsZero() {
 		digest = b.Digest()
@@ -241,7 +243,9 @@ func pieceRequest(t *testing.T, author batch.Author, digest types.Hash) *twohop.
 
 func TestTwoHopsRejectInvalidRequests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newSlowCluster(t, 1, equalStakes(4), nil)
+		w := &cluster{t: t, firstProtocol: types.ProtocolSuspension,
+			links: &slowLinks{uploaded: map[types.OperatorIndex]int{}}}
+		w.start(1, equalStakes(4))
 		receiver, author := w.nodes[1], batch.Author{Epoch: 1}
 		changed := pieceRequest(t, author, types.Hash{})
 		changed.Piece.Body[0] ^= 1

@@ -46,7 +46,11 @@ func TestBuyerTakesHighestFundedOffer(t *testing.T) {
 		add(t, builder, tx(7, "hello"), tx(9, "world"))
 	}
 	slot, parent := types.Slot{View: 5}, types.Hash{4}
-	p, err := w.leader(slot, cheap, expensive, poor, "http://127.0.0.1:1").Buy(t.Context(), slot, parent, 3, 1000)
+	broken := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		panic(http.ErrAbortHandler)
+	}))
+	defer broken.Close()
+	p, err := w.leader(slot, cheap, expensive, poor, broken.URL).Buy(t.Context(), slot, parent, 3, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}

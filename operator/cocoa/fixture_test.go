@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"sync"
 	"testing"
@@ -52,6 +53,8 @@ func (c *clock) add(d time.Duration) {
 
 // fixture is a committee for epochs 0 and 1, which its relays use as their stake tables.
 type fixture struct {
+	listen func() net.Listener // See cocoa.Deps.Listen.
+
 	t     *testing.T
 	clock *clock
 	keys  []*bls.SecretKey
@@ -103,7 +106,8 @@ func config(dir string) cocoa.Config {
 // relay starts a relay, which stops with the test or with the returned function.
 func (f *fixture) relay(cfg cocoa.Config) (*cocoa.Server, func()) {
 	f.t.Helper()
-	s, err := cocoa.New(cfg, cocoa.Deps{Domain: domain, Tables: f, Now: f.clock.now, Log: zerolog.Nop()})
+	s, err := cocoa.New(cfg, cocoa.Deps{Domain: domain, Tables: f, Now: f.clock.now, Log: zerolog.Nop(),
+		Listen: f.listen})
 	must(f.t, err)
 	ctx, cancel := context.WithCancel(f.t.Context())
 	done := make(chan error, 1)
@@ -272,6 +276,9 @@ func gauge(t *testing.T, s *cocoa.Server, name string) string {
 	return ""
 }
 
+// httpClient sends the requests of do. A test in virtual time replaces it, so no test may run in parallel.
+var httpClient = http.DefaultClient
+
 // do performs one HTTP request.
 func do(t *testing.T, method, url string, body io.Reader, header map[string]string) (*http.Response, []byte) {
 	t.Helper()
@@ -280,7 +287,7 @@ func do(t *testing.T, method, url string, body io.Reader, header map[string]stri
 	for k, v := range header {
 		r.Header.Set(k, v)
 	}
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := httpClient.Do(r)
 	must(t, err)
 	b, err := io.ReadAll(answer.Body)
 	must(t, err)

@@ -13,12 +13,14 @@ import (
 	"os"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/cocoa"
 	"github.com/espresso-avs/espresso/operator/cocoa/client"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
 // dial opens a raw TCP connection to a relay.
@@ -31,6 +33,21 @@ func dial(t *testing.T, s *cocoa.Server) net.Conn {
 	return c
 }
 
+// usePipes makes the fixture's only relay reachable through pipes, which work in virtual time. The function that it
+// returns opens a raw connection.
+func (f *fixture) usePipes() (dial func() net.Conn) {
+	listener := pipetest.New()
+	f.listen, httpClient = func() net.Listener { return listener }, listener.Client()
+	f.t.Cleanup(func() { httpClient = http.DefaultClient })
+	return func() net.Conn {
+		c, err := httpClient.Transport.(*http.Transport).DialContext(f.t.Context(), "", "")
+		must(f.t, err)
+		f.t.Cleanup(func() { _ = c.Close() })
+		must(f.t, c.SetDeadline(time.Now().Add(timeout)))
+		return c
+	}
+}
+
 // cut reads until the relay closes the connection.
 func cut(t *testing.T, c net.Conn) {
 	t.Helper()
@@ -41,51 +58,58 @@ func cut(t *testing.T, c net.Conn) {
 
 // Clients that stall while sending a header or an upload, or while reading, are disconnected and release their slots.
 func TestRelayDisconnectsSlowClients(t *testing.T) {
-	w := newFixture(t, 1, 1, 1, 1)
-	cfg := config(t.TempDir())
-	cfg.Time = cocoa.Time{Header: 100 * time.Millisecond, Request: 100 * time.Millisecond, MinSpeed: 1 << 30,
-		Beat: 10 * time.Millisecond}
-	cfg.Writers.Uploads = 1
-	s, _ := w.relay(cfg)
+	synctest.Test(t, func(t *testing.T) {
+		w := newFixture(t, 1, 1, 1, 1)
+		cfg := config(t.TempDir())
+		cfg.Time = cocoa.Time{Header: 100 * time.Millisecond, Request: 100 * time.Millisecond, MinSpeed: 1 << 30,
+			Beat: 10 * time.Millisecond}
+		cfg.Writers.Uploads = 1
+		dial := w.usePipes()
+		s, _ := w.relay(cfg)
 
-	header := dial(t, s)
-	_, err := io.WriteString(header, "GET /healthz HTTP/1.1\r\nHost: x\r\nX-Slow: ")
-	must(t, err)
-	cut(t, header)
-
-	p, token := w.payload(0, 30_000), w.token(s, 0)["Authorization"]
-	raw := wire.EncodeDocument(p.doc)
-	for range 3 { // each stalled upload must release the upload slot for the next one
-		upload := dial(t, s)
-		_, err = fmt.Fprintf(upload,
-			"PUT %s?epoch=0 HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n%s", p.path(), token,
-			len(raw), raw[:100])
+		header := dial()
+		_, err := io.WriteString(header, "GET /healthz HTTP/1.1\r\nHost: x\r\nX-Slow: ")
 		must(t, err)
-		answer, err := http.ReadResponse(bufio.NewReader(upload), nil)
-		if err != nil || answer.StatusCode != http.StatusRequestTimeout {
-			t.Fatalf("a slow upload: %v, %v", answer, err)
-		}
-		must(t, answer.Body.Close())
-		cut(t, upload)
-	}
+		cut(t, header)
 
-	stream := dial(t, s)
-	_, err = fmt.Fprintf(stream, "GET %s HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\n\r\n", wire.PathStream,
-		w.token(s, 1)["Authorization"])
-	must(t, err)
-	until(t, "a subscriber", func() bool { return gauge(t, s, "espresso_cocoa_subscribers") == "1" })
-	leader := w.client(0, s.URL())
-	until(t, "the subscriber that does not read is cut", func() bool { // once the socket buffers are full
-		w.clock.add(time.Second)
-		p := w.payload(0, 1_000_000)
-		if err := leader.Upload(t.Context(), 0, p.claim.Commitment, p.doc); err != nil {
-			t.Fatal(err)
+		p, token := w.payload(0, 30_000), w.token(s, 0)["Authorization"]
+		raw := wire.EncodeDocument(p.doc)
+		for range 3 { // each stalled upload must release the upload slot for the next one
+			upload := dial()
+			_, err = fmt.Fprintf(upload,
+				"PUT %s?epoch=0 HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n%s", p.path(),
+				token, len(raw), raw[:100])
+			must(t, err)
+			answer, err := http.ReadResponse(bufio.NewReader(upload), nil)
+			if err != nil || answer.StatusCode != http.StatusRequestTimeout {
+				t.Fatalf("a slow upload: %v, %v", answer, err)
+			}
+			must(t, answer.Body.Close())
+			cut(t, upload)
 		}
-		return gauge(t, s, "espresso_cocoa_subscribers") == "0"
+
+		stream := dial()
+		_, err = fmt.Fprintf(stream, "GET %s HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\n\r\n", wire.PathStream,
+			w.token(s, 1)["Authorization"])
+		must(t, err)
+		until(t, "a subscriber", func() bool { return gauge(t, s, "espresso_cocoa_subscribers") == "1" })
+		_, err = http.ReadResponse(bufio.NewReader(stream), nil)
+		must(t, err)
+		until(t, "the subscriber that does not read is cut", func() bool {
+			w.clock.add(time.Second)
+			time.Sleep(cfg.Time.Request / 2)
+			p := w.payload(0, 30_000)
+			answer, body := do(t, http.MethodPut, "http://relay"+p.path()+"?epoch=0",
+				bytes.NewReader(wire.EncodeDocument(p.doc)), map[string]string{"Authorization": token})
+			if answer.StatusCode >= 300 {
+				t.Fatalf("upload: %s %s", answer.Status, body)
+			}
+			return gauge(t, s, "espresso_cocoa_subscribers") == "0"
+		})
+		if left := gauge(t, s, "espresso_cocoa_queued_bytes"); left != "0" {
+			t.Errorf("%s bytes still wait for it", left)
+		}
 	})
-	if left := gauge(t, s, "espresso_cocoa_queued_bytes"); left != "0" {
-		t.Errorf("%s bytes still wait for it", left)
-	}
 }
 
 // Connections above the limit are closed immediately, and closed ones free up capacity.

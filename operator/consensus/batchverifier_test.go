@@ -49,6 +49,7 @@ func newFailedView(t *testing.T, n int) *failedView {
 	if err != nil {
 		t.Fatal(err)
 	}
+	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	f := &failedView{crypto: &countingCrypto{}}
 	f.verifier = newBatchVerifier(verify.New(verify.Config{Domain: domain, Genesis: genesis,
 		Committees: verify.FixedCommittees{com}, Crypto: f.crypto, Params: types.DefaultParams()}))

@@ -60,7 +60,7 @@ func newNetwork(t testing.TB, n int) *network {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.table = table.WithTerms(committee.Terms{Coin: w.Coin, Protocol: FirstProtocol})
+	w.table = table.WithTerms(committee.Terms{Coin: w.Coin, Protocol: types.ProtocolLatest})
 	return w
 }
 

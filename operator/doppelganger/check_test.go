@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -41,28 +42,30 @@ func (o others) check(t *testing.T, own vault.Protection) *Check {
 
 // In this test, the key's saved voting state shows signatures up to view 5.
 func TestCheckDecidesFromPeerResponses(t *testing.T) {
-	newer, known := &types.Rank{View: 6}, &types.Rank{View: 5}
-	for name, c := range map[string]struct {
-		responses others
-		proven    bool
-		outdated  bool
-	}{
-		"nobody saw anything":             {responses: others{{1}: nil, {2}: nil, {3}: nil}},
-		"everybody saw what is known":     {responses: others{{1}: known, {2}: known, {3}: known}},
-		"everybody saw more":              {responses: others{{1}: newer, {2}: newer, {3}: newer}, outdated: true},
-		"two saw more, one is silent":     {responses: others{{1}: newer, {2}: newer}, outdated: true},
-		"one says so, and proves nothing": {responses: others{{1}: newer, {2}: nil, {3}: known}},
-		"one proves it": {responses: others{{1}: newer, {2}: nil, {3}: known}, proven: true,
-			outdated: true},
-		"connected, and nobody answers":    {responses: others{}},
-		"one answers, and the rest is off": {responses: others{{3}: known}},
-	} {
-		check := c.responses.check(t, protection(t))
-		check.Proven = func() bool { return c.proven }
-		if outdated, err := check.Run(t.Context()); err != nil || outdated != c.outdated {
-			t.Errorf("%s: outdated %v, %v", name, outdated, err)
+	synctest.Test(t, func(t *testing.T) {
+		newer, known := &types.Rank{View: 6}, &types.Rank{View: 5}
+		for name, c := range map[string]struct {
+			responses others
+			proven    bool
+			outdated  bool
+		}{
+			"nobody saw anything":             {responses: others{{1}: nil, {2}: nil, {3}: nil}},
+			"everybody saw what is known":     {responses: others{{1}: known, {2}: known, {3}: known}},
+			"everybody saw more":              {responses: others{{1}: newer, {2}: newer, {3}: newer}, outdated: true},
+			"two saw more, one is silent":     {responses: others{{1}: newer, {2}: newer}, outdated: true},
+			"one says so, and proves nothing": {responses: others{{1}: newer, {2}: nil, {3}: known}},
+			"one proves it": {responses: others{{1}: newer, {2}: nil, {3}: known}, proven: true,
+				outdated: true},
+			"connected, and nobody answers":    {responses: others{}},
+			"one answers, and the rest is off": {responses: others{{3}: known}},
+		} {
+			check := c.responses.check(t, protection(t))
+			check.Proven = func() bool { return c.proven }
+			if outdated, err := check.Run(t.Context()); err != nil || outdated != c.outdated {
+				t.Errorf("%s: outdated %v, %v", name, outdated, err)
+			}
 		}
-	}
+	})
 }
 
 // If too few peers respond and one reports a later signature, the check must keep waiting.
@@ -84,18 +87,20 @@ func TestCheckWaitsAfterUnprovenClaim(t *testing.T) {
 
 // An isolated node must not treat the lack of responses as confirmation that its saved voting state is current.
 func TestCheckWaitsWithoutPeers(t *testing.T) {
-	var rounds atomic.Int64
-	check := others{{1}: {View: 6}, {2}: {View: 6}}.check(t, protection(t))
-	peers := check.Peers
-	check.Peers = func() []types.Address {
-		if rounds.Add(1) < 50 {
-			return nil
+	synctest.Test(t, func(t *testing.T) {
+		var rounds atomic.Int64
+		check := others{{1}: {View: 6}, {2}: {View: 6}}.check(t, protection(t))
+		peers := check.Peers
+		check.Peers = func() []types.Address {
+			if rounds.Add(1) < 50 {
+				return nil
+			}
+			return peers()
 		}
-		return peers()
-	}
-	if outdated, err := check.Run(t.Context()); err != nil || !outdated {
-		t.Errorf("outdated %v, %v", outdated, err)
-	}
+		if outdated, err := check.Run(t.Context()); err != nil || !outdated {
+			t.Errorf("outdated %v, %v", outdated, err)
+		}
+	})
 }
 
 // A peer's response includes a signed message as proof. It must make the operator that signed it notice the signature,

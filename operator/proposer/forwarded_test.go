@@ -232,6 +232,7 @@ func TestForwarderMovesToNextLeaderAfterRejection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	var asked []types.View
 	p := testPool()
 	o := newForwarder(types.Address{99}, epochs.NewTables(types.Address{99}, types.DefaultParams(), com), p,
@@ -318,6 +319,7 @@ func TestForwarderPausesWhileBatchesFillPayloads(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	p, asked := testPool(), make(chan bool, 1)
 	var full atomic.Int32 // How many more calls report that batches fill the next payload.
 	full.Store(5)

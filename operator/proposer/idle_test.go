@@ -37,6 +37,7 @@ func TestForwarderSendsToIdleLeaderImmediately(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	now := time.Unix(1, 0)
 	for _, leaderIsIdle := range []bool{false, true} {
 		tables := epochs.NewTables(types.Address{99}, types.DefaultParams(), com)

@@ -44,6 +44,7 @@ func testRouter(t *testing.T, n int, roundTrip time.Duration) *router {
 	if err != nil {
 		t.Fatal(err)
 	}
+	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	return &router{self: members[0].Operator, pool: testPool(), peers: fakeLinks{roundTrip: roundTrip},
 		authors:   func(n int) int { return n },
 		committee: func() *committee.Committee { return com }, limit: 1 << 20, timeout: 3 * time.Second, now: time.Now}

@@ -14,6 +14,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 const migrated = 2500 // The number of rows, which fill more than two batches.
@@ -63,6 +65,9 @@ func rows(t *testing.T, s *Store, prefix []byte, suffix string) (n int) {
 // After a power failure at any write, the next start must convert every row exactly once. The previous release must
 // either reject the store or find it unchanged.
 func TestMigrationSurvivesPowerLossAtEveryWrite(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	disk := vfs.NewCrashableMem()
 	oldStore(t, disk)
 	rng := rand.New(rand.NewPCG(1, 2)) // The crash simulation requires a random source, but it has no effect here.

@@ -101,6 +101,9 @@ func about0(statements []types.Statement) types.Statement {
 // The key restarts many times on one disk, and signs statements of all types. Each run ends with a power failure at
 // some operation, and any part of the unsynced data survives. Set VAULT_CRASH_POINTS=1000000 for a long run.
 func TestVaultNoCrashCausesConflictingSignatures(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	points := int(testsize.Of(t, "VAULT_CRASH_POINTS", 5000, 500))
 	crashed := 0
 	for seed := uint64(0); testsize.More(t, crashed < points); seed++ {
@@ -133,6 +136,9 @@ func TestVaultNoCrashCausesConflictingSignatures(t *testing.T) {
 // The disk becomes full, read-only or faulty, either for one operation or permanently. The vault must stop signing. It
 // must not sign a conflicting statement after a restart, or after a later power failure.
 func TestVaultStaysSafeAfterDiskErrors(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	faults := map[string]struct {
 		err  error
 		hits func(what string) bool
@@ -243,6 +249,9 @@ func TestOpenDoesNotTreatReadErrorAsLostRecord(t *testing.T) {
 // The power fails at each disk operation of Return, which starts recovery from a lost signing history. Afterward, the
 // key must either still refuse to vote, or have a history that rejects everything that it may have signed.
 func TestReturnSurvivesCrashAtEveryOperation(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	key := newKey(t, 1)
 	lostAt := types.Rank{Epoch: 3, Era: 2, View: 9}
 	for at := 1; ; at++ {

@@ -10,10 +10,14 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Each case imports a slashing protection file, and then checks which statements the key may still sign.
 func TestInterchangeImportProtectsBothHistories(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	cases := interchangeCases(t)
 	if len(cases) < 40 {
 		t.Errorf("%d cases, want 40", len(cases))

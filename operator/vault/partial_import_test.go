@@ -185,6 +185,9 @@ func conflictingStatements(s types.Statement) (out []types.Statement) {
 // node may only resume with the consensus state that matches the signing history. Set VAULT_SHORTENED=1000000 for a
 // long run.
 func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	all := int(testsize.Of(t, "VAULT_SHORTENED", 10_000, 1000))
 	scenarios := []string{"epochs", "eras", "async", "twins"}
 	cases, refused, back := 0, 0, 0
@@ -239,6 +242,9 @@ func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 
 // A real export must be accepted as intact if it contains a signature.
 func TestImportOfCompleteExportResumes(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	odd := 0
 	for seed := range uint64(testsize.Choose(16, 4)) {
 		for _, scenario := range []string{"epochs", "eras", "async", "twins"} {

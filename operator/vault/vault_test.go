@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{0xA5}}
@@ -372,6 +373,9 @@ func live(t *testing.T, d *crashDisk, key *bls.SecretKey, h history, run byte, r
 // The power fails at every operation, and every write is torn at every byte. The next run tries to vote for other
 // blocks.
 func TestVaultNeverDoubleSignsAfterPowerLoss(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	key := newKey(t, 1)
 	points := 0
 	for _, record := range []int{10, 40 << 10} { // The larger record makes the file grow.
@@ -416,6 +420,9 @@ func TestVaultNeverDoubleSignsAfterPowerLoss(t *testing.T) {
 
 // The power fails repeatedly, and random sectors of the unfinished writes survive.
 func TestVaultSurvivesRandomlyTornWrites(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	key := newKey(t, 1)
 	for seed := range uint64(150 / stride) {
 		random := rand.New(rand.NewPCG(seed, 1))

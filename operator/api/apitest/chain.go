@@ -65,6 +65,7 @@ func NewChain(t testing.TB, seed uint64, weights ...types.Weight) *Chain {
 	if err != nil {
 		t.Fatal(err)
 	}
+	table = table.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: types.ProtocolLatest})
 	return Start(t, types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}, table, keys)
 }
 

@@ -29,7 +29,7 @@ func LongChain(t testing.TB, epochs int, text string) *Chain {
 		members[0].Weight += types.Weight(1 + e%2)
 		table, err := committee.New(e, types.Hash{}, members)
 		c.must(err)
-		c.Tables[e] = table
+		c.Tables[e] = table.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: types.ProtocolLatest})
 	}
 	for h, last := 1, epochs*types.MinEpochBlocks+6; h <= last; h++ {
 		if h > 1 && h <= last-40 {

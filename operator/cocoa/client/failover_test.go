@@ -3,12 +3,13 @@ package client
 import (
 	"context"
 	"net/http"
-	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
 // mockRelay accepts proposals and keeps push streams open. While hangs is set, it does not respond.
@@ -34,34 +35,36 @@ func (m *mockRelay) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // The end of a view cancels a leader's requests before they time out, so they never start a backoff.
 func TestClientPrefersRelayWithWorkingStream(t *testing.T) {
-	var first, second mockRelay
-	cfg := Config{Silence: 200 * time.Millisecond, Patience: time.Hour, Rest: 1, RestTo: 1}
-	for _, m := range []*mockRelay{&first, &second} {
-		server := httptest.NewServer(m)
-		t.Cleanup(server.Close)
-		cfg.Relays = append(cfg.Relays, server.URL)
-	}
-	c, err := New(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range c.relays {
-		r.token, r.ends = "token", time.Now().Add(time.Hour)
-	}
-	proposeUntilUsed := func(name string, m *mockRelay) {
-		for deadline := time.Now().Add(30 * time.Second); m.accepted.Load() < 3; {
-			if time.Now().After(deadline) {
-				t.Fatalf("the %s relay is not used", name)
-			}
-			view, end := context.WithCancel(t.Context())
-			time.AfterFunc(100*time.Millisecond, end)
-			c.Propose(view, 1, []byte{1})
-			<-view.Done()
+	synctest.Test(t, func(t *testing.T) {
+		var first, second mockRelay
+		cfg := Config{Silence: 200 * time.Millisecond, Patience: time.Hour, Rest: 1, RestTo: 1}
+		cfg.Relays = []string{"http://first", "http://second"}
+		c, err := New(cfg)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	first.hangs.Store(true)
-	go c.Run(t.Context(), nil)
-	proposeUntilUsed("second", &second)
-	first.hangs.Store(false)
-	proposeUntilUsed("recovered", &first)
+		for i, m := range []*mockRelay{&first, &second} {
+			listener, server, r := pipetest.New(), &http.Server{Handler: m}, c.relays[i]
+			go server.Serve(listener)
+			defer server.Close()
+			r.http = listener.Client()
+			r.token, r.ends = "token", time.Now().Add(time.Hour)
+		}
+		proposeUntilUsed := func(name string, m *mockRelay) {
+			for deadline := time.Now().Add(30 * time.Second); m.accepted.Load() < 3; {
+				if time.Now().After(deadline) {
+					t.Fatalf("the %s relay is not used", name)
+				}
+				view, end := context.WithCancel(t.Context())
+				time.AfterFunc(100*time.Millisecond, end)
+				c.Propose(view, 1, []byte{1})
+				<-view.Done()
+			}
+		}
+		first.hangs.Store(true)
+		go c.Run(t.Context(), nil)
+		proposeUntilUsed("second", &second)
+		first.hangs.Store(false)
+		proposeUntilUsed("recovered", &first)
+	})
 }

@@ -64,7 +64,8 @@ func (g *Genesis) Begin(t testing.TB, p types.Params, n int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		g.Tables = append(g.Tables, c)
+		terms := committee.Terms{Expires: c.Expires(), Protocol: types.ProtocolLatest}
+		g.Tables = append(g.Tables, c.WithTerms(terms))
 	}
 	g.Block = types.Genesis(types.GenesisParams{L1: types.L1Ref{Number: 1, Hash: types.Hash{1}}, TimestampMs: 1,
 		Table: g.Tables[0].Commitment(), Seed: types.Hash{5}, EmptyPayload: savoiardi.EmptyCommitment})

@@ -44,7 +44,7 @@ func newFixture(t testing.TB) *fixture {
 	}
 	table, err := committee.New(0, types.Hash{}, members)
 	f.want(err, nil)
-	f.table = table.WithTerms(committee.Terms{Protocol: blob.Protocol})
+	f.table = table.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
 	f.start(filepath.Join(t.TempDir(), "blobs"))
 	return f
 }

@@ -67,7 +67,7 @@ func newChain(t *testing.T, first types.Height) *chain {
 	if err != nil {
 		t.Fatal(err)
 	}
-	table = table.WithTerms(committee.Terms{Protocol: fair.Protocol})
+	table = table.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
 	c := &chain{t: t, first: first, tip: first - 1, grown: make(chan struct{}), seen: map[string]bool{},
 		blocks: map[types.Height][][]byte{}}
 	c.service = New(Config{Self: self, Crypto: verify.BLS{}, MaxBytes: 1 << 20, Height: c.tip, Chain: c,

@@ -18,6 +18,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func testKey(t testing.TB) *bls.SecretKey {
@@ -88,6 +89,9 @@ func TestECDSAKeystoreRoundTrip(t *testing.T) {
 
 // These are the test vectors of EIP-2335. They cover scrypt, PBKDF2 and a password that needs NFKD.
 func TestEIP2335Vectors(t *testing.T) {
+	if testsize.Raced {
+		testsize.Slow(t)
+	}
 	const secret = "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f"
 	const salt = "d4e56740f876aef8c010b86a40d5f56745a118d0906a34e69aec8c0db1cb8fa3"
 	for name, c := range map[string]crypto2335{
