@@ -36,11 +36,16 @@ func Start(ctx context.Context, cfg Config) (*L1, error) {
 	if err != nil {
 		return nil, err
 	}
+	return start(ctx, cfg, inputs, nil)
+}
+
+// start runs a chain, which begins as a copy if from is not nil.
+func start(ctx context.Context, cfg Config, inputs *genesisInputs, from *snapshot) (*L1, error) {
 	listener, err := listen(ctx, cfg.Port)
 	if err != nil {
 		return nil, err
 	}
-	l, err := open(cfg, inputs)
+	l, err := open(cfg, inputs, from)
 	if err != nil {
 		return nil, errors.Join(err, listener.Close())
 	}
@@ -66,7 +71,7 @@ func listen(ctx context.Context, port uint16) (net.Listener, error) {
 }
 
 // open creates the node and the block producer without starting them.
-func open(cfg Config, inputs *genesisInputs) (*L1, error) {
+func open(cfg Config, inputs *genesisInputs, from *snapshot) (*L1, error) {
 	chain, err := evmnode.Open(evmnode.Settings{Name: "l1", Version: "espresso-devnet", DataDir: cfg.DataDir,
 		Genesis: inputs.genesis(), Prune: cfg.Prune, Change: func(c *ethconfig.Config) {
 			// Each block is built only once. Geth's default of 2 seconds would omit transactions on a busy machine.
@@ -76,6 +81,11 @@ func open(cfg Config, inputs *genesisInputs) (*L1, error) {
 		}})
 	if err != nil {
 		return nil, fmt.Errorf("open the devnet's Ethereum: %w", err)
+	}
+	if from != nil {
+		if err := from.restore(chain.Ethereum); err != nil {
+			return nil, errors.Join(err, chain.Close())
+		}
 	}
 	l := &L1{cfg: cfg, node: chain, done: make(chan struct{})}
 	if l.producer, err = newBlockProducer(chain.Ethereum, cfg, inputs); err != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/params"
+
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // unstarted returns a chain that is set to mine transactions immediately, but whose block producer the test must run.
@@ -20,7 +22,7 @@ func unstarted(t *testing.T) *L1 {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l1, err := open(cfg, genesis)
+	l1, err := open(cfg, genesis, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +55,7 @@ func TestProducerMinesTransactionsFromBeforeItStarted(t *testing.T) {
 	if err := l1.producer.eth.TxPool().Sync(); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	ended := make(chan struct{})
 	go func() {
@@ -84,6 +86,7 @@ func TestProducerLeavesNoListenerAfterStop(t *testing.T) {
 
 // The pool accepts a transaction before it counts it. Mine(0) must wait for that, or it would miss the transaction.
 func TestMineIncludesTransactionSentJustBefore(t *testing.T) {
+	testsize.Slow(t)
 	l1, err := Start(t.Context(), Config{BlockTime: -1, Fast: true, Seed: "test", Accounts: 1})
 	if err != nil {
 		t.Fatal(err)

@@ -8,17 +8,30 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"runtime/debug"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
-// Start runs a chain until the test ends.
+// tuneCollector makes garbage collections rarer, because go-ethereum allocates much and retains little.
+var tuneCollector = sync.OnceFunc(func() {
+	if os.Getenv("GOGC") == "" && !testsize.Raced {
+		debug.SetGCPercent(400)
+	}
+})
+
+// Start runs a chain until the test ends. The first call sets the garbage collector's target to 400% for the whole
+// test binary, unless GOGC is set or the race detector is enabled.
 func Start(t testing.TB, cfg devl1.Config) *devl1.L1 {
 	t.Helper()
+	tuneCollector()
 	l1, err := devl1.Start(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
