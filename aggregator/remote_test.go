@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/remote"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -38,7 +39,7 @@ func (tc *testChain) startSecondChain(t *testing.T) *secondChain {
 	t.Helper()
 	trusted := tc.trusted(t)
 	s := &secondChain{process: tc.newProcess(t), chain: devl1test.Start(t, devl1.Config{ChainID: 8453, BlockTime: -1,
-		Seed: t.Name(), Age: time.Since(time.Unix(int64(trusted.Anchor.Tables[0].ReadAt), 0))})}
+		Seed: avstest.Seed, Age: time.Since(time.Unix(int64(trusted.Anchor.Tables[0].ReadAt), 0))})}
 	owner := s.chain.Account(0).Address
 	if _, err := trusted.Deploy(t.Context(), s.chain.Client(), owner, owner, 2*trusted.MaxLifetime()); err == nil {
 		t.Fatal("a lifetime of the whole slashable window was accepted")
@@ -135,9 +136,7 @@ func TestAggregatorKeepsASecondChainCurrent(t *testing.T) {
 
 // A certificate with 1,300 non-signers needs two parts, which go to the second chain's own verifier.
 func TestAggregatorPostsALargeCheckpointToASecondChainThroughAFund(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("this test needs a large committee; set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	w := newTestChain(t)
 	w.later = w.Crowd(t, 2, 1300)
 	w.next = w.later.Commitment()

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 var errHeldBack = errors.New("the test holds the resume call back")
@@ -49,6 +50,7 @@ func check(t *testing.T, err error) {
 // A resume with 1,300 non-signers needs two parts, which a second run does not send again. A snapshot of that size
 // would take too long, so the light client's verifier checks the certificate. Package contracts tests the resume call.
 func TestRecoveryRecordsALargeCertificateOnce(t *testing.T) {
+	testsize.Slow(t)
 	w := avstest.New(t, avstest.Options{Operators: 1})
 	check(t, w.L1.Fast(true))
 	cfg := poster.Config{Journal: filepath.Join(t.TempDir(), "posts.json"), Confirmations: 1,

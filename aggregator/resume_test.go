@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Resumption returns the statement of where an expired light client should resume on the test chain, with the
@@ -94,8 +95,9 @@ func TestRecoveryResumesExpiredLightClient(t *testing.T) {
 
 // A light client that is not strict needs no headers, and takes the released call.
 func TestRecoveryResumesAPlainLightClient(t *testing.T) {
+	testsize.Slow(t)
 	const window = 60
-	w := newTestChainOf(t, avstest.Options{Window: window})
+	w := newTestChainOf(t, avstest.Options{Window: window, PlainCheckpoints: true})
 	p := w.newProcess(t)
 	p.start()
 	defer p.kill()

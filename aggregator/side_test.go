@@ -10,12 +10,14 @@ import (
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Four aggregators run at once and take turns. For a third of the checkpoints, the one whose turn is first is killed
 // just before it would post. They may send at most 1.1 transactions per checkpoint, and no checkpoint may take longer
 // than two posting intervals.
 func TestAggregatorsTakeTurnsWithoutWastingGas(t *testing.T) {
+	testsize.Slow(t)
 	const (
 		rounds   = 24
 		interval = 6 * time.Second

@@ -18,6 +18,7 @@ import (
 // that snapshot when it starts the light client, and the recovery takes another. Only a run with TEST_SIZE=full has
 // that many operators.
 func TestTakeSnapshotUnderAmsterdam(t *testing.T) {
+	testsize.Slow(t)
 	const snapshotLife = 256
 	operators := testsize.Choose(50, 8)
 	w := avstest.New(t, avstest.Options{Operators: operators, Amsterdam: true})

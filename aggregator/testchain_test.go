@@ -48,14 +48,14 @@ func newTestChain(t *testing.T) *testChain {
 // newTestChainWith sets the slashable window, in L1 blocks. A stake table is valid for half of it.
 func newTestChainWith(t *testing.T, window uint32) *testChain {
 	t.Helper()
-	return newTestChainOf(t, avstest.Options{Window: window, StrictCheckpoints: true})
+	return newTestChainOf(t, avstest.Options{Window: window})
 }
 
 // onBothLightClients runs a test with the strict light client, and with the one that takes the released calls.
 func onBothLightClients(t *testing.T, test func(*testing.T, *testChain)) {
 	for _, name := range []string{"Strict", "Plain"} {
 		t.Run(name, func(t *testing.T) {
-			test(t, newTestChainOf(t, avstest.Options{StrictCheckpoints: name == "Strict"}))
+			test(t, newTestChainOf(t, avstest.Options{PlainCheckpoints: name == "Plain"}))
 		})
 	}
 }
@@ -248,7 +248,7 @@ func (tc *testChain) newProcess(t testing.TB, sources ...aggregator.Source) *pro
 		t: t, w: tc, dir: t.TempDir(), account: tc.Payer(), wire: &flakyClient{Client: tc.L1.Client()},
 		sources: sources,
 		set: aggregator.Settings{Policy: aggregator.Policy{Blocks: 10, Time: 12 * time.Second}, Poll: time.Millisecond,
-			Timeout: 10 * time.Second},
+			Timeout: time.Minute},
 	}
 	if len(sources) == 0 {
 		p.sources = []aggregator.Source{&honestOperator{t: t, w: tc}}

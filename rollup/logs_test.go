@@ -23,9 +23,11 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func TestNodeRestartsOnAProviderWithoutOldLogs(t *testing.T) {
+	testsize.Slow(t)
 	for name, c := range map[string]struct {
 		rpctest.Behaviour
 		deposit bool

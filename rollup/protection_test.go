@@ -72,7 +72,10 @@ func newProtectedWorld(t *testing.T, p client.Protection) *protectedWorld {
 	w.Start.Params.EpochBlocks = 16
 	w.op.Do(func(c *apitest.Chain) {
 		c.Epochs.EpochBlocks = 16
-		c.Amend = func(b *types.Block) { b.Header.TimestampMs, b.Header.L1.Number = w.ms, w.named }
+		c.Amend = func(b *types.Block) {
+			b.Header.TimestampMs, b.Header.L1.Number = w.ms, w.named
+			w.setTreeRoot(b)
+		}
 		for h := 1; h <= 34; h++ {
 			if h == 19 {
 				c.AppendDealing(w.keys.Dealing.Encode())

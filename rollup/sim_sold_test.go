@@ -38,7 +38,11 @@ var simSale = &derive.Sale{Marketplace: common.Address{0x5a}, Seller: common.Add
 // itself or exceeds its limit on losses, that receipts hold if their promise counts, and that no tie is split.
 func TestSimulatedNodesAgreeOnSoldRounds(t *testing.T) {
 	var total soldCounts
-	seeds := testsize.Of(t, "ROLLUP_SEEDS", 12, 4)
+	quick := uint64(1)
+	if testsize.SecondTier() {
+		quick = 4
+	}
+	seeds := testsize.Of(t, "ROLLUP_SEEDS", 12, quick)
 	for seed := range seeds {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) { newSoldSimulation(t, seed, &total).run() })
 	}

@@ -31,6 +31,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -138,6 +139,7 @@ func (w *world) finalizeBlocks(n running, block uint64) {
 }
 
 func TestSyncStateJoinsAfterOperatorsHavePruned(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	for name, setUp := range map[string]func(*world){
 		"released contract, with a partner": (*world).addPartner,

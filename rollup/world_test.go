@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
@@ -55,6 +56,9 @@ func newWorld(t *testing.T) *world {
 	table, err := w.Start.Committee(0)
 	ok(t, err)
 	w.seq = apitest.Start(t, w.Start.Domain, table, []*bls.SecretKey{w.Key(0)})
+	// The light client only accepts blocks that extend its own genesis block.
+	w.seq.Blocks[0], w.seq.Certs[0] = w.Start.Block, types.HandOverQC(0, w.Start.Block.Hash())
+	w.seq.Amend = w.setTreeRoot
 	w.op = blobchaintest.On(t, w.seq)
 	w.server = httptest.NewServer(w.op.Handler(w.op))
 	t.Cleanup(w.server.Close)
@@ -71,6 +75,15 @@ func newWorld(t *testing.T) *world {
 		map[common.Address]*big.Int{w.L1.Account(2).Address: big.NewInt(params.Ether)})
 	ok(t, err)
 	return w
+}
+
+// setTreeRoot makes a new sequencer block commit to the earlier ones.
+func (w *world) setTreeRoot(b *types.Block) {
+	tree := types.EmptyTree()
+	for _, earlier := range w.seq.Blocks {
+		tree = tree.Append(earlier.Hash())
+	}
+	b.Header.TreeRoot = tree.Root()
 }
 
 func (w *world) head() *gethtypes.Header {
@@ -117,7 +130,10 @@ func (w *world) sequence() {
 	}
 	ms := (w.head().Time + 1) * 1000
 	w.op.Do(func(c *apitest.Chain) {
-		c.Amend = func(b *types.Block) { b.Header.TimestampMs, b.Header.L1.Number = ms, w.named }
+		c.Amend = func(b *types.Block) {
+			b.Header.TimestampMs, b.Header.L1.Number = ms, w.named
+			w.setTreeRoot(b)
+		}
 		c.Append(payload.Transaction{Namespace: w.genesis.Terms.Namespace, Data: raw})
 		c.Append()
 	})
@@ -133,9 +149,11 @@ func (w *world) tick(checkpoint bool) {
 	final, _ := w.seq.Checkpoint(w.seq.Tip())
 	call, err := calldata.Checkpoint(w.seq.Domain, w.seq.Committee, final)
 	ok(w.t, err)
-	light, err := bindings.NewLightClient(w.Deployment.LightClient, w.L1.Client())
-	ok(w.t, err)
-	w.mine(light.Checkpoint(w.signer, call.Child, call.Parent, call.Certificate))
+	var chain []types.Words
+	for _, b := range w.seq.Blocks {
+		chain = append(chain, b.Words)
+	}
+	w.mine(chaintest.Extend(w.t, w.L1.Client(), w.signer, w.Deployment.LightClient, call, chain))
 }
 
 type running struct {

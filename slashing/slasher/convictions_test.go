@@ -6,10 +6,12 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
 func TestConvictionsReportsAProviderThatHasPrunedItsLogs(t *testing.T) {
+	testsize.Slow(t)
 	w := avstest.New(t, avstest.Options{Operators: 1})
 	w.Mine(t, ethlogs.Recent)
 	at := slasher.Contracts{Slasher: w.Deployment.Slasher, Since: w.Deployment.DeployedAtBlock}

@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -45,6 +46,7 @@ func (f *slasherFixture) addGroup(tc *types.TC, high types.Rank, signers ...type
 // Operators 1 and 2 help to commit the elected lane of era 3, and then hide it in two different groups of a timeout
 // certificate. That certificate is 30 blocks above the height at which the branches diverge.
 func TestSlasherSlashesForkOfFallbackBlock(t *testing.T) {
+	testsize.Slow(t)
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 300}))
 	one := &branchSource{name: "one", blocks: []*types.Block{w.Start.Block}}
 	w.extend(one, 1, 1, 0, 1, 2, 3)

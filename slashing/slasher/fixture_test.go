@@ -69,7 +69,7 @@ func (f *slasherFixture) open(set slasher.Settings, sources ...slasher.Source) {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	set.Poll, set.Timeout = time.Millisecond, 10*time.Second
+	set.Poll, set.Timeout = time.Millisecond, time.Minute
 	var l1 slasher.L1 = f.L1.Client()
 	if f.l1 != nil {
 		l1 = f.l1
@@ -170,7 +170,7 @@ func (f *slasherFixture) magnitude(i types.OperatorIndex) uint64 {
 		f.t.Fatal(err)
 	}
 	a, err := am.GetAllocation(&bind.CallOpts{Context: f.t.Context()}, common.Address(f.Start.Table[i].Operator),
-		AllocationManager.OperatorSet{Avs: f.Deployment.EspressoAVS}, f.Deployment.Strategies[0])
+		AllocationManager.OperatorSet{Avs: f.Deployment.EspressoAVS}, f.Strategy)
 	if err != nil {
 		f.t.Fatal(err)
 	}

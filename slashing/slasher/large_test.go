@@ -10,12 +10,12 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
@@ -42,18 +42,21 @@ func (f *slasherFixture) final(parent types.Words, signers ...types.OperatorInde
 // announce posts the root of epoch 0, which makes table the stake table of epoch 2.
 func (f *slasherFixture) announce(table *committee.Committee) {
 	f.t.Helper()
+	chain, tree := make([]types.Words, f.Start.Params.Root(0)), types.EmptyTree()
+	chain[0] = f.Start.Block.Words
+	for i := range chain {
+		tree = tree.Append(chain[i].Hash())
+	}
 	root := f.final(types.Words{Slot: types.Slot{View: 20}, Height: f.Start.Params.Root(0),
-		Header: types.Header{L1: f.Start.Genesis.L1, NextTable: table.Commitment()}}, 0, 1, 2, 3)
+		Header: types.Header{L1: f.Start.Genesis.L1, NextTable: table.Commitment(), TreeRoot: tree.Root()}}, 0, 1, 2, 3)
 	first, err := f.Start.Committee(0)
 	f.must(err)
 	call, err := calldata.Checkpoint(f.Start.Domain, first, &root)
 	f.must(err)
-	light, err := bindings.NewLightClientTransactor(f.Deployment.LightClient, f.L1.Client())
-	f.must(err)
 	owner, err := f.L1.Signer(0)
 	f.must(err)
 	f.must(f.L1.Fast(true))
-	tx, err := light.Checkpoint(owner, call.Child, call.Parent, call.Certificate)
+	tx, err := chaintest.Extend(f.t, f.L1.Client(), owner, f.Deployment.LightClient, call, chain)
 	f.must(err)
 	devl1test.Mined(f.t, f.L1, tx)
 	f.must(f.L1.Fast(false))
@@ -95,9 +98,7 @@ func (f *slasherFixture) registerCrowd(from, to int) {
 // slasher sends nothing while the last key is not registered. After that, it is restarted after every block, and still
 // sends each transaction once.
 func TestSlasherProvesLargeForkInParts(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("registers over 1,000 keys; set TEST_SIZE=full")
-	}
+	testsize.Slow(t)
 	const crowd = calldata.SegmentRows
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, EpochBlocks: 16, Window: 200}))
 	table := w.Crowd(t, 2, crowd)

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 	"github.com/espresso-avs/espresso/slashing/slasher"
@@ -55,6 +56,7 @@ func (f *slasherFixture) replaceContract(name string) slasher.Contracts {
 }
 
 func TestSlasherFinishesOpenCasesAfterTheContractIsReplaced(t *testing.T) {
+	testsize.Slow(t)
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
 	w.open(withReward)
 	defer w.kill()
@@ -127,6 +129,7 @@ func TestSlasherKeepsCertificatesWhileEigenLayerIsPaused(t *testing.T) {
 }
 
 func TestSlasherKeepsExpiredCaseWhileReplacementIsPending(t *testing.T) {
+	testsize.Slow(t)
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 40}))
 	w.Mine(t, 40)
 	w.open(withoutReward)

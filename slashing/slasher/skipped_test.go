@@ -15,9 +15,10 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
-// withReleasedSlasher deploys a network whose slasher contract has no auditor.
+// withReleasedSlasher deploys a network like those of version 0.2.0. Its slasher contract has no auditor.
 func withReleasedSlasher(t *testing.T, o avstest.Options) *avstest.Fixture {
 	t.Helper()
 	code, err := os.ReadFile("../../contracts/testdata/0.2.0/EquivocationSlasher.hex")
@@ -27,6 +28,7 @@ func withReleasedSlasher(t *testing.T, o avstest.Options) *avstest.Fixture {
 	meta := bindings.LinkedSlasherMetaData
 	defer func(current string) { meta.Bin = current }(meta.Bin)
 	meta.Bin = strings.TrimSpace(string(code))
+	o.PlainCheckpoints = true
 	return avstest.New(t, o)
 }
 
@@ -82,6 +84,7 @@ func (f *slasherFixture) resume(at *types.Block) {
 
 // A resume skips epochs 2 and 3. The released contract rejects their evidence, and its replacement slashes for it.
 func TestSlasherKeepsEvidenceOfSkippedEpochsForNewContract(t *testing.T) {
+	testsize.Slow(t)
 	w := newSlasherFixture(t, withReleasedSlasher(t, avstest.Options{Operators: 4, EpochBlocks: 16, Window: 120}))
 	chain := w.chainUpTo(66, w.laterTable().Commitment())
 	other := w.chainUpTo(66, types.Hash{1}) // Its epoch roots are not final, and must be ignored.

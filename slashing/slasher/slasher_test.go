@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
@@ -66,7 +68,9 @@ func anyAccountSlashesTheConfiguredFraction(t *testing.T, w *slasherFixture) {
 	if before == 0 || after != before-before/10 {
 		t.Fatalf("allocation %d -> %d, want exactly a tenth less", before, after)
 	}
-	if w.slash == nil || len(w.slash.Cuts) != 1 || w.slash.Cuts[0].Before != before || w.slash.Cuts[0].After != after ||
+	cuts := []slasher.Cut{{Strategy: w.Strategy, Before: before, After: after}, {Strategy: deploy.NativeETH}}
+	slices.SortFunc(cuts, func(a, b slasher.Cut) int { return a.Strategy.Cmp(b.Strategy) })
+	if w.slash == nil || !slices.Equal(w.slash.Cuts, cuts) ||
 		w.slash.Operator != common.Address(w.Start.Table[2].Operator) {
 		t.Fatalf("reported %+v", w.slash)
 	}

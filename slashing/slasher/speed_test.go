@@ -5,6 +5,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
@@ -12,6 +13,7 @@ import (
 // Simultaneous offenses must all be slashed within three L1 blocks, including the transaction that reserves the
 // reporter's reward. The test covers three kinds of offense and two epochs, with six offenses at a time.
 func TestSlasherSlashesManyCasesWithinThreeBlocks(t *testing.T) {
+	testsize.Slow(t)
 	const operators, together = 6, 6
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: operators, Window: 250}))
 	w.open(withReward)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // loseTwoAttesters makes account 1 queue the deallocation of its stake, and account 2 leave the operator set.
@@ -19,7 +20,7 @@ func (w *world) loseTwoAttesters() {
 	first, second := w.transactor(1), w.transactor(2)
 	w.mined(manager.ModifyAllocations(first, first.From, []AllocationManager.IAllocationManagerTypesAllocateParams{{
 		OperatorSet:   AllocationManager.OperatorSet{Avs: d.EspressoAVS},
-		Strategies:    d.Strategies[:1],
+		Strategies:    []common.Address{w.Strategy},
 		NewMagnitudes: []uint64{0},
 	}}))
 	w.mined(manager.DeregisterFromOperatorSets(second, AllocationManager.IAllocationManagerTypesDeregisterParams{
@@ -34,6 +35,7 @@ func (w *world) addresses(accounts ...int) (out []common.Address) {
 }
 
 func TestBridgeStopsAndRecoversIfAttestersLeave(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	const delay = 40
 	chain := avstest.New(t, avstest.Options{Operators: 6})

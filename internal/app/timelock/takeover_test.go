@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // newOldNetwork deploys EspressoAVS, the light client and the slasher of version 0.2.0.
@@ -36,7 +37,7 @@ func newOldNetwork(t *testing.T, window uint32) *network {
 		defer func(current string) { meta.Bin = current }(meta.Bin)
 		meta.Bin = strings.TrimSpace(string(released))
 	}
-	return newNetworkWith(t, window)
+	return newNetworkOf(t, avstest.Options{Window: window, PlainCheckpoints: true})
 }
 
 // replace deploys the replacement of a contract, and checks that a second run finds it instead of deploying another.
@@ -165,6 +166,7 @@ func (n *network) requireCheckpoints(from uint64, want ...types.Height) {
 }
 
 func TestTakeoverSwitchesAllReadersAtTheSameTransaction(t *testing.T) {
+	testsize.Slow(t)
 	n := newOldNetwork(t, 160)
 	old := n.Deployment.LightClient
 	n.send(n.checkpoint(old, 1), nil)
@@ -239,7 +241,8 @@ func TestTakeoverRejectsChangesThatWouldMissOrRepeatASlash(t *testing.T) {
 }
 
 func TestSuccessorOfAStrictLightClientIsStrict(t *testing.T) {
-	n := newNetwork(t)
+	testsize.Slow(t)
+	n := newNetworkOf(t, avstest.Options{Window: window, PlainCheckpoints: true})
 	plain := n.replace("light-client")
 	strict, steps, err := n.lock.Replace(t.Context(), n.proposer.From, "light-client", true)
 	n.send(steps, err)

@@ -38,7 +38,13 @@ func newNetwork(t *testing.T) *network {
 
 func newNetworkWith(t *testing.T, window uint32) *network {
 	t.Helper()
-	n := &network{Fixture: avstest.New(t, avstest.Options{Operators: 1, Window: window}), t: t}
+	return newNetworkOf(t, avstest.Options{Window: window})
+}
+
+func newNetworkOf(t *testing.T, o avstest.Options) *network {
+	t.Helper()
+	o.Operators = 1
+	n := &network{Fixture: avstest.New(t, o), t: t}
 	n.must(n.L1.Fast(true))
 	var err error
 	n.lock, err = timelock.Open(t.Context(), n.L1.Client(), n.Deployment)
@@ -145,8 +151,8 @@ func TestEveryChangeTakesEffect(t *testing.T) {
 	n.must(err)
 	devl1test.Mined(t, n.L1, tx)
 	n.apply(timelock.Changes{MinimumStake: new(uint64(5)), Capacity: new(uint32(7)), Steward: other, Slasher: slasher,
-		AddStrategy: d.Strategies[0], Set: 1, Weight: big.NewInt(2e18)})
-	n.apply(timelock.Changes{RemoveStrategy: d.Strategies[0], Set: 1, UpdateStrategy: d.Strategies[0],
+		AddStrategy: n.Strategy, Set: 1, Weight: big.NewInt(2e18)})
+	n.apply(timelock.Changes{RemoveStrategy: n.Strategy, Set: 1, UpdateStrategy: n.Strategy,
 		Weight: big.NewInt(3e18)})
 	for _, capacity := range []uint32{8, 9, 8} { // the same calls need a new id the second time
 		n.apply(timelock.Changes{Capacity: &capacity})
@@ -169,14 +175,23 @@ func TestProposeRejectsHarmfulChanges(t *testing.T) {
 		"not a strategy of this AVS": {UpdateStrategy: stranger, Weight: big.NewInt(1)},
 		"StrategyNotInOperatorSet":   {RemoveStrategy: stranger},
 		"is not a proposer":          {RemoveProposer: stranger},
-		"is the last strategy":       {RemoveStrategy: d.Strategies[0]},
 		// The strategy is in operator set 0, so removing it from set 1 reverts.
-		"simulate EspressoAVS.remove": {RemoveStrategy: d.Strategies[0], Set: 1},
+		"simulate EspressoAVS.remove": {RemoveStrategy: n.Strategy, Set: 1},
 	} {
 		_, err := n.lock.Propose(t.Context(), n.proposer.From, c, n.find(c, timelock.NotProposed))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+func TestProposeKeepsTheLastStrategyOfSetZero(t *testing.T) {
+	n := newNetwork(t)
+	n.apply(timelock.Changes{RemoveStrategy: n.Strategy})
+	c := timelock.Changes{RemoveStrategy: deploy.NativeETH}
+	_, err := n.lock.Propose(t.Context(), n.proposer.From, c, n.find(c, timelock.NotProposed))
+	if err == nil || !strings.Contains(err.Error(), "is the last strategy") {
+		t.Errorf("removing native ETH: %v", err)
 	}
 }
 

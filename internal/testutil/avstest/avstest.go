@@ -6,6 +6,7 @@
 package avstest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/big"
@@ -13,9 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
-	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
@@ -26,6 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // Fixture is a deployed and started AVS. Subtests can share it: each continues from the state that the previous one
@@ -33,14 +33,18 @@ import (
 type Fixture struct {
 	L1         *devl1.L1
 	Deployment *deploy.Deployment
-	Start      *registry.Start
-	Chain      *chain.Chain
-	Keys       map[types.Address]*bls.SecretKey
+	// Strategy is the strategy of Deployment.Token, in which the operators have their stake. It follows native ETH in
+	// operator set 0.
+	Strategy common.Address
+	Start    *registry.Start
+	Chain    *chain.Chain
+	Keys     map[types.Address]*bls.SecretKey
 
 	usedAccounts int
 }
 
-// Options configures a Fixture.
+// Options configures a Fixture. By default, the light client and the operator sets are those of the sample deployment,
+// as chaintest.Options describes.
 type Options struct {
 	Operators   int      // The operators use accounts 1 to Operators. Account 0 owns the contracts.
 	Small       int      // This many of the last operators have 0.1% of the usual stake.
@@ -52,23 +56,59 @@ type Options struct {
 	Window uint32
 	// Amsterdam runs the chain under the Amsterdam rules instead of Osaka.
 	Amsterdam bool
-	// StrictCheckpoints deploys the light client that requires each checkpoint to extend the previous one.
-	StrictCheckpoints bool
+	// PlainCheckpoints selects the light client that needs no consistency proofs, for tests of compatibility.
+	PlainCheckpoints bool
 }
 
-// New starts a chain, deploys the contracts, registers the operators and starts the light client. It fails the test on
-// any error.
+// Seed derives the accounts of every Fixture. A second chain with this seed has the same accounts.
+const Seed = "avstest"
+
+// spareAccounts is the least number of funded accounts that remain for Fixture.Payer.
+const spareAccounts = 64
+
+// network returns the options of the deployment. Fixtures with different numbers of operators mostly share it.
+func (o Options) network() chaintest.Options {
+	parameters := deploy.DefaultParameters
+	parameters.EpochBlocks = cmp.Or(o.EpochBlocks, parameters.EpochBlocks)
+	return chaintest.Options{
+		Chain: devl1.Config{Seed: Seed, Accounts: max(o.Operators, 10) + spareAccounts + 2,
+			Amsterdam: o.Amsterdam},
+		Window:           o.Window,
+		Slashable:        o.Window > 0,
+		Parameters:       parameters,
+		PlainCheckpoints: o.PlainCheckpoints,
+	}
+}
+
+// New starts a chain on which the contracts are deployed, the operators are registered and the light client is started.
+// Fixtures with the same options are independent copies of one chain. New fails the test on any error.
 func New(t *testing.T, o Options) *Fixture {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: t.Name(), Accounts: o.Operators + 64,
-		Amsterdam: o.Amsterdam})
-	w := &Fixture{L1: l1, Keys: map[types.Address]*bls.SecretKey{}, usedAccounts: o.Operators}
-	owner, err := l1.Signer(0)
+	n := chaintest.Prepared(t, fmt.Sprintf("%#v", o), func() *chaintest.Network { return prepare(t, o) })
+	f := &Fixture{L1: n.L1, Deployment: n.Deployment, Strategy: n.Tokens[0].Strategy,
+		Keys: map[types.Address]*bls.SecretKey{}, usedAccounts: o.Operators}
+	for i := 1; i <= o.Operators; i++ {
+		f.Keys[types.Address(f.L1.Account(i).Address)] = operatorKey(t, i)
+	}
+	err := f.L1.Fast(false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	owner.Context = t.Context()
-	w.deploy(t, owner, o)
+	if f.Chain, err = chain.New(chain.Config{URLs: []string{f.L1.HTTP()}, ChainID: f.L1.ChainID()}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(f.Chain.Close)
+	if f.Start, err = registry.Genesis(t.Context(), f.Chain, f.Deployment); err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+// prepare registers the operators, starts the light client, and mines until that is finalized.
+func prepare(t *testing.T, o Options) *chaintest.Network {
+	t.Helper()
+	n := chaintest.Deploy(t, o.network())
+	f := &Fixture{L1: n.L1, Deployment: n.Deployment, Strategy: n.Tokens[0].Strategy}
 	for i := 1; i <= o.Operators; i++ {
 		stake := big.NewInt(1e18)
 		if i > o.Operators-o.Small {
@@ -78,55 +118,17 @@ func New(t *testing.T, o Options) *Fixture {
 		if i <= len(o.Sockets) {
 			socket = o.Sockets[i-1]
 		}
-		w.register(t, i, stake, socket)
+		f.register(t, i, stake, socket)
 	}
-	if err := deploy.Genesis(t.Context(), l1.Client(), owner, w.Deployment, 0); err != nil {
-		t.Fatal(err)
-	}
-	if err := l1.Fast(false); err != nil {
-		t.Fatal(err)
-	}
-	w.Mine(t, int(l1.Finality())+1)
-	if w.Chain, err = chain.New(chain.Config{URLs: []string{l1.HTTP()}, ChainID: l1.ChainID()}); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(w.Chain.Close)
-	if w.Start, err = registry.Genesis(t.Context(), w.Chain, w.Deployment); err != nil {
-		t.Fatal(err)
-	}
-	return w
-}
-
-func (f *Fixture) deploy(t *testing.T, owner *bind.TransactOpts, o Options) {
-	t.Helper()
-	delays := deploy.Delays{Deallocation: 20_000, Configuration: 1, Withdrawal: 20_000}
-	if o.Window > 0 {
-		delays.Deallocation, delays.Withdrawal = o.Window, o.Window
-		f.Mine(t, int(o.Window)+1)
-	}
-	core, err := deploy.CoreWith(t.Context(), f.L1.Client(), owner, delays)
+	owner, err := f.L1.Signer(0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	token, tx, _, err := bindings.DeployDevToken(owner, f.L1.Client(), "Devnet Stake", "STAKE")
-	if err != nil {
+	if err := deploy.Genesis(t.Context(), f.L1.Client(), owner, f.Deployment, 0); err != nil {
 		t.Fatal(err)
 	}
-	devl1test.Mined(t, f.L1, tx) // Wait, because the account's next nonce is read from the latest block.
-	strategy, err := deploy.Strategy(t.Context(), f.L1.Client(), owner, core.StrategyFactory, token)
-	if err != nil {
-		t.Fatal(err)
-	}
-	chain := deploy.DefaultParameters
-	if o.EpochBlocks > 0 {
-		chain.EpochBlocks = o.EpochBlocks
-	}
-	if f.Deployment, err = deploy.AVS(t.Context(), f.L1.Client(), owner, deploy.AVSConfig{Core: core,
-		Strategies: []common.Address{strategy}, Parameters: &chain,
-		StrictCheckpoints: o.StrictCheckpoints}); err != nil {
-		t.Fatal(err)
-	}
-	f.Deployment.Token = token
+	f.Mine(t, int(f.L1.Finality())+1)
+	return n
 }
 
 // Payer returns the index of an account that has not been used yet.
@@ -156,21 +158,21 @@ func (f *Fixture) Nonce(t testing.TB, account int) uint64 {
 	return n
 }
 
-func (f *Fixture) register(t *testing.T, i int, stake *big.Int, socket string) {
+func operatorKey(t *testing.T, i int) *bls.SecretKey {
 	t.Helper()
-	account := f.L1.Account(i)
 	key, err := bls.NewSecretKey(rand.NewChaCha8([32]byte{byte(i), byte(i >> 8)}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.Keys[types.Address(account.Address)] = key
+	return key
+}
+
+func (f *Fixture) register(t *testing.T, i int, stake *big.Int, socket string) {
+	t.Helper()
 	f.mint(t, i)
-	wallet := enroll.Wallet{Address: account.Address,
-		Sign: func(_ context.Context, id *big.Int, tx *gethtypes.Transaction) (*gethtypes.Transaction, error) {
-			return gethtypes.SignTx(tx, gethtypes.LatestSignerForChainID(id), account.Key)
-		}}
 	o, err := enroll.New(f.L1.Client(), enroll.Config{
-		Deployment: f.Deployment, Wallet: wallet, BLS: key, Socket: socket, Deposit: stake,
+		Deployment: f.Deployment, Wallet: enroll.FromKey(f.L1.Account(i).Key), BLS: operatorKey(t, i), Socket: socket,
+		Strategy: f.Strategy, Deposit: stake,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -199,17 +201,17 @@ func (f *Fixture) mint(t *testing.T, i int) {
 	devl1test.Mined(t, f.L1, tx)
 }
 
-// Until polls until the condition holds. It fails the test after one minute.
+// Until polls until the condition holds. It fails the test after devl1test.Limit.
 func Until(t *testing.T, holds func() bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), devl1test.Limit)
 	defer cancel()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for !holds() {
 		select {
 		case <-ctx.Done():
-			t.Fatal("the condition did not hold within one minute")
+			t.Fatalf("the condition did not hold within %v", devl1test.Limit)
 		case <-tick.C:
 		}
 	}
