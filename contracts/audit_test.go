@@ -118,7 +118,7 @@ func TestSlasherSparesHonestOperatorInFalseTable(t *testing.T) {
 }
 
 func TestAuditorNeedsEveryRowOnceWithAProvenKey(t *testing.T) {
-	l := newLargeChain(t, calldata.SegmentRows+3, 1)
+	l := newLargeChain(t, options(1, 0, delay), calldata.SegmentRows+3, 1)
 	w, parts := l.w, calldata.Audit(l.large)
 	last := parts[1]
 	tx, err := w.auditor().Audit(w.owner, last.Table, last.Rows, last.Proof)

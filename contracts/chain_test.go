@@ -2,6 +2,7 @@ package contracts_test
 
 import (
 	"crypto/sha256"
+	"fmt"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/core/types"
@@ -11,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // chain builds valid sequencer blocks, and certificates with chosen signers.
@@ -175,20 +177,35 @@ func (w *fixture) postAll(list ...bindings.LightClientCommit) (*types.Transactio
 	return w.light.Checkpoints(w.owner, list)
 }
 
-// startedChain starts a strict light client with operators that have these stakes.
+// startedChain starts the light client with operators that have these stakes.
 func startedChain(t testing.TB, stakes ...int64) (*fixture, *chain) {
 	t.Helper()
-	w := newFixture(t, 1)
-	w.nextLightClientOf(bindings.StrictLightClientMetaData, "")
-	w.announceLightClient()
-	return w, w.run(stakes...)
+	return startedChainOf(t, options(1, 0, delay), stakes...)
 }
 
-// plainChain is like startedChain, with the light client that needs no consistency proofs.
+// plainChain is like startedChain, with the light client that needs no consistency proofs. It is for tests of the calls
+// that the strict light client rejects.
 func plainChain(t testing.TB, stakes ...int64) (*fixture, *chain) {
 	t.Helper()
-	w := newFixture(t, 1)
-	return w, w.run(stakes...)
+	o := options(1, 0, delay)
+	o.PlainCheckpoints = true
+	return startedChainOf(t, o, stakes...)
+}
+
+// startedChainOf is like startedChain with other options. The operators register once for all tests.
+func startedChainOf(t testing.TB, o chaintest.Options, stakes ...int64) (*fixture, *chain) {
+	t.Helper()
+	w := fixtureOn(t, chaintest.Prepared(t, fmt.Sprintf("%#v %v", o, stakes), func() *chaintest.Network {
+		n := chaintest.Deploy(t, o)
+		fixtureOn(t, n, o).run(stakes...)
+		return n
+	}), o)
+	var operators []operator
+	for i := range stakes {
+		operators = append(operators, operator{signer(t, w.l1, i+1), secret(t, i+1)})
+	}
+	started := w.startedEvent()
+	return w, newChain(w, w.tableFromEvents(started.SnapshotId, started.Seed), started, operators)
 }
 
 // run registers operators with these stakes and starts the light client.

@@ -203,6 +203,7 @@ func TestLightClientRejectsCheckpointOfGenesis(t *testing.T) {
 // With 10 or more operators missing from its certificate, each one must add at most 9,000 gas to the cost of a finality
 // proof.
 func TestCheckpointGasGrowsSlowlyWithNonSigners(t *testing.T) {
+	testsize.Slow(t)
 	stakes := make([]int64, 40)
 	for i := range stakes {
 		stakes[i] = 100
@@ -210,9 +211,6 @@ func TestCheckpointGasGrowsSlowlyWithNonSigners(t *testing.T) {
 	w, c := startedChain(t, stakes...)
 	c.next()
 	gas, counts := map[int]uint64{}, []int{0, 1, 5, 10, 13}
-	if !testsize.Full() {
-		counts = counts[3:]
-	}
 	for _, count := range counts {
 		var absent []avs.OperatorIndex
 		for i := range count {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/deploy"
 )
 
 func TestAVSViewsListRestakedStrategiesAndSocket(t *testing.T) {
@@ -25,7 +27,7 @@ func TestAVSViewsListRestakedStrategiesAndSocket(t *testing.T) {
 	w.sent("add a strategy to set 1", tx, err)
 	tx, err = w.avs.AddStrategies(w.owner, 0, w.lsts, oneEach)
 	w.sent("add a strategy to set 0", tx, err)
-	wantList("restakeable", first, second)(w.avs.GetRestakeableStrategies(w.call()))
+	wantList("restakeable", deploy.NativeETH, first, second)(w.avs.GetRestakeableStrategies(w.call()))
 
 	op := w.prepare(1, 100)
 	wantList("allocated but not a member")(w.avs.GetOperatorRestakedStrategies(w.call(), op.From))

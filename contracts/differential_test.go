@@ -3,8 +3,6 @@ package contracts_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"strconv"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/accounts/abi"
@@ -33,13 +31,8 @@ type differentialCall struct {
 // corrupted. CONTRACTS_VECTORS sets the number of cases, and contracts/build.sh --check uses 10,000. The Go side uses
 // only core/bls and core/committee.
 func TestGoAndSolidityAgree(t *testing.T) {
-	count := 1000
-	if !testsize.Full() {
-		count = 200
-	}
-	if n, err := strconv.Atoi(os.Getenv("CONTRACTS_VECTORS")); err == nil {
-		count = n
-	}
+	count := int(testsize.Of(t, "CONTRACTS_VECTORS", 1000, 200))
+	// The random blocks have no ancestors, so they have no consistency proofs.
 	w, c := plainChain(t, 100, 70, 50, 200, 90, 110, 30)
 	c.tableFor(2, 4)
 	d := &differential{w: w, c: c, r: rand.New(rand.NewPCG(7, 11))} // The seed is fixed for reproducibility.

@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	avs "github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/marketplace/dispute"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 const coverGwei = 1e6
@@ -36,6 +37,7 @@ type promises struct {
 }
 
 func TestDisputes(t *testing.T) {
+	testsize.Slow(t)
 	runDisputes(t, bindings.MarketplaceMetaData, []disputeCase{
 		{"ContradictionCostsHalfTheBond", testContradictionCostsHalfTheBond},
 		{"ChallengePaysOnlyForMessagesThatWereLate", testChallengePaysOnlyForMessagesThatWereLate},
@@ -75,8 +77,7 @@ func runDisputes(t *testing.T, contract *bind.MetaData, cases []disputeCase) {
 	short := params
 	t.Cleanup(func() { params = short })
 	params.EpochBlocks = 16_384
-	w := newFixtureWith(t, 1, 0, 600)
-	c := w.run(100, 100, 100, 100)
+	w, c := startedChainOf(t, withoutSlashing(600), 100, 100, 100, 100)
 	for _, test := range cases {
 		t.Run(test.name, func(t *testing.T) {
 			w.t = t

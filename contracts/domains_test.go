@@ -5,6 +5,7 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // target is a contract call that takes two signatures. prove returns the reason why the contract rejects them.
@@ -16,7 +17,8 @@ type target struct {
 // Signatures for one L1 chain, AVS, epoch or statement kind must be invalid for every other. The test submits every
 // combination to every call. The committee has one operator, so that its signature is also a certificate.
 func TestContractsRejectSignaturesFromOtherDomains(t *testing.T) {
-	w, c := plainChain(t, 100)
+	testsize.Slow(t)
+	w, c := startedChain(t, 100)
 	op := c.operator(0)
 	targets := w.targets(c, op)
 	cells := w.submitAllCombinations(op, targets)
@@ -28,7 +30,7 @@ func TestContractsRejectSignaturesFromOtherDomains(t *testing.T) {
 	resume := target{"a Resume", func(a, _ avs.Signature) error {
 		call, err := calldata.Resume(w.domain, snapshot, r, avs.NewBitmap(0), a)
 		must(t, err)
-		_, err = w.light.Resume(w.owner, call.Resumption, call.Certificate)
+		_, err = w.resume(call, r)
 		return err
 	}}
 	cells += w.submitAllCombinations(op, []target{resume})

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // tableFor creates an epoch's stake table from n fictitious operators whose keys the chain knows. They need no stake,
@@ -144,8 +145,7 @@ func TestLightClientAcceptsTwoRootsInOneCheckpoint(t *testing.T) {
 // An epoch root, the block that fixes a future stake table, is rejected if it has a wrong L1 block hash, whether that
 // L1 block is recent or older. A root without a stake table reuses the previous table and its expiry.
 func TestLightClientChecksL1HashOfRoots(t *testing.T) {
-	w := newFixtureWith(t, 1, 0, 1200)
-	c := w.run(100, 100, 100, 100)
+	w, c := startedChainOf(t, withoutSlashing(1200), 100, 100, 100, 100)
 	c.tableFor(2, 5)
 	root := c.to(params.Root(0))
 	honest := root.Header.L1
@@ -217,6 +217,7 @@ func TestLightClientRejectsExpiredTables(t *testing.T) {
 // The light client's history of final blocks is overwritten in order. An ancestry proof can only start from a block
 // that is still in it.
 func TestLightClientHistoryIsRingBuffer(t *testing.T) {
+	testsize.Slow(t)
 	w, c := startedChain(t, 100, 100, 100, 100)
 	entries := map[int64]avs.Hash{0: c.leaves[0]}
 	first := bindings.ILightClientBlockProof{Entry: big.NewInt(1), Path: [][32]byte{}}

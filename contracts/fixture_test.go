@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"math/big"
+	"slices"
 	"testing"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
@@ -27,6 +28,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // fixture is an embedded Ethereum node with the real EigenLayer core and our contracts.
@@ -36,10 +38,9 @@ type fixture struct {
 	client     *ethclient.Client
 	owner      *bind.TransactOpts
 	core       deploy.CoreAddresses
-	strategies []common.Address // The strategies of operator set 0.
-	lsts       []common.Address // The strategies of operator set 1.
-	native     []common.Address // The native ETH strategy in operator set 0, if the test uses it.
-	tokens     []*bindings.DevToken
+	strategies []common.Address     // The strategies that follow native ETH in operator set 0.
+	lsts       []common.Address     // The strategies of operator set 1 in which operators stake.
+	tokens     []*bindings.DevToken // The tokens of strategies, followed by those of lsts.
 	tokensAt   []common.Address
 
 	avsAt, lightClientAt, slasherAt, treasuryAt, timelockAt common.Address
@@ -71,49 +72,66 @@ const (
 var params = avs.Params{EpochBlocks: 16, RootLag: 64, BeaconSteps: 1000, MinWeight: 1, MaxPayload: 1 << 20, DADraws: 20,
 	DAPercent: 80}
 
+var amsterdamRules = flag.Bool("amsterdam", false, "run the contracts under the Amsterdam rules instead of Osaka")
+
+// newFixture deploys the light client and the operator sets of the sample deployment (see chaintest.Options). Operators
+// stake in this many tokens of operator set 0.
 func newFixture(t testing.TB, strategies int) *fixture {
 	t.Helper()
 	return newFixtureWith(t, strategies, 0, delay)
 }
 
-// newFixtureWith creates a fixture with these numbers of strategies in operator sets 0 and 1, and this EigenLayer
-// deallocation and withdrawal delay.
-func newFixtureWith(t testing.TB, strategies, redistributing int, delay uint32) *fixture {
+// newFixtureWith is like newFixture. Operators also stake in this many liquid tokens of operator set 1, and EigenLayer
+// has this deallocation and withdrawal delay.
+func newFixtureWith(t testing.TB, strategies, liquid int, delay uint32) *fixture {
 	t.Helper()
-	return newFixtureOn(t, *amsterdamRules, strategies, redistributing, delay)
+	return newFixtureOf(t, options(strategies, liquid, delay))
 }
 
-var amsterdamRules = flag.Bool("amsterdam", false, "run the contracts under the Amsterdam rules instead of Osaka")
-
-// newFixtureOn is like newFixtureWith, but also selects the Ethereum hard fork: Amsterdam or Osaka.
-func newFixtureOn(t testing.TB, amsterdam bool, strategies, redistributing int, delay uint32) *fixture {
-	t.Helper()
-	return newFixtureOnChain(t, devl1.Config{Amsterdam: amsterdam}, strategies, redistributing, delay)
-}
-
-// newFixtureOnChain is like newFixtureWith, but takes the settings of the chain that differ from the usual ones.
-func newFixtureOnChain(t testing.TB, cfg devl1.Config, strategies, redistributing int, delay uint32) *fixture {
-	t.Helper()
-	cfg.BlockTime, cfg.Fast, cfg.Seed, cfg.Accounts = -1, true, "contracts", 64
-	l1 := devl1test.Start(t, cfg)
-	w := &fixture{t: t, l1: l1, client: l1.Client(), owner: signer(t, l1, 0)}
-	w.built, w.trees = map[avs.Hash]avs.Words{}, map[avs.Hash][]avs.Hash{}
-	core, err := deploy.CoreWith(t.Context(), w.client, w.owner,
-		deploy.Delays{Deallocation: delay, Configuration: 1, Withdrawal: delay})
-	must(t, err)
-	w.core = core
-	for range strategies + redistributing {
-		at, tx, token, err := bindings.DeployDevToken(w.owner, w.client, "Restaked", "RST")
-		w.sent("deploy token", tx, err)
-		w.tokensAt = append(w.tokensAt, at)
-		strategy, err := deploy.Strategy(t.Context(), w.client, w.owner, w.core.StrategyFactory, at)
-		must(t, err)
-		w.strategies, w.tokens = append(w.strategies, strategy), append(w.tokens, token)
+// options returns the options of newFixtureWith, for tests that change them.
+func options(strategies, liquid int, delay uint32) chaintest.Options {
+	return chaintest.Options{
+		Chain:         devl1.Config{Seed: "contracts", Amsterdam: *amsterdamRules},
+		Window:        delay,
+		Slashable:     true,
+		Tokens:        strategies,
+		LiquidTokens:  liquid,
+		Parameters:    deploy.ChainParameters(params),
+		MinimumStake:  minimumStake,
+		Capacity:      40,
+		EjectionDelay: 10,
+		NoTimelock:    true,
 	}
-	w.strategies, w.lsts = w.strategies[:strategies], w.strategies[strategies:]
+}
+
+// withoutSlashing returns the options for a long delay. They save the time to mine past it, so slashing fails.
+func withoutSlashing(delay uint32) chaintest.Options {
+	o := options(1, 0, delay)
+	o.Slashable = false
+	return o
+}
+
+func newFixtureOf(t testing.TB, o chaintest.Options) *fixture {
+	t.Helper()
+	return fixtureOn(t, chaintest.Deploy(t, o), o)
+}
+
+// fixtureOn returns the fixture of a network that was deployed with these options.
+func fixtureOn(t testing.TB, n *chaintest.Network, o chaintest.Options) *fixture {
+	t.Helper()
+	d := n.Deployment
+	w := &fixture{t: t, l1: n.L1, client: n.L1.Client(), owner: signer(t, n.L1, 0), core: d.CoreAddresses,
+		strict: !o.PlainCheckpoints, built: map[avs.Hash]avs.Words{}, trees: map[avs.Hash][]avs.Hash{}}
+	var strategies []common.Address
+	for _, s := range slices.Concat(n.Tokens, n.LiquidTokens[:o.LiquidTokens]) {
+		token, err := bindings.NewDevToken(s.Token, w.client)
+		must(t, err)
+		strategies = append(strategies, s.Strategy)
+		w.tokens, w.tokensAt = append(w.tokens, token), append(w.tokensAt, s.Token)
+	}
+	w.strategies, w.lsts = slices.Clip(strategies[:len(n.Tokens)]), strategies[len(n.Tokens):]
 	w.bindCore()
-	w.deployOwn(w.owner.From)
-	must(t, l1.Mine(int(delay)+1)) // Slashing requires a block number above the withdrawal delay.
+	w.bindOwn(d)
 	return w
 }
 
@@ -129,19 +147,8 @@ func (w *fixture) bindCore() {
 	must(w.t, err)
 }
 
-// deployOwn deploys our contracts with the production deployment code. If owner is zero, a timelock owns them, as on a
-// public chain.
-func (w *fixture) deployOwn(owner common.Address) {
-	d, err := deploy.AVS(w.t.Context(), w.client, w.owner, deploy.AVSConfig{
-		Owner: owner, Core: w.core, Strategies: append(w.strategies[:len(w.strategies):len(w.strategies)], w.native...),
-		MinimumStake: minimumStake, Capacity: 40, Share: big.NewInt(share),
-		Redistributing: w.lsts, EjectionDelay: 10, Parameters: &bindings.ILightClientChainParameters{
-			EpochBlocks: params.EpochBlocks, RootLag: params.RootLag, BeaconSteps: params.BeaconSteps,
-			MinWeight:  uint64(params.MinWeight),
-			MaxPayload: params.MaxPayload, DaDraws: params.DADraws, DaPercent: params.DAPercent,
-		},
-	})
-	must(w.t, err)
+func (w *fixture) bindOwn(d *deploy.Deployment) {
+	var err error
 	w.avsAt, w.lightClientAt, w.slasherAt, w.treasuryAt, w.timelockAt, w.domain = d.EspressoAVS, d.LightClient,
 		d.Slasher, d.Treasury, d.Timelock, d.Domain()
 	w.avs, err = bindings.NewEspressoAVS(w.avsAt, w.client)
@@ -187,7 +194,7 @@ func (w *fixture) prepare(i int, tokens int64) operator {
 	return op
 }
 
-// deposit gives an account this many tokens of stake in each strategy.
+// deposit gives an account this many whole shares in each strategy. A share of operator set 0 costs one token.
 func (w *fixture) deposit(by *bind.TransactOpts, tokens int64) {
 	w.t.Helper()
 	if tokens == 0 {
@@ -196,6 +203,9 @@ func (w *fixture) deposit(by *bind.TransactOpts, tokens int64) {
 	amount := new(big.Int).Mul(big.NewInt(tokens), big.NewInt(1e18))
 	all := append(append([]common.Address{}, w.strategies...), w.lsts...)
 	for k, token := range w.tokens {
+		if k == len(w.strategies) {
+			amount = chaintest.LiquidTokensFor(amount)
+		}
 		tx, err := token.Mint(by, by.From, amount)
 		w.sent("mint", tx, err)
 		tx, err = token.Approve(by, w.core.StrategyManager, amount)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // forgeFixture describes the initial state of the Solidity invariant tests: the addresses of the contracts and
@@ -53,11 +54,16 @@ type allocation struct {
 // TestForgeWorld writes the initial state of the Solidity invariant tests to the directory FORGE_WORLD, which
 // contracts/build.sh --check sets, or otherwise to a temporary one. It checks that the dump matches the chain.
 func TestForgeWorld(t *testing.T) {
+	testsize.Slow(t)
 	dir := os.Getenv("FORGE_WORLD")
 	if dir == "" {
 		dir = t.TempDir()
 	}
-	w := newFixtureWith(t, 1, 1, delay)
+	// The handler in test/invariant posts checkpoints without consistency proofs. The one in test/coalition replaces
+	// the light client with a strict one.
+	o := options(1, 1, delay)
+	o.PlainCheckpoints = true
+	w := newFixtureOf(t, o)
 	c := w.run(100, 100, 100, 100, 100)
 	for i := range avs.OperatorIndex(c.table.N()) {
 		op := c.operator(i)

@@ -3,13 +3,14 @@ package contracts_test
 import (
 	"testing"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // branch returns a conflicting chain. After the last common block, it has other payloads in the same views.
@@ -60,9 +61,13 @@ func (w *fixture) finals(c *chain, a, b *avs.Checkpoint) (fa, fb bindings.CasesF
 func (w *fixture) execute(c *chain, verdict bindings.CasesCase,
 	guilty ...avs.OperatorIndex) (*types.Transaction, error) {
 	call := calldata.Execute(verdict, c.of(avs.Epoch(verdict.Slot.Epoch)), guilty)
-	return withMargin(w.owner, func(o *bind.TransactOpts) (*types.Transaction, error) {
-		return w.slasher.Execute(o, call.Case, call.Table, call.Rows, call.Proof, call.Keys)
-	})
+	// An estimate only finds the gas for the first operator, because the contract stops early if it lacks gas.
+	dry, generous := *w.owner, *w.owner
+	dry.NoSend, generous.GasLimit = true, poster.MaxGas
+	if _, err := w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys); err != nil {
+		return nil, err
+	}
+	return w.slasher.Execute(&generous, call.Case, call.Table, call.Rows, call.Proof, call.Keys)
 }
 
 // forked returns two chains of five blocks that diverge at height 3. Both are final at heights 3 and 4.
@@ -76,6 +81,7 @@ func forked(c *chain) (a, b *chain) {
 // A fork costs every operator that signed both chains its entire allocation, even if it has already reported a lesser
 // offense of its own.
 func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
+	testsize.Slow(t)
 	stakes := make([]int64, 28)
 	for i := range stakes {
 		stakes[i] = 100

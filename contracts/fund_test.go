@@ -108,7 +108,7 @@ func TestDefaultFundPaysForALargeCommittee(t *testing.T) {
 	if err != nil {
 		n = 1000
 	}
-	l := newLargeChain(t, n, 4)
+	l := newLargeChain(t, options(1, 0, delay), n, 4)
 	w := l.w
 	terms := bindings.CheckpointFundTerms{Interval: 1, MaxGasPrice: 20e9, MaxTip: 2e9}
 	terms.ExtraGas, terms.MaxGas = fundgas.For(uint64(n))

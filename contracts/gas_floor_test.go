@@ -5,13 +5,17 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Under Ethereum's Amsterdam fork, slashing an operator costs more than the minimum gas that
 // EquivocationSlasher.execute checks for. A sender can therefore make a slash run out of gas inside EigenLayer. That
 // must only postpone the slash.
 func TestExecuteWithTooLittleGasUnderAmsterdamLosesNoSlash(t *testing.T) {
-	w := newFixtureOn(t, true, 2, 1, delay)
+	testsize.Slow(t)
+	o := options(2, 1, delay)
+	o.Chain.Amsterdam, o.NoNativeETH = true, true // The minimum gas below is that for three strategies.
+	w := newFixtureOf(t, o)
 	c := w.run(100, 100, 100, 100)
 	guilty := []avs.OperatorIndex{0, 1, 2, 3}
 	for _, i := range guilty {

@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 var updateGas = flag.Bool("update-gas", false,
@@ -47,6 +48,7 @@ const (
 // TestGasTable compares the gas of finality proofs and evidence under each Ethereum fork with the tables in the
 // repository, so that a change of the contracts that affects gas becomes visible. -update-gas writes new tables.
 func TestGasTable(t *testing.T) {
+	testsize.Slow(t)
 	t.Run("Osaka", func(t *testing.T) { checkGoals(t, compareGas(t, "testdata/gas.json", false)) })
 	t.Run("Amsterdam", func(t *testing.T) { compareGas(t, "testdata/gas-amsterdam.json", true) })
 }
@@ -121,7 +123,10 @@ func checkGoals(t *testing.T, table gasTable) {
 }
 
 func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
-	w := newFixtureOn(t, amsterdam, 1, 0, delay)
+	// The table lists a slash in one strategy, and a checkpoint and its consistency proof separately.
+	o := options(1, 0, delay)
+	o.Chain.Amsterdam, o.NoNativeETH, o.PlainCheckpoints = amsterdam, true, true
+	w := newFixtureOf(t, o)
 	c := w.run(100, 100, 100, 100)
 	g := &gasChain{chain: c, scalars: map[avs.Address]*big.Int{}}
 	out := gasTable{Digests: digests, Calls: map[string]uint64{}}
@@ -204,8 +209,8 @@ func fixedHeader() avs.Header {
 		TreeRoot: avs.Keccak([]byte("tree")), Proposer: 3}
 }
 
-// pair returns a finality proof for a made-up parent and child block. They need no ancestors, because the contract only
-// checks these two.
+// pair returns a finality proof for a made-up parent and child block. They need no real ancestors, because the contract
+// only checks these two, and the parent's block tree.
 func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int) calldata.CheckpointCall {
 	t, table := g.w.t, g.of(epoch)
 	t.Helper()
@@ -220,6 +225,7 @@ func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int)
 			parent.Header.NextTable = next.Commitment()
 		}
 	}
+	g.w.attach(&parent)
 	child := parent
 	child.Height, child.Parent, child.Justify = height+1, parent.Hash(), parent.Slot
 	child.Slot.View++
@@ -304,7 +310,8 @@ func consistencyGas(g *gasChain, levels int) uint64 {
 	g.later[parent.Slot.Epoch] = g.table
 	call := g.prepare(&child, &parent)
 
-	from, table, read := w.nextLightClient(""), g.table.Commitment(), w.l1Ref(1).Number
+	from := w.nextLightClientOf(bindings.LightClientMetaData, "")
+	table, read := g.table.Commitment(), w.l1Ref(1).Number
 	tx, err := w.light.TakeOverAt(w.owner, from, bindings.LightClientAnchor{Height: uint64(height), BlockHash: hash,
 		Table: table, TableL1Block: read, NextTable: table, NextTableL1Block: read}, 1)
 	w.sent("take over", tx, err)

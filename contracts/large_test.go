@@ -25,6 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/certparts"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // largeCost is the cost of one operation that spans several transactions.
@@ -44,10 +45,9 @@ type largeChain struct {
 	costs   map[string]largeCost
 }
 
-func newLargeChain(t testing.TB, n, registered int) *largeChain {
+func newLargeChain(t testing.TB, o chaintest.Options, n, registered int) *largeChain {
 	t.Helper()
-	w := newFixtureWith(t, 1, 0, 1000)
-	c := w.run(slices.Repeat([]int64{64}, registered)...)
+	w, c := startedChainOf(t, o, slices.Repeat([]int64{64}, registered)...)
 	l := &largeChain{gasChain: &gasChain{chain: c, scalars: map[avs.Address]*big.Int{}}, costs: map[string]largeCost{}}
 	for i := range int64(n) {
 		number := big.NewInt(32e9 + i)
@@ -98,6 +98,7 @@ func (l *largeChain) finalWithout(height avs.Height, variant byte, absent func(i
 	if height == params.Root(2) {
 		parent.Header.L1, parent.Header.NextTable = l.w.l1Ref(1), l.large.Commitment()
 	}
+	l.w.attach(&parent)
 	child := avs.Words{Slot: parent.Slot, Height: height + 1, Parent: parent.Hash(), Justify: parent.Slot}
 	child.Slot.View++
 	qc := avs.QC{Slot: child.Slot, Block: child.Hash(), Justify: parent.Slot.Rank()}
@@ -251,7 +252,9 @@ var largeOperators = flag.Int("operators", 14_000, "the committee size in Benchm
 // BenchmarkLargeCommittee reports the gas of every operation that needs a certificate, with 14,000 operators. It fails
 // if a transaction exceeds the limit on size or gas. With -update-gas, it writes testdata/gas-large.json.
 func BenchmarkLargeCommittee(b *testing.B) {
-	l := newLargeChain(b, *largeOperators, calldata.MaxSlashed)
+	o := options(1, 0, 1000) // Like TestGasTable, it measures one strategy, and no consistency proofs.
+	o.NoNativeETH, o.PlainCheckpoints = true, true
+	l := newLargeChain(b, o, *largeOperators, calldata.MaxSlashed)
 	l.checkpoint("checkpoint, 2% absent", 34, func(row int) bool { return row%50 == 49 })
 	l.checkpoint("checkpoint, a third absent", 35, third(0))
 	l.checkpoint("checkpoint, the same third absent again", 36, third(0))
@@ -276,7 +279,7 @@ func BenchmarkLargeCommittee(b *testing.B) {
 // A certificate in parts is accepted only for exactly the non-signers that were recorded, and parts that other
 // accounts record do not affect it.
 func TestLightClientVerifiesCertificateInParts(t *testing.T) {
-	l := newLargeChain(t, calldata.SegmentRows+70, 1)
+	l := newLargeChain(t, options(1, 0, delay), calldata.SegmentRows+70, 1)
 	w := l.w
 	at, err := w.light.VERIFIER(w.call())
 	must(t, err)

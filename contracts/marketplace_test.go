@@ -13,7 +13,6 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
 
-	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
@@ -33,7 +32,9 @@ const (
 
 // The cases share a chain. Each one deploys its own contracts.
 func TestMarketplace(t *testing.T) {
-	w := newFixtureOnChain(t, devl1.Config{Amsterdam: *amsterdamRules, SlotSeconds: slotSeconds}, 1, 0, delay)
+	o := options(1, 0, delay)
+	o.Chain.SlotSeconds = slotSeconds
+	w := newFixtureOf(t, o)
 	for _, test := range []struct {
 		name string
 		run  func(*testing.T, *fixture)

@@ -9,12 +9,10 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
 )
-
-// beacon is the placeholder strategy address that EigenLayer uses for native ETH.
-var beacon = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
 
 // restake gives an operator native stake, by putting ETH in its EigenPod and completing an EigenPod checkpoint.
 func (w *fixture) restake(op operator, ether *big.Int) {
@@ -37,13 +35,11 @@ func (w *fixture) restake(op operator, ether *big.Int) {
 
 // Slashed native ETH stays locked in the EigenPod, so the reporter's reward is paid from other funds in the treasury.
 func TestSlasherSlashesNativeETHAndPaysReporter(t *testing.T) {
-	w := newFixture(t, 1)
-	w.native = []common.Address{beacon}
-	w.deployOwn(w.owner.From)
+	w, native := newFixture(t, 1), []common.Address{deploy.NativeETH}
 	op := w.prepare(1, 0)
 	w.restake(op, ether(32_000))
 	tx, err := w.allocation.ModifyAllocations(op.TransactOpts, op.From,
-		[]AllocationManager.IAllocationManagerTypesAllocateParams{half(w.setZero(), w.native)})
+		[]AllocationManager.IAllocationManagerTypesAllocateParams{half(w.setZero(), native)})
 	w.sent("allocate", tx, err)
 	w.registerKey(op)
 	tx, err = w.join(op, "here")
@@ -57,7 +53,7 @@ func TestSlasherSlashesNativeETHAndPaysReporter(t *testing.T) {
 	tx, err = w.proveVotes(w.owner, votes)
 	w.sent("E1", tx, err)
 	w.wantWeight(op, 14.4e9)
-	left, err := w.delegation.GetWithdrawableShares(w.call(), op.From, w.native)
+	left, err := w.delegation.GetWithdrawableShares(w.call(), op.From, native)
 	if err != nil || left.WithdrawableShares[0].Cmp(ether(30_400)) != 0 {
 		t.Errorf("the operator can withdraw %v of 32 ETH, %v, want 30.4", left.WithdrawableShares, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
 	avs "github.com/espresso-avs/espresso/core/types"
@@ -128,7 +129,11 @@ func checkEvents(t *testing.T, w *fixture, guilty operator, reporter common.Addr
 		if e, err := w.slasher.ParseSlashed(*l); err == nil && l.Address == w.slasherAt {
 			slashed++
 			for k := range e.Strategies {
-				if e.BeforeSlash[k] != 5e17 || e.AfterSlash[k] != 4.5e17 {
+				before := uint64(5e17)
+				if e.Strategies[k] == deploy.NativeETH {
+					before = 0
+				}
+				if e.BeforeSlash[k] != before || e.AfterSlash[k] != before/10*9 {
 					t.Errorf("strategy %d from %d to %d", k, e.BeforeSlash[k], e.AfterSlash[k])
 				}
 				if k > 0 && e.Strategies[k-1].Cmp(e.Strategies[k]) >= 0 {

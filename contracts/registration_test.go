@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func TestAVSRegistersWithEigenLayer(t *testing.T) {
@@ -133,6 +134,7 @@ func TestAVSAllowsRejoiningWithNewKey(t *testing.T) {
 }
 
 func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
+	testsize.Slow(t)
 	w := newFixture(t, 1)
 	var all []operator
 	for i := range 4 {

@@ -27,12 +27,17 @@ func (c *chain) resume(snapshot *committee.Committee, r avs.Resume,
 	signers, sig := c.sign(snapshot, r, absent...)
 	call, err := calldata.Resume(c.w.domain, snapshot, r, signers, sig)
 	must(c.w.t, err)
-	if w := c.w; w.strict {
+	return c.w.resume(call, r)
+}
+
+// resume submits a signed Resume, with a consistency proof if the light client requires one.
+func (w *fixture) resume(call calldata.ResumeCall, r avs.Resume) (*types.Transaction, error) {
+	if w.strict {
 		resumed := w.built[r.Block]
 		e := w.withProofs(bindings.LightClientCommit{Parent: calldata.Words(&resumed)})
 		return w.light.ResumeFrom(w.owner, call.Resumption, call.Certificate, e.previous, e.list[0].Parent, e.paths[0])
 	}
-	return c.w.light.Resume(c.w.owner, call.Resumption, call.Certificate)
+	return w.light.Resume(w.owner, call.Resumption, call.Certificate)
 }
 
 // snapshot has the light client record the current stake of these operators, and returns it as a stake table.
@@ -60,14 +65,16 @@ var forgedResumes = map[string]struct {
 
 // After all stake tables have expired, only a quorum of the current stake can restart the light client.
 func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
-	w, c := plainChain(t, 100, 100, 100, 100)
+	t.Run("Strict", func(t *testing.T) { testResumeRequiresQuorum(t, startedChain) })
+	t.Run("Plain", func(t *testing.T) { testResumeRequiresQuorum(t, plainChain) })
+}
+
+func testResumeRequiresQuorum(t *testing.T, start func(testing.TB, ...int64) (*fixture, *chain)) {
+	w, c := start(t, 100, 100, 100, 100)
 	c.tableFor(2, 4)
 	tx, err := w.post(c.at(3))
 	w.sent("checkpoint", tx, err)
-	var operators []operator
-	for i := range avs.OperatorIndex(4) {
-		operators = append(operators, c.operator(i))
-	}
+	operators := c.operators()
 	snapshot := w.snapshot(operators...)
 	r := c.resumption(40, c.tableFor(2, 5), c.tableFor(3, 6))
 	tx, err = c.resume(snapshot, r)
@@ -94,7 +101,7 @@ func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
 	_, sig := c.sign(snapshot, avs.Vote{Block: r.Block})
 	call, err := calldata.Resume(w.domain, snapshot, r, avs.NewBitmap(0, 1, 2, 3), sig)
 	must(t, err)
-	tx, err = w.light.Resume(w.owner, call.Resumption, call.Certificate)
+	tx, err = w.resume(call, r)
 	w.wantRevert("InvalidSignature", tx, err)
 
 	tx, err = c.resume(snapshot, r, 3)

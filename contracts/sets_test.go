@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // An operator uses one BLS key in both operator sets. Its stake in set 1 only gives it voting weight while it is also
@@ -73,7 +74,7 @@ func (w *fixture) wantWeight(op operator, want uint64) {
 	}
 }
 
-// A reporter can withdraw its reward in a strategy's token, converted at that strategy's stake multiplier.
+// A reporter can withdraw its reward in a strategy's token, converted at its stake multiplier and share price.
 func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	op := w.enroll(1, 100)
@@ -92,14 +93,15 @@ func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	must(t, w.l1.Mine(claimBlocks))
 	tx, err = w.slasher.Settle(finder, id)
 	w.sent("settle", tx, err)
-	w.wantOwed(finder.From, ether(750)) // 5% of the slashed value: 5 tokens, plus 5 that count double.
+	w.wantOwed(finder.From, ether(750)) // 5% of the slashed value: 5 shares, plus 5 that count double.
 
-	if got := w.redistributed(); got.Cmp(ether(5000)) != 0 {
-		t.Errorf("operator set 1 will give the treasury %v, want 5 tokens", got)
+	slashed := chaintest.LiquidTokensFor(ether(5000))
+	if got := w.redistributed(); got.Cmp(slashed) != 0 {
+		t.Errorf("operator set 1 will give the treasury %v tokens, want %v for 5 shares", got, slashed)
 	}
 	// Mint the slashed amount to the treasury, because this test cannot wait the 50,400 blocks until EigenLayer
 	// releases it.
-	tx, err = w.tokens[1].Mint(finder, w.treasuryAt, ether(5000))
+	tx, err = w.tokens[1].Mint(finder, w.treasuryAt, slashed)
 	w.sent("mint", tx, err)
 	tx, err = w.treasury.WithdrawToken(finder, common.Address{1}, finder.From, ether(1))
 	w.wantRevert("UnknownStrategy", tx, err)
@@ -107,8 +109,9 @@ func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	w.wantRevert("NotOwed", tx, err)
 	tx, err = w.treasury.WithdrawToken(finder, w.lsts[0], finder.From, ether(750))
 	w.sent("withdraw tokens", tx, err)
-	if got, err := w.tokens[1].BalanceOf(w.call(), finder.From); err != nil || got.Cmp(ether(375)) != 0 {
-		t.Errorf("tokens %v, %v: one weighs two", got, err)
+	want := chaintest.LiquidTokensFor(ether(375)) // One share has a weight of two.
+	if got, err := w.tokens[1].BalanceOf(w.call(), finder.From); err != nil || got.Cmp(want) != 0 {
+		t.Errorf("tokens %v, %v, want %v", got, err, want)
 	}
 	w.wantOwed(finder.From, new(big.Int))
 }

@@ -45,6 +45,24 @@ func (w *fixture) withProofs(list ...bindings.LightClientCommit) extension {
 	return e
 }
 
+// attach gives a made-up block a tree that contains the light client's latest block, if the light client requires that.
+func (w *fixture) attach(b *avs.Words) {
+	w.t.Helper()
+	if !w.strict {
+		return
+	}
+	final, err := w.light.Finalized(w.call())
+	must(w.t, err)
+	leaves, tree := make([]avs.Hash, b.Height), avs.EmptyTree()
+	copy(leaves, w.trees[w.built[final.BlockHash].Header.TreeRoot])
+	leaves[final.Height] = final.BlockHash
+	for _, leaf := range leaves {
+		tree = tree.Append(leaf)
+	}
+	b.Header.TreeRoot = tree.Root()
+	w.built[b.Hash()], w.trees[tree.Root()] = *b, leaves
+}
+
 // path returns the Merkle path of the block at one height in the tree of the block at another.
 func (c *chain) path(of, in avs.Height) [][32]byte {
 	return calldata.Below(0, c.to(in), avs.TreeProof(c.leaves[:in], uint64(of))).Path

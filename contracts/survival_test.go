@@ -7,6 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // conflict returns the finality proofs of two different blocks in one slot of an epoch, signed by all operators.
@@ -106,6 +107,7 @@ func TestSlasherSlashesOffenseInSkippedEpoch(t *testing.T) {
 
 // The test uses a released light client too, because a new slasher can be in charge before the takeover.
 func TestSlasherSlashesForkInSkippedEpoch(t *testing.T) {
+	testsize.Slow(t)
 	for _, released := range []string{"", "LightClient"} {
 		w := newFixture(t, 1)
 		w.nextLightClient(released)

@@ -33,11 +33,14 @@ func (w *fixture) deployCode(meta *bind.MetaData, released string, args ...any) 
 	return at
 }
 
-// nextLightClient deploys a light client for the same chain and makes the fixture use it. It returns the address of
-// the previous one.
+// nextLightClient deploys a strict light client for the same chain, or else the named one of version 0.2.0, and makes
+// the fixture use it. It returns the address of the previous one.
 func (w *fixture) nextLightClient(released string) (previous common.Address) {
 	w.t.Helper()
-	return w.nextLightClientOf(bindings.LightClientMetaData, released)
+	if released != "" {
+		return w.nextLightClientOf(bindings.LightClientMetaData, released)
+	}
+	return w.nextLightClientOf(bindings.StrictLightClientMetaData, "")
 }
 
 func (w *fixture) nextLightClientOf(meta *bind.MetaData, released string) (previous common.Address) {

@@ -2,13 +2,14 @@ package contracts_test
 
 import (
 	"math/big"
+	"slices"
 	"testing"
 
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	avs "github.com/espresso-avs/espresso/core/types"
 )
@@ -47,8 +48,9 @@ func (w *fixture) change(name string, to common.Address, meta *bind.MetaData, ar
 // evidence can be executed first.
 func TestTimelockDelaysDangerousChanges(t *testing.T) {
 	const window = 40
-	w := newFixtureWith(t, 1, 0, window)
-	w.deployOwn(common.Address{}) // Use a timelock, as on a public chain.
+	o := options(1, 0, window)
+	o.NoTimelock = false
+	w := newFixtureOf(t, o)
 	op, stranger := w.enroll(1, 100), signer(t, w.l1, 40)
 	lock, err := bindings.NewTimelockController(w.timelockAt, w.client)
 	must(t, err)
@@ -98,8 +100,8 @@ func TestTimelockDelaysDangerousChanges(t *testing.T) {
 	if s, err := w.allocation.GetSlasher(w.call(), w.setZero()); err != nil || s != stranger.From {
 		t.Errorf("the slasher is %s, %v", s, err)
 	}
-	if list, err := w.allocation.GetStrategiesInOperatorSet(w.call(),
-		AllocationManager.OperatorSet{Avs: w.avsAt}); err != nil || len(list) != 0 {
+	if list, err := w.allocation.GetStrategiesInOperatorSet(w.call(), w.setZero()); err != nil ||
+		!slices.Equal(list, []common.Address{deploy.NativeETH}) {
 		t.Errorf("strategies %v, %v", list, err)
 	}
 }

@@ -116,12 +116,13 @@ contract InvariantsTest is World {
         eq(ids.length, 1, "slashes of set 1");
         uint256[] memory amounts = manager.clearBurnOrRedistributableShares(set, ids[0]);
         eq(token.balanceOf(address(treasury)), amounts[0], "the treasury's tokens");
-        yes(amounts[0] > 54e18 && amounts[0] < 56e18, "a tenth of half of 1,100 tokens");
+        yes(amounts[0] > 68e18 && amounts[0] < 69e18, "a tenth of half of 1,100 shares, at 1.25 tokens each");
         handler.settle(0);
         (address reporter, uint256 due) = (address(0xabc0), treasury.owed(address(0xabc0)));
         yes(due > 4.9e18 && due < 5.1e18, "half of what the operator itself lost, in both sets");
         vm.prank(reporter);
-        eq(treasury.withdrawToken(strategies[1], reporter, due), due, "tokens, one for each wei of worth");
-        eq(token.balanceOf(reporter), due, "the reporter's tokens");
+        uint256 paid = treasury.withdrawToken(strategies[1], reporter, due);
+        yes(paid > due * 1249 / 1000 && paid < due * 1251 / 1000, "the tokens of one share for each wei of worth");
+        eq(token.balanceOf(reporter), paid, "the reporter's tokens");
     }
 }
