@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // If a registered operator runs the registration again, only the values that it configures may change.
 func TestRunChangesOnlyConfiguredValues(t *testing.T) {
+	testsize.Slow(t)
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)

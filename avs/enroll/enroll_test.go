@@ -23,6 +23,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18)) // 100 tokens have a weight of 100e9 gwei.
@@ -36,11 +38,19 @@ type testChain struct {
 	client     *ethclient.Client
 	owner      *bind.TransactOpts
 	deployment *deploy.Deployment
+	strategy   common.Address // The strategy of deployment.Token, which follows native ETH in operator set 0.
 }
 
 func newTestChain(t testing.TB) *testChain {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "enroll", Accounts: 256})
+	return newTestChainWith(t, delays)
+}
+
+func newTestChainWith(t testing.TB, d deploy.Delays) *testChain {
+	t.Helper()
+	n := chaintest.Deploy(t, chaintest.Options{Chain: devl1.Config{Seed: "enroll", Accounts: 256},
+		Window: d.Withdrawal, ConfigurationDelay: d.Configuration, NoTimelock: true})
+	l1 := n.L1
 	client, err := ethclient.DialContext(t.Context(), l1.HTTP())
 	if err != nil {
 		t.Fatal(err)
@@ -51,11 +61,7 @@ func newTestChain(t testing.TB) *testChain {
 		t.Fatal(err)
 	}
 	owner.Context = t.Context()
-	at, err := deploy.DevWith(t.Context(), client, owner, deploy.DevConfig{Delays: delays, Owner: owner.From})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &testChain{l1, client, owner, at}
+	return &testChain{l1, client, owner, n.Deployment, n.Tokens[0].Strategy}
 }
 
 // send executes a transaction from the owner's account.
@@ -113,7 +119,7 @@ func (c *testChain) config(t testing.TB, i int) enroll.Config {
 	t.Helper()
 	return enroll.Config{
 		Deployment: c.deployment, Wallet: enroll.FromKey(c.l1.Account(i).Key), BLS: blsKey(t, i),
-		Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+i), Deposit: stake,
+		Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+i), Strategy: c.strategy, Deposit: stake,
 	}
 }
 
@@ -150,6 +156,7 @@ func kinds(steps []enroll.Step) string {
 const allSteps = "become_operator approve deposit allocate register_key join"
 
 func TestRunRegistersOperatorsInParallel(t *testing.T) {
+	testsize.Slow(t)
 	w := newTestChain(t)
 	for i := 1; i <= 4; i++ {
 		w.mint(t, i, stake)
@@ -288,6 +295,7 @@ func TestRunWaitsForAllocationDelay(t *testing.T) {
 }
 
 func TestRunRejoinsAfterDeregister(t *testing.T) {
+	testsize.Slow(t)
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)

@@ -7,27 +7,18 @@ import (
 	"github.com/ethereum/go-ethereum/ethclient"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Only an event shows that an allocation delay is pending. Setting the delay again would restart the wait, which takes
 // 17.5 days on mainnet.
 func TestPlanDoesNotRestartAPendingDelayIfItsLogIsPruned(t *testing.T) {
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "enroll", Accounts: 2})
-	owner, err := l1.Signer(0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	slow := deploy.Delays{Deallocation: 100, Configuration: 50, Withdrawal: 100}
-	at, err := deploy.DevWith(t.Context(), l1.Client(), owner, deploy.DevConfig{Delays: slow, Owner: owner.From})
-	if err != nil {
-		t.Fatal(err)
-	}
-	w := &testChain{l1: l1, client: l1.Client(), owner: owner, deployment: at}
+	testsize.Slow(t)
+	w := newTestChainWith(t, deploy.Delays{Deallocation: 100, Configuration: 50, Withdrawal: 100})
+	l1 := w.l1
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
 	w.run(t, cfg)

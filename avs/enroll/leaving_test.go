@@ -9,9 +9,11 @@ import (
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 func noError(t *testing.T, err error) {
@@ -21,13 +23,13 @@ func noError(t *testing.T, err error) {
 	}
 }
 
-// joinBothSets registers account 1 with 100 tokens in each set, and returns its operator for each set.
+// joinBothSets registers account 1 with 100 shares in each set, and returns its operator for each set.
 func (c *testChain) joinBothSets(t *testing.T) (first, second *enroll.Operator) {
 	t.Helper()
 	c.mint(t, 1, stake)
-	c.mintForSecondSet(t, 1, stake)
 	zero, one := c.config(t, 1), c.config(t, 1)
-	one.Set = 1
+	one.Set, one.Strategy, one.Deposit = 1, c.deployment.Redistributing[0], chaintest.LiquidTokensFor(stake)
+	c.mintForSecondSet(t, 1, one.Deposit)
 	c.run(t, zero)
 	c.run(t, one)
 	return c.operator(t, zero), c.operator(t, one)
@@ -59,7 +61,7 @@ func TestStatusReportsLeavingStakeAsSlashable(t *testing.T) {
 	signer, err := w.l1.Signer(1)
 	w.send(t, func(*bind.TransactOpts) (*types.Transaction, error) {
 		return manager.QueueWithdrawals(signer, []DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{
-			{Strategies: w.deployment.Strategies, DepositShares: []*big.Int{big.NewInt(8e18)}}})
+			{Strategies: []common.Address{w.strategy}, DepositShares: []*big.Int{big.NewInt(8e18)}}})
 	})
 	check(err, 146e9, 200e9, leaving)
 	_, err = second.Deregister(t.Context(), true)
@@ -93,8 +95,8 @@ func TestDeallocateWarnsOfEjection(t *testing.T) {
 	if _, err := second.Contest(t.Context(), true); err == nil || !strings.Contains(err.Error(), "deposit more") {
 		t.Fatalf("contesting without the stake: %v", err)
 	}
-	w.mintForSecondSet(t, 1, stake)
-	_, err = second.Stake(t.Context(), enroll.Target{Deposit: stakeTimes(2)}, true)
+	w.mintForSecondSet(t, 1, chaintest.LiquidTokensFor(stake))
+	_, err = second.Stake(t.Context(), enroll.Target{Deposit: chaintest.LiquidTokensFor(stakeTimes(2))}, true)
 	noError(t, err)
 	if steps, err := second.Contest(t.Context(), true); err != nil || kinds(steps) != "contest_ejection" {
 		t.Fatalf("contesting after the deposit: %s, %v", kinds(steps), err)
@@ -118,7 +120,7 @@ func TestDeallocateAccountsForOtherStrategies(t *testing.T) {
 		t.Errorf("deallocating the last stake that has weight: %v", err)
 	}
 	w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
-		return w.avs(t).RemoveStrategies(o, 0, w.deployment.Strategies)
+		return w.avs(t).RemoveStrategies(o, 0, []common.Address{w.strategy})
 	})
 	steps, err := w.operator(t, cfg).Deallocate(t.Context(), 0, true)
 	if err != nil || !strings.Contains(steps[0].Text, "available immediately") {

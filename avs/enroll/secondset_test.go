@@ -2,6 +2,7 @@ package enroll_test
 
 import (
 	"errors"
+	"fmt"
 	"math/big"
 	"strings"
 	"testing"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 )
 
 func (c *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int) {
@@ -37,12 +40,12 @@ func (c *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int)
 func TestRunJoinsSecondSet(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
-	w.mintForSecondSet(t, 1, new(big.Int).Mul(stake, big.NewInt(2)))
+	deposit := chaintest.LiquidTokensFor(stakeTimes(2))
+	w.mintForSecondSet(t, 1, deposit)
 	first := w.config(t, 1)
 	first.Magnitude = enroll.FullMagnitude / 2
-	second := first
-	second.Set, second.BLS, second.Socket, second.Deposit, second.Magnitude = 1, nil, "",
-		new(big.Int).Mul(stake, big.NewInt(2)), enroll.FullMagnitude/4
+	second := enroll.Config{Deployment: first.Deployment, Wallet: first.Wallet, Set: 1, Deposit: deposit,
+		Magnitude: enroll.FullMagnitude / 4}
 	if _, err := w.operator(t, second).Plan(t.Context()); !errors.Is(err, enroll.ErrRefused) ||
 		!strings.Contains(err.Error(), "register for set 0 first") {
 		t.Fatalf("set 1 alone: %v", err)
@@ -59,8 +62,8 @@ func TestRunJoinsSecondSet(t *testing.T) {
 		t.Fatalf("the second run did %s", kinds(done))
 	}
 	s, err := w.operator(t, second).Status(t.Context())
-	// The operator allocates half of its 100 tokens to set 0 and a quarter of its 200 tokens to set 1, which gives a
-	// weight of 100 tokens.
+	// The operator allocates half of its 100 shares to set 0 and a quarter of its 200 shares to set 1, which gives a
+	// weight of 100 ETH.
 	if err != nil || !s.Member || !s.OtherSet || s.Magnitude != enroll.FullMagnitude/4 || s.WeightGwei != 100e9 {
 		t.Fatalf("status %+v, %v", s, err)
 	}
@@ -75,6 +78,27 @@ func TestRunJoinsSecondSet(t *testing.T) {
 	if s, err = w.operator(t, second).Status(t.Context()); err != nil || s.Member || s.OtherSet {
 		t.Fatalf("after leaving: %+v, %v", s, err)
 	}
+}
+
+// The contract accepts an operator whose whole weight is in operator set 1, if it joins both sets in one call. In the
+// sample deployment, that is the only way for a holder of a liquid staking token to join.
+func TestRunRegistersOperatorThatOnlyHoldsALiquidToken(t *testing.T) {
+	w := newTestChain(t)
+	w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) { return w.avs(t).SetMinimumStake(o, 32e9) })
+	cfg := w.config(t, 1)
+	cfg.Set, cfg.Strategy, cfg.Deposit = 1, w.deployment.Redistributing[0], chaintest.LiquidTokensFor(stake)
+	w.mintForSecondSet(t, 1, cfg.Deposit)
+	join := func() error {
+		op := w.operator(t, cfg)
+		if _, err := op.Run(t.Context(), true); err != nil {
+			return err
+		}
+		if s, err := op.Status(t.Context()); err != nil || !s.Member || !s.OtherSet || s.WeightGwei != 100e9 {
+			return errors.Join(err, fmt.Errorf("unexpected status %+v", s))
+		}
+		return nil
+	}
+	knownfailures.Expect(t, "token-only-operator", "register for set 0 first", join())
 }
 
 func TestContestCancelsEjection(t *testing.T) {

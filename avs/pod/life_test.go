@@ -10,13 +10,12 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
-	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/pod"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // world is an Ethereum chain with EigenLayer, the AVS and one pod owner.
@@ -33,15 +32,11 @@ const owner = 1 // The index of the owner's account. Account 0 deploys the contr
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "pods", Accounts: 8, Prune: true})
-	signer, err := l1.Signer(0)
-	must(t, err)
-	delays := deploy.Delays{Deallocation: 200, Configuration: 1, Withdrawal: 200}
-	d, err := deploy.DevWith(t.Context(), l1.Client(), signer, deploy.DevConfig{Native: true, Delays: delays})
-	must(t, err)
-	// EigenLayer can only slash once the block number exceeds the withdrawal delay.
-	must(t, l1.Mine(int(delays.Withdrawal)+1))
-	w := &world{T: t, l1: l1, cfg: pod.Config{Deployment: d, Wallet: enroll.FromKey(l1.Account(owner).Key)}}
+	n := chaintest.Deploy(t, chaintest.Options{Chain: devl1.Config{Seed: "pods", Accounts: 8, Prune: true}, Window: 200,
+		Slashable: true})
+	l1 := n.L1
+	w := &world{T: t, l1: l1, cfg: pod.Config{Deployment: n.Deployment, Wallet: enroll.FromKey(l1.Account(owner).Key)}}
+	var err error
 	w.node, err = beaconchain.NewNode(l1.Beacon(), func(received, _ int64) { w.received += received })
 	must(t, err)
 	return w

@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/pod"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // withValidators creates the owner's pod with count validators.
@@ -46,6 +47,7 @@ func TestVerifyUsesProofsFromAnotherMachine(t *testing.T) {
 // The validators need more than one transaction. After an interruption, the proofs in the file must be enough to
 // continue without a beacon node.
 func TestProofBatchesResumeAfterInterruption(t *testing.T) {
+	testsize.Slow(t)
 	w := newWorld(t)
 	w.withValidators(71)
 	source := pod.Source{Node: w.node, File: filepath.Join(t.TempDir(), "verify.json")}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/pod"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func TestRequestExitAppliesTheBeaconChainRules(t *testing.T) {
@@ -91,6 +92,7 @@ func (w *world) mineWhileQueued(message string) {
 }
 
 func TestConsolidateMovesBalancesWithoutChangingTheStake(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	w, ctx := newWorld(t), t.Context()
 	w.cfg.Notify = w.mineWhileQueued

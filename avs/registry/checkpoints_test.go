@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // certified returns a certificate for a block that all members of the table have signed.
@@ -56,9 +57,7 @@ func TestCheckpointsOfTheRebuiltCommitteeAreAccepted(t *testing.T) {
 	call, err := calldata.Checkpoint(s.Domain, table, &types.Checkpoint{Child: *second, Parent: *first,
 		Cert: w.certified(s, second)})
 	must(t, err)
-	light, err := bindings.NewLightClient(w.d.LightClient, w.Client())
-	must(t, err)
-	tx, err := light.Checkpoint(w.owner, call.Child, call.Parent, call.Certificate)
+	tx, err := chaintest.Extend(t, w.Client(), w.owner, w.d.LightClient, call, []types.Words{s.Block.Words})
 	w.sent(tx, err)
 
 	at := w.head()
@@ -104,18 +103,18 @@ func TestOperatorsReflectsSlash(t *testing.T) {
 	for i, o := range after {
 		was := before[i]
 		part, err := registry.SlashedPart(t.Context(), w.chain, w.d, o.Address, w.head())
-		if want := float64(o.Stakes[0].Slashed) / 1e18; err != nil || part != want {
+		if want := float64(o.Stakes[tokenStake].Slashed) / 1e18; err != nil || part != want {
 			t.Errorf("%s lost %v, %v, want %v", o.Address, part, err, want)
 		}
 		if o.Address != guilty {
-			if o.Weight != was.Weight || o.Stakes[0].Slashed != 0 {
+			if o.Weight != was.Weight || o.Stakes[tokenStake].Slashed != 0 {
 				t.Errorf("innocent %s: %+v, was %+v", o.Address, o, was)
 			}
 			continue
 		}
 		// The penalty is 10% of the allocated half. EigenLayer rounds shares down, so the result may be 1 gwei less.
-		want := was.Weight / 10 * 9
-		if got := o.Stakes[0]; got.Allocated != 45e16 || got.Slashed != 5e16 || o.Weight > want || o.Weight < want-1 {
+		got, want := o.Stakes[tokenStake], was.Weight/10*9
+		if got.Allocated != 45e16 || got.Slashed != 5e16 || o.Weight > want || o.Weight < want-1 {
 			t.Errorf("guilty: %+v, was %+v", o, was)
 		}
 	}

@@ -29,7 +29,7 @@ func (t *testChain) deallocate(account int) {
 	must(t.t, err)
 	t.sent(am.ModifyAllocations(signer, signer.From, []AllocationManager.IAllocationManagerTypesAllocateParams{{
 		OperatorSet:   AllocationManager.OperatorSet{Avs: t.d.EspressoAVS},
-		Strategies:    t.d.Strategies[:1],
+		Strategies:    t.staked(),
 		NewMagnitudes: []uint64{0},
 	}}))
 }
@@ -59,7 +59,7 @@ func TestTableIsKeptIfTooManyOperatorsDeallocate(t *testing.T) {
 	must(t, err)
 	slashable := new(big.Int)
 	for _, o := range operators {
-		slashable.Add(slashable, o.Stakes[0].Slashable)
+		slashable.Add(slashable, o.Stakes[tokenStake].Slashable)
 	}
 	if gwei := slashable.Div(slashable, big.NewInt(1e9)).Uint64(); gwei != uint64(first.Total()) {
 		t.Errorf("%d gwei are slashable, want %d", gwei, first.Total())

@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // history returns an account's complete History, read backward from the latest block.
@@ -48,6 +49,7 @@ func (t *testChain) minedIn(tx *gethtypes.Transaction, err error) uint64 {
 }
 
 func TestReadDelaysMatchesEigenLayer(t *testing.T) {
+	testsize.Slow(t)
 	const blocks = 50
 	w := newTestChainWith(t, devl1.DefaultFinality,
 		deploy.Delays{Deallocation: blocks, Configuration: blocks, Withdrawal: blocks}, 100, 100)
@@ -61,7 +63,7 @@ func TestReadDelaysMatchesEigenLayer(t *testing.T) {
 	allocate := func(magnitude uint64) uint64 {
 		return w.minedIn(allocation.ModifyAllocations(s, s.From,
 			[]AllocationManager.IAllocationManagerTypesAllocateParams{
-				{OperatorSet: set, Strategies: w.d.Strategies, NewMagnitudes: []uint64{magnitude}}}))
+				{OperatorSet: set, Strategies: w.staked(), NewMagnitudes: []uint64{magnitude}}}))
 	}
 	begun := func(kind registry.DelayKind, at uint64) registry.Delay {
 		return registry.Delay{Kind: kind, Ends: at + blocks + 1}
@@ -70,7 +72,7 @@ func TestReadDelaysMatchesEigenLayer(t *testing.T) {
 	slower := begun(registry.DelayConfiguration, w.minedIn(allocation.SetAllocationDelay(s, s.From, 20)))
 	out := begun(registry.DelayWithdrawal, w.minedIn(delegation.QueueWithdrawals(s,
 		[]DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{
-			{Strategies: w.d.Strategies, DepositShares: []*big.Int{big.NewInt(1e18)}}})))
+			{Strategies: w.staked(), DepositShares: []*big.Int{big.NewInt(1e18)}}})))
 	left := begun(registry.DelayLeaving, w.minedIn(allocation.DeregisterFromOperatorSets(s,
 		AllocationManager.IAllocationManagerTypesDeregisterParams{
 			Operator: s.From, Avs: set.Avs, OperatorSetIds: []uint32{0}})))

@@ -69,6 +69,7 @@ func (t *testChain) replay(at types.L1Ref) string {
 // With EigenLayer's real bytecode, operators join, leave, deposit, allocate, deallocate, change sockets and are slashed
 // during reorgs of up to 64 blocks. REGISTRY_REAL_REORGS sets the number of reorgs.
 func TestReadTableSurvivesReorgsOnEigenLayer(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	n := int(testsize.Of(t, "REGISTRY_REAL_REORGS", 16, 2))
 	rng := rand.New(rand.NewPCG(18, 0)) // A fixed seed makes the test reproducible.
@@ -122,13 +123,13 @@ func (t *testChain) changeSomething(i int, next *int, s *registry.Start) {
 		must(t.t, err)
 		t.sent(token.Mint(signer, signer.From, big.NewInt(7e18)))
 		t.sent(token.Approve(signer, t.d.StrategyManager, big.NewInt(7e18)))
-		t.sent(manager.DepositIntoStrategy(signer, t.d.Strategies[0], t.d.Token, big.NewInt(7e18)))
+		t.sent(manager.DepositIntoStrategy(signer, t.staked()[0], t.d.Token, big.NewInt(7e18)))
 	case 3:
 		// This lowers some allocations and raises others. It may revert because of a pending change, which is fine.
 		magnitude := uint64(3e17 + i*1e15)
 		if tx, err := am.ModifyAllocations(signer, signer.From,
 			[]AllocationManager.IAllocationManagerTypesAllocateParams{{
-				OperatorSet: AllocationManager.OperatorSet{Avs: t.d.EspressoAVS}, Strategies: t.d.Strategies,
+				OperatorSet: AllocationManager.OperatorSet{Avs: t.d.EspressoAVS}, Strategies: t.staked(),
 				NewMagnitudes: []uint64{magnitude},
 			}}); err == nil {
 			t.sent(tx, nil)

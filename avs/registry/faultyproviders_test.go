@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -17,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
 // faultyProvider is one kind of misbehavior. If always is true, every relevant response is wrong, so the provider can
@@ -168,22 +171,23 @@ func TestReaderNeverReturnsWrongTableWithFaultyProvider(t *testing.T) {
 			for range 80 {
 				l.reorganise(0, rng)
 			}
-			good, other, bad := newSimRPC(t, d, l), newSimRPC(t, d, l), newSimRPC(t, d, l)
 			seed := uint64(0)
 			for ; testsize.More(t, seed < seeds); seed++ {
 				rng := rand.New(rand.NewPCG(uint64(k), seed))
 				l.reorganise(1+rng.IntN(8), rng)
 				_, final := l.heights()
 				truth := l.block(final)
-				bad.behave(f.make(t, l, rng))
-				if one := outvoted(t, d, truth, rng.IntN(3), good.URL, other.URL, bad); one != nil {
-					bad.behave(nil)
-					comesBack(t, one, bad.URL)
-				}
-				bad.behave(f.make(t, l, rng))
-				if twoOfTwo(t, d, truth, []string{good.URL, bad.URL}) {
-					alone++
-				}
+				synctest.Test(t, func(t *testing.T) {
+					p := newProviders(t, d, l)
+					p.bad.behave(f.make(t, l, rng))
+					one := p.outvoted(t, truth, rng.IntN(3))
+					p.bad.behave(nil)
+					comesBack(t, one)
+					p.bad.behave(f.make(t, l, rng))
+					if p.twoOfTwo(t, truth) {
+						alone++
+					}
+				})
 			}
 			if f.always && alone > 0 {
 				t.Errorf("two providers of which one %s agreed %d times", f.name, alone)
@@ -193,9 +197,28 @@ func TestReaderNeverReturnsWrongTableWithFaultyProvider(t *testing.T) {
 	}
 }
 
-// patience is the initial request timeout for a provider that may hang. It doubles on each retry, in case the machine
-// is slow.
-const patience = 150 * time.Millisecond
+// providers are two honest RPC providers and a faulty one. They use in-memory connections, so that their timeouts can
+// run in virtual time.
+type providers struct {
+	bad       *simRPC
+	transport http.RoundTripper
+}
+
+const goodURL, otherURL, badURL = "http://good.example", "http://other.example", "http://bad.example"
+
+func newProviders(t *testing.T, d *deploy.Deployment, l *simChain) *providers {
+	honest, bad, listener := &simRPC{d: d, from: l}, &simRPC{d: d, from: l}, pipetest.New()
+	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if "http://"+r.Host == badURL {
+			bad.serve(w, r)
+		} else {
+			honest.serve(w, r)
+		}
+	})}
+	go server.Serve(listener)
+	t.Cleanup(func() { server.Close() })
+	return &providers{bad, listener.Client().Transport}
+}
 
 // watchedNode is a node with a fake clock.
 type watchedNode struct {
@@ -203,29 +226,20 @@ type watchedNode struct {
 	clock *manualClock
 }
 
-// outvoted reads until it gets a stake table, with the faulty RPC provider at the given position among two honest ones.
-func outvoted(t *testing.T, d *deploy.Deployment, truth *simBlock, place int, a, b string, bad *simRPC) *watchedNode {
+// outvoted reads the stake table once, with the faulty RPC provider at the given position among the two honest ones.
+func (p *providers) outvoted(t *testing.T, truth *simBlock, place int) *watchedNode {
 	t.Helper()
-	urls := []string{a, b}
-	urls = append(urls[:place:place], append([]string{bad.URL}, urls[place:]...)...)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
-	defer cancel()
-	for timeout := patience; ; timeout *= 2 {
-		clock := new(manualClock)
-		one := &watchedNode{newNode(t, d, chain.Config{URLs: urls, Timeout: timeout, Now: clock.now}), clock}
-		table, err := one.attempt(ctx, truth)
-		if err == nil {
-			if table != truth.bytes() {
-				t.Fatalf("read\n%s\nwant\n%s", table, truth.bytes())
-			}
-			return one
-		}
-		if ctx.Err() != nil {
-			t.Errorf("no table with two honest providers of three: %v", err)
-			return nil
-		}
-		one.chain.Close()
+	clock := new(manualClock)
+	urls := slices.Insert([]string{goodURL, otherURL}, place, badURL)
+	one := &watchedNode{newNode(t, p.bad.d, chain.Config{URLs: urls, Transport: p.transport, Now: clock.now}), clock}
+	table, err := one.attempt(t.Context(), truth)
+	if err != nil {
+		t.Fatalf("no table with two honest providers of three: %v", err)
 	}
+	if table != truth.bytes() {
+		t.Fatalf("read\n%s\nwant\n%s", table, truth.bytes())
+	}
+	return one
 }
 
 // attempt reads the stake table at the finalized block, as a node does. It returns an error unless that block is truth,
@@ -247,9 +261,9 @@ func (n *watchedNode) attempt(ctx context.Context, truth *simBlock) (string, err
 
 // twoOfTwo reads the stake table at a known finalized block once, through two RPC providers that must agree, and
 // reports whether that succeeded.
-func twoOfTwo(t *testing.T, d *deploy.Deployment, truth *simBlock, urls []string) bool {
+func (p *providers) twoOfTwo(t *testing.T, truth *simBlock) bool {
 	t.Helper()
-	one := newNode(t, d, chain.Config{URLs: urls, Timeout: patience})
+	one := newNode(t, p.bad.d, chain.Config{URLs: []string{goodURL, badURL}, Transport: p.transport})
 	if at, err := one.chain.Finalized(t.Context()); err == nil && !isAncestor(at, truth) {
 		t.Fatalf("two providers agreed on %v, which is not in the chain of %v", at, truth.ref())
 	}
@@ -269,22 +283,17 @@ func isAncestor(at types.L1Ref, of *simBlock) bool {
 	return false
 }
 
-// comesBack polls until the recovered provider is live again.
-func comesBack(t *testing.T, one *watchedNode, url string) {
+// comesBack checks that the recovered provider is live again after its backoff.
+func comesBack(t *testing.T, one *watchedNode) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
-	defer cancel()
-	for {
-		one.clock.ms.Add(time.Hour.Milliseconds())
-		_, err := one.chain.Finalized(ctx)
-		for _, s := range one.chain.Endpoints() {
-			if s.Endpoint == chain.Redact(url) && s.Live && err == nil {
-				one.chain.Close()
-				return
-			}
-		}
-		if ctx.Err() != nil {
-			t.Fatalf("%s behaves and does not come back: %v", url, err)
+	time.Sleep(time.Hour) // This ends the requests that still hang.
+	one.clock.ms.Add(time.Hour.Milliseconds())
+	_, err := one.chain.Finalized(t.Context())
+	must(t, err)
+	synctest.Wait()
+	for _, s := range one.chain.Endpoints() {
+		if !s.Live {
+			t.Fatalf("%s works, but is still dropped: %s", s.Endpoint, s.Reason)
 		}
 	}
 }
@@ -300,12 +309,9 @@ func TestReadersWithDifferentProvidersAgree(t *testing.T) {
 	truth := l.block(final)
 	var tables [2]string
 	for i, f := range []faultyProvider{faultyProviders[0], faultyProviders[3]} {
-		bad := newSimRPC(t, d, l)
-		bad.behave(f.make(t, l, rng))
-		one := outvoted(t, d, truth, i, newSimRPC(t, d, l).URL, newSimRPC(t, d, l).URL, bad)
-		if one == nil {
-			t.Fatal("no table")
-		}
+		p := newProviders(t, d, l)
+		p.bad.behave(f.make(t, l, rng))
+		one := p.outvoted(t, truth, i)
 		table, err := one.Table(t.Context(), truth.ref())
 		must(t, err)
 		tables[i] = tableBytes(table)

@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/avs/registry"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // geth only serves the state of recent blocks, even if the finalized block is older.
@@ -22,8 +22,6 @@ func TestGenesisAndAnchorAreReadWithoutTheFinalizedState(t *testing.T) {
 	s, err := registry.LoadStart(t.Context(), w.chain, w.d, file)
 	must(t, err)
 	table, err := s.Committee(0)
-	must(t, err)
-	light, err := bindings.NewLightClient(w.d.LightClient, w.Client())
 	must(t, err)
 	blocks, tree := []types.Words{s.Block.Words}, types.EmptyTree()
 	for i := range 3 {
@@ -37,7 +35,7 @@ func TestGenesisAndAnchorAreReadWithoutTheFinalizedState(t *testing.T) {
 		call, err := calldata.Checkpoint(s.Domain, table, &types.Checkpoint{Child: blocks[h+1], Parent: blocks[h],
 			Cert: w.certified(s, &blocks[h+1])})
 		must(t, err)
-		w.sent(light.Checkpoint(w.owner, call.Child, call.Parent, call.Certificate))
+		w.sent(chaintest.Extend(t, w.Client(), w.owner, w.d.LightClient, call, blocks))
 		must(t, w.Mine(20))
 	}
 	stalled := func(finality uint64) *chain.Chain {

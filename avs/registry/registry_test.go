@@ -221,8 +221,8 @@ func testOperatorsShowStakeSocketAndKey(t *testing.T, w *testChain) {
 			o.JoinedBlock == 0 {
 			t.Errorf("operator %d: %+v", i, o)
 		}
-		if len(o.Stakes) != 1 || o.Stakes[0].Allocated != 5e17 || o.Stakes[0].Slashed != 0 ||
-			new(big.Int).Div(o.Stakes[0].Slashable, big.NewInt(1e9)).Uint64() != uint64(o.Weight) {
+		if len(o.Stakes) != 2 || o.Stakes[tokenStake].Allocated != 5e17 || o.Stakes[tokenStake].Slashed != 0 ||
+			new(big.Int).Div(o.Stakes[tokenStake].Slashable, big.NewInt(1e9)).Uint64() != uint64(o.Weight) {
 			t.Errorf("stakes of operator %d: %+v", i, o.Stakes)
 		}
 	}

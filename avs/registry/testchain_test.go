@@ -1,6 +1,7 @@
 package registry_test
 
 import (
+	"fmt"
 	"math/big"
 	"testing"
 
@@ -16,10 +17,10 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // testChain is a real L1 with EigenLayer, the AVS's contracts and registered operators.
@@ -43,19 +44,34 @@ func newTestChain(t *testing.T, stakes ...int64) *testChain {
 
 func newTestChainWith(t *testing.T, finality uint64, delays deploy.Delays, stakes ...int64) *testChain {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "registry", Finality: finality})
-	w := &testChain{L1: l1, t: t, keys: make(map[types.Address]*bls.SecretKey)}
-	owner, err := l1.Signer(0)
-	must(t, err)
-	w.owner = owner
-	w.d, err = deploy.DevWith(t.Context(), l1.Client(), w.owner, deploy.DevConfig{Delays: delays})
-	must(t, err)
-	w.chain = w.reader(l1.HTTP())
-	for i, stake := range stakes {
-		w.register(i+1, stake)
+	o := chaintest.Options{Chain: devl1.Config{Seed: "registry", Finality: finality}, Window: delays.Withdrawal,
+		ConfigurationDelay: delays.Configuration, Parameters: deploy.ChainParameters(types.DefaultParams())}
+	w := testChainOn(t, chaintest.Prepared(t, fmt.Sprintf("%#v %v", o, stakes), func() *chaintest.Network {
+		n := chaintest.Deploy(t, o)
+		for i, stake := range stakes {
+			testChainOn(t, n).register(i+1, stake)
+		}
+		return n
+	}))
+	for i := range stakes {
+		w.keys[types.Address(w.Account(i+1).Address)] = operatorKey(t, i+1)
 	}
+	w.chain = w.reader(w.HTTP())
 	return w
 }
+
+func testChainOn(t *testing.T, n *chaintest.Network) *testChain {
+	t.Helper()
+	owner, err := n.L1.Signer(0)
+	must(t, err)
+	return &testChain{L1: n.L1, t: t, d: n.Deployment, owner: owner, keys: make(map[types.Address]*bls.SecretKey)}
+}
+
+// tokenStake is the index of the operators' token among their stakes. Native ETH comes first.
+const tokenStake = 1
+
+// staked returns a list with the one strategy in which the operators have their stake.
+func (t *testChain) staked() []common.Address { return []common.Address{chaintest.TokenStrategy(t.d)} }
 
 func (t *testChain) reader(urls ...string) *chain.Chain {
 	t.t.Helper()
@@ -116,11 +132,11 @@ func (t *testChain) register(i int, tokens int64) {
 	t.sent(token.Approve(s, d.StrategyManager, amount))
 	manager, err := StrategyManager.NewStrategyManager(d.StrategyManager, client)
 	must(t.t, err)
-	t.sent(manager.DepositIntoStrategy(s, d.Strategies[0], d.Token, amount))
+	t.sent(manager.DepositIntoStrategy(s, t.staked()[0], d.Token, amount))
 	allocation, err := AllocationManager.NewAllocationManager(d.AllocationManager, client)
 	must(t.t, err)
 	t.sent(allocation.ModifyAllocations(s, s.From, []AllocationManager.IAllocationManagerTypesAllocateParams{{
-		OperatorSet: AllocationManager.OperatorSet{Avs: d.EspressoAVS}, Strategies: d.Strategies,
+		OperatorSet: AllocationManager.OperatorSet{Avs: d.EspressoAVS}, Strategies: t.staked(),
 		NewMagnitudes: []uint64{5e17},
 	}}))
 	t.registerKey(i, s)
@@ -133,14 +149,18 @@ func (t *testChain) register(i int, tokens int64) {
 	}))
 }
 
+func operatorKey(t *testing.T, i int) *bls.SecretKey {
+	t.Helper()
+	key, err := bls.SecretKeyFromBytes(common.Hash{31: byte(i)}.Bytes())
+	must(t, err)
+	return key
+}
+
 func (t *testChain) registerKey(i int, s *bind.TransactOpts) {
 	t.t.Helper()
 	registrar, err := KeyRegistrar.NewKeyRegistrar(t.d.KeyRegistrar, t.Client())
 	must(t.t, err)
-	secret := make([]byte, 32)
-	secret[31] = byte(i)
-	key, err := bls.SecretKeyFromBytes(secret)
-	must(t.t, err)
+	key := operatorKey(t.t, i)
 	g1, g2 := key.Public().G1(), key.Public().G2()
 	n := func(b []byte) *big.Int { return new(big.Int).SetBytes(b) }
 	opts := &bind.CallOpts{Context: t.t.Context()}

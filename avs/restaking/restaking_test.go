@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // delays are EigenLayer delays that are short enough for a test to mine past them quickly.
@@ -30,22 +31,21 @@ var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18))
 // world is a chain with EigenLayer on which account 1 is a registered operator.
 type world struct {
 	*testing.T
-	l1    *devl1.L1
-	d     *deploy.Deployment
-	owner *bind.TransactOpts
-	token *bindings.DevToken
+	l1       *devl1.L1
+	d        *deploy.Deployment
+	owner    *bind.TransactOpts
+	token    *bindings.DevToken
+	strategy common.Address // The strategy of token.
 }
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{T: t, l1: devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "restaking"})}
+	n := chaintest.Deploy(t, chaintest.Options{Window: delays.Withdrawal, NoTimelock: true})
+	w := &world{T: t, l1: n.L1, d: n.Deployment, strategy: n.Tokens[0].Strategy}
 	var err error
 	w.owner, err = w.l1.Signer(0)
 	w.must(err)
 	w.owner.Context = t.Context()
-	w.d, err = deploy.DevWith(t.Context(), w.l1.Client(), w.owner,
-		deploy.DevConfig{Delays: delays, Owner: w.owner.From})
-	w.must(err)
 	w.token, err = bindings.NewDevToken(w.d.Token, w.l1.Client())
 	w.must(err)
 	w.sent(w.token.Mint(w.owner, w.l1.Account(1).Address, stake))
@@ -76,7 +76,7 @@ func (w *world) sent(tx *types.Transaction, err error) {
 
 func (w *world) operator(account int, change ...func(*enroll.Config)) *enroll.Operator {
 	w.Helper()
-	cfg := enroll.Config{Deployment: w.d, Wallet: enroll.FromKey(w.l1.Account(account).Key)}
+	cfg := enroll.Config{Deployment: w.d, Wallet: enroll.FromKey(w.l1.Account(account).Key), Strategy: w.strategy}
 	for _, c := range change {
 		c(&cfg)
 	}
@@ -137,7 +137,7 @@ func (w *world) wantTokens(of common.Address, want *big.Int) {
 
 func TestWithdrawalCompletesOnlyAfterDelay(t *testing.T) {
 	w := newWorld(t)
-	unit, strategy := enroll.Unit{Symbol: "STAKE", Decimals: 18}, w.d.Strategies[0]
+	unit, strategy := enroll.Unit{Symbol: "STAKE", Decimals: 18}, w.strategy
 	operator := w.l1.Account(1).Address
 	tokens := func(n int64) *big.Int { return new(big.Int).Mul(big.NewInt(n), big.NewInt(1e18)) }
 	queue := func(amount *big.Int) func(*restaking.Account) ([]enroll.Step, error) {

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // wantPaidOnce checks that EigenLayer has one amount for each operator in each set, and all of the tokens.
@@ -44,6 +45,7 @@ func (c *rewardsChain) wantPaidOnce(r steward.Rewards) {
 
 // Each run sends one transaction and is then interrupted, so the next run only knows what is on the chain.
 func TestPayoutInPartsNeverPaysTwice(t *testing.T) {
+	testsize.Slow(t)
 	w := newRewardsChain(t)
 	r := w.madeUp(1900, 2, 5)
 	first := w.payout(r)

@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 	"github.com/espresso-avs/espresso/internal/testutil/sidecartest"
 )
 
@@ -39,14 +40,17 @@ type rewardsChain struct {
 	reward      *bindings.DevToken
 }
 
+// lastMidnight is the midnight at which the test's day ends. It is fixed, because all tests share one deployment.
+var lastMidnight = time.Now().Truncate(24*time.Hour).AddDate(0, 0, -1)
+
 func newRewardsChain(t testing.TB) *rewardsChain {
 	t.Helper()
-	midnight := time.Now().Truncate(24*time.Hour).AddDate(0, 0, -1)
-	w := &rewardsChain{TB: t, midnight: uint32(midnight.Unix()), l1: devl1test.Start(t, devl1.Config{BlockTime: -1,
-		Fast: true, Seed: "rewards", Accounts: 16, Age: time.Since(midnight) + 400*time.Second})}
+	n := chaintest.Prepared(t, "rewards", func() *chaintest.Network {
+		return chaintest.Deploy(t, chaintest.Options{NoTimelock: true,
+			Chain: devl1.Config{Seed: "rewards", Accounts: 16, Age: time.Since(lastMidnight) + 400*time.Second}})
+	})
+	w := &rewardsChain{TB: t, midnight: uint32(lastMidnight.Unix()), l1: n.L1, d: n.Deployment}
 	var err error
-	w.d, err = deploy.DevWith(t.Context(), w.l1.Client(), w.signer(0), deploy.DevConfig{Owner: w.address(0)})
-	w.must(err)
 	w.coordinator, err = RewardsCoordinator.NewRewardsCoordinator(w.d.RewardsCoordinator, w.l1.Client())
 	w.must(err)
 	w.delegation, err = DelegationManager.NewDelegationManager(w.d.DelegationManager, w.l1.Client())
@@ -91,11 +95,14 @@ func (c *rewardsChain) balance(owner common.Address) *big.Int {
 }
 
 func (c *rewardsChain) strategy(set int) common.Address {
-	return [][]common.Address{c.d.Strategies, c.d.Redistributing}[set][0]
+	if set == 0 {
+		return chaintest.TokenStrategy(c.d)
+	}
+	return c.d.Redistributing[0]
 }
 
-// deposit stakes tokens in the strategy of an operator set.
-func (c *rewardsChain) deposit(account, set int, amount int64) {
+// deposit buys whole shares in the strategy of an operator set.
+func (c *rewardsChain) deposit(account, set int, shares int64) {
 	c.Helper()
 	strategy, err := StrategyBase.NewStrategyBaseCaller(c.strategy(set), c.l1.Client())
 	c.must(err)
@@ -105,9 +112,11 @@ func (c *rewardsChain) deposit(account, set int, amount int64) {
 	c.must(err)
 	manager, err := StrategyManager.NewStrategyManager(c.d.StrategyManager, c.l1.Client())
 	c.must(err)
-	c.sent(token.Mint(c.signer(account), c.address(account), tokens(amount)))
-	c.sent(token.Approve(c.signer(account), c.d.StrategyManager, tokens(amount)))
-	c.sent(manager.DepositIntoStrategy(c.signer(account), c.strategy(set), underlying, tokens(amount)))
+	amount, err := strategy.SharesToUnderlyingView(nil, tokens(shares))
+	c.must(err)
+	c.sent(token.Mint(c.signer(account), c.address(account), amount))
+	c.sent(token.Approve(c.signer(account), c.d.StrategyManager, amount))
+	c.sent(manager.DepositIntoStrategy(c.signer(account), c.strategy(set), underlying, amount))
 }
 
 func (c *rewardsChain) operator(account, set int) *enroll.Operator {
@@ -115,7 +124,8 @@ func (c *rewardsChain) operator(account, set int) *enroll.Operator {
 	key, err := bls.SecretKeyFromBytes(big.NewInt(int64(account + 1)).FillBytes(make([]byte, 32)))
 	c.must(err)
 	op, err := enroll.New(c.l1.Client(), enroll.Config{Deployment: c.d, Set: uint32(set), BLS: key,
-		Wallet: enroll.FromKey(c.l1.Account(account).Key), Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+account)})
+		Strategy: c.strategy(set), Wallet: enroll.FromKey(c.l1.Account(account).Key),
+		Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+account)})
 	c.must(err)
 	return op
 }
