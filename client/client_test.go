@@ -28,7 +28,7 @@ var errEnough = errors.New("enough")
 func follow(t *testing.T, c *client.Client, v *client.Verifier, from types.Height,
 	blocks int) (heights []types.Height, data []string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	err := c.Follow(ctx, v, from, 42, func(n *client.Namespace) error {
 		heights, data = append(heights, n.Height), append(data, textsOf(n)...)

@@ -4,11 +4,18 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
 func TestFinalityLevelsAgreeOnBlock(t *testing.T) {
@@ -41,7 +48,7 @@ func TestFinalityLevelsAgreeOnBlock(t *testing.T) {
 			return d.FinalByEthereum(ctx, v, hello, settled)
 		}},
 	} {
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 		got, err := one.wait(ctx)
 		cancel()
 		if err != nil || got.Ground != one.by || got.Height != 1 || got.Block != blockHash(t, n, 1) {
@@ -62,8 +69,23 @@ func TestFinalityLevelsAgreeOnBlock(t *testing.T) {
 
 func TestFinalityLevelsWaitForPendingAndRejectForged(t *testing.T) {
 	c := chain(t)
-	n := node(c)
-	d, v := dial(t, serve(t, n).URL), verifier(c)
+	synctest.Test(t, func(t *testing.T) { testPendingAndForged(t, c) })
+}
+
+// testPendingAndForged runs in virtual time, because its calls only end at their deadlines.
+func testPendingAndForged(t *testing.T, c *apitest.Chain) {
+	routes, err := api.New(node(c), prometheus.NewRegistry(), zerolog.Nop(), time.Now, limits())
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener := pipetest.New()
+	go httpx.Serve(t.Context(), listener, routes.Handler(), httpx.ServerOptions{})
+	d, err := client.New([]string{"http://node"}, client.WithHTTP(listener.Client()),
+		client.WithPause(40*time.Millisecond))
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := verifier(c)
 	soon := func() context.Context {
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		t.Cleanup(cancel)

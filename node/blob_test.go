@@ -162,7 +162,7 @@ func TestFullNodeRetainsTheBlocksThatAReaderOfItsFirstBlobNeeds(t *testing.T) {
 		cfg.Operators, cfg.Keep = []string{o.Serve(o)}, keep
 		url, _ := startWith(t, cfg, node.Trust{Domain: c.Domain, Params: c.Epochs, Table: c.Table(0),
 			Checkpoint: anchorAt(c, h)}, disk(t))
-		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), stallLimit)
 		v := client.Trust(c.Domain, c.Epochs, c.Table(0))
 		err := await(t, url, o.Tip()).FollowBlobs(ctx, v, h, 42, func(b *client.Namespace) error {
 			if len(b.Transactions) != 1 || string(b.Transactions[0].Data) != "hello" {

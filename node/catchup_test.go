@@ -43,6 +43,7 @@ func TestMain(m *testing.M) {
 // The node syncs into an empty PostgreSQL database while the chain grows. Run this with NODE_BLOCKS=10000 to reproduce
 // the measurement in docs/internals/performance.md.
 func TestANodeKilledTwiceCatchesUpAndServes(t *testing.T) {
+	testsize.Slow(t)
 	count := int(testsize.Of(t, "NODE_BLOCKS", 600, 100))
 	database := pgtest.Start(t).New(t)
 	c := apitest.NewChain(t, 1, 5, 5, 5, 5)

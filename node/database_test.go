@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
@@ -39,6 +40,7 @@ func growBy(op *apitest.Node, blocks int) {
 }
 
 func TestFullNodeWorksBehindPgBouncerInTransactionMode(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	server := pgtest.Start(t)
 	url := server.Pooled(t, server.New(t))
@@ -68,6 +70,7 @@ func TestFullNodeWorksBehindPgBouncerInTransactionMode(t *testing.T) {
 }
 
 func TestFullNodeReportsAndSurvivesDatabaseOutages(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	server := pgtest.Start(t)
 	url := server.New(t)
@@ -101,6 +104,7 @@ func TestFullNodeReportsAndSurvivesDatabaseOutages(t *testing.T) {
 
 // Two nodes write the same blocks at the same time. A third one cannot reach its operator, and still serves them.
 func TestFullNodesShareADatabase(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	url := pgtest.Start(t).New(t)
 	c, op := operators(t, 6)

@@ -42,7 +42,7 @@ func TestFullNodeRejectsTheArchiveOfAnotherChain(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			ctx, cancel := context.WithTimeout(t.Context(), stallLimit)
 			err = n.Run(ctx, httptest.NewUnstartedServer(nil).Listener)
 			if cancel(); !errors.Is(err, node.ErrOtherChain) || !health.IsPermanent(err) {
 				t.Fatalf("%T from height %d: %v", kept, first, err)

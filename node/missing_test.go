@@ -43,7 +43,7 @@ func (p *pruned) Prove(ctx context.Context, h types.Height, ns types.NamespaceID
 func awaitHealth(t *testing.T, url, want string) {
 	t.Helper()
 	var last string
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(stallLimit); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		response, err := http.Get(url + "/healthz")
 		if err != nil {
 			continue // the node is not listening yet

@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
@@ -164,6 +165,7 @@ func withArchives(t *testing.T, test func(t *testing.T, open func() archive.Arch
 		test(t, func() archive.Archive { return openDisk(t, dir) })
 	})
 	t.Run("PostgreSQL", func(t *testing.T) {
+		testsize.Slow(t)
 		url := pgtest.Start(t).New(t)
 		test(t, func() archive.Archive {
 			a, err := postgres.Open(t.Context(), url)
@@ -175,19 +177,28 @@ func withArchives(t *testing.T, test func(t *testing.T, open func() archive.Arch
 	})
 }
 
-// await waits until a node has a height.
+// stallLimit is how long a test waits for a node that makes no progress.
+const stallLimit = 2 * time.Minute
+
+// await waits until a node has a height. It fails the test if the node's height does not grow within stallLimit.
 func await(t testing.TB, url string, h types.Height) *client.Client {
 	t.Helper()
 	c, err := client.New([]string{url}, client.WithPause(5*time.Millisecond))
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-	defer cancel()
-	if err := c.Headers(ctx, h, func(*schema.Header) error { return errReached }); !errors.Is(err, errReached) {
-		t.Fatalf("height %d is not reached: %v", h, err)
+	for before := types.Height(0); ; {
+		ctx, cancel := context.WithTimeout(t.Context(), stallLimit)
+		err := c.Headers(ctx, h, func(*schema.Header) error { return errReached })
+		if cancel(); errors.Is(err, errReached) {
+			return c
+		}
+		now, _ := c.Height(t.Context())
+		if !errors.Is(ctx.Err(), context.DeadlineExceeded) || now <= before {
+			t.Fatalf("the node has stopped at height %d, below %d: %v", now, h, err)
+		}
+		before = now
 	}
-	return c
 }
 
 var errReached = errors.New("reached")

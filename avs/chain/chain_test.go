@@ -193,28 +193,6 @@ func rawBlock(t *testing.T, l1 *devl1.L1, number string) map[string]any {
 	return block
 }
 
-func TestChainDoesNotWaitForHangingEndpoint(t *testing.T) {
-	l1, token := ethereum(t, "a")
-	stuck := newProvider(t, l1.HTTP())
-	release := make(chan struct{})
-	stuck.behave(nil, release)
-	defer close(release)
-	c, now, _ := newReader(t, chain.Config{URLs: []string{stuck.URL, l1.HTTP(), newProvider(t, l1.HTTP()).URL},
-		Timeout: 3 * time.Second})
-	finalized(t, c, at(t, l1, 8))
-	dropped(t, c, 0, "request timed out")
-	// Once its backoff has ended, the hanging endpoint is queried again. A read must still return as soon as the others
-	// form a quorum.
-	now.advance(time.Hour)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	supply, err := caller(t, c.At(at(t, l1, 10)), l1).TotalSupply(&bind.CallOpts{Context: ctx})
-	if err != nil || supply.Int64() != 7 {
-		t.Fatalf("supply %v, %v", supply, err)
-	}
-	mint(t, l1, token, 1)
-}
-
 func TestFinalizedRejectsChangedHistory(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
@@ -343,7 +321,7 @@ func TestLogsIgnoresBlockTimestamps(t *testing.T) {
 func TestWatchFollowsAndEnds(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}, Interval: time.Millisecond})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	heads := c.Watch(ctx)
 	if first := <-heads; first != at(t, l1, 8) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // mainnet is an in-memory RPC whose chain advances with the clock. It has a block every 12 seconds, and finalizes 32
@@ -78,6 +79,8 @@ func (m *mainnet) RoundTrip(r *http.Request) (*http.Response, error) {
 		switch q.Method {
 		case "eth_chainId":
 			answers[i]["result"] = "0x1"
+		case "eth_call":
+			answers[i]["result"] = "0x07"
 		case "eth_getBlockByNumber":
 			n := m.final()
 			if text, _ := q.Params[0].(string); text != "finalized" {
@@ -103,6 +106,7 @@ func (m *mainnet) RoundTrip(r *http.Request) (*http.Response, error) {
 // Providers charge per request. Over one day, Watch must report every epoch within 30 seconds, with 5% of the requests
 // that polling every 4 seconds would make.
 func TestWatchMakesFewRequestsPerDay(t *testing.T) {
+	testsize.Slow(t)
 	synctest.Test(t, func(t *testing.T) {
 		m := &mainnet{began: time.Now(), asked: map[string]int{}}
 		c, err := chain.New(chain.Config{URLs: []string{"http://provider.example"}, ChainID: 1, Transport: m})

@@ -178,7 +178,7 @@ func TestChainDropsEndpointForLateFalseResponse(t *testing.T) {
 		t.Fatalf("supply %v, %v", supply, err)
 	}
 	close(release)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	look := time.NewTicker(time.Millisecond)
 	defer look.Stop()

@@ -12,11 +12,13 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/simulate"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Under Ethereum's Amsterdam fork, deploying the EigenLayer core or the AVS needs several times the gas that the node
 // allows for one simulation request.
 func TestSimulateMatchesTheGasThatAmsterdamCharges(t *testing.T) {
+	testsize.Slow(t)
 	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Accounts: 1, Amsterdam: true})
 	client := l1.Client()
 	signer, err := l1.Signer(0)

@@ -1,7 +1,11 @@
 package devl1_test
 
 import (
+	"bufio"
 	"context"
+	"errors"
+	"fmt"
+	"io"
 	"math/big"
 	"net"
 	"net/http"
@@ -18,6 +22,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 )
 
 // manual returns the configuration of a chain that only advances when the test mines.
@@ -60,7 +65,7 @@ func transfer(t *testing.T, l1 *devl1.L1, client *ethclient.Client, nonce uint64
 // await reads new heads over WebSocket until ok returns true.
 func await(t *testing.T, l1 *devl1.L1, ok func(*types.Header) bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), devl1test.Limit)
 	defer cancel()
 	client, err := ethclient.DialContext(ctx, l1.WS())
 	if err != nil {
@@ -118,7 +123,7 @@ func TestFastModeMinesWhileTransactionsArePending(t *testing.T) {
 	for nonce := uint64(1); nonce < 20; nonce++ {
 		last = transfer(t, l1, client, nonce)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), devl1test.Limit)
 	defer cancel()
 	for {
 		receipt, err := client.TransactionReceipt(ctx, last.Hash())
@@ -140,7 +145,7 @@ func TestReceiptIsNeverAheadOfTheHead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), devl1test.Limit)
 	defer cancel()
 	for nonce := range uint64(100) {
 		tx := transfer(t, l1, l1.Client(), nonce)
@@ -297,17 +302,26 @@ func TestCloseDoesNotWaitForClients(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Close()
+	// This request never gets its body. A server that waited for it would only end it with an error response.
+	unfinished, err := net.Dial("tcp", strings.TrimPrefix(l1.HTTP(), "http://"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unfinished.Close()
+	unfinished.SetDeadline(time.Now().Add(devl1test.Limit))
+	fmt.Fprint(unfinished, "POST / HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n"+
+		"Content-Length: 100\r\nExpect: 100-continue\r\n\r\n")
+	responses := bufio.NewReader(unfinished)
+	if r, err := http.ReadResponse(responses, nil); err != nil || r.StatusCode != http.StatusContinue {
+		t.Fatalf("the server is not reading the request: %v, %v", r, err)
+	}
 	closed := make(chan error, 1)
 	go func() { closed <- l1.Close() }()
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
-	defer cancel()
-	select {
-	case err := <-closed:
-		if err != nil {
-			t.Fatal(err)
-		}
-	case <-ctx.Done():
-		t.Fatal("an unused connection holds the devnet's end up")
+	if rest, err := io.ReadAll(responses); len(rest) > 0 || errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatalf("Close waited for a request, which then got %q, %v", rest, err)
+	}
+	if err := <-closed; err != nil {
+		t.Fatal(err)
 	}
 	if err := l1.Close(); err != nil {
 		t.Fatalf("closed again: %v", err)

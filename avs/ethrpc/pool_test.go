@@ -2,11 +2,9 @@ package ethrpc_test
 
 import (
 	"context"
-	"io"
 	"math/big"
-	"net/http"
-	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -47,19 +45,14 @@ func TestPoolFindsReceiptOnAnyEndpoint(t *testing.T) {
 
 // A broken node commonly accepts connections but never responds.
 func TestPoolFailsOverFromHangingEndpoint(t *testing.T) {
-	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body) // The server only notices a closed connection after it has read the body.
-		<-r.Context().Done()
-	}))
-	t.Cleanup(silent.Close)
-	good := ethereum(t, 0)
-	pool, err := ethrpc.NewPool(endpoint(t, silent.URL), endpoint(t, silent.URL), endpoint(t, good.HTTP()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-	defer cancel()
-	if id, err := ethclient.NewClient(pool.RPC()).ChainID(ctx); err != nil || id.Uint64() != good.ChainID() {
-		t.Errorf("chain %v: %v", id, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		pool := modelPool(t, &modelNode{name: "a", state: "hangs"}, &modelNode{name: "b", state: "hangs"},
+			&modelNode{name: "good"})
+		defer pool.Close()
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second) // This is less than one request's timeout.
+		defer cancel()
+		if id, err := ethclient.NewClient(pool.RPC()).ChainID(ctx); err != nil || id.Uint64() != 1 {
+			t.Errorf("chain %v: %v", id, err)
+		}
+	})
 }

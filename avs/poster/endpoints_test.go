@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ethereum/go-ethereum"
@@ -79,7 +80,7 @@ func several(t *testing.T, members ...*scriptedEndpoint) *Endpoints {
 	for i, e := range members {
 		list = append(list, Endpoint{Name: string(rune('a' + i)), Chain: e})
 	}
-	s, err := NewEndpoints(20*time.Millisecond, zerolog.Nop(), list...)
+	s, err := NewEndpoints(time.Minute, zerolog.Nop(), list...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,14 +100,16 @@ func TestEndpointsPreferUpToDateEndpoint(t *testing.T) {
 			50},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := several(t, c.members...)
-			h, err := s.HeaderByNumber(t.Context(), nil)
-			if err != nil || h.Number.Int64() != c.want {
-				t.Fatalf("head %v, %v, want %d", h, err, c.want)
-			}
-			if n, err := s.NonceAt(t.Context(), common.Address{}, nil); err != nil || int64(n) != c.want {
-				t.Errorf("nonce from the endpoint at %d (%v), want %d", n, err, c.want)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				s := several(t, c.members...)
+				h, err := s.HeaderByNumber(t.Context(), nil)
+				if err != nil || h.Number.Int64() != c.want {
+					t.Fatalf("head %v, %v, want %d", h, err, c.want)
+				}
+				if n, err := s.NonceAt(t.Context(), common.Address{}, nil); err != nil || int64(n) != c.want {
+					t.Errorf("nonce from the endpoint at %d (%v), want %d", n, err, c.want)
+				}
+			})
 		})
 	}
 }

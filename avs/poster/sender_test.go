@@ -14,6 +14,8 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/holiman/uint256"
+
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // commandChain is a test chain that mines a block whenever a Sender reads the head. It calls before at every request
@@ -183,6 +185,7 @@ func TestSenderRecognizesARejectedTransactionThatIsMinedAnyway(t *testing.T) {
 }
 
 func TestSenderDoesNotRepeatACallThatAWalletSpedUp(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	c := newCommandChain(t)
 	c.killedAt(beforeBroadcast, "withdraw", 1)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/big"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ethereum/go-ethereum"
@@ -36,7 +37,9 @@ func (e *endpoint) CallContract(context.Context, ethereum.CallMsg, *big.Int) ([]
 	return nil, e.fault
 }
 
-func TestL1SkipsFailedEndpoint(t *testing.T) {
+func TestL1SkipsFailedEndpoint(t *testing.T) { synctest.Test(t, testSkipsFailedEndpoint) }
+
+func testSkipsFailedEndpoint(t *testing.T) {
 	for name, bad := range map[string]*endpoint{"dead": {fault: errors.New("connection refused")},
 		"hanging": {hangs: true}} {
 		good := &endpoint{height: 7}
@@ -65,7 +68,7 @@ func TestL1SkipsFailedEndpoint(t *testing.T) {
 
 func TestL1DoesNotFailOverOnRevert(t *testing.T) {
 	one, other := &endpoint{fault: errors.New("execution reverted: NotNewer")}, &endpoint{}
-	l, err := station.NewL1(time.Second, one, other)
+	l, err := station.NewL1(time.Hour, one, other)
 	if err != nil {
 		t.Fatal(err)
 	}

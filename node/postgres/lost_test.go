@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 )
@@ -54,6 +55,7 @@ func startDroppingProxy(t *testing.T, url string, drop *atomic.Bool) string {
 }
 
 func TestWriteEndsOnSilentConnectionButNotOnSlowOne(t *testing.T) {
+	testsize.Slow(t)
 	var drop atomic.Bool
 	a := open(t, startDroppingProxy(t, pgtest.Start(t).New(t), &drop))
 	entries, final := blocks(t, 2)

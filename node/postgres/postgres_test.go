@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
@@ -54,6 +55,7 @@ func open(t testing.TB, url string) *postgres.Archive {
 
 // Transactions and their bytes can be found by namespace, sender, time and height.
 func TestArchiveIsQueryableWithSQL(t *testing.T) {
+	testsize.Slow(t)
 	url := pgtest.Start(t).New(t)
 	entries, final := blocks(t, 20)
 	if err := open(t, url).Append(t.Context(), entries, final); err != nil {
@@ -101,6 +103,7 @@ func TestAppendWritesEachBlockOnce(t *testing.T) {
 }
 
 func TestOpenRejectsNewerSchema(t *testing.T) {
+	testsize.Slow(t)
 	url := pgtest.Start(t).New(t)
 	if err := open(t, url).Close(); err != nil {
 		t.Fatal(err)

@@ -7,11 +7,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 )
 
 func TestFrozenWriterDoesNotBlockOtherNodes(t *testing.T) {
+	testsize.Slow(t)
 	server := pgtest.Start(t)
 	entries, final := blocks(t, 10)
 	for name, c := range map[string]struct {

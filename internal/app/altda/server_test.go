@@ -24,6 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/altda"
 	"github.com/espresso-avs/espresso/internal/httpx/httpxtest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
@@ -236,6 +237,7 @@ func TestServerReturnsNoCommitmentWithoutProof(t *testing.T) {
 }
 
 func TestServerSubmitsElsewhereIfAnOperatorDropsTheInput(t *testing.T) {
+	testsize.Slow(t)
 	f := newFixture(t)
 	cfg := config(f.operator(censor{f.node}), f.operator(f.node))
 	cfg.Timeout = 16 * time.Second
