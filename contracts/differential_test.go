@@ -31,7 +31,11 @@ type differentialCall struct {
 // corrupted. CONTRACTS_VECTORS sets the number of cases, and contracts/build.sh --check uses 10,000. The Go side uses
 // only core/bls and core/committee.
 func TestGoAndSolidityAgree(t *testing.T) {
-	count := int(testsize.Of(t, "CONTRACTS_VECTORS", 1000, 200))
+	size := uint64(200)
+	if testsize.SecondTier() {
+		size = 1000
+	}
+	count := int(testsize.Of(t, "CONTRACTS_VECTORS", size, size))
 	// The random blocks have no ancestors, so they have no consistency proofs.
 	w, c := plainChain(t, 100, 70, 50, 200, 90, 110, 30)
 	c.tableFor(2, 4)

@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
@@ -130,6 +131,7 @@ func fillDisk(t *testing.T, c *apitest.Chain, op *apitest.Node, dir, from string
 }
 
 func TestFullNodeRepairsOrReportsEveryDamagedFile(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	c, op := operators(t, 6)
 	dir, from := filepath.Join(t.TempDir(), "chain"), serve(t, op)
