@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/espresso-avs/espresso/internal/fsync"
+	"github.com/espresso-avs/espresso/internal/atomicfile/fsync"
 )
 
 // TempSuffix ends the name of every temporary file. A crash can leave such a file behind, and it is safe to delete.

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/atomicfile/fsync"
 	"github.com/espresso-avs/espresso/internal/filelock"
-	"github.com/espresso-avs/espresso/internal/fsync"
 )
 
 // disk is the set of file operations that the vault performs in its directory. The crash-point tests replace it with an

@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/atomicfile/fsync"
 	"github.com/espresso-avs/espresso/internal/filelock"
-	"github.com/espresso-avs/espresso/internal/fsync"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 

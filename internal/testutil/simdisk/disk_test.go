@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
-	"github.com/espresso-avs/espresso/internal/fsync/pebblefs"
+	"github.com/espresso-avs/espresso/internal/atomicfile/pebblefs"
 	"github.com/espresso-avs/espresso/internal/testutil/simdisk"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/espresso-avs/espresso/internal/fsync"
-	"github.com/espresso-avs/espresso/internal/fsync/pebblefs"
+	"github.com/espresso-avs/espresso/internal/atomicfile/fsync"
+	"github.com/espresso-avs/espresso/internal/atomicfile/pebblefs"
 )
 
 var (
