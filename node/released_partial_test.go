@@ -2,39 +2,31 @@ package node_test
 
 import (
 	"errors"
-	"path/filepath"
 	"testing"
-
-	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
 	"github.com/espresso-avs/espresso/node/archive"
-	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 )
 
-// The full nodes of this recording started from a checkpoint, and were configured to prune blocks.
+// The full nodes of these recordings started from a checkpoint, and were configured to prune blocks.
 func TestArchiveOpensPartialDataOfARelease(t *testing.T) {
-	dir := released.Storage.Unpack(t, ".")
+	recordings := map[released.Scenario]struct{ first, tip types.Height }{
+		released.Storage:    {73, 167},
+		released.Storage040: {70, 166},
+	}
 	t.Run("on disk", func(t *testing.T) {
-		a, err := archive.OpenDisk(filepath.Join(dir, "node-disk/chain"), zerolog.Nop(),
-			func(err error) { t.Error(err) })
-		if err != nil {
-			t.Fatal(err)
+		for scenario, want := range recordings {
+			checkReleasedRange(t, openReleasedDisk(t, scenario.Unpack(t, "node-disk/chain")), want.first, want.tip)
 		}
-		defer a.Close()
-		checkReleasedRange(t, a, 73, 167)
 	})
 	t.Run("in PostgreSQL", func(t *testing.T) {
-		url := pgtest.Start(t).New(t)
-		restoreDump(t, url, filepath.Join(dir, "database.sql"))
-		a, err := postgres.Open(t.Context(), url)
-		if err != nil {
-			t.Fatal(err)
+		server := pgtest.Start(t)
+		for scenario, want := range recordings {
+			a, _ := openReleasedDump(t, server, scenario.Unpack(t, "."))
+			checkReleasedRange(t, a, want.first, want.tip)
 		}
-		defer a.Close()
-		checkReleasedRange(t, a, 73, 167)
 	})
 }
 

@@ -3,13 +3,11 @@ package node_test
 import (
 	"errors"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
@@ -23,25 +21,23 @@ func TestArchiveOpensDataOfEveryRelease(t *testing.T) {
 		if !r.FullNodes {
 			continue
 		}
-		t.Run(r.Release+" on disk", func(t *testing.T) {
-			a, err := archive.OpenDisk(r.Unpack(t, "node-disk/data/chain"), zerolog.Nop(),
-				func(err error) { t.Error(err) })
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer a.Close()
+		t.Run(r.Release, func(t *testing.T) {
+			a := openReleasedDisk(t, r.Unpack(t, "node-disk/data/chain"))
 			checkReleasedArchive(t, r, a)
 			checkPruningOfReleasedArchive(t, r, a)
 			checkBlobsInReleasedArchive(t, a)
 		})
-		t.Run(r.Release+" in PostgreSQL", func(t *testing.T) {
-			url := pgtest.Start(t).New(t)
-			restoreDump(t, url, filepath.Join(r.Unpack(t, "node-postgres"), "database.sql"))
-			a, err := postgres.Open(t.Context(), url)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer a.Close()
+	}
+}
+
+func TestArchiveOpensDatabaseOfEveryRelease(t *testing.T) {
+	server := pgtest.Start(t)
+	for _, r := range released.All {
+		if !r.FullNodes {
+			continue
+		}
+		t.Run(r.Release, func(t *testing.T) {
+			a, url := openReleasedDump(t, server, r.Unpack(t, "node-postgres"))
 			checkReleasedArchive(t, r, a)
 			checkSchemaVersion(t, url, 2) // Version 0.2.0 can still open it.
 			checkPruningOfReleasedArchive(t, r, a)

@@ -17,11 +17,14 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// openReleasedChain opens the chain of a rollup node that version 0.3.0 ran, and checks its parameters and its head.
-func openReleasedChain(t *testing.T, dir, genesisFile, dataDir string) (*evmnode.Node, *Genesis) {
+// openReleasedChain opens the chain of a rollup node that a release ran, and checks its parameters and its head.
+func openReleasedChain(t *testing.T, dir, genesisFile, dataDir string, version uint64) (*evmnode.Node, *Genesis) {
 	t.Helper()
 	genesis, err := LoadGenesis(filepath.Join(dir, genesisFile))
 	ok(t, err)
+	if genesis.Terms.Version != version {
+		t.Errorf("the derivation rules have version %d, want %d", genesis.Terms.Version, version)
+	}
 	cfg := Config{DataDir: filepath.Join(dir, dataDir), Listen: "127.0.0.1:0"}
 	ok(t, compareParameters(cfg.DataDir, genesis))
 	n, err := openChain(cfg, "chain", genesis)
@@ -77,8 +80,13 @@ func checkStoredSequencerBlocks(t *testing.T, n *evmnode.Node, sale *derive.Sale
 }
 
 func TestEncryptedRollupOfAReleaseOpens(t *testing.T) {
-	dir := released.Encrypted.Unpack(t, ".")
-	n, genesis := openReleasedChain(t, dir, "rollup/genesis.json", "rollup/data")
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedEncryptedRollup(t, released.Encrypted, derive.Version2) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedEncryptedRollup(t, released.Encrypted040, derive.Version3) })
+}
+
+func checkReleasedEncryptedRollup(t *testing.T, scenario released.Scenario, version uint64) {
+	dir := scenario.Unpack(t, ".")
+	n, genesis := openReleasedChain(t, dir, "rollup/genesis.json", "rollup/data", version)
 	if !genesis.Terms.Encrypted || !genesis.Terms.FairOrder {
 		t.Errorf("the terms are %+v", genesis.Terms)
 	}
@@ -86,7 +94,7 @@ func TestEncryptedRollupOfAReleaseOpens(t *testing.T) {
 		t.Error("no block has the height of its decryption keys")
 	}
 
-	synced, _ := openReleasedChain(t, dir, "rollup/genesis.json", "synced/data")
+	synced, _ := openReleasedChain(t, dir, "rollup/genesis.json", "synced/data", version)
 	raw, err := synced.ChainDb().Get(anchorsKey)
 	var anchors []registry.StateRoot
 	ok(t, errors.Join(err, json.Unmarshal(raw, &anchors)))
@@ -96,8 +104,13 @@ func TestEncryptedRollupOfAReleaseOpens(t *testing.T) {
 }
 
 func TestSoldRollupAndPreconferOfAReleaseOpen(t *testing.T) {
-	dir := released.Market.Unpack(t, "market")
-	n, genesis := openReleasedChain(t, dir, "seller-1/rollup/genesis.json", "rollup-4251")
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedSale(t, released.Market, derive.Version2, 1137) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedSale(t, released.Market040, derive.Version3, 1147) })
+}
+
+func checkReleasedSale(t *testing.T, scenario released.Scenario, version uint64, nextRound uint64) {
+	dir := scenario.Unpack(t, "market")
+	n, genesis := openReleasedChain(t, dir, "seller-1/rollup/genesis.json", "rollup-4251", version)
 	if genesis.Terms.Sale == nil {
 		t.Fatal("the rollup does not sell its sequencing rights")
 	}
@@ -112,7 +125,7 @@ func TestSoldRollupAndPreconferOfAReleaseOpen(t *testing.T) {
 	record, err := openPreconferRecord(filepath.Join(dir, "buyer/data/record"))
 	ok(t, err)
 	defer record.close()
-	if record.nextRound != 1137 || record.coverGwei != 0 {
+	if uint64(record.nextRound) != nextRound || record.coverGwei != 0 {
 		t.Errorf("the preconfer continues in round %d with covers of %d gwei", record.nextRound, record.coverGwei)
 	}
 }

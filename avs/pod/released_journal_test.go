@@ -11,7 +11,12 @@ import (
 )
 
 func TestReadJournalFindsTheMinedDepositOfARelease(t *testing.T) {
-	file := filepath.Join(released.Storage.Unpack(t, "keys"), "deposit_data.json")
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedDeposit(t, released.Storage) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedDeposit(t, released.Storage040) })
+}
+
+func checkReleasedDeposit(t *testing.T, scenario released.Scenario) {
+	file := filepath.Join(scenario.Unpack(t, "keys"), "deposit_data.json")
 	raw, err := os.ReadFile(file)
 	entries, parseErr := beaconchain.ParseDeposits(raw)
 	j, journalErr := readJournal(file + ".sent")

@@ -18,6 +18,10 @@ func TestReleasedJournalsKeepTheirPendingTransactions(t *testing.T) {
 		filepath.Join(released.Fork.Unpack(t, "open"), "posts.json"):     "0xca4861edefa79554",
 		filepath.Join(released.Storage.Unpack(t, "."), "pending.json"):   "0x80a4f1eaa5d686e0",
 		filepath.Join(released.Encrypted.Unpack(t, "."), "pending.json"): "0x15e71ca7b74c5690",
+
+		filepath.Join(released.Fork040.Unpack(t, "open"), "posts.json"):     "0xde9c0ac8436d1612",
+		filepath.Join(released.Storage040.Unpack(t, "."), "pending.json"):   "0x80a4f1eaa5d686e0",
+		filepath.Join(released.Encrypted040.Unpack(t, "."), "pending.json"): "0x618493843ce5f001",
 	} {
 		before, readErr := os.ReadFile(path)
 		j, err := loadJournal(file(path))

@@ -9,9 +9,14 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
-// In the recording, a user paid a builder 15 gwei, and the builder paid an operator 14 gwei.
+// In each recording, a user paid a builder 15 gwei, and the builder paid an operator 14 gwei.
 func TestLedgerOfAReleaseKeepsItsTotals(t *testing.T) {
-	dir := released.Storage.Unpack(t, "vouchers")
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedLedger(t, released.Storage) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedLedger(t, released.Storage040) })
+}
+
+func checkReleasedLedger(t *testing.T, scenario released.Scenario) {
+	dir := scenario.Unpack(t, "vouchers")
 	c := Contract{31337, types.Address(common.HexToAddress("0xedb30c57d66d3657f5d76d1b6f5c33bf09bf8b8d"))}
 	received, err := ReadReceived(dir, c)
 	if err != nil || len(received) != 1 {

@@ -8,6 +8,8 @@ import (
 
 func TestClientVerifiesAProofThatAReleaseSaved(t *testing.T) {
 	s := newShell(t)
-	s.dir = released.Storage.Unpack(t, ".")
-	s.prints("client verify --proof @proof.json --table @table.json", "proven: namespace 42 has 1 transaction")
+	for _, scenario := range []released.Scenario{released.Storage, released.Storage040} {
+		s.dir = scenario.Unpack(t, ".")
+		s.prints("client verify --proof @proof.json --table @table.json", "proven: namespace 42 has 1 transaction")
+	}
 }

@@ -26,15 +26,15 @@ import (
 // process and with a process per service. Every operator must still prove the earlier transactions, and the stored
 // evidence must survive.
 func TestDevnetOfEveryReleaseResumes(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	for i, r := range released.All {
 		for name, processes := range map[string]bool{"one process": false, "processes": true} {
-			// Unless the full test suite runs, test the oldest release only in one process, and the others only in
-			// separate processes.
-			if !testsize.Full() && processes != (i > 0) {
-				continue
-			}
 			t.Run(r.Release+" in "+name, func(t *testing.T) {
+				// The tests of each package open the files of all releases on every change.
+				if i < len(released.All)-1 || !processes {
+					testsize.FullOnly(t)
+				}
 				dir := r.Unpack(t, ".")
 				awaitSockets(t, dir)
 				cfg := testDevnet(func(c *devnet.Config) {

@@ -11,12 +11,18 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/coin"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // The dealing holds the operators' encrypted shares of the epoch's coin and decryption key.
 func TestReleasedEpochHasItsTableAndDealing(t *testing.T) {
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedEpoch(t, released.Encrypted, 3) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedEpoch(t, released.Encrypted040, 4) })
+}
+
+func checkReleasedEpoch(t *testing.T, scenario released.Scenario, protocol types.Protocol) {
 	check := func(errs ...error) {
 		t.Helper()
 		if err := errors.Join(errs...); err != nil {
@@ -24,7 +30,7 @@ func TestReleasedEpochHasItsTableAndDealing(t *testing.T) {
 		}
 	}
 	const epoch = 3
-	dir := released.Encrypted.Unpack(t, ".")
+	dir := scenario.Unpack(t, ".")
 	raw, err := os.ReadFile(filepath.Join(dir, "rollup/data/genesis.json"))
 	var genesis schema.StakeTable
 	check(err, json.Unmarshal(raw, &genesis))
@@ -36,7 +42,7 @@ func TestReleasedEpochHasItsTableAndDealing(t *testing.T) {
 	check(err)
 	com, err := committee.New(epoch, record.seed, rows.members)
 	check(err)
-	if record.protocol != 3 || com.N() != 4 || com.Commitment() != record.table {
+	if record.protocol != protocol || com.N() != 4 || com.Commitment() != record.table {
 		t.Errorf("the epoch has %d members and the record %+v", com.N(), record)
 	}
 	var keys []*bls.PublicKey

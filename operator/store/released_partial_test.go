@@ -13,18 +13,27 @@ type storeContents struct {
 	payloads, onlyShares int
 }
 
+// Operator 1 keeps only shares, and operator 2 prunes blocks. Operator 3 started from a checkpoint, and fetched the
+// rest.
 func TestOpenReadsPartialStoresOfARelease(t *testing.T) {
-	for name, want := range map[string]storeContents{
-		"operator-1": {tip: 167, payloads: 25, onlyShares: 23}, // keeps only shares
-		"operator-2": {first: 81, tip: 167, payloads: 26},      // prunes blocks
-		"operator-3": {tip: 168, payloads: 49},                 // started from a checkpoint, and fetched the rest
+	for _, c := range []struct {
+		scenario released.Scenario
+		name     string
+		want     storeContents
+	}{
+		{released.Storage, "operator-1", storeContents{tip: 167, payloads: 25, onlyShares: 23}},
+		{released.Storage, "operator-2", storeContents{first: 81, tip: 167, payloads: 26}},
+		{released.Storage, "operator-3", storeContents{tip: 168, payloads: 49}},
+		{released.Storage040, "operator-1", storeContents{tip: 165, payloads: 9, onlyShares: 35}},
+		{released.Storage040, "operator-2", storeContents{first: 81, tip: 166, payloads: 24}},
+		{released.Storage040, "operator-3", storeContents{tip: 166, payloads: 45}},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s, err := Open(released.Storage.Unpack(t, name+"/data/store"), SmallOptions())
+		t.Run(string(c.scenario)+" "+c.name, func(t *testing.T) {
+			s, err := Open(c.scenario.Unpack(t, c.name+"/data/store"), SmallOptions())
 			must(t, err)
 			defer closeStore(t, s)
-			if got := provenContents(t, s); got != want {
-				t.Errorf("got %+v, want %+v", got, want)
+			if got := provenContents(t, s); got != c.want {
+				t.Errorf("got %+v, want %+v", got, c.want)
 			}
 			must(t, s.scan(nil, nil, func(key, value []byte) (bool, error) { return true, sameBytes(s, key, value) }))
 		})

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -17,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// releasedSigner holds the key of the remote signer that version 0.3.0 ran, and copies of its vault.
+// releasedSigner holds the key of the remote signer that a release ran, and copies of its vault.
 type releasedSigner struct {
 	dir    string
 	key    *bls.SecretKey
@@ -31,8 +32,8 @@ func requireNoError(t *testing.T, errs ...error) {
 	}
 }
 
-func loadReleasedSigner(t *testing.T) releasedSigner {
-	dir := released.Signer.Unpack(t, ".")
+func loadReleasedSigner(t *testing.T, scenario released.Scenario) releasedSigner {
+	dir := scenario.Unpack(t, ".")
 	password, err := keystore.ReadPasswordFile(filepath.Join(dir, "operator-0/bls.password"))
 	requireNoError(t, err)
 	key, err := keystore.LoadBLS(filepath.Join(dir, "operator-0/bls.json"), password)
@@ -44,11 +45,18 @@ func loadReleasedSigner(t *testing.T) releasedSigner {
 }
 
 func TestReleasedSignerResumesAroundAFallbackEra(t *testing.T) {
-	s := loadReleasedSigner(t)
+	t.Run("0.3.0", func(t *testing.T) { loadReleasedSigner(t, released.Signer).check(t, 4, nil) })
+	// Under protocol 4, the journal and the safety record have version 3 once a lane has been elected.
+	t.Run("0.4.0", func(t *testing.T) { loadReleasedSigner(t, released.Signer040).check(t, 8, types.ElectedLanes{5}) })
+}
+
+// check opens and imports each copy of the vault. After the fallback era, the signer knew the elected lanes, and timed
+// out the given view.
+func (s releasedSigner) check(t *testing.T, view types.View, elected types.ElectedLanes) {
 	for moment, top := range map[string]types.Rank{
 		"era-timeout":                 {View: types.ViewEra},
 		"fallback":                    {Era: 1, View: 2},
-		"view-timeout-after-fallback": {Era: 2, View: 4},
+		"view-timeout-after-fallback": {Era: 2, View: view},
 		"era-timeout-after-fallback":  {Era: 2, View: types.ViewEra},
 	} {
 		t.Run(moment, func(t *testing.T) {
@@ -64,6 +72,9 @@ func TestReleasedSignerResumesAroundAFallbackEra(t *testing.T) {
 				requireNoError(t, err)
 				if again, err := vault.EncodeInterchange(data, s.domain); err != nil || !bytes.Equal(again, export) {
 					t.Errorf("the export changed (%v):\n%s", err, again)
+				}
+				if _, got := hotshot.RecordedLanes(v.Record()); top.Era == 2 && !slices.Equal(got, elected) {
+					t.Errorf("the elected lanes are %v, want %v", got, elected)
 				}
 				checkRepeatsOnlyItsLastStatement(t, v, top.Era)
 				requireNoError(t, v.Close())

@@ -16,8 +16,13 @@ import (
 )
 
 func TestReleasedStoreKeepsItsOpenForkCase(t *testing.T) {
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedFork(t, released.Fork) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedFork(t, released.Fork040) })
+}
+
+func checkReleasedFork(t *testing.T, scenario released.Scenario) {
 	for moment, detail := range map[string]string{"open": "proof of the certificates", "slashed": "slash of a chunk"} {
-		dir := released.Fork.Unpack(t, moment)
+		dir := scenario.Unpack(t, moment)
 		raw, err := os.ReadFile(filepath.Join(dir, "genesis.json"))
 		var table schema.StakeTable
 		s, openErr := Open(filepath.Join(dir, "docket"))

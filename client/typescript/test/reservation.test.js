@@ -73,6 +73,16 @@ test("a lost response, a restart and a lost store do not pay twice", async (t) =
   assert.equal(m.a.received_gwei, 1.5 * termGwei);
 });
 
+// Version 0.4.0 wrote the file during one call of restart in a new market.
+test("the payments that a release stored are not made again", async (t) => {
+  const m = market(t);
+  const released = readFileSync(new URL("../testdata/payments-0.4.0.json", import.meta.url));
+  writeFileSync(join(m.dir, "payments.json"), released);
+  m.a.received_gwei = termGwei;
+  assert.match((await m.restart()).error.message, /already paid/);
+  assert.match((await m.restart({ operators: ["http://b"], limitGwei: termGwei })).error.message, /spending limit/);
+});
+
 test("the limit covers all sellers and all restarts", async (t) => {
   const m = market(t);
   const settings = { operators: ["http://a", "http://b"], limitGwei: 2.5 * termGwei };

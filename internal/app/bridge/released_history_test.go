@@ -12,7 +12,12 @@ import (
 )
 
 func TestHistoryOfAReleaseRejectsADifferentRoot(t *testing.T) {
-	dir := released.All[2].Unpack(t, "operator-0/espresso-journal")
+	for _, r := range released.Since(t, "0.3.0") {
+		t.Run(r.Release, func(t *testing.T) { checkReleasedHistories(t, r.Unpack(t, "operator-0/espresso-journal")) })
+	}
+}
+
+func checkReleasedHistories(t *testing.T, dir string) {
 	files, err := filepath.Glob(filepath.Join(dir, "attestations-*.json"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no history: %v", err)

@@ -79,27 +79,32 @@ record_signer() {
     cp "copy-$copies" "$out/fallback/record"
     ! export_history fallback '(.era | tonumber % 2 == 1) and any(.signed_votes[]; .view == "2")' || break
   done
-  keep deployment.json operator-0
+  keep deployment.json operator-0/{bls.json,bls.password,data/{genesis.json,evidence.fallback}}
+}
+
+# save_slasher NAME DETAIL copies the slasher's files as soon as its case has reached a step.
+save_slasher() {
+  until grep -qs "$2" net/slasher/data/docket; do kill -0 "$devnet"; done
+  cp -r net/slasher/data "$out/$1"
 }
 
 record_fork() {
   start_devnet --fork
-  await event fork
-  cp -r net/slasher/data "$out/open"
-  await event slashed
-  cp -r net/slasher/data "$out/slashed"
+  await test -e net/slasher/data/docket
+  save_slasher open 'proof of the certificates'
+  save_slasher slashed 'slash of a chunk'
   keep deployment.json
 }
 
-# pruning_node NAME PORT USES_POSTGRES starts a full node from the latest checkpoint.
-pruning_node() {
+# full_node NAME PORT USES_POSTGRES START_FROM KEEP
+full_node() {
   cat >"net/$1.yaml" <<END
 data_dir: $1
 deployment: deployment.json
 l1_rpc: [http://127.0.0.1:8545]
 operators: [http://127.0.0.1:8770]
-start_from: checkpoint
-keep: {blocks: 20, prune_blocks: true}
+start_from: $4
+keep: $5
 postgres: {enabled: $3}
 api: {listen: "127.0.0.1:$2"}
 log_level: error
@@ -125,9 +130,12 @@ END
   await "$binary" builder bid --deployment net/deployment.json "${account[@]}" --price 1000 --wait 1m 101:sell 102:buy
 }
 
+# save_pending_journal copies the journal of the latest background command, which is only pending for one L1 block.
 save_pending_journal() {
-  cp "$(grep -rl '"seats":\[{' net/keys/espresso-journal)" "$out/pending.json" &&
-    grep -q '"seats":\[{' "$out/pending.json"
+  until cp "$(grep -rl '"seats":\[{' net/keys/espresso-journal)" "$out/pending.json" &&
+    grep -q '"seats":\[{' "$out/pending.json"; do
+    kill -0 $!
+  done 2>/dev/null
 }
 
 record_storage() {
@@ -137,14 +145,14 @@ record_storage() {
   pay_builder
   "$binary" operator pod create "${network[@]}" --ecdsa-keystore net/keys/operator.json \
     --ecdsa-password-file net/keys/operator.password --broadcast &
-  await save_pending_journal
+  save_pending_journal
   wait $!
   "$binary" operator pod stake "${network[@]}" --ecdsa-keystore net/keys/operator.json \
     --ecdsa-password-file net/keys/operator.password --broadcast --deposit-data net/keys/deposit_data.json \
     --beacon http://127.0.0.1:8545
   await status 8770 '.height > 100'
-  pruning_node node-disk 8780 false
-  pruning_node node-postgres 8781 true
+  full_node node-disk 8780 false checkpoint '{blocks: 20, prune_blocks: true}'
+  full_node node-postgres 8781 true checkpoint '{blocks: 20, prune_blocks: true}'
   stop_operator 1
   sed -i 's/recent_payloads:.*/recent_payloads: 1s/' net/operator-1/operator.yaml
   start_operator 1
@@ -187,10 +195,57 @@ END
     --ecdsa-keystore net/keys/operator.json --ecdsa-password-file net/keys/operator.password --broadcast
   "$binary" rollup deposit --amount 1 --ecdsa-keystore net/keys/operator.json \
     --ecdsa-password-file net/keys/operator.password --broadcast &
-  await save_pending_journal
+  save_pending_journal
   sleep 3
   stop_all
   keep deployment.json rollup synced aggregator/data operator-0/data/store
+}
+
+# buy_reservation makes operator 0 sell a rate, and submits a transaction within it.
+buy_reservation() {
+  stop_operator 0
+  echo 'reservations: {kb_per_second: 100, price_per_mb_gwei: 1000}' >>net/operator-0/operator.yaml
+  start_operator 0
+  "$binary" vouchers deposit --amount 1 "${network[@]}" --ecdsa-keystore net/keys/builder.json \
+    --ecdsa-password-file net/keys/builder.password --broadcast
+  cat >net/reservation.yaml <<END
+deployment: deployment.json
+data_dir: buyer
+reservation:
+  operators: [http://127.0.0.1:8770]
+  kb_per_second: 20
+  keystore: keys/builder.json
+  password_file: keys/builder.password
+  max_price_per_mb_gwei: 1000
+  limit_gwei: 100000000
+END
+  await submit_reserved
+}
+submit_reserved() {
+  "$binary" client submit --reservation net/reservation.yaml --namespace 42 --text hello --wait 1m &&
+    jq -e '.terms | length > 0' net/operator-0/data/reservations.json
+}
+
+record_blobs() {
+  local height
+  start_devnet --processes --amsterdam --epoch-blocks 16 --builder http://127.0.0.1:8800 # It deploys Vouchers.
+  await event started
+  full_node node-disk 8780 false genesis '{namespaces: [42], blobs: true}'
+  full_node node-postgres 8781 true genesis '{namespaces: [42], blobs: true}'
+  "$binary" operator init --dir net/joining "${network[@]}" --socket 127.0.0.1:9470 --api-listen 127.0.0.1:8790 \
+    --operator 0x70997970c51812dc3a010c7d01b50e0d17dc79c8
+  buy_reservation
+  "$binary" client submit --namespace 42 --text 'a blob' --blob --wait 1m "${network[@]}" &
+  # A share is only pending until its reference is final, which is too short for polling.
+  until cp -r net/operator-0/data/blobs "$out/pending" && compgen -G "$out/pending/*/*.pending"; do
+    kill -0 $!
+    rm -rf "$out/pending"
+  done 2>/dev/null
+  wait $!
+  await compgen -G 'net/operator-0/data/blobs/*/usage'
+  stop_all
+  pg_dump --no-owner --no-privileges --inserts "$ESPRESSO_POSTGRES_URL" >"$out/database.sql"
+  keep deployment.json l1/l1.json joining buyer node-disk operator-0/data/{blobs,reservations.json,vouchers}
 }
 
 save_disputes() { cp net/slasher/data/disputes.json copy && jq -e ".$1 | length > 0" copy && mv copy "$out/$1.json"; }
@@ -203,6 +258,10 @@ record_market() {
   keep deployment.json market/{buyer/data,rollup-4251,seller-1/rollup}
 }
 
+# For this scenario, BINARY is the program in testdata/rare.
+record_rare() { "$binary" "$out"; }
+
 "record_$scenario"
+find out -name '*.yaml' -exec sed -i "s|$work|/devnet|" {} +
 tar c -C out --exclude=beacon --hard-dereference --sort=name --owner=0 --group=0 net |
   zstd -19 --long=25 >"$output"

@@ -50,5 +50,6 @@ sleep 2
 kill "${started[@]}"
 wait
 pg_dump --no-owner --no-privileges --inserts "$ESPRESSO_POSTGRES_URL" >net/node-postgres/database.sql
+find net -name '*.yaml' -exec sed -i "s|$work|/devnet|" {} + # A devnet writes these paths again when it resumes.
 tar c --exclude=beacon --hard-dereference --sort=name --owner=0 --group=0 net |
   zstd --ultra -22 --long=25 >"$output"

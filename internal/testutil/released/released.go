@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,6 +38,17 @@ var All = []Devnet{
 	{Release: "0.1.0", Height: 65, Transactions: 24, Cases: 1},
 	{Release: "0.2.0", Height: 143, Transactions: 57, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
 	{Release: "0.3.0", Height: 102, Transactions: 58, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
+	{Release: "0.4.0", Height: 149, Transactions: 64, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
+}
+
+// Since returns the given release and all later ones. It fails the test if that release is unknown.
+func Since(t testing.TB, release string) []Devnet {
+	t.Helper()
+	i := slices.IndexFunc(All, func(d Devnet) bool { return d.Release == release })
+	if i < 0 {
+		t.Fatalf("there is no data of release %s", release)
+	}
+	return All[i:]
 }
 
 //go:embed *.tar.zst

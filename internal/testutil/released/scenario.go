@@ -14,6 +14,17 @@ const (
 	Market    Scenario = "0.3.0-market"
 )
 
+// These are the scenarios of version 0.4.0.
+const (
+	Signer040    Scenario = "0.4.0-signer"
+	Fork040      Scenario = "0.4.0-fork"
+	Storage040   Scenario = "0.4.0-storage"
+	Encrypted040 Scenario = "0.4.0-encrypted"
+	Market040    Scenario = "0.4.0-market"
+	Blobs040     Scenario = "0.4.0-blobs"
+	Rare040      Scenario = "0.4.0-rare"
+)
+
 // Unpack is like Devnet.Unpack.
 func (s Scenario) Unpack(t testing.TB, part string) string {
 	t.Helper()

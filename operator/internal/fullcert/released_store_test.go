@@ -13,7 +13,12 @@ import (
 )
 
 func TestLoadReadsTheCertificatesOfARelease(t *testing.T) {
-	dir := released.Encrypted.Unpack(t, ".")
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedCertificates(t, released.Encrypted) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedCertificates(t, released.Encrypted040) })
+}
+
+func checkReleasedCertificates(t *testing.T, scenario released.Scenario) {
+	dir := scenario.Unpack(t, ".")
 	raw, readErr := os.ReadFile(filepath.Join(dir, "rollup/data/genesis.json"))
 	var genesis schema.StakeTable
 	disk, err := store.Open(filepath.Join(dir, "operator-0/data/store"), store.SmallOptions())

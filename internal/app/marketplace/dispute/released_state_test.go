@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/released"
 )
 
-// loadReleased loads a file that version 0.3.0 wrote, and checks that the watcher would write the same bytes.
+// loadReleased loads a file that a release wrote, and checks that the watcher would write the same bytes.
 func loadReleased(t *testing.T, path string, d *deploy.Deployment) *Watcher {
 	t.Helper()
 	w := &Watcher{
@@ -31,7 +31,12 @@ func loadReleased(t *testing.T, path string, d *deploy.Deployment) *Watcher {
 }
 
 func TestWatcherLoadsTheOpenDisputesOfARelease(t *testing.T) {
-	dir := released.Market.Unpack(t, ".")
+	t.Run("0.3.0", func(t *testing.T) { checkReleasedDisputes(t, released.Market, false) })
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedDisputes(t, released.Market040, true) })
+}
+
+func checkReleasedDisputes(t *testing.T, scenario released.Scenario, padded bool) {
+	dir := scenario.Unpack(t, ".")
 	d, err := deploy.Load(filepath.Join(dir, "deployment.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +48,7 @@ func TestWatcherLoadsTheOpenDisputesOfARelease(t *testing.T) {
 	if len(w.cases) != 1 || len(w.cases[0].Contradiction) != 2 {
 		t.Fatalf("want one contradiction, got %s", w.saved)
 	}
-	m := market.Marketplace{Domain: types.Domain{ChainID: d.ChainID, AVS: types.Address(d.Marketplace)}}
+	m := market.Marketplace{Domain: market.DomainOf(d.ChainID, types.Address(d.Marketplace), padded), Padded: padded}
 	for _, p := range w.cases[0].Contradiction {
 		if signer, err := m.Signer(p); err != nil || signer != types.Address(w.cases[0].Preconfer) {
 			t.Errorf("a promise is signed by %s, want %s: %v", signer, w.cases[0].Preconfer, err)
