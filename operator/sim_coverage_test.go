@@ -72,7 +72,9 @@ func (s *sim) checkCoverage() error {
 	}
 	need(s.scenario.SlowHistory, s.slowBlocks.Load() > 0, "slow_history")
 	need(s.counts["relay"] > 0, s.hasRelayed(), "the relay")
-	need(s.anyRunning(func(o *simOperator) bool { return o.cfg.Storage.sharesOnly() }),
+	need(s.anyRunning(func(o *simOperator) bool {
+		return o.cfg.Storage.sharesOnly() && o.cfg.Storage.RecentPayloads < time.Minute
+	}),
 		s.anyRunning((*simOperator).hasReducedPayload), "storage.shares_only")
 	need(s.anyRunning(func(o *simOperator) bool { return !o.cfg.Storage.Archive && o.retention() < simL1Window }),
 		s.anyRunning((*simOperator).hasPrunedPayload), "pruning")

@@ -64,6 +64,7 @@ func newSimScenario(seed uint64) *simScenario {
 		}
 	}
 	g.chooseSettings()
+	g.chooseDataCenter()
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
 }
@@ -319,7 +320,9 @@ func (g *simGenerator) chooseSettings() {
 			}
 		}
 		if i > 0 && sharesOnly && g.chance(70) {
-			storage = append(storage, "shares_only: true, recent_payloads: 20s")
+			storage = append(storage, "recent_payloads: 20s")
+		} else if i%2 == 0 { // The others have the sample's setting, with which no payload is deleted during a run.
+			storage = append(storage, "shares_only: false")
 		}
 		config := fmt.Sprintf("start_from: %s, storage: {%s}",
 			pickOne(g.Rand, FromCheckpoint, FromCheckpoint, FromGenesis), strings.Join(storage, ", "))
@@ -328,5 +331,14 @@ func (g *simGenerator) chooseSettings() {
 		}
 		g.Operators = append(g.Operators, simSettings{Config: "{" + config + "}", Signer: g.chance(10),
 			Relay: relay && (g.chance(80) || i == 0)})
+	}
+}
+
+// chooseDataCenter puts some fast networks into one data center. Transactions then go to the leaders instead of into
+// batches, and a leader sends a large payload to the DA committee.
+func (g *simGenerator) chooseDataCenter() {
+	if g.mbit == 1000 && !g.has("bad-batches") && g.chance(50) {
+		g.Network += ",near=1"
+		g.add(simEvent{At: 10 + g.IntN(g.faultsAt), Do: "load", For: 2, Nodes: g.staying, Rate: 10, Bytes: 200_000})
 	}
 }

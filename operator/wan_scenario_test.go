@@ -27,6 +27,7 @@ type wanSettings struct {
 	pairings    int     // If it is 0, signatures are created and aggregated but not verified.
 	logs        int     // The number of nodes that print their log.
 	far         int     // The number of operators whose delay to all others is farDelay longer.
+	near        int     // If it is 1, all hosts are in one data center.
 	relayMbit   float64 // The uplink of a Cocoa relay, or 0 for none.
 	config      map[string]string
 
@@ -65,7 +66,7 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"pairings": &s.pairings, "logs": &s.logs, "for": &s.seconds, "kB": &s.offeredKB, "tx": &s.txBytes,
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
 		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
-		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes,
+		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes, "near": &s.near,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")
@@ -115,6 +116,9 @@ const farDelay = 40 * time.Millisecond
 
 // delay returns the one-way delay between two hosts.
 func (s *wanSettings) delay(from, to int) time.Duration {
+	if s.near == 1 {
+		return 2 * time.Millisecond
+	}
 	if s.amongLast(from, s.far) || s.amongLast(to, s.far) {
 		return simnet.WideArea(from, to) + farDelay
 	}
