@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
@@ -109,6 +110,22 @@ func TestWideAreaLatencyMeetsTargets(t *testing.T) {
 	})
 }
 
+// checkFaultyAuthors checks that a fault did not slow the chain. Without faults, it has 8 blocks per second.
+func checkFaultyAuthors(t *testing.T, fault authorFault, r wanResult) {
+	t.Helper()
+	var slowed error
+	// With authorOmitsFew, the latency is close to the target in either direction, but the block rate shows the delay.
+	if r.Latency == 0 || r.Latency > 0.62 || fault == authorOmitsFew && r.BlocksPerSecond < 7 {
+		slowed = fmt.Errorf("the median latency is %.2f s with %.1f blocks/s, want at most 0.62 s and no lower rate",
+			r.Latency, r.BlocksPerSecond)
+	}
+	if fault == authorOmitsFew {
+		knownfailures.Expect(t, "withheld-pieces", `latency is 0\.[1-9]`, slowed)
+	} else if slowed != nil {
+		t.Error(slowed)
+	}
+}
+
 // Two of seven authors behave well at first. Their transactions must also be ordered exactly once, whether a leader
 // proposes them early or they need all three rounds.
 func TestWideAreaFaultyAuthorsDoNotSlowOthers(t *testing.T) {
@@ -119,13 +136,7 @@ func TestWideAreaFaultyAuthorsDoNotSlowOthers(t *testing.T) {
 			runWAN(t, "n=7,entry=2,kB=4,tx=200,cheat=2", func(t *testing.T, w *wan) {
 				w.play("for=2")
 				accepted := w.load.accepted
-				limit := 0.62
-				if fault == authorOmitsFew {
-					limit = 1 // These batches are certified, so leaders must order them, and voters must fetch them.
-				}
-				if r := w.play(fmt.Sprint("for=8,fault=", fault)); r.Latency == 0 || r.Latency > limit {
-					t.Errorf("the median latency is %.2f s, want at most %.2f s", r.Latency, limit)
-				}
+				checkFaultyAuthors(t, fault, w.play(fmt.Sprint("for=8,fault=", fault)))
 				want := uint64((accepted+w.load.accepted)/w.setup.txBytes + w.load.cheats)
 				if w.play("for=8,kB=0,cheat=0"); w.status(0).Transactions != want {
 					t.Errorf("%d transactions were ordered, but %d were accepted", w.status(0).Transactions, want)

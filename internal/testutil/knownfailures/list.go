@@ -12,6 +12,8 @@ var reasons = map[string]string{
 		"quorum needs it, the chain stalls for 40 seconds.",
 	"overload-starves-non-member": "While the network is overloaded, a node outside the committee accepts " +
 		"transactions that it cannot get ordered within 30 seconds.",
+	"withheld-pieces": "If an author withholds the pieces of its certified batches from some operators, voters fetch " +
+		"them in every view. The chain falls from 8 to 5 blocks per second.",
 	"former-operator-without-store": "A former operator finds its address only in its store. If it removes the " +
 		"store, its node cannot start, and so cannot serve its shares.",
 }
