@@ -26,7 +26,7 @@ import (
 // The files sim_*_test.go are the randomized simulation of whole nodes, which docs/internals/simulation.md describes.
 
 // simFixedSeeds use every event together. The first simQuickSeeds of them run for every change.
-var simFixedSeeds = []uint64{346, 1462, 502, 3357, 588, 3977, 313, 331, 149, 285, 863}
+var simFixedSeeds = []uint64{346, 26, 502, 3357, 1462, 205, 3977, 313, 331, 149, 285, 863}
 
 const (
 	simQuickSeeds = 4
