@@ -337,7 +337,7 @@ func (w *fixture) sent(what string, tx *types.Transaction, err error) *types.Rec
 	}
 	receipt := devl1test.Mined(w.t, w.l1, tx)
 	if receipt.Status != types.ReceiptStatusSuccessful {
-		w.t.Fatalf("%s: reverted", what)
+		w.t.Fatalf("%s: reverted after %d of %d gas", what, receipt.GasUsed, tx.Gas())
 	}
 	return receipt
 }

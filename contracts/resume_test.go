@@ -3,6 +3,7 @@ package contracts_test
 import (
 	"testing"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -43,7 +44,9 @@ func (w *fixture) resume(call calldata.ResumeCall, r avs.Resume) (*types.Transac
 // snapshot has the light client record the current stake of these operators, and returns it as a stake table.
 func (w *fixture) snapshot(operators ...operator) *committee.Committee {
 	w.t.Helper()
-	tx, err := w.light.Snapshot(w.owner, addresses(operators))
+	tx, err := withMargin(w.owner, func(o *bind.TransactOpts) (*types.Transaction, error) {
+		return w.light.Snapshot(o, addresses(operators))
+	})
 	w.sent("snapshot", tx, err)
 	sealed, err := w.light.SealedSnapshot(w.call())
 	must(w.t, err)
