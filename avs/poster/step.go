@@ -216,8 +216,10 @@ func (p *Poster) nonceTaken(ctx context.Context, v *chainState, s *nonceEntry) e
 func (p *Poster) finishJob(s *nonceEntry) {
 	m := s.Mined
 	o := m.outcome(Confirmed, s.Job.To)
+	message := "transaction confirmed"
 	if !m.OK {
 		o.State, o.Reason = Reverted, "the transaction reverted on chain"
+		message = "transaction reverted on chain" // The caller receives the outcome, and warns if necessary.
 	}
 	p.removeNonce(s)
 	p.keepSettled(s)
@@ -227,8 +229,8 @@ func (p *Poster) finishJob(s *nonceEntry) {
 	if m.Job != s.Job.ID && p.feeLimit == nil {
 		p.j.Queue = append([]Job{s.Job}, p.j.Queue...)
 	}
-	p.log.Info().Stringer("job", o.ID).Str("state", string(o.State)).Stringer("tx", o.Tx).Uint64("block", o.Block).
-		Uint64("gas", o.GasUsed).Msg("an Ethereum transaction has reached its final state")
+	p.log.Info().Stringer("job", o.ID).Str("state", string(o.State)).Stringer("tx", o.Tx).
+		Uint64("block", o.Block).Uint64("gas", o.GasUsed).Msg(message)
 }
 
 // tooExpensive holds the jobs that exceeded their budget at a given block. They are not simulated again until the next
@@ -261,7 +263,8 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 		}
 		if refusal != nil {
 			p.j.addOutcome(*refusal)
-			p.log.Warn().Stringer("job", job.ID).Str("reason", refusal.Reason).Msg(
+			// This is normal if another sender was faster. The caller receives the outcome, and warns if necessary.
+			p.log.Info().Stringer("job", job.ID).Str("reason", refusal.Reason).Msg(
 				"transaction not sent because it would revert")
 			continue
 		}

@@ -24,7 +24,7 @@ func (s *Slasher) postpone(ctx context.Context, c cases.Case, why error) (err er
 		return err
 	}
 	c.Detail = why.Error()
-	if err := s.mark(c.ID, c.Mark, nil); err != nil {
+	if err := s.markAs(c.ID, c.Mark, nil, blockedLine); err != nil {
 		return err
 	}
 	if s.d.Blocked != nil {

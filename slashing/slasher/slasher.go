@@ -309,7 +309,13 @@ var ErrDisk = errors.New("slasher: evidence store")
 
 func isDiskError(err error) bool { return errors.Is(err, ErrDisk) || errors.Is(err, poster.ErrJournal) }
 
+// mark stores and logs the progress of a case, if it has changed.
 func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
+	return s.markAs(id, m, slash, stateLines[m.State])
+}
+
+// markAs is like mark, but logs the given line.
+func (s *Slasher) markAs(id types.Hash, m cases.Mark, slash *Slash, line logLine) error {
 	before, _ := s.d.Docket.Case(id)
 	if before.Mark == m {
 		return nil
@@ -324,10 +330,9 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 		delete(s.resolvedSince, id)
 		delete(s.nextOffender, id)
 	}
-	s.d.Log.Warn().Stringer("case", id).Stringer("operator", before.Operator).Stringer("state", m.State).Stringer("tx",
-		m.Tx).
-		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg(
-		"the submission of slashing evidence has reached a new state")
+	s.d.Log.WithLevel(line.level).Stringer("case", id).Stringer("operator", before.Operator).
+		Stringer("state", m.State).Stringer("tx", m.Tx).Uint64("l1_block", m.Block).Str("detail", m.Detail).
+		Msg(line.message)
 	s.notify(id, slash)
 	return nil
 }
