@@ -64,7 +64,7 @@ func (d *Network) runBribedLeaders(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("submit a censored transaction: %w", err)
 		}
-		at, err := node.Decided(ctx, tx, waitTimeout)
+		at, err := d.awaitDecided(ctx, node, tx)
 		if err != nil {
 			return fmt.Errorf("a censored transaction was not decided: %w", err)
 		}
@@ -94,7 +94,7 @@ func (d *Network) runBribedLeaders(ctx context.Context) error {
 // only gets one from the first leader-based blocks after it (Rule R6 in docs/internals/protocol.md).
 func (d *Network) waitForProofs(ctx context.Context, h types.Height) error {
 	for i, node := range d.nodes {
-		if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
+		if err := d.waitOnChain(ctx, func() (bool, error) {
 			_, err := node.Finality(ctx, h)
 			return err == nil, nil
 		}); err != nil {

@@ -72,7 +72,7 @@ func (d *Network) readOperator(ctx context.Context, operator types.Address) (*re
 	return nil, fmt.Errorf("operator %s is not in the set", operator)
 }
 
-// allocated returns the magnitude that an operator has allocated. Each devnet operator has one strategy.
+// allocated returns the magnitude that an operator has allocated to set 0, where it uses one strategy.
 func allocated(o *registry.Operator) (sum uint64) {
 	for _, s := range o.Stakes {
 		sum += s.Allocated
@@ -84,7 +84,7 @@ func allocated(o *registry.Operator) (sum uint64) {
 // evidence is rejected a second time.
 func (d *Network) awaitSlash(ctx context.Context, found *schema.Evidence, before *registry.Operator) error {
 	var done cases.Case
-	err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	err := d.waitOnChain(ctx, func() (bool, error) {
 		stored, err := cases.Read(d.path("slasher", "data", "docket"))
 		if err != nil {
 			return false, nil
@@ -104,7 +104,7 @@ func (d *Network) awaitSlash(ctx context.Context, found *schema.Evidence, before
 		return fmt.Errorf("the slasher did not finish: %w", err)
 	}
 	var after *registry.Operator
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		after, err = d.readOperator(ctx, found.Operator)
 		return err == nil && allocated(after) < allocated(before), err
 	}); err != nil {

@@ -258,7 +258,7 @@ func (d *Network) waitForForkEvidence(ctx context.Context) error {
 		i, _ := table.Index(o)
 		want = want.With(i)
 	}
-	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	return d.waitOnChain(ctx, func() (bool, error) {
 		stored, err := cases.Read(d.path("slasher", "data", "docket"))
 		if err != nil {
 			return false, nil // the slasher has not created its store yet
@@ -290,7 +290,7 @@ func (d *Network) waitForForkEvidence(ctx context.Context) error {
 // operator was slashed.
 func (d *Network) waitForSlashes(ctx context.Context) error {
 	byzantine := d.byzantineOperators()
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		at, err := d.chain.Finalized(ctx)
 		if err != nil {
 			return false, nil // retry after the next L1 block
@@ -348,7 +348,7 @@ func (d *Network) checkHonestChain(ctx context.Context, table *committee.Committ
 	var blocks []schema.BlockHash
 	for _, node := range d.nodes[:firstByzantine] {
 		var h *schema.Header
-		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+		if err := d.waitOnChain(ctx, func() (bool, error) {
 			h, err = node.Header(ctx, from+blocksAfterFork)
 			return err == nil, nil
 		}); err != nil {

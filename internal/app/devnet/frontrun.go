@@ -136,7 +136,7 @@ func (d *Network) awaitFinalHead(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	return d.waitOnChain(ctx, func() (bool, error) {
 		final, err := d.chain.Finalized(ctx)
 		return err == nil && final.Number >= head, nil
 	})

@@ -10,11 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// checkBlockGaps returns an error if two consecutive blocks are more than one view timeout apart. All nodes keep
-// running during the churn, so no leader is offline. An offline leader would cost 1.5 timeouts, because the previous
-// leader broadcasts its certificate after half a timeout (Rule R3), and only then does the timeout of Rule R4 begin.
-// The limit is doubled while the compromised key holds an operator's connection, because that node's messages on the
-// connection are lost.
+// checkBlockGaps returns an error if a view had no block, because all nodes keep running during the churn. One view in
+// a row may be lost while the compromised key holds an operator's connection, because that node's messages on the
+// connection are lost. The time between blocks is only reported, because it depends on the machine.
 func (d *Network) checkBlockGaps(ctx context.Context) error {
 	p, err := d.measureGaps(ctx)
 	if err != nil {
@@ -26,13 +24,9 @@ func (d *Network) checkBlockGaps(ctx context.Context) error {
 		"the longest gap among %d blocks was %s, at height %d; %d views had no block; the view timeout is %s; "+
 			"this includes gaps of up to %s while the new operator started, but not of %s while a key signed twice",
 		p.tip, p.gap, p.at, p.lost, d.cfg.Timeout, p.joinGap, p.doubleSignGap)
-	if p.doubleSignGap > 2*d.cfg.Timeout {
-		return fmt.Errorf("no block for %s while the compromised key held an operator's connection; the view timeout "+
-			"is %s",
-			p.doubleSignGap, d.cfg.Timeout)
-	}
-	if p.gap > d.cfg.Timeout {
-		return fmt.Errorf("block %d came %s after its parent; the view timeout is %s", p.at, p.gap, d.cfg.Timeout)
+	if p.firstLoss > 0 {
+		return fmt.Errorf("the views before block %d had no block, although every leader was online; the view "+
+			"timeout is %s", p.firstLoss, d.cfg.Timeout)
 	}
 	return nil
 }
@@ -43,6 +37,7 @@ type blockGaps struct {
 	gap           time.Duration
 	at, tip       types.Height
 	lost          types.View
+	firstLoss     types.Height  // the first block after lost views that the compromised key does not explain, or 0
 	doubleSignGap time.Duration // the longest gap while a key signed twice, which gap excludes
 	joinGap       time.Duration // the longest gap while a new operator caught up, which gap includes
 }
@@ -53,12 +48,29 @@ func (b *blockGaps) take(parent, block *types.Words, joinSpan, doubleSignSpan ti
 	if joinSpan.overlaps(from, until) {
 		b.joinGap = max(b.joinGap, gap)
 	}
+	var excused types.View
 	switch {
 	case doubleSignSpan.overlaps(from, until):
-		b.doubleSignGap = max(b.doubleSignGap, gap)
+		b.doubleSignGap, excused = max(b.doubleSignGap, gap), 1
 	case gap > b.gap:
 		b.gap, b.at = gap, block.Height
 	}
+	lost := lostViews(parent.Slot, block.Slot)
+	if b.lost += lost; lost > excused && b.firstLoss == 0 {
+		b.firstLoss = block.Height
+	}
+}
+
+// lostViews returns the number of views without a block between the slots of two consecutive blocks. Each era that has
+// ended counts as one, because an era only ends by a timeout or after a fallback.
+func lostViews(parent, block types.Slot) types.View {
+	if parent.Epoch != block.Epoch {
+		parent = types.Slot{} // An epoch starts with view 1 of era 0.
+	}
+	if parent.Era != block.Era {
+		return types.View(block.Era - parent.Era)
+	}
+	return block.View - parent.View - 1
 }
 
 func (d *Network) measureGaps(ctx context.Context) (p blockGaps, err error) {
@@ -71,9 +83,6 @@ func (d *Network) measureGaps(ctx context.Context) (p blockGaps, err error) {
 		words := h.Words()
 		if last.Height > 0 {
 			p.take(&last, &words, d.joinSpan, d.doubleSignSpan)
-		}
-		if words.Slot.Epoch == last.Slot.Epoch && words.Slot.Era == last.Slot.Era {
-			p.lost += words.Slot.View - last.Slot.View - 1
 		}
 		if last = words; words.Height >= p.tip {
 			return done

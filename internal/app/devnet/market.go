@@ -60,7 +60,7 @@ func (d *Network) runMarket(ctx context.Context) error {
 	}
 	for i, tx := range bundle.Transactions {
 		hash := payload.Transaction{Namespace: tx.Namespace, Data: tx.Payload}.Hash()
-		found, err := d.nodes[0].Decided(ctx, hash, waitTimeout)
+		found, err := d.awaitDecided(ctx, d.nodes[0], hash)
 		if err != nil {
 			return fmt.Errorf("the bundle's transaction %d was not decided: %w", i, err)
 		}
@@ -89,7 +89,7 @@ func (d *Network) settleFee(ctx context.Context, builder *participant, h types.H
 	if err != nil {
 		return err
 	}
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		f, err := light.Finalized(&bind.CallOpts{Context: ctx})
 		if err != nil || f.Height < uint64(h) {
 			return false, err

@@ -68,7 +68,7 @@ func (d *session) runPartner(ctx context.Context) error {
 		return fmt.Errorf("send ETH to the partner: %w", err)
 	}
 	block := receipt.BlockNumber
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		head, err := there.Node.BlockNumber(ctx)
 		return head >= block.Uint64(), err
 	}); err != nil {

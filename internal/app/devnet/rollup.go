@@ -110,7 +110,7 @@ func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Cli
 	if err != nil {
 		return nil, err
 	}
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		n, err := node.BlockNumber(ctx)
 		return err == nil && n > 0, nil
 	}); err != nil {
@@ -208,7 +208,7 @@ func (d *Network) compareRollups(ctx context.Context, old, fresh *ethclient.Clie
 		return err
 	}
 	var got *gethtypes.Header
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		got, err = fresh.HeaderByNumber(ctx, want.Number)
 		return err == nil, nil
 	}); err != nil {

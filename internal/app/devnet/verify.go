@@ -102,7 +102,7 @@ func (d *Network) checkAgreement(ctx context.Context, tip types.Height) error {
 	var first string
 	for i, node := range d.nodes {
 		var hash string
-		err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+		err := d.waitOnChain(ctx, func() (bool, error) {
 			h, err := node.Header(ctx, tip)
 			if err != nil {
 				return false, nil
@@ -142,7 +142,7 @@ func (d *Network) countCheckpoints(ctx context.Context, from chainStart) (int, u
 	}
 	var at types.L1Ref
 	var readErr error // a request can time out on a busy machine, so it is retried
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		at, readErr = d.chain.Finalized(ctx)
 		return readErr == nil && at.Number >= head, nil
 	}); err != nil {
@@ -171,7 +171,7 @@ func (d *Network) countCheckpoints(ctx context.Context, from chainStart) (int, u
 func (d *Network) checkNoFalseEvidence(ctx context.Context) error {
 	for i, node := range d.nodes {
 		var cases []schema.Evidence
-		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+		if err := d.waitOnChain(ctx, func() (bool, error) {
 			return node.Get(ctx, "/v0/evidence", &cases) == nil,
 				nil
 		}); err != nil {

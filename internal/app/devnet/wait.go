@@ -1,18 +1,26 @@
 package devnet
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/espresso-avs/espresso/aggregator"
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/types"
 )
 
 // Intervals and timeouts of the scenarios.
 const (
 	summaryEvery = time.Second
 	pollEvery    = 20 * time.Millisecond
-	waitTimeout  = 60 * time.Second // for events that must happen once the chain is running
+	// chainPollEvery is for events that need a block, and whose checks usually read contracts.
+	chainPollEvery = 100 * time.Millisecond
+
+	waitTimeout = 60 * time.Second // for events that must happen once the chain is running
 )
 
 // waitTimeout returns the timeout for events that also depend on the finality of an L1 block.
@@ -61,11 +69,66 @@ func (d *Network) firstCheckpoint(ctx context.Context, from chainStart) error {
 	return nil
 }
 
+// waitOnChain polls holds like waitUntil, for an event that needs the chain's progress. On a machine that is too slow
+// for the usual block rate, the timeout restarts whenever the chain has advanced.
+func (d *Network) waitOnChain(ctx context.Context, holds func() (bool, error)) error {
+	limit := d.waitTimeout()
+	return waitForBlocks(ctx, limit, types.Height(limit/d.cfg.Timeout), d.chainHeight, holds)
+}
+
+// waitForBlocks polls holds until it returns true or an error, or until height has not grown for a whole
+// limit, or has grown by blocks in total.
+func waitForBlocks(ctx context.Context, limit time.Duration, blocks types.Height,
+	height func(context.Context) types.Height, holds func() (bool, error)) error {
+	first := height(ctx)
+	for last := first; ; {
+		err := pollUntil(ctx, limit, chainPollEvery, holds)
+		if !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
+			return err
+		}
+		now := height(ctx)
+		if now <= last || now >= first+blocks {
+			return err
+		}
+		last = now
+	}
+}
+
+// awaitDecided waits until a node reports the block that contains a transaction.
+func (d *Network) awaitDecided(ctx context.Context, node *client.Client,
+	tx types.Hash) (*schema.TransactionData, error) {
+	var found *schema.TransactionData
+	var last error
+	if err := d.waitOnChain(ctx, func() (bool, error) {
+		found, last = node.Decided(ctx, tx, d.waitTimeout())
+		return last == nil, nil
+	}); err != nil {
+		return nil, cmp.Or(last, err)
+	}
+	return found, nil
+}
+
+// chainHeight returns the height of the first operator that responds, or 0 if none does.
+func (d *Network) chainHeight(ctx context.Context) types.Height {
+	for _, node := range d.nodes {
+		short, cancel := context.WithTimeout(ctx, d.cfg.Timeout)
+		height, err := node.Height(short)
+		if cancel(); err == nil {
+			return height
+		}
+	}
+	return 0
+}
+
 // waitUntil polls holds until it returns true or an error, or until limit has passed.
 func waitUntil(ctx context.Context, limit time.Duration, holds func() (bool, error)) error {
+	return pollUntil(ctx, limit, pollEvery, holds)
+}
+
+func pollUntil(ctx context.Context, limit, every time.Duration, holds func() (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	ticker := time.NewTicker(pollEvery)
+	ticker := time.NewTicker(every)
 	defer ticker.Stop()
 	for {
 		ok, err := holds()
