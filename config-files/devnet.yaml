@@ -6,6 +6,10 @@
 # which never prunes old blocks.
 operators: 4
 
+# Use the operator sets of deploy.yaml: native ETH in set 0, and a liquid staking token in set 1. The operators then
+# restake through EigenPods. The choice is stored in data_dir. It cannot be combined with upgrade_from.
+sample_sets: false
+
 # Block time of the private Ethereum.
 l1_block_time: 1s
 # Number of blocks until an L1 block is final. It is 64 to 96 on mainnet.

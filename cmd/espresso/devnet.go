@@ -52,6 +52,9 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.BoolFlag{Name: "amsterdam",
 			Usage: "Run the private Ethereum under the Amsterdam and Gloas rules instead of Osaka; stored in " +
 				"--data-dir"},
+		&cli.BoolFlag{Name: "sample-sets",
+			Usage: "Use the operator sets of config-files/deploy.yaml: native ETH in set 0, and a liquid staking " +
+				"token in set 1; stored in --data-dir"},
 		&cli.IntFlag{Name: "l1-port", Usage: "Ethereum JSON-RPC port; 0 uses 8545 if it is free, or any free port"},
 		&cli.IntFlag{Name: "api-port",
 			Usage: "API port of the first operator, followed by the others; 0 uses 8770 if it is free, or any free " +
@@ -170,6 +173,7 @@ func applyDevnetFlags(c *cli.Context, cfg *devnet.Config) {
 	set("l1-finality", func() { cfg.Finality = c.Uint64("l1-finality") })
 	set("l1-prune", func() { cfg.L1Prune = c.Bool("l1-prune") })
 	set("amsterdam", func() { cfg.Amsterdam = c.Bool("amsterdam") })
+	set("sample-sets", func() { cfg.SampleSets = c.Bool("sample-sets") })
 	set("l1-port", func() { cfg.L1Port = c.Int("l1-port") })
 	set("api-port", func() { cfg.APIPort = c.Int("api-port") })
 	set("load", func() { cfg.Load = c.Float64("load") })

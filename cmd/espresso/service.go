@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"os"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
@@ -24,6 +25,9 @@ func runService(c *cli.Context, kind daemon.Kind, log zerolog.Logger, service fu
 // serviceLog returns the log of a long-running command that has no configuration file. It also makes the command's
 // standard error safe for concurrent use.
 func serviceLog(c *cli.Context) zerolog.Logger {
+	if file, ok := c.App.ErrWriter.(*os.File); ok {
+		return daemon.NewLogger(file, "info")
+	}
 	c.App.ErrWriter = zerolog.SyncWriter(c.App.ErrWriter)
 	return zerolog.New(c.App.ErrWriter).Level(zerolog.InfoLevel).With().Timestamp().Logger()
 }

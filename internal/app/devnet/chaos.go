@@ -102,9 +102,15 @@ func (o *Operator) configureSigner(d *Network) (remote.Files, error) {
 			return files, err
 		}
 	}
+	if d.cfg.UpgradeFrom == "" { // An older signer may not serve a health check.
+		if o.signerHealth, err = p2p.Loopback(); err != nil {
+			return files, err
+		}
+	}
 	c := daemon.SignerConfig{Deployment: d.path("deployment.json"), Keystore: filepath.Join(o.dir, "bls.json"),
 		PasswordFile: filepath.Join(o.dir, "bls.password"),
 		Vault:        filepath.Join(o.dir, "data", "vault"), Listen: address, LogLevel: d.cfg.LogLevel}
+	c.HealthListen = o.signerHealth
 	c.TLS.Certificate, c.TLS.Key, c.TLS.NodeCertificate = files.Signer, filepath.Join(certs, "signer.key"),
 		files.Certificate
 	return files, writeYAML(filepath.Join(o.dir, "signer.yaml"), c)

@@ -171,14 +171,16 @@ func (d *Network) awaitEpoch(ctx context.Context, e types.Epoch) error {
 
 // joinOperator funds and registers an operator, starts its node, and waits until the node is ready to vote.
 func (d *Network) joinOperator(ctx context.Context, group *errgroup.Group, index int) error {
-	if err := d.mintTo(ctx, index, stakeOf(index)); err != nil {
-		return err
+	if !d.isValidator(index) {
+		if err := d.mintTo(ctx, index, stakeOf(index)); err != nil {
+			return err
+		}
 	}
 	if err := d.enrollOperator(ctx, index, stakeOf(index)); err != nil {
 		return err
 	}
 	// A node only trusts finalized L1 state, so its key is unknown until the registration is final.
-	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	if err := d.waitOnChain(ctx, func() (bool, error) {
 		_, err := d.readOperator(ctx, types.Address(d.l1.Account(accountOperators+index).Address))
 		return err == nil, nil
 	}); err != nil {
@@ -231,8 +233,11 @@ func (d *Network) awaitCaughtUp(ctx context.Context, index int) error {
 	return nil
 }
 
-// growStake doubles an operator's deposit, all of which stays allocated.
+// growStake doubles an operator's stake, all of which stays allocated. With the sample's sets, it adds tokens in set 1.
 func (d *Network) growStake(ctx context.Context, index int) error {
+	if d.hasSampleSets() {
+		return d.joinSecondSet(ctx, index, stakeOf(index))
+	}
 	if err := d.mintTo(ctx, index, stakeOf(index)); err != nil {
 		return err
 	}
@@ -271,7 +276,7 @@ func (d *Network) mintTo(ctx context.Context, index int, amount *big.Int) error 
 	if _, err := token.Mint(signer, signer.From, amount); err != nil {
 		return fmt.Errorf("mint stake: %w", err)
 	}
-	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+	return d.waitOnChain(ctx, func() (bool, error) {
 		now, err := balance()
 		return err == nil && now.Cmp(before) > 0, err
 	})
@@ -333,7 +338,7 @@ func (d *Network) waitForRoots(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+		if err := d.waitOnChain(ctx, func() (bool, error) {
 			held, err := light.TableOf(&bind.CallOpts{Context: ctx}, uint64(e))
 			if err == nil && held != ([32]byte{}) && types.Hash(held) != table.Commitment() {
 				return false, fmt.Errorf("the light client has the commitment %x, but the chain proves %s", held,

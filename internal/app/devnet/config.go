@@ -1,6 +1,7 @@
 package devnet
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -55,6 +56,8 @@ type Config struct {
 	// window.
 	Retention uint64 `yaml:"retention_l1_blocks"`
 	JSON      bool   `yaml:"json"`
+	// SampleSets deploys the operator sets of config-files/deploy.yaml.
+	SampleSets bool `yaml:"sample_sets"`
 	// SecondChain also posts checkpoints to a second EVM chain.
 	SecondChain bool `yaml:"second_chain"`
 	// UpgradeFrom is the path of an older release's binary.
@@ -72,6 +75,8 @@ type Config struct {
 	// DemoAttesters stops the services that report the rollup's state roots after the devnet's own withdrawal, so that
 	// a test can use their accounts.
 	DemoAttesters bool `yaml:"-"`
+	// BeaconSteps replaces beaconSteps unless it is 0. It saves CPU time in tests, whose epochs are very short.
+	BeaconSteps uint64 `yaml:"-"`
 	// RollupPort is the rollup node's port, if that is free. Only ChoosePorts sets it, so that the devnets of parallel
 	// tests do not compete for one port.
 	RollupPort int `yaml:"-"`
@@ -119,6 +124,7 @@ func (c *Config) Validate() error {
 		"encrypted and fair-order: require --rollup, and cannot be combined with --censor")
 	check(c.KillEvery >= 0, "kill-every: must not be negative")
 	check(!c.Flood || len(c.selectedScenarios()) == 1, "flood: cannot be combined with another scenario")
+	c.validateSampleSets(check)
 	for _, s := range c.selectedScenarios() {
 		if s.validate != nil {
 			s.validate(c, check)
@@ -173,7 +179,7 @@ const beaconSteps = 20_000
 // params returns the parameters for a new chain. A resumed chain keeps the ones it was deployed with.
 func (c *Config) params() types.Params {
 	p := types.DefaultParams()
-	p.DADraws, p.BeaconSteps = uint32(max(c.Draws, 0)), beaconSteps
+	p.DADraws, p.BeaconSteps = uint32(max(c.Draws, 0)), cmp.Or(c.BeaconSteps, beaconSteps)
 	if c.Flood {
 		p.MaxPayload = floodMaxPayload
 	}

@@ -83,3 +83,19 @@ func TestValidateRejectsUnusableProtectionSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestValidateRejectsScenariosThatNeedOtherSets(t *testing.T) {
+	for want, change := range map[string]func(*Config){
+		"sample-sets: cannot be combined with --upgrade-from": func(c *Config) { c.UpgradeFrom = "old" },
+		"both --churn and --amsterdam":                        func(c *Config) { c.Churn, c.Amsterdam = true, true },
+	} {
+		cfg := DefaultConfig()
+		cfg.Processes = true
+		if change(&cfg); cfg.Validate() != nil {
+			t.Fatal(cfg.Validate())
+		}
+		if cfg.SampleSets = true; cfg.Validate() == nil || !strings.Contains(cfg.Validate().Error(), want) {
+			t.Errorf("got %v, want an error with %q", cfg.Validate(), want)
+		}
+	}
+}

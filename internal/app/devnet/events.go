@@ -24,12 +24,11 @@ func newEventWriter(out io.Writer, asJSON bool) *eventWriter {
 func (e *eventWriter) emit(event string, fields map[string]any, format string, args ...any) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	at := time.Since(e.began)
-	if !e.json {
-		e.line(fmt.Sprintf("%7.2fs  %s", at.Seconds(), fmt.Sprintf(format, args...)))
+	if !e.json { // The services' log lines start with the time in the same format.
+		e.line(time.Now().Format(time.TimeOnly) + " " + fmt.Sprintf(format, args...))
 		return
 	}
-	line := map[string]any{"event": event, "at_ms": at.Milliseconds()}
+	line := map[string]any{"event": event, "at_ms": time.Since(e.began).Milliseconds()}
 	for k, v := range fields {
 		line[k] = v
 	}

@@ -40,14 +40,31 @@ func (d *Network) builderConfig() (string, error) {
 	return file, writeYAML(file, c)
 }
 
-// runMarket lets the builder fund its escrow, and a user send it a bundle for two namespaces. It verifies that both
-// transactions are in the same block. The builder then settles that block's fee on L1.
-func (d *Network) runMarket(ctx context.Context) error {
-	builder, err := d.newParticipant("builder", d.path("builder"), d.accountBuilder())
+func (d *Network) builder() (*participant, error) {
+	return d.newParticipant("builder", d.path("builder"), d.accountBuilder())
+}
+
+// fundBuilder lets the builder of --market fund its escrow, and mines until that is final. It is part of the setup,
+// because operators warn about an offer without a deposit.
+func (d *Network) fundBuilder(ctx context.Context) error {
+	if !d.cfg.Market {
+		return nil
+	}
+	builder, err := d.builder()
 	if err != nil {
 		return err
 	}
 	if err := d.sendAs(ctx, builder, nil, "market", "deposit", "--amount", "0.1"); err != nil {
+		return err
+	}
+	return d.l1.Mine(int(d.l1.Finality()))
+}
+
+// runMarket lets a user send the builder a bundle for two namespaces. It verifies that both transactions are in the
+// same block. The builder then settles that block's fee on L1.
+func (d *Network) runMarket(ctx context.Context) error {
+	builder, err := d.builder()
+	if err != nil {
 		return err
 	}
 	// A transaction is only ordered once, so each run in a data directory needs new ones.

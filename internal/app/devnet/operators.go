@@ -35,6 +35,8 @@ type Operator struct {
 	socket string
 	cfg    operator.Config
 	key    *bls.SecretKey
+
+	signerHealth string // address of the remote signer's health check, or empty
 }
 
 // loadOperators creates or loads the keys, the socket and the configuration of every operator.
@@ -191,8 +193,7 @@ func (o *Operator) configure(d *Network, api string) error {
 	return err
 }
 
-// stakeOf returns operator i's stake in wei of the test token. The stakes differ, so that the devnet exercises weighted
-// voting.
+// stakeOf returns operator i's stake weight, in wei. The stakes differ, so that the devnet exercises weighted voting.
 func stakeOf(i int) *big.Int {
 	return new(big.Int).Mul(big.NewInt(int64(100+5*i)), big.NewInt(1e18))
 }
@@ -208,7 +209,12 @@ func (d *Network) enroll(ctx context.Context) error {
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range d.cfg.Operators {
-		group.Go(func() error { return d.enrollOperator(ctx, i, stakeOf(i)) })
+		group.Go(func() error {
+			if err := d.enrollOperator(ctx, i, new(big.Int).Sub(stakeOf(i), d.secondSetStake(i))); err != nil {
+				return err
+			}
+			return d.joinSecondSet(ctx, i, d.secondSetStake(i))
+		})
 	}
 	if err := group.Wait(); err != nil {
 		return err
@@ -219,8 +225,9 @@ func (d *Network) enroll(ctx context.Context) error {
 	return nil
 }
 
-// mint mints the test tokens of each operator and of the spare account, unless that has been done. Each account sends
-// one transaction of its own, so no nonce depends on an earlier transaction being mined.
+// mint mints the test tokens of each operator and of the spare account, unless the token has a supply, as that of the
+// sample's sets always does. Each account sends one transaction of its own, so no nonce depends on an earlier
+// transaction being mined.
 func (d *Network) mint(ctx context.Context) error {
 	token, err := bindings.NewDevToken(d.deployment.Token, d.l1.Client())
 	if err != nil {

@@ -1,14 +1,12 @@
 package devnet
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -20,7 +18,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/operator/cocoa"
@@ -122,37 +119,6 @@ func (d *Network) launchFrom(ctx context.Context, group *errgroup.Group, p progr
 		return d.ended(p, err)
 	})
 	return l
-}
-
-// startingNodes is the number of nodes that may start at the same time. Each reads the operator set from the devnet's
-// Ethereum, and 50 concurrent reads would time out and be retried.
-const startingNodes = 8
-
-// launchAll starts every program. Before it starts node i, it waits until node i-startingNodes has started.
-func (d *Network) launchAll(ctx context.Context, group *errgroup.Group, programs []program) error {
-	for _, p := range programs {
-		i := slices.IndexFunc(d.operators, func(s *Operator) bool { return s.name == p.name })
-		if i >= startingNodes {
-			if err := awaitListener(ctx, d.operators[i-startingNodes].cfg.API.Listen); err != nil {
-				return err
-			}
-		}
-		d.running[p.name] = d.launchFrom(ctx, group, p, d.cfg.UpgradeFrom)
-	}
-	return nil
-}
-
-// awaitListener waits until the service at address has finished starting. It does not have to be healthy.
-func awaitListener(ctx context.Context, address string) error {
-	for {
-		response, err := httpx.Fetch(ctx, nil, httpx.Request{URL: "http://" + address, Path: "/healthz"}, 1<<20)
-		if err == nil && !bytes.Contains(response.Body, []byte(`"detail":"starting: `)) {
-			return nil
-		}
-		if err := clock.Sleep(ctx, 50*time.Millisecond); err != nil {
-			return err
-		}
-	}
 }
 
 // start runs a program, in this process or in a child process, until ctx is canceled.

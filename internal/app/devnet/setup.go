@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -101,6 +102,10 @@ type Network struct {
 	drained        atomic.Int32               // 1 + the index of the operator that gets no load, or 0
 	selling        atomic.Bool                // whether the marketplace's scenario is running
 	downtimes      []downtime                 // when each operator was stopped for its upgrade
+
+	// depositing is held during a deposit on the beacon chain. The gas of a deposit depends on the number of earlier
+	// ones, so the estimate of a concurrent deposit could be too low.
+	depositing sync.Mutex
 }
 
 // setUp starts L1, deploys the contracts and registers the operators, and skips the steps that were done before. The
@@ -144,6 +149,9 @@ func setUp(
 	if err := d.genesis(ctx); err != nil {
 		return d, err
 	}
+	if err := d.fundBuilder(ctx); err != nil {
+		return d, err
+	}
 	if cfg.Amsterdam { // As on the public testnets, validators were restaked before the fork.
 		if err := d.l1.ForkToGloas(); err != nil {
 			return d, err
@@ -176,7 +184,9 @@ func (d *Network) path(parts ...string) string {
 func (d *Network) deploy(ctx context.Context) error {
 	file := d.path("deployment.json")
 	if _, err := os.Stat(file); err == nil {
-		d.deployment, err = deploy.Load(file)
+		if d.deployment, err = deploy.Load(file); err == nil && d.cfg.SampleSets && !d.hasSampleSets() {
+			return fmt.Errorf("the network in %s was created without --sample-sets; use a new --data-dir", d.dir)
+		}
 		return err
 	}
 	// Mine blocks in advance, because slashing reverts until the block number is above the withdrawal delay
@@ -194,7 +204,12 @@ func (d *Network) deploy(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if d.deployment, err = deploy.DevWith(ctx, d.l1.Client(), signer, chosen); err != nil {
+	if d.cfg.SampleSets {
+		d.deployment, err = d.deploySampleSets(ctx, signer, chosen)
+	} else {
+		d.deployment, err = deploy.DevWith(ctx, d.l1.Client(), signer, chosen)
+	}
+	if err != nil {
 		return fmt.Errorf("deploy: %w", err)
 	}
 	d.events.emit("deployed", map[string]any{"espresso_avs": d.deployment.EspressoAVS,

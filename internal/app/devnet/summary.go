@@ -137,7 +137,7 @@ func stakes(operators []registry.Operator) []map[string]any {
 	return out
 }
 
-// slashedPart returns the slashed fraction of an operator's stake, from 0 to 1. Each devnet operator has one strategy.
+// slashedPart returns the slashed fraction of an operator's stake in set 0, from 0 to 1.
 func slashedPart(o *registry.Operator) float64 {
 	var most uint64
 	for _, s := range o.Stakes {

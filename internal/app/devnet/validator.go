@@ -20,10 +20,10 @@ func (d *Network) hasValidators() bool {
 	return slices.Contains(d.deployment.Strategies, pod.Strategy)
 }
 
-// isValidator reports whether an operator restakes beacon chain ETH instead of the test token. If there are several
-// genesis operators, the last one does.
+// isValidator reports whether an operator restakes beacon chain ETH instead of the test token. With the sample's
+// sets, all operators do. Otherwise the last genesis operator does, if there are several.
 func (d *Network) isValidator(index int) bool {
-	return d.cfg.Operators > 1 && index == d.cfg.Operators-1 && d.hasValidators()
+	return d.hasSampleSets() || d.cfg.Operators > 1 && index == d.cfg.Operators-1 && d.hasValidators()
 }
 
 // deposit returns the deposit data for a validator that withdraws to p. Unless the amount is 32 ETH, the validator has
@@ -69,8 +69,11 @@ func (d *Network) restake(ctx context.Context, index int, stake *big.Int) error 
 	if err != nil {
 		return err
 	}
-	if _, err := p.Stake(ctx, pod.Deposits{Entries: []beaconchain.DepositEntry{entry}, Fork: devl1.GenesisFork,
-		Journal: d.path("operator-"+fmt.Sprint(index), "deposit.sent"), Node: node}, true); err != nil {
+	d.depositing.Lock()
+	_, err = p.Stake(ctx, pod.Deposits{Entries: []beaconchain.DepositEntry{entry}, Fork: devl1.GenesisFork,
+		Journal: d.path("operator-"+fmt.Sprint(index), "deposit.sent"), Node: node}, true)
+	d.depositing.Unlock()
+	if err != nil {
 		return err
 	}
 	// The proof needs the root of the deposit's beacon block, which only the next block exposes.
