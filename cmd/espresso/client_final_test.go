@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"path/filepath"
 	"strings"
@@ -16,25 +15,8 @@ import (
 // report the same block for a transaction.
 func TestClientFinalReportsTheSameBlockAtEveryLevel(t *testing.T) {
 	t.Parallel()
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	dir, checked := t.TempDir(), make(chan struct{})
-	out := &events{}
-	out.watch = func(e map[string]any) {
-		if e["event"] == "started" {
-			go func() {
-				defer close(checked)
-				defer stop()
-				finalInFourWays(t, dir, out.values("endpoint", "api")[0], out.values("l1", "http")[0])
-			}()
-		}
-	}
-	err := liveDevnet(ctx, testDevnet(func(c *devnet.Config) { c.DataDir = dir }), out)
-	select {
-	case <-checked:
-	default:
-		t.Fatalf("the devnet ended before it had started: %v", err)
-	}
+	d := startDevnet(t, func(c *devnet.Config) { c.Operators = 2 })
+	finalInFourWays(t, d.dir, d.api(), d.rpc())
 }
 
 func finalInFourWays(t *testing.T, dir, api, rpc string) {

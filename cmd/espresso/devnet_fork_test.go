@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // Three keys that run on two nodes each fork the chain. The slasher must detect that by itself, and only those three
 // may lose their stake. `espresso devnet --fork` also shows the recovery, which takes two more epochs.
 func TestDevnetForkSlashesAllStakeOfOffenders(t *testing.T) {
+	testsize.Slow(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	out := &events{watch: func(e map[string]any) {

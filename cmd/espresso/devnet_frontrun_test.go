@@ -6,13 +6,9 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func TestDevnetBotProfitsOnlyOnAnOrdinaryRollup(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full")
-	}
 	t.Parallel()
 	profited := map[any]bool{}
 	out := &events{watch: func(e map[string]any) {
@@ -21,10 +17,7 @@ func TestDevnetBotProfitsOnlyOnAnOrdinaryRollup(t *testing.T) {
 			profited[e["rollup"]] = !strings.HasPrefix(e["profit_wei"].(string), "-")
 		}
 	}}
-	cfg := testDevnet(func(c *devnet.Config) { c.FrontRun, c.Epoch, c.BlockTime = true, 32, time.Second })
-	if err := liveDevnet(t.Context(), cfg, out); err != nil {
-		t.Fatal(err)
-	}
+	runDevnet(t, out, func(c *devnet.Config) { c.FrontRun, c.Epoch, c.BlockTime = true, 32, time.Second })
 	last := out.last(t, "front_running")
 	if !profited["ordinary"] || profited["encrypted"] || last["read_early"] != 0.0 {
 		t.Errorf("the bot profited on %v, and its last result is %v", profited, last)

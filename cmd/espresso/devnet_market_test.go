@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"io"
 	"math/big"
 	"os"
@@ -23,6 +22,7 @@ func TestDevnetMarketWithProcesses(t *testing.T) {
 	}
 	cfg := devnet.DefaultConfig()
 	cfg.JSON, cfg.Market, cfg.Processes, cfg.For, cfg.DataDir = true, true, true, time.Second, t.TempDir()
+	cfg.SampleSets = true
 	out := &events{watch: func(e map[string]any) {
 		if e["event"] != "summary" {
 			t.Log(e)
@@ -30,9 +30,7 @@ func TestDevnetMarketWithProcesses(t *testing.T) {
 	}}
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt) // so that Ctrl-C also stops the child processes
 	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute)
-	defer cancel()
-	if err := devnet.Run(ctx, cfg, thisProgram(out)); err != nil {
+	if err := liveDevnet(ctx, cfg, out); err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []string{"bundle", "fee", "summary", "sale", "failed_swap", "swap", "taken", "proposer_round",

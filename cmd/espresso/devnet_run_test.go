@@ -1,110 +1,21 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
-	"slices"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
-
-// asEspresso is the environment variable that makes the test binary behave as espresso, so that a devnet with
-// --processes can run it.
-const asEspresso = "ESPRESSO_TEST_BINARY_IS_ESPRESSO"
-
-func TestMain(m *testing.M) {
-	if os.Getenv(asEspresso) == "1" {
-		main()
-		return
-	}
-	if err := os.Setenv(asEspresso, "1"); err != nil { // inherited by child processes
-		panic(err)
-	}
-	// Most devnets spend their time waiting for Ethereum. Tests with a load do not run in parallel, because overloaded
-	// operators reject transactions.
-	testsize.AtOnce(3)
-	os.Exit(m.Run())
-}
-
-// events collects the output of a devnet with --json, and passes each event to watch.
-type events struct {
-	mu    sync.Mutex
-	all   []map[string]any
-	part  []byte
-	watch func(map[string]any)
-}
-
-func (e *events) Write(b []byte) (int, error) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.part = append(e.part, b...)
-	for {
-		line, rest, ok := bytes.Cut(e.part, []byte("\n"))
-		if !ok {
-			return len(b), nil
-		}
-		e.part = append([]byte(nil), rest...)
-		var event map[string]any
-		if err := json.Unmarshal(line, &event); err != nil {
-			return 0, err
-		}
-		e.all = append(e.all, event)
-		if e.watch != nil {
-			e.watch(event)
-		}
-	}
-}
-
-func (e *events) last(t *testing.T, name string) map[string]any {
-	t.Helper()
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	for i := len(e.all) - 1; i >= 0; i-- {
-		if e.all[i]["event"] == name {
-			return e.all[i]
-		}
-	}
-	t.Fatalf("no event %q among %v", name, e.all)
-	return nil
-}
-
-func (e *events) has(name string) bool {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return slices.ContainsFunc(e.all, func(o map[string]any) bool { return o["event"] == name })
-}
-
-// liveDevnet runs a devnet until it finishes or ctx is canceled. That takes tens of seconds on a busy machine, and
-// minutes under the race detector.
-func liveDevnet(ctx context.Context, cfg devnet.Config, out *events) error {
-	limit := testsize.Pick(2*devl1test.Limit, 4*devl1test.Limit)
-	return devl1test.Within(ctx, limit, func(ctx context.Context) error {
-		return devnet.Run(ctx, cfg, thisProgram(out))
-	})
-}
-
-func testDevnet(change func(*devnet.Config)) devnet.Config {
-	cfg := devnet.DefaultConfig()
-	cfg.JSON, cfg.BlockTime, cfg.EveryT, cfg.EveryN, cfg.LogLevel = true, 200*time.Millisecond, time.Second, 100,
-		"error"
-	cfg.Epoch = 64 // short, so that a run spans epochs and few L1 blocks are mined in advance
-	change(&cfg)
-	return cfg
-}
 
 // Every transaction must be decided once and have a proof, checkpoints must reach L1, and no operator may be slashed. A
 // second run in the same directory must resume the chain.
@@ -112,10 +23,7 @@ func TestDevnetProvesItsLoadAndResumes(t *testing.T) {
 	dir := t.TempDir()
 	runFor := func(length time.Duration) (*events, map[string]any) {
 		out := &events{}
-		cfg := testDevnet(func(c *devnet.Config) { c.Load, c.For, c.DataDir = 25, length, dir })
-		if err := liveDevnet(t.Context(), cfg, out); err != nil {
-			t.Fatal(err)
-		}
+		runDevnet(t, out, func(c *devnet.Config) { c.Load, c.For, c.DataDir = 25, length, dir })
 		return out, out.last(t, "proven")
 	}
 	out, first := runFor(4 * time.Second)
@@ -130,7 +38,6 @@ func TestDevnetProvesItsLoadAndResumes(t *testing.T) {
 			t.Errorf("the started event lacks %s", part)
 		}
 	}
-	checkSampleConfigs(t, dir)
 	checkArchive(t, dir)
 	out, second := runFor(time.Second)
 	if second["height"].(float64) <= first["height"].(float64) || second["transactions"].(float64) < 1 {
@@ -180,16 +87,15 @@ func checkSampleConfigs(t *testing.T, dir string) {
 	}
 }
 
-// A key that signs two votes for one slot loses exactly the configured 10%, and the same evidence is rejected the
-// second time. The same devnet also tests that a bundle of transactions sent to a block builder is included, and that
-// the builder's fee is paid.
+// Without --sample-sets, a key that signs two votes for one slot also loses exactly the configured 10%, and the same
+// evidence is rejected the second time. The same devnet tests that a bundle of transactions sent to a block builder is
+// included, and that the builder's fee is paid.
 func TestDevnetSlashesDoubleSignerByTheConfiguredShare(t *testing.T) {
 	t.Parallel()
 	out := &events{}
-	cfg := testDevnet(func(c *devnet.Config) { c.DoubleSign, c.Market, c.For = true, true, time.Second })
-	if err := liveDevnet(t.Context(), cfg, out); err != nil {
-		t.Fatal(err)
-	}
+	runDevnet(t, out, func(c *devnet.Config) {
+		c.SampleSets, c.DoubleSign, c.Market, c.For = false, true, true, time.Second
+	})
 	if part := out.last(t, "slashed")["part"].(float64); part != 0.1 {
 		t.Errorf("slashed %v of the allocation, want 10%%", part)
 	}
@@ -198,22 +104,24 @@ func TestDevnetSlashesDoubleSignerByTheConfiguredShare(t *testing.T) {
 	out.last(t, "fee")
 }
 
+// The scenario counts the fallback eras that each transaction needs, so it does not depend on the machine's speed.
 func TestDevnetIncludesTransactionsDespiteBribedLeaders(t *testing.T) {
 	t.Parallel()
 	out := &events{}
-	cfg := testDevnet(func(c *devnet.Config) { c.Bribed, c.Timeout = true, 400*time.Millisecond })
-	if err := liveDevnet(t.Context(), cfg, out); err != nil {
-		t.Fatal(err)
-	}
+	runDevnet(t, out, func(c *devnet.Config) { c.Bribed, c.BlockTime = true, time.Second })
 	if past := out.last(t, "got_past"); past["fallback_eras"].(float64) < 1 {
 		t.Fatalf("%v", past)
 	}
 	out.last(t, "proven")
 }
 
+// blocksAfterRestart is how long a devnet continues with a restarted operator. It is more than an epoch.
+const blocksAfterRestart = 70
+
 // An operator's process is killed with SIGKILL and restarted with its own command line. The chain must continue
 // meanwhile, all operators must agree at the end, and there must be no evidence of a second signature.
 func TestDevnetKilledOperatorRejoinsWithoutBeingSlashed(t *testing.T) {
+	testsize.Slow(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -223,8 +131,9 @@ func TestDevnetKilledOperatorRejoinsWithoutBeingSlashed(t *testing.T) {
 	var pid int
 	var args []string
 	var again *exec.Cmd
-	out := &events{}
-	died := 0.0 // the chain's height when the operator was killed
+	out, end := &events{}, make(chan time.Time, 1)
+	died := 0.0      // the chain's height when the operator was killed
+	restarted := 0.0 // the height when it was restarted
 	out.watch = func(e map[string]any) {
 		height, _ := e["height"].(float64)
 		switch {
@@ -241,10 +150,13 @@ func TestDevnetKilledOperatorRejoinsWithoutBeingSlashed(t *testing.T) {
 			if err := again.Start(); err != nil {
 				t.Errorf("start the operator again: %v", err)
 			}
+			restarted = height
+		case again != nil && height > restarted+blocksAfterRestart && len(end) == 0:
+			end <- time.Now()
 		}
 	}
 	cfg := testDevnet(func(c *devnet.Config) {
-		c.Processes, c.Load, c.For, c.Timeout, c.DataDir = true, 10, 12*time.Second, time.Second, t.TempDir()
+		c.Processes, c.Load, c.End, c.Timeout, c.DataDir = true, 10, end, time.Second, t.TempDir()
 	})
 	if err := liveDevnet(ctx, cfg, out); err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,15 +18,15 @@ import (
 // votes, signs twice and loses the configured share of its stake.
 func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	t.Parallel()
-	dir, rpc, api := devnetToJoin(t, 20)
+	d := startDevnet(t, joinable)
+	rpc, api := d.rpc(), d.api()
 	ports := strings.NewReplacer("http://127.0.0.1:8545", rpc, "8760", freePort(t), "0.0.0.0", "127.0.0.1", "9470",
 		freePort(t))
-	home := beside(t, dir)
+	home := beside(t, d.dir)
+	useDeploymentOf(t, d.dir, home)
 
 	script := validatorScript(t, rpc, api)
-	limit, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
-	defer cancel()
-	shell := exec.CommandContext(limit, "bash", "-c", ports.Replace(strings.Join(script, "\n")))
+	shell := exec.CommandContext(d.context(), "bash", "-c", ports.Replace(strings.Join(script, "\n")))
 	shell.Dir = home
 	shell.Env = append(os.Environ(), "PROGRAM="+os.Args[0])
 	said, err := shell.CombinedOutput()
@@ -38,34 +37,10 @@ func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	}
 }
 
-// devnetToJoin runs a devnet with short epochs until the test ends. It returns its directory and its URLs.
-func devnetToJoin(t *testing.T, load float64) (dir, rpc, api string) {
-	t.Helper()
-	dir = t.TempDir()
-	out := &events{}
-	ready := make(chan struct{})
-	out.watch = func(e map[string]any) {
-		if e["event"] == "started" {
-			close(ready)
-		}
-	}
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() {
-		ended <- devnet.Run(ctx, testDevnet(func(c *devnet.Config) {
-			c.DataDir, c.Load, c.Epoch = dir, load, types.MinEpochBlocks
-		}), thisProgram(out))
-	}()
-	t.Cleanup(func() { stop(); t.Log("the devnet ended:", <-ended) })
-	select {
-	case <-ready:
-	case err := <-ended:
-		ended <- err
-		t.Fatalf("the devnet ended: %v", err)
-	case <-time.After(4 * time.Minute):
-		t.Fatal("the devnet did not start")
-	}
-	return dir, out.last(t, "l1")["http"].(string), out.values("endpoint", "api")[0]
+// joinable configures a cheap devnet whose epochs take a few seconds. Its two operators keep a quorum while others join
+// with 32 ETH each.
+func joinable(c *devnet.Config) {
+	c.Operators, c.Load, c.Epoch, c.BlockTime = 2, 2, types.MinEpochBlocks, 500*time.Millisecond
 }
 
 // validatorScript returns the lines of a shell script with the documented commands for a devnet.
@@ -130,6 +105,13 @@ func beside(t *testing.T, network string) string {
 		}
 	}
 	return home
+}
+
+// useDeploymentOf replaces the deployment file in the guide's working directory with that of a devnet, as a user of
+// --sample-sets must.
+func useDeploymentOf(t *testing.T, network, home string) {
+	t.Helper()
+	(&shell{t, home}).write("deployments/devnet.json", (&shell{t, network}).read("deployment.json"))
 }
 
 // commandsUnder returns the commands that docs/operators/operator.md shows under a heading.

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/urfave/cli/v2"
@@ -22,10 +21,6 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
-
-// blockTime is the block interval of the test chains. They produce blocks by themselves, because commands wait for
-// finality. Evidence is valid for 1000 blocks, which is longer than any command may take.
-const blockTime = 200 * time.Millisecond
 
 // shell runs commands as a user would, in a temporary directory, and captures their output.
 type shell struct {
@@ -126,16 +121,8 @@ func (s *shell) chainFor(account string) *devl1.L1 {
 
 func (s *shell) chainWith(account string, cfg deploy.DevConfig) *devl1.L1 {
 	s.t.Helper()
-	l1 := devl1test.Start(s.t, devl1.Config{BlockTime: blockTime, Fast: true, Seed: "cli"})
-	owner, err := l1.Signer(0)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	owner.Context = s.t.Context()
-	d, err := deploy.DevWith(s.t.Context(), l1.Client(), owner, cfg)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	l1, d := timedDevChain(s.t, cfg, 0)
+	owner := signerOf(s.t, l1, 0)
 	if err := d.Save(s.path("deployment.json")); err != nil {
 		s.t.Fatal(err)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault"
@@ -141,6 +142,7 @@ func (g *gossipNetwork) posted() bool {
 
 func newGossipNetwork(t *testing.T, victims int) *gossipNetwork {
 	t.Helper()
+	testsize.Slow(t)
 	const nodes = 4
 	var sockets []string
 	for range nodes {

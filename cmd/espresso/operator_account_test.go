@@ -19,7 +19,7 @@ func TestNodeStatusShowsTheOperatorsPendingDelays(t *testing.T) {
 	rpc := " --rpc " + r.world.L1.HTTP()
 	name := r.join(t, rpc)
 	r.must("operator withdrawal queue --amount 0.1 --broadcast --deployment @deployment.json --ecdsa-password-file " +
-		"@password --ecdsa-keystore @" + name + rpc)
+		"@password --ecdsa-keystore @" + name + rpc + " --strategy " + r.world.Strategy.Hex())
 	r.world.Mine(t, finality+1)
 	cfg, deps, eth := r.newUnregisteredNode(t, name+".bls", new(logBuffer))
 	node, err := daemon.AwaitNode(t.Context(), cfg, deps, eth)

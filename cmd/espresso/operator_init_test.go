@@ -21,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -70,26 +71,30 @@ func (m *userMachine) startNode(line string) {
 }
 
 // awaitVote waits until the node is healthy and has recorded a signature.
-func (m *userMachine) awaitVote() {
+func (m *userMachine) awaitVote(d *runningDevnet) {
 	m.t.Helper()
-	for limit := time.Now().Add(4 * time.Minute); time.Now().Before(limit); time.Sleep(time.Second) {
+	d.until("the node's first vote", time.Second, func() bool {
 		state, _ := readVaultState(m.path("vault"))
 		if health, _ := doctor.NodeHealth(m.t.Context(), m.api); health.Status != "ok" || state.Highest == nil {
-			continue
+			return false
 		}
-		if out, _ := m.command("espresso operator status").Output(); bytes.Contains(out, []byte("voting in epoch")) {
-			m.t.Logf("%s", out)
-			return
-		}
-	}
-	m.t.Fatal("the node never voted")
+		out, _ := m.command("espresso operator status").Output()
+		return bytes.Contains(out, []byte("voting in epoch"))
+	})
 }
 
 // Two operators follow the guide on a running network. One uses a single machine, and the other keeps its Ethereum key
-// on a workstation, to which it copies only the proof of possession.
+// on a workstation, to which it copies only the proof of possession. The guide and the samples in config-files are
+// written for a devnet without --sample-sets.
 func TestInitRegisterAndRunProduceAVotingNode(t *testing.T) {
 	t.Parallel()
-	dir, rpc, _ := devnetToJoin(t, 1)
+	d := startDevnet(t, func(c *devnet.Config) {
+		joinable(c)
+		c.SampleSets = false
+	})
+	dir, rpc := d.dir, d.rpc()
+	checkSampleConfigs(t, dir)
+	openDevnetChain(d).checkLightClient()
 	network, guide := &shell{t, dir}, commandsUnder(t, "### Try it first")
 	if len(guide) != 3 {
 		t.Fatalf("the guide needs %d commands: %q", len(guide), guide)
@@ -114,8 +119,8 @@ func TestInitRegisterAndRunProduceAVotingNode(t *testing.T) {
 	server.enter("espresso operator status", "start the node")
 	server.startNode(guide[2])
 
-	single.awaitVote()
-	server.awaitVote()
+	single.awaitVote(d)
+	server.awaitVote(d)
 	server.enter("espresso operator report", strings.ToLower(second.Hex()))
 	single.enter("espresso operator pod create", "Nothing was sent")
 	checkGenesisOperatorStatus(single)

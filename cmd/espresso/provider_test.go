@@ -75,7 +75,7 @@ func newProviderFixture(t *testing.T) *providerFixture {
 			t.Fatal(err)
 		}
 	}
-	r.write("deploy.yaml", deployExample(t, w.Deployment.Strategies[0]))
+	r.write("deploy.yaml", deployExample(t, w.Strategy))
 	r.api = freeAddress(t)
 	var err error
 	if r.light, err = bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client()); err != nil {
@@ -200,7 +200,7 @@ func (r *providerFixture) join(t *testing.T, rpcs string) string {
 	bls := name + ".bls"
 	r.must("keys new --kind bls --password-file @password --keystore @" + bls)
 	join := "operator register --socket 127.0.0.1:9470 --deposit 1 --deployment @deployment.json" + rpcs +
-		" --ecdsa-keystore @" + name + " --ecdsa-password-file @password" +
+		" --strategy " + w.Strategy.Hex() + " --ecdsa-keystore @" + name + " --ecdsa-password-file @password" +
 		" --bls-keystore @" + bls + " --bls-password-file @password"
 	r.must(join)
 	if out := r.must(join + " --broadcast"); !strings.Contains(out, "done") {

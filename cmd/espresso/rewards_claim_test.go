@@ -35,12 +35,10 @@ type claimShell struct {
 
 func newClaimShell(t *testing.T) *claimShell {
 	t.Helper()
-	s := &claimShell{shell: newShell(t), sidecar: sidecartest.Start(t),
-		l1: devl1test.Start(t, devl1.Config{BlockTime: blockTime, Fast: true, Seed: "claims"})}
+	s := &claimShell{shell: newShell(t), sidecar: sidecartest.Start(t)}
+	s.l1, s.d = timedDevChain(t, deploy.DevConfig{}, 0)
 	var err error
 	s.owner, err = s.l1.Signer(0)
-	s.check(err)
-	s.d, err = deploy.Dev(t.Context(), s.l1.Client(), s.owner)
 	s.check(err)
 	s.check(s.d.Save(s.path("deployment.json")))
 	s.token, err = bindings.NewDevToken(s.d.Token, s.l1.Client())

@@ -32,6 +32,7 @@ const (
 // An ethers script deploys a contract and sends 1,000 transfers at 100 per second, after a Go client has sent 200. At
 // the end, a new node must derive the same blocks from the genesis.
 func TestRollupNodesAgreeAboutALoad(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	script := ethersScript(t)
 	done, end := make(chan error, 1), make(chan time.Time, 1)
@@ -45,12 +46,9 @@ func TestRollupNodesAgreeAboutALoad(t *testing.T) {
 			end <- time.Now()
 		}()
 	}}
-	cfg := testDevnet(func(c *devnet.Config) {
-		c.Rollup, c.End, c.BlockTime = true, end, time.Second
+	runDevnet(t, out, func(c *devnet.Config) {
+		c.Operators, c.Rollup, c.End, c.BlockTime = 2, true, end, time.Second
 	})
-	if err := liveDevnet(t.Context(), cfg, out); err != nil {
-		t.Fatal(err)
-	}
 	if err := <-done; err != nil {
 		t.Error(err)
 	}

@@ -40,13 +40,10 @@ func TestRollupNodesAgreeAfterOutagesAndARestart(t *testing.T) {
 			done <- err
 		}()
 	}}
-	cfg := testDevnet(func(c *devnet.Config) {
+	runDevnet(t, out, func(c *devnet.Config) {
 		c.Processes, c.Rollup, c.Halt, c.For, c.DataDir = true, true, true, 8*time.Second, dir
 		c.BlockTime = time.Second // with faster blocks, Ethereum's clock would run ahead of the sequencer's
 	})
-	if err := liveDevnet(t.Context(), cfg, out); err != nil {
-		t.Fatal(err)
-	}
 	if err := <-done; err != nil || !sent.Sent || sent.Block == 0 {
 		t.Errorf("the transfer: %+v, %v", sent, err)
 	}
@@ -75,12 +72,9 @@ func TestRollupMovesETHToPartnerAndResistsCensorship(t *testing.T) {
 			}()
 		}
 	}}
-	cfg := testDevnet(func(c *devnet.Config) {
+	runDevnet(t, out, func(c *devnet.Config) {
 		c.Rollup, c.Partner, c.Censor, c.End, c.DataDir, c.BlockTime = true, true, true, end, dir, time.Second
 	})
-	if err := liveDevnet(t.Context(), cfg, out); err != nil {
-		t.Fatal(err)
-	}
 	if err := <-done; err != nil {
 		t.Error(err)
 	}

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
 
@@ -50,21 +49,13 @@ func (s *slasherFixture) check(err error) {
 func newSlasherFixture(t *testing.T) *slasherFixture {
 	t.Helper()
 	c := &slasherFixture{t: t, dir: t.TempDir()}
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: blockTime, Fast: true, Seed: "slasher"})
-	owner, err := l1.Signer(0)
-	c.check(err)
-	owner.Context = t.Context()
-	c.operator = l1.Account(1).Address
-	c.d, err = deploy.Dev(t.Context(), l1.Client(), owner)
-	c.check(err)
-	slasher, err := bindings.NewEquivocationSlasherCaller(c.d.Slasher, l1.Client())
-	c.check(err)
-	window, err := slasher.Window(&bind.CallOpts{Context: t.Context()})
-	c.check(err)
 	// Mine past EigenLayer's deallocation delay (the slashable window) first, because EigenLayer cannot slash on a
 	// chain that is shorter than that. Do it before the light client starts, because evidence is only valid for one
 	// such window after that start.
-	c.check(l1.Mine(int(window.Int64()) + 1))
+	l1, d := timedDevChain(t, deploy.DevConfig{}, int(deploy.ShortDelays.Withdrawal)+1)
+	owner := signerOf(t, l1, 0)
+	c.d, c.operator = d, l1.Account(1).Address
+	var err error
 	c.key, err = bls.NewSecretKey(rand.NewChaCha8([32]byte{1}))
 	c.check(err)
 	token, err := bindings.NewDevToken(c.d.Token, l1.Client())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
@@ -64,9 +65,14 @@ func attestersSpending() spendingGroup {
 
 func startBridgeChain(w *spendingWorld) *devl1.L1 {
 	chain := avstest.New(w.t, avstest.Options{Operators: 5})
-	w.l1 = chain.L1
+	return deployBridge(w, chain.L1, chain.Deployment)
+}
+
+// deployBridge deploys a rollup's bridge on a network whose five operators use the accounts 1 to 5.
+func deployBridge(w *spendingWorld, l1 *devl1.L1, d *deploy.Deployment) *devl1.L1 {
+	w.l1 = l1
 	w.check(w.l1.Fast(true))
-	w.check(chain.Deployment.Save(w.path("deployment.json")))
+	w.check(d.Save(w.path("deployment.json")))
 	var first []common.Address
 	var next []string
 	for i := 1; i <= 4; i++ {
@@ -74,8 +80,8 @@ func startBridgeChain(w *spendingWorld) *devl1.L1 {
 		next = append(next, fmt.Sprint("--attester ", w.l1.Account(i+1).Address))
 	}
 	owner := signerOf(w.t, w.l1, 0)
-	address, tx, _, err := bindings.DeployRollupBridge(owner, w.l1.Client(), chain.Deployment.EspressoAVS,
-		chain.Deployment.PermissionController, bindings.RollupBridgeSettings{ChainId: 4242, Attesters: first,
+	address, tx, _, err := bindings.DeployRollupBridge(owner, w.l1.Client(), d.EspressoAVS,
+		d.PermissionController, bindings.RollupBridgeSettings{ChainId: 4242, Attesters: first,
 			Guardian: owner.From, ExitDelay: 1, StallDelay: attestersStallDelay,
 			ReplacementDelay: attestersReplacementDelay})
 	w.mined(tx, err)

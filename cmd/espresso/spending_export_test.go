@@ -152,9 +152,7 @@ func (w *spendingWorld) compareWithExport(row spendingRow, exported *txplan.Call
 // If a command's export cannot be compared with what it sends, the test acts as the wallet. It sends the exported
 // transactions, and checks the same effect as for --broadcast.
 func TestSpendingCommandsCompleteThroughExports(t *testing.T) {
-	if !testsize.Full() {
-		t.Skip("set TEST_SIZE=full to run these commands a second time")
-	}
+	testsize.FullOnly(t)
 	shared := &sharedChain{t: t}
 	for _, group := range spendingTable {
 		if !slices.ContainsFunc(group.rows, isExportInexact) {

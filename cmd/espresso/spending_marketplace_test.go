@@ -22,9 +22,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/contracts/bindings"
-	contractcalls "github.com/espresso-avs/espresso/contracts/calldata"
-	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -98,10 +95,8 @@ func marketplaceSpending() spendingGroup {
 
 func (m *trader) startChain(w *spendingWorld) *devl1.L1 {
 	l1 := devl1test.Start(w.t, devl1.Config{BlockTime: -1, Fast: true, Seed: "marketplace", SlotSeconds: 12})
-	var err error
-	w.d, err = deploy.DevWith(w.t.Context(), l1.Client(), signerOf(w.t, l1, 0), deploy.DevConfig{
+	w.d = deployDev(w.t, l1, deploy.DevConfig{
 		Delays: deploy.Delays{Deallocation: 2000, Configuration: 1, Withdrawal: 2000}})
-	w.check(err)
 	w.check(w.d.Save(w.path("deployment.json")))
 	return l1
 }
@@ -114,7 +109,7 @@ func (m *trader) startNetwork(w *spendingWorld) {
 	_, table, err := schema.ParseStakeTable([]byte(w.do("client table --rpc $RPC --deployment @deployment.json")))
 	w.check(err)
 	m.table = table
-	chain := apitest.Start(w.group, w.d.Domain(), table, []*bls.SecretKey{m.key})
+	chain := w.startSequencer(table, m.key)
 	m.node = apitest.NewNode(chain, mempool.DefaultLimits())
 	server, err := api.New(currentNode{m.node}, prometheus.NewRegistry(), zerolog.Nop(), time.Now, api.DefaultLimits())
 	w.check(err)
@@ -221,7 +216,7 @@ func (m *trader) publish(second uint64, blocks int, messages ...[]byte) {
 		txs = append(txs, payload.Transaction{Namespace: m.contract.Namespace, Data: data})
 	}
 	m.node.Do(func(c *apitest.Chain) {
-		c.Amend = func(b *types.Block) { b.Header.TimestampMs = 1000 * second }
+		amendBlocks(c, func(b *types.Block) { b.Header.TimestampMs = 1000 * second })
 		for c.Append(txs...); blocks > 1; blocks-- {
 			c.Append()
 		}
@@ -238,13 +233,7 @@ func (m *trader) publishRound(w *spendingWorld) {
 	m.publish(m.contract.Start(m.round-1), 1, a.Encode())
 	m.publish(m.contract.Start(m.round), 1, m.kept.Encode())
 	m.publish(m.contract.Start(m.round+2), market.Lag+3)
-	var proof *types.Checkpoint
-	m.node.Do(func(c *apitest.Chain) { proof, _ = c.Checkpoint(c.Tip()) })
-	call, err := contractcalls.Checkpoint(w.d.Domain(), m.table, proof)
-	w.check(err)
-	light, err := bindings.NewLightClient(w.d.LightClient, w.l1.Client())
-	w.check(err)
-	w.mined(light.Checkpoint(w.transactor(), call.Child, call.Parent, call.Certificate))
+	m.node.Do(func(c *apitest.Chain) { w.postCheckpoint(c, m.table, c.Tip()) })
 	m.skipTo(w, m.contract.Start(m.round+2))
 	w.mine(int(w.l1.Finality()))
 }

@@ -17,8 +17,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/contracts/bindings"
-	contractcalls "github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/market"
@@ -42,6 +40,7 @@ type soloNetwork struct {
 	account *ecdsa.PrivateKey
 	key     *bls.SecretKey
 	table   *committee.Committee
+	blocks  []*types.Block // from the genesis block
 }
 
 // networkSpending returns the commands that need a running sequencer, which it starts on the shared L1 chain. These
@@ -92,24 +91,20 @@ func (n *soloNetwork) finalizeBlockWithFee(w *spendingWorld) {
 	_, table, err := schema.ParseStakeTable([]byte(w.do("client table --rpc $RPC --deployment @deployment.json")))
 	w.check(err)
 	domain, account := w.d.Domain(), types.Address(w.address())
-	chain := apitest.Start(w.t, domain, table, []*bls.SecretKey{n.key})
-	chain.Amend = func(b *types.Block) {
+	chain := w.startSequencer(table, n.key)
+	amendBlocks(chain, func(b *types.Block) {
 		b.Header.FeeAccount, b.Header.FeeGwei = account, 1000
 		digest := market.OfferOf(&b.Words, account).Digest(domain)
 		signature, err := crypto.Sign(digest[:], w.key)
 		w.check(err)
 		signature[crypto.RecoveryIDOffset] += 27
 		b.Builder = (*types.AccountSignature)(signature)
-	}
+	})
 	for range 3 {
 		chain.Append()
 	}
-	proof, _ := chain.Checkpoint(1)
-	call, err := contractcalls.Checkpoint(domain, table, proof)
-	w.check(err)
-	light, err := bindings.NewLightClient(w.d.LightClient, w.l1.Client())
-	w.check(err)
-	w.mined(light.Checkpoint(w.transactor(), call.Child, call.Parent, call.Certificate))
+	w.postCheckpoint(chain, table, 1)
+	n.blocks = chain.Blocks
 	node, err := api.New(apitest.NewNode(chain, mempool.DefaultLimits()), prometheus.NewRegistry(), zerolog.Nop(),
 		time.Now, api.DefaultLimits())
 	w.check(err)
@@ -176,13 +171,36 @@ func (n *soloNetwork) endorseRecovery(w *spendingWorld) {
 	w.check(err)
 	anchor, err := registry.LatestAnchor(w.t.Context(), l1, w.d)
 	w.check(err)
-	s := types.Resume{Epoch: 2, Height: anchor.Params.First(2), Block: types.Hash{2},
+	node := http.NewServeMux()
+	resumed := n.serveLaterBlock(node, anchor.Params.First(2))
+	s := types.Resume{Epoch: 2, Height: resumed.Height, Block: resumed.Hash(),
 		Table: table.Commitment(), NextTable: table.Commitment(),
 		L1: types.L1Ref{Number: head.Number.Uint64(), Hash: types.Hash(head.Hash())}}
 	signed := schema.NewResumption(s,
 		map[types.Address]types.Signature{types.Address(w.address()): n.key.Sign(w.d.Domain().Digest(s))})
-	url := w.serve(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
-		json.NewEncoder(out).Encode(signed)
-	}))
+	node.Handle("/", jsonResponse(signed))
+	url := w.serve(node)
 	w.configure("aggregator", "operators: ["+url+"]\nevery: {blocks: 10, time: 1s}\n")
+}
+
+// serveLaterBlock returns a block that extends the light client's block 1, and serves the headers and the path that
+// prove this.
+func (n *soloNetwork) serveLaterBlock(node *http.ServeMux, height types.Height) *types.Words {
+	leaves, tree := make([]types.Hash, height), types.EmptyTree()
+	leaves[0], leaves[1] = n.blocks[0].Hash(), n.blocks[1].Hash()
+	for _, leaf := range leaves {
+		tree = tree.Append(leaf)
+	}
+	later := &types.Words{Height: height, Slot: types.Slot{Epoch: 2, View: 1}}
+	later.Header.TreeRoot = tree.Root()
+	for _, block := range []*types.Words{&n.blocks[1].Words, later} {
+		node.Handle(fmt.Sprint("/v0/availability/header/", uint64(block.Height)), jsonResponse(schema.NewHeader(block)))
+	}
+	node.Handle(fmt.Sprint("/v0/checkpoint/1/below/", uint64(height)),
+		jsonResponse(map[string]any{"path": types.TreeProof(leaves, 1)}))
+	return later
+}
+
+func jsonResponse(body any) http.HandlerFunc {
+	return func(out http.ResponseWriter, _ *http.Request) { json.NewEncoder(out).Encode(body) }
 }

@@ -2,10 +2,21 @@ package main
 
 import (
 	"fmt"
+	"math/big"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/bls"
 )
 
 // earlierRelease names the environment variable with the absolute path of an earlier release's binary. If it is set,
@@ -18,7 +29,7 @@ const earlierRelease = "SPENDING_RELEASE"
 // delete and record them again if those addresses change.
 func TestCommandsResumeReleasedJournals(t *testing.T) {
 	t.Parallel()
-	w := newSpendingWorld(t, &sharedChain{t: t}, spendingGroup{ownChain: startBridgeChain})
+	w := newSpendingWorld(t, &sharedChain{t: t}, spendingGroup{ownChain: startRecordedChain})
 	w.do("marketplace deploy --broadcast $ON")
 	for _, row := range []spendingRow{
 		{command: "vouchers deposit", args: "$ON --amount 3", after: showing("vouchers show $ON", "deposit of 3 ETH")},
@@ -41,6 +52,36 @@ func TestCommandsResumeReleasedJournals(t *testing.T) {
 			row.after(w)
 		}
 	}
+}
+
+// startRecordedChain repeats the transactions of the chain on which the journals were recorded, so that its addresses
+// and nonces are the same. That network has one token strategy, and a light client that version 0.3.0 can use.
+func startRecordedChain(w *spendingWorld) *devl1.L1 {
+	w.l1 = devl1test.Start(w.t, devl1.Config{BlockTime: -1, Fast: true, Seed: "TestCommandsResumeReleasedJournals"})
+	ctx, eth, owner := w.t.Context(), w.l1.Client(), signerOf(w.t, w.l1, 0)
+	core, err := deploy.CoreWith(ctx, eth, owner,
+		deploy.Delays{Deallocation: 20_000, Configuration: 1, Withdrawal: 20_000})
+	w.check(err)
+	address, tx, token, err := bindings.DeployDevToken(owner, eth, "Devnet Stake", "STAKE")
+	w.mined(tx, err)
+	strategy, err := deploy.Strategy(ctx, eth, owner, core.StrategyFactory, address)
+	w.check(err)
+	d, err := deploy.AVS(ctx, eth, owner, deploy.AVSConfig{Core: core, Strategies: []common.Address{strategy}})
+	w.check(err)
+	d.Token = address
+	for i := 1; i <= 5; i++ {
+		key, err := bls.NewSecretKey(rand.NewChaCha8([32]byte{byte(i)}))
+		w.check(err)
+		w.mined(token.Mint(signerOf(w.t, w.l1, i), w.l1.Account(i).Address, big.NewInt(1e18)))
+		o, err := enroll.New(eth, enroll.Config{Deployment: d, Wallet: enroll.FromKey(w.l1.Account(i).Key), BLS: key,
+			Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+i), Deposit: big.NewInt(1e18)})
+		w.check(err)
+		_, err = o.Run(ctx, true)
+		w.check(err)
+	}
+	w.check(deploy.Genesis(ctx, eth, owner, d, 0))
+	w.mine(int(w.l1.Finality()) + 1)
+	return deployBridge(w, w.l1, d)
 }
 
 // restoreJournal gives the account the journal in which the released binary left the command unfinished.

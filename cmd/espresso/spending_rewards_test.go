@@ -37,8 +37,7 @@ func rewardsSpending() spendingGroup {
 
 func startRewardsChain(w *spendingWorld) *devl1.L1 {
 	l1 := startSpendingChain(w.group)
-	d, err := deploy.Dev(w.t.Context(), l1.Client(), signerOf(w.group, l1, 0))
-	w.check(err)
+	d := deployDev(w.group, l1, deploy.DevConfig{})
 	w.check(d.Save(w.path("deployment.json")))
 	w.d, w.vars["TOKEN"] = d, d.Token.Hex()
 	return l1

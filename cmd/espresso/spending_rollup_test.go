@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"math/big"
 	"net/http"
 	"path/filepath"
@@ -107,26 +106,18 @@ func startAttester(w *spendingWorld) {
 
 // startRollupDevnet runs a devnet with two linked rollups, and waits until the devnet has finished its own demo.
 func startRollupDevnet(w *spendingWorld) *devl1.L1 {
-	ctx, stop := context.WithCancel(w.t.Context())
-	out, ended := &events{}, make(chan error, 1)
-	cfg := testDevnet(func(c *devnet.Config) {
-		c.Operators, c.Rollup, c.Partner, c.DataDir = 1, true, true, w.t.TempDir()
+	out := startDevnet(w.t, func(c *devnet.Config) {
+		c.Operators, c.Rollup, c.Partner = 1, true, true
 		c.BlockTime, c.Finality, c.Interval, c.DemoAttesters = time.Second, 1, 200*time.Millisecond, true
 	})
-	go func() { ended <- devnet.Run(ctx, cfg, thisProgram(out)) }()
-	w.t.Cleanup(func() { stop(); <-ended })
-	w.until("the devnet is ready", func() bool { return len(ended) > 0 || out.has("bridge") && out.has("moved") })
-	if len(ended) > 0 {
-		err := <-ended
-		ended <- err
-		w.t.Fatalf("the devnet ended: %v", err)
-	}
+	out.await("bridge")
+	out.await("moved")
 	w.l1Link = newFaultyLink(w.t, out.last(w.t, "l1")["http"].(string), nil)
 	w.rollupLink = newFaultyLink(w.t, out.last(w.t, "rollup")["rpc"].(string), nil)
 	w.rollupLink.ignoresTips = true
 	w.vars["RPC"], w.vars["ROLLUP"] = w.l1Link.url, w.rollupLink.url
 	w.vars["BROKEN"] = w.serve(http.NotFoundHandler()) // the commands must fail over to the next endpoint
-	w.vars["DEPLOYMENT"] = filepath.Join(cfg.DataDir, "deployment.json")
+	w.vars["DEPLOYMENT"] = filepath.Join(out.dir, "deployment.json")
 	w.vars["API"] = out.values("endpoint", "api")[0]
 	w.vars["OPERATOR"] = devl1.NewAccount("", devnetOperatorAccount).Address.Hex()
 	using(devnetSpareAccount)(w)

@@ -96,6 +96,7 @@ func TestSpendingTableHasEveryCommand(t *testing.T) {
 // From there on it is interrupted after each transaction that it sends and started again, until it succeeds. The
 // executed transactions must be the exported ones.
 func TestSpendingCommandsActExactlyOnce(t *testing.T) {
+	testsize.Slow(t)
 	t.Parallel()
 	shared := &sharedChain{t: t}
 	for _, group := range spendingTable {

@@ -1,5 +1,7 @@
 package main
 
+import "time"
+
 func init() { registerSpending(timelockSpending()) }
 
 func timelockSpending() spendingGroup {
@@ -9,7 +11,7 @@ func timelockSpending() spendingGroup {
 		{command: "timelock cancel", args: change},
 		{command: "timelock execute", args: change, before: func(w *spendingWorld) {
 			w.do("timelock propose --broadcast " + change)
-			w.mine(2 * spendingWindow)
+			w.check(w.l1.Skip(2 * spendingWindow * time.Second)) // The timelock counts seconds, and not blocks.
 		}},
 		{command: "timelock deploy-replacement", args: "$ON --contract light-client", transactions: 3},
 		{command: "timelock deploy-implementation", args: "$ON", before: func(w *spendingWorld) {

@@ -55,10 +55,10 @@ func (s *sharedChain) start(w *spendingWorld) {
 	w.l1 = s.l1
 	w.mine(spendingWindow + 1) // EigenLayer cannot slash on a chain that is shorter than this window
 	owner, eth := signerOf(s.t, s.l1, 0), s.l1.Client()
-	d, err := deploy.DevWith(w.t.Context(), eth, owner, deploy.DevConfig{Native: true,
+	d := deployDev(s.t, s.l1, deploy.DevConfig{Native: true,
 		Delays: deploy.Delays{Deallocation: spendingWindow, Configuration: 1, Withdrawal: spendingWindow}})
-	w.check(err)
 	var tx *types.Transaction
+	var err error
 	d.Escrow, tx, _, err = bindings.DeployBuilderEscrow(owner, eth, d.LightClient, d.EspressoAVS, spendingNotice)
 	w.mined(tx, err)
 	d.Market, tx, _, err = bindings.DeploySequencingMarket(owner, eth, spendingAuction)

@@ -4,10 +4,13 @@ import (
 	"testing"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
+// The network starts with the light client of earlier releases, because only then does --strict-checkpoints matter.
 func TestTimelockReplacesTheLightClientAtAnAnchor(t *testing.T) {
-	s, w, on := newTimelockShell(t)
+	s, w, on := newTimelockShellWith(t, avstest.Options{PlainCheckpoints: true})
 	by := on + " --ecdsa-password-file @password --ecdsa-keystore @proposer.json"
 	deploy, nonce := "timelock deploy-replacement --contract light-client"+by, w.Nonce(t, 0)
 	s.refused("timelock deploy-replacement --contract bridge"+by, "choose one of light-client, slasher")

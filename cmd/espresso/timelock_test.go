@@ -18,7 +18,13 @@ import (
 // newTimelockShell returns a shell with the keystores proposer.json and anyone.json, and the flags for its chain.
 func newTimelockShell(t *testing.T) (s *shell, w *avstest.Fixture, on string) {
 	t.Helper()
-	s, w = newShell(t), avstest.New(t, avstest.Options{Operators: 1, Window: 20})
+	return newTimelockShellWith(t, avstest.Options{})
+}
+
+func newTimelockShellWith(t *testing.T, o avstest.Options) (s *shell, w *avstest.Fixture, on string) {
+	t.Helper()
+	o.Operators, o.Window = 1, 20
+	s, w = newShell(t), avstest.New(t, o)
 	if err := errors.Join(w.L1.Fast(true), w.Deployment.Save(s.path("deployment.json"))); err != nil {
 		t.Fatal(err)
 	}
