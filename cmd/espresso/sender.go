@@ -71,8 +71,21 @@ func listenFlag() cli.Flag {
 		Usage: "Serve /healthz and /metrics, including the account's balance, on `HOST:PORT`"}
 }
 
+// definesFlag reports whether a command has a flag with this main name. It avoids Flag.Names, which runs a regular
+// expression, because every start of the binary calls it for all commands.
 func definesFlag(command *cli.Command, name string) bool {
-	return slices.ContainsFunc(command.Flags, func(f cli.Flag) bool { return f.Names()[0] == name })
+	return slices.ContainsFunc(command.Flags, func(f cli.Flag) bool {
+		switch f := f.(type) {
+		case *cli.StringFlag:
+			return f.Name == name
+		case *cli.PathFlag:
+			return f.Name == name
+		case *cli.BoolFlag:
+			return f.Name == name
+		default:
+			return f.Names()[0] == name
+		}
+	})
 }
 
 // newSender returns the transaction manager for the command's account on one chain. It returns nil in a dry run.
