@@ -1,5 +1,9 @@
 # Each target performs its own setup. Run `make help` to list the targets.
-TOOL := go tool -modfile=tools/go.mod
+
+# These settings are those of .ci/run and of the released binary, so each dependency is compiled only once.
+export CGO_ENABLED ?= 0
+export GOFLAGS += -trimpath -vet=off
+
 FUZZTIME ?= 10s
 BENCH ?= .
 ROUNDS ?= 3
@@ -23,17 +27,26 @@ release: ## build binaries, Debian packages, an SBOM and checksums in dist/ (PLA
 release-check: ## check that a release is reproducible, and that its package can be installed and removed
 	packaging/check.sh
 
-test: ## run all Go tests
-	go test -timeout 30m ./...
+test: ## run the first tier of the Go tests, which covers every package
+	go test ./...
+
+.PHONY: test-slow
+test-slow: ## run both tiers of the Go tests, including those that start whole networks
+	TEST_SIZE=slow go test -timeout 30m ./...
 
 # In Go 1.26, all timers of a testing/synctest test share one state in the race detector, which crashes when two threads
 # run expired timers at once. -cpu 1 prevents that, and the detector still finds missing synchronization. Code that
 # starts one goroutine per core then starts only one, so .ci/run also runs such code without -cpu 1.
 race: ## run all Go tests with the race detector (needs a C compiler)
-	go test -race -cpu 1 -timeout 40m ./...
+	CGO_ENABLED=1 TEST_SIZE=slow go test -race -cpu 1 -timeout 2h ./...
+
+# .ci/install-tools installs this version as a binary. Without that, the first run builds it from source.
+LINT_VERSION := 2.12.2
+LINT := $(or $(wildcard bin/tools/bin/golangci-lint), \
+  go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINT_VERSION))
 
 lint: ## check formatting, coding conventions and import rules
-	$(TOOL) golangci-lint run ./...
+	$(LINT) run ./...
 
 # The randomized tests that `make hunt` runs (docs/internals/verification.md). Each entry is PACKAGE:PATTERN, for `go test -run`.
 LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos \
@@ -51,6 +64,10 @@ hunt: ## run each randomized test for the duration FOR (default 30m); select tes
 node-sim: ## simulate whole nodes with new seeds for the duration FOR (default 30m)
 	HUNT_FOR=$(FOR) go test -v -count 1 -timeout 0 -run '^TestWholeNodeSimulation$$' ./operator
 
+.PHONY: durability-test
+durability-test: ## check that the simulation of whole nodes finds each removed sync before a signature
+	operator/sync-mutants.sh
+
 fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 	@set -e; for pkg in $$(go list ./...); do \
 	  for target in $$(go test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
@@ -60,13 +77,13 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 
 .PHONY: extended-test extended-list exhaustive-test vulncheck
 
-# The parts of extended-test. They include every target named *-test that .ci/run does not run in full.
+# The parts of extended-test. They include every target named *-test that `.ci/run --full` does not run.
 ALL_TESTS := $(shell sed -n 's/^\([a-z0-9-]*-test\):.*/\1/p' Makefile)
 EXTENDED ?= vulncheck $(filter-out extended-test launch-test rollup-test,$(ALL_TESTS)) \
   contract-mutants release-check race fuzz node-sim hunt
 
 extended-test: FOR = 10m
-extended-test: ## run all tests that .ci/run leaves out, which takes hours; select parts with EXTENDED='fuzz hunt'
+extended-test: ## run the tests that `.ci/run --full` leaves out, which takes hours; select parts with EXTENDED='fuzz hunt'
 	.ci/install-tools
 	go build -C internal/app/altda/testdata/opclient -o "$(CURDIR)/bin/opclient" .
 	REQUIRE_TOOLS=1 ESPRESSO_OP_CLIENT="$(CURDIR)/bin/opclient" PATH="$$PATH:$(CURDIR)/bin/tools/bin" \

@@ -2,9 +2,24 @@
 # build.sh            Compile the contracts, and write artifacts/ and bindings/.
 # build.sh DIR        Write them below DIR instead.
 # build.sh --check    Compile, and fail if the committed files differ. Then run the formatter, the linters, the SMT
-#                     checker, the storage layout check and the Foundry tests.
+#                     checker, the storage layout check and the Foundry tests. If all pass, write checked.txt.
+# build.sh --unchanged
+#                     Fail unless the sources and the generated files are those that last passed --check.
 set -eu
 cd "$(dirname "$0")"
+
+# fingerprint prints one hash of everything that --check compiles or compares.
+fingerprint() {
+  find src test artifacts bindings testdata/storage-layout.txt forge_test.go ./*.js build.sh foundry.toml .solhint.json \
+    package-lock.json ../tools/go.mod -type f | LC_ALL=C sort | while read -r file; do
+    echo "$file $(git hash-object "$file")"
+  done | git hash-object --stdin
+}
+if [ "${1:-}" = --unchanged ]; then
+  [ "$(fingerprint)" = "$(cat checked.txt)" ]
+  exit
+fi
+
 [ -d node_modules/solhint ] || npm ci --no-audit --no-fund
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -32,4 +47,5 @@ if [ "${1:-}" = --check ]; then
   (cd .. && CONTRACTS_VECTORS=${CONTRACTS_VECTORS:-10000} go test -count 1 -run '^TestGoAndSolidityAgree$' ./contracts)
   $forge test
   $forge lint --quiet --deny warnings # This runs last, because it leaves a build cache without the tests.
+  fingerprint >checked.txt
 fi

@@ -16,7 +16,7 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     # .ci/install-tools installs Debian packages as root, and some tests create network namespaces.
     container:
       image: buildpack-deps:trixie

@@ -1,4 +1,4 @@
-# Runs each part of `make extended-test` as a job of its own.
+# Runs `.ci/run --full`, and each part of `make extended-test` as a job of its own.
 name: Nightly
 
 on:
@@ -10,6 +10,20 @@ permissions:
   contents: read
 
 jobs:
+  full:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    container: # The same as in ci.yml.
+      image: buildpack-deps:trixie
+      options: --init --privileged --shm-size 2g
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/setup
+      - run: .ci/run --full
+
   list:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
