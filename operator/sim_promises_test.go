@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -51,8 +52,9 @@ func (s *sim) isRetained(h types.Height, l1Blocks uint64) bool {
 	return s.blocks[h].Header.L1.Number+l1Blocks > s.blocks[s.height()].Header.L1.Number+simL1Margin
 }
 
+// retention returns the operator's retention period in L1 blocks, as the manual defines it.
 func (o *simOperator) retention() uint64 {
-	return retention(o.cfg.Storage, o.s.scenario.window()).L1Blocks
+	return cmp.Or(o.cfg.Storage.Retention, o.s.scenario.window())
 }
 
 // lasts reports whether a promise still binds the operator.
