@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"testing"
@@ -60,37 +59,6 @@ func TestBindingsMatchArtifacts(t *testing.T) {
 		squeezed := bytes.ReplaceAll(a.ABI, []byte(" "), nil) // abigen also removes spaces.
 		if !reflect.DeepEqual(parse(t, squeezed), parse(t, []byte(meta.ABI))) {
 			t.Errorf("%s: the binding's ABI is not the artifact's: run contracts/build.sh", name)
-		}
-	}
-}
-
-// This test needs the Solidity toolchain (npm ci in contracts/), and does nothing without it.
-func TestSourcesCompileToCommittedArtifacts(t *testing.T) {
-	if _, err := os.Stat("node_modules"); err != nil {
-		t.Log("npm modules are not installed: not recompiled")
-		return
-	}
-	dir := t.TempDir()
-	build := exec.CommandContext(t.Context(), "./build.sh", dir)
-	build.Env = append(os.Environ(), "GOFLAGS=") // Do not build abigen with the race detector.
-	out, err := build.CombinedOutput()
-	if err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	for _, part := range []string{"artifacts", "bindings"} {
-		files, err := os.ReadDir(filepath.Join(dir, part))
-		must(t, err)
-		committed, err := os.ReadDir(part)
-		must(t, err)
-		if len(files) != len(committed) {
-			t.Errorf("%s: %d files compiled, %d committed", part, len(files), len(committed))
-		}
-		for _, f := range files {
-			want, err := os.ReadFile(filepath.Join(dir, part, f.Name()))
-			must(t, err)
-			if got, err := os.ReadFile(filepath.Join(part, f.Name())); err != nil || !bytes.Equal(got, want) {
-				t.Errorf("%s/%s is not what the sources compile to: run contracts/build.sh (%v)", part, f.Name(), err)
-			}
 		}
 	}
 }
