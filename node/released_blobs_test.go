@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
@@ -53,6 +54,7 @@ func TestArchiveOpensBlobsOfARelease(t *testing.T) {
 	}
 	t.Run("on disk", func(t *testing.T) { check(t, openReleasedDisk(t, filepath.Join(dir, "node-disk/chain"))) })
 	t.Run("in PostgreSQL", func(t *testing.T) {
+		testsize.Slow(t)
 		a, _ := openReleasedDump(t, pgtest.Start(t), dir)
 		check(t, a)
 	})

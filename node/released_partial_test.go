@@ -6,6 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 )
@@ -22,6 +23,7 @@ func TestArchiveOpensPartialDataOfARelease(t *testing.T) {
 		}
 	})
 	t.Run("in PostgreSQL", func(t *testing.T) {
+		testsize.Slow(t)
 		server := pgtest.Start(t)
 		for scenario, want := range recordings {
 			a, _ := openReleasedDump(t, server, scenario.Unpack(t, "."))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
@@ -31,6 +32,7 @@ func TestArchiveOpensDataOfEveryRelease(t *testing.T) {
 }
 
 func TestArchiveOpensDatabaseOfEveryRelease(t *testing.T) {
+	testsize.Slow(t)
 	server := pgtest.Start(t)
 	for _, r := range released.All {
 		if !r.FullNodes {

@@ -42,7 +42,8 @@ func startDroppingProxy(t *testing.T, url string, drop *atomic.Bool) string {
 	t.Cleanup(func() { listener.Close() })
 	go func() {
 		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
-			server, err := net.Dial(pgconn.NetworkAddress(cfg.Host, cfg.Port))
+			network, address := pgconn.NetworkAddress(cfg.Host, cfg.Port)
+			server, err := net.Dial(network, address)
 			if err != nil {
 				client.Close()
 				continue
