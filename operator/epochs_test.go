@@ -165,8 +165,27 @@ func TestNodesJoinAndLeaveAcrossEpochs(t *testing.T) {
 		if got := w.awaitTransaction(0, second); got != then {
 			t.Errorf("who left has the second transaction at height %d, it was decided at %d", got, then)
 		}
+		w.checkNoPause(1)
 		w.comesBackAfterEpochs(3, 3)
 	})
+}
+
+// checkNoPause fails if two consecutive blocks of node i are further apart than a view timeout. A change of the
+// committee must not pause the chain.
+func (cl *cluster) checkNoPause(i int) {
+	cl.t.Helper()
+	node, previous := cl.nodes[i], uint64(0)
+	for h := types.Height(1); h <= node.disk.Tip().Height; h++ {
+		b, err := node.disk.BlockAt(h)
+		if err != nil {
+			cl.t.Fatal(err)
+		}
+		pause := time.Duration(b.Header.TimestampMs-previous) * time.Millisecond
+		if h > 1 && pause > node.cfg.Consensus.ViewTimeout {
+			cl.t.Errorf("block %d came %v after its parent", h, pause)
+		}
+		previous = b.Header.TimestampMs
+	}
 }
 
 // comesBackAfterEpochs stops node i until node 1 has passed n epochs, and then restarts it.

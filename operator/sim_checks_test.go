@@ -50,7 +50,7 @@ func (s *sim) checkProgress() {
 	s.updateExcuses()
 	s.noteLoneEraTimeout()
 	for _, o := range s.operators {
-		if s.counts[simNodeSeconds]++; o.ordinary.isSettled() {
+		if s.counts[simNodeSeconds]++; o.protected.isSettled() {
 			s.counts[simCheckedSeconds]++
 		}
 		s.checkOperator(o)

@@ -45,7 +45,8 @@ func (o *simOperator) noteSignature(p *simProcess, statement types.Statement) {
 	situation := "" // Signatures in the same situation depend on the same syncs.
 	switch st := statement.(type) {
 	case blob.Receipt:
-		if !slices.ContainsFunc(sharePaths(st), func(path string) bool { return len(o.disk.Image(path)[path].Data) > 0 }) {
+		isDurable := func(path string) bool { return len(o.disk.Image(path)[path].Data) > 0 }
+		if !slices.ContainsFunc(sharePaths(st), isDurable) {
 			o.failUnsynced(&signed.simPromise)
 		}
 	case types.Availability:

@@ -83,8 +83,8 @@ func (o *simOperator) restart(e simEvent) {
 	o.switchOn()
 }
 
-// sendBadBatches lasts until the node has sent a batch wrongly. It excuses no node, because the other operators must not
-// suffer from it.
+// sendBadBatches lasts until the node has sent a batch wrongly. It excuses no node, because the other operators must
+// not suffer from it.
 func (o *simOperator) sendBadBatches(e simEvent) {
 	s := o.s
 	o.faultyUntil = time.Now().Add(simRunLimit)

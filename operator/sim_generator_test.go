@@ -150,7 +150,8 @@ func (g *simGenerator) addMembershipChanges() {
 			g.addLeave(n-1, g.IntN(g.faultsAt), g.chance(60))
 		}
 		if g.chance(25) {
-			g.add(simEvent{At: g.IntN(g.faultsAt), Do: "rotate-key", Nodes: []int{n - 2}, For: pickOne(g.Rand, 0, 5, 60)})
+			g.add(simEvent{At: g.IntN(g.faultsAt), Do: "rotate-key", Nodes: []int{n - 2},
+				For: pickOne(g.Rand, 0, 5, 60)})
 			g.exclude(n - 2)
 		}
 	}

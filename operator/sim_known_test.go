@@ -27,20 +27,26 @@ var simKnownSeeds = []struct {
 }{
 	{simRetentionDeletesShares, "lacks its share of the blob", []uint64{5743}},
 	{simMoveLosesShares, "lacks its share of the blob", []uint64{4049}},
-	{simLoneEraTimeout, "does not vote", []uint64{4308, 442, 204, 3837}},
+	{simLoneEraTimeout, "does not vote", []uint64{4308, 204, 3837, 442, 680}},
 	{simFormerOperatorExits, "not registered with the AVS", []uint64{25}},
-	{simOverloadStarves, "was not delivered", []uint64{22, 8}},
+	{simOverloadStarves, "was not delivered", []uint64{22, 8, 6, 9}},
 }
 
-// noteLoneEraTimeout runs every second. It records the time if an operator has waited for a while after its era
-// timeout, and too little stake has joined it to end the era.
+type simEraTimeout struct {
+	types.Timeout
+	signed time.Time
+}
+
+// noteLoneEraTimeout runs every second. It records the time if an operator has waited for a while after its timeout of
+// the chain's current era, and too little stake has joined it to end that era.
 func (s *sim) noteLoneEraTimeout() {
-	table, weight, waiting := s.currentTable(), types.Weight(0), false
+	table, tip, weight, waiting := s.currentTable(), s.blocks[s.height()].Slot, types.Weight(0), false
 	for _, o := range s.operators {
-		at := o.eraTimedOut.Load()
-		if i, in := table.Index(o.member.Operator); in && at != 0 && o.serving() != nil {
+		t := o.eraTimeout.Load()
+		i, in := table.Index(o.member.Operator)
+		if in && t != nil && t.Epoch == tip.Epoch && t.Era >= tip.Era && o.serving() != nil {
 			weight += table.Member(i).Weight
-			waiting = waiting || time.Since(time.Unix(at, 0)) > 10*time.Second
+			waiting = waiting || time.Since(t.signed) > 10*time.Second
 		}
 	}
 	if waiting && weight < table.Blocking() {

@@ -46,9 +46,9 @@ type simOperator struct {
 	promises []*simPromise
 
 	simExcuses
-	outside     time.Time    // When it was last running outside the committee.
-	faultyUntil time.Time    // The end of its last bad-batches event.
-	eraTimedOut atomic.Int64 // When it signed an era timeout, in Unix seconds. It is 0 once it has voted again.
+	outside     time.Time                     // When it was last running outside the committee.
+	faultyUntil time.Time                     // The end of its last bad-batches event.
+	eraTimeout  atomic.Pointer[simEraTimeout] // Its first era timeout since its last vote, or nil.
 }
 
 // simProcess is one run of a node.

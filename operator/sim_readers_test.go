@@ -101,7 +101,9 @@ func (s *sim) startClient(simEvent) {
 // latestCheckpoint reads the light client as a new client does. It waits while Ethereum is unreachable.
 func (s *sim) latestCheckpoint() (checkpoint *l1.Checkpoint) {
 	for ; checkpoint == nil; s.sleep(time.Second) {
-		s.withoutTurn(func() { checkpoint, _ = l1.Dial(s.t.Context(), s.path("deployment.json"), "http://"+simL1Address) })
+		s.withoutTurn(func() {
+			checkpoint, _ = l1.Dial(s.t.Context(), s.path("deployment.json"), "http://"+simL1Address)
+		})
 	}
 	return checkpoint
 }

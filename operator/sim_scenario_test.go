@@ -13,7 +13,7 @@ type simScenario struct {
 	Joiners     int      // The first operators, which are not in the genesis table.
 	PrunedL1    bool     `yaml:"pruned_l1"`          // If set, Ethereum only serves recent state.
 	SlowHistory bool     `yaml:"slow_history"`       // If set, old blocks take very long to index.
-	Window      uint64   `yaml:",omitempty"`         // The slashable window in L1 blocks. The default is that of mainnet.
+	Window      uint64   `yaml:",omitempty"`         // The slashable window in L1 blocks, or 0 for mainnet's.
 	DADraws     uint32   `yaml:"da_draws,omitempty"` // The size of the DA committee, if it is not the default.
 	Checkpoint  int      // The time between two checkpoints.
 	Traffic     []string `yaml:",flow"`

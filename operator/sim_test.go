@@ -61,10 +61,10 @@ func TestWholeNodeSimulation(t *testing.T) {
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			// The fixed seeds avoid the known failures, but any outage can cause a lone era timeout by chance.
+			// The fixed seeds avoid the known failures, but an outage can cause a lone era timeout in one of them.
 			switch f := r.Failure; {
 			case f == nil:
-			case f.Known == "" || fixed && f.Known != simLoneEraTimeout:
+			case f.Known == "" || fixed && (f.Known != simLoneEraTimeout || totals["known failure "+f.Known] > 0):
 				t.Errorf("FAULT %s", f.Text)
 			default:
 				totals["known failure "+f.Known]++
@@ -77,7 +77,8 @@ func TestWholeNodeSimulation(t *testing.T) {
 		t.Fatal("no seed ran")
 	}
 	checked := percentChecked(totals)
-	if t.Logf("the progress checks were active for %d%% of all node-seconds", checked); fixed && checked < simMinChecked {
+	t.Logf("the progress checks were active for %d%% of all node-seconds", checked)
+	if fixed && checked < simMinChecked {
 		t.Errorf("want at least %d%%", simMinChecked)
 	}
 }
