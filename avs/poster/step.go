@@ -12,6 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
@@ -262,9 +263,12 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 			continue
 		}
 		if refusal != nil {
+			level := zerolog.InfoLevel // One refusal is normal if another sender was faster.
+			if slices.ContainsFunc(p.j.Outcomes, func(o Outcome) bool { return o.ID == job.ID && o.State == Refused }) {
+				level = zerolog.WarnLevel
+			}
 			p.j.addOutcome(*refusal)
-			// This is normal if another sender was faster. The caller receives the outcome, and warns if necessary.
-			p.log.Info().Stringer("job", job.ID).Str("reason", refusal.Reason).Msg(
+			p.log.WithLevel(level).Stringer("job", job.ID).Str("reason", refusal.Reason).Msg(
 				"transaction not sent because it would revert")
 			continue
 		}

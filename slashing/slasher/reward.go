@@ -61,8 +61,12 @@ func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signa
 		return false, s.postCall(ctx, job, s.d.Contracts.Slasher, "commit", commitment)
 	}
 	switch {
+	case o.State == poster.Refused, o.State == poster.Reverted:
+		s.d.Log.Warn().Stringer("case", c.ID).Str("reason", o.Reason).
+			Msg("failed to reserve the reward; slashing anyway")
+		return true, nil
 	case o.State == poster.Mined, o.State.Final():
-		return true, nil // The slash proceeds even if the transaction that reserves the reward failed.
+		return true, nil
 	case o.State == poster.Sent:
 		if err := s.mark(c.ID, cases.Mark{State: cases.Committed, Tx: types.Hash(o.Tx)}, nil); err != nil {
 			return false, err
