@@ -53,7 +53,7 @@ func Begin(ctx context.Context, backend Backend, file string, chainID uint64, fr
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+	if err := atomicfile.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return nil, fmt.Errorf("create the directory of the deployment file: %w", err)
 	}
 	if err := atomicfile.Write(UnfinishedFile(file), append(raw, '\n'), 0o644); err != nil {

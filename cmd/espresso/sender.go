@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 // transportFlags change how a command reaches the chain, signs or prints, but not what it does. They are ignored when a
@@ -164,12 +165,12 @@ func journalDir(c *cli.Context) (string, error) {
 		candidates = append(candidates, filepath.Join(home, ".local", "state", "espresso", "journal"))
 	}
 	for _, dir := range candidates {
-		if os.MkdirAll(dir, 0o700) == nil {
+		if atomicfile.MkdirAll(dir, 0o700) == nil {
 			return dir, nil
 		}
 	}
 	// In the Docker image, the working directory is a volume and the home directory is not writable.
-	if err := os.MkdirAll(name, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(name, 0o700); err != nil {
 		return "", fmt.Errorf("no writable directory for the transaction journal; set --journal-dir: %w", err)
 	}
 	note(c, "The transaction journal is in ./%s. If this command is interrupted, run it again from the same "+
