@@ -10,13 +10,16 @@ cd "$(dirname "$0")"
 
 # fingerprint prints one hash of everything that --check compiles or compares.
 fingerprint() {
-  find src test artifacts bindings testdata/storage-layout.txt forge_test.go ./*.js build.sh foundry.toml .solhint.json \
-    package-lock.json ../tools/go.mod -type f | LC_ALL=C sort | while read -r file; do
-    echo "$file $(git hash-object "$file")"
-  done | git hash-object --stdin
+  {
+    find src test artifacts bindings testdata/storage-layout.txt testdata/vectors.json forge_test.go fixture_test.go \
+      ./*.js build.sh foundry.toml .solhint.json package-lock.json ../tools/go.mod -type f | LC_ALL=C sort |
+      while read -r file; do echo "$file $(git hash-object "$file")"; done
+    grep eigenlayer-contracts ../go.mod
+  } | git hash-object --stdin
 }
+checked=$(fingerprint)
 if [ "${1:-}" = --unchanged ]; then
-  [ "$(fingerprint)" = "$(cat checked.txt)" ]
+  [ "$checked" = "$(cat checked.txt)" ]
   exit
 fi
 
@@ -47,5 +50,5 @@ if [ "${1:-}" = --check ]; then
   (cd .. && CONTRACTS_VECTORS=${CONTRACTS_VECTORS:-10000} go test -count 1 -run '^TestGoAndSolidityAgree$' ./contracts)
   $forge test
   $forge lint --quiet --deny warnings # This runs last, because it leaves a build cache without the tests.
-  fingerprint >checked.txt
+  echo "$checked" >checked.txt
 fi
