@@ -125,7 +125,7 @@ func checkReleasedSale(t *testing.T, scenario released.Scenario, version uint64,
 	record, err := openPreconferRecord(filepath.Join(dir, "buyer/data/record"))
 	ok(t, err)
 	defer record.close()
-	if uint64(record.nextRound) != nextRound || record.coverGwei != 0 {
+	if record.nextRound != nextRound || record.coverGwei != 0 {
 		t.Errorf("the preconfer continues in round %d with covers of %d gwei", record.nextRound, record.coverGwei)
 	}
 }

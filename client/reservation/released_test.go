@@ -32,7 +32,9 @@ func TestOpenFindsThePaymentsOfARelease(t *testing.T) {
 	const url = "http://127.0.0.1:8770" // Open makes no request.
 	b, err := Open(Config{
 		Settings: Settings{Operators: []string{url}, KBPerSecond: 20, MaxPricePerMBGwei: 1000, LimitGwei: 1e8},
-		Account:  addressOnly{address: types.Address(common.HexToAddress("0xc3ab08b931bdb48afef4f561649706a8b2e4c189"))},
+		Account: addressOnly{
+			address: types.Address(common.HexToAddress("0xc3ab08b931bdb48afef4f561649706a8b2e4c189")),
+		},
 		Domain:   d.Domain(),
 		Vouchers: types.Address(d.Vouchers),
 		Dir:      filepath.Join(dir, "buyer/reservation"),

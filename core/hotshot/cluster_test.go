@@ -474,6 +474,7 @@ func (cl *cluster) answerBuild(i types.OperatorIndex, size uint64) {
 	b := cl.nodes[i].build
 	if b == nil {
 		cl.t.Fatalf("node %d builds nothing", i)
+		return
 	}
 	p := hotshot.Payload{Slot: b.Slot, Parent: b.Parent, Commitment: cl.genesis.Header.Payload}
 	if size > 0 {

@@ -131,7 +131,7 @@ func (d *decidedBlocks) stream(ctx context.Context, node *builderSource) error {
 		d.nextHeader, d.nextPayload = tip, max(1, tip-min(tip, lookBack))
 	}
 	if len(node.broken) > 0 {
-		<-node.broken //nolint:errcheck // The error is from an earlier stream.
+		<-node.broken // The error is from an earlier stream.
 	}
 	stalled := time.NewTimer(headerTimeout)
 	defer stalled.Stop()

@@ -70,7 +70,8 @@ func (d *Network) firstCheckpoint(ctx context.Context, from chainStart) error {
 }
 
 // waitOnChain polls holds like waitUntil, for an event that needs the chain's progress. On a machine that is too slow
-// for the usual block rate, the timeout restarts whenever the chain has advanced.
+// for the usual block rate, the timeout restarts whenever the chain has advanced. The wait also ends once the chain has
+// advanced by as many blocks as the timeout has views.
 func (d *Network) waitOnChain(ctx context.Context, holds func() (bool, error)) error {
 	limit := d.waitTimeout()
 	return waitForBlocks(ctx, limit, types.Height(limit/d.cfg.Timeout), d.chainHeight, holds)

@@ -131,7 +131,7 @@ func (f *limitedFilters) subscribe(ctx context.Context,
 		return nil, err
 	}
 	go func() {
-		<-subscription.Err() //nolint:errcheck // The channel closes when the client unsubscribes or disconnects.
+		<-subscription.Err() // The channel closes when the client unsubscribes or disconnects.
 		f.release(client)
 	}()
 	return subscription, nil

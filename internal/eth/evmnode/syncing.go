@@ -45,7 +45,7 @@ func (s syncingSubscription) report(ctx context.Context, notifier *rpc.Notifier,
 			_ = notifier.Notify(subscription.ID, message) // a failure closes the connection and the subscription
 		}
 		select {
-		case <-subscription.Err(): //nolint:errcheck // The channel only signals that the subscription has ended.
+		case <-subscription.Err(): // The channel only signals that the subscription has ended.
 			return
 		case <-ticker.C:
 		}
