@@ -27,8 +27,12 @@ func TestLaunchGuide(t *testing.T) {
 		t.Skip("takes several minutes: run `make launch-test`")
 	}
 	bin := buildBinary(t)
-	t.Run("anvil", func(t *testing.T) { followGuide(t, bin, startAnvil(t)) })
-	t.Run("amsterdam", func(t *testing.T) { followGuide(t, bin, startAmsterdam(t)) })
+	for name, start := range map[string]func(*testing.T) *ethereum{"anvil": startAnvil, "amsterdam": startAmsterdam} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel() // The guide mostly waits for blocks.
+			followGuide(t, bin, start(t))
+		})
+	}
 }
 
 // buildBinary builds espresso, and returns the directory that contains it.
