@@ -11,6 +11,7 @@ const (
 	simRecoveryLimit = 90 * time.Second // From the beginning or the end of any fault to normal service.
 	simHealthLimit   = 2*time.Minute + 5*time.Second
 	simStartLimit    = time.Minute
+	simFailoverLimit = 20 * time.Second // The longest wait of a client for a node that sends no blocks.
 	simRunLimit      = 30 * time.Minute
 	simRepeatBlocks  = 64 // An operator may repeat a fair list for this many blocks after its delivery.
 )
@@ -76,6 +77,7 @@ func (s *sim) checkOperator(o *simOperator) {
 		}
 		return
 	}
+	o.answered = time.Now()
 	if tip := p.view.Tip(); tip != p.tip {
 		p.tip, p.advanced = tip, time.Now()
 	}
@@ -112,10 +114,25 @@ func (s *sim) checkUnhealthy(o *simOperator, why string) {
 	}
 }
 
+// failoverTime returns the additional time for a transaction that a reader delivers. The reader uses all operators, so
+// their faults affect it too, and it waits for each stalled one before it tries the next.
+func (s *sim) failoverTime(tx *simTx) (total time.Duration) {
+	if tx.kind != simFair && tx.kind != simEncrypted && tx.kind != simBlobs {
+		return 0
+	}
+	for _, o := range s.operators {
+		if o.indexing.unsettled.After(tx.accepted) && o.answered.After(tx.accepted) {
+			total += simFailoverLimit
+		}
+	}
+	return total
+}
+
 func (s *sim) checkPending(tx *simTx) {
-	waited := time.Since(tx.accepted)
+	waited, failover := time.Since(tx.accepted), s.failoverTime(tx)
 	// A seller that withholds its own batches breaks its promise, so the limit only starts when it has stopped.
-	if tx.reserved && min(waited, time.Since(tx.entry.faultyUntil)) > s.reservedLimit() && tx.entry.isUndisturbed() {
+	if tx.reserved && min(waited, time.Since(tx.entry.faultyUntil)) > s.reservedLimit()+failover &&
+		tx.entry.isUndisturbed() {
 		s.failStalled(fmt.Sprintf("%v is late, although it has a reservation", tx))
 	}
 	for _, o := range s.operators {
@@ -123,7 +140,7 @@ func (s *sim) checkPending(tx *simTx) {
 		if tx.kind == simFair || tx.kind == simEncrypted || tx.kind == simPaid || tx.kind == simBlobs {
 			excuse = o.protected
 		}
-		if (tx.entry == nil || tx.entry == o) && excuse.isOverdue(tx.accepted, simDeliveryLimit) {
+		if (tx.entry == nil || tx.entry == o) && excuse.isOverdue(tx.accepted, simDeliveryLimit+failover) {
 			s.failUndelivered(tx)
 		}
 	}

@@ -306,7 +306,7 @@ func (g *simGenerator) chooseSettings() {
 	prunes := lowRetention || g.Window > 0
 	sharesOnly, relay := g.chance(60) && g.hasEpochs(), g.chance(40) && g.hasBlobs()
 	if sharesOnly {
-		g.DADraws = 3 // Members of the DA committee keep whole payloads, and by default all these operators are members.
+		g.DADraws = 3 // By default, all these operators are on the DA committee, and so keep whole payloads.
 	}
 	for i := range g.operators {
 		var storage []string

@@ -46,6 +46,7 @@ type simOperator struct {
 	promises []*simPromise
 
 	simExcuses
+	answered    time.Time                     // When its API last responded.
 	outside     time.Time                     // When it was last running outside the committee.
 	faultyUntil time.Time                     // The end of its last bad-batches event.
 	eraTimeout  atomic.Pointer[simEraTimeout] // Its first era timeout since its last vote, or nil.

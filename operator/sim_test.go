@@ -112,7 +112,8 @@ func runSimSeed(t *testing.T, seed uint64) (r simReport) {
 		}
 	})
 	file := filepath.Join(t.TempDir(), "report")
-	runInNewProcess(t, fmt.Sprint(simSeedsVariable, "=", seed), simReportVariable+"="+file, "GOMAXPROCS=1", "NO_PROXY=*")
+	runInNewProcess(t, fmt.Sprint(simSeedsVariable, "=", seed), simReportVariable+"="+file, "GOMAXPROCS=1",
+		"NO_PROXY=*")
 	raw, err := os.ReadFile(file)
 	if err = errors.Join(err, json.Unmarshal(raw, &r)); err != nil {
 		t.Fatal(err)

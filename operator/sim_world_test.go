@@ -166,7 +166,8 @@ type simFailure struct {
 func (s *sim) failf(format string, args ...any) { s.failKnown("", fmt.Sprintf(format, args...)) }
 
 func (s *sim) failKnown(name, text string) {
-	s.failure.CompareAndSwap(nil, &simFailure{name, fmt.Sprintf("after %.1f s: %s", time.Since(s.began).Seconds(), text)})
+	text = fmt.Sprintf("after %.1f s: %s", time.Since(s.began).Seconds(), text)
+	s.failure.CompareAndSwap(nil, &simFailure{name, text})
 }
 
 // runScenario plays the timeline, and applies the checks every second until the run ends or one fails.
@@ -205,6 +206,9 @@ func (s *sim) runScenario() {
 	if s.failure.Load() != nil {
 		for _, o := range s.operators {
 			s.t.Log(o)
+		}
+		for _, r := range s.readers {
+			s.t.Logf("%s: at height %d", r.name, r.height)
 		}
 		if slices.ContainsFunc(s.operators, (*simOperator).isStopping) {
 			s.must(pprof.Lookup("goroutine").WriteTo(s.t.Output(), 1))
