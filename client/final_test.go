@@ -12,7 +12,6 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
@@ -79,7 +78,7 @@ func testPendingAndForged(t *testing.T, c *apitest.Chain) {
 		t.Fatal(err)
 	}
 	listener := pipetest.New()
-	go httpx.Serve(t.Context(), listener, routes.Handler(), httpx.ServerOptions{})
+	serveUntilEnd(t, listener, routes.Handler())
 	d, err := client.New([]string{"http://node"}, client.WithHTTP(listener.Client()),
 		client.WithPause(40*time.Millisecond))
 	if err != nil {

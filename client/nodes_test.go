@@ -70,7 +70,7 @@ func serveByHost(w http.ResponseWriter, r *http.Request) {
 func TestStreamLeavesStaleAndHungNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		listener := pipetest.New()
-		go httpx.Serve(t.Context(), listener, http.HandlerFunc(serveByHost), httpx.ServerOptions{})
+		serveUntilEnd(t, listener, http.HandlerFunc(serveByHost))
 		c, err := client.New([]string{"http://stale", "http://hung", "http://good"}, client.WithHTTP(listener.Client()))
 		if err != nil {
 			t.Fatal(err)
@@ -127,7 +127,7 @@ func TestClientLeavesAServerThatRejectsEveryRequest(t *testing.T) {
 func TestClientSharesItsDeadlineAmongNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		listener := pipetest.New()
-		go httpx.Serve(t.Context(), listener, http.HandlerFunc(serveByHost), httpx.ServerOptions{})
+		serveUntilEnd(t, listener, http.HandlerFunc(serveByHost))
 		c, err := client.New([]string{"http://hung", "http://good"}, client.WithHTTP(listener.Client()))
 		if err != nil {
 			t.Fatal(err)
@@ -163,7 +163,7 @@ func TestSubmitOnlyUsesAStaleNodeIfNoOtherResponds(t *testing.T) {
 func TestSubmitReachesAStaleNodeIfTheOtherOneHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		listener, posted := pipetest.New(), make(chan struct{}, 1)
-		go httpx.Serve(t.Context(), listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		serveUntilEnd(t, listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			switch {
 			case r.Host == "hung":
 				<-r.Context().Done()
@@ -174,7 +174,7 @@ func TestSubmitReachesAStaleNodeIfTheOtherOneHangs(t *testing.T) {
 			default:
 				fmt.Fprint(w, `{"version": {"Version": {"major": 1}}, "fields": {"height": 1}}`)
 			}
-		}), httpx.ServerOptions{})
+		}))
 		c, err := client.New([]string{"http://stale", "http://hung"}, client.WithHTTP(listener.Client()))
 		if err != nil {
 			t.Fatal(err)
