@@ -2,6 +2,7 @@ package pod
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/big"
 	"slices"
@@ -26,6 +27,26 @@ func (p *Pod) RequestExit(ctx context.Context, node *beaconchain.Node, keys []be
 		return Result{Steps: steps}, err
 	}
 	return p.request(ctx, node, exitRequest{p, gwei}, keys, nil, send)
+}
+
+// RequestExitAll is like RequestExit for all validators that the pod has restaked, and can be repeated. It downloads a
+// whole beacon state to find them. Result.Validators also lists the pod's other validators, which it leaves alone.
+func (p *Pod) RequestExitAll(ctx context.Context, node *beaconchain.Node, send bool) (result Result, err error) {
+	if node == nil {
+		return result, refused("--beacon is missing: a beacon node is needed to find the pod's validators")
+	}
+	if err := errors.Join(p.needPod(), p.checkSameChain(ctx, node)); err != nil {
+		return result, err
+	}
+	keys, others, err := p.findRestaked(ctx, node)
+	if err != nil {
+		return result, err
+	}
+	if len(keys) > 0 {
+		result, err = p.request(ctx, node, exitRequest{p, 0}, keys, nil, send)
+	}
+	result.Validators = append(result.Validators, others...)
+	return result, err
 }
 
 // Exit sends the same requests as RequestExit, but does not use a beacon node.

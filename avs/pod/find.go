@@ -8,6 +8,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/avs/revert"
 )
 
 // found contains a pod's validators as of one beacon block.
@@ -82,6 +83,45 @@ func (p *Pod) sort(ctx context.Context, all []beaconchain.Indexed) (ready []beac
 		others = append(others, Standing{Index: &v.Index, Pubkey: v.Pubkey[:], Gwei: v.Balance, Text: text})
 	}
 	return ready, others, nil
+}
+
+// findRestaked returns the keys of the validators that the pod has ever restaked, and describes its other validators.
+// It returns an error if the beacon state lacks a validator that the pod counts.
+func (p *Pod) findRestaked(ctx context.Context, node *beaconchain.Node) (keys []beaconchain.Pubkey, others []Standing,
+	err error) {
+	head, _, err := syncedHead(ctx, p.chain, node)
+	if err != nil {
+		return nil, nil, err
+	}
+	all, err := p.find(ctx, Source{Node: node}, beaconchain.Root(*head.ParentBeaconRoot))
+	if err != nil {
+		return nil, nil, err
+	}
+	var counted uint64
+	for _, v := range all.validators {
+		known, err := p.info(ctx, beaconchain.PubkeyHash(v.Pubkey))
+		switch {
+		case err != nil:
+			return nil, nil, err
+		case known.Status == active:
+			counted++
+			keys = append(keys, v.Pubkey)
+		case known.Status == withdrawn && v.Exiting():
+			keys = append(keys, v.Pubkey) // An interrupted run may still have to confirm this exit.
+		case !v.Exiting():
+			others = append(others, Standing{Index: &v.Index, Pubkey: v.Pubkey[:], Gwei: v.Balance,
+				Text: "skipped: not restaked, so it keeps running. Exit it with its own key"})
+		}
+	}
+	want, err := p.pod.ActiveValidatorCount(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the number of restaked validators: %w", revert.Explain(err))
+	}
+	if counted != want.Uint64() {
+		return nil, nil, fmt.Errorf("the beacon state has %d of the pod's %d restaked validators: run the command "+
+			"again", counted, want)
+	}
+	return keys, append(others, all.others...), nil
 }
 
 // awaitedFromLogs returns the indices of the validators whose balance proofs an open EigenPod checkpoint still needs.

@@ -55,6 +55,32 @@ func TestRequestExitAppliesTheBeaconChainRules(t *testing.T) {
 	}
 }
 
+func TestRequestExitAllExitsEachRestakedValidatorOnce(t *testing.T) {
+	t.Parallel()
+	w, ctx := newWorld(t), t.Context()
+	p := w.open()
+	keys := w.restake(p, 1, 32e9, 1, 2, 3)
+	w.rejects("--beacon is missing")(p.RequestExitAll(ctx, nil, true))
+	w.rejects("active for fewer than 2 epochs")(p.RequestExitAll(ctx, w.node, true))
+	unverified := w.agedValidator(p, 4)
+	w.confirms("it exits in epoch")(p.RequestExit(ctx, w.node, keys[:1], 0, true))
+
+	result, err := p.RequestExitAll(ctx, w.node, true)
+	w.confirms("not restaked, so it keeps running")(result, err)
+	if text := result.Steps[0].Text; text != "request the exit of 2 validators" {
+		t.Errorf("the step is %q", text)
+	}
+	w.skips("already has an exit epoch")(p.RequestExitAll(ctx, w.node, true))
+	w.mineEpochs(2)
+	for _, key := range keys {
+		w.wantBalance(key, 0)
+	}
+	w.wantBalance(unverified, 32e9)
+	_, err = p.Checkpoint(ctx, pod.Source{Node: w.node}, true)
+	must(t, err)
+	w.skips("already has an exit epoch")(p.RequestExitAll(ctx, w.node, true))
+}
+
 func TestRequestExitLimitsTheFee(t *testing.T) {
 	t.Parallel()
 	w, ctx := newWorld(t), t.Context()

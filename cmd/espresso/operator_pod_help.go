@@ -56,6 +56,9 @@ transaction. Any account can then send the proofs.`
 const podExitHelp = `Requests the exit of validators on behalf of the pod (EIP-7002). Their keys are not needed. With
 --amount, it withdraws part of the balance of compounding (0x02) validators instead.
 
+--all selects every restaked validator that is not exiting yet, so the command is safe to repeat. It
+downloads a whole beacon state to find them, and sends nothing if one of them cannot exit yet.
+
 The beacon chain silently ignores invalid requests. With --beacon, the command rejects those, and
 checks the result after sending. Without --beacon, it can only send a full exit, and cannot tell
 whether that had any effect.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"math/big"
 
@@ -15,7 +16,11 @@ func podExitCommand() *cli.Command {
 		Name:        "exit",
 		Usage:       "Exit validators, or withdraw part of their balance to the pod",
 		Description: podExitHelp,
-		Flags: requestFlags(validatorsFlag("validator", "a validator"), allowLockedFlag(),
+		Flags: requestFlags(
+			&cli.StringSliceFlag{Name: "validator",
+				Usage: "Public `KEY` of a validator; can be repeated (required without --all)"},
+			&cli.BoolFlag{Name: "all", Usage: "Exit all restaked validators that are not exiting yet; needs --beacon"},
+			allowLockedFlag(),
 			&cli.StringFlag{Name: "amount", Usage: "`ETH` to withdraw from each validator instead of exiting"}),
 		Action: withJSONError(podExit),
 	}
@@ -85,6 +90,14 @@ func requestFeeLimit(c *cli.Context) (*big.Int, error) {
 }
 
 func podExit(c *cli.Context) error {
+	switch all := c.Bool("all"); {
+	case all && (c.IsSet("validator") || c.IsSet("amount")):
+		return errors.New("--all cannot be combined with --validator or --amount")
+	case all:
+		return podExitAll(c)
+	case !c.IsSet("validator"):
+		return errors.New("--validator is missing: name a validator's public key, or use --all")
+	}
 	keys, err := validatorKeys(c, "validator")
 	if err != nil {
 		return err
@@ -112,6 +125,19 @@ func podExit(c *cli.Context) error {
 			"validators running until the same command with --beacon prints their exit epoch.\n")
 	}
 	return s.reportResult(c, result, "nothing to send")
+}
+
+func podExitAll(c *cli.Context) error {
+	s, err := openPod(c)
+	if err != nil {
+		return err
+	}
+	defer s.client.Close()
+	result, err := s.pod.RequestExitAll(c.Context, s.node, broadcast(c))
+	if err != nil {
+		return err
+	}
+	return s.reportResult(c, result, "nothing to send: no restaked validator is left to exit")
 }
 
 func podCompound(c *cli.Context) error {

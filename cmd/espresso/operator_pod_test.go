@@ -84,6 +84,8 @@ func TestPodCommandsFollowTheManual(t *testing.T) {
 	s.must("operator pod verify --proofs @verify.json" + send)
 	s.refused("operator pod exit --amount 0.5 --broadcast --validator "+validator+s.on, "--beacon is missing")
 	s.refused("operator pod exit --amount= --validator "+validator+send, "leave the flag out")
+	s.refused("operator pod exit"+send, "or use --all")
+	s.refused("operator pod exit --all --amount 1"+send, "cannot be combined")
 	s.refused("operator pod exit --max-request-fee 0 --validator "+validator+send, "--max-request-fee")
 
 	expand := strings.NewReplacer("espresso ", "", ` "${on[@]}"`, s.on, " --beacon $beacon", s.beacon,

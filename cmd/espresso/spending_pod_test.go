@@ -45,7 +45,7 @@ func podSpending() spendingGroup {
 			after: showing(podStatuses, "in the pod   1 ETH")},
 		{command: "operator pod watch", args: podArgs + " --once", transactions: 2, before: slashThirdValidator,
 			after: showing(podStatuses, "restaked     100.9999")},
-		{command: "operator pod exit", args: podArgs + " --validator $FIRST",
+		{command: "operator pod exit", args: podArgs + " --all",
 			after: func(w *spendingWorld) { w.mine(1); w.shows(podStatuses, "restaked, and exiting") }},
 	}
 	return spendingGroup{name: "pod", rows: rows}
