@@ -47,6 +47,7 @@ type schema struct {
 	Ref        string            `yaml:"$ref"`
 	Type       any               `yaml:"type"` // one name, or a list of names
 	Items      *schema           `yaml:"items"`
+	OneOf      []schema          `yaml:"oneOf"` // The first one is what existing configurations return.
 	Required   []string          `yaml:"required"`
 	Properties map[string]schema `yaml:"properties"`
 }
@@ -62,6 +63,14 @@ func (s schema) String() string {
 	default:
 		return fmt.Sprint(s.Type)
 	}
+}
+
+// first returns the first of a schema's alternatives, or the schema itself if it has none.
+func (s schema) first() schema {
+	if len(s.OneOf) > 0 {
+		return s.OneOf[0]
+	}
+	return s
 }
 
 // Clients of an operator, an aggregator, a builder or a relay must keep working.
@@ -124,7 +133,7 @@ func (o operation) String() string {
 		if strings.HasSuffix(kind, "ndjson") {
 			out = append(out, "streams "+c.Schema.String())
 		} else {
-			out = append(out, "answers "+c.Schema.String())
+			out = append(out, "answers "+c.Schema.first().String())
 		}
 	}
 	if len(out) == 0 {

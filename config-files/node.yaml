@@ -73,6 +73,9 @@ api:
   origins: []
   # Names that the web page shows for namespaces, for example {901: My rollup}. A name has at most 40 characters.
   namespace_names: {}
+  # The shape of /eigen/node/services: object for {"services": [...]}, as EigenLayer's specification requires, or array
+  # for the bare list. It is array if the key is missing.
+  eigen_services: object
 
 # The log level: trace, debug, info, warn or error.
 log_level: info

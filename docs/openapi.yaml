@@ -837,6 +837,14 @@ paths:
       responses:
         '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Error'}
+  /metrics:
+    get:
+      tags: [status]
+      summary: Get the same metrics at the path that EigenLayer's specification uses
+      operationId: metrics
+      responses:
+        '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
+        '429': {$ref: '#/components/responses/Error'}
   /healthcheck:
     get:
       tags: [status]
@@ -899,7 +907,14 @@ paths:
       summary: List the node's services
       operationId: eigen_node_services
       responses:
-        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/EigenService'}}}}}
+        '200':
+          description: 'An array, or the specification''s object if api.eigen_services is object'
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - {type: array, items: {$ref: '#/components/schemas/EigenService'}}
+                  - {type: object, required: [services], properties: {services: {type: array, items: {$ref: '#/components/schemas/EigenService'}}}}
         '429': {$ref: '#/components/responses/Error'}
   /eigen/node/services/{id}/health:
     get:
@@ -2758,7 +2773,7 @@ components:
         now_millis: {type: integer, description: 'The node''s clock, in Unix milliseconds'}
         status: {$ref: '#/components/schemas/Status'}
         services: {type: array, items: {$ref: '#/components/schemas/EigenService'},
-          description: The same as /eigen/node/services}
+          description: The same services as in /eigen/node/services}
         reasons: {type: array, items: {$ref: '#/components/schemas/CheckReason'}, description: The same reasons as in /healthz}
         blocks: {type: array, items: {$ref: '#/components/schemas/BlockSummary'},
           description: 'The certified blocks above the requested height, oldest first'}

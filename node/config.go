@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"os"
+	"slices"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
@@ -55,6 +56,8 @@ type API struct {
 	Origins    api.Origins `yaml:"origins"`
 	// NamespaceNames are the names that the web page shows for namespaces.
 	NamespaceNames api.NamespaceNames `yaml:"namespace_names,omitempty"`
+	// EigenServices is the shape of /eigen/node/services: "array", which is the default, or "object".
+	EigenServices string `yaml:"eigen_services,omitempty"`
 }
 
 func (a API) limits() api.Limits {
@@ -118,6 +121,8 @@ func (c *Config) Validate() error {
 	if err := c.API.NamespaceNames.Check(); err != nil {
 		errs.Check(false, "api.namespace_names: %w", err)
 	}
+	errs.Check(slices.Contains([]string{"", "array", "object"}, c.API.EigenServices),
+		"api.eigen_services: %q is not valid; use object or array", c.API.EigenServices)
 	errs.LogLevel(c.LogLevel)
 	return errs.Err()
 }

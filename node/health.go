@@ -94,7 +94,7 @@ func (v *view) healthy() bool {
 // serves the metrics, so that monitoring sees an unhealthy node instead of a stopped one.
 func (v *view) awaitFirst(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if v.next() > 0 || r.URL.Path == "/v0/status/metrics" {
+		if v.next() > 0 || r.URL.Path == "/metrics" || r.URL.Path == "/v0/status/metrics" {
 			next.ServeHTTP(w, r)
 			return
 		}

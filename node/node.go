@@ -108,6 +108,9 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 	f.view.events = deps.Events
 	server.ServeBlobs(f.view)
 	server.NameNamespaces(cfg.API.NamespaceNames)
+	if cfg.API.EigenServices == "object" {
+		server.ServeEigenServicesAsObject()
+	}
 	server.Mount(espressoapi.Routes(f.view, limits))
 	server.Mount(deps.Routes)
 	server.Wrap(f.view.relay.announce)

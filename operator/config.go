@@ -2,6 +2,7 @@ package operator
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/bundles"
@@ -90,6 +91,8 @@ type API struct {
 	Origins      api.Origins `yaml:"origins"` // The allowed CORS origins. ["*"] allows all.
 	// NamespaceNames are the names that the web page shows for namespaces.
 	NamespaceNames api.NamespaceNames `yaml:"namespace_names,omitempty"`
+	// EigenServices is the shape of /eigen/node/services: "array", which is the default, or "object".
+	EigenServices string `yaml:"eigen_services,omitempty"`
 }
 
 // limits returns the server's limits. A reverse proxy counts as one client, so raising the per-client stream limit also
@@ -217,6 +220,8 @@ func (c *Config) Validate() error {
 	if err := c.API.NamespaceNames.Check(); err != nil {
 		check(false, "api.namespace_names: %w", err)
 	}
+	check(slices.Contains([]string{"", "array", "object"}, c.API.EigenServices),
+		"api.eigen_services: %q is not valid; use object or array", c.API.EigenServices)
 	check(c.Consensus.ViewTimeout >= 50*time.Millisecond, "consensus.view_timeout: must be at least 50ms")
 	check(c.Consensus.MinBlockInterval >= 0 && c.Consensus.MinBlockInterval < c.Consensus.ViewTimeout/2,
 		"consensus.min_block_interval: must be below half the view timeout")

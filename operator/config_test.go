@@ -38,8 +38,10 @@ func TestLoadConfigReportsAllErrors(t *testing.T) {
 		"nothing":     {"", []string{"deployment:", "l1_rpc:", "key.keystore:", "key.password_file:"}},
 		"nonsense": {
 			"deployment: d\nl1_rpc: [ftp://secret@host]\nkey: {keystore: k, password_file: p}\napi: {listen: " +
-				"nowhere, origins: [example.org]}\nconsensus: {view_timeout: 1ms}\nlog_level: loud\n",
-			[]string{"l1_rpc: entry 1", "api.listen:", "api.origins:", "consensus.view_timeout:", "log_level:"}},
+				"nowhere, origins: [example.org], eigen_services: list}\nconsensus: {view_timeout: 1ms}\n" +
+				"log_level: loud\n",
+			[]string{"l1_rpc: entry 1", "api.listen:", "api.origins:", "api.eigen_services:", "consensus.view_timeout:",
+				"log_level:"}},
 	} {
 		file := filepath.Join(t.TempDir(), "operator.yaml")
 		if err := os.WriteFile(file, []byte(c.yaml), 0o600); err != nil {

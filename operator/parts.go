@@ -253,6 +253,9 @@ func (n *Node) openAPI() (err error) {
 	}
 	n.server.ServeReservations(n.reservations)
 	n.server.NameNamespaces(n.cfg.API.NamespaceNames)
+	if n.cfg.API.EigenServices == "object" {
+		n.server.ServeEigenServicesAsObject()
+	}
 	n.server.ServeFullCertificates(n.consensus.FullCheckpoints)
 	n.server.Mount(espressoapi.Routes(backend, limits))
 	n.server.Mount(n.deps.Routes)

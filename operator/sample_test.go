@@ -19,7 +19,7 @@ import (
 // differs, because it also applies to the files of earlier releases.
 func newOperatorConfig() Config {
 	cfg := DefaultConfig()
-	cfg.Storage.SharesOnly = true
+	cfg.Storage.SharesOnly, cfg.API.EigenServices = true, "object"
 	return cfg
 }
 

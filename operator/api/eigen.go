@@ -28,7 +28,17 @@ func (s *Server) eigenHealth(w http.ResponseWriter, _ *http.Request) {
 	}
 }
 
-func (s *Server) eigenServices(*http.Request) (any, error) { return servicesOf(s.node.Status()), nil }
+// ServeEigenServicesAsObject makes /eigen/node/services return {"services": [...]}, as the specification requires. The
+// default is the bare array of earlier releases. Call it before Serve.
+func (s *Server) ServeEigenServicesAsObject() { s.servicesAsObject = true }
+
+func (s *Server) eigenServices(*http.Request) (any, error) {
+	services := servicesOf(s.node.Status())
+	if s.servicesAsObject {
+		return map[string]any{"services": services}, nil
+	}
+	return services, nil
+}
 
 func servicesOf(n Status) []schema.EigenService {
 	out := []schema.EigenService{}

@@ -52,7 +52,8 @@ func (r route) pattern() string {
 // routes returns all built-in routes. They are documented in docs/openapi.yaml.
 func (s *Server) routes(reg *prometheus.Registry) []route {
 	const get, av = http.MethodGet, "/v0/availability"
-	return append(slices.Concat(s.explorerRoutes(), s.scanRoutes(), s.searchRoutes(), s.reservationRoutes()), []route{
+	others := slices.Concat(s.explorerRoutes(), s.scanRoutes(), s.searchRoutes(), s.reservationRoutes())
+	return slices.Concat(others, s.statusRoutes(reg), []route{
 		{method: http.MethodPost, path: "/v0/submit/submit", raw: s.submit},
 
 		{method: get, path: av + "/header/{height}", answer: s.header},
@@ -92,12 +93,20 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: "/v0/node/stake-table/current", answer: s.tableCurrent},
 		{method: get, path: "/v0/node/stake-table/{epoch}", answer: s.table},
 		{method: get, path: "/v0/node/dealing/{epoch}", answer: s.dealing, heavy: true},
+	})
+}
 
+// statusRoutes returns the routes for monitoring.
+func (s *Server) statusRoutes(reg *prometheus.Registry) []route {
+	const get = http.MethodGet
+	scrape := promhttp.HandlerFor(reg, promhttp.HandlerOpts{}).ServeHTTP
+	return []route{
 		{method: get, path: "/v0/status", answer: s.status},
 		{method: get, path: "/v0/status/block-height", answer: s.height},
 		{method: get, path: "/v0/status/success-rate", answer: s.successRate},
 		{method: get, path: "/v0/status/time-since-last-decide", answer: s.sinceDecide},
-		{method: get, path: "/v0/status/metrics", raw: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}).ServeHTTP},
+		{method: get, path: "/v0/status/metrics", raw: scrape},
+		{method: get, path: "/metrics", raw: scrape},
 		{method: get, path: "/healthcheck", raw: s.healthcheck},
 		{method: get, path: "/v0/healthcheck", raw: s.healthcheck},
 		{method: get, path: "/v1/healthcheck", raw: s.healthcheck},
@@ -108,7 +117,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: "/eigen/node/health", raw: s.eigenHealth},
 		{method: get, path: "/eigen/node/services", answer: s.eigenServices},
 		{method: get, path: "/eigen/node/services/{id}/health", raw: s.eigenServiceHealth},
-	}...)
+	}
 }
 
 // explorerRoutes returns the routes for the web page and its data.

@@ -112,11 +112,13 @@ type Server struct {
 	uploads  uploadMemory
 	book     *reservations.Book // nil if the node offers no reservations
 	sockets  sync.WaitGroup     // WebSockets, which net/http does not wait for
+
+	servicesAsObject bool // see ServeEigenServicesAsObject
 }
 
 // New returns a server, or an error if limits is invalid. It registers its metrics with reg, and serves all of reg at
-// /v0/status/metrics. The function now is the clock for rate limits and for the time since the last block. New does not
-// open a listener.
+// /metrics and /v0/status/metrics. The function now is the clock for rate limits and for the time since the last block.
+// New does not open a listener.
 func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 	now func() time.Time, limits Limits) (*Server, error) {
 	if err := limits.check(); err != nil {

@@ -167,6 +167,7 @@ func (o *Operator) configure(d *Network, api string) error {
 	}
 	c.P2P.Listen, c.P2P.Refresh = []string{o.socket}, max(d.cfg.BlockTime, 500*time.Millisecond)
 	c.API.Listen, c.API.RatePerSec, c.API.Burst = api, 20_000, 40_000 // all requests come from one IP address
+	c.API.EigenServices = "object"
 	c.Consensus = operator.Timing{ViewTimeout: d.cfg.Timeout, MinBlockInterval: d.cfg.Interval,
 		L1Delay: 2 * d.cfg.BlockTime}
 	c.Payload.MaxBytes, c.Payload.MaxTransaction = d.cfg.Payload, min(c.Payload.MaxTransaction, d.cfg.Payload)
@@ -181,6 +182,7 @@ func (o *Operator) configure(d *Network, api string) error {
 	if was, err := operator.LoadConfig(file); err == nil {
 		// Keep the stored value, because the defaults differ between releases.
 		c.Payload.RememberDecided, c.Storage.SharesOnly = was.Payload.RememberDecided, was.Storage.SharesOnly
+		c.API.EigenServices = was.API.EigenServices
 		if d.cfg.UpgradeFrom != "" {
 			c.Storage.Archive = was.Storage.Archive // the older binary can only read the file if it is unchanged
 		}
