@@ -35,7 +35,7 @@ type resumeReport struct {
 }
 
 func resumeLightClient(c *cli.Context) error {
-	cfg, err := aggregator.LoadConfig(c.Path("config"))
+	cfg, err := aggregator.LoadConfig(serviceConfig(c))
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ func altDACommand() *cli.Command {
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/altda.yaml",
 			Usage: "Configuration `FILE` of the server"}},
 		Action: withExitCode(untilStopped(func(c *cli.Context) error {
-			return daemon.AltDA(c.Context, c.Path("config"))
+			return daemon.AltDA(c.Context, serviceConfig(c))
 		})),
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
 func devnetCommand() *cli.Command {
@@ -26,6 +27,8 @@ func devnetCommand() *cli.Command {
 			"that all checks\npassed.",
 		Flags:       slices.Concat(networkFlags(d), scenarioFlags(), timingFlags(d)),
 		Subcommands: []*cli.Command{signTwiceCommand(), cheatCommand(), devnetWalletCommand(), devnetFloodCommand()},
+		// The settings of the user's own services must not apply to the devnet's.
+		Before: func(*cli.Context) error { return configfile.UnsetVariables() },
 		Action: func(c *cli.Context) error {
 			cfg, err := devnetFrom(c)
 			if err != nil {

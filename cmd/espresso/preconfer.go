@@ -27,7 +27,7 @@ func preconferCommand() *cli.Command {
 				&cli.PathFlag{Name: "config", Value: "config-files/preconfer.yaml", Usage: "Configuration `FILE`"},
 			},
 			Action: withExitCode(untilStopped(func(c *cli.Context) error {
-				return daemon.Preconfer(c.Context, c.Path("config"))
+				return daemon.Preconfer(c.Context, serviceConfig(c))
 			})),
 		}},
 	}

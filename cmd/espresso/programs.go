@@ -31,7 +31,7 @@ func operatorCommand() *cli.Command {
 				Usage: "After an error with exit code 1, wait for SIGTERM instead of exiting, so that Docker or " +
 					"Kubernetes does not restart the node"}},
 			Action: withStay(untilStopped(func(c *cli.Context) error {
-				return daemon.Operator(c.Context, nodeConfigPath(c, "operator.yaml"), endProgram)
+				return daemon.Operator(c.Context, serviceConfig(c, "operator.yaml"), endProgram)
 			})),
 		}},
 	}
@@ -50,7 +50,7 @@ func aggregatorCommand() *cli.Command {
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/aggregator.yaml",
 				Usage: "Configuration `FILE` of the aggregator"}},
 			Action: withExitCode(untilStopped(func(c *cli.Context) error {
-				return daemon.Aggregator(c.Context, c.Path("config"))
+				return daemon.Aggregator(c.Context, serviceConfig(c))
 			})),
 		}, resumeCommand()},
 	}
@@ -68,7 +68,7 @@ func cocoaCommand() *cli.Command {
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/cocoa.yaml",
 			Usage: "Configuration `FILE` of the relay"}},
 		Action: withExitCode(untilStopped(func(c *cli.Context) error {
-			return daemon.Relay(c.Context, c.Path("config"))
+			return daemon.Relay(c.Context, serviceConfig(c))
 		})),
 	}
 }
@@ -85,7 +85,7 @@ func builderCommand() *cli.Command {
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/builder.yaml",
 				Usage: "Configuration `FILE` of the builder"}},
 			Action: withExitCode(untilStopped(func(c *cli.Context) error {
-				return daemon.Builder(c.Context, c.Path("config"))
+				return daemon.Builder(c.Context, serviceConfig(c))
 			})),
 		}}, bidCommands()...),
 	}
@@ -102,7 +102,7 @@ func nodeCommand() *cli.Command {
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/node.yaml",
 			Usage: "Configuration `FILE` of the full node"}},
 		Action: withExitCode(untilStopped(func(c *cli.Context) error {
-			return daemon.Node(c.Context, c.Path("config"), endProgram)
+			return daemon.Node(c.Context, serviceConfig(c), endProgram)
 		})),
 	}
 }

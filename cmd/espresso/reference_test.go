@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/compat"
+	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/testutil/doccheck"
 )
 
@@ -53,6 +54,16 @@ func sampleKeys(sample string, known map[string]string) (keys []sampleKey) {
 	return keys
 }
 
+// hasVariable reports whether a key has a value of its own, and is not part of a list's entries.
+func hasVariable(key string, types map[string]string) bool {
+	for list, kind := range types {
+		if kind == "list of object" && strings.HasPrefix(key, list+".") {
+			return false
+		}
+	}
+	return types[key] != "object"
+}
+
 func configSection(t *testing.T, file string, config any) string {
 	sample, err := os.ReadFile("../../config-files/" + file)
 	if err != nil {
@@ -65,6 +76,7 @@ func configSection(t *testing.T, file string, config any) string {
 		}
 	}
 	delete(types, "")
+	all := maps.Clone(types)
 	section := fmt.Sprintf("\n## %[1]s\n\nSample: [config-files/%[1]s](../../config-files/%[1]s)\n\n", file)
 	previous := sampleKey{}
 	for _, key := range sampleKeys(string(sample), types) {
@@ -87,6 +99,9 @@ func configSection(t *testing.T, file string, config any) string {
 		if key.value != "" {
 			kind += ", sample `" + key.value + "`"
 		}
+		if name := configfile.Variable(file, key.path); name != "" && hasVariable(key.path, all) {
+			kind += ", variable `" + name + "`"
+		}
 		section += doccheck.ListItem(fmt.Sprintf("`%s` (%s): %s", key.path, kind, text))
 	}
 	if len(types) > 0 {
@@ -97,7 +112,8 @@ func configSection(t *testing.T, file string, config any) string {
 
 func TestConfigurationReferenceIsCurrent(t *testing.T) {
 	page := doccheck.Generated + "# Configuration keys\n\nRelative paths are relative to the configuration file. " +
-		"An unknown key is an error.\n"
+		"An unknown key is an error. An\n[environment variable](../running/flags.md#environment-variables) overrides " +
+		"the key in a service's file.\n"
 	files := configTypes()
 	for _, file := range slices.Sorted(maps.Keys(files)) {
 		if strings.HasSuffix(file, ".yaml") {

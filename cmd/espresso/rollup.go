@@ -35,7 +35,7 @@ func rollupCommand() *cli.Command {
 			&cli.PathFlag{Name: "config", Value: "config-files/rollup.yaml", Usage: "Configuration `FILE`"},
 		},
 		Action: withExitCode(untilStopped(func(c *cli.Context) error {
-			return daemon.Rollup(c.Context, c.Path("config"))
+			return daemon.Rollup(c.Context, serviceConfig(c))
 		})),
 	}
 	send := &cli.Command{

@@ -2,6 +2,8 @@ package main
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"os"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -10,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
 // runService runs a long-running command whose health address is --listen. While service runs, c has its context.
@@ -20,6 +23,25 @@ func runService(c *cli.Context, kind daemon.Kind, log zerolog.Logger, service fu
 		c.Context = ctx
 		return service(r)
 	})
+}
+
+// serviceConfig returns the configuration file of a service: --config if it is given, and otherwise the first file that
+// exists among the flag's default and the fallbacks. If none exists, environment variables may take the file's place.
+func serviceConfig(c *cli.Context, fallbacks ...string) string {
+	example := c.String("config")
+	if c.IsSet("config") {
+		return example
+	}
+	paths := append([]string{example}, fallbacks...)
+	for _, path := range paths {
+		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+			return path
+		}
+	}
+	if configfile.HasVariables(example) {
+		return configfile.NoFile
+	}
+	return paths[len(paths)-1]
 }
 
 // serviceLog returns the log of a long-running command that has no configuration file. It also makes the command's

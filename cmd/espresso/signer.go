@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -76,14 +77,13 @@ func signerPaths(s *daemon.SignerConfig) map[string]*string {
 		"cert":  &s.TLS.Certificate, "cert-key": &s.TLS.Key, "node-cert": &s.TLS.NodeCertificate}
 }
 
-// loadSigner reads --config, if it is given, applies the other flags on top, and validates the result.
+// loadSigner reads --config and the environment variables, applies the other flags on top, and validates the result.
 func loadSigner(c *cli.Context) (daemon.SignerConfig, error) {
 	s := daemon.SignerConfig{LogLevel: "info"}
-	if file := c.Path("config"); file != "" {
-		if err := configfile.Read(file, "config-files/signer.yaml", &s); err != nil {
-			return s, err
-		}
-		configfile.Beside(file, slices.Collect(maps.Values(signerPaths(&s)))...)
+	validateLater := func() error { return nil }
+	if err := configfile.Load(cmp.Or(c.Path("config"), configfile.NoFile), "config-files/signer.yaml", &s,
+		validateLater, slices.Collect(maps.Values(signerPaths(&s)))...); err != nil {
+		return s, err
 	}
 	for flag, p := range signerPaths(&s) {
 		if c.IsSet(flag) {

@@ -31,7 +31,7 @@ func slasherCommand() *cli.Command {
 			{
 				Name: "run", Usage: "Collect and submit evidence until interrupted",
 				Flags: []cli.Flag{config, broadcast}, Action: withExitCode(untilStopped(func(c *cli.Context) error {
-					return daemon.Slasher(c.Context, c.Path("config"), c.Bool("broadcast"))
+					return daemon.Slasher(c.Context, serviceConfig(c), c.Bool("broadcast"))
 				})),
 				Description: "Verifies, stores and simulates all evidence that the operators report. With " +
 					"--broadcast, or broadcast: true in the configuration, it also submits the evidence and waits " +
@@ -68,7 +68,7 @@ func slasherCommand() *cli.Command {
 // openSlasher loads the slasher's configuration and connects to Ethereum. It fails instead of waiting if the chain has
 // not started.
 func openSlasher(c *cli.Context) (*slasher.Config, *daemon.Ethereum, error) {
-	cfg, err := slasher.LoadConfig(c.Path("config"))
+	cfg, err := slasher.LoadConfig(serviceConfig(c))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -77,7 +77,7 @@ func openSlasher(c *cli.Context) (*slasher.Config, *daemon.Ethereum, error) {
 }
 
 func listCases(c *cli.Context) error {
-	cfg, err := slasher.LoadConfig(c.Path("config"))
+	cfg, err := slasher.LoadConfig(serviceConfig(c))
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ func watchOperator(c *cli.Context) error {
 }
 
 func runSlasherWatch(c *cli.Context, accused common.Address) error {
-	cfg, err := slasher.LoadConfig(c.Path("config"))
+	cfg, err := slasher.LoadConfig(serviceConfig(c))
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,7 @@
 //
 // A YAML file is read over the program's defaults. An unknown key is an error, relative paths are relative to the file,
 // and all errors are reported at once. The package knows no program's keys. Each program has its own struct, and
-// validates it with Faults.
+// validates it with Faults. Environment variables override the keys of a service's file (see Variable).
 package configfile
 
 import (
@@ -12,6 +12,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 
 	"github.com/rs/zerolog"
@@ -19,43 +20,54 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
-// Load reads a file over the defaults in out, makes the paths in it relative to the file, and calls validate. It adds
-// the line number to each validation error that starts with a key of the file.
+// Load reads a file over the defaults in out, and then the environment variables of the service that the example file
+// belongs to. It makes the paths relative to the file, and calls validate. It adds the line number or the variable to
+// each validation error that starts with a key. If path is NoFile, it only reads the variables.
 func Load(path, example string, out any, validate func() error, paths ...*string) error {
-	lines, err := read(path, example, out)
-	if err != nil {
+	source, origins := path, map[string]string{}
+	if path == NoFile {
+		source = "from " + NoFile
+		for _, s := range settingsOf(reflect.TypeOf(out), "") {
+			origins[s.key] = Variable(example, s.key)
+		}
+	} else if err := read(path, example, out, origins); err != nil {
+		return err
+	}
+	if err := applyVariables(example, out, origins); err != nil {
 		return err
 	}
 	Beside(path, paths...)
 	if err := validate(); err != nil {
-		return fmt.Errorf("configuration %s:\n%w", path, locatedError{err, lines})
+		return fmt.Errorf("configuration %s:\n%w", source, locatedError{err, origins})
 	}
 	return nil
 }
 
-// Read decodes a YAML file into out. It rejects unknown keys and ambiguous values. An empty file changes nothing. If
-// the file is missing, the error refers the user to the example file.
-func Read(path, example string, out any) error {
-	_, err := read(path, example, out)
-	return err
-}
+// Read decodes a YAML file into out, without the environment variables. It rejects unknown keys and ambiguous values.
+// An empty file changes nothing. If the file is missing, the error refers the user to the example file.
+func Read(path, example string, out any) error { return read(path, example, out, map[string]string{}) }
 
-func read(path, example string, out any) (lines map[string]int, err error) {
+// read is like Read, and records the line of each key in origins.
+func read(path, example string, out any, origins map[string]string) error {
 	raw, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("read the configuration (%s is a commented example): %w", example, err)
+		return fmt.Errorf("read the configuration (%s is a commented example): %w", example, err)
 	}
 	text := Text(raw)
-	if lines, err = decodeYAML(withPlainSpaces(text), out); err != nil {
-		return nil, fmt.Errorf("configuration %s: %w%s", path, err, syntaxHint(text))
+	lines, err := decodeYAML(withPlainSpaces(text), out)
+	if err != nil {
+		return fmt.Errorf("configuration %s: %w%s", path, err, syntaxHint(text))
 	}
-	return lines, nil
+	for key, line := range lines {
+		origins[key] = fmt.Sprint("line ", line)
+	}
+	return nil
 }
 
-// locatedError adds line numbers to validation errors of the form "key: reason".
+// locatedError adds the line or the variable of a key to validation errors of the form "key: reason".
 type locatedError struct {
-	err   error
-	lines map[string]int
+	err     error
+	origins map[string]string
 }
 
 func (e locatedError) Unwrap() error { return e.err }
@@ -64,8 +76,8 @@ func (e locatedError) Error() string {
 	messages := strings.Split(e.err.Error(), "\n")
 	for i, message := range messages {
 		key, _, _ := strings.Cut(strings.TrimSpace(message), ":")
-		if line, ok := e.lines[key]; ok {
-			messages[i] = fmt.Sprintf("%s (line %d)", message, line)
+		if origin := e.origins[key]; origin != "" {
+			messages[i] = fmt.Sprintf("%s (%s)", message, origin)
 		}
 	}
 	return strings.Join(messages, "\n")

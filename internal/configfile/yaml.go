@@ -18,7 +18,7 @@ func decodeYAML(text []byte, out any) (lines map[string]int, err error) {
 	if root == nil {
 		return nil, err
 	}
-	c := yamlChecker{lines: map[string]int{}, visited: map[yamlVisit]bool{}}
+	c := newYAMLChecker()
 	c.check(root, reflect.TypeOf(out), "")
 	if len(c.errs) > 0 {
 		return nil, errors.Join(c.errs...)
@@ -53,6 +53,12 @@ type yamlChecker struct {
 	errs    []error
 	lines   map[string]int
 	visited map[yamlVisit]bool // an alias may refer to a node many times, or to its own parent
+	// variable is the environment variable that holds the document. It is empty for a file.
+	variable string
+}
+
+func newYAMLChecker() *yamlChecker {
+	return &yamlChecker{lines: map[string]int{}, visited: map[yamlVisit]bool{}}
 }
 
 type yamlVisit struct {
@@ -61,6 +67,10 @@ type yamlVisit struct {
 }
 
 func (c *yamlChecker) fail(n *yaml.Node, path string, reason error) {
+	if c.variable != "" {
+		c.errs = append(c.errs, fmt.Errorf("environment variable %s: %w", c.variable, reason))
+		return
+	}
 	c.errs = append(c.errs, errorAt(n.Line, path, reason))
 }
 

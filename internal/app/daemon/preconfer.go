@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/preconfer"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -61,6 +62,9 @@ func Preconfer(ctx context.Context, config string) (err error) {
 
 // load reads the key and the rollups' files. It makes no request.
 func (s *preconferService) load() error {
+	if err := configfile.UnsetVariables("preconfer"); err != nil {
+		return err
+	}
 	var sellers []common.Address
 	for i, path := range s.cfg.Rollups {
 		cfg, err := rollup.LoadConfig(path)

@@ -12,13 +12,16 @@ import (
 
 const sampleConfig = "config-files/operator.yaml"
 
-// FindConfig returns the path of the configuration in the working directory, or else that of the Debian package. It
-// returns "" if neither exists.
+// FindConfig returns the path of the configuration in the working directory, or else that of the Debian package. If
+// neither exists, it returns configfile.NoFile if the environment has settings for an operator, and otherwise "".
 func FindConfig() string {
 	for _, path := range []string{configName, filepath.Join(serviceDir, configName)} {
 		if !isMissing(path) {
 			return path
 		}
+	}
+	if configfile.HasVariables(sampleConfig) {
+		return configfile.NoFile
 	}
 	return ""
 }
