@@ -34,6 +34,7 @@ type checker struct {
 	deployment *deploy.Deployment
 	node       *schema.Status    // The status of the running node.
 	otherNode  bool              // A different operator's node is using the API address.
+	stopped    bool              // Evidence against its key has stopped the node.
 	ethereum   *ethclient.Client // A client for the working endpoints.
 	l1         *chain.Chain      // The same endpoints, with their responses compared.
 	final      types.L1Ref       // The finalized L1 block.
@@ -57,8 +58,8 @@ func Run(ctx context.Context, o Options) *Report {
 	}
 	e.findNode(ctx)
 	for _, check := range []func(context.Context){
-		e.checkMachine, e.checkStore, e.checkEthereum, e.checkKey, e.checkRegistration, e.checkPeers, e.checkClock,
-		e.checkTiming, e.checkRelease, e.checkNode,
+		e.checkMachine, e.checkStore, e.checkEthereum, e.checkKey, e.checkEvidence, e.checkRegistration,
+		e.checkPeers, e.checkClock, e.checkTiming, e.checkRelease, e.checkNode,
 	} {
 		if check(ctx); ctx.Err() != nil {
 			e.unknown("rest", "interrupted before all checks had run")

@@ -104,5 +104,9 @@ func (c *checker) checkAPIPort() {
 		return
 	}
 	_ = l.Close()
+	if c.stopped {
+		c.unknown("node", "not running, and it does not start until you have dealt with the evidence")
+		return
+	}
 	c.unknown("node", "not running, so voting cannot be checked; start it with `espresso operator run`")
 }

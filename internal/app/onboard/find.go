@@ -40,7 +40,7 @@ func ReadConfig(path string) (*operator.Config, error) {
 		return errs.Err()
 	}
 	if err := configfile.Load(path, sampleConfig, &c, validate, &c.Deployment, &c.Key.Keystore, &c.Key.PasswordFile,
-		&c.Account.Keystore, &c.Account.PasswordFile); err != nil {
+		&c.Account.Keystore, &c.Account.PasswordFile, &c.DataDir, &c.EvidenceFile); err != nil {
 		return nil, err
 	}
 	doctor.ResolveCredentials(path, &c)
