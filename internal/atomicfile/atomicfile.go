@@ -29,6 +29,7 @@ func WriteFunc(path string, perm fs.FileMode, write func(io.Writer) error) error
 	if err != nil {
 		return err
 	}
+	InheritOwner(temp.Name())
 	if err = write(temp); err == nil {
 		err = errors.Join(temp.Chmod(perm), fsync.File(temp))
 	}
@@ -63,5 +64,6 @@ func MkdirAll(dir string, perm fs.FileMode) error {
 	if err := os.MkdirAll(dir, perm); err != nil {
 		return err
 	}
+	InheritOwner(dir)
 	return SyncDir(parent)
 }

@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"github.com/gofrs/flock"
+
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 // ErrLocked means that another process, or another caller in this process, holds the lock.
@@ -16,6 +18,9 @@ var ErrLocked = errors.New("locked by another process")
 // Acquire locks the file at path, creating it if necessary. It does not wait: if the lock is held, it returns
 // ErrLocked. Closing the result releases the lock.
 func Acquire(path string) (io.Closer, error) {
+	if _, err := os.Lstat(path); err != nil {
+		defer atomicfile.InheritOwner(path)
+	}
 	return acquire(flock.New(path, flock.SetFlag(os.O_RDWR|os.O_CREATE)))
 }
 

@@ -43,6 +43,9 @@ func (d directory) Open(name string) (file, error) {
 
 func (d directory) Create(name string) (file, error) {
 	f, err := os.OpenFile(d.path(name), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err == nil {
+		atomicfile.InheritOwner(f.Name())
+	}
 	return osFile{f}, err
 }
 

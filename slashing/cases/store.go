@@ -165,6 +165,7 @@ func openWith(path string, limit int) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open evidence store: %w", err)
 	}
+	atomicfile.InheritOwner(path)
 	lock, err := filelock.AcquireExisting(path)
 	if errors.Is(err, filelock.ErrLocked) {
 		err = fmt.Errorf("%w; stop that process first", err)

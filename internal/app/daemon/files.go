@@ -15,6 +15,7 @@ func WriteNew(path string, content []byte, mode os.FileMode) error {
 	if err != nil {
 		return fmt.Errorf("create a new file: %w", err)
 	}
+	atomicfile.InheritOwner(path)
 	_, err = f.Write(content)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(fmt.Errorf("write %s: %w", path, err), os.Remove(path))

@@ -94,9 +94,8 @@ func (l Layout) publishKey() error {
 			return err
 		}
 	}
-	// Unlike a rename, a hard link fails if the name is taken.
-	if err := os.Link(l.pendingKeystore(), l.keystore()); err != nil {
+	if err := atomicfile.RenameNew(l.pendingKeystore(), l.keystore()); err != nil {
 		return err
 	}
-	return errors.Join(os.Remove(l.pendingKeystore()), atomicfile.SyncDir(l.keys()))
+	return atomicfile.SyncDir(l.keys())
 }

@@ -29,15 +29,16 @@ func createFile(path string, content []byte) error {
 	if err != nil {
 		return fmt.Errorf("create key file: %w", err)
 	}
+	atomicfile.InheritOwner(tmp.Name())
 	_, err = tmp.Write(content)
 	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err == nil {
-		err = os.Link(tmp.Name(), path) // Unlike a rename, a hard link fails if the name is taken.
+		err = atomicfile.RenameNew(tmp.Name(), path)
 	}
 	if errors.Is(err, fs.ErrExist) {
 		err = fmt.Errorf("%s: %w", path, ErrExists)
 	}
-	if err = errors.Join(err, os.Remove(tmp.Name())); err != nil {
-		return fmt.Errorf("write key file: %w", err)
+	if err != nil {
+		return fmt.Errorf("write key file: %w", errors.Join(err, os.Remove(tmp.Name())))
 	}
 	if err := atomicfile.SyncDir(dir); err != nil {
 		return fmt.Errorf("sync key directory: %w", err)

@@ -1,0 +1,28 @@
+package atomicfile
+
+import (
+	"os"
+	"path/filepath"
+)
+
+// InheritOwner gives a file that root has just created to the owner of its directory. Otherwise, one command with sudo
+// would leave files that the user or the service cannot open. It does nothing for other users, or in a directory that
+// everyone can write to. It ignores errors, because some file systems and containers do not allow the change.
+func InheritOwner(path string) {
+	if os.Geteuid() != 0 {
+		return
+	}
+	// The directory's owner can rename things in it, so both steps use one handle, and links are not followed.
+	dir, err := os.OpenRoot(filepath.Dir(path))
+	if err != nil {
+		return
+	}
+	defer func() { _ = dir.Close() }()
+	info, err := dir.Stat(".")
+	if err != nil || info.Mode().Perm()&0o002 != 0 {
+		return
+	}
+	if uid, gid, ok := Owner(info); ok && uid != 0 {
+		_ = dir.Lchown(filepath.Base(path), uid, gid)
+	}
+}
