@@ -13,6 +13,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/explorer"
@@ -26,6 +28,18 @@ const (
 
 // NamespaceNames are the names that the web page shows for namespaces.
 type NamespaceNames map[uint64]string
+
+// UnmarshalYAML implements yaml.Unmarshaler. It also accepts a decimal ID in quotes, because JSON and Helm write every
+// key as a string.
+func (n *NamespaceNames) UnmarshalYAML(node *yaml.Node) error {
+	for i := 0; i < len(node.Content); i += 2 {
+		key := node.Content[i]
+		if id, err := strconv.ParseUint(key.Value, 10, 64); err == nil && strconv.FormatUint(id, 10) == key.Value {
+			key.Tag, key.Style = "!!int", 0
+		}
+	}
+	return node.Decode((*map[uint64]string)(n))
+}
 
 // Check returns an error if a name is empty or too long.
 func (n NamespaceNames) Check() error {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -40,6 +42,17 @@ func TestNamespaceNamesCheckCountsCharacters(t *testing.T) {
 	for name, valid := range map[string]bool{"": false, strings.Repeat("é", 40): true, strings.Repeat("e", 41): false} {
 		if err := (api.NamespaceNames{7: name}).Check(); (err == nil) != valid {
 			t.Errorf("name %q: %v", name, err)
+		}
+	}
+}
+
+func TestNamespaceNamesAcceptQuotedIDs(t *testing.T) {
+	for text, valid := range map[string]bool{
+		`{901: a}`: true, `{"901": a}`: true, `{"0901": a}`: false, `{"one": a}`: false, `{901: a, "901": b}`: false,
+	} {
+		var names api.NamespaceNames
+		if err := yaml.Unmarshal([]byte(text), &names); (err == nil) != valid || valid && names[901] != "a" {
+			t.Errorf("%s: %v, %v", text, names, err)
 		}
 	}
 }
