@@ -24,6 +24,10 @@ build: ## build the static binary bin/espresso
 release: ## build binaries, Debian packages, an SBOM and checksums in dist/ (PLATFORMS="amd64 arm64")
 	packaging/release.sh
 
+.PHONY: image
+image: ## build the container image under the names that the Helm chart and compose.yaml use (needs Docker)
+	packaging/image.sh
+
 release-check: ## check that a release is reproducible, and that its package can be installed and removed
 	packaging/check.sh
 
@@ -79,7 +83,7 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 
 # The parts of extended-test. They include every target named *-test that `.ci/run --full` does not run.
 ALL_TESTS := $(shell sed -n 's/^\([a-z0-9-]*-test\):.*/\1/p' Makefile)
-EXTENDED ?= vulncheck $(filter-out extended-test launch-test rollup-test,$(ALL_TESTS)) \
+EXTENDED ?= vulncheck $(filter-out extended-test containers-test launch-test rollup-test,$(ALL_TESTS)) \
   contract-mutants release-check race fuzz node-sim hunt
 
 extended-test: FOR = 10m
@@ -173,6 +177,13 @@ launch-test: ## run docs/admin/launch.md on anvil and under the Amsterdam rules 
 
 rollup-test: ## run docs/rollups/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest
+
+# The namespaces hold the test's machines and mounts, and end all of its processes.
+.PHONY: containers-test
+containers-test: ## run docs/operators/containers.md in mount namespaces (needs Linux, root, helm and docker-compose)
+	go mod download
+	CONTAINERS_TEST=1 go test -v -count 1 -timeout 20m -run TestContainersGuide \
+	  -exec 'unshare --net --mount --pid --fork --kill-child --mount-proc' ./internal/testutil/launchtest
 
 ETHEREUM := internal/testutil/ethereumtest
 BEACON := $(ETHEREUM)/testdata/beacon

@@ -29,7 +29,7 @@ func TestChartInstallsAndUpgradesOnAnAPIServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	values := []string{"--namespace", "espresso", "--set-file", "deployment=" + deployment,
-		"--set", "config.l1_rpc={http://l1:8545}"}
+		"--set", "config.l1_rpc={http://l1:8545}", "--set", "keys.initVault=true"}
 	tool(t, ".", "kubectl", "create", "namespace", "espresso")
 	for _, mode := range []string{"enforce", "warn"} {
 		tool(t, ".", "kubectl", "label", "namespace", "espresso", "pod-security.kubernetes.io/"+mode+"=restricted")
@@ -50,23 +50,48 @@ func TestChartInstallsAndUpgradesOnAnAPIServer(t *testing.T) {
 	if got != "1 espresso:next" {
 		t.Errorf("after the upgrade there is %s", got)
 	}
+	upgradeKeepsEigenServices(t, values)
 	upgradeFromOrderedReady(t, values)
+}
+
+// upgradeKeepsEigenServices checks that only a new release gets the specification's shape of /eigen/node/services.
+func upgradeKeepsEigenServices(t *testing.T, values []string) {
+	t.Helper()
+	config := func(release string) string {
+		return tool(t, ".", "kubectl", "get", "configmap", release, "--namespace", "espresso", "-o", "jsonpath={.data}")
+	}
+	if got := config("mine"); !strings.Contains(got, "eigen_services: object") {
+		t.Errorf("a new release has the configuration %s", got)
+	}
+	old := chartWithout(t, "config.yaml", ` "eigen_services" "object"`)
+	tool(t, ".", "helm", append([]string{"install", "released", old}, values...)...)
+	tool(t, ".", "helm", append([]string{"upgrade", "released", chart}, values...)...)
+	if got := config("released"); strings.Contains(got, "eigen_services") {
+		t.Errorf("an upgraded release has the configuration %s", got)
+	}
+}
+
+// chartWithout returns a copy of the chart in which one template lacks the given text.
+func chartWithout(t *testing.T, template, without string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(chart)); err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(dir, "templates", template)
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, file, strings.Replace(string(text), without, "", 1))
+	return dir
 }
 
 // upgradeFromOrderedReady installs the chart without podManagementPolicy, as versions up to 0.2.0 shipped it, and
 // follows the steps in docs/running/upgrading.md.
 func upgradeFromOrderedReady(t *testing.T, values []string) {
 	t.Helper()
-	old := t.TempDir()
-	if err := os.CopyFS(old, os.DirFS(chart)); err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join(old, "templates", "statefulset.yaml")
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, file, strings.Replace(string(text), "  podManagementPolicy: Parallel\n", "", 1))
+	old := chartWithout(t, "statefulset.yaml", "  podManagementPolicy: Parallel\n")
 	tool(t, ".", "helm", append([]string{"install", "older", old}, values...)...)
 
 	upgrade := append([]string{"upgrade", "older", chart}, values...)

@@ -1,8 +1,6 @@
 # syntax=docker/dockerfile:1
 # The image contains only the binary and its sample configuration, and runs as a user that can only write to its state.
-# Mount keystores and passwords at /run/secrets, and the configuration at /etc/espresso. Build it from the repository's
-# root:
-#   docker build -f packaging/docker/Dockerfile --build-arg VERSION=v1.0.0 -t espresso .
+# Mount keystores and passwords at /run/secrets, and the configuration at /etc/espresso. `make image` builds it.
 FROM --platform=$BUILDPLATFORM golang:1.26.8-bookworm AS build
 ARG TARGETOS
 ARG TARGETARCH

@@ -1,21 +1,23 @@
-# Runs an operator node with Prometheus and Grafana (http://127.0.0.1:3000). Run these commands in this directory:
-#   docker compose create operator && docker compose cp operator:/etc/espresso etc
-#   mkdir keys && sudo chown 65532 keys
-# Edit etc/operator.yaml. Put bls.json and bls.password in keys, readable by user 65532 (docs/operators/operator.md).
-# Then run:
+# Runs an operator node with Prometheus and Grafana (http://127.0.0.1:3000). docs/operators/containers.md has the steps
+# that create etc, keys and .env in this directory. Before you register a new key, create its slashing protection
+# database. The command fails for a key that may have signed, even if the volume is empty.
+#   docker compose run --rm operator operator init-vault
 #   docker compose up -d
 # Never scale this service or run another node with the same keystore, because the operator can then be slashed.
 name: espresso
 services:
   operator:
-    image: espresso
+    image: ${ESPRESSO_IMAGE:-espresso}
     build:
       context: ../..
       dockerfile: packaging/docker/Dockerfile
       args: {VERSION: "${VERSION:-}"}
-    restart: on-failure
+    env_file:
+      - {path: .env, required: false} # Variables such as ESPRESSO_OPERATOR_L1_RPC override etc/operator.yaml.
+    restart: unless-stopped # With on-failure, the node would stay down after a reboot.
     stop_grace_period: 1m
     read_only: true
+    tmpfs: [/tmp]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     ulimits: {nofile: 65536}

@@ -15,10 +15,10 @@ spec:
     metadata:
       labels: {{- include "labels" . | nindent 8 }}
       annotations:
-        checksum/config: {{ toJson (list .Values.config .Values.deployment) | sha256sum }}
+        checksum/config: {{ toJson (compact (list .Values.config .Values.deployment .Values.genesis)) | sha256sum }}
     spec:
       automountServiceAccountToken: false
-      enableServiceLinks: false
+      enableServiceLinks: false # The variables of a Service named espresso-operator would look like settings.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -27,15 +27,17 @@ spec:
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      {{- if .Values.keys.initVault }}
+      initContainers:
+        # This fails instead of creating a slashing protection database for a key that may have signed.
+        - name: init-vault
+          args: [operator, init-vault, --config, /etc/espresso/operator.yaml]
+          {{- include "container" . | nindent 10 }}
+      {{- end }}
       containers:
         - name: operator
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [operator, run, --stay, --config, /etc/espresso/operator.yaml]
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          {{- include "container" . | nindent 10 }}
           ports:
             - {name: p2p, containerPort: 9470}
             - {name: api, containerPort: 8770}
@@ -45,12 +47,6 @@ spec:
             httpGet: {path: /readyz, port: api}
             periodSeconds: 10
             timeoutSeconds: 5
-          resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - {name: state, mountPath: /var/lib/espresso}
-            - {name: config, mountPath: /etc/espresso, readOnly: true}
-            - {name: keys, mountPath: /run/secrets, readOnly: true}
-            - {name: tmp, mountPath: /tmp}
       volumes:
         - name: config
           configMap: {name: {{ .Release.Name }}}
