@@ -11,6 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 const l1RPCUsage = "Ethereum JSON-RPC `URL`; for several independent providers, repeat the flag or use commas"
@@ -34,10 +35,11 @@ func ethers(c *cli.Context, flag string) (*big.Int, error) {
 }
 
 func address(c *cli.Context, flag string) (common.Address, error) {
-	if !common.IsHexAddress(c.String(flag)) {
-		return common.Address{}, fmt.Errorf("--%s %q is not a valid address", flag, c.String(flag))
+	a, err := parse.Address(c.String(flag))
+	if err != nil {
+		return common.Address{}, fmt.Errorf("--%s: %w", flag, err)
 	}
-	return common.HexToAddress(c.String(flag)), nil
+	return a, nil
 }
 
 // addressFlag is like address, but returns otherwise if the flag is empty.
@@ -96,10 +98,11 @@ func (f *flagReader) addressOr(name string, otherwise common.Address) common.Add
 // addresses returns the values of a repeatable flag.
 func (f *flagReader) addresses(name string) (list []common.Address) {
 	for _, text := range f.c.StringSlice(name) {
-		if !common.IsHexAddress(text) {
-			f.check(fmt.Errorf("--%s %q is not a valid address", name, text))
+		a, err := parse.Address(text)
+		if err != nil {
+			f.check(fmt.Errorf("--%s: %w", name, err))
 		}
-		list = append(list, common.HexToAddress(text))
+		list = append(list, a)
 	}
 	return list
 }

@@ -48,7 +48,7 @@ func TestRepeatedFlagKeepsItsValuesOrWarns(t *testing.T) {
 		args, warnings := []string{"espresso", "command"}, new(strings.Builder)
 		for _, f := range c.Flags {
 			names, unit := f.Names(), ""
-			if _, ok := f.(*cli.DurationFlag); ok {
+			if _, ok := f.(*durationFlag); ok {
 				unit = "s"
 			}
 			args = append(args, "--"+names[len(names)-1]+"=0"+unit, "-"+names[len(names)-1]+"=1"+unit)

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/fees"
 	"github.com/espresso-avs/espresso/internal/app/remote"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 const fundHelp = `A checkpoint fund reimburses aggregators for the first checkpoint of a recent block after an
@@ -95,7 +96,7 @@ func readTerms(f *flagReader) fees.Terms {
 		MaxTip:      readTerm[uint64](f, "max-tip", 9, math.MaxUint64),
 	}
 	if text := f.c.String("interval"); text != "" {
-		interval, err := time.ParseDuration(text)
+		interval, err := parse.Duration(text)
 		if err != nil || interval < time.Second || interval%time.Second != 0 || interval.Seconds() > math.MaxUint32 {
 			f.check(fmt.Errorf("invalid --interval %q: expected whole seconds, such as 90s or 10m", text))
 		}

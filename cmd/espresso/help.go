@@ -203,7 +203,7 @@ func wrapLine(first, rest, text string) string {
 }
 
 // placeholder matches the name that a flag's usage gives to its value, such as `FILE` or `HOST:PORT`.
-var placeholder = regexp.MustCompile("`([A-Z:]+)`")
+var placeholder = regexp.MustCompile("`([A-Z:=]+)`")
 
 // flagLine returns a flag's names and its description, separated by a tab.
 func flagLine(f cli.Flag) string {
@@ -235,7 +235,7 @@ func valueName(f cli.DocGenerationFlag) string {
 	switch f.(type) {
 	case *cli.PathFlag:
 		return "PATH"
-	case *cli.DurationFlag:
+	case *cli.DurationFlag, *durationFlag:
 		return "DURATION"
 	case *cli.IntFlag, *cli.Int64Flag, *cli.UintFlag, *cli.Uint64Flag, *cli.Float64Flag:
 		return "N"

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -148,8 +149,11 @@ func withdrawFromRollup(c *cli.Context, s *bridge.Session) error {
 		return errors.New("use either --amount to start a withdrawal, or --id to complete an earlier one")
 	}
 	if text != "" {
-		id, ok := new(big.Int).SetString(text, 0)
-		if !ok || id.Sign() < 0 {
+		id, err := parse.Integer(text)
+		if err != nil {
+			return fmt.Errorf("--id: %w", err)
+		}
+		if id.Sign() < 0 {
 			return fmt.Errorf("--id: %q is not a valid number", text)
 		}
 		return s.CompleteWithdrawal(c.Context, id)

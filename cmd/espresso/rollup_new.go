@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/app/newrollup"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -243,15 +244,10 @@ func (f *rollupFlags) fail(flag string, err error) {
 	f.errs = append(f.errs, fmt.Errorf("--%s: %w", flag, err))
 }
 
-// address rejects a wrong EIP-55 checksum, because a mistyped address cannot be corrected after the deployment.
 func (f *rollupFlags) address(flag, text string) common.Address {
-	text = strings.TrimSpace(text)
-	parsed := common.HexToAddress(text)
-	if !common.IsHexAddress(text) {
-		f.fail(flag, fmt.Errorf("%q is not a valid address", text))
-	} else if digits := text[len(text)-2*common.AddressLength:]; digits != strings.ToLower(digits) &&
-		digits != strings.ToUpper(digits) && digits != parsed.Hex()[2:] {
-		f.fail(flag, fmt.Errorf("%s has an invalid checksum; check it for a typo", text))
+	parsed, err := parse.Address(text)
+	if err != nil {
+		f.fail(flag, err)
 	}
 	return parsed
 }
@@ -281,18 +277,27 @@ func (f *rollupFlags) chains() []newrollup.Chain {
 	}
 	chains := []newrollup.Chain{newrollup.NewChain(0, id, namespace)}
 	for _, text := range f.c.StringSlice("partner") {
-		first, second, found := strings.Cut(strings.TrimSpace(text), ":")
-		if !found {
-			second = first
-		}
-		id, idErr := strconv.ParseUint(first, 10, 64)
-		namespace, namespaceErr := strconv.ParseUint(second, 10, 64)
-		if idErr != nil || namespaceErr != nil {
-			f.fail("partner", fmt.Errorf("%q is not a chain id such as 9002, or 9002:77 with a namespace", text))
+		id, namespace, err := parsePartner(text)
+		if err != nil {
+			f.fail("partner", err)
 		}
 		chains = append(chains, newrollup.NewChain(len(chains), id, namespace))
 	}
 	return chains
+}
+
+// parsePartner parses CHAIN-ID[:NAMESPACE]. The default namespace is the chain ID.
+func parsePartner(text string) (id, namespace uint64, err error) {
+	first, second, found := strings.Cut(strings.TrimSpace(text), ":")
+	if !found {
+		second = first
+	}
+	id, idErr := strconv.ParseUint(first, 10, 64)
+	namespace, namespaceErr := strconv.ParseUint(second, 10, 64)
+	if idErr != nil || namespaceErr != nil {
+		err = fmt.Errorf("%q is not a chain id such as 9002, or 9002:77 with a namespace", text)
+	}
+	return id, namespace, err
 }
 
 func (f *rollupFlags) balances() map[common.Address]*big.Int {

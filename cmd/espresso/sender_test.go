@@ -24,7 +24,7 @@ func TestActionIgnoresSpellingAndTransportFlags(t *testing.T) {
 		}
 		return got
 	}
-	const builder = "0xAbCdEf0000000000000000000000000000000001"
+	const builder = checksummed
 	first := action("--rpc a --amount 1 --builder " + builder)
 	same := action("--json --rpc b --max-fee 9 --builder " + strings.ToLower(builder) + " --amount 01.0")
 	if same != first {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/offense"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -21,10 +22,14 @@ func readEvidence(c *cli.Context) (p offense.Proof, err error) {
 		return p, errors.New("expected one argument: a file with evidence in hex, or - for standard input")
 	}
 	var text []byte
-	if c.Args().First() == "-" {
+	path, err := parse.Path(c.Args().First())
+	if err != nil {
+		return p, err
+	}
+	if path == "-" {
 		text, err = io.ReadAll(io.LimitReader(c.App.Reader, 4*evidence.MaxJointBytes))
 	} else {
-		text, err = os.ReadFile(c.Args().First())
+		text, err = os.ReadFile(path)
 	}
 	if err != nil {
 		return p, fmt.Errorf("read evidence: %w", err)

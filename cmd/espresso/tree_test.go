@@ -9,12 +9,13 @@ import (
 )
 
 func TestRenamedCommandsKeepTheirJournalAction(t *testing.T) {
-	const deposit, eject = `market deposit --amount="2"`, `steward eject --operator="a" --reason="b"`
+	const deposit, a = `market deposit --amount="2"`, "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
+	const eject = `steward eject --operator="` + a + `" --reason="b"`
 	for line, want := range map[string]string{
-		"market deposit --amount 2":             deposit,
-		"builder escrow deposit --amount 2":     deposit,
-		"steward eject --operator a --reason b": eject,
-		"admin eject --operator a --reason b":   eject,
+		"market deposit --amount 2":                deposit,
+		"builder escrow deposit --amount 2":        deposit,
+		"steward eject --reason b --operator " + a: eject,
+		"admin eject --reason b --operator " + a:   eject,
 	} {
 		app, got := newApp(), ""
 		walkCommands("", app.Commands, func(_ string, c *cli.Command) {

@@ -7,15 +7,19 @@ import (
 )
 
 // usageError reports an invalid flag in one line, without the full help that the library would print.
-func usageError(_ *cli.Context, err error, _ bool) error {
+func usageError(c *cli.Context, err error, _ bool) error {
+	if invalid := checkIntegers(c); invalid != nil { // The library only reports "parse error".
+		err = invalid
+	}
 	return cli.Exit(err.Error()+"; see --help", exitRejected)
 }
 
-// enforceUsage makes every command in the tree reject input that it would otherwise ignore. It also makes the commands
-// that send transactions record them on disk, so that an interrupted run can be resumed.
+// enforceUsage makes every command in the tree reject input that it would otherwise ignore or misread. It also makes
+// the commands that send transactions record them on disk, so that an interrupted run can be resumed.
 func enforceUsage(commands []*cli.Command) {
 	for _, c := range commands {
 		c.OnUsageError = usageError
+		checkInput(c)
 		if c.Action == nil {
 			c.Action = showSubcommands
 		} else {

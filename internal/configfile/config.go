@@ -9,7 +9,6 @@ package configfile
 import (
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -134,8 +134,7 @@ func isURL(text string, schemes ...string) bool {
 
 // Listen checks that the value of key has the form host:port. The error message suggests example.
 func (f *Faults) Listen(key, address, example string) {
-	_, _, err := net.SplitHostPort(address)
-	f.Check(err == nil, "%s: must be host:port, for example %s", key, example)
+	f.Check(parse.HostPort(address) == nil, "%s: must be host:port, for example %s", key, example)
 }
 
 // LogLevel checks that log_level is a known level.

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 // fieldsOf returns the fields of a struct by their lowercase keys. The format is "json" or "yaml". The fields of
@@ -72,7 +74,7 @@ func expected(t reflect.Type) string {
 	zero := reflect.Zero(t)
 	switch {
 	case t == reflect.TypeFor[time.Duration]():
-		return "a duration with a unit (ms, s, m or h), such as 30s or 1h30m"
+		return parse.DurationForm
 	case t.ConvertibleTo(reflect.TypeFor[big.Int]()):
 		return "a whole number"
 	case t.Kind() == reflect.Array && t.Elem().Kind() == reflect.Uint8:

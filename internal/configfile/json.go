@@ -11,10 +11,13 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 // JSON decodes a JSON file that people may have edited. It accepts a byte order mark, UTF-16 and whole numbers in
-// quotes. It rejects duplicate keys, and ignores unknown keys. Each error starts with a line number.
+// quotes. It rejects duplicate keys and addresses with a wrong checksum, and ignores unknown keys. Each error starts
+// with a line number.
 func JSON(raw []byte, out any) error {
 	v, err := ParseJSON(raw)
 	if err != nil {
@@ -23,9 +26,10 @@ func JSON(raw []byte, out any) error {
 	return v.Decode(out)
 }
 
-// StrictJSON is like JSON, but also rejects unknown keys.
+// StrictJSON is like JSON for a JSON-RPC request. It rejects unknown keys. Like Ethereum's clients, it ignores the case
+// of addresses.
 func StrictJSON(raw []byte, out any) error {
-	v, err := ParseJSON(raw)
+	v, err := onlyValue(splitValues(jsonText(raw)))
 	if err != nil {
 		return err
 	}
@@ -39,9 +43,10 @@ type JSONValue struct {
 	path       string // for example "rewards[2].amount"
 }
 
-// ParseJSON checks the encoding and syntax of a file that contains exactly one JSON value.
-func ParseJSON(raw []byte) (JSONValue, error) {
-	values, err := ParseJSONSequence(raw)
+// ParseJSON is like ParseJSONSequence for a file that contains exactly one JSON value.
+func ParseJSON(raw []byte) (JSONValue, error) { return onlyValue(ParseJSONSequence(raw)) }
+
+func onlyValue(values []JSONValue, err error) (JSONValue, error) {
 	if err != nil {
 		return JSONValue{}, err
 	}
@@ -51,10 +56,33 @@ func ParseJSON(raw []byte) (JSONValue, error) {
 	return values[0], nil
 }
 
-// ParseJSONSequence checks the encoding and syntax of a file that contains one or more JSON values, such as a file
-// with one object on each line.
+// ParseJSONSequence checks the encoding, the syntax and the address checksums of a file that contains one or more JSON
+// values, such as a file with one object on each line.
 func ParseJSONSequence(raw []byte) ([]JSONValue, error) {
 	file := jsonText(raw)
+	values, err := splitValues(file)
+	if err != nil {
+		return nil, err
+	}
+	return values, checkChecksums(file)
+}
+
+// checkChecksums checks every key and every value that has the form of an address.
+func checkChecksums(file []byte) error {
+	const longest = len("0x") + 40
+	at := JSONValue{file: file}
+	for text := range bytes.SplitSeq(file, []byte(`"`)) {
+		if len(text) <= longest {
+			if err := parse.Checksum(string(text)); err != nil {
+				return at.Errorf("%w", err)
+			}
+		}
+		at.start += len(text) + 1
+	}
+	return nil
+}
+
+func splitValues(file []byte) ([]JSONValue, error) {
 	d := json.NewDecoder(bytes.NewReader(file))
 	var values []JSONValue
 	for {

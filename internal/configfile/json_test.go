@@ -78,3 +78,16 @@ func TestJSONErrorsNameTheLineAndTheReason(t *testing.T) {
 		t.Errorf("JSON must ignore unknown keys: %v", err)
 	}
 }
+
+func TestJSONRejectsAWrongChecksumInKeysAndValues(t *testing.T) {
+	const meant, typed = "0x2Ae2247310E3d06aAa4a46c9D4Ed9582a890dfC1", "0x2Ae2247310E3d06aAa4a46c9D4Ed9582a890dfC7"
+	for _, text := range []string{"{\"a\": \"\\\"\",\n\"b\": [\"ADDRESS\"]}", "{\"a\":\n{\"ADDRESS\": 1}}"} {
+		if err := JSON([]byte(strings.Replace(text, "ADDRESS", meant, 1)), new(any)); err != nil {
+			t.Error(err)
+		}
+		err := JSON([]byte(strings.Replace(text, "ADDRESS", typed, 1)), new(any))
+		if err == nil || !strings.Contains(err.Error(), "line 2: the address "+typed+" has an invalid checksum") {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}

@@ -8,8 +8,11 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
+	"time"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 var (
@@ -23,7 +26,11 @@ var (
 )
 
 // checkScalar returns an error if the value cannot be stored in the type, or would not mean what its author intended.
+// It rewrites a duration in the form that the YAML library reads.
 func checkScalar(n *yaml.Node, t reflect.Type) error {
+	if err := parse.Checksum(strings.TrimSpace(n.Value)); err != nil {
+		return err
+	}
 	out := reflect.New(t).Elem()
 	if t.Kind() == reflect.String {
 		return checkString(n.Value)
@@ -38,6 +45,9 @@ func checkScalar(n *yaml.Node, t reflect.Type) error {
 			return fmt.Errorf("%s is ambiguous, because the dot may be a thousands separator; "+
 				"write it without separators, or without trailing zeros", n.Value)
 		}
+	}
+	if d, err := parse.Duration(n.Value); err == nil && t == reflect.TypeFor[time.Duration]() {
+		n.SetString(d.String())
 	}
 	err := n.Decode(out.Addr().Interface())
 	switch {

@@ -85,6 +85,7 @@ func TestReadAcceptsUnambiguousSpellings(t *testing.T) {
 		"archive: yes":                "archive: true",
 		"---\ncount: 1\n---\n# end\n": "count: 1",
 		"---\n---\ncount: 1\n...\n":   "count: 1",
+		"poll: 1d12h":                 "poll: 36h",
 		"keep:\ncount: 1":             "count: 1",
 		"keep: {<<: [{blocks: 2}]}":   "keep: {blocks: 2}",
 		"urls:\n- # old\n- a":         "urls: [a]",

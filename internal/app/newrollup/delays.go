@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 const day = 24 * time.Hour
@@ -187,27 +188,11 @@ func roundUp(d time.Duration) time.Duration {
 
 // ParseDuration parses a positive duration such as 90s, 1h30m, 14d or 1d12h.
 func ParseDuration(text string) (time.Duration, error) {
-	invalid := fmt.Errorf("%q is not a positive duration such as 90s, 1h30m or 14d", text)
-	var total time.Duration
-	rest := strings.ToLower(strings.TrimSpace(text))
-	if number, after, found := strings.Cut(rest, "d"); found {
-		days, err := strconv.ParseFloat(number, 64)
-		if err != nil || !(days >= 0 && days <= 10_000) {
-			return 0, invalid
-		}
-		total, rest = time.Duration(days*float64(day)), after
+	d, err := parse.Duration(strings.ToLower(text))
+	if err != nil || d <= 0 || d > 10_000*day {
+		return 0, fmt.Errorf("%q is not a positive duration such as 90s, 1h30m or 14d", text)
 	}
-	if rest != "" {
-		d, err := time.ParseDuration(rest)
-		if err != nil || d < 0 {
-			return 0, invalid
-		}
-		total += d
-	}
-	if total <= 0 {
-		return 0, invalid
-	}
-	return total, nil
+	return d, nil
 }
 
 // FormatDuration formats whole seconds in the form that ParseDuration accepts, such as 1d12h or 19m12s.

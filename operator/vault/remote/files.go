@@ -2,11 +2,11 @@ package remote
 
 import (
 	"errors"
-	"net"
 
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 // Files is the section of a node's configuration that describes its remote signer.
@@ -23,7 +23,7 @@ func (f *Files) Set() bool { return *f != Files{} }
 // Validate returns all errors in the section.
 func (f *Files) Validate() []error {
 	var errs []error
-	if _, _, err := net.SplitHostPort(f.Address); err != nil {
+	if parse.HostPort(f.Address) != nil {
 		errs = append(errs, errors.New("address: must be the signer's host:port, for example 127.0.0.1:9480"))
 	}
 	for _, need := range []struct{ value, text string }{
