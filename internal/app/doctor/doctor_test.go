@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -209,6 +210,26 @@ func TestRunReportsEachInjectedFaultWithItsRemedy(t *testing.T) {
 	}
 	p.announce(t, "v9.0.0+protocol.9")
 	onlyFault(t, p.runDoctor(t, "", "", nil), "release", "install v9.0.0")
+}
+
+func TestRunProbesTheConfiguredSocketBeforeTheRegistration(t *testing.T) {
+	p := newFixture(t)
+	_, port, _ := net.SplitHostPort(p.own)
+	for socket, want := range map[string]doctor.Grade{
+		p.own:               doctor.OK,
+		"localhost:" + port: doctor.OK,
+		free(t):             doctor.Fault,
+		"127.0.0:" + port:   doctor.Fault,
+		"127.0.0.2:" + port: doctor.Unknown, // The peer does not dial an address that the doctor does not connect from.
+	} {
+		r := p.runDoctor(t, "bls.json, password_file: password, vault: vault}\np2p: {",
+			fmt.Sprintf("stranger.json, password_file: password}\np2p: {socket: %q, ", socket), nil)
+		if !slices.ContainsFunc(r.Findings, func(f doctor.Finding) bool {
+			return f.Check == "reachable" && f.Grade == want && strings.Contains(f.String(), socket)
+		}) {
+			t.Errorf("%s: want %s, got %v", socket, want, r.Findings)
+		}
+	}
 }
 
 // onlyFault fails the test unless the report has a fault with the given remedy, and no fault in any other check.

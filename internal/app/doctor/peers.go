@@ -47,15 +47,15 @@ func (c *checker) checkPeers(ctx context.Context) {
 		c.unknown("peers", "no other operators are known")
 		return
 	}
-	visits := make([]visit, len(peers))
+	own, visits := c.findOwnSocket(ctx), make([]visit, len(peers))
 	var all sync.WaitGroup
 	for i, p := range peers {
-		all.Go(func() { visits[i].Visit, visits[i].err = visitor.Visit(ctx, p, c.ownSocket()) })
+		all.Go(func() { visits[i].Visit, visits[i].err = visitor.Visit(ctx, p, own.targets[i%len(own.targets)]) })
 	}
 	all.Wait()
 	reached := c.reportVisits(visits)
 	if len(reached) > 0 {
-		c.reportReachability(reached, c.identity(visitor))
+		c.reportReachability(reached, own, c.identity(visitor))
 		c.reportBandwidth(reached)
 	}
 }
@@ -103,15 +103,6 @@ func (c *checker) isSelf(operator types.Address) bool {
 	return c.status != nil && strings.EqualFold(c.status.Operator, operator.String())
 }
 
-// ownSocket returns the p2p address that the operator has registered on Ethereum, or the first listen address if it has
-// none.
-func (c *checker) ownSocket() string {
-	if c.status != nil && c.status.Socket != "" {
-		return c.status.Socket
-	}
-	return c.cfg.P2P.Listen[0]
-}
-
 func (c *checker) reportVisits(visits []visit) (reached []p2p.Visit) {
 	var trips []time.Duration
 	var last error
@@ -138,36 +129,6 @@ func (c *checker) reportVisits(visits []visit) (reached []p2p.Visit) {
 		trip.Round(time.Millisecond/10)), "votes will arrive late: move the node closer to the other operators, or "+
 		"use a connection with lower latency")
 	return reached
-}
-
-// reportReachability reports whether other operators can dial this machine. want is the expected peer ID, or "" if it
-// is unknown.
-func (c *checker) reportReachability(visits []p2p.Visit, want string) {
-	const check = "reachable"
-	socket, closed := c.ownSocket(), false
-	for _, v := range visits {
-		switch {
-		case v.Answers != "" && want != "" && v.Answers != want:
-			c.record(check, Fault, "a different node responds at "+socket, "route that address to this machine, or "+
-				"register this machine's address with `espresso operator socket`")
-			return
-		case v.Answers != "":
-			c.ok(check, "other operators reach this machine at "+socket)
-			return
-		}
-		closed = closed || v.Closed
-	}
-	if !closed {
-		c.unknown(check, "no reachable operator could test this: they run an old release, are busy, or do not "+
-			"have "+socket+" in their stake table yet")
-		return
-	}
-	remedy := p2p.IPFamilyProblem(socket, c.cfg.P2P.Listen)
-	if remedy == "" {
-		remedy = "open that port in the firewall, forward it on the router, and register this machine's public " +
-			"address with `espresso operator socket`"
-	}
-	c.record(check, Fault, "other operators cannot connect to "+socket, remedy)
 }
 
 // reportBandwidth checks that the node has the recommended uplink, or could upload a full block within half a view
