@@ -22,7 +22,8 @@ import (
 
 const initHelp = `Creates a password, a BLS key, its slashing protection database and operator.yaml, and then runs
 the checks of "espresso operator doctor". It reads the settings that must match the network from Ethereum
-and from the other operators. It sends no transaction. On a terminal, it prompts for missing values.
+and from the other operators. It sends no transaction. On a terminal, it prompts for missing values,
+and repeats a question if the answer is not valid.
 
   espresso operator init --deployment deployment.json --l1-rpc http://127.0.0.1:8545 \
       --socket node.example.org:9470 --operator 0x…
@@ -66,7 +67,8 @@ func initCommand() *cli.Command {
 type initReport struct {
 	onboard.Result
 	Doctor *doctor.Report `json:"doctor"`
-	Next   []string       `json:"next"` // The commands that register the operator and start its node.
+	Status string         `json:"status"` // The command that lists the remaining steps.
+	Next   []string       `json:"next"`   // The commands that register the operator and start its node.
 }
 
 func initOperator(c *cli.Context) error {
@@ -84,7 +86,8 @@ func initOperator(c *cli.Context) error {
 	}
 	note(c, "The node's files are ready. Checking the setup …\n")
 	checks := doctor.Options{Config: result.Config, Version: daemon.Version(), Machine: doctor.ThisMachine()}
-	r := initReport{Result: *result, Doctor: doctor.Run(c.Context, checks), Next: commandsAfterInit(o)}
+	r := initReport{Result: *result, Doctor: doctor.Run(c.Context, checks)}
+	r.Status, r.Next = commandsAfterInit(o)
 	if err := c.Context.Err(); err != nil {
 		return err
 	}
@@ -97,20 +100,23 @@ func initOperator(c *cli.Context) error {
 
 // initOptions reads the flags. It prompts for the required ones that are missing, unless terminal is nil.
 func initOptions(c *cli.Context, terminal *bufio.Reader) (o onboard.Options, err error) {
-	for _, q := range []struct{ flag, label string }{
-		{"deployment", "Path of the network's deployment file"},
-		{"rpc", "Ethereum JSON-RPC URLs, separated by commas"},
-		{"socket", "Public HOST:PORT of this machine, such as node.example.org:9470"},
-		{"operator", "Address of the operator's Ethereum account"},
-	} {
-		if !c.IsSet(q.flag) && (q.flag != "operator" || !c.IsSet("ecdsa-keystore")) {
-			if err := promptFlag(c, terminal, q.flag, q.label); err != nil {
-				return o, err
-			}
+	layout := onboard.Layout{Dir: c.Path("dir")}
+	if c.Bool("systemd") {
+		if c.IsSet("dir") {
+			return o, errors.New("--dir cannot be combined with --systemd: choose one")
+		}
+		if layout, err = onboard.ServiceLayout(); err != nil {
+			return o, err
 		}
 	}
+	if err := applyOperatorVariables(c); err != nil {
+		return o, err
+	}
+	if err := promptForMissingFlags(c, terminal); err != nil {
+		return o, err
+	}
 	o = onboard.Options{
-		Layout:     onboard.Layout{Dir: c.Path("dir")},
+		Layout:     layout,
 		Deployment: c.Path("deployment"),
 		L1RPC:      c.StringSlice("rpc"),
 		Socket:     c.String("socket"),
@@ -127,39 +133,11 @@ func initOptions(c *cli.Context, terminal *bufio.Reader) (o onboard.Options, err
 		Cost:            keystore.Standard,
 		Warn:            func(message string) { note(c, "warning: %s\n", message) },
 	}
-	if c.Bool("systemd") {
-		if c.IsSet("dir") {
-			return o, errors.New("--dir cannot be combined with --systemd: choose one")
-		}
-		o.Layout, err = onboard.ServiceLayout()
-	}
-	return o, errors.Join(err, checkSocket(c))
+	return o, checkSocket(c)
 }
 
-// promptFlag sets a flag to a line from the terminal. It returns an error if terminal is nil or the line is empty.
-func promptFlag(c *cli.Context, terminal *bufio.Reader, flag, label string) error {
-	missing := fmt.Errorf("--%s is missing (%s)", flag, label)
-	if terminal == nil {
-		return missing
-	}
-	note(c, "%s: ", label)
-	lines := make(chan string, 1)
-	go func() { // A read cannot be interrupted, so this goroutine may outlive the call.
-		line, _ := terminal.ReadString('\n') // After an error, the line is empty or fails validation.
-		lines <- strings.TrimSpace(line)
-	}()
-	select {
-	case <-c.Context.Done():
-		return c.Context.Err()
-	case line := <-lines:
-		if line == "" {
-			return missing
-		}
-		return c.Set(flag, line)
-	}
-}
-
-func commandsAfterInit(o onboard.Options) []string {
+// commandsAfterInit returns the commands that show the remaining steps, register the operator and start its node.
+func commandsAfterInit(o onboard.Options) (status string, next []string) {
 	config := o.Layout.Config()
 	if strings.Contains(config, " ") {
 		config = strconv.Quote(config)
@@ -171,7 +149,7 @@ func commandsAfterInit(o onboard.Options) []string {
 	if o.Layout.Service != nil {
 		start = "systemctl enable --now espresso-operator"
 	}
-	return []string{"espresso operator register " + source + " --deposit AMOUNT", start}
+	return "espresso operator status --config " + config, []string{"espresso operator register " + source, start}
 }
 
 func (r initReport) text(hasEthereumKey bool) string {
@@ -183,13 +161,23 @@ func (r initReport) text(hasEthereumKey bool) string {
 	fmt.Fprintf(b, "keystore  %s, with its password in %s. Back up both.\n", r.Keystore, r.PasswordFile)
 	fmt.Fprintf(b, "vault     %s (slashing protection database). Never copy it or restore it from a backup.\n\n",
 		r.Vault)
+	b.WriteString("This network accepts the following stake:\n")
+	if r.Stake.NativeETH {
+		b.WriteString("  - The ETH of your Ethereum validators. Start with `espresso operator pod create` " +
+			"(docs/operators/eigenpods.md).\n")
+	}
+	if len(r.Stake.Tokens) > 0 {
+		fmt.Fprintf(b, "  - Tokens that you deposit in EigenLayer: %s.\n", strings.Join(r.Stake.Tokens, ", "))
+	}
+	b.WriteString("  - Such stake that others delegate to you.\n\n")
 	if r.Doctor.Grade == doctor.Fault {
 		b.WriteString("First fix the faults above, and confirm that with `espresso operator doctor`.\n")
 	}
+	fmt.Fprintf(b, "Next, list the steps that your stake needs, with their commands:\n  %s\n", r.Status)
 	if !hasEthereumKey {
-		fmt.Fprintf(b, "Copy %s to the machine with the Ethereum key, and register there.\n", r.Proof)
+		fmt.Fprintf(b, "Send the transactions from the machine with the Ethereum key, and copy %s there.\n", r.Proof)
 	}
-	fmt.Fprintf(b, "To register, check this dry run, and repeat it with --broadcast:\n  %s\n", r.Next[0])
+	fmt.Fprintf(b, "Once you have the stake, check this dry run, and repeat it with --broadcast:\n  %s\n", r.Next[0])
 	fmt.Fprintf(b, "Then start the node on this machine:\n  %s\n", r.Next[1])
 	return b.String()
 }

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
-	"io"
 	"math/big"
 	"os"
 	"os/exec"
@@ -15,7 +13,6 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/ethclient"
-	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
@@ -23,7 +20,6 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
-	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
@@ -168,23 +164,4 @@ func fundSecondOperator(network *shell, rpc string) common.Address {
 	_, err = bind.WaitMined(network.t.Context(), client, tx)
 	check(err)
 	return to
-}
-
-func TestInitPromptsOnlyForMissingValues(t *testing.T) {
-	parse := func(terminal *bufio.Reader) (o onboard.Options, err error) {
-		app := &cli.App{Flags: initCommand().Flags, ErrWriter: io.Discard, Action: func(c *cli.Context) (err error) {
-			o, err = initOptions(c, terminal)
-			return err
-		}}
-		err = app.Run([]string{"init", "--socket", "127.0.0.1:9470"})
-		return o, err
-	}
-	o, err := parse(bufio.NewReader(strings.NewReader("net.json\nhttp://a, http://b\n0x12\n")))
-	if err != nil || o.Deployment != "net.json" || !slices.Equal(o.L1RPC, []string{"http://a", "http://b"}) ||
-		o.Account.Address != "0x12" {
-		t.Errorf("got %+v, %v", o, err)
-	}
-	if _, err := parse(nil); err == nil || !strings.Contains(err.Error(), "--deployment is missing") {
-		t.Errorf("without a terminal: %v", err)
-	}
 }

@@ -16,6 +16,8 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -27,16 +29,48 @@ func (o Options) config() (c operator.Config, err error) {
 	o.Layout.setPaths(&c)
 	c.L1RPC, c.P2P.Socket = o.L1RPC, strings.TrimSpace(o.Socket)
 	c.API.Listen, c.Consensus.NoVoteBroadcast = cmp.Or(o.APIListen, c.API.Listen), o.NoVoteBroadcast
+	c.API.EigenServices = "object"
 	if c.Account, err = completeAccount(o.Account); err != nil {
 		return c, err
 	}
-	socket, err := p2p.ParseSocket(o.Socket)
+	if a := c.Account.Beacon; a != "" {
+		if _, err := httpx.Parse(a); err != nil {
+			return c, fmt.Errorf("invalid URL of the beacon node: %w", err)
+		}
+	}
+	socket, err := parseSocket(c.P2P.Socket)
 	if err != nil {
 		return c, err
 	}
 	listen, err := p2p.ParseSocket(cmp.Or(o.P2PListen, listenAddress(socket)))
 	c.P2P.Listen = []string{listen.String()}
-	return c, errors.Join(err, socket.Dialable(), c.Validate())
+	return c, errors.Join(err, c.Validate())
+}
+
+// CheckSocket returns an error if Init would reject the socket.
+func CheckSocket(text string) error {
+	_, err := parseSocket(text)
+	return err
+}
+
+func parseSocket(text string) (p2p.Socket, error) {
+	if err := parse.Socket(text); err != nil {
+		return p2p.Socket{}, fmt.Errorf("invalid socket: %w", err)
+	}
+	socket, err := p2p.ParseSocket(text)
+	if err != nil {
+		return socket, err
+	}
+	return socket, socket.Dialable()
+}
+
+// CheckOperator returns an error if Init would reject the operator's address.
+func CheckOperator(text string) error {
+	address, err := parse.Address(text)
+	if err == nil && address == (common.Address{}) {
+		return errors.New("the zero address cannot be an operator")
+	}
+	return err
 }
 
 // listenAddress returns the address on which a node must listen to be reached at socket.
@@ -68,9 +102,8 @@ func completeAccount(a operator.Account) (_ operator.Account, err error) {
 			return a, fmt.Errorf("the operator is %s, but %s belongs to %s", a.Address, a.Keystore, own)
 		}
 	}
-	if !common.IsHexAddress(a.Address) || common.HexToAddress(a.Address) == (common.Address{}) {
-		// The value is not quoted, because it could be a private key that was pasted by mistake.
-		return a, errors.New("the operator's address is not valid: pass --operator with 0x and 40 hex digits")
+	if err := CheckOperator(a.Address); err != nil {
+		return a, fmt.Errorf("the operator's address is not valid, so check --operator: %w", err)
 	}
 	a.Address = common.HexToAddress(a.Address).Hex()
 	for _, path := range []*string{&a.Keystore, &a.PasswordFile} {
@@ -114,7 +147,7 @@ func (l Layout) writeConfig(c operator.Config) error {
 	type section = map[string]any
 	text, err := yaml.Marshal(section{
 		"account":       c.Account,
-		"api":           section{"listen": c.API.Listen},
+		"api":           section{"listen": c.API.Listen, "eigen_services": c.API.EigenServices},
 		"consensus":     c.Consensus,
 		"data_dir":      c.DataDir,
 		"deployment":    c.Deployment,

@@ -46,3 +46,15 @@ func ReadConfig(path string) (*operator.Config, error) {
 	doctor.ResolveCredentials(path, &c)
 	return &c, nil
 }
+
+// ReadVariables returns only those settings that environment variables provide, or nil if there are none.
+func ReadVariables() (*operator.Config, error) {
+	if !configfile.HasVariables(sampleConfig) {
+		return nil, nil
+	}
+	c := new(operator.Config)
+	if err := configfile.Load(configfile.NoFile, sampleConfig, c, func() error { return nil }); err != nil {
+		return nil, err
+	}
+	return c, nil
+}

@@ -36,6 +36,8 @@ type Result struct {
 	PasswordFile string `json:"password_file"`
 	Vault        string `json:"vault"`
 	Proof        string `json:"proof"`
+
+	Stake AcceptedStake `json:"accepted_stake"`
 }
 
 // Init creates the node's files that do not exist yet. It never replaces a key, a password or a slashing protection
@@ -91,5 +93,6 @@ func Init(ctx context.Context, o Options) (*Result, error) {
 		PasswordFile: l.password(),
 		Vault:        l.vault(),
 		Proof:        l.proof(),
+		Stake:        n.acceptedStake(ctx),
 	}, nil
 }

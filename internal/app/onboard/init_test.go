@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"syscall"
 	"testing"
@@ -70,13 +71,14 @@ func TestInitAdoptsTheNetworksSettingsAndCanBeRepeated(t *testing.T) {
 	c, err := operator.LoadConfig(first.Config)
 	must(t, err)
 	if c.Consensus.ViewTimeout != 7*time.Second || c.Consensus.L1Delay != time.Minute || c.Key.Vault != first.Vault ||
-		c.Key.Doppelganger != 14*time.Second || contentOf(registry.RecordFile(c.Deployment)) != "genesis" {
+		c.Key.Doppelganger != 14*time.Second || contentOf(registry.RecordFile(c.Deployment)) != "genesis" ||
+		c.API.EigenServices != "object" {
 		t.Errorf("configuration:\n%s", contentOf(first.Config))
 	}
 	for _, path := range []string{first.Config, first.Keystore, first.PasswordFile} {
 		checkFile(t, path, 0o600, os.Getuid(), os.Getgid())
 	}
-	if again, err := Init(t.Context(), o); err != nil || *again != *first {
+	if again, err := Init(t.Context(), o); err != nil || !reflect.DeepEqual(again, first) {
 		t.Errorf("second run: %+v, %v", again, err)
 	}
 	o.Socket = "127.0.0.1:9471"

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"strings"
 	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -22,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -30,6 +32,23 @@ import (
 type network struct {
 	deployment *deploy.Deployment
 	client     *ethclient.Client
+}
+
+// CheckEndpoints returns an error unless every URL is an Ethereum endpoint that has the contracts of the deployment
+// file.
+func CheckEndpoints(ctx context.Context, deployment string, urls []string) error {
+	o := Options{Deployment: deployment}
+	for i, text := range urls {
+		if _, err := httpx.Parse(text, "http", "https", "ws", "wss"); err != nil {
+			return fmt.Errorf("URL %d is not valid: %w", i+1, err)
+		}
+		o.L1RPC = append(o.L1RPC, strings.TrimSpace(text))
+	}
+	n, err := dialNetwork(ctx, o)
+	if err == nil {
+		n.client.Close()
+	}
+	return err
 }
 
 func dialNetwork(ctx context.Context, o Options) (*network, error) {
