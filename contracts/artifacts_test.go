@@ -13,6 +13,7 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/IAVSRegistrar"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/KeyRegistrar"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/PermissionController"
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/RewardsCoordinator"
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
@@ -70,6 +71,7 @@ func TestInterfacesMatchEigenLayerCore(t *testing.T) {
 		"IDelegationManager":    DelegationManager.DelegationManagerMetaData,
 		"IKeyRegistrar":         KeyRegistrar.KeyRegistrarMetaData,
 		"IPermissionController": PermissionController.PermissionControllerMetaData,
+		"IRewardsCoordinator":   RewardsCoordinator.RewardsCoordinatorMetaData,
 		"IAVSRegistrar":         IAVSRegistrar.IAVSRegistrarMetaData,
 	} {
 		ours := parse(t, readArtifact(t, name).ABI)

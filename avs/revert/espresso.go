@@ -27,6 +27,8 @@ var espressoMessages = map[string]string{
 	"NotJoined(address)": "{0} has never joined this AVS: register first",
 	"NotSteward(address)": "{0} is not the AVS admin (steward): use the admin's account, or ask " +
 		"the owner to appoint a new admin",
+	"NotCanceler(address)": "{0} may not remove a rewards appointee: use the account of the " +
+		"timelock's proposer",
 	"NoGrounds(address)": "{0} has enough stake, so only the AVS admin (steward) can start its " +
 		"ejection, and not shortly after an ejection was contested",
 	"EjectionUnderWay(address,uint64)": "the ejection of {0} is already pending and can be completed after " +

@@ -2,6 +2,7 @@
 pragma solidity ^0.8.30;
 
 import {Ownable2StepUpgradeable} from "@openzeppelin/contracts-upgradeable/access/Ownable2StepUpgradeable.sol";
+import {IAccessControl} from "@openzeppelin/contracts/access/IAccessControl.sol";
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
 import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
 import {
@@ -21,9 +22,9 @@ import {BN254} from "./lib/BN254.sol";
 /// @title EspressoAVS
 /// @notice The AVS's main contract. Its address identifies the AVS in EigenLayer, and it is its own registrar. It
 /// admits operators, records each operator's consensus key and when it joined, and computes stake weights.
-/// @dev The contract cannot slash. It also cannot delegate its EigenLayer permissions, because it has no functions that
-/// add admins or appointees or make arbitrary calls. It runs behind a TransparentUpgradeableProxy, and its owner is a
-/// timelock whose delay exceeds the slashable window. The AVS admin (`steward`) handles routine tasks: it starts
+/// @dev The contract cannot slash. It has no functions that add EigenLayer admins or make arbitrary calls, and its
+/// appointees can only pay rewards from their own funds. It runs behind a TransparentUpgradeableProxy, and its owner is
+/// a timelock whose delay exceeds the slashable window. The AVS admin (`steward`) handles routine tasks: it starts
 /// ejections, which operators can contest, submits rewards from its own funds, and announces releases.
 contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     using SafeERC20 for IERC20;
@@ -49,6 +50,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     error AlreadyPaid(address token, uint64 paidUntil);
     error InvalidPart();
     error StillBelowMinimum(address operator, uint64 weight, uint64 minimum);
+    error NotCanceler(address caller);
 
     event OperatorJoined(
         address indexed operator,
@@ -93,6 +95,8 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     uint256 public constant MAX_SOCKET = 255;
     /// @dev The maximum committee size, which equals MaxOperators in core/types.
     uint32 public constant MAX_CAPACITY = 16_384;
+    /// @dev The role in TimelockController that can cancel pending operations.
+    bytes32 private constant CANCELER_ROLE = keccak256("CANCELLER_ROLE");
 
     IAllocationManager public immutable ALLOCATION_MANAGER;
     IKeyRegistrar public immutable KEY_REGISTRAR;
@@ -489,6 +493,43 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         require(capacity_ <= MAX_CAPACITY, CapacityReached(MAX_CAPACITY));
         state().capacity = capacity_;
         emit CapacitySet(capacity_);
+    }
+
+    // ---- Incentives ----
+
+    /// @notice Allows an account, such as EigenLayer's EmissionsController, to submit rewards for the allocated or the
+    /// total stake of this AVS's operator sets. RewardsCoordinator takes the tokens from that account.
+    /// @dev The target and the selectors are fixed, because an appointee acts without the timelock's delay. With other
+    /// selectors of RewardsCoordinator, it could redirect the AVS's refunds or change its protocol fee.
+    function addRewardsAppointee(address appointee) external onlyOwner {
+        bytes4[2] memory selectors = rewardsSelectors();
+        for (uint256 i = 0; i < selectors.length; ++i) {
+            PERMISSION_CONTROLLER.setAppointee(address(this), appointee, address(REWARDS_COORDINATOR), selectors[i]);
+        }
+    }
+
+    /// @notice Revokes what `addRewardsAppointee` has granted. An account that could have canceled the appointment in
+    /// the timelock can call it directly, because a revocation puts no stake at risk and needs no delay.
+    function removeRewardsAppointee(address appointee) external {
+        require(
+            msg.sender == owner() || IAccessControl(owner()).hasRole(CANCELER_ROLE, msg.sender), NotCanceler(msg.sender)
+        );
+        bytes4[2] memory selectors = rewardsSelectors();
+        for (uint256 i = 0; i < selectors.length; ++i) {
+            PERMISSION_CONTROLLER.removeAppointee(address(this), appointee, address(REWARDS_COORDINATOR), selectors[i]);
+        }
+    }
+
+    /// @notice Sets whether EigenLayer deducts its protocol fee from the rewards that the AVS admin submits.
+    function setProtocolFeeOptIn(bool optIn) external onlyOwner {
+        REWARDS_COORDINATOR.setOptInForProtocolFee(address(this), optIn);
+    }
+
+    function rewardsSelectors() private pure returns (bytes4[2] memory) {
+        return [
+            IRewardsCoordinator.createUniqueStakeRewardsSubmission.selector,
+            IRewardsCoordinator.createTotalStakeRewardsSubmission.selector
+        ];
     }
 
     // ---- Views ----

@@ -320,7 +320,7 @@ abstract contract World is Check {
 
     /// @dev Deploys a contract from its artifact, which keeps its code out of this contract. mutants.sh selects another
     /// artifact through the environment.
-    function deploy(string memory name, bytes memory arguments) private returns (address deployed) {
+    function deploy(string memory name, bytes memory arguments) internal returns (address deployed) {
         string memory file =
             vm.envOr(string.concat("MUTANT_", name), string.concat("out/", name, ".sol/", name, ".json"));
         bytes memory code = bytes.concat(vm.getCode(file), arguments);

@@ -107,6 +107,8 @@ interface IKeyRegistrar {
 
 interface IPermissionController {
     function canCall(address account, address caller, address target, bytes4 selector) external view returns (bool);
+    function setAppointee(address account, address appointee, address target, bytes4 selector) external;
+    function removeAppointee(address account, address appointee, address target, bytes4 selector) external;
 }
 
 interface IStrategy {
@@ -134,12 +136,25 @@ interface IRewardsCoordinator {
         string description;
     }
 
+    struct RewardsSubmission {
+        StrategyAndMultiplier[] strategiesAndMultipliers;
+        address token;
+        uint256 amount;
+        uint32 startTimestamp;
+        uint32 duration;
+    }
+
     function createOperatorDirectedOperatorSetRewardsSubmission(
         OperatorSet calldata operatorSet,
         OperatorDirectedRewardsSubmission[] calldata submissions
     ) external;
 
+    function createUniqueStakeRewardsSubmission(OperatorSet calldata set, RewardsSubmission[] calldata submissions)
+        external;
+    function createTotalStakeRewardsSubmission(OperatorSet calldata set, RewardsSubmission[] calldata submissions)
+        external;
     function setClaimerFor(address claimer) external;
+    function setOptInForProtocolFee(address submitter, bool optIn) external;
 }
 
 /// @dev The callbacks that AllocationManager makes when an operator registers or deregisters.
