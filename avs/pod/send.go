@@ -112,7 +112,7 @@ func (p *Pod) checkFunds(ctx context.Context, steps []Step) error {
 	}
 	if _, delegated := types.ParseDelegation(code); len(code) == 0 || delegated { // a multisig does not pay for gas
 		for i := range calls {
-			calls[i].Gas = steps[i].Gas
+			calls[i].Gas = steps[i].Gas + p.spareGas(&steps[i])
 		}
 	}
 	return poster.CheckFunds(ctx, p.chain, p.cfg.Wallet.Address, calls)
@@ -139,6 +139,7 @@ func (p *Pod) sendAll(ctx context.Context, sender *poster.Sender, steps []Step, 
 // send sends the call of one step, and records the receipt in the step.
 func (p *Pod) send(ctx context.Context, sender *poster.Sender, s *Step, call poster.Call) error {
 	p.cfg.Observe(Event{*s})
+	call.Gas = p.gasLimit(ctx, s)
 	receipts, err := sender.Send(ctx, call)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.Text, err)
