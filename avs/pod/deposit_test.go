@@ -39,7 +39,11 @@ func (w *world) submit(account int, pending uint64, to common.Address, value *bi
 // transact is like submit, but also waits until the transaction has succeeded.
 func (w *world) transact(account int, to common.Address, value *big.Int, data []byte) {
 	w.Helper()
-	tx := w.submit(account, 0, to, value, data)
+	w.succeeds(w.submit(account, 0, to, value, data))
+}
+
+func (w *world) succeeds(tx *types.Transaction) {
+	w.Helper()
 	if receipt := devl1test.Mined(w, w.l1, tx); receipt.Status != types.ReceiptStatusSuccessful {
 		w.Fatal("the transaction reverted")
 	}

@@ -33,7 +33,7 @@ const owner = 1 // The index of the owner's account. Account 0 deploys the contr
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	n := chaintest.Deploy(t, chaintest.Options{Chain: devl1.Config{Seed: "pods", Accounts: 8, Prune: true}, Window: 200,
-		Slashable: true})
+		Slashable: true, NoTimelock: true})
 	l1 := n.L1
 	w := &world{T: t, l1: l1, cfg: pod.Config{Deployment: n.Deployment, Wallet: enroll.FromKey(l1.Account(owner).Key)}}
 	var err error

@@ -144,7 +144,7 @@ func (s *Status) String() string {
 		line("checkpoint", "open, %d proofs remain: `espresso operator pod checkpoint` sends them", s.Remaining)
 	}
 	for _, w := range s.Withdrawing {
-		if w.Ready > s.Block+1 {
+		if w.Ready > s.Block {
 			line("withdrawal", "%s in %d blocks (block %d)", ether(w.Wei), w.Ready-s.Block, w.Ready)
 		} else {
 			line("withdrawal", "%s is due: `espresso operator pod withdraw` pays it out", ether(w.Wei))

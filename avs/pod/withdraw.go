@@ -1,12 +1,15 @@
 package pod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/StrategyBase"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
@@ -15,7 +18,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Withdrawal is a withdrawal of native ETH in EigenLayer's queue.
+// Withdrawal is a withdrawal of native ETH in EigenLayer's queue. One that another tool has queued may also contain
+// tokens, which are paid together with the ETH.
 type Withdrawal struct {
 	Wei   *Wei   `json:"wei"`         // The current amount, which can be slashed until Ready.
 	Ready uint64 `json:"ready_block"` // first block in which it can be completed
@@ -23,7 +27,7 @@ type Withdrawal struct {
 	call DelegationManager.IDelegationManagerTypesWithdrawal
 }
 
-// withdrawals returns the owner's queued withdrawals that contain only native ETH.
+// withdrawals returns the owner's queued withdrawals that contain native ETH.
 func (p *Pod) withdrawals(ctx context.Context) (out []Withdrawal, err error) {
 	opts := &bind.CallOpts{Context: ctx}
 	queued, err := p.delegation.GetQueuedWithdrawals(opts, p.cfg.Owner)
@@ -35,9 +39,16 @@ func (p *Pod) withdrawals(ctx context.Context) (out []Withdrawal, err error) {
 		return nil, fmt.Errorf("read the withdrawal delay: %w", revert.Explain(err))
 	}
 	for i, w := range queued.Withdrawals {
-		if len(w.Strategies) == 1 && w.Strategies[0] == Strategy {
-			out = append(out, Withdrawal{(*Wei)(queued.Shares[i][0]), uint64(w.StartBlock) + uint64(delay) + 1, w})
+		if !slices.Contains(w.Strategies, Strategy) {
+			continue
 		}
+		wei := new(big.Int)
+		for j, strategy := range w.Strategies {
+			if strategy == Strategy {
+				wei.Add(wei, queued.Shares[i][j])
+			}
+		}
+		out = append(out, Withdrawal{(*Wei)(wei), uint64(w.StartBlock) + uint64(delay) + 1, w})
 	}
 	return out, nil
 }
@@ -45,25 +56,47 @@ func (p *Pod) withdrawals(ctx context.Context) (out []Withdrawal, err error) {
 // Withdraw completes the queued withdrawals whose delay has passed, and queues a withdrawal of amount. A nil amount
 // queues nothing, and an amount above the restaked balance queues all of it. Queued ETH no longer counts as stake, but
 // can be slashed until the delay has passed.
+//
+// If amount is nil or zero and the pod cannot pay every withdrawal that is due, Withdraw pays those that it can, and
+// returns their steps together with ErrRefused.
 func (p *Pod) Withdraw(ctx context.Context, amount *big.Int, send bool) ([]Step, error) {
 	sender, err := p.beginWithPod(ctx, send)
 	if err != nil {
 		return nil, err
 	}
-	steps, err := poster.Plan(ctx, sender, "withdraw", func() ([]Step, error) { return p.planWithdrawal(ctx, amount) })
+	head, err := p.chain.BlockNumber(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the newest block number: %w", err)
+	}
+	if amount != nil && amount.Sign() <= 0 {
+		amount = nil
+	}
+	steps, err := poster.Plan(ctx, sender, "withdraw", func() ([]Step, error) {
+		return p.planWithdrawal(ctx, head, amount)
+	})
 	if err != nil {
 		return steps, err
 	}
-	return p.sendAll(ctx, sender, steps, "withdraw")
+	if steps, err = p.sendAll(ctx, sender, steps, "withdraw"); err != nil || !send || amount != nil {
+		return steps, err
+	}
+	left := new(builder)
+	if err = p.planCompletion(ctx, left, head); err == nil && len(left.steps) > 0 {
+		err = refused("the interrupted run is complete, but another withdrawal is due: run the command again")
+	}
+	if errors.Is(err, ErrRefused) { // The next run must make a new plan instead of resuming this one.
+		err = errors.Join(err, sender.Finish(ctx))
+	}
+	return steps, err
 }
 
-func (p *Pod) planWithdrawal(ctx context.Context, amount *big.Int) ([]Step, error) {
+func (p *Pod) planWithdrawal(ctx context.Context, head uint64, amount *big.Int) ([]Step, error) {
 	b := new(builder)
-	short := p.planCompletion(ctx, b)
+	short := p.planCompletion(ctx, b, head)
 	if short != nil && !errors.Is(short, ErrRefused) {
 		return nil, short
 	}
-	if amount != nil && amount.Sign() > 0 {
+	if amount != nil {
 		if err := p.planQueue(ctx, b, amount); err != nil {
 			return nil, err
 		}
@@ -77,35 +110,57 @@ func (p *Pod) planWithdrawal(ctx context.Context, amount *big.Int) ([]Step, erro
 	return p.simulate(ctx, b)
 }
 
-func (p *Pod) planCompletion(ctx context.Context, b *builder) error {
+// planCompletion adds a step for each withdrawal that is due in block head and that the pod can pay. It returns
+// ErrRefused if that leaves one unpaid. The next block does not count, because nodes estimate gas at the newest one.
+func (p *Pod) planCompletion(ctx context.Context, b *builder, head uint64) error {
 	waiting, err := p.withdrawals(ctx)
 	if err != nil {
 		return err
-	}
-	head, err := p.chain.BlockNumber(ctx)
-	if err != nil {
-		return fmt.Errorf("read the newest block number: %w", err)
 	}
 	free, err := p.pod.WithdrawableRestakedExecutionLayerGwei(&bind.CallOpts{Context: ctx})
 	if err != nil {
 		return fmt.Errorf("read the pod's withdrawable balance: %w", revert.Explain(err))
 	}
-	inPod := new(big.Int).Mul(new(big.Int).SetUint64(free), big.NewInt(1e9))
+	var unpaid *Wei
 	for _, w := range waiting {
-		if w.Ready > head+1 {
+		gwei := new(big.Int).Div(w.Wei.Int(), big.NewInt(1e9)).Uint64() // The pod rounds down.
+		switch {
+		case w.Ready > head:
+		case gwei > free:
+			unpaid = cmp.Or(unpaid, w.Wei)
+		default:
+			free -= gwei
+			if err := p.addCompletion(ctx, b, &w); err != nil {
+				return err
+			}
+		}
+	}
+	if unpaid != nil {
+		return refused("a withdrawal of %s ETH is due, but the pod can only pay %s ETH of it: exit a validator "+
+			"(`espresso operator pod exit`), and make a checkpoint once its ETH has arrived",
+			enroll.FormatUnits(unpaid.Int(), 18), ether(free))
+	}
+	return nil
+}
+
+func (p *Pod) addCompletion(ctx context.Context, b *builder, w *Withdrawal) error {
+	tokens, also := make([]common.Address, len(w.call.Strategies)), ""
+	for i, address := range w.call.Strategies {
+		if address == Strategy {
 			continue
 		}
-		if inPod.Cmp(w.Wei.Int()) < 0 {
-			return refused("a withdrawal of %s ETH is due, but the pod can only pay %s ETH: exit a validator "+
-				"(`espresso operator pod exit`), and make a checkpoint once its ETH has arrived",
-				enroll.FormatUnits(w.Wei.Int(), 18),
-				enroll.FormatUnits(inPod, 18))
+		strategy, err := StrategyBase.NewStrategyBaseCaller(address, p.chain)
+		if err != nil {
+			return err
 		}
-		inPod.Sub(inPod, w.Wei.Int())
-		b.call(Complete, p.cfg.Deployment.DelegationManager, DelegationManager.DelegationManagerMetaData, nil,
-			"completeQueuedWithdrawal", []any{w.call, []common.Address{{}}, true}, "pay %s ETH out to %s",
-			enroll.FormatUnits(w.Wei.Int(), 18), p.cfg.Owner)
+		if tokens[i], err = strategy.UnderlyingToken(&bind.CallOpts{Context: ctx}); err != nil {
+			return fmt.Errorf("read the token of strategy %s: %w", address, revert.Explain(err))
+		}
+		also = ", together with the tokens in the same withdrawal"
 	}
+	b.call(Complete, p.cfg.Deployment.DelegationManager, DelegationManager.DelegationManagerMetaData, nil,
+		"completeQueuedWithdrawal", []any{w.call, tokens, true}, "pay %s ETH out to %s%s",
+		enroll.FormatUnits(w.Wei.Int(), 18), p.cfg.Owner, also)
 	return nil
 }
 

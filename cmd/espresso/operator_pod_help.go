@@ -84,8 +84,9 @@ pod checkpoint.`
 const podWithdrawHelp = `--amount queues a withdrawal from EigenLayer. That ETH no longer counts as stake, but it can be
 slashed until the withdrawal delay has passed (14 days on mainnet). After that, run the command again
 without --amount, and the pod pays its owner. The pod can only pay ETH that it holds, so run pod exit
-and pod checkpoint first. If Ethereum's Gloas fork is active or scheduled, queuing more than the pod
-can pay requires --allow-locked.`
+and pod checkpoint first. Without --amount, the command fails if a withdrawal that is due stays unpaid.
+If Ethereum's Gloas fork is active or scheduled, queuing more than the pod can pay requires
+--allow-locked.`
 
 const podWatchHelp = `If the beacon chain slashes a validator, its operator keeps the same stake until someone proves
 the loss to EigenLayer. This command finds such validators among those that back this AVS's
