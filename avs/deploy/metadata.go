@@ -15,15 +15,14 @@ import (
 const (
 	maxMetadataBytes = 64 << 10
 	metadataTimeout  = 30 * time.Second
-	maxRedirects     = 5
 )
 
 // isLocalChain reports whether a chain id is one that development nodes use: 1337 (geth) or 31337 (anvil, the devnet).
 func isLocalChain(chainID uint64) bool { return chainID == 1337 || chainID == 31337 }
 
 // CheckMetadata checks that EigenLayer's marketplace can use the AVS's metadata URI. It must be an HTTPS URL that
-// serves a JSON object with the fields name, website, description, logo and twitter. A later change of the URI has to
-// wait for the timelock. On a local chain (id 1337 or 31337), any URI is accepted.
+// serves, without a redirect, a JSON object with the fields name, website, description, logo and twitter. A later
+// change of the URI has to wait for the timelock. On a local chain (id 1337 or 31337), any URI is accepted.
 func CheckMetadata(ctx context.Context, transport http.RoundTripper, chainID uint64, uri string) error {
 	if isLocalChain(chainID) {
 		return nil
@@ -73,18 +72,15 @@ func checkHTTPS(text string) error {
 
 func fetchMetadata(ctx context.Context, transport http.RoundTripper, uri string) ([]byte, error) {
 	client := httpx.NewClient(httpx.ClientOptions{Transport: transport, Timeout: metadataTimeout,
-		CheckRedirect: func(next *http.Request, via []*http.Request) error {
-			if next.URL.Scheme != "https" || len(via) > maxRedirects {
-				return errors.New("it redirects too often, or to a URL without HTTPS")
-			}
-			return nil
-		}})
+		CheckRedirect: httpx.NoRedirects})
 	response, err := httpx.Fetch(ctx, client, httpx.Request{URL: uri}, maxMetadataBytes)
 	switch {
 	case errors.Is(err, httpx.ErrTooLarge):
 		return nil, fmt.Errorf("the response is larger than %d bytes", maxMetadataBytes)
 	case err != nil:
 		return nil, fmt.Errorf("download the metadata: %w", httpx.Cause(err))
+	case response.StatusCode >= http.StatusMultipleChoices && response.StatusCode < http.StatusBadRequest:
+		return nil, errors.New("the server redirects, which EigenLayer does not allow: use the final URL")
 	case response.StatusCode != http.StatusOK:
 		return nil, fmt.Errorf("the server returned HTTP status %d", response.StatusCode)
 	}

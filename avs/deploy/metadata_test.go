@@ -1,10 +1,13 @@
 package deploy_test
 
 import (
+	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -29,8 +32,8 @@ func TestCheckMetadataRequiresFiveFieldsOverHTTPS(t *testing.T) {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if page, ok := pages[r.URL.Path]; ok {
 			io.WriteString(w, page)
-		} else if r.URL.Path == "/downgrade" {
-			http.Redirect(w, r, plain.URL, http.StatusFound)
+		} else if r.URL.Path == "/moved" {
+			http.Redirect(w, r, "/complete", http.StatusFound)
 		} else {
 			http.NotFound(w, r)
 		}
@@ -46,7 +49,7 @@ func TestCheckMetadataRequiresFiveFieldsOverHTTPS(t *testing.T) {
 		server.URL + "/html":      "not a JSON object",
 		server.URL + "/relative":  `"logo": it is not an HTTPS URL`,
 		server.URL + "/huge":      "larger than",
-		server.URL + "/downgrade": "without HTTPS",
+		server.URL + "/moved":     "the server redirects",
 		server.URL + "/gone":      "status 404",
 		strings.Replace(server.URL, "//", "//me:hunter2@", 1): "password",
 	} {
@@ -60,5 +63,24 @@ func TestCheckMetadataRequiresFiveFieldsOverHTTPS(t *testing.T) {
 	}
 	if err := deploy.CheckMetadata(t.Context(), transport, 31337, ""); err != nil {
 		t.Errorf("a local chain: %v", err)
+	}
+}
+
+// EigenLayer's app shows restakers the name and the slashing conditions of each operator set.
+func TestMetadataTemplateDescribesBothOperatorSets(t *testing.T) {
+	template, err := os.ReadFile("../../config-files/metadata/metadata.json")
+	var metadata struct {
+		OperatorSets []struct {
+			ID, Name           string
+			SlashingConditions []string
+		}
+	}
+	if err = errors.Join(err, json.Unmarshal(template, &metadata)); err != nil || len(metadata.OperatorSets) != 2 {
+		t.Fatalf("the template has %d operator sets: %v", len(metadata.OperatorSets), err)
+	}
+	for id, set := range metadata.OperatorSets {
+		if set.ID != strconv.Itoa(id) || set.Name == "" || len(set.SlashingConditions) == 0 {
+			t.Errorf("operator set %d is %+v", id, set)
+		}
 	}
 }
