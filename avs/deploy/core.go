@@ -141,7 +141,7 @@ func coreCreations(a *CoreAddresses, owner, depositContract common.Address, d De
 }
 
 // rewardsParams returns RewardsCoordinator's constructor arguments with mainnet's limits. Rewards are paid in whole
-// days, for at most 70 days, starting at most 84 days in the past or 30 days in the future.
+// days, for at most 730 days, starting at most 168 days in the past or 30 days in the future.
 func rewardsParams(a *CoreAddresses,
 	i *implementations) RewardsCoordinator.IRewardsCoordinatorTypesRewardsCoordinatorConstructorParams {
 	const day = 86_400
@@ -149,7 +149,7 @@ func rewardsParams(a *CoreAddresses,
 		DelegationManager: a.DelegationManager, StrategyManager: a.StrategyManager,
 		AllocationManager: a.AllocationManager,
 		PauserRegistry:    i.pauser, PermissionController: a.PermissionController,
-		CALCULATIONINTERVALSECONDS: day, MAXREWARDSDURATION: 70 * day, MAXRETROACTIVELENGTH: 84 * day,
+		CALCULATIONINTERVALSECONDS: day, MAXREWARDSDURATION: 730 * day, MAXRETROACTIVELENGTH: 168 * day,
 		MAXFUTURELENGTH:         30 * day,
 		GENESISREWARDSTIMESTAMP: 19_803 * day,
 	}

@@ -33,13 +33,13 @@ var rewardMessages = map[string]string{
 	"AmountExceedsMax()": "the amount exceeds EigenLayer's maximum for one submission " +
 		"(10^38 - 1): split the payment",
 	"DurationIsZero()":                 "the reward period is empty: pay for at least one day",
-	"DurationExceedsMax()":             "the reward period is longer than 70 days: split the payment",
+	"DurationExceedsMax()":             "the reward period is longer than EigenLayer allows: split the payment",
 	"InvalidDurationRemainder()":       "the reward period is not a whole number of days",
 	"InvalidStartTimestampRemainder()": "the reward period does not start at midnight UTC",
-	"StartTimestampTooFarInPast()": "the reward period starts too far in the past: EigenLayer allows " +
-		"at most 84 days",
-	"StartTimestampTooFarInFuture()": "the reward period starts too far in the future: EigenLayer " +
-		"allows at most 30 days",
+	"StartTimestampTooFarInPast()": "the reward period starts further in the past than EigenLayer allows: " +
+		"start it later",
+	"StartTimestampTooFarInFuture()": "the reward period starts further in the future than EigenLayer " +
+		"allows: submit it later",
 	"SubmissionNotRetroactive()": "the reward period has not ended yet: wait until it has",
 	"SplitExceedsMax()":          "the operator's split exceeds 100% of the rewards",
 	"PreviousSplitPending()": "an earlier change to the operator's split is still pending: " +

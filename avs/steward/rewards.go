@@ -83,6 +83,9 @@ func (r Rewards) Payout(ctx context.Context, backend deploy.Backend, d *deploy.D
 	if err != nil {
 		return nil, err
 	}
+	if err := r.checkTerms(ctx, backend, d, p); err != nil {
+		return nil, err
+	}
 	if r.Stakes == nil {
 		if r.Stakes, err = r.stakesOfPeriod(ctx, backend, d); err != nil {
 			return nil, err

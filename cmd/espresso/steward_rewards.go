@@ -60,7 +60,7 @@ func rewards(c *cli.Context) error {
 		return err
 	}
 	if days := c.Uint("days"); days < 1 || days > 365 {
-		return fmt.Errorf("--days %d is out of range; EigenLayer accepts 1 to 70 days", days)
+		return fmt.Errorf("--days %d is out of range; expected 1 to 365", days)
 	}
 	to := from.AddDate(0, 0, int(c.Uint("days")))
 	return runAdminCommand(c, "nothing to pay", func(s *adminSession) ([]deploy.Step, error) {
