@@ -19,7 +19,9 @@ strategies:
     weight: "1" # The weight of one whole share of the strategy, in ETH.
 
 # The strategies of operator set 1, which are liquid staking tokens. Slashed stake pays the reporters of offenses. The
-# list may be empty.
+# list may be empty. A share of stETH is worth more than 1 stETH, and its value keeps growing. With the weight 1, an
+# operator therefore needs more than 32 stETH to join. `espresso deploy` prints a warning with the current value, which
+# you can use as the weight (see "Weights and share prices" in docs/admin/deploying.md).
 redistributing:
   - strategy: "0x93c4b944D05dfe6df7645A86cd2206016c51564D" # The address of the strategy.
     weight: "1" # The weight of one whole share of the strategy, in ETH.
@@ -36,7 +38,8 @@ share: "0.1"
 # The number of L1 blocks in which an operator can contest its ejection.
 ejection_delay: 7200
 
-# An HTTPS URL that serves a completed copy of metadata/metadata.json. It may be empty only on a local chain.
+# An HTTPS URL that serves a completed copy of metadata/metadata.json without a redirect. It may be empty only on a
+# local chain.
 metadata_uri: ""
 
 # Whether to also deploy the marketplace for sequencing rights with its default parameters (docs/markets/market.md).

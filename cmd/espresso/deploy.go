@@ -175,8 +175,14 @@ func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployconfi
 	}
 	chain := deploy.ChainParameters(params)
 	want.Parameters = &chain
-	return want, errors.Join(want.CheckStrategies(c.Context, client),
-		deploy.CheckMetadata(c.Context, httpx.SharedTransport, core.ChainID, want.MetadataURI))
+	if err := errors.Join(want.CheckStrategies(c.Context, client),
+		deploy.CheckMetadata(c.Context, httpx.SharedTransport, core.ChainID, want.MetadataURI)); err != nil {
+		return want, err
+	}
+	for _, warning := range deployconfig.WeightWarnings(c.Context, client, want) {
+		note(c, "warning: %s\n", warning)
+	}
+	return want, nil
 }
 
 func startChain(c *cli.Context) error {
