@@ -229,12 +229,15 @@ SOAK ?= 50m
 soak-test: ## run a devnet under load for SOAK (default 50m), and check that memory and open files stay bounded
 	SOAK_TEST=$(SOAK) go test -v -count 1 -timeout 0 -run TestSoak ./internal/testutil/launchtest
 
-# The sources and the binary of version 0.3.0.
+# The sources and the binaries of versions 0.3.0 and 0.4.0.
 RELEASED ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/d7212b97
+RELEASED_040 ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/47a06f80
 
-$(RELEASED)/espresso:
+$(RELEASED)/espresso: COMMIT = d7212b97
+$(RELEASED_040)/espresso: COMMIT = 47a06f80
+$(RELEASED)/espresso $(RELEASED_040)/espresso:
 	mkdir -p "$(@D)"
-	git archive d7212b97 | tar x -C "$(@D)"
+	git archive $(COMMIT) | tar x -C "$(@D)"
 	go build -C "$(@D)" -o espresso ./cmd/espresso
 
 OLD ?= $(RELEASED)/espresso
@@ -245,8 +248,9 @@ replace-test: $(OLD) ## replace the light client and the slasher of a devnet tha
 upgrade-test: $(RELEASED)/espresso ## run docs/running/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/testutil/launchtest
 
-released-test: $(RELEASED)/espresso ## run the programs of 0.3.0 on the contracts of this release
+released-test: $(RELEASED)/espresso $(RELEASED_040)/espresso ## run the programs of 0.3.0 and 0.4.0 on the contracts of this release, and upgrade those of 0.4.0
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/testutil/launchtest
+	RELEASED="$(abspath $(RELEASED_040))" go test -v -count 1 -timeout 20m -run TestReleased ./internal/testutil/launchtest
 
 reasons: ## regenerate docs/reference/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // The sample configuration only lacks the values that each deployer must choose.
@@ -119,4 +120,27 @@ func TestDeployLeadsToAStartedLightClient(t *testing.T) {
 	if final, err := view.FinalizedState(nil); err != nil || final.BlockHeight != 0 {
 		t.Fatalf("%s: %+v, %v", out, final, err)
 	}
+}
+
+func TestDeployAndTimelockWarnIfAWeightIsNotTheSharePrice(t *testing.T) {
+	s, w, on := newTimelockShellWith(t, avstest.Options{Window: 1000})
+	on += " --ecdsa-password-file @password --ecdsa-keystore @proposer.json"
+	liquid := w.Deployment.Redistributing[0]
+	const warning = "is worth 1.2500 LST, but has a weight of 1.0000 ETH. A deposit of 1 LST therefore weighs 0.8000"
+	check := func(command string, want bool) {
+		t.Helper()
+		_, notes, err := s.run(command + on)
+		if err != nil || strings.Contains(notes, warning) != want || strings.Contains(notes, "share price") != want {
+			t.Errorf("%s: %v\n%s", command, err, notes)
+		}
+	}
+	check("timelock propose --capacity 9 --weight 1 --update-strategy "+liquid.Hex(), true)
+	check("timelock propose --weight 1.25 --update-strategy "+liquid.Hex(), false)
+
+	bare := deploy.Deployment{ChainID: w.Deployment.ChainID, CoreAddresses: w.Deployment.CoreAddresses}
+	if err := bare.Save(s.path("deployment.json")); err != nil {
+		t.Fatal(err)
+	}
+	s.write("deploy.yaml", deployExample(t, liquid))
+	check("deploy --config @deploy.yaml", true)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -45,12 +46,11 @@ func timelockCommand() *cli.Command {
 	id := []cli.Flag{&cli.StringFlag{Name: "id", Usage: "`ID` of a scheduled timelock operation, instead of " +
 		"repeating the flags that proposed it"}}
 	command := func(name, usage string, flags []cli.Flag, act func(*cli.Context, *timelockSession) error) *cli.Command {
-		return &cli.Command{Name: name, Usage: usage, Flags: flags,
-			Action: withJSONError(func(c *cli.Context) error { return withTimelock(c, act) })}
+		return &cli.Command{Name: name, Usage: usage, Flags: flags, Action: timelockAction(act)}
 	}
 	return &cli.Command{
 		Name: "timelock", Usage: "Propose and execute changes to the AVS", Description: timelockHelp,
-		Subcommands: append([]*cli.Command{
+		Subcommands: slices.Concat([]*cli.Command{
 			command("propose", "Propose a change", send, proposeOperation),
 			command("show", "List the pending operations, or show the state of one",
 				slices.Concat(id, changeFlags(), chain), showOperations),
@@ -61,7 +61,7 @@ func timelockCommand() *cli.Command {
 			command("deploy-implementation",
 				"Deploy this release's EspressoAVS implementation for an upgrade",
 				account, deployImplementation),
-		}, replacementCommands(chain, account)...),
+		}, replacementCommands(chain, account), incentiveCommands(chain, account)),
 	}
 }
 
@@ -71,7 +71,11 @@ type timelockSession struct {
 	client     *ethclient.Client
 	lock       *timelock.Timelock
 	changes    timelock.Changes
-	account    txplan.Account // It has no address in `timelock show` and `timelock anchor`.
+	account    txplan.Account // It has no address in the commands that only read.
+}
+
+func timelockAction(act func(*cli.Context, *timelockSession) error) cli.ActionFunc {
+	return withJSONError(func(c *cli.Context) error { return withTimelock(c, act) })
 }
 
 func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error) (err error) {
@@ -83,7 +87,7 @@ func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error
 		return err
 	}
 	var wallet enroll.Wallet
-	if c.Command.Name != "show" && c.Command.Name != "anchor" {
+	if !slices.Contains([]string{"show", "anchor", "incentives"}, c.Command.Name) {
 		if wallet, err = openWallet(c, broadcast(c)); err != nil {
 			return err
 		}
@@ -133,6 +137,14 @@ func proposeOperation(c *cli.Context, s *timelockSession) error {
 		case uri != "" && op.State == timelock.NotProposed:
 			if err := deploy.CheckMetadata(c.Context, httpx.SharedTransport, s.deployment.ChainID, uri); err != nil {
 				return nil, err
+			}
+		}
+		for _, strategy := range []common.Address{s.changes.AddStrategy, s.changes.UpdateStrategy} {
+			if strategy == (common.Address{}) {
+				continue
+			}
+			if warning := deployconfig.WeightWarning(c.Context, s.client, strategy, s.changes.Weight); warning != "" {
+				note(c, "warning: %s\n", warning)
 			}
 		}
 		return s.lock.Propose(c.Context, s.account.Address, s.changes, op)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // changeFlags are the flags that describe the changes of a timelock operation.
 func changeFlags() []cli.Flag {
 	text := func(name, usage string) cli.Flag { return &cli.StringFlag{Name: name, Usage: usage} }
-	return append([]cli.Flag{
+	return slices.Concat([]cli.Flag{
 		text("minimum-stake", "Set the minimum stake weight of an operator, in `ETH`"),
 		&cli.Uint64Flag{Name: "capacity", Usage: "Set the maximum number of operators to `N`"},
 		text("metadata-uri", "Set the `URL` of the AVS's metadata"),
@@ -35,7 +36,7 @@ func changeFlags() []cli.Flag {
 		text("add-proposer", "Allow `ADDRESS` to propose and cancel operations"),
 		text("remove-proposer", "Revoke the right of `ADDRESS` to propose and cancel operations"),
 		&cli.DurationFlag{Name: "delay", Usage: "Set the timelock's delay to `DURATION`, such as 500h"},
-	}, takeoverFlags()...)
+	}, takeoverFlags(), incentiveFlags())
 }
 
 // readChanges parses the flags of changeFlags, and reports all errors at once.
@@ -51,6 +52,7 @@ func readChanges(c *cli.Context) (timelock.Changes, error) {
 		{"add-proposer", &changes.AddProposer}, {"remove-proposer", &changes.RemoveProposer},
 		{"add-strategy", &changes.AddStrategy}, {"remove-strategy", &changes.RemoveStrategy},
 		{"update-strategy", &changes.UpdateStrategy}, {"light-client", &changes.LightClient},
+		{"add-rewards-appointee", &changes.AddRewardsAppointee},
 	} {
 		if !c.IsSet(f.name) {
 			continue
@@ -67,7 +69,8 @@ func readChanges(c *cli.Context) (timelock.Changes, error) {
 	if c.IsSet("delay") && changes.Delay < time.Second {
 		errs = append(errs, errors.New("--delay must be at least 1s"))
 	}
-	errs = append(errs, readLimits(c, &changes), readStrategy(c, &changes), readTakeover(c, &changes))
+	errs = append(errs, readLimits(c, &changes), readStrategy(c, &changes), readTakeover(c, &changes),
+		readProtocolFee(c, &changes))
 	return changes, errors.Join(errs...)
 }
 

@@ -31,16 +31,13 @@ Use an anchor only if the light client's state is wrong, or if it has stopped at
 it cannot continue. Otherwise, the new light client copies the state of the old one.`
 
 func replacementCommands(chain, account []cli.Flag) []*cli.Command {
-	run := func(act func(*cli.Context, *timelockSession) error) cli.ActionFunc {
-		return withJSONError(func(c *cli.Context) error { return withTimelock(c, act) })
-	}
 	return []*cli.Command{{
 		Name:        "deploy-replacement",
 		Usage:       "Deploy the contracts that replace the light client, the slasher or another contract",
 		Description: replacementHelp,
 		Flags: append([]cli.Flag{&cli.StringFlag{Name: "contract", Required: true,
 			Usage: "`NAME` of the contract: " + strings.Join(timelock.Replaceable, ", ")}, strictFlag()}, account...),
-		Action: run(deployReplacement),
+		Action: timelockAction(deployReplacement),
 	}, {
 		Name:        "anchor",
 		Usage:       "Print a verified block at which a new light client can start",
@@ -49,7 +46,7 @@ func replacementCommands(chain, account []cli.Flag) []*cli.Command {
 			&cli.StringSliceFlag{Name: "url", Required: true, Usage: "API `URL` of an operator; can be repeated"},
 			&cli.Uint64Flag{Name: "epoch", Usage: "Use the first block of this `EPOCH`", DefaultText: "the latest"},
 		}, chain...),
-		Action: run(printAnchor),
+		Action: timelockAction(printAnchor),
 	}}
 }
 

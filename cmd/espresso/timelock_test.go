@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"strings"
@@ -23,7 +24,7 @@ func newTimelockShell(t *testing.T) (s *shell, w *avstest.Fixture, on string) {
 
 func newTimelockShellWith(t *testing.T, o avstest.Options) (s *shell, w *avstest.Fixture, on string) {
 	t.Helper()
-	o.Operators, o.Window = 1, 20
+	o.Operators, o.Window = 1, cmp.Or(o.Window, 20)
 	s, w = newShell(t), avstest.New(t, o)
 	if err := errors.Join(w.L1.Fast(true), w.Deployment.Save(s.path("deployment.json"))); err != nil {
 		t.Fatal(err)
@@ -103,10 +104,31 @@ func TestTimelockCalldataWorksWithoutAKey(t *testing.T) {
 		"--id 0x12 --capacity 1": "not both",
 		"--capacity 4294967297":  "too large",
 		"--minimum-stake ten":    "not an amount",
+		"--protocol-fee yes":     "on or off",
 		"--weight 1":             "--weight is required",
 		"--add-strategy " + call.To.Hex() + " --weight 1": "--set is required",
 		"--steward 0x" + strings.Repeat("0", 40):          "zero address",
 	} {
 		s.refused("timelock show "+flags+on, want)
 	}
+}
+
+func TestTimelockRemovesARewardsAppointeeWithoutADelay(t *testing.T) {
+	s, w, on := newTimelockShell(t)
+	by := on + " --broadcast --ecdsa-password-file @password --ecdsa-keystore @"
+	appointee := w.L1.Account(2).Address.Hex()
+	change := " --protocol-fee on --add-rewards-appointee " + appointee + by + "proposer.json"
+	s.prints("timelock propose"+change, "addRewardsAppointee(appointee: "+appointee, "setProtocolFeeOptIn(optIn: true)")
+	s.prints("timelock incentives"+on, "protocol fee       off", "rewards appointee  none")
+	w.Mine(t, 30)
+	s.must("timelock execute" + change)
+	got := decode[timelock.Incentives](t, s.must("timelock incentives --json"+on))
+	if !got.ProtocolFee || len(got.Appointees) != 1 || got.Appointees[0].Hex() != appointee {
+		t.Fatalf("after the operation: %+v", got)
+	}
+
+	remove := "timelock remove-rewards-appointee --appointee " + appointee + by
+	s.refused(remove+"anyone.json", "may not revoke appointees")
+	s.prints(remove+"proposer.json", "rewards appointee  none")
+	s.prints(remove+"proposer.json", "is not a rewards appointee", "Nothing to do")
 }

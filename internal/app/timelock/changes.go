@@ -38,6 +38,9 @@ type Changes struct {
 	Set            uint32
 	Weight         *big.Int // stake weight of one share, where 1e18 means one wei
 
+	AddRewardsAppointee common.Address // account that may submit stake-based rewards for the AVS
+	ProtocolFee         *bool          // whether the AVS opts in to EigenLayer's protocol fee
+
 	// Repeat allows a metadata URI that an earlier operation has set. No contract stores the URI, so that operation
 	// otherwise counts as still in effect.
 	Repeat bool
@@ -104,6 +107,7 @@ func (t *Timelock) changeList(ctx context.Context, c Changes) ([]change, error) 
 		list = append(list, change{t.proxyAdmin, bindings.ProxyAdminMetaData, "upgradeAndCall",
 			[]any{t.deployment.EspressoAVS, c.Implementation, []byte{}}, equals(current, c.Implementation)})
 	}
+	list = append(list, t.incentiveChanges(c)...) // These come last, because the upgrade may add their functions.
 	if len(list) == 0 {
 		return nil, errors.New("no change is given; see --help for the flags that describe one")
 	}
@@ -206,7 +210,7 @@ func (t *Timelock) check(ctx context.Context, from common.Address, c Changes) er
 	}
 	return errors.Join(t.checkDelay(ctx, c.Delay), t.checkImplementation(ctx, c), t.checkTakeover(ctx, c),
 		t.checkSlasher(ctx, c.Slasher), t.checkStrategies(ctx, c), t.checkRemovedProposer(ctx, c.RemoveProposer),
-		t.checkStakeRemains(ctx, c))
+		t.checkStakeRemains(ctx, c), t.checkIncentives(ctx, c))
 }
 
 // checkRemovedProposer rejects an account that has no role, because revoking a role from it would succeed and leave the

@@ -193,7 +193,11 @@ func (t *Timelock) Propose(ctx context.Context, from common.Address, changes Cha
 	if err := t.check(ctx, from, changes); err != nil {
 		return nil, err
 	}
-	for _, call := range op.Calls {
+	calls := op.Calls
+	if changes.Implementation != none { // The current implementation may lack the functions of the last calls.
+		calls = calls[:len(calls)-len(t.incentiveChanges(changes))]
+	}
+	for _, call := range calls {
 		message := ethereum.CallMsg{From: t.deployment.Timelock, To: &call.To, Data: call.Data}
 		if _, err := t.client.CallContract(ctx, message, nil); err != nil {
 			return nil, fmt.Errorf("simulate %s: %w", call.Text, revert.Explain(err))

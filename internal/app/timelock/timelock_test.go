@@ -101,10 +101,10 @@ func (n *network) apply(c timelock.Changes) {
 	n.find(c, timelock.Done)
 }
 
-// newReleasedNetwork deploys the EspressoAVS implementation of versions 0.1.0 and 0.2.0, which have the same code.
-func newReleasedNetwork(t *testing.T) *network {
+// newReleasedNetwork deploys the EspressoAVS implementation of a release. Version 0.1.0 has the code of 0.2.0.
+func newReleasedNetwork(t *testing.T, version string) *network {
 	t.Helper()
-	released, err := os.ReadFile("testdata/EspressoAVS-0.2.0.hex")
+	released, err := os.ReadFile("testdata/EspressoAVS-" + version + ".hex")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func newReleasedNetwork(t *testing.T) *network {
 }
 
 func TestUpgradeFromReleasedImplementationKeepsState(t *testing.T) {
-	n := newReleasedNetwork(t)
+	n := newReleasedNetwork(t, "0.2.0")
 	avs, err := bindings.NewEspressoAVSCaller(n.Deployment.EspressoAVS, n.L1.Client())
 	n.must(err)
 	operator := n.L1.Account(1).Address

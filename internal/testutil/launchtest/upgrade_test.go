@@ -25,7 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// releasedCheckout returns the directory that holds the sources and the binary of version 0.3.0.
+// releasedCheckout returns the directory that holds the sources and the binary of an earlier release.
 func releasedCheckout(t *testing.T, target string) string {
 	t.Helper()
 	if os.Getenv("RELEASED") == "" {
@@ -38,13 +38,26 @@ func firstStep(steps []step, heading string) int {
 	return slices.IndexFunc(steps, func(s step) bool { return strings.HasSuffix(s.heading, heading) })
 }
 
-// Version 0.3.0 follows its own launch guide, except that this release deploys the AVS from 0.3.0's configuration file.
+// releasedLaunchGuide returns an earlier release's launch guide, which was directly in docs until version 0.3.0.
+func releasedLaunchGuide(t *testing.T, checkout string) []step {
+	t.Helper()
+	if _, err := os.Stat(filepath.Join(checkout, "docs", "admin")); err != nil {
+		return readGuideIn(t, checkout, "launch.md")
+	}
+	return readGuideIn(t, checkout, "admin/launch.md")
+}
+
+// An earlier release follows its own launch guide, except that this release deploys the AVS from the old sample.
 func TestReleasedProgramsUseNewContracts(t *testing.T) {
 	old := releasedCheckout(t, "released-test")
-	steps := readGuideIn(t, old, "launch.md")
+	steps := releasedLaunchGuide(t, old)
 	s := &steps[firstStep(steps, "Deploy the AVS")]
 	s.commands = fmt.Sprintf("(PATH=%q:$PATH\n%s)", buildBinary(t), s.commands)
-	s.output = "warning: … strict_checkpoints…\nwarning: … cannot audit stake tables…\n" + s.output
+	sample, err := os.ReadFile(filepath.Join(old, "config-files", "deploy-private.yaml"))
+	must(t, err)
+	if !strings.Contains(string(sample), "strict_checkpoints: true") {
+		s.output = "warning: … strict_checkpoints…\nwarning: … cannot audit stake tables…\n" + s.output
+	}
 	l := newLaunch(t, old, old, startGeth(t, devl1.Config{}))
 	runSteps(t, l.sh, steps, l.prepare)
 	l.checkContracts()
