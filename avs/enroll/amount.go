@@ -5,13 +5,12 @@ import (
 	"fmt"
 	"math/big"
 	"strings"
-	"unicode"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 // ParseUnits converts a decimal amount such as "32" or "0.25" to the token's smallest unit. It returns an error instead
@@ -41,39 +40,17 @@ type Unit struct {
 // Format prints an amount with its unit, e.g. "0.25 stETH".
 func (u Unit) Format(amount *big.Int) string { return FormatUnits(amount, u.Decimals) + " " + u.Symbol }
 
-// unitOf reads a token's symbol and decimals. If the token lacks them, it uses the address and the smallest unit
-// instead.
-func unitOf(r *reader, token *bindings.DevTokenCaller, at common.Address) Unit {
-	if r.err != nil {
-		return Unit{}
-	}
-	symbol, err := token.Symbol(r.opts)
-	if err != nil || len(symbol) > 20 || strings.ContainsFunc(symbol, func(c rune) bool {
-		return !unicode.IsPrint(c)
-	}) {
-		symbol = "of token " + at.Hex()
-	}
-	decimals, err := token.Decimals(r.opts)
-	if err != nil {
-		return Unit{Symbol: "of the smallest unit of token " + at.Hex()}
-	}
-	return Unit{Symbol: symbol, Decimals: decimals}
-}
-
-// Unit returns the unit of the token in the operator's strategy.
+// Unit returns the unit of the token in the strategy into which the operator would deposit.
 func (o *Operator) Unit(ctx context.Context) (Unit, error) {
-	if o.cfg.Strategy == beaconStrategy {
-		return Unit{Symbol: "ETH", Decimals: 18}, nil
-	}
-	c, err := o.bind()
+	v, err := o.readState(ctx)
 	if err != nil {
 		return Unit{}, err
 	}
-	at, err := c.strategy.UnderlyingToken(&bind.CallOpts{Context: ctx})
-	if err != nil {
-		return Unit{}, fmt.Errorf("read the strategy's token: %w", revert.Explain(err))
+	slots := v.ForDeposit(o.cfg.scope(), o.cfg.Deposit)
+	if len(slots) == 0 {
+		return Unit{}, errNoStrategy(o.cfg)
 	}
-	return TokenUnit(ctx, o.chain, at)
+	return Unit(slots[0].Strategy.Unit), nil
 }
 
 // TokenUnit returns the unit of an ERC-20 token.
@@ -83,24 +60,10 @@ func TokenUnit(ctx context.Context, chain Chain, at common.Address) (Unit, error
 	if err != nil {
 		return Unit{}, err
 	}
-	return unitOf(&reader{opts: &bind.CallOpts{Context: ctx}}, token, at), nil
+	return Unit(position.UnitOf(&bind.CallOpts{Context: ctx}, token, at)), nil
 }
 
 // FormatUnits is the inverse of ParseUnits, without trailing zeros.
 func FormatUnits(amount *big.Int, decimals uint8) string {
-	if amount == nil {
-		return "0"
-	}
-	sign, digits := "", new(big.Int).Abs(amount).String()
-	if amount.Sign() < 0 {
-		sign = "-"
-	}
-	if missing := int(decimals) + 1 - len(digits); missing > 0 {
-		digits = strings.Repeat("0", missing) + digits
-	}
-	point := len(digits) - int(decimals)
-	if fraction := strings.TrimRight(digits[point:], "0"); fraction != "" {
-		return sign + digits[:point] + "." + fraction
-	}
-	return sign + digits[:point]
+	return position.FormatUnits(amount, decimals)
 }

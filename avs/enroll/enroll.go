@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/core/bls"
 	core "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 // FullMagnitude allocates all of an operator's stake in a strategy.
@@ -72,14 +72,17 @@ type Config struct {
 	// the set.
 	ReplaceKey bool
 	Socket     string // The address at which peers reach the node, in at most MaxSocket bytes.
-	// Set is the operator set. Every operator joins set 0. Set 1 is optional, and its slashed stake pays the reporters
-	// of offenses.
-	Set      uint32
-	Strategy common.Address // The strategy to stake in. The default is the set's first one.
-	// Deposit is the operator's own total deposit, in the token's smallest unit. Leave it nil if the stake comes from
-	// delegation or an EigenPod.
+	// Set is the operator set whose stake an operation acts on. Every operator joins set 0. Set 1 is optional, and its
+	// slashed stake pays the reporters of offenses.
+	Set uint32
+	// AnySet lets an operation also act on the stake of set 1, if Set is 0.
+	AnySet bool
+	// Strategy is the strategy to act on. By default, an operation chooses the first one that holds the stake.
+	Strategy common.Address
+	// Deposit is the operator's own stake after slashes, in the token's smallest unit. Leave it nil if the stake comes
+	// from delegation or an EigenPod.
 	Deposit *big.Int
-	// Magnitude is the fraction of the stake to allocate, where FullMagnitude is 100%. If it is 0, an existing
+	// Magnitude is the fraction of the remaining stake to allocate, where FullMagnitude is 100%. If it is 0, an existing
 	// allocation is kept, or else everything is allocated.
 	Magnitude       uint64
 	AllocationDelay uint32      // The number of blocks until an allocation takes effect.
@@ -91,6 +94,11 @@ type Config struct {
 	// call of Operator.Do. If Sender is nil, each operation uses one whose record of sent transactions is only kept in
 	// memory.
 	Sender *poster.Sender
+	// Notify optionally receives warnings, and a message for all stake that an operation leaves out.
+	Notify func(message string)
+	// ConfirmDelegated is called before delegators' stake is allocated although Magnitude is 0. If it returns an error,
+	// nothing is sent. If it is nil, Notify gets the warning.
+	ConfirmDelegated func(warning string) error
 }
 
 func (c Config) validate() error {
@@ -134,12 +142,12 @@ func (c *Config) operator() common.Address {
 	return c.Wallet.Address
 }
 
-// strategies returns the operator set's strategies from the deployment file.
-func (c *Config) strategies() []common.Address {
-	if c.Set == 1 {
-		return c.Deployment.Redistributing
+// scope returns the stake that an operation may act on.
+func (c *Config) scope() position.Scope {
+	if c.AnySet && c.Set == 0 {
+		return position.Scope{Sets: []uint32{0, 1}, Strategy: c.Strategy}
 	}
-	return c.Deployment.Strategies
+	return position.Scope{Sets: []uint32{c.Set}, Strategy: c.Strategy}
 }
 
 // Operator plans and sends the transactions of one operator on one deployment.
@@ -159,9 +167,6 @@ func New(chain Chain, cfg Config) (*Operator, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("invalid operator configuration:\n%w", err)
 	}
-	if cfg.Strategy == (common.Address{}) {
-		cfg.Strategy = cfg.strategies()[0]
-	}
 	if cfg.Deposit == nil {
 		cfg.Deposit = new(big.Int)
 	}
@@ -171,104 +176,24 @@ func New(chain Chain, cfg Config) (*Operator, error) {
 	if cfg.Observe == nil {
 		cfg.Observe = func(Event) {}
 	}
+	if cfg.Notify == nil {
+		cfg.Notify = func(string) {}
+	}
+	if cfg.ConfirmDelegated == nil {
+		cfg.ConfirmDelegated = func(warning string) error {
+			cfg.Notify("warning: " + warning)
+			return nil
+		}
+	}
 	return &Operator{cfg: cfg, chain: chain}, nil
 }
 
 // Plan returns the steps that remain until the operator is registered as configured, in order. It returns an error with
 // the reason if they cannot succeed.
-func (o *Operator) Plan(ctx context.Context) ([]Step, error) {
-	steps, err := o.missing(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return steps, o.finishPlan(ctx, steps)
-}
-
-// finishPlan adds the proof of possession, so that the steps can be sent by another tool, and then simulates them.
-func (o *Operator) finishPlan(ctx context.Context, steps []Step) error {
-	for i := range steps {
-		if err := o.signRegistration(ctx, &steps[i]); err != nil {
-			return fmt.Errorf("%s: %w", steps[i].Text, err)
-		}
-	}
-	return o.simulate(ctx, steps)
-}
-
-func (o *Operator) missing(ctx context.Context) ([]Step, error) {
-	if o.cfg.Set == 0 && (o.cfg.BLS == nil || o.cfg.Socket == "") {
-		return nil, errors.New("registering needs the BLS key and a socket")
-	}
-	v, err := o.readState(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return plan(v, o.cfg)
-}
+func (o *Operator) Plan(ctx context.Context) ([]Step, error) { return o.Run(ctx, false) }
 
 // Run executes the plan until no step remains, and returns the steps that it executed. If broadcast is false, it only
-// returns the plan. An interrupted Run can be started again.
+// returns the plan. An interrupted Run can be started again. A member of operator set 0 needs no BLS key or socket.
 func (o *Operator) Run(ctx context.Context, broadcast bool) ([]Step, error) {
-	if !broadcast {
-		return o.Plan(ctx)
-	}
-	return o.execute(ctx, o.missing)
-}
-
-// execute repeatedly performs the first missing step until none remains.
-func (o *Operator) execute(ctx context.Context, missing func(context.Context) ([]Step, error)) ([]Step, error) {
-	var done []Step
-	sender := o.sender(true)
-	for retry := backoff.New(pollFirst, pollLast); ; {
-		if err := sender.Settle(ctx); err != nil {
-			return done, err
-		}
-		steps, err := missing(ctx)
-		if err != nil || len(steps) == 0 {
-			return done, err
-		}
-		next := steps[0]
-		if n := len(done); n > 0 && next.Kind != Wait && done[n-1].Kind == next.Kind {
-			return done,
-				fmt.Errorf("%q was mined, but the chain does not show its effect: check that no other program uses "+
-					"the account, and that the RPC's nodes are in sync", next.Kind)
-		}
-		err = o.doStep(ctx, sender, &next, o.planned())
-		if errors.Is(err, poster.ErrNonceUsed) {
-			if err := retry.Wait(ctx); err != nil {
-				return done, err
-			}
-			continue
-		}
-		if err != nil {
-			return done, fmt.Errorf("%s: %w", next.Text, err)
-		}
-		done = append(done, next)
-		retry.Reset()
-	}
-}
-
-// Deregister leaves both operator sets, or only set 1 if that is the configured set. It does nothing if the operator
-// has already left, and only simulates the step if broadcast is false. The stake stays slashable until the deallocation
-// delay has passed, so the node's slashing protection database must be kept.
-func (o *Operator) Deregister(ctx context.Context, broadcast bool) ([]Step, error) {
-	sender := o.sender(broadcast)
-	if err := sender.Settle(ctx); err != nil {
-		return nil, err
-	}
-	v, err := o.readState(ctx)
-	if err != nil || len(setsToLeave(v, o.cfg)) == 0 {
-		return nil, err
-	}
-	leave, err := leaveStep(v, o.cfg)
-	if err != nil {
-		return nil, err
-	}
-	steps := []Step{leave}
-	if !broadcast {
-		return steps, o.simulate(ctx, steps)
-	}
-	if err := o.doStep(ctx, sender, &steps[0], o.planned()); err != nil {
-		return nil, fmt.Errorf("%s: %w", leave.Text, err)
-	}
-	return steps, nil
+	return o.run(ctx, broadcast, func(b *stepBuilder, v *chainState) { plan(b, v, o.cfg) })
 }

@@ -2,7 +2,6 @@ package enroll_test
 
 import (
 	"errors"
-	"fmt"
 	"math/big"
 	"strings"
 	"testing"
@@ -46,13 +45,13 @@ func TestStatusReportsLeavingStakeAsSlashable(t *testing.T) {
 			s, err := op.Status(t.Context())
 			noError(t, err)
 			if s.WeightGwei != weight || s.SlashableGwei != slashable ||
-				!strings.Contains(s.String(), fmt.Sprintf(text, slashable/1e9)) {
+				!strings.Contains(s.String(), text) {
 				t.Errorf("got weight %d and %d slashable, want %d and %d:\n%s", s.WeightGwei, s.SlashableGwei, weight,
 					slashable, s)
 			}
 		}
 	}
-	const leaving = "%d ETH, which includes stake that is leaving"
+	const leaving = "100 STAKE and 125 LST, which includes stake that is leaving"
 	_, err := first.Deallocate(t.Context(), enroll.FullMagnitude/2, true)
 	check(err, 150e9, 200e9, leaving)
 
@@ -67,8 +66,8 @@ func TestStatusReportsLeavingStakeAsSlashable(t *testing.T) {
 	_, err = second.Deregister(t.Context(), true)
 	check(err, 46e9, 200e9, leaving)
 	_, err = first.Deregister(t.Context(), true)
-	check(err, 0, 200e9, "no voting weight, but %d ETH can still be slashed")
-	check(w.l1.Mine(int(delays.Deallocation)+1), 0, 0, " %d ETH, the AVS requires")
+	check(err, 0, 200e9, "no voting weight, but 100 STAKE and 125 LST can still be slashed")
+	check(w.l1.Mine(int(delays.Deallocation)+1), 0, 0, " 0 ETH, the AVS requires")
 }
 
 func TestDeallocateWarnsOfEjection(t *testing.T) {
@@ -92,7 +91,7 @@ func TestDeallocateWarnsOfEjection(t *testing.T) {
 	w.send(t, func(*bind.TransactOpts) (*types.Transaction, error) {
 		return w.avs(t).StartEjection(stranger, w.l1.Account(1).Address, "")
 	})
-	if _, err := second.Contest(t.Context(), true); err == nil || !strings.Contains(err.Error(), "deposit more") {
+	if _, err := second.Contest(t.Context(), true); err == nil || !strings.Contains(err.Error(), "depositing more") {
 		t.Fatalf("contesting without the stake: %v", err)
 	}
 	w.mintForSecondSet(t, 1, chaintest.LiquidTokensFor(stake))

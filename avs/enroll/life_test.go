@@ -28,13 +28,7 @@ func TestRotateReplacesKey(t *testing.T) {
 	if _, err := w.operator(t, cfg).Deregister(t.Context(), true); err != nil {
 		t.Fatal(err)
 	}
-	cfg.Observe = func(e enroll.Event) {
-		if e.State == enroll.Waiting && e.Remaining > 0 {
-			if err := w.l1.Mine(int(e.Remaining)); err != nil {
-				t.Error(err)
-			}
-		}
-	}
+	cfg.Observe = w.mineThroughWaits(t)
 	if done, err := w.operator(t, cfg).Rotate(t.Context(), true); err != nil || kinds(done) != rest {
 		t.Fatalf("did %s, %v", kinds(done), err)
 	}

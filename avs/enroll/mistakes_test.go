@@ -28,7 +28,7 @@ func TestRunRejectsMistakesBeforeSending(t *testing.T) {
 		want    string
 	}{
 		{"no tokens", nil, func(*enroll.Config) {}, "send tokens to it"},
-		{"no stake", nil, func(c *enroll.Config) { c.Deposit = nil }, "a weight of 0 gwei"},
+		{"no stake", nil, func(c *enroll.Config) { c.Deposit = nil }, "a weight of 0 ETH"},
 		{"somebody else's key", nil, func(c *enroll.Config) { c.BLS = blsKey(t, 1) }, "a key only once"},
 		{"another key", nil, func(c *enroll.Config) {
 			c.Wallet, c.BLS = enroll.FromKey(w.l1.Account(1).Key),
@@ -43,7 +43,7 @@ func TestRunRejectsMistakesBeforeSending(t *testing.T) {
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
 				return w.avs(t).SetMinimumStake(o, 200e9)
 			})
-		}, func(*enroll.Config) {}, "of 100000000000 gwei, but the AVS requires 200000000000"},
+		}, func(*enroll.Config) {}, "of 100 ETH, but the AVS requires 200 ETH"},
 		{"full set", func() {
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) { return w.avs(t).SetMinimumStake(o, 0) })
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) { return w.avs(t).SetCapacity(o, 1) })

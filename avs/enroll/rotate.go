@@ -3,47 +3,53 @@ package enroll
 import (
 	"context"
 	"errors"
+
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 // Rotate replaces the operator's BLS key with the configured one. EigenLayer only deregisters a key once it is no
 // longer slashable. The operator therefore leaves, waits for the deallocation delay, deregisters the old key, and joins
-// with the new one. Rotate can be interrupted and restarted at any point.
+// with the new one and its existing allocations. Rotate can be interrupted and restarted at any point.
 func (o *Operator) Rotate(ctx context.Context, broadcast bool) ([]Step, error) {
 	if o.cfg.BLS == nil || o.cfg.Socket == "" || o.cfg.Set != 0 {
 		return nil, errors.New("rotating a key requires the new keystore and a socket, and only applies to operator " +
 			"set 0")
 	}
-	missing := func(ctx context.Context) ([]Step, error) {
-		v, err := o.readState(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return planRotation(v, o.cfg)
-	}
-	if broadcast {
-		return o.execute(ctx, missing)
-	}
-	steps, err := missing(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return steps, o.finishPlan(ctx, steps)
+	c := o.cfg
+	c.ReplaceKey = true
+	onlySetZero := false
+	return o.run(ctx, broadcast, func(b *stepBuilder, v *chainState) {
+		onlySetZero = onlySetZero || v.Sets[0].Member && !v.Sets[1].Member
+		planRotation(b, v, c, !onlySetZero)
+	})
 }
 
-func planRotation(v *chainState, c Config) ([]Step, error) {
-	c.ReplaceKey = true
-	if !v.member || v.currentKey == c.BLS.Public().Hash() {
-		return plan(v, c)
+// planRotation adds the steps that replace the key. If setOne is true, the operator also rejoins set 1 if it has
+// allocated stake to it.
+func planRotation(b *stepBuilder, v *chainState, c Config, setOne bool) {
+	j := position.Joining{After: v.Position}
+	for _, slot := range v.Slots(0, 1) {
+		if slot.Planned() > 0 && slot.Counts() && (slot.Set == 0 || setOne) {
+			j.Changes, j.InSetOne = append(j.Changes, slot.Keep()), j.InSetOne || slot.Set == 1
+		}
 	}
-	leave, err := leaveStep(v, c)
-	if err != nil {
-		return nil, err
+	if len(j.Changes) == 0 || c.Deposit.Sign() > 0 || c.Magnitude > 0 {
+		inSetOne := j.InSetOne
+		j = v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
+		j.InSetOne = j.InSetOne || inSetOne
 	}
-	// Plan the steps to rejoin before leaving, so that the operator does not leave if it could not join again.
-	gone := *v
-	gone.member, gone.inOtherSet, gone.slashable = false, false, true
-	gone.members--
-	gone.rejoinBlock = v.head + uint64(v.deallocationDelay) + 2
-	back, err := plan(&gone, c)
-	return append([]Step{leave}, back...), err
+	if !v.Sets[0].Member || v.CurrentKey == c.BLS.Public().Hash() {
+		planJoining(b, v, c, j)
+		return
+	}
+	// The plan includes the steps to rejoin, so that the operator does not leave if it could not join again.
+	planLeaving(b, v, c, []uint32{0, 1})
+	gone := *v.Position
+	for id, set := range v.Sets {
+		if set.Member {
+			gone.Sets[id].Member, gone.Sets[id].Members = false, set.Members-1
+			gone.Sets[id].SlashableUntil = v.Block + uint64(v.DeallocationDelay) + 1
+		}
+	}
+	planJoining(b, &chainState{Position: &gone, keyUsed: v.keyUsed, metadataURI: v.metadataURI}, c, j)
 }

@@ -2,7 +2,6 @@ package enroll_test
 
 import (
 	"errors"
-	"fmt"
 	"math/big"
 	"strings"
 	"testing"
@@ -14,7 +13,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 )
 
 func (c *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int) {
@@ -47,7 +45,7 @@ func TestRunJoinsSecondSet(t *testing.T) {
 	second := enroll.Config{Deployment: first.Deployment, Wallet: first.Wallet, Set: 1, Deposit: deposit,
 		Magnitude: enroll.FullMagnitude / 4}
 	if _, err := w.operator(t, second).Plan(t.Context()); !errors.Is(err, enroll.ErrRefused) ||
-		!strings.Contains(err.Error(), "register for set 0 first") {
+		!strings.Contains(err.Error(), "needs the BLS key and a socket") {
 		t.Fatalf("set 1 alone: %v", err)
 	}
 	w.run(t, first)
@@ -88,17 +86,34 @@ func TestRunRegistersOperatorThatOnlyHoldsALiquidToken(t *testing.T) {
 	cfg := w.config(t, 1)
 	cfg.Set, cfg.Strategy, cfg.Deposit = 1, w.deployment.Redistributing[0], chaintest.LiquidTokensFor(stake)
 	w.mintForSecondSet(t, 1, cfg.Deposit)
-	join := func() error {
-		op := w.operator(t, cfg)
-		if _, err := op.Run(t.Context(), true); err != nil {
-			return err
-		}
-		if s, err := op.Status(t.Context()); err != nil || !s.Member || !s.OtherSet || s.WeightGwei != 100e9 {
-			return errors.Join(err, fmt.Errorf("unexpected status %+v", s))
-		}
-		return nil
+	if done := kinds(w.run(t, cfg)); done != allSteps {
+		t.Fatalf("did %s", done)
 	}
-	knownfailures.Expect(t, "token-only-operator", "register for set 0 first", join())
+	check := func() {
+		t.Helper()
+		if s, err := w.operator(t, cfg).Status(t.Context()); err != nil || !s.Member || !s.OtherSet ||
+			s.WeightGwei != 100e9 {
+			t.Fatalf("status %+v, %v", s, err)
+		}
+	}
+	check()
+
+	rotation := w.config(t, 1)
+	rotation.Deposit, rotation.BLS, rotation.Observe = nil, blsKey(t, 99), w.mineThroughWaits(t)
+	done, err := w.operator(t, rotation).Rotate(t.Context(), true)
+	if err != nil || kinds(done) != "leave wait remove_key register_key join" {
+		t.Fatalf("rotated the key by %s, %v", kinds(done), err)
+	}
+	check()
+}
+
+// mineThroughWaits returns an observer that ends every wait.
+func (c *testChain) mineThroughWaits(t *testing.T) func(enroll.Event) {
+	return func(e enroll.Event) {
+		if e.State == enroll.Waiting && e.Remaining > 0 {
+			noError(t, c.l1.Mine(int(e.Remaining)))
+		}
+	}
 }
 
 func TestContestCancelsEjection(t *testing.T) {

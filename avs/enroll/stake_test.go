@@ -88,7 +88,7 @@ func TestStakeRejectsImpossibleTargets(t *testing.T) {
 	}
 	refused(enroll.Target{Magnitude: enroll.FullMagnitude}, "not a member")
 	w.run(t, cfg)
-	refused(enroll.Target{Magnitude: 1}, "a weight of 0 gwei")
+	refused(enroll.Target{Magnitude: 1}, "a weight of 0 ETH")
 	refused(enroll.Target{Deposit: stakeTimes(5)}, "still be deposited")
 	if _, err := op.Stake(t.Context(), enroll.Target{Magnitude: 2 * enroll.FullMagnitude}, true); err == nil {
 		t.Error("more than everything was allocated")

@@ -2,10 +2,11 @@ package enroll
 
 import (
 	"fmt"
-	"math/big"
-	"slices"
 	"strings"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/eth/position"
+	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 )
 
 // statusLines builds a table with a name and a text on each line.
@@ -14,9 +15,6 @@ type statusLines struct{ strings.Builder }
 func (l *statusLines) add(name, text string, a ...any) {
 	_, _ = fmt.Fprintf(l, "%-12s %s\n", name, fmt.Sprintf(text, a...))
 }
-
-// inETH formats a stake's value.
-func inETH(gwei uint64) string { return FormatUnits(new(big.Int).SetUint64(gwei), 9) + " ETH" }
 
 // String formats the status for display, with one fact per line and advice on what to do next.
 func (s *Status) String() string {
@@ -27,13 +25,13 @@ func (s *Status) String() string {
 	return s.Summary() + l.String()
 }
 
-// Summary formats the status without the advice. It shows all stake as its value in ETH.
+// Summary formats the status without the advice.
 func (s *Status) Summary() string {
 	l := new(statusLines)
 	l.add("operator", "%s at block %d, with %s ETH for gas", s.Operator, s.Block, FormatUnits(s.EtherWei, 18))
 	s.membership(l)
 	s.weight(l)
-	s.allocations(l)
+	s.stake(l)
 	switch {
 	case s.AllocationDelay != nil && *s.AllocationDelay > 0:
 		l.add("eigenlayer", "operator, allocation delay %d blocks", *s.AllocationDelay)
@@ -79,66 +77,61 @@ func (s *Status) InSetZero() bool {
 
 // weight adds the voting weight and the slashable stake.
 func (s *Status) weight(l *statusLines) {
+	slashable := position.FormatWeight(s.SlashableGwei)
+	if p := s.position(); len(p.Strategies) > 0 {
+		slashable = p.SlashableText()
+	}
 	if !s.InSetZero() && s.SlashableGwei > 0 {
-		l.add("weight", "no voting weight, but %s can still be slashed", inETH(s.SlashableGwei))
+		l.add("weight", "no voting weight, but %s can still be slashed", slashable)
 		return
 	}
-	l.add("weight", "%s, the AVS requires %s", inETH(s.WeightGwei), inETH(s.MinimumWeightGwei))
+	l.add("weight", "%s, the AVS requires %s", position.FormatWeight(s.WeightGwei),
+		position.FormatWeight(s.MinimumWeightGwei))
 	if s.SlashableGwei > s.WeightGwei+1 { // The two values are rounded differently.
-		l.add("slashable", "%s, which includes stake that is leaving and has no voting weight", inETH(s.SlashableGwei))
-	} else {
-		l.add("slashable", "%s", inETH(s.SlashableGwei))
+		slashable += ", which includes stake that is leaving and has no voting weight"
 	}
+	l.add("slashable", "%s", slashable)
 }
 
-// allocations adds the stake in each strategy, and what was slashed of it.
-func (s *Status) allocations(l *statusLines) {
-	slashed := func(maximum uint64, where string) {
-		if maximum < FullMagnitude {
+// stake adds where all of the operator's stake is.
+func (s *Status) stake(l *statusLines) {
+	p := s.position()
+	for _, strategy := range p.Strategies {
+		if text := strategy.DescribeStake(); text != "" {
+			l.add("stake", "%s", text)
+		}
+		for _, a := range strategy.Allocations {
+			l.add("allocated", "%s", p.DescribeAllocation(strategy, a))
+		}
+		if strategy.MaxMagnitude < FullMagnitude {
 			l.add("slashed", "%s of the stake in %s was slashed, in this or another AVS",
-				percent(FullMagnitude-maximum), where)
+				position.Percent(FullMagnitude-strategy.MaxMagnitude, FullMagnitude), strategy.Place())
 		}
 	}
-	for _, stake := range s.Stakes {
-		where := "strategy " + stake.Strategy.Hex()
-		if stake.Strategy == beaconStrategy {
-			where = "EigenPods"
+	if len(p.Slashes) > 0 {
+		l.add("slashed", "by this AVS in block %d%s", p.Slashes[0].Block, s.ago(p.Slashes[0].Block))
+	} else if p.SlashesUnknown {
+		l.add("slashed", "perhaps by this AVS; this RPC does not serve the logs that would show it")
+	}
+	if pod := p.Pod; pod != nil {
+		l.add("pod", "%s; restaked validators: %d; it holds %s", pod.Address, pod.Validators,
+			position.Ether.Format(pod.Balance.Int))
+	}
+	for _, w := range p.Withdrawals {
+		when := "ready"
+		if w.ReadyFrom > s.Block {
+			when = "ready in " + s.until(w.ReadyFrom)
 		}
-		l.add("stake", "%s of %s in %s is allocated to set %d", inETH(stake.AllocatedGwei), inETH(stake.TotalGwei),
-			where, stake.OperatorSet)
-		slashed(stake.MaxMagnitude, "this strategy")
-	}
-	if !slices.ContainsFunc(s.Stakes, func(stake Stake) bool { return stake.Strategy.Hex() == s.Strategy }) {
-		slashed(s.MaxMagnitude, "strategy "+s.Strategy)
-	}
-	if len(s.Stakes) == 0 {
-		l.add("tokens", "%s deposited, %s in the account", s.Unit.Format(s.Deposited), s.Unit.Format(s.TokenBalance))
-	}
-	if s.EffectBlock > s.Block {
-		l.add("allocation", "changes by %s %% in %s", FormatUnits(s.PendingMagnitude, 16), s.until(s.EffectBlock))
+		l.add("withdrawal", "%s is queued, and %s", p.DescribeWithdrawal(w), when)
 	}
 }
 
-// NextSteps returns what the operator must do, with the deadlines. The most urgent step comes first.
+// NextSteps returns what the operator must do until it votes, with commands and dates. After the operator has left,
+// the steps lead to the return of its tokens instead.
 func (s *Status) NextSteps() (steps []string) {
-	tooLittle := s.InSetZero() && s.WeightGwei < max(s.MinimumWeightGwei, 1)
-	if tooLittle {
-		steps = append(steps, "raise the stake with `espresso operator stake`, because it is below the minimum"+
-			depositAdvice(s.PendingMagnitude))
-	}
-	if s.EjectionAfterBlock > 0 {
-		steps = append(steps, "cancel the ejection with `espresso operator contest --broadcast` within "+
-			s.until(s.EjectionAfterBlock))
-	}
-	switch {
-	case s.InSetZero():
-	case s.Slashable || s.SlashableGwei > 0:
-		steps = append(steps, "keep the BLS key secret and its slashing protection database for "+s.Leaving())
-	case s.JoinedAtBlock > 0:
-		steps = append(steps, "withdraw the stake with `espresso operator withdrawal` or `espresso operator pod "+
-			"withdraw`, or rejoin with `espresso operator register`")
-	default:
-		steps = append(steps, "join with `espresso operator register`")
+	options := nextsteps.Options{Now: time.Now(), BlockTime: time.Duration(s.BlockSeconds * float64(time.Second))}
+	for _, step := range nextsteps.List(s.position(), options) {
+		steps = append(steps, step.String())
 	}
 	return steps
 }

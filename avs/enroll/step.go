@@ -28,6 +28,8 @@ const (
 	Leave          Kind = "leave"
 	Contest        Kind = "contest_ejection"
 	Wait           Kind = "wait" // Waits for a block, and sends nothing.
+
+	queueWithdrawal Kind = "queue_withdrawal"
 )
 
 // Step is one part of a plan, which is either a transaction or a wait for a later block. To and Data can also be sent
@@ -59,6 +61,7 @@ var usualGas = map[Kind]uint64{
 	Deposit: 260_000, Allocate: 300_000,
 	Deallocate: 300_000,
 	RemoveKey:  60_000, RegisterKey: 450_000, Join: 420_000, UpdateSocket: 60_000, Leave: 110_000, Contest: 90_000,
+	queueWithdrawal: 600_000,
 }
 
 // State is the progress of a step.
@@ -80,10 +83,12 @@ type Event struct {
 	Left time.Duration
 }
 
-// stepBuilder collects steps and the first error of packing their calldata.
+// stepBuilder collects the steps of a plan, or the reason why there is no plan.
 type stepBuilder struct {
-	steps []Step
-	err   error
+	steps   []Step
+	notes   []string // They describe the stake that the plan leaves out.
+	warning string   // It is set if the plan allocates delegators' stake by default.
+	err     error
 }
 
 func (b *stepBuilder) call(kind Kind, to common.Address, meta *bind.MetaData, method string, args []any, text string,

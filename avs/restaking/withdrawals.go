@@ -3,12 +3,14 @@ package restaking
 import (
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/StrategyBase"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 // The kinds of steps of a withdrawal.
@@ -17,16 +19,11 @@ const (
 	CompleteWithdrawal enroll.Kind = "complete_withdrawal"
 )
 
-// native is EigenLayer's placeholder strategy for ETH on the beacon chain. There is no contract at that address.
-var native = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
-
 // Withdrawal is a queued withdrawal. It stays slashable until it is ready.
 type Withdrawal struct {
 	FromBlock uint64 `json:"ready_from_block"`
 	Ready     bool   `json:"ready"`
 	Parts     []Part `json:"parts"`
-
-	raw DelegationManager.IDelegationManagerTypesWithdrawal
 }
 
 // Part is the amount that a withdrawal takes from one strategy.
@@ -37,96 +34,71 @@ type Part struct {
 	Tokens   Amount         `json:"tokens"` // Their current value, in the token's smallest unit.
 }
 
+// position reads the operator's position. If strategy is not zero, the position includes it.
+func (a *Account) position(strategy common.Address) (*position.Position, error) {
+	return position.NewReader(a.At, a.Chain, a.Deployment, a.Operator).Read(strategy)
+}
+
 // Withdrawals returns the operator's queued withdrawals, oldest first.
 func (a *Account) Withdrawals() ([]Withdrawal, error) {
-	manager, delay, err := a.delegation()
+	p, err := a.position(common.Address{})
 	if err != nil {
 		return nil, err
 	}
-	queue, err := manager.GetQueuedWithdrawals(a.At, a.Operator)
-	if err != nil {
-		return nil, readError("DelegationManager.getQueuedWithdrawals", err)
-	}
-	out := make([]Withdrawal, len(queue.Withdrawals))
-	for i, raw := range queue.Withdrawals {
-		from := uint64(raw.StartBlock) + uint64(delay) + 1
+	out := make([]Withdrawal, len(p.Withdrawals))
+	for i, w := range p.Withdrawals {
 		// Readiness is checked at the latest block instead of the next one, because nodes estimate gas there.
-		out[i] = Withdrawal{FromBlock: from, Ready: a.At.BlockNumber.Uint64() >= from, raw: raw}
-		for j, strategy := range raw.Strategies {
-			part, err := a.valueOf(strategy, queue.Shares[i][j])
-			if err != nil {
-				return nil, err
-			}
-			out[i].Parts = append(out[i].Parts, part)
+		out[i] = Withdrawal{FromBlock: w.ReadyFrom, Ready: p.Block >= w.ReadyFrom}
+		for _, part := range w.Parts {
+			out[i].Parts = append(out[i].Parts, Part{Strategy: part.Strategy, Token: p.Strategy(part.Strategy).Token,
+				Shares: Amount{part.Shares}, Tokens: Amount{part.Amount.Int}})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b Withdrawal) int { return int(int64(a.FromBlock) - int64(b.FromBlock)) })
 	return out, nil
 }
 
-func (a *Account) delegation() (*DelegationManager.DelegationManagerCaller, uint32, error) {
-	manager, err := DelegationManager.NewDelegationManagerCaller(a.Deployment.DelegationManager, a.Chain)
-	if err != nil {
-		return nil, 0, err
-	}
-	delay, err := manager.MinWithdrawalDelayBlocks(a.At)
-	if err != nil {
-		return nil, 0, readError("DelegationManager.minWithdrawalDelayBlocks", err)
-	}
-	return manager, delay, nil
-}
-
-func (a *Account) valueOf(strategy common.Address, shares *big.Int) (Part, error) {
-	part := Part{Strategy: strategy, Shares: Amount{shares}, Tokens: Amount{shares}}
-	if strategy == native {
-		return part, nil
-	}
-	contract, err := StrategyBase.NewStrategyBaseCaller(strategy, a.Chain)
-	if err != nil {
-		return part, err
-	}
-	if part.Token, err = contract.UnderlyingToken(a.At); err != nil {
-		return part, readError("the strategy's token", err)
-	}
-	if part.Tokens.Int, err = contract.SharesToUnderlyingView(a.At, shares); err != nil {
-		return part, readError("Strategy.sharesToUnderlyingView", err)
-	}
-	return part, nil
-}
-
 // Complete plans to complete every withdrawal that is ready, either as tokens or as shares in the strategies. sender
-// must be the operator. It skips native ETH, which avs/pod handles because it must first leave the beacon chain.
+// must be the operator. It does not pay out native ETH, which avs/pod handles because it must first leave the beacon
+// chain. If nothing else is ready, that is an error.
 func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step, error) {
 	if err := a.requireOperator(sender); err != nil {
 		return nil, err
 	}
-	queue, err := a.Withdrawals()
+	p, err := a.position(common.Address{})
 	if err != nil {
 		return nil, err
 	}
 	var ready []DelegationManager.IDelegationManagerTypesWithdrawal
 	var tokens [][]common.Address
-	var asTokens []bool
-	for _, w := range queue {
-		if !w.Ready || slices.Contains(w.raw.Strategies, native) {
-			continue
+	var texts []string
+	skipped := ""
+	for _, w := range p.Withdrawals {
+		switch {
+		case p.Block < w.ReadyFrom:
+		case w.NativeETH() != nil && !asShares:
+			skipped = "a withdrawal of native ETH is ready, which only `espresso operator pod withdraw` pays out"
+		default:
+			var of []common.Address
+			for _, part := range w.Parts {
+				of = append(of, p.Strategy(part.Strategy).Token)
+			}
+			ready, tokens, texts = append(ready, w.Raw), append(tokens, of), append(texts, p.DescribeWithdrawal(w))
 		}
-		var of []common.Address
-		for _, p := range w.Parts {
-			of = append(of, p.Token)
-		}
-		ready, tokens, asTokens = append(ready, w.raw), append(tokens, of), append(asTokens, !asShares)
 	}
-	if len(ready) == 0 {
+	if len(ready) == 0 && skipped != "" {
+		return nil, refused("%s", skipped)
+	} else if len(ready) == 0 {
 		return nil, nil
 	}
 	to := "as tokens"
 	if asShares {
 		to = "as shares in the strategies"
 	}
+	text := strings.TrimSuffix(strings.Join(texts, " and ")+"; "+skipped, "; ")
 	return one(enroll.NewStep(CompleteWithdrawal, a.Deployment.DelegationManager,
-		DelegationManager.DelegationManagerMetaData, "completeQueuedWithdrawals", []any{ready, tokens, asTokens},
-		"complete %d withdrawals %s", len(ready), to))
+		DelegationManager.DelegationManagerMetaData, "completeQueuedWithdrawals",
+		[]any{ready, tokens, slices.Repeat([]bool{!asShares}, len(ready))},
+		"complete %d withdrawals %s: %s", len(ready), to, text))
 }
 
 // requireOperator rejects any sender other than the operator, because EigenLayer would withdraw the sender's own stake.
@@ -143,42 +115,36 @@ func (a *Account) Withdraw(sender, strategy common.Address, tokens *big.Int, uni
 	if err := a.requireOperator(sender); err != nil {
 		return nil, err
 	}
-	if strategy == native {
+	if strategy == deploy.NativeETH {
 		return nil, refused("native ETH is withdrawn through its EigenPod: use `espresso operator pod withdraw`")
 	}
-	manager, delay, err := a.delegation()
+	p, err := a.position(strategy)
 	if err != nil {
 		return nil, err
 	}
-	strategies := []common.Address{strategy}
-	has, err := manager.GetWithdrawableShares(a.At, a.Operator, strategies)
-	if err != nil {
-		return nil, readError("DelegationManager.getWithdrawableShares", err)
-	}
-	all, err := a.valueOf(strategy, has.WithdrawableShares[0])
-	if err != nil {
-		return nil, err
-	}
-	deposit := has.DepositShares[0]
-	switch {
-	case deposit.Sign() == 0 || all.Shares.Sign() == 0:
+	s := p.Strategy(strategy)
+	if s == nil || s.Own.Sign() == 0 {
 		return nil, refused("%s has no stake of its own in strategy %s, and only delegators can withdraw delegated "+
 			"stake", a.Operator, strategy)
-	case tokens == nil:
-		tokens = all.Tokens.Int
-	case tokens.Cmp(all.Tokens.Int) > 0:
-		return nil, refused("%s can withdraw %s at most, not %s", a.Operator, unit.Format(all.Tokens.Int),
+	}
+	deposit := s.DepositShares
+	switch {
+	case tokens != nil && s.Missing(tokens).Sign() > 0:
+		return nil, refused("%s can withdraw %s at most, not %s", a.Operator, unit.Format(s.Own.Int),
 			unit.Format(tokens))
+	case tokens == nil || tokens.Cmp(s.Own.Int) >= 0:
+		tokens = s.Own.Int
 	default: // Withdraw the same fraction of the deposit shares as tokens is of their current value.
 		deposit = new(big.Int).Mul(deposit, tokens)
-		deposit.Div(deposit, all.Tokens.Int)
+		deposit.Div(deposit, s.Own.Int)
 	}
+	weight := p.WithStake(strategy, new(big.Int).Neg(tokens)).WeightAfter(p.Sets[1].Member)
 	return one(enroll.NewStep(QueueWithdrawal, a.Deployment.DelegationManager,
 		DelegationManager.DelegationManagerMetaData, "queueWithdrawals",
-		[]any{[]DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{{Strategies: strategies,
-			DepositShares: []*big.Int{deposit}}}},
+		[]any{[]DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{{
+			Strategies: []common.Address{strategy}, DepositShares: []*big.Int{deposit}}}},
 		"queue a withdrawal of %s: it no longer counts as stake, can be slashed for %d more blocks, and can be "+
-			"completed after that", unit.Format(tokens), delay))
+			"completed after that%s", unit.Format(tokens), p.WithdrawalDelay, p.EjectionWarning(weight)))
 }
 
 func one(s enroll.Step, err error) ([]enroll.Step, error) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"math/big"
 	"path/filepath"
@@ -22,7 +21,6 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -85,19 +83,9 @@ func TestOperatorGuideRegistersAHolderOfOnlyTheToken(t *testing.T) {
 	user, guide := newUserMachine(t, beside(t, d.dir), d.rpc()), commandsUnder(t, "### Try it first")
 	useDeploymentOf(t, d.dir, user.dir)
 	user.enter(guide[0])
-	register := func() error {
-		// The guide's 32 tokens are fewer than the minimum of 32 shares.
-		line := strings.Replace(guide[1], "--deposit 32 ", "--deposit 44 ", 1)
-		if out, err := user.command(line).CombinedOutput(); err != nil {
-			return fmt.Errorf("%s: %w\n%s", line, err, out)
-		}
-		if out, err := user.command("espresso operator status --json").Output(); err != nil ||
-			!decode[struct{ Member bool }](t, string(out)).Member {
-			return errors.Join(err, fmt.Errorf("the operator has not joined: %s", out))
-		}
-		return nil
-	}
-	knownfailures.Expect(t, "token-only-operator", "native ETH is staked through an EigenPod", register())
+	// The guide's 32 tokens are fewer than the minimum of 32 shares.
+	user.enter(strings.Replace(guide[1], "--deposit 32 ", "--deposit 44 ", 1), "and operator set 1")
+	user.enter("espresso operator status", "member       since")
 }
 
 // devnetChain compares the contracts of a running devnet with config-files/deploy.yaml.

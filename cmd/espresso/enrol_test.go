@@ -194,10 +194,10 @@ func TestOperatorCommandsRegisterAndDeregister(t *testing.T) {
 
 	s.prints("operator deregister"+on, "stays slashable for 1000 more blocks")
 	if _, told, err := s.run("operator deregister --broadcast" + on); err != nil ||
-		!strings.Contains(told, "more blocks (until block") || !strings.Contains(told, attesterWarning) {
+		!strings.Contains(told, "keep the node running") || !strings.Contains(told, attesterWarning) {
 		t.Fatalf("deregister told %s, %v", told, err)
 	}
-	s.prints("operator status"+on, "left; slashable for", "30 ETH can still be slashed")
+	s.prints("operator status"+on, "left; slashable for", "30 STAKE can still be slashed")
 	s.prints("operator deregister --broadcast"+on, "nothing to leave")
 }
 
@@ -223,7 +223,7 @@ func TestRegisterExplainsBadInput(t *testing.T) {
 	keys := " --ecdsa-keystore @eth.json --ecdsa-password-file @password --bls-keystore @bls.json " +
 		"--bls-password-file @password"
 	s.refused(base+keys+" --deposit 99", "holds 50 STAKE")
-	s.refused(base+keys, "a weight of 0 gwei")
+	s.refused(base+keys, "a weight of 0 ETH")
 	s.refused(base+keys+" --deposit 1e3", "not a valid amount")
 	s.refused(base+keys+" --magnitude 2", "up to 1")
 	s.refused(base+keys+" --strategy 0x12", "is not a valid address")

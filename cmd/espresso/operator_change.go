@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,15 +34,16 @@ func changeCommands() []*cli.Command {
 		},
 		command("allocate", "Increase the share of stake allocated to an operator set",
 			"The allocation takes effect after the operator's allocation delay, and is slashable from then on. A "+
-				"member of the set can use \"espresso operator stake\" to deposit and allocate in one command.",
+				"member of the set can use \"espresso operator stake\" to deposit and allocate in one command. If other "+
+				"operator sets leave less than --magnitude free, the command allocates what is free.\n\n"+strategyHelp,
 			func(c *cli.Context) error { return allocate(c, true) }, setFlag(),
-			share("Target `FRACTION` of the stake, above 0 and at most 1")),
+			share("Target `FRACTION` of the remaining stake, above 0 and at most 1")),
 		command("deallocate", "Decrease the share of stake allocated to an operator set",
 			"The deallocated stake loses its voting weight immediately, and the deallocation cannot be canceled. The "+
 				"stake stays slashable until EigenLayer's deallocation delay has passed, unless the operator left "+
-				"the set at least that long ago.\n\n"+attesterWarning,
+				"the set at least that long ago.\n\n"+strategyHelp+"\n\n"+attesterWarning,
 			func(c *cli.Context) error { return allocate(c, false) }, setFlag(),
-			share("`FRACTION` of the stake that stays allocated, at least 0 and below 1")),
+			share("`FRACTION` of the remaining stake that stays allocated, at least 0 and below 1")),
 		command("allocation-delay", "Set the delay until new allocations take effect",
 			"The delay applies to allocations to every AVS. On mainnet, EigenLayer activates a new delay after "+
 				"126,000 blocks.",
@@ -54,13 +56,17 @@ func changeCommands() []*cli.Command {
 		socket,
 		command("rotate-key", "Replace the operator's BLS key",
 			"EigenLayer only removes a key once it can no longer cause a slashing. The command therefore leaves both "+
-				"operator sets, waits for the deallocation delay, permanently removes the old key, and joins set 0 "+
-				"with the new key. If it is interrupted, run it again to resume.\n\nThe new key needs its own "+
+				"operator sets, waits for the deallocation delay, permanently removes the old key, and rejoins "+
+				"with the new key and the same allocations. If it is interrupted, run it again to resume.\n\n"+
+				"The new key needs its own "+
 				"slashing protection database. Keep the old database until the delay has passed.\n\n"+attesterWarning,
 			rotateKey, blsFlag(), blsPasswordFlag(), proofFlag(), &cli.StringFlag{Name: "socket", Required: true,
 				Usage: "`HOST:PORT` or TCP multiaddr at which peers reach the node with the new key"}),
 	}
 }
+
+const strategyHelp = "The command acts on one strategy. Without --strategy and --set, that is the first one that " +
+	"holds the stake, starting with set 0. The command names any stake that it leaves out."
 
 func operatorFlag() cli.Flag {
 	return &cli.StringFlag{Name: "operator", Usage: "`ADDRESS` of the operator, instead of --ecdsa-keystore"}
@@ -100,12 +106,13 @@ func allocate(c *cli.Context, grow bool) error {
 	case grow && share.Sign() == 0:
 		return errors.New("--magnitude is missing: pass the fraction of the stake to allocate, above 0 and up to 1")
 	}
+	change, nothing := (*enroll.Operator).Deallocate, "nothing to do: at most this share of the strategy stays allocated"
+	if grow {
+		change, nothing = (*enroll.Operator).Allocate, "nothing to do: this share of the strategy is already allocated"
+	}
 	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
-		if grow {
-			return op.Allocate(ctx, share.Uint64(), send)
-		}
-		return op.Deallocate(ctx, share.Uint64(), send)
-	}, "nothing to do: this share is already allocated to the operator set")
+		return change(op, ctx, share.Uint64(), send)
+	}, nothing)
 }
 
 func changeDelay(c *cli.Context) error {
@@ -194,11 +201,10 @@ func showAccount(c *cli.Context, read func(*restaking.Account, *operatorSession)
 	if err := e.openOperator(c); err != nil {
 		return err
 	}
-	head, err := e.client.BlockNumber(c.Context)
+	at, err := e.latest(c.Context)
 	if err != nil {
-		return fmt.Errorf("read the latest block number: %w", err)
+		return err
 	}
-	at := &bind.CallOpts{Context: c.Context, BlockNumber: new(big.Int).SetUint64(head)}
 	value, text, err := read(e.account(at), e)
 	if err != nil {
 		return err
@@ -212,28 +218,22 @@ func showAccount(c *cli.Context, read func(*restaking.Account, *operatorSession)
 
 func allocations(c *cli.Context) error {
 	return showAccount(c, func(a *restaking.Account, e *operatorSession) (any, string, error) {
-		d := e.cfg.Deployment
-		strategies := append(append([]common.Address{}, d.Strategies...), d.Redistributing...)
-		if e.cfg.Strategy != (common.Address{}) {
-			strategies = []common.Address{e.cfg.Strategy}
+		p, err := e.positionOf(a)
+		if err != nil {
+			return nil, "", err
 		}
-		all, err := a.Allocations(strategies)
-		b := new(strings.Builder)
-		for _, one := range all {
-			fmt.Fprintf(b, "%s of strategy %s to set %d of %s\n", percent(one.Magnitude.Int), one.Strategy,
-				one.OperatorSet, one.AVS)
-			if one.EffectBlock > 0 {
-				fmt.Fprintf(b, "  changes by %s in block %d\n", percent(one.Pending.Int), one.EffectBlock)
+		var strategies []common.Address
+		var lines []string
+		for _, s := range p.Strategies {
+			if e.cfg.Strategy != (common.Address{}) && s.Address != e.cfg.Strategy {
+				continue
+			}
+			strategies = append(strategies, s.Address)
+			for _, allocation := range s.Allocations {
+				lines = append(lines, p.DescribeAllocation(s, allocation))
 			}
 		}
-		if len(all) == 0 {
-			b.WriteString("nothing is allocated to any operator set")
-		}
-		return all, b.String(), err
+		all, err := a.Allocations(strategies)
+		return all, cmp.Or(strings.Join(lines, "\n"), "nothing is allocated to any operator set"), err
 	})
-}
-
-// percent formats an EigenLayer allocation magnitude, of which 10^18 is the whole stake, as a percentage.
-func percent(magnitude *big.Int) string {
-	return enroll.FormatUnits(magnitude, 16) + " %"
 }

@@ -97,7 +97,7 @@ func TestInitRegisterAndRunProduceAVotingNode(t *testing.T) {
 	}
 	single := newUserMachine(t, beside(t, dir), rpc)
 	single.enter(guide[0], "disk space", "espresso operator register --config operator.yaml")
-	single.enter("espresso operator status", "join with `espresso operator register`")
+	single.enter("espresso operator status", "`espresso operator register --strategy")
 	single.enter(guide[1], "done: 6 steps")
 	single.startNode(guide[2])
 

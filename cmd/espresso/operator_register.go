@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"math/big"
 	"slices"
@@ -16,17 +15,22 @@ The steps are:
 
   1. Register as an EigenLayer operator (DelegationManager.registerAsOperator).
   2. Approve and deposit --deposit tokens (StrategyManager.depositIntoStrategy). Omit the flag
-     if your stake is delegated to you.
-  3. Allocate --magnitude of the stake to operator set 0 (AllocationManager.modifyAllocations).
-     Allocated stake can be slashed.
+     if your stake is in an EigenPod, is already deposited, or is delegated to you.
+  3. Allocate --magnitude of the stake, or as much as other operator sets leave free
+     (AllocationManager.modifyAllocations). Allocated stake can be slashed.
   4. Register the BLS key with a proof of possession (KeyRegistrar.registerKey). A key can only
      ever be registered once.
-  5. Join operator set 0 with --socket (AllocationManager.registerForOperatorSets).
+  5. Join operator set 0 with --socket, and set 1 if the stake is there
+     (AllocationManager.registerForOperatorSets).
 
-Operator set 1 is optional. Its stake has the same voting power, but if it is slashed, it funds the
-reporters' bounties instead of being burned. To join it, first join set 0. Then run the command again
-with --set 1, and with --strategy, --deposit and --magnitude for that stake. Both sets use the same
-BLS key and socket.
+Afterward, the operator is a member, and its allocations give it at least the minimum weight. Without
+--strategy, the command starts with the first strategy that holds stake, and adds further ones only to
+reach the minimum. It names any stake that it leaves out. On a terminal, it asks before it allocates
+delegators' stake without --magnitude.
+
+Stake in operator set 1 has the same voting power, but if it is slashed, it funds the reporters'
+bounties instead of being burned. Both sets use the same BLS key and socket. To add more stake later,
+run the command again with --strategy. A member does not need the BLS key for that.
 
 The command reads the chain and only performs the missing steps, so it is safe to run again after an
 interruption. Amounts are targets: running it twice with --deposit 32 deposits 32 tokens in total. If
@@ -41,9 +45,9 @@ the transactions, or --safe-file to write them for Safe. To use a remote key, pa
 On the node's machine, operator.yaml provides the network, the keys and the socket. On a different
 machine, pass the node's proof.json instead of the BLS key:
 
-  espresso operator register --deposit 32
-  espresso operator register --deposit 32 --proof proof.json --ecdsa-keystore keys/ethereum.json \
-      --deployment deployment.json --l1-rpc https://…`
+  espresso operator register --magnitude 1
+  espresso operator register --magnitude 1 --deposit 40 --proof proof.json \
+      --ecdsa-keystore keys/ethereum.json --deployment deployment.json --l1-rpc https://…`
 
 const socketUsage = "`HOST:PORT` at which peers reach the node, or a TCP multiaddr with an optional /p2p/<id>"
 
@@ -64,7 +68,7 @@ func membershipCommands() []*cli.Command {
 						"and the deallocation delay must have passed"},
 				&cli.StringFlag{Name: "socket", Usage: socketUsage},
 				&cli.StringFlag{Name: "deposit", Value: "0",
-					Usage: "Target for the operator's own deposit in the strategy, in whole `TOKENS`, such as 32 or " +
+					Usage: "Target for the operator's own stake in the strategy, in whole `TOKENS`, such as 32 or " +
 						"0.5"},
 				&cli.StringFlag{Name: "magnitude", Value: "1",
 					Usage: "`FRACTION` of the stake to allocate to this AVS, above 0 and at most 1; if the flag is " +
@@ -87,21 +91,7 @@ func membershipCommands() []*cli.Command {
 			Flags:  append(chainFlags(), sendFlags()...),
 			Action: withJSONError(contest),
 		},
-		{
-			Name: "status", Usage: "Show whether an operator votes, and its stake, rewards and next steps",
-			Flags:  append(chainFlags(), setFlag(), operatorFlag()),
-			Action: withJSONError(status),
-		},
-		{
-			Name: "deregister", Aliases: []string{"opt-out"},
-			Usage: "Leave both operator sets, or only set 1 with --set 1",
-			Description: "The operator is removed from the next stake table that is read from Ethereum. Its stake " +
-				"stays slashable for EigenLayer's deallocation delay (100,800 blocks on mainnet), so keep the node's " +
-				"slashing protection database until then.\n\nAfter the delay, the BLS key can only be used to rejoin " +
-				"this set. Use \"espresso operator withdrawal\" to withdraw the stake.\n\n" + attesterWarning,
-			Flags:  append(append(chainFlags(), setFlag()), sendFlags()...),
-			Action: withJSONError(deregister),
-		},
+		statusCommand(), deregisterCommand(),
 	}
 }
 
@@ -114,17 +104,8 @@ func register(c *cli.Context) error {
 	if err := e.openOperator(c); err != nil {
 		return err
 	}
-	if e.cfg.Set == 0 {
-		if err := e.identity(c); err != nil {
-			return err
-		}
-	}
-	for _, name := range []string{"socket", "bls-keystore", "proof", "replace-key"} {
-		if e.cfg.Set != 0 && c.IsSet(name) {
-			note(c,
-				"ignoring --%s, which only applies to operator set 0; run the command without --set to change it\n",
-				name)
-		}
+	if err := e.identityIfNeeded(c); err != nil {
+		return err
 	}
 	if err := e.amounts(c); err != nil {
 		return err
@@ -141,7 +122,7 @@ func register(c *cli.Context) error {
 	if err := e.report(c, steps, "nothing to do: the operator is fully registered"); err != nil {
 		return err
 	}
-	if e.cfg.Set == 0 && !c.Bool("json") && (broadcast(c) || len(steps) == 0) {
+	if e.cfg.BLS != nil && !c.Bool("json") && (broadcast(c) || len(steps) == 0) {
 		printFirstVote(c, op)
 	}
 	return nil
@@ -185,20 +166,6 @@ func (e *operatorSession) amounts(c *cli.Context) error {
 	}
 	e.cfg.AllocationDelay, e.cfg.ChangeDelay = uint32(delay), c.IsSet("allocation-delay")
 	return nil
-}
-
-func deregister(c *cli.Context) error {
-	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
-		steps, err := op.Deregister(ctx, send)
-		if err != nil || len(steps) == 0 {
-			return steps, err
-		}
-		if s, err := op.Status(ctx); err == nil {
-			note(c, "After leaving, the stake can be slashed for %s. Keep the slashing protection database until "+
-				"then.\nRun `espresso operator status` to see the remaining time.\n", s.Leaving())
-		}
-		return steps, nil
-	}, "nothing to leave: the operator is not a member of the operator set")
 }
 
 func contest(c *cli.Context) error {

@@ -19,6 +19,41 @@ func proofFlag() cli.Flag {
 		"--bls-keystore; \"espresso operator init\" and \"espresso keys prove\" write it"}
 }
 
+// identityIfNeeded loads the identity of an operator that must join set 0. For a member, it only loads what is given.
+func (e *operatorSession) identityIfNeeded(c *cli.Context) error {
+	if _, err := enroll.New(e.client, e.cfg); err != nil {
+		return err
+	}
+	hasKey := c.IsSet("bls-keystore") || c.IsSet("proof")
+	if hasKey && e.cfg.Set == 0 {
+		return e.identity(c)
+	}
+	p, err := e.position(c.Context)
+	if err != nil {
+		return err
+	}
+	switch cfg := operatorConfig(c); {
+	case !p.Sets[0].Member:
+		if !hasKey && cfg != nil && cfg.Key.Keystore != "" {
+			err = errors.Join(c.Set("bls-keystore", cfg.Key.Keystore),
+				c.Set("bls-password-file", cmp.Or(c.Path("bls-password-file"), cfg.Key.PasswordFile)))
+		}
+		if err != nil {
+			return err
+		}
+		return e.identity(c)
+	case e.cfg.Set == 0 && (c.IsSet("socket") || c.IsSet("replace-key")):
+		return e.identity(c)
+	}
+	for _, name := range []string{"socket", "bls-keystore", "proof", "replace-key"} {
+		if c.IsSet(name) {
+			note(c, "ignoring --%s, which only applies to operator set 0; run the command without --set to change it\n",
+				name)
+		}
+	}
+	return nil
+}
+
 // identity loads the BLS key and the network address (socket), which identify an operator in operator set 0.
 func (e *operatorSession) identity(c *cli.Context) error {
 	op, err := enroll.New(e.client, e.cfg)
@@ -34,7 +69,7 @@ func (e *operatorSession) identity(c *cli.Context) error {
 		return err
 	}
 	if c.String("socket") == "" {
-		if err := defaultSocket(c, op, cmp.Or(configured, proven)); err != nil {
+		if err := e.defaultSocket(c, cmp.Or(configured, proven)); err != nil {
 			return err
 		}
 	}
@@ -83,14 +118,18 @@ func (e *operatorSession) loadKey(c *cli.Context, op *enroll.Operator) (socket s
 
 // defaultSocket sets --socket to the value that a file has saved. A member keeps its registered socket instead, because
 // the file may be older.
-func defaultSocket(c *cli.Context, op *enroll.Operator, saved string) error {
-	s, err := op.Status(c.Context)
-	if err != nil {
+func (e *operatorSession) defaultSocket(c *cli.Context, saved string) error {
+	p, err := e.position(c.Context)
+	switch {
+	case err != nil:
 		return err
-	}
-	if s.Member && s.Socket != saved {
-		note(c, "keeping the registered socket %s; pass --socket to change it\n", s.Socket)
-		saved = s.Socket
+	case p.Socket == "" || p.Socket == saved:
+	case p.Sets[0].Member:
+		note(c, "keeping the registered socket %s; pass --socket to change it\n", p.Socket)
+		saved = p.Socket
+	case saved != "":
+		note(c, "warning: the operator rejoins with the saved socket %s, but it last registered %s; pass --socket to "+
+			"choose\n", saved, p.Socket)
 	}
 	if saved == "" {
 		return errors.New("--socket is required to join operator set 0")

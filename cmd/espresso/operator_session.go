@@ -3,15 +3,19 @@ package main
 import (
 	"context"
 	"fmt"
+	"math/big"
 	"time"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/restaking"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 func chainFlags() []cli.Flag {
@@ -20,8 +24,8 @@ func chainFlags() []cli.Flag {
 		deploymentFlag(true),
 		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends"},
 		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
-		&cli.StringFlag{Name: "strategy", Usage: "`ADDRESS` of the EigenLayer strategy (default: the first in the " +
-			"deployment file)"},
+		&cli.StringFlag{Name: "strategy", Usage: "`ADDRESS` of the EigenLayer strategy (default: the first that " +
+			"holds the stake)"},
 		jsonFlag(),
 	}, signerFlags()...)
 }
@@ -39,7 +43,7 @@ func sendFlags() []cli.Flag {
 func setFlag() cli.Flag {
 	return &cli.UintFlag{Name: "set",
 		Usage: "Operator `SET`: 0, which every operator joins, or the optional set 1, whose slashed stake funds " +
-			"bounties"}
+			"bounties", DefaultText: "the set that holds the stake"}
 }
 
 // operatorSession holds what the operator commands share: a connection to the verified deployment, and the
@@ -58,6 +62,7 @@ func openEnrolment(c *cli.Context) (*operatorSession, error) {
 	// Only operator sets 0 and 1 exist. A larger --set becomes 2, which package enroll rejects, so that the conversion
 	// to uint32 cannot wrap around to a valid set.
 	e := &operatorSession{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
+	e.cfg.AnySet, e.cfg.Notify, e.cfg.ConfirmDelegated = !c.IsSet("set"), noteLines(c), confirmDelegated(c)
 	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
 		return nil, err
 	}
@@ -168,13 +173,25 @@ func (e *operatorSession) report(c *cli.Context, steps []enroll.Step, nothing st
 	})
 }
 
-// unitOf returns the symbol and decimals of a strategy's token.
-func (e *operatorSession) unitOf(c *cli.Context, strategy common.Address) (enroll.Unit, error) {
-	cfg := e.cfg
-	cfg.Strategy = strategy
-	op, err := enroll.New(e.client, cfg)
+// position reads the operator's position at the latest block.
+func (e *operatorSession) position(ctx context.Context) (*position.Position, error) {
+	at, err := e.latest(ctx)
 	if err != nil {
-		return enroll.Unit{}, err
+		return nil, err
 	}
-	return op.Unit(c.Context)
+	return e.positionOf(e.account(at))
+}
+
+// positionOf reads the position of an account, including the strategy that --strategy names.
+func (e *operatorSession) positionOf(a *restaking.Account) (*position.Position, error) {
+	return position.NewReader(a.At, a.Chain, a.Deployment, a.Operator).Read(e.cfg.Strategy)
+}
+
+// latest returns the options for calls at the latest block.
+func (e *operatorSession) latest(ctx context.Context) (*bind.CallOpts, error) {
+	head, err := e.client.BlockNumber(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the latest block number: %w", err)
+	}
+	return &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(head)}, nil
 }

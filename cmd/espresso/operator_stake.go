@@ -11,11 +11,12 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-const stakeHelp = `Changes the stake of a registered operator. Amounts are targets, so the command is safe to run
-again.
+const stakeHelp = `Changes an operator's stake. Amounts are targets, so the command is safe to run again. They refer
+to the stake that remains after slashes, at the current share price.
 
-  --deposit 64     Raises the operator's own deposit to 64 tokens.
-  --magnitude 0.5  Raises or lowers the slashable allocation to half of the stake.
+  --deposit 64     Raises the operator's own stake to 64 tokens.
+  --magnitude 0.5  Raises or lowers a member's slashable allocation to half of the stake. If other
+                   operator sets leave less free, it allocates what is free.
 
 To lower the deposit, use "espresso operator withdrawal".
 
@@ -29,10 +30,10 @@ the next stake table that is read from Ethereum. This is a dry run unless --broa
 func stakeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "stake", Usage: "Change an operator's deposit and allocation",
-		Description: stakeHelp,
+		Description: stakeHelp + "\n\n" + strategyHelp,
 		Flags: append(append(chainFlags(), setFlag(),
 			&cli.StringFlag{Name: "deposit",
-				Usage: "Target for the operator's own deposit in the strategy, in whole `TOKENS` (default: unchanged)"},
+				Usage: "Target for the operator's own stake in the strategy, in whole `TOKENS` (default: unchanged)"},
 			&cli.StringFlag{Name: "magnitude",
 				Usage: "`FRACTION` of the stake to allocate to this AVS, above 0 and at most 1 (default: unchanged)"},
 		), sendFlags()...),

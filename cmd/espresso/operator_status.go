@@ -1,15 +1,35 @@
 package main
 
 import (
+	"fmt"
 	"io"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/overview"
+	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 )
 
+func statusCommand() *cli.Command {
+	return &cli.Command{
+		Name: "status", Usage: "Show whether an operator votes, where its stake is, and the remaining steps",
+		Description: "The output ends with every step that remains until the operator votes, with its command and " +
+			"date. After the operator has left or was ejected, the steps lead to the return of its tokens instead.",
+		Flags: append(chainFlags(), setFlag(), operatorFlag(), &cli.StringFlag{Name: "goal",
+			Usage: "`GOAL` of the listed steps: vote or withdraw (default: withdraw after leaving, otherwise vote)"}),
+		Action: withJSONError(status),
+	}
+}
+
 func status(c *cli.Context) error {
+	goal := nextsteps.Goal(strings.ToLower(c.String("goal")))
+	if goal != "" && goal != nextsteps.Vote && goal != nextsteps.Withdraw {
+		return fmt.Errorf("invalid --goal %q: expected vote or withdraw", c.String("goal"))
+	}
 	e, err := openEnrolment(c)
 	if err != nil {
 		return err
@@ -26,10 +46,32 @@ func status(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	view := overview.Read(c.Context, s, e.cfg.Deployment, c.StringSlice("rpc"), operatorConfig(c))
+	view := overview.Read(c.Context, s, e.cfg.Deployment, c.StringSlice("rpc"), operatorConfig(c),
+		nextsteps.Options{Goal: goal, Flags: configFlag(c)})
 	if c.Bool("json") {
 		return printJSON(c.App.Writer, view)
 	}
-	_, err = io.WriteString(c.App.Writer, view.String())
+	text := view.String()
+	hasCommand := func(s nextsteps.Step) bool { return s.Command != "" }
+	if operatorConfig(c) == nil && slices.ContainsFunc(view.Steps, hasCommand) {
+		text += "\nAdd the flags for the network and your account to these commands. A first registration also needs " +
+			"--proof.\n"
+	}
+	_, err = io.WriteString(c.App.Writer, text)
 	return err
 }
+
+// configFlag returns the --config flag that a suggested command needs to read the same configuration, or "".
+func configFlag(c *cli.Context) string {
+	path := c.Path("config")
+	if path == "" {
+		return ""
+	}
+	if !plainWord.MatchString(path) {
+		path = "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+	}
+	return " --config " + path
+}
+
+// plainWord matches text that a shell passes on unchanged.
+var plainWord = regexp.MustCompile(`^[\w./:@%+=,-]+$`)

@@ -11,12 +11,14 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/restaking"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 const withdrawalHelp = `Withdrawing the operator's own stake takes two steps. First queue the withdrawal. Then complete
 it after EigenLayer's withdrawal delay (100,800 blocks on mainnet). Queued stake has no voting power, but
 can still be slashed. An operator that falls below the minimum stake can be ejected, so either deregister
-first or leave at least the minimum.
+first or leave at least the minimum. Amounts are tokens that remain after slashes. For native ETH, use
+"espresso operator pod withdraw".
 
   espresso operator withdrawal queue --amount 10 …
   espresso operator withdrawal status …
@@ -29,12 +31,12 @@ func withdrawalCommand() *cli.Command {
 			{Name: "status", Usage: "List the queued withdrawals and their remaining delay",
 				Action: withJSONError(withdrawals),
 				Flags:  append(chainFlags(), operatorFlag())},
-			{Name: "queue", Usage: "Queue a withdrawal", Action: withJSONError(withdraw),
-				Flags: append(append(chainFlags(),
+			{Name: "queue", Usage: "Queue a withdrawal", Description: strategyHelp, Action: withJSONError(withdraw),
+				Flags: append(append(chainFlags(), setFlag(),
 					&cli.StringFlag{Name: "amount", Usage: "Amount to withdraw, in whole `TOKENS`, such as 10 or 0.5"},
-					&cli.BoolFlag{Name: "all", Usage: "Withdraw the operator's entire deposit in the strategy"}),
+					&cli.BoolFlag{Name: "all", Usage: "Withdraw the operator's entire own stake in the strategy"}),
 					sendFlags()...)},
-			{Name: "complete", Usage: "Complete all withdrawals whose delay has passed",
+			{Name: "complete", Usage: "Complete all withdrawals of tokens whose delay has passed",
 				Action: withJSONError(completeWithdrawals), Flags: append(append(chainFlags(),
 					&cli.BoolFlag{Name: "as-shares", Usage: "Return the stake to its strategies instead of receiving " +
 						"tokens"}),
@@ -49,21 +51,20 @@ func withdrawals(c *cli.Context) error {
 		if err != nil {
 			return nil, "", err
 		}
-		pace := enroll.Pace(c.Context, e.client)
-		b, head := new(strings.Builder), a.At.BlockNumber.Uint64()
-		for _, w := range all {
+		p, err := e.positionOf(a)
+		if err != nil {
+			return nil, "", err
+		}
+		pace, b := enroll.Pace(c.Context, e.client), new(strings.Builder)
+		for _, w := range p.Withdrawals {
 			when := "ready"
-			if !w.Ready {
-				left := w.FromBlock - head
-				when = fmt.Sprintf("in %d blocks (block %d%s)", left, w.FromBlock,
+			if left := w.ReadyFrom - min(w.ReadyFrom, p.Block); left > 0 {
+				when = fmt.Sprintf("in %d blocks (block %d%s)", left, w.ReadyFrom,
 					txplan.About(uint64(float64(left)*pace.Seconds())))
 			}
-			for _, p := range w.Parts {
-				unit, err := e.unitOf(c, p.Strategy)
-				if err != nil {
-					return nil, "", err
-				}
-				fmt.Fprintf(b, "%-12s %s from strategy %s\n", unit.Format(p.Tokens.Int), when, p.Strategy)
+			for _, part := range w.Parts {
+				s := p.Strategy(part.Strategy)
+				fmt.Fprintf(b, "%-12s %s from %s\n", s.Unit.Format(part.Amount.Int), when, s.Place())
 			}
 		}
 		if len(all) == 0 {
@@ -79,14 +80,11 @@ func withdraw(c *cli.Context) error {
 	}
 	return withAccount(c, "nothing to withdraw",
 		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
-			strategy := e.cfg.Strategy
-			if strategy == ([20]byte{}) {
-				strategy = e.cfg.Deployment.Strategies[0]
-			}
-			unit, err := e.unitOf(c, strategy)
+			s, err := e.strategyToWithdraw(a)
 			if err != nil {
 				return nil, err
 			}
+			unit := enroll.Unit(s.Unit)
 			var tokens *big.Int
 			if !c.Bool("all") {
 				if tokens, err = enroll.ParseUnits(c.String("amount"), unit.Decimals); err != nil {
@@ -96,8 +94,28 @@ func withdraw(c *cli.Context) error {
 					return nil, errors.New("--amount must be greater than 0")
 				}
 			}
-			return a.Withdraw(e.cfg.Wallet.Address, strategy, tokens, unit)
+			return a.Withdraw(e.cfg.Wallet.Address, s.Address, tokens, unit)
 		})
+}
+
+// strategyToWithdraw returns the strategy that the flags select, and names the operator's other stake.
+func (e *operatorSession) strategyToWithdraw(a *restaking.Account) (*position.Strategy, error) {
+	p, err := e.positionOf(a)
+	if err != nil {
+		return nil, err
+	}
+	scope := position.Scope{Sets: []uint32{e.cfg.Set}, Strategy: e.cfg.Strategy}
+	if e.cfg.AnySet {
+		scope.Sets = []uint32{0, 1}
+	}
+	s := p.ForWithdrawal(scope)
+	if s == nil {
+		return nil, fmt.Errorf("operator set %d has no strategy: pass --strategy", e.cfg.Set)
+	}
+	for _, line := range p.NotWithdrawn(s) {
+		e.cfg.Notify(line)
+	}
+	return s, nil
 }
 
 func completeWithdrawals(c *cli.Context) error {

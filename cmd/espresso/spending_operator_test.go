@@ -61,7 +61,7 @@ func operatorSpending() spendingGroup {
 		{command: "operator withdrawal complete", args: "$ON"},
 		{command: "operator deallocate", args: "$ON --magnitude 0.8"},
 		{command: "operator allocation-delay", args: "$ON --blocks 3"},
-		{command: "operator deregister", args: "$ON"},
+		{command: "operator deregister", args: "$ON --withdraw", transactions: 3, before: mining(spendingWindow + 2)},
 	}
 	return spendingGroup{name: "operator", rows: slices.Concat(joining, rightsRows(asOperator), leaving)}
 }

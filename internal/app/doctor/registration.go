@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/big"
 
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/eth/position"
+	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 	"github.com/espresso-avs/espresso/operator"
 )
 
@@ -30,7 +31,7 @@ func (c *checker) checkRegistration(ctx context.Context) {
 	}
 	if owner == (common.Address{}) {
 		c.record(check, Warning, "this key is not registered yet",
-			"run `espresso operator register` to see the missing steps and their cost")
+			"`espresso operator status` lists the steps, up to `espresso operator register`")
 		return
 	}
 	c.report.Operator = owner.Hex()
@@ -72,30 +73,32 @@ func (c *checker) owner(ctx context.Context) (common.Address, error) {
 	}
 }
 
-func stake(gwei uint64) string { return enroll.FormatUnits(new(big.Int).SetUint64(gwei), 9) }
-
 func (c *checker) reportStatus(check string, s *enroll.Status) {
+	p, weight := s.Position, position.FormatWeight(s.WeightGwei)
 	switch {
 	case !s.Member && s.SlashableGwei > 0:
-		c.record(check, Warning, fmt.Sprintf("operator %s has left the operator set, but %s ETH can still be slashed",
-			s.Operator, stake(s.SlashableGwei)), "keep the BLS key secret and the slashing protection database "+
-			"unchanged; `espresso operator status` shows for how long")
+		c.record(check, Warning, fmt.Sprintf("operator %s has left the operator set, but %s can still be slashed",
+			s.Operator, p.SlashableText()), "keep the node running, the BLS key secret and the slashing protection "+
+			"database unchanged; `espresso operator status` shows for how long")
 	case !s.Member:
 		c.record(check, Warning, "operator "+s.Operator+" has registered this key, but is not in the operator set",
-			"run `espresso operator register` to join, or to see which delay is pending")
-	case s.WeightGwei < max(s.MinimumWeightGwei, 1):
-		c.record(check, Fault, fmt.Sprintf("operator %s has a stake weight of %s ETH, but the AVS requires %s ETH",
-			s.Operator, stake(s.WeightGwei), stake(max(s.MinimumWeightGwei, 1))),
-			"add stake with `espresso operator stake`, or the operator can be ejected; stake that is being "+
+			"`espresso operator status` lists the remaining steps")
+	case s.WeightGwei < p.Required():
+		c.record(check, Fault, fmt.Sprintf("operator %s has a stake weight of %s, but the AVS requires %s",
+			s.Operator, weight, position.FormatWeight(p.Required())),
+			"add stake as `espresso operator status` describes, or the operator can be ejected; stake that is being "+
 				"deallocated or withdrawn has no weight")
 	default:
-		c.ok(check, fmt.Sprintf("operator %s is one of %d members, with a stake weight of %s ETH", s.Operator,
-			s.Members,
-			stake(s.WeightGwei)))
+		c.ok(check, fmt.Sprintf("operator %s is one of %d members, with a stake weight of %s", s.Operator, s.Members,
+			weight))
 	}
 	if s.EjectionAfterBlock > 0 {
 		c.record("ejection", Fault, fmt.Sprintf("anyone can eject this operator after L1 block %d (current block: %d)",
 			s.EjectionAfterBlock, s.Block), "cancel the ejection with `espresso operator contest --broadcast`; if "+
 			"the stake is below the minimum, increase it first")
+	}
+	if block := nextsteps.OpenSlash(p, func(block uint64) bool { return SlashAcknowledged(&c.cfg, block) }); block > 0 {
+		c.record("slash", Fault, fmt.Sprintf("this AVS slashed the operator in L1 block %d", block),
+			nextsteps.SlashAdvice)
 	}
 }

@@ -1,29 +1,37 @@
 package doctor
 
 import (
+	"math/big"
 	"strings"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-func TestReportStatusExplainsLeavingStake(t *testing.T) {
+func TestReportStatusExplainsLeavingAndSlashedStake(t *testing.T) {
+	staked := []*position.Strategy{{Unit: position.Ether, Slashable: position.Amount{Int: big.NewInt(2e18)}}}
 	for _, tc := range []struct {
-		status enroll.Status
-		grade  Grade
-		text   string
+		status  enroll.Status
+		slashes []position.Slash
+		grade   Grade
+		text    string
 	}{
-		{enroll.Status{SlashableGwei: 32e9}, Warning, "32 ETH can still be slashed"},
-		{enroll.Status{}, Warning, "is not in the operator set"},
-		{enroll.Status{Member: true, SlashableGwei: 32e9}, Fault, "being deallocated"},
-		{enroll.Status{Member: true, SlashableGwei: 32e9, WeightGwei: 16e9}, OK, "16 ETH"},
+		{enroll.Status{SlashableGwei: 2e9}, nil, Warning, "2 ETH can still be slashed"},
+		{enroll.Status{}, nil, Warning, "is not in the operator set"},
+		{enroll.Status{Member: true}, nil, Fault, "being deallocated"},
+		{enroll.Status{Member: true, WeightGwei: 16e9}, nil, OK, "16 ETH"},
+		{enroll.Status{Member: true, WeightGwei: 16e9}, []position.Slash{{Block: 7}}, Fault, "rotate-key"},
 	} {
 		c := &checker{}
+		tc.status.Position = &position.Position{Strategies: staked, Slashes: tc.slashes}
+		tc.status.Position.Sets[0].Member = tc.status.Member
 		c.reportStatus("registration", &tc.status)
-		if f := c.report.Findings[0]; f.Grade != tc.grade || !strings.Contains(f.String(), tc.text) {
+		f := c.report.Findings[len(c.report.Findings)-1]
+		if f.Grade != tc.grade || !strings.Contains(f.String(), tc.text) {
 			t.Errorf("got %s, want %s with %q", f, tc.grade, tc.text)
 		}
 	}

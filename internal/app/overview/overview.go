@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
+	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/progress"
 )
@@ -20,9 +21,13 @@ import (
 // Overview is the output of `espresso operator status`.
 type Overview struct {
 	enroll.Status
-	Node   *Node    `json:"node,omitempty"` // Nil if the node's address is unknown.
-	Earned *Earned  `json:"earned,omitempty"`
-	Next   []string `json:"next"` // What the operator must do.
+	Node   *Node   `json:"node,omitempty"` // Nil if the node's address is unknown.
+	Earned *Earned `json:"earned,omitempty"`
+
+	// Steps is what the operator must do to reach Goal, and Next has the same steps as text.
+	Goal  nextsteps.Goal   `json:"goal"`
+	Steps []nextsteps.Step `json:"steps"`
+	Next  []string         `json:"next"`
 }
 
 // Node is the state of the operator's node.
@@ -37,8 +42,9 @@ type Node struct {
 }
 
 // Read returns the overview of an operator. cfg is the operator's configuration, or nil. If the rewards or the node
-// cannot be read, the result reports that.
-func Read(ctx context.Context, s *enroll.Status, d *deploy.Deployment, l1RPC []string, cfg *operator.Config) *Overview {
+// cannot be read, the result reports that. options selects the goal of the steps, and the flags of their commands.
+func Read(ctx context.Context, s *enroll.Status, d *deploy.Deployment, l1RPC []string, cfg *operator.Config,
+	options nextsteps.Options) *Overview {
 	o, self := &Overview{Status: *s}, types.Address(common.HexToAddress(s.Operator))
 	if s.IsOperator && d.RewardsCoordinator != (common.Address{}) {
 		o.Earned = readEarned(ctx, l1RPC, d, self)
@@ -50,7 +56,11 @@ func Read(ctx context.Context, s *enroll.Status, d *deploy.Deployment, l1RPC []s
 			o.FirstVote = &enroll.FirstVote{Epoch: first.Epoch, Certain: first.Certain, Begun: true}
 		}
 	}
-	o.Next = append(append([]string{}, s.NextSteps()...), o.nodeSteps()...)
+	options.HasBeacon = cfg != nil && cfg.Account.Beacon != ""
+	if o.Node == nil {
+		cfg = nil // The files of a different operator's node say nothing about this operator.
+	}
+	o.listSteps(cfg, options)
 	return o
 }
 
@@ -87,29 +97,6 @@ func preventsVoting(r schema.CheckReason) bool {
 		progress.Chain}, progress.Reason(r.Reason))
 }
 
-// nodeSteps returns what the operator must do about its node.
-func (o *Overview) nodeSteps() (steps []string) {
-	if o.Node == nil || !o.InSetZero() {
-		return nil
-	}
-	waiting := o.FirstVote != nil && !o.FirstVote.Begun
-	switch {
-	case !o.Node.Running && waiting:
-		return []string{fmt.Sprintf("start the node before epoch %d begins", o.FirstVote.Epoch)}
-	case !o.Node.Running:
-		return []string{"start the node now, because an offline operator earns nothing and can be ejected"}
-	}
-	if r := o.Node.Release; r != nil {
-		steps = append(steps, fmt.Sprintf("install release %q before %s", r.Version, r.Deadline))
-	}
-	for _, p := range o.Node.Problems {
-		if !waiting || progress.Reason(p.Reason) != progress.Membership {
-			steps = append(steps, p.Reason+": "+p.Detail)
-		}
-	}
-	return steps
-}
-
 // String formats the overview with one fact per line.
 func (o *Overview) String() string {
 	text := o.Summary()
@@ -132,6 +119,9 @@ func (o *Overview) String() string {
 	}
 	if len(o.Next) == 0 {
 		line("next", "nothing to do")
+	}
+	if o.Goal == nextsteps.Withdraw && !o.InSetZero() {
+		line("to rejoin", "`espresso operator status --goal vote` lists the steps")
 	}
 	return text
 }

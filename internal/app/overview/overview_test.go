@@ -13,6 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/position"
+	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 	"github.com/espresso-avs/espresso/operator"
 )
 
@@ -45,8 +47,9 @@ func TestReadReportsTheNodeAndTheNextStep(t *testing.T) {
 		cfg := operator.DefaultConfig()
 		cfg.Key.Keystore, cfg.API.Listen = "bls.json", node.Listener.Addr().String()
 		status := &enroll.Status{Operator: self.String(), Member: true, WeightGwei: 32e9,
-			FirstVote: &enroll.FirstVote{Epoch: 5, Certain: true}}
-		text := Read(t.Context(), status, &deploy.Deployment{}, nil, &cfg).String()
+			FirstVote: &enroll.FirstVote{Epoch: 5, Certain: true}, Position: &position.Position{
+				Registration: position.Registration{WeightGwei: 32e9}, Sets: [2]position.Set{{Member: true}}}}
+		text := Read(t.Context(), status, &deploy.Deployment{}, nil, &cfg, nextsteps.Options{}).String()
 		node.Close()
 		for _, want := range c.want {
 			if !strings.Contains(text, want) || strings.Contains(text, "gwei") {

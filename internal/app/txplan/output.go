@@ -27,6 +27,7 @@ const notSimulatedWarning = "Some steps were not simulated, so they may fail. Ga
 type Chain interface {
 	ethereum.ChainIDReader
 	ethereum.GasPricer
+	BalanceAt(ctx context.Context, account common.Address, block *big.Int) (*big.Int, error)
 }
 
 // Report is a plan that has been simulated or sent. Its texts are optional.
@@ -103,9 +104,27 @@ func describe(ctx context.Context, r Report) string {
 	}
 	fmt.Fprintf(b, "\ntotal gas: %d", total)
 	if price, err := r.Chain.SuggestGasPrice(ctx); err == nil {
-		fmt.Fprintf(b, ", or %s ETH at the current gas price", Ether(price.Mul(price, new(big.Int).SetUint64(total))))
+		cost := price.Mul(price, new(big.Int).SetUint64(total))
+		fmt.Fprintf(b, ", or %s ETH at the current gas price", Ether(cost))
+		warning += fundsWarning(ctx, r, cost)
 	}
 	return b.String() + "\n" + warning
+}
+
+// fundsWarning returns a warning if the account cannot pay for the gas and the values of a plan.
+func fundsWarning(ctx context.Context, r Report, gas *big.Int) string {
+	cost := new(big.Int).Set(gas)
+	for _, s := range r.Steps {
+		if s.Value != nil {
+			cost.Add(cost, s.Value)
+		}
+	}
+	balance, err := r.Chain.BalanceAt(ctx, r.From, nil)
+	if err != nil || r.From == (common.Address{}) || balance.Cmp(cost) >= 0 {
+		return ""
+	}
+	return fmt.Sprintf("Warning: account %s has only %s ETH, which is not enough. Send it at least %s ETH first.\n",
+		r.From, Ether(balance), Ether(cost.Sub(cost, balance)))
 }
 
 func (s Step) details() string {

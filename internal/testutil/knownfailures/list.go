@@ -2,8 +2,6 @@ package knownfailures
 
 // reasons has one entry for each fault of the product that a test reproduces. Remove the entry together with the fault.
 var reasons = map[string]string{
-	"token-only-operator": "Registration only counts operator set 0. In the sample deployment, that set only has " +
-		"native ETH, so an operator that holds a liquid staking token cannot join.",
 	"lower-retention-deletes-shares": "The manual's advice for a full disk lowers storage.retention_l1_blocks, and " +
 		"the node then deletes shares of blobs that it has signed for.",
 	"move-loses-shares": "The manual's steps for moving to another machine do not copy the shares of blobs, and the " +

@@ -1,0 +1,83 @@
+package enroll
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/internal/eth/position"
+)
+
+// planAllocations makes the changes in one transaction. It waits first if one of them has a pending change, because
+// EigenLayer allows only one at a time.
+func planAllocations(b *stepBuilder, v *chainState, c Config, changes ...position.Change) {
+	var params []AllocationManager.IAllocationManagerTypesAllocateParams
+	var texts []string
+	kind, pendingUntil := Deallocate, uint64(0)
+	for _, change := range changes {
+		switch {
+		case change.Raises():
+			kind, texts = Allocate, append(texts, describeAllocation(v, change))
+		case change.Lowers():
+			texts = append(texts, describeDeallocation(v, change))
+		default:
+			continue
+		}
+		pendingUntil = max(pendingUntil, change.EffectBlock)
+		params = append(params, AllocationManager.IAllocationManagerTypesAllocateParams{
+			OperatorSet:   AllocationManager.OperatorSet{Avs: v.AVS, Id: change.Set},
+			Strategies:    []common.Address{change.Strategy.Address},
+			NewMagnitudes: []uint64{change.Target},
+		})
+	}
+	if len(params) > 0 {
+		b.waitFor(v.Block, pendingUntil, "until the allocation's earlier change takes effect")
+		b.call(kind, c.Deployment.AllocationManager, AllocationManager.AllocationManagerMetaData, "modifyAllocations",
+			[]any{v.Operator, params}, "%s", strings.Join(texts, "; also "))
+	}
+}
+
+func describeAllocation(v *chainState, c position.Change) string {
+	s := c.Strategy
+	text := fmt.Sprintf("allocate %s of the stake in %s to operator set %d of %s, which makes %s",
+		position.Percent(c.Target, s.MaxMagnitude), s.Place(), c.Set, v.AVS, c.Risk())
+	if c.Capped {
+		text += fmt.Sprintf("; it cannot be more, because other operator sets hold %s",
+			position.Percent(s.MaxMagnitude-c.Target, s.MaxMagnitude))
+	}
+	return text
+}
+
+func describeDeallocation(v *chainState, c position.Change) string {
+	s, set := c.Strategy, v.Sets[c.Set]
+	freed := s.Unit.Format(s.Portion(s.Total(), c.Planned()-c.Target))
+	text := fmt.Sprintf("reduce the allocation to operator set %d to %s of the stake in %s; the deallocated %s ", c.Set,
+		position.Percent(c.Target, s.MaxMagnitude), s.Place(), freed)
+	switch {
+	case !set.Slashable || !c.Counts():
+		return text + "is available immediately"
+	case set.Member:
+		return text + fmt.Sprintf("can be slashed for %d more blocks, but loses its voting weight immediately",
+			v.DeallocationDelay)
+	}
+	return text + fmt.Sprintf("is only available after %d more blocks; WARNING: if you wait until block %d "+
+		"instead, it is available immediately", v.DeallocationDelay, v.ReleaseBlock(c.Set))
+}
+
+// warnOfDelegators sets the plan's warning if it allocates delegators' stake although no magnitude was given.
+func warnOfDelegators(b *stepBuilder, c Config, changes []position.Change) {
+	if c.Magnitude > 0 || !slices.ContainsFunc(changes, position.Change.TakesDelegated) {
+		return
+	}
+	var risks []string
+	for _, change := range changes {
+		if change.Raises() {
+			risks = append(risks, change.Risk())
+		}
+	}
+	b.warning = "no --magnitude was given, so all stake that is free is allocated. This makes " +
+		strings.Join(risks, " and ")
+}

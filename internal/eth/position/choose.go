@@ -1,0 +1,152 @@
+package position
+
+import (
+	"math/big"
+	"slices"
+
+	"github.com/ethereum/go-ethereum/common"
+)
+
+// Scope is the stake that a command may act on. Within it, the command chooses the strategy that holds the stake.
+type Scope struct {
+	Sets     []uint32
+	Strategy common.Address // If it is not zero, the command only acts on this strategy, which the position must have.
+}
+
+// InScope returns the slots in a scope, those of set 0 first. If the scope's strategy is in none of its sets, the
+// result is one slot that does not count.
+func (p *Position) InScope(scope Scope) []Slot {
+	slots := p.Slots(scope.Sets...)
+	if scope.Strategy == (common.Address{}) {
+		return slots
+	}
+	slots = slices.DeleteFunc(slots, func(s Slot) bool { return s.Strategy.Address != scope.Strategy })
+	if len(slots) == 0 {
+		return []Slot{p.Slot(p.Strategy(scope.Strategy), scope.Sets[0])}
+	}
+	return slots
+}
+
+// prefer orders slots by the first test that each one passes. The slots that pass none come last.
+func prefer(slots []Slot, tests ...func(Slot) bool) []Slot {
+	rank := func(s Slot) int {
+		if i := slices.IndexFunc(tests, func(test func(Slot) bool) bool { return test(s) }); i >= 0 {
+			return i
+		}
+		return len(tests)
+	}
+	slices.SortStableFunc(slots, func(a, b Slot) int { return rank(a) - rank(b) })
+	return slots
+}
+
+// HasStake reports whether the slot's strategy counts, and has own or delegated stake.
+func (s Slot) HasStake() bool { return s.Counts() && s.Strategy.Shares.Sign() > 0 }
+
+func (s Slot) hasAllocatedStake() bool { return s.HasStake() && s.Allocated() }
+
+// ForAllocation returns the slots in the order in which a command chooses one to allocate. Unallocated stake of
+// delegators comes last, because anyone can add some, and must not change what a command line means.
+func (p *Position) ForAllocation(scope Scope) []Slot {
+	usable := func(s Slot) bool { return s.HasStake() && s.Reachable() > 0 }
+	return prefer(p.InScope(scope),
+		func(s Slot) bool { return usable(s) && (s.Allocated() || s.Strategy.Own.Sign() > 0) },
+		usable, Slot.HasStake, Slot.Counts)
+}
+
+// ForDeallocation returns the slots in the order in which a command chooses one to deallocate.
+func (p *Position) ForDeallocation(scope Scope) []Slot {
+	return prefer(p.InScope(scope), Slot.hasAllocatedStake, Slot.Allocated, Slot.HasStake)
+}
+
+// ForDeposit returns the slots in the order in which a command chooses one to raise the own stake to a target. Tokens
+// that are already allocated come first, and then those of which the operator has enough. The target is in the unit of
+// the scope's first token, so a token with other decimals is never chosen unless the scope names it.
+func (p *Position) ForDeposit(scope Scope, target *big.Int) []Slot {
+	var first *Strategy
+	for _, slot := range p.InScope(scope) {
+		if first == nil && slot.Counts() && !slot.Strategy.Native() {
+			first = slot.Strategy
+		}
+	}
+	token := func(s Slot) bool {
+		return s.Counts() && !s.Strategy.Native() && s.Strategy.Unit.Decimals == first.Unit.Decimals
+	}
+	return prefer(p.InScope(scope),
+		func(s Slot) bool { return token(s) && s.Allocated() && s.HasStake() },
+		func(s Slot) bool { return token(s) && s.Strategy.Wallet.Cmp(s.Strategy.Missing(target)) >= 0 },
+		func(s Slot) bool { return token(s) && (s.Strategy.Wallet.Sign() > 0 || s.Strategy.Own.Sign() > 0) },
+		token)
+}
+
+// Request is the stake with which an operator wants to join.
+type Request struct {
+	Scope
+	Deposit  *big.Int // The target for the own stake in the chosen strategy. It may be nil.
+	Fraction uint64   // The fraction to allocate, or 0 to keep existing allocations and allocate new stake in full.
+}
+
+// Joining is the stake that a request leads to.
+type Joining struct {
+	After    *Position // The position after the deposit.
+	Into     *Strategy // The strategy of the deposit before it is made, or nil if none was requested.
+	Deposit  *big.Int  // The tokens that are missing there.
+	Changes  []Change
+	InSetOne bool // Whether the operator is or becomes a member of set 1.
+}
+
+// Weight returns the resulting voting weight in gwei.
+func (j Joining) Weight() uint64 { return j.After.WeightAfter(j.InSetOne, j.Changes...) }
+
+// Join selects the stake for a request. It starts with the strategy that the request names or implies. If the request
+// names none, it adds one strategy after another until the weight reaches the minimum. The result may still be too
+// little, and the deposit may exceed the wallet.
+func (p *Position) Join(r Request) Joining {
+	j := Joining{After: p, Deposit: new(big.Int), InSetOne: p.Sets[1].Member}
+	named := r.Strategy != (common.Address{})
+	switch {
+	case len(p.InScope(r.Scope)) == 0:
+	case r.Deposit != nil && r.Deposit.Sign() > 0:
+		slot := p.ForDeposit(r.Scope, r.Deposit)[0]
+		j.Into, j.Deposit = slot.Strategy, slot.Strategy.Missing(r.Deposit)
+		j.After = p.WithStake(j.Into.Address, j.Deposit)
+		j.add(j.After.Slot(j.After.Strategy(j.Into.Address), slot.Set), r.Fraction)
+	case named || r.Fraction > 0 || !slices.Contains(r.Sets, 0):
+		j.add(p.ForAllocation(r.Scope)[0], r.Fraction)
+	}
+	for _, slot := range j.After.ForAllocation(r.Scope) {
+		if named || j.Weight() >= p.Required() {
+			break
+		}
+		// A strategy that is in both sets can only be allocated once.
+		taken := slices.ContainsFunc(j.Changes, func(c Change) bool { return c.Strategy == slot.Strategy })
+		if !taken && slot.HasStake() && slot.Reachable() > 0 {
+			j.add(slot, r.Fraction)
+		}
+	}
+	return j
+}
+
+// add includes a slot. Only the first one may be lowered, because the others are there to add weight.
+func (j *Joining) add(slot Slot, fraction uint64) {
+	change := slot.To(fraction)
+	switch {
+	case fraction == 0 && slot.Planned() == 0:
+		change = slot.To(Full)
+	case fraction == 0 || len(j.Changes) > 0 && change.Lowers():
+		change = slot.Keep()
+	}
+	j.Changes, j.InSetOne = append(j.Changes, change), j.InSetOne || slot.Set == 1
+}
+
+// ForWithdrawal returns the strategy from which a command withdraws, or nil if the scope has none. A strategy whose
+// stake is already queued stays the choice, so that repeating a command does not empty the next one.
+func (p *Position) ForWithdrawal(scope Scope) *Strategy {
+	token := func(s Slot) bool { return !s.Strategy.Native() }
+	slots := prefer(p.InScope(scope),
+		func(s Slot) bool { return token(s) && (s.Strategy.Own.Sign() > 0 || p.Queued(s.Strategy).Sign() > 0) },
+		func(s Slot) bool { return s.Strategy.Own.Sign() > 0 }, token)
+	if len(slots) == 0 {
+		return nil
+	}
+	return slots[0].Strategy
+}

@@ -1,0 +1,144 @@
+package nextsteps
+
+import (
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/internal/eth/position"
+)
+
+// vote adds the steps that lead to a voting weight.
+func (l *list) vote() {
+	p := l.p
+	contest := Step{Text: "cancel the ejection", Command: l.command("espresso operator contest"), By: p.EjectionAfter}
+	if p.EjectionAfter > 0 && !p.EjectionForStake {
+		l.add(contest)
+	}
+	restaked := false
+	if !p.Sets[0].Member || p.WeightGwei < p.Required() {
+		r, ok := l.gainWeight()
+		if !ok {
+			return
+		}
+		contest.From, restaked = r.ready, r.restake
+	}
+	if p.EjectionAfter > 0 && p.EjectionForStake {
+		l.add(contest)
+	}
+	if !restaked {
+		l.payOut()
+	}
+}
+
+// gainWeight adds the steps of the best route to the minimum weight. It returns false if there is none.
+func (l *list) gainWeight() (route, bool) {
+	p := l.p
+	if !p.IsOperator && p.DelegatedTo != (common.Address{}) {
+		l.add(Step{Text: fmt.Sprintf("undelegate this account from %s in EigenLayer's app, or use another account, "+
+			"because a delegator cannot become an operator", p.DelegatedTo)})
+		return route{}, false
+	}
+	r, ok := bestRoute(p)
+	if !ok {
+		l.add(Step{Text: fmt.Sprintf("no stake can reach the minimum weight of %s, because it was slashed or other "+
+			"operator sets hold it; deallocate stake from those, or list the steps to withdraw with `espresso "+
+			"operator status --goal withdraw`", position.FormatWeight(p.Required()))})
+		return r, false
+	}
+	if r.lacking != nil {
+		l.add(Step{Text: fmt.Sprintf("add stake, because the minimum weight is %s; %s; the next steps are for %s",
+			position.FormatWeight(p.MinimumGwei), p.Accepted(), r.into.Unit.Symbol)})
+	}
+	if !p.Sets[0].Member && p.Sets[0].Members >= uint64(p.Capacity) {
+		l.add(Step{Text: fmt.Sprintf("wait until an operator leaves, because all %d places are taken", p.Capacity)})
+	}
+	l.follow(r)
+	return r, true
+}
+
+// follow adds the steps of a route.
+func (l *list) follow(r route) {
+	if r.restake {
+		l.add(Step{Text: "return the queued withdrawals to the stake", From: lastReady(l.p),
+			Command: l.command("espresso operator withdrawal complete --as-shares")})
+	}
+	switch {
+	case r.into == nil:
+	case r.into.Native():
+		l.addValidators(r)
+	case l.deposit(r):
+		return
+	}
+	if r.registers() {
+		l.add(l.register(r, r.joining, ""))
+	}
+	if r.ready > l.p.Block && l.p.Sets[0].Member {
+		l.add(Step{Text: "the allocation takes effect, and the weight reaches the minimum", From: r.ready})
+	}
+}
+
+// deposit adds the steps of a deposit. It returns true if its command also registers the operator.
+func (l *list) deposit(r route) bool {
+	s := r.into
+	if r.lacking != nil {
+		l.add(Step{Text: fmt.Sprintf("send %s (token %s) to %s", s.Unit.Format(r.lacking), s.Token, l.p.Operator),
+			Needs: &Needs{s.Token, position.Amount{Int: r.lacking}}})
+	}
+	flags := fmt.Sprintf(" --strategy %s --deposit %s", s.Address, position.FormatUnits(r.target, s.Unit.Decimals))
+	text := "raise the own stake to " + s.Describe(r.target) + " or more"
+	alone := r.before.Join(position.Request{Scope: position.Scope{Sets: bothSets, Strategy: s.Address},
+		Deposit: r.target, Fraction: r.fraction})
+	if !l.p.Sets[0].Member && alone.Weight() >= l.p.Required() && slices.EqualFunc(alone.Changes, r.joining.Changes,
+		func(a, b position.Change) bool { return a.Same(b.Slot) }) {
+		step := l.register(r, alone, flags)
+		step.Text = text + ", and " + step.Text
+		l.add(step)
+		return true
+	}
+	step := Step{Text: text, Command: l.command("espresso operator stake%s", flags)}
+	if r.restake {
+		step.From = lastReady(l.p)
+	}
+	l.add(step)
+	return false
+}
+
+func (l *list) addValidators(r route) {
+	if l.p.Pod == nil {
+		l.add(Step{Text: "create the EigenPod, which your validators must use as their withdrawal address",
+			Command: l.command("espresso operator pod create")})
+	}
+	l.add(Step{
+		Text: "write deposit_data.json with a deposit tool, and deposit " + position.Ether.Format(r.lacking) +
+			" for new validators, unless some already withdraw to the pod",
+		Command: l.beaconCommand("espresso operator pod stake --deposit-data deposit_data.json"),
+		Needs:   &Needs{Amount: position.Amount{Int: new(big.Int).Set(r.lacking)}},
+	})
+	l.add(Step{Text: "once the beacon chain has activated them, restake the validators",
+		Command: l.beaconCommand("espresso operator pod verify"), Beacon: true})
+}
+
+// register returns the step that allocates the stake and joins the operator sets.
+func (l *list) register(r route, j position.Joining, flags string) Step {
+	if r.fraction > 0 {
+		flags += " --magnitude 1"
+	}
+	var risks []string
+	for _, c := range j.Changes {
+		if c.Raises() {
+			risks = append(risks, c.Risk())
+		}
+	}
+	text := "join"
+	if l.p.Sets[0].Member {
+		text = "raise the weight to the minimum"
+	}
+	if len(risks) > 0 {
+		text += ", which makes " + strings.Join(risks, " and ")
+	}
+	return Step{Text: text, Command: l.command("espresso operator register%s", flags), From: r.start}
+}
