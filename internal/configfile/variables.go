@@ -90,7 +90,7 @@ func settingsOf(t reflect.Type, key string) (settings []setting) {
 	return settings
 }
 
-// applyVariables stores the service's variables in out, and records their names in origins. It reports every unknown
+// applyVariables stores the service's variables in out, and records their names in origins. It reports every misspelled
 // variable and every invalid value.
 func applyVariables(example string, out any, origins map[string]string) error {
 	values, known := variablesOf(example), map[string]setting{}
@@ -112,9 +112,10 @@ func applyVariables(example string, out any, origins map[string]string) error {
 	return errors.Join(errs...)
 }
 
-// unknownVariable returns an error that suggests the most similar known variable. The error omits the value.
+// unknownVariable returns an error that suggests the most similar known variable. The error omits the value. It returns
+// nil if none is similar, because users' scripts have variables of their own, such as ESPRESSO_OPERATOR_IMAGE.
 func unknownVariable(name, prefix string, known map[string]setting) error {
-	typed, advice := strings.ToUpper(strings.TrimPrefix(name, prefix)), "unset it"
+	typed, advice := strings.ToUpper(strings.TrimPrefix(name, prefix)), ""
 	best := 1 + len(typed)/3
 	for _, candidate := range slices.Sorted(maps.Keys(known)) {
 		distance := smetrics.WagnerFischer(typed, strings.TrimPrefix(candidate, prefix), 1, 1, 1)
@@ -124,6 +125,9 @@ func unknownVariable(name, prefix string, known map[string]setting) error {
 		if distance < best {
 			best, advice = distance, "did you mean "+candidate+"?"
 		}
+	}
+	if advice == "" {
+		return nil
 	}
 	return fmt.Errorf("environment variable %s: no such setting in docs/reference/configuration.md; %s", name, advice)
 }

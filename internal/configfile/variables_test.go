@@ -71,8 +71,6 @@ func TestVariablesAreCheckedWithoutPrintingTheirValues(t *testing.T) {
 		"P2P_SOKCET=secret":       "did you mean ESPRESSO_OPERATOR_P2P_SOCKET?",
 		"SOCKET=secret":           "did you mean ESPRESSO_OPERATOR_P2P_SOCKET?",
 		"p2p_socket=secret":       "did you mean ESPRESSO_OPERATOR_P2P_SOCKET?",
-		"PASSWORD=secret":         "unset it",
-		"P2P_PORT=9470":           "no such setting",
 		"COUNT=https://a/secret":  "expected a whole number",
 		"COUNT=null":              "expected a whole number",
 		"COUNT=0100":              "ambiguous",
@@ -94,6 +92,13 @@ func TestVariablesAreCheckedWithoutPrintingTheirValues(t *testing.T) {
 				t.Errorf("%s: got %v, want %q", entry, err, want)
 			}
 		})
+	}
+}
+
+// Scripts had such variables before services read any, and must keep working.
+func TestVariablesThatResembleNoSettingAreIgnored(t *testing.T) {
+	if _, err := loadService(t, NoFile, "COUNT=1", "IMAGE=espresso:0.4.0"); err != nil {
+		t.Fatal(err)
 	}
 }
 
