@@ -72,7 +72,7 @@ func LoadProof(path string) (*Proof, error) {
 		return nil, fmt.Errorf("read the proof of possession: %w", err)
 	}
 	p := new(Proof)
-	if err := json.Unmarshal(configfile.Text(text), p); err != nil {
+	if err := configfile.JSON(text, p); err != nil {
 		return nil, fmt.Errorf("%s is not a proof of possession: %w", path, err)
 	}
 	if p.Version != proofVersion {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"net/url"
 	"strings"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/restaking"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
 // changeCommands returns the commands that each change one setting of a registered operator.
@@ -129,9 +129,8 @@ func changeDelay(c *cli.Context) error {
 
 func changeMetadata(c *cli.Context) error {
 	at := strings.TrimSpace(c.String("uri"))
-	//nolint:forbidigo // The URI is published and never requested, so any scheme is allowed.
-	if u, err := url.Parse(at); err != nil || u.Host == "" {
-		return fmt.Errorf("--uri %q is not a valid URL: expected the public https:// address of the JSON document", at)
+	if err := parse.PublicURI(at); err != nil {
+		return fmt.Errorf("--uri: %w", err)
 	}
 	return runOperatorAction(c, (*enroll.Operator).Update, "nothing to do: this metadata URI is already set",
 		func(e *operatorSession) error {

@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/configfile/parse"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
@@ -133,6 +134,9 @@ func (e *operatorSession) defaultSocket(c *cli.Context, saved string) error {
 	}
 	if saved == "" {
 		return errors.New("--socket is required to join operator set 0")
+	}
+	if err := parse.Socket(saved); err != nil && !p.Sets[0].Member {
+		return fmt.Errorf("the saved socket is not valid, so pass --socket: %w", err)
 	}
 	return c.Set("socket", saved)
 }

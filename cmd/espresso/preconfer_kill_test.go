@@ -36,7 +36,7 @@ func TestPreconferKeepsItsPromisesWhenKilled(t *testing.T) {
 	kills := int(testsize.Of(t, "PRECONFER_KILLS", 3, 3))
 	rollups := min((kills+killsPerRollup-1)/killsPerRollup, 8)
 	w := newSoldWorld(t, killRoundSeconds, rollups, false)
-	sequencer, signed := w.delaySubmissions(), &signatureLog{soldWorld: w, seen: map[position]signedMessage{}}
+	sequencer, signed := w.delaySubmissions(), &signatureLog{soldWorld: w, seen: map[chainPlace]signedMessage{}}
 	ctx, stop := context.WithCancel(t.Context())
 	var observers, killers sync.WaitGroup
 	observers.Go(func() { signed.watchSequencer(ctx) })
@@ -113,8 +113,8 @@ func (r *soldRollup) killRepeatedly(sequencer string, kills int, random *rand.Ra
 	r.t.Logf("%.0f promises were pending at a kill", r.metric("espresso_preconfer_lost_ether")/(2*soldCoverEther))
 }
 
-// position identifies a preconfirmation in a signer's hash chains.
-type position struct {
+// chainPlace identifies a preconfirmation in a signer's hash chains.
+type chainPlace struct {
 	signer types.Address
 	round  uint64
 	number uint32
@@ -133,7 +133,7 @@ func (m signedMessage) follows(parent signedMessage) bool {
 type signatureLog struct {
 	*soldWorld
 	mu   sync.Mutex // guards seen
-	seen map[position]signedMessage
+	seen map[chainPlace]signedMessage
 }
 
 // add fails the test unless the signer's messages in the round still fit into one hash chain.
@@ -146,12 +146,12 @@ func (l *signatureLog) add(p *market.Preconfirmation) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	at := position{signer, p.Round, p.Number}
+	at := chainPlace{signer, p.Round, p.Number}
 	if earlier, found := l.seen[at]; found && earlier != m {
 		l.t.Errorf("a preconfer signed two messages with number %d in round %d", p.Number, p.Round)
 	}
-	parent, hasParent := l.seen[position{signer, p.Round, p.Number - 1}]
-	child, hasChild := l.seen[position{signer, p.Round, p.Number + 1}]
+	parent, hasParent := l.seen[chainPlace{signer, p.Round, p.Number - 1}]
+	child, hasChild := l.seen[chainPlace{signer, p.Round, p.Number + 1}]
 	if hasParent && !m.follows(parent) || hasChild && !child.follows(m) {
 		l.t.Errorf("number %d of round %d is not in one chain with its neighbors", p.Number, p.Round)
 	}
