@@ -1,6 +1,8 @@
 package operator
 
 import (
+	"fmt"
+
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/vault/remote"
@@ -17,15 +19,20 @@ var (
 	_ waitingSigner   = (*remote.Client)(nil)
 )
 
-// markSignerOffline reports in the signing service that a remote signer is unreachable.
-func markSignerOffline(services []api.Service, signer Signer) {
-	if s, ok := signer.(offlineReporter); !ok || !s.Offline() {
-		return
+// markSigner reports in the signing service that a remote signer is unreachable, or that the key waits for the end of
+// its recovery.
+func markSigner(services []api.Service, signer Signer) {
+	var reason string
+	if lost, back := signer.Protection().Comeback(); back {
+		reason = fmt.Sprintf("the safety record was lost or outdated, so this node does not vote yet; it resumes "+
+			"automatically, at the latest in epoch %d", lost.Epoch+2)
+	}
+	if s, ok := signer.(offlineReporter); ok && s.Offline() {
+		reason = "waiting for the remote signer, which is unreachable; the log has the error"
 	}
 	for i := range services {
-		if services[i].ID == string(progress.Signing) {
-			services[i].Status = api.Down
-			services[i].Reason = "waiting for the remote signer, which is unreachable; the log has the error"
+		if reason != "" && services[i].ID == string(progress.Signing) {
+			services[i].Status, services[i].Reason = api.Down, reason
 		}
 	}
 }

@@ -25,6 +25,7 @@ type Health struct {
 	l1AdvancedAt time.Time // When the latest L1 block last advanced. It is zero unless WatchL1Head runs.
 	pace         epochPace
 	voteDue      bool      // Set if this node has entered a view as a member since its last vote.
+	voted        bool      // Set if this node has voted since it started and since it became a member.
 	votedAt      time.Time // When this node last voted, was last not a member, or started.
 	advice       string    // Replaces the usual explanation of why the node is not a member.
 }
@@ -37,7 +38,7 @@ func (h *Health) NoteVoteDue(due bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.voteDue = due; !due {
-		h.votedAt = h.now()
+		h.votedAt, h.voted = h.now(), true
 	}
 }
 
@@ -114,6 +115,7 @@ func (h *Health) enterRank(r types.Rank) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.inView = true
+	h.voted = h.voted && h.voteDue // A view in which no vote is due is one as a non-member.
 	if h.eraTimeoutAt != nil && (r.Epoch != h.eraTimeoutAt.Epoch || r.Era != h.eraTimeoutAt.Era) {
 		h.eraTimeoutAt = nil
 	}

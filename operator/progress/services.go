@@ -78,12 +78,16 @@ func (c *Conditions) joining() string {
 }
 
 // signing returns the health check's signing entry. It is down without valid saved voting state, and initializing until
-// the first view. A rolling restart can therefore wait until this node votes before it stops the next one. The caller
+// the first vote. A rolling restart can therefore wait until this node votes before it stops the next one. The caller
 // must hold mu.
 func (h *Health) signing(hasRecord bool) api.Service {
 	otherwise, reason := api.Initializing,
 		"this node has just started: it votes after checking its safety record with "+
 			"peers and listening for key.doppelganger"
+	firstVoteDue := h.voteDue && !h.voted
+	if firstVoteDue {
+		reason = "this node has not voted yet: it is catching up, or waits for a proposal"
+	}
 	overdue := h.voteDue && h.now().Sub(h.votedAt) >= voteTimeout
 	if overdue {
 		otherwise, reason = api.Down, fmt.Sprintf("this node is in the stake table, but has not voted for %s: it is "+
@@ -96,7 +100,7 @@ func (h *Health) signing(hasRecord bool) api.Service {
 				"have reported how far this key may have signed"
 	}
 	return service(Signing, "Signing", "the safety record is intact and this node votes",
-		hasRecord && h.inView && !overdue, otherwise, reason)
+		hasRecord && h.inView && !firstVoteDue && !overdue, otherwise, reason)
 }
 
 // ethereum returns the status of the connection to Ethereum. It is initializing until the first finalized block is
