@@ -45,8 +45,8 @@ type Dependencies struct {
 	// LeavesOut, if set, selects submitted transactions that this node acknowledges but silently drops. Only the devnet
 	// sets it, to simulate censorship.
 	LeavesOut func(payload.Transaction) bool
-	// Unasked skips the startup check that asks peers whether the saved voting state is outdated. This is unsafe. Only
-	// the devnet sets it, to simulate a compromised key.
+	// Unasked skips the startup check that asks peers whether the saved voting state is outdated, and ignores evidence
+	// against the node's own key. This is unsafe. Only the devnet sets it, to simulate a compromised key.
 	Unasked bool
 	// TreeFrom is the smallest committee size at which votes are aggregated in a tree (Rule R3). It must be the same
 	// for all operators. Zero means committee.TreeFrom, and tests lower it.

@@ -74,3 +74,19 @@ func (d *Dependencies) wrapRecordCheck(honest recordCheck, detector *doppelgange
 		return false, nil
 	}
 }
+
+// wrapKeyCheck returns a startup check for evidence against the node's own key. If Unasked is set, it does nothing.
+func (d *Dependencies) wrapKeyCheck(honest func() error) func() error {
+	if !d.Unasked {
+		return honest
+	}
+	return func() error { return nil }
+}
+
+// wrapKeyWatch is like wrapKeyCheck for the task that watches for such evidence while the node runs.
+func (d *Dependencies) wrapKeyWatch(honest func(context.Context) error) func(context.Context) error {
+	if !d.Unasked {
+		return honest
+	}
+	return func(context.Context) error { return nil }
+}

@@ -39,6 +39,7 @@ type Node struct {
 	deps   Dependencies
 	signer Signer
 
+	guard    *keyGuard
 	disk     *store.Store
 	evidence *cases.Store
 	tip      *types.Block // The newest decided block at startup.
@@ -87,11 +88,11 @@ type Node struct {
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
 // called.
 func New(cfg Config, deps Dependencies) (_ *Node, err error) {
-	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache()}
+	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache(), guard: newKeyGuard(&cfg)}
 	for _, open := range []func() error{
-		n.openStores, n.findOperator, n.openTables, n.openNetwork, n.openBatches, n.openData, n.openEpochs,
-		n.openSoundness, n.openProposer, n.openDecryption, n.openIndexer,
-		n.openFairOrder, n.openL1Readers, n.openConsensus,
+		n.deps.wrapKeyCheck(n.checkStop), n.openStores, n.findOperator, n.openTables, n.openNetwork, n.openBatches,
+		n.openData, n.openEpochs, n.deps.wrapKeyCheck(n.checkStoredEvidence), n.openSoundness,
+		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openConsensus,
 		n.openReservations, n.openAPI,
 	} {
 		if err := open(); err != nil {
@@ -114,6 +115,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
 		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
+		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

@@ -76,6 +76,7 @@ type operatorMetrics struct {
 
 	mu       sync.Mutex         // Guards the fields below.
 	slashed  *float64           // the slashed fraction; nil until it has been read
+	readAt   types.L1Ref        // the block at which slashed was read
 	ejection *registry.Ejection // nil until it has been read, and zero if none is pending
 	left     map[epochs.Change]int
 }
@@ -136,9 +137,16 @@ func (o *operatorMetrics) read(ctx context.Context, at types.L1Ref) error {
 		return nil
 	}
 	o.mu.Lock()
-	o.slashed = &part
+	o.slashed, o.readAt = &part, at
 	o.mu.Unlock()
 	return nil
+}
+
+// slashedPart returns the slashed fraction, and the finalized block at which it was read. Both are zero until then.
+func (o *operatorMetrics) slashedPart() (float64, types.L1Ref) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return *cmp.Or(o.slashed, new(float64)), o.readAt
 }
 
 // readEjection updates the deadline of a pending ejection, and logs if it has changed.

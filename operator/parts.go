@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"runtime"
@@ -27,6 +28,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/proposer"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/operator/traces"
+	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
 // This file contains the steps of New, in order.
@@ -94,7 +96,14 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 	if n.consensus == nil {
 		return p2p.ErrIgnore
 	}
-	return n.consensus.ReceiveEvidence(ctx, from, body)
+	result := n.consensus.ReceiveEvidence(ctx, from, body)
+	// The evidence store drops offenses beyond its limits, but those by this node's key must still stop it.
+	if errors.Is(result, p2p.ErrIgnore) {
+		if e, err := evidence.Decode(body); err == nil {
+			n.noteEvidence(e)
+		}
+	}
+	return result
 }
 
 // openBatches creates the local mempool, and the exchange that has a quorum store pending transactions in batches.

@@ -6,16 +6,12 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // evidence returns the path of the evidence file.
-func (c *Config) evidence() string {
-	if c.EvidenceFile != "" {
-		return c.EvidenceFile
-	}
-	return filepath.Join(c.DataDir, "evidence")
-}
+func (c *Config) evidence() string { return string(incident.Of(c.EvidenceFile, c.DataDir)) }
 
 // fallbackFile returns the path of the file with the latest commit of a fallback era.
 func (c *Config) fallbackFile() string { return c.evidence() + ".fallback" }
