@@ -8,12 +8,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/slashing/cases"
+	"github.com/espresso-avs/espresso/internal/eth/convictions"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/internal/health/incident"
 )
 
 // doubleSignScenario gets the last operator slashed.
@@ -45,13 +48,51 @@ func (d *Network) doubleSign(ctx context.Context, victim int) error {
 	if err != nil {
 		return err
 	}
+	// The node would otherwise stop, and then miss up to two epochs because its peers have seen later signatures. The
+	// acknowledgement is dated ahead until the evidence is known.
+	files := d.operators[victim].incidentFiles()
+	if _, err := files.Acknowledge(time.Now().Add(epochLimit), 0); err != nil {
+		return err
+	}
+	d.events.emit("acknowledged", map[string]any{"operator": d.operators[victim].name},
+		"a node stops when it learns of evidence against its own key; the devnet acknowledges the following offense "+
+			"in advance, so that %s keeps voting", d.operators[victim].name)
 	d.doubleSignSpan.from = time.Now()
 	found, err := d.compromise(victim).makeEvidence(ctx)
 	d.doubleSignSpan.until = time.Now().Add(redialTime)
+	if err == nil {
+		err = d.awaitSlash(ctx, found, before)
+	}
 	if err != nil {
 		return err
 	}
-	return d.awaitSlash(ctx, found, before)
+	_, err = files.Acknowledge(time.Now(), 0, found.ID)
+	return err
+}
+
+func (o *Operator) incidentFiles() incident.Files {
+	return incident.Of(o.cfg.EvidenceFile, o.cfg.DataDir)
+}
+
+// acknowledgeStop reports whether evidence against its own key has stopped a program. If so, it acknowledges that
+// evidence in place of the operator, so that the program can start again.
+func (d *Network) acknowledgeStop(name string) bool {
+	i := slices.IndexFunc(d.operators, func(o *Operator) bool { return o.name == name })
+	if i < 0 {
+		return false
+	}
+	files := d.operators[i].incidentFiles()
+	offense, err := files.Unacknowledged()
+	if err != nil || offense == nil {
+		return false
+	}
+	if _, err := files.Acknowledge(time.Now(), 0); err != nil {
+		return false // The caller reports the node's error.
+	}
+	d.kills.Add(1)
+	d.events.emit("acknowledged", map[string]any{"operator": name, "id": offense.ID},
+		"%s stopped because %s; the devnet has acknowledged that, and starts the node again", name, offense.Summary())
+	return true
 }
 
 // readOperator returns an operator's stake as of the finalized L1 block.
@@ -80,28 +121,41 @@ func allocated(o *registry.Operator) (sum uint64) {
 	return sum
 }
 
-// awaitSlash waits for the slasher's transaction and prints the change of the allocation. It then checks that the same
-// evidence is rejected a second time.
-func (d *Network) awaitSlash(ctx context.Context, found *schema.Evidence, before *registry.Operator) error {
-	var done cases.Case
+// awaitConviction waits until a finalized block contains a slash for the evidence, whichever slasher has submitted it.
+func (d *Network) awaitConviction(ctx context.Context, found *schema.Evidence) (done convictions.Conviction, _ error) {
+	reader := convictions.Reader{Chain: d.chain, Deployment: d.deployment, Operator: found.Operator}
+	var next uint64
+	var readErr error // A request can time out on a busy machine, so it is retried.
 	err := d.waitOnChain(ctx, func() (bool, error) {
-		stored, err := cases.Read(d.path("slasher", "data", "docket"))
-		if err != nil {
+		var at types.L1Ref
+		var list []convictions.Conviction
+		if at, readErr = d.chain.Finalized(ctx); readErr != nil || at.Number < next {
 			return false, nil
 		}
-		for _, c := range stored {
-			if c.ID == found.ID && c.State == cases.Final {
-				done = c
-				return true, nil
-			}
-			if c.ID == found.ID && c.State == cases.Refused {
-				return false, fmt.Errorf("the evidence was rejected: %s", c.Detail)
-			}
+		from := max(next, at.Number-min(at.Number, ethlogs.Recent))
+		if list, readErr = reader.Between(ctx, from, at.Number, at); readErr != nil {
+			return false, nil
 		}
-		return false, nil
+		next = at.Number + 1
+		i := slices.IndexFunc(list, func(c convictions.Conviction) bool { return c.Slot.Epoch == found.Slot.Epoch })
+		if i >= 0 {
+			done = list[i]
+		}
+		return i >= 0, nil
 	})
 	if err != nil {
-		return fmt.Errorf("the slasher did not finish: %w", err)
+		return done, fmt.Errorf("no slasher has submitted the evidence; `espresso slasher list --config %s` shows "+
+			"the state of the devnet's case: %w", d.path("slasher", "slasher.yaml"), errors.Join(err, readErr))
+	}
+	return done, nil
+}
+
+// awaitSlash waits for the slash and prints the change of the allocation. It then checks that the same evidence is
+// rejected a second time.
+func (d *Network) awaitSlash(ctx context.Context, found *schema.Evidence, before *registry.Operator) error {
+	done, err := d.awaitConviction(ctx, found)
+	if err != nil {
+		return err
 	}
 	var after *registry.Operator
 	if err := d.waitOnChain(ctx, func() (bool, error) {
@@ -111,13 +165,11 @@ func (d *Network) awaitSlash(ctx context.Context, found *schema.Evidence, before
 		return fmt.Errorf("the allocation of %s did not decrease: %w", found.Operator, err)
 	}
 	was, is := allocated(before), allocated(after)
-	d.events.emit("slashed", map[string]any{"operator": found.Operator, "tx": done.Tx, "l1_block": done.Block,
+	d.events.emit("slashed", map[string]any{"operator": found.Operator, "tx": done.Tx, "l1_block": done.L1Block,
 		"allocated_before": was, "allocated_after": is,
-		"part": float64(was-is) / float64(was), "slasher": d.l1.Account(accountSlasher).Address},
-		"slashed by %s in %s: the allocation of %s fell from %d to %d (%.2f %%)", d.l1.Account(accountSlasher).Address,
-		done.Tx,
-		found.Operator, was, is,
-		100*float64(was-is)/float64(was))
+		"part": float64(was-is) / float64(was), "slasher": done.Reporter},
+		"slashed by %s in %s: the allocation of %s fell from %d to %d (%.2f %%)", done.Reporter, done.Tx,
+		found.Operator, was, is, 100*float64(was-is)/float64(was))
 	return d.submitAgain(ctx, found)
 }
 

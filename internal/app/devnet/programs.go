@@ -113,6 +113,9 @@ func (d *Network) launchFrom(ctx context.Context, group *errgroup.Group, p progr
 		defer close(l.ended)
 		defer cancel()
 		err := d.start(own, l)
+		for err != nil && own.Err() == nil && d.acknowledgeStop(p.name) {
+			err = d.start(own, l)
+		}
 		if own.Err() != nil {
 			return ctx.Err() // the devnet stopped it
 		}
