@@ -106,6 +106,8 @@ func advice(err error) string {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return "\nThe disk is full. Free up space and restart. The stored data is intact, and nothing was signed " +
 			"after this error."
+	case errors.Is(err, os.ErrPermission):
+		return ownerAdvice(err, os.Geteuid())
 	case errors.Is(err, syscall.EADDRINUSE):
 		return "\nAnother process is using the port. Stop that process, or choose a different port."
 	case errors.Is(err, syscall.ECONNREFUSED):

@@ -154,28 +154,36 @@ func journalDir(c *cli.Context) (string, error) {
 	if dir := c.Path("journal-dir"); dir != "" {
 		return dir, nil
 	}
-	const name = "espresso-journal"
-	var candidates []string
-	if keystore := c.Path("ecdsa-keystore"); keystore != "" {
-		candidates = append(candidates, filepath.Join(filepath.Dir(keystore), name))
-	}
-	if state := os.Getenv("XDG_STATE_HOME"); state != "" {
-		candidates = append(candidates, filepath.Join(state, "espresso", "journal"))
-	} else if home, err := os.UserHomeDir(); err == nil {
-		candidates = append(candidates, filepath.Join(home, ".local", "state", "espresso", "journal"))
-	}
-	for _, dir := range candidates {
+	for _, dir := range journalCandidates(c.Path("ecdsa-keystore")) {
 		if atomicfile.MkdirAll(dir, 0o700) == nil {
 			return dir, nil
 		}
 	}
 	// In the Docker image, the working directory is a volume and the home directory is not writable.
-	if err := atomicfile.MkdirAll(name, 0o700); err != nil {
+	if err := atomicfile.MkdirAll(journalName, 0o700); err != nil {
 		return "", fmt.Errorf("no writable directory for the transaction journal; set --journal-dir: %w", err)
 	}
 	note(c, "The transaction journal is in ./%s. If this command is interrupted, run it again from the same "+
-		"directory.\n", name)
-	return name, nil
+		"directory.\n", journalName)
+	return journalName, nil
+}
+
+// journalName is the name of a journal directory next to a keystore, or in the working directory.
+const journalName = "espresso-journal"
+
+// journalCandidates returns the default directories of an account's journal, in order of preference. keystore may be
+// empty.
+func journalCandidates(keystore string) (dirs []string) {
+	if keystore != "" {
+		dirs = append(dirs, filepath.Join(filepath.Dir(keystore), journalName))
+	}
+	if state := os.Getenv("XDG_STATE_HOME"); state != "" {
+		return append(dirs, filepath.Join(state, "espresso", "journal"))
+	}
+	if home, err := os.UserHomeDir(); err == nil {
+		dirs = append(dirs, filepath.Join(home, ".local", "state", "espresso", "journal"))
+	}
+	return dirs
 }
 
 // actionOf identifies what a command line does, so that a second run can recognize an interrupted one.
