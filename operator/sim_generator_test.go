@@ -254,7 +254,7 @@ func (g *simGenerator) addProcedures() {
 	if g.chance(20) {
 		g.add(simEvent{At: g.faultsAt + g.IntN(40), Do: "move", For: 1 + g.IntN(10), Nodes: g.someOf(light, 3)})
 	}
-	g.SlowHistory = g.chance(70) && g.faultsAt >= 220 && g.has("lose-store", "move") && g.Window == 0
+	g.SlowHistory = g.chance(70) && g.faultsAt >= 220 && g.has("lose-store") && g.Window == 0
 	if g.chance(15) && g.Window == 0 {
 		g.add(simEvent{At: g.faultsEnd + g.IntN(20), Do: "lower-retention", For: 60, Nodes: g.someOf(light, 3)})
 	}

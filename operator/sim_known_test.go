@@ -13,7 +13,6 @@ import (
 
 const (
 	simRetentionDeletesShares = "lower-retention-deletes-shares"
-	simMoveLosesShares        = "move-loses-shares"
 	simLoneEraTimeout         = "lone-era-timeout"
 	simFormerOperatorExits    = "former-operator-without-store"
 	simOverloadStarves        = "overload-starves-non-member"
@@ -26,7 +25,6 @@ var simKnownSeeds = []struct {
 	seeds         []uint64
 }{
 	{simRetentionDeletesShares, "lacks its share of the blob", []uint64{5743}},
-	{simMoveLosesShares, "lacks its share of the blob", []uint64{4049}},
 	{simLoneEraTimeout, "does not vote", []uint64{4308, 204, 3837, 442, 680}},
 	{simFormerOperatorExits, "not registered with the AVS", []uint64{25}},
 	{simOverloadStarves, "was not delivered", []uint64{22, 8, 6, 9}},

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -124,7 +123,8 @@ func (o *simOperator) loseStore(e simEvent) {
 	o.switchOn()
 }
 
-// move follows "Move to a different machine" in docs/operators/keys.md, which only takes the protection data along.
+// move follows "Move to a different machine" in docs/operators/keys.md. The new machine gets a copy of every file, so
+// the node must keep all its promises without a repair.
 func (o *simOperator) move(e simEvent) {
 	s := o.s
 	o.switchOff(false)
@@ -136,20 +136,18 @@ func (o *simOperator) move(e simEvent) {
 	text, err := vault.EncodeInterchange(data, s.start.Domain)
 	s.must(errors.Join(err, old.Retire(), old.Close()))
 
-	files, err := os.ReadDir(o.cfg.DataDir)
-	s.must(err)
-	var names []string
-	for _, file := range files {
-		names = append(names, file.Name())
+	if _, err := vault.Open(o.cfg.Key.Vault, o.key, s.start.Domain); !errors.Is(err, vault.ErrRetired) {
+		s.failf("the old machine of operator %d can still sign: %v", o.index, err)
 	}
-	o.loseData(e.Do, names...)
+	s.must(o.disk.SyncAll())
+	s.must(o.disk.Restore(o.disk.Image(".")))
 
 	data, _, err = vault.DecodeInterchange(text, o.key.Public(), s.start.Domain)
 	s.must(err)
-	fresh, err := vault.OpenForMaintenance(o.cfg.Key.Vault, o.key, s.start.Domain)
+	copied, err := vault.OpenForMaintenance(o.cfg.Key.Vault, o.key, s.start.Domain)
 	s.must(err)
-	_, _, err = fresh.Import(data, true)
-	s.must(errors.Join(err, fresh.Close()))
+	_, _, err = copied.Import(data, true)
+	s.must(errors.Join(err, copied.Close()))
 	o.switchOn()
 }
 

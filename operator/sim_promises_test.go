@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -186,8 +185,6 @@ func (o *simOperator) reportBroken(p *simPromise) {
 	s, text := o.s, fmt.Sprintf("node %d lacks %v, which it has signed for", o.index, p)
 	r, isBlob := p.statement.(blob.Receipt)
 	switch h, ordered := s.references[r.ID()]; {
-	case isBlob && p.lostBy == "move":
-		s.failKnown(simMoveLosesShares, text)
 	case isBlob && ordered && !s.isRetained(h, o.retention()):
 		s.failKnown(simRetentionDeletesShares, text)
 	default:
@@ -204,9 +201,8 @@ func (o *simOperator) loseData(event string, names ...string) {
 	o.s.must(o.disk.SyncAll())
 	o.collectSignatures()
 	o.synced, o.promises = false, slices.DeleteFunc(o.promises, func(p *simPromise) bool { return p.isBatch })
-	_, err := os.Stat(filepath.Join(o.cfg.DataDir, "blobs"))
 	for _, p := range o.promises {
-		if _, isBlob := p.statement.(blob.Receipt); !isBlob || errors.Is(err, fs.ErrNotExist) {
+		if _, isBlob := p.statement.(blob.Receipt); !isBlob {
 			p.lostBy = event
 		}
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -15,30 +16,35 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-const protectHelp = `The slashing protection database (--vault) records what a BLS key has signed. These commands
-move that history to another machine, in a JSON file that is modeled on EIP-3076. Stop the node or the
-signer first. Pass --keystore, --vault and --deployment to both commands:
+const protectHelp = `The slashing protection database records what a BLS key has signed. These commands move
+that history to another machine, in a JSON file that is modeled on EIP-3076. They take the database,
+the keystore, its password file and the deployment from operator.yaml, unless flags name them.
 
-  espresso keys protect export … --out protection.json --retire
-  espresso keys protect import … --from protection.json --nothing-signed-since --write
+Stop the node, and export on the old machine. Copy all of the node's files, and import on the new one:
+
+  espresso keys protect export --out protection.json --retire
+  espresso keys protect import --from protection.json --nothing-signed-since --write
 
 An import never removes a restriction from an existing database. Without --write, it only shows what
 would change. See docs/operators/keys.md for the full procedure.`
 
 func protectCommand() *cli.Command {
+	database := func() []cli.Flag {
+		return []cli.Flag{nodeConfigFlag(), jsonFlag(),
+			&cli.PathFlag{Name: "vault", Usage: "`DIR` of the slashing protection database (default: key.vault)"}}
+	}
 	key := func() []cli.Flag {
-		return []cli.Flag{
-			&cli.PathFlag{Name: "vault", Required: true, Usage: "`DIR` of the slashing protection database"},
-			&cli.PathFlag{Name: "keystore", Required: true, Usage: "BLS keystore `FILE`"},
+		return append(database(), deploymentFlag(false),
+			&cli.PathFlag{Name: "keystore", Usage: "BLS keystore `FILE` (default: key.keystore)"},
 			&cli.PathFlag{Name: "password-file", Usage: "`FILE` whose first line is the keystore's password " +
-				"(default: prompt)"},
-			deploymentFlag(true), jsonFlag(),
-		}
+				"(default: key.password_file for the node's keystore, and otherwise a prompt)"})
 	}
 	return &cli.Command{
 		Name: "protect", Usage: "Export, import and inspect slashing protection data", Description: protectHelp,
@@ -49,7 +55,7 @@ func protectCommand() *cli.Command {
 					Usage: "`FILE` to create; it must not exist yet"},
 					&cli.BoolFlag{Name: "retire", Usage: "Disable signing with this database, because the key is " +
 						"moving to another machine"}),
-				Action: withExitCode(exportProtection),
+				Action: withNodeFiles(exportProtection),
 			},
 			{
 				Name: "import", Usage: "Import slashing protection data into a new or existing database",
@@ -60,14 +66,12 @@ func protectCommand() *cli.Command {
 							"exported; required if the slashing protection database is new or damaged"},
 					&cli.BoolFlag{Name: "write",
 						Usage: "Apply the import; without this flag, the command is a dry run"}),
-				Action: withExitCode(importProtection),
+				Action: withNodeFiles(importProtection),
 			},
 			{
 				Name: "show", Usage: "Show the state of a slashing protection database, even while the node runs",
-				Flags: []cli.Flag{&cli.PathFlag{Name: "vault", Required: true, Usage: "`DIR` of the slashing " +
-					"protection database"},
-					jsonFlag()},
-				Action: withExitCode(showProtection),
+				Flags:  database(),
+				Action: withNodeFiles(showProtection),
 			},
 		},
 	}
@@ -99,7 +103,7 @@ func readVaultState(dir string) (vaultState, error) {
 	return stateOf(dir, p), nil
 }
 
-func showProtection(c *cli.Context) error {
+func showProtection(c *cli.Context, _ *operator.Config) error {
 	s, err := readVaultState(c.Path("vault"))
 	if err != nil {
 		return err
@@ -126,12 +130,26 @@ func openNamedVault(c *cli.Context) (*vault.Vault, *bls.SecretKey, types.Domain,
 		return nil, nil, types.Domain{}, err
 	}
 	v, err := vault.OpenForMaintenance(c.Path("vault"), key, d.Domain())
+	if errors.Is(err, vault.ErrOtherKey) {
+		err = explainOtherKey(c.Path("vault"), err)
+	}
 	return v, key, d.Domain(), err
 }
 
-func exportProtection(c *cli.Context) (err error) {
+// explainOtherKey adds a remedy to the error for a database that belongs to a different key.
+func explainOtherKey(dir string, err error) error {
+	if p, failed := vault.Inspect(dir); failed == nil {
+		if _, signed := p.Top(); !signed {
+			return fmt.Errorf("%w\nThat key has never signed, so `espresso operator init` probably created it on this "+
+				"machine. If you do not use it, run `mv %s %s.unused`, and repeat this command", err, dir, dir)
+		}
+	}
+	return err
+}
+
+func exportProtection(c *cli.Context, node *operator.Config) (err error) {
 	if _, err := os.Stat(c.Path("vault")); err != nil {
-		return fmt.Errorf("no slashing protection database at --vault: %w", err)
+		return fmt.Errorf("no slashing protection database at --vault or key.vault: %w", err)
 	}
 	v, _, domain, err := openNamedVault(c)
 	if err != nil {
@@ -157,17 +175,34 @@ func exportProtection(c *cli.Context) (err error) {
 		}
 	}
 	s := stateOf(c.Path("vault"), v.Protection())
+	exported := exportedState{vaultState: s}
+	if node != nil && !s.Signs {
+		exported.Copy = nodeDirectories(cmp.Or(c.Path("config"), onboard.FindConfig()), node)
+	}
+	return printExport(c, exported, len(text))
+}
+
+// exportedState is the JSON output of `keys protect export`.
+type exportedState struct {
+	vaultState
+	Copy []string `json:"copy,omitempty"` // The directories with the files that must move with a retired key.
+}
+
+func printExport(c *cli.Context, s exportedState, size int) error {
 	if c.Bool("json") {
 		return printJSON(c.App.Writer, s)
 	}
 	b := new(strings.Builder)
-	fmt.Fprintf(b, "written  %s (%d bytes)\nvault    %s\n", c.Path("out"), len(text), s.State)
+	fmt.Fprintf(b, "written  %s (%d bytes)\nvault    %s\n", c.Path("out"), size, s.State)
+	for _, dir := range s.Copy {
+		fmt.Fprintf(b, "copy     %s\n", dir)
+	}
 	if s.Signs {
 		fmt.Fprintln(b,
 			"\nThis database still signs, and the file is outdated after its next signature. To move the key, export "+
 				"again with --retire.")
 	}
-	_, err = io.WriteString(c.App.Writer, b.String())
+	_, err := io.WriteString(c.App.Writer, b.String())
 	return err
 }
 
@@ -179,7 +214,7 @@ type importedState struct {
 	Written bool       `json:"written"`
 }
 
-func importProtection(c *cli.Context) (err error) {
+func importProtection(c *cli.Context, node *operator.Config) (err error) {
 	text, err := readInterchange(c.Path("from"))
 	if err != nil {
 		return err
@@ -203,6 +238,9 @@ func importProtection(c *cli.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if node != nil {
+		warnAboutMove(c, node, before)
+	}
 	if c.Bool("write") {
 		if !c.Bool("nothing-signed-since") {
 			if err := needsConfirmation(before, after); err != nil {
@@ -215,6 +253,19 @@ func importProtection(c *cli.Context) (err error) {
 	}
 	return printImport(c, importedState{stateOf(c.Path("vault"), before), stateOf(c.Path("vault"), after), others,
 		c.Bool("write")}, after)
+}
+
+// warnAboutMove prints a warning for each sign that a step of the move was skipped.
+func warnAboutMove(c *cli.Context, node *operator.Config, before vault.Protection) {
+	if _, signed := before.Top(); signed && !before.Retired() && !before.Observing() {
+		note(c, "Warning: this database was not retired. If you copied it from the old machine, that machine can "+
+			"still sign. Do not start the node until you have exported there with --retire.\n")
+	}
+	if missing := missingNodeFiles(node); len(missing) > 0 {
+		note(c, "Warning: the node's data has not been copied here (missing: %s). Peers cannot restore its shares of "+
+			"blobs, its vouchers or its evidence, so copy them before you start the node.\n",
+			strings.Join(missing, ", "))
+	}
 }
 
 // needsConfirmation returns an error if, after an import, slashing protection would rely on the imported file alone.
