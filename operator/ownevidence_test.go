@@ -88,7 +88,9 @@ func (cl *cluster) checkStopped(err error, id types.Hash) {
 func (cl *cluster) checkKeepsRunning(i int) {
 	cl.t.Helper()
 	want := cl.nodes[0].progress.IndexedHeight() + 5
-	cl.eventually("more blocks", func() bool { return len(cl.done[i]) > 0 || cl.nodes[i].progress.IndexedHeight() >= want })
+	cl.eventually("more blocks", func() bool {
+		return len(cl.done[i]) > 0 || cl.nodes[i].progress.IndexedHeight() >= want
+	})
 	if len(cl.done[i]) > 0 {
 		cl.nodes[i] = nil
 		cl.t.Fatalf("node %d stopped: %v", i, <-cl.done[i])

@@ -12,7 +12,8 @@ import (
 func commandTree() []*cli.Command {
 	operator := operatorCommand()
 	operator.Subcommands = append(operator.Subcommands, registerCommands()...)
-	operator.Subcommands = append(operator.Subcommands, initVaultCommand(), doctorCommand(), reportCommand(), acknowledgeCommand())
+	operator.Subcommands = append(operator.Subcommands, initVaultCommand(), doctorCommand(), reportCommand(),
+		acknowledgeCommand())
 	builder := builderCommand()
 	builder.Subcommands = append(builder.Subcommands, escrowCommand())
 	commands := []*cli.Command{
