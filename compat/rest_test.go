@@ -47,7 +47,7 @@ type schema struct {
 	Ref        string            `yaml:"$ref"`
 	Type       any               `yaml:"type"` // one name, or a list of names
 	Items      *schema           `yaml:"items"`
-	OneOf      []schema          `yaml:"oneOf"` // The first one is what existing configurations return.
+	OneOf      []schema          `yaml:"oneOf"` // The first one is the usual or the released response.
 	Required   []string          `yaml:"required"`
 	Properties map[string]schema `yaml:"properties"`
 }
@@ -65,8 +65,19 @@ func (s schema) String() string {
 	}
 }
 
-// first returns the first of a schema's alternatives, or the schema itself if it has none.
+// alwaysNullable lists the fields that all releases could return as null, although the document did not allow that.
+var alwaysNullable = []string{
+	"Decryption delay_millis", "Decryption key_height", "NamespaceData proof", "StreamedNamespace proof",
+	"TransactionState block_height", "Upgrade release", "V1Certificate BN254", "V1Fields next_stake_table_hash",
+	"V1LeafData qc", "V1Namespace proof", "V1SyncStatus pruned_height", "V1Transaction proof", "V1Window next",
+	"V1Window prev",
+}
+
+// first returns the first of a schema's alternatives or types, or the schema itself if it has only one.
 func (s schema) first() schema {
+	if types, ok := s.Type.([]any); ok {
+		s.Type = types[0]
+	}
 	if len(s.OneOf) > 0 {
 		return s.OneOf[0]
 	}
@@ -131,7 +142,7 @@ func (o operation) String() string {
 	}
 	for kind, c := range o.Responses["200"].Content {
 		if strings.HasSuffix(kind, "ndjson") {
-			out = append(out, "streams "+c.Schema.String())
+			out = append(out, "streams "+c.Schema.first().String())
 		} else {
 			out = append(out, "answers "+c.Schema.first().String())
 		}
@@ -149,6 +160,9 @@ func (d *document) fields() (out []compat.Entry) {
 			out = append(out, compat.Entry{Name: "operator " + name, Meaning: s.String()})
 		}
 		for field, f := range s.Properties {
+			if slices.Contains(alwaysNullable, name+" "+field) {
+				f = f.first()
+			}
 			e := compat.Entry{Name: "operator " + name + " " + field, Meaning: f.String()}
 			if slices.Contains(s.Required, field) {
 				e.Also = []string{e.Meaning + ", or absent"}

@@ -27,6 +27,9 @@ info:
     Requests are rate limited per client (an IPv4 address or an IPv6 /64). Every response that is not 2xx is an
     `Error`, or a `V1Error` for the /v1 routes. The health checks are an exception. With status 503, `/healthcheck`
     returns `Unavailable`, `/healthz` and `/readyz` list reasons, and the `/eigen` health routes have no body.
+
+    A node that is starting, for example because it waits for Ethereum, responds with 503 and an `Error` on every
+    route except `/healthz`, `/readyz`, `/metrics` and `/v0/status/metrics`. Any route can return 500.
 servers:
   - url: http://127.0.0.1:8770
     description: The default address of `espresso operator` and `espresso devnet`
@@ -60,6 +63,7 @@ paths:
         '415': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/reservations:
     get:
       tags: [submit]
@@ -69,6 +73,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/ReservationOffer'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
     post:
       tags: [submit]
       summary: Buy or renew a reserved rate. Repeating a purchase is free.
@@ -83,6 +88,7 @@ paths:
         '409': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/reservations/{account}:
     get:
       tags: [submit]
@@ -95,6 +101,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/header/{height}:
     get:
       tags: [availability]
@@ -108,6 +115,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/header/hash/{hash}:
     get:
       tags: [availability]
@@ -120,6 +128,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/header/{from}/{until}:
     get:
       tags: [availability]
@@ -134,6 +143,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/block/{height}:
     get:
       tags: [availability]
@@ -148,6 +158,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/block/hash/{hash}:
     get:
       tags: [availability]
@@ -162,6 +173,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/block/{from}/{until}:
     get:
       tags: [availability]
@@ -177,6 +189,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/block/{height}/namespace/{namespace}:
     get:
       tags: [availability]
@@ -192,6 +205,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/block/{from}/{until}/namespaces/{namespaces}:
     get:
       tags: [availability]
@@ -208,6 +222,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/leaf/{height}:
     get:
       tags: [availability]
@@ -221,6 +236,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/leaf/{from}/{until}:
     get:
       tags: [availability]
@@ -235,6 +251,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/leaf/hash/{hash}:
     get:
       tags: [availability]
@@ -247,6 +264,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/payload/{height}:
     get:
       tags: [availability]
@@ -261,6 +279,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/payload/block-hash/{hash}:
     get:
       tags: [availability]
@@ -275,6 +294,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/transaction/hash/{hash}:
     get:
       tags: [availability]
@@ -289,6 +309,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/transaction/hash/{hash}/noproof:
     get:
       tags: [availability]
@@ -303,6 +324,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/limits:
     get:
       tags: [availability]
@@ -311,6 +333,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Limits'}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/stream/headers/{height}:
     get:
       tags: [streams]
@@ -319,9 +342,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Header'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/Header'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/stream/blocks/{height}:
     get:
       tags: [streams]
@@ -330,9 +354,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Block'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/Block'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/stream/blocks/{height}/namespace/{namespace}:
     get:
       tags: [streams]
@@ -342,9 +367,10 @@ paths:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/StreamedNamespace'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/StreamedNamespace'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/stream/transactions/{height}/namespace/{namespace}:
     get:
       tags: [streams]
@@ -354,9 +380,10 @@ paths:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/TransactionData'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/checkpoint/latest:
     get:
       tags: [finality]
@@ -366,6 +393,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Finality'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/checkpoint/resume:
     get:
       tags: [finality]
@@ -375,6 +403,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Resumption'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/checkpoint/full/{height}:
     get:
       tags: [finality]
@@ -386,6 +415,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/FullCertificates'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/checkpoint/{height}:
     get:
       tags: [finality]
@@ -400,6 +430,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/checkpoint/{height}/below/{anchor}:
     get:
       tags: [finality]
@@ -414,6 +445,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/evidence:
     get:
       tags: [finality]
@@ -422,6 +454,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Evidence'}}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/evidence/fallback:
     get:
       tags: [finality]
@@ -431,14 +464,16 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/FallbackCommit'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/evidence/stream:
     get:
       tags: [streams]
       summary: 'Stream all known slashing evidence, and then new evidence. An offense is sent again if better evidence makes it provable on L1.'
       operationId: evidence_stream
       responses:
-        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Evidence'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/Evidence'}, {$ref: '#/components/schemas/Error'}]}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/block-height:
     get:
       tags: [node]
@@ -447,6 +482,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/transactions/count:
     get:
       tags: [node]
@@ -455,6 +491,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/payloads/size:
     get:
       tags: [node]
@@ -463,6 +500,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/stake-table/current:
     get:
       tags: [node]
@@ -472,6 +510,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/submit/blob/{namespace}:
     post:
       tags: [submit]
@@ -494,6 +533,7 @@ paths:
         '429': {$ref: '#/components/responses/Error'}
         '501': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/availability/blob/{height}/{namespace}/{index}:
     get:
       tags: [availability]
@@ -513,6 +553,7 @@ paths:
         '429': {$ref: '#/components/responses/Error'}
         '501': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/dealing/{epoch}:
     get:
       tags: [node]
@@ -528,6 +569,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/stake-table/{epoch}:
     get:
       tags: [node]
@@ -541,6 +583,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /:
     get:
       tags: [explorer]
@@ -549,6 +592,7 @@ paths:
       responses:
         '200': {description: Success, content: {text/html: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/live:
     get:
       tags: [explorer]
@@ -562,6 +606,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/totals:
     get:
       tags: [explorer]
@@ -571,6 +616,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Totals'}}}}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/account:
     get:
       tags: [explorer]
@@ -580,6 +626,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Account'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/market:
     get:
       tags: [explorer]
@@ -594,6 +641,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/operator/{operator}:
     get:
       tags: [explorer]
@@ -609,6 +657,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/blocks/{from}/{until}:
     get:
       tags: [explorer]
@@ -626,6 +675,7 @@ paths:
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/contents/{height}:
     get:
       tags: [explorer]
@@ -641,6 +691,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/namespace/{namespace}:
     get:
       tags: [explorer]
@@ -655,6 +706,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/transaction/{hash}:
     get:
       tags: [explorer]
@@ -668,6 +720,7 @@ paths:
           {$ref: '#/components/schemas/TransactionState'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/decryption/{hash}:
     get:
       tags: [explorer]
@@ -683,6 +736,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/transactions:
     get:
       tags: [explorer]
@@ -703,6 +757,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/rollup-transaction/{hash}:
     get:
       tags: [explorer]
@@ -723,6 +778,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/batch/{hash}:
     get:
       tags: [explorer]
@@ -741,6 +797,7 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/history:
     get:
       tags: [explorer]
@@ -755,6 +812,7 @@ paths:
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/explorer/evidence:
     get:
       tags: [explorer]
@@ -764,6 +822,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema:
           {type: array, items: {$ref: '#/components/schemas/EvidenceSummary'}}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/search/headers:
     get:
       tags: [search]
@@ -778,6 +837,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/FoundHeaders'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/search/transactions/{namespace}:
     get:
       tags: [search]
@@ -797,6 +857,7 @@ paths:
         '429': {$ref: '#/components/responses/Error'}
         '501': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/status:
     get:
       tags: [status]
@@ -805,6 +866,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/status/block-height:
     get:
       tags: [status]
@@ -813,6 +875,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/status/success-rate:
     get:
       tags: [status]
@@ -821,6 +884,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: number}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/status/time-since-last-decide:
     get:
       tags: [status]
@@ -829,6 +893,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/status/metrics:
     get:
       tags: [status]
@@ -837,6 +902,7 @@ paths:
       responses:
         '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /metrics:
     get:
       tags: [status]
@@ -845,6 +911,7 @@ paths:
       responses:
         '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /healthcheck:
     get:
       tags: [status]
@@ -853,7 +920,8 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: The node is unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '503': {description: The node is unhealthy or starting, content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/Health'}, {$ref: '#/components/schemas/Error'}]}}}}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/healthcheck:
     get:
       tags: [status]
@@ -862,7 +930,8 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: The node is unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '503': {description: The node is unhealthy or starting, content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/Health'}, {$ref: '#/components/schemas/Error'}]}}}}
+        default: {$ref: '#/components/responses/Unexpected'}
   /healthz:
     get:
       tags: [status]
@@ -873,6 +942,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
         '429': {$ref: '#/components/responses/Error'}
         '503': {description: 'The check failed, and the body lists the reasons', content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
+        default: {$ref: '#/components/responses/Unexpected'}
   /readyz:
     get:
       tags: [status]
@@ -883,6 +953,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
         '429': {$ref: '#/components/responses/Error'}
         '503': {description: 'The check failed, and the body lists the reasons', content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
+        default: {$ref: '#/components/responses/Unexpected'}
   /eigen/node:
     get:
       tags: [eigen]
@@ -891,6 +962,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/EigenNode'}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /eigen/node/health:
     get:
       tags: [eigen]
@@ -899,8 +971,9 @@ paths:
       responses:
         '200': {description: Healthy or up}
         '206': {description: Partially healthy or initializing}
-        '503': {description: Unhealthy or down}
+        '503': {description: 'Unhealthy or down. Only a starting node sends a body, which is an Error.'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /eigen/node/services:
     get:
       tags: [eigen]
@@ -916,6 +989,7 @@ paths:
                   - {type: array, items: {$ref: '#/components/schemas/EigenService'}}
                   - {type: object, required: [services], properties: {services: {type: array, items: {$ref: '#/components/schemas/EigenService'}}}}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /eigen/node/services/{id}/health:
     get:
       tags: [eigen]
@@ -926,10 +1000,10 @@ paths:
       responses:
         '200': {description: Healthy or up}
         '206': {description: Partially healthy or initializing}
-        '503': {description: Unhealthy or down}
-        '400': {$ref: '#/components/responses/Error'}
+        '503': {description: 'Unhealthy or down. Only a starting node sends a body, which is an Error.'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/healthcheck:
     get:
       tags: [status]
@@ -938,7 +1012,8 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: The node is unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '503': {description: The node is unhealthy or starting, content: {application/json: {schema: {anyOf: [{$ref: '#/components/schemas/Health'}, {$ref: '#/components/schemas/Error'}]}}}}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/submit/submit:
     post:
       tags: [v1]
@@ -951,7 +1026,8 @@ paths:
         '413': {$ref: '#/components/responses/V1Error'}
         '415': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/status/block-height:
     get:
       tags: [v1]
@@ -960,6 +1036,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/block-height:
     get:
       tags: [v1]
@@ -968,6 +1045,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/transactions/count:
     get:
       tags: [v1]
@@ -976,6 +1054,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/limits:
     get:
       tags: [v1]
@@ -984,6 +1063,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Limits'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/header/{height}:
     get:
       tags: [v1]
@@ -997,6 +1077,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/header/hash/{hash}:
     get:
       tags: [v1]
@@ -1009,6 +1090,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/header/{from}/{until}:
     get:
       tags: [v1]
@@ -1023,6 +1105,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/{height}:
     get:
       tags: [v1]
@@ -1036,7 +1119,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/payload/{height}:
     get:
       tags: [v1]
@@ -1050,7 +1134,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/vid/common/{height}:
     get:
       tags: [v1]
@@ -1064,6 +1149,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/block-state/{root}/{height}:
     get:
       tags: [v1]
@@ -1078,6 +1164,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/{height}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1092,7 +1179,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/{from}/{until}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1108,7 +1196,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/transaction/{height}/{index}:
     get:
       tags: [v1]
@@ -1123,7 +1212,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/transaction/hash/{hash}:
     get:
       tags: [v1]
@@ -1137,7 +1227,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transaction/hash/{hash}:
     get:
       tags: [v1]
@@ -1151,7 +1242,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/headers/{height}:
     get:
       tags: [v1]
@@ -1160,9 +1252,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Header'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1Header'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/blocks/{height}:
     get:
       tags: [v1]
@@ -1171,9 +1264,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1Block'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/payloads/{height}:
     get:
       tags: [v1]
@@ -1182,9 +1276,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1PayloadData'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/transactions/{height}:
     get:
       tags: [v1]
@@ -1193,9 +1288,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1Transaction'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/transactions/{height}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1205,9 +1301,10 @@ paths:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1Transaction'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/limits:
     get:
       tags: [v1]
@@ -1216,6 +1313,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1WindowLimit'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/header/window/{start}/{end}:
     get:
       tags: [v1]
@@ -1230,6 +1328,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/header/window/from/{height}/{end}:
     get:
       tags: [v1]
@@ -1244,6 +1343,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/header/window/from/hash/{hash}/{end}:
     get:
       tags: [v1]
@@ -1257,6 +1357,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/hash/{hash}:
     get:
       tags: [v1]
@@ -1270,7 +1371,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/payload/block-hash/{hash}:
     get:
       tags: [v1]
@@ -1284,7 +1386,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/vid/common/hash/{hash}:
     get:
       tags: [v1]
@@ -1297,6 +1400,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/blocks/latest/{limit}:
     get:
       tags: [v1]
@@ -1309,6 +1413,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/blocks/{from}/{limit}:
     get:
       tags: [v1]
@@ -1323,6 +1428,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/leaf/{height}:
     get:
       tags: [v1]
@@ -1336,6 +1442,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/leaf/hash/{hash}:
     get:
       tags: [v1]
@@ -1348,6 +1455,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/leaf/{from}/{until}:
     get:
       tags: [v1]
@@ -1362,6 +1470,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/{from}/{until}:
     get:
       tags: [v1]
@@ -1376,7 +1485,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/summary/{height}:
     get:
       tags: [v1]
@@ -1390,6 +1500,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/payload/{from}/{until}:
     get:
       tags: [v1]
@@ -1404,7 +1515,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/vid/common/{from}/{until}:
     get:
       tags: [v1]
@@ -1419,6 +1531,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/hash/{hash}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1433,7 +1546,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/transaction/{height}/{index}/proof:
     get:
       tags: [v1]
@@ -1448,7 +1562,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/transaction/{height}/{index}/noproof:
     get:
       tags: [v1]
@@ -1463,7 +1578,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/transaction/hash/{hash}/proof:
     get:
       tags: [v1]
@@ -1477,7 +1593,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/transaction/hash/{hash}/noproof:
     get:
       tags: [v1]
@@ -1491,7 +1608,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/leaves/{height}:
     get:
       tags: [v1]
@@ -1500,9 +1618,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1LeafData'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/vid/common/{height}:
     get:
       tags: [v1]
@@ -1511,9 +1630,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1VidCommon'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/stream/blocks/{height}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1523,9 +1643,10 @@ paths:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/V1Namespace'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/txn_submit/submit:
     post:
       tags: [v1]
@@ -1538,7 +1659,8 @@ paths:
         '413': {$ref: '#/components/responses/V1Error'}
         '415': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/txn_submit/batch:
     post:
       tags: [v1]
@@ -1551,7 +1673,8 @@ paths:
         '413': {$ref: '#/components/responses/V1Error'}
         '415': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/txn_submit/status/{hash}:
     get:
       tags: [v1]
@@ -1564,6 +1687,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/block-state/block-height:
     get:
       tags: [v1]
@@ -1572,6 +1696,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/transactions/count/{to}:
     get:
       tags: [v1]
@@ -1585,6 +1710,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/transactions/count/{from}/{to}:
     get:
       tags: [v1]
@@ -1599,6 +1725,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/transactions/count/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1612,6 +1739,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/transactions/count/namespace/{namespace}/{to}:
     get:
       tags: [v1]
@@ -1626,6 +1754,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/transactions/count/namespace/{namespace}/{from}/{to}:
     get:
       tags: [v1]
@@ -1641,6 +1770,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size:
     get:
       tags: [v1]
@@ -1649,6 +1779,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size/{to}:
     get:
       tags: [v1]
@@ -1662,6 +1793,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size/{from}/{to}:
     get:
       tags: [v1]
@@ -1676,6 +1808,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size/{namespace}/{from}/{to}:
     get:
       tags: [v1]
@@ -1691,6 +1824,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/total-size:
     get:
       tags: [v1]
@@ -1699,6 +1833,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/explorer-summary:
     get:
       tags: [v1]
@@ -1708,7 +1843,8 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Overview'}}}}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/search/{hash}:
     get:
       tags: [v1]
@@ -1722,7 +1858,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/block/{height}:
     get:
       tags: [v1]
@@ -1736,6 +1873,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/block/hash/{hash}:
     get:
       tags: [v1]
@@ -1748,6 +1886,7 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transaction/{height}/{index}:
     get:
       tags: [v1]
@@ -1762,7 +1901,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/latest/{limit}:
     get:
       tags: [v1]
@@ -1776,7 +1916,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/latest/{limit}/block/{block}:
     get:
       tags: [v1]
@@ -1791,7 +1932,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/latest/{limit}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1806,7 +1948,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/from/{height}/{offset}/{limit}:
     get:
       tags: [v1]
@@ -1822,7 +1965,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/from/{height}/{offset}/{limit}/block/{block}:
     get:
       tags: [v1]
@@ -1839,7 +1983,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/from/{height}/{offset}/{limit}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1856,7 +2001,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/hash/{hash}/{limit}:
     get:
       tags: [v1]
@@ -1871,7 +2017,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/hash/{hash}/{limit}/block/{block}:
     get:
       tags: [v1]
@@ -1887,7 +2034,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/explorer/transactions/hash/{hash}/{limit}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1903,7 +2051,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/summaries/{from}/{until}:
     get:
       tags: [v1]
@@ -1918,6 +2067,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/header/payload-hash/{payload}:
     get:
       tags: [v1]
@@ -1930,7 +2080,8 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/payload-hash/{payload}:
     get:
       tags: [v1]
@@ -1944,7 +2095,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/block/payload-hash/{payload}/namespace/{namespace}:
     get:
       tags: [v1]
@@ -1959,7 +2111,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/payload/hash/{payload}:
     get:
       tags: [v1]
@@ -1973,7 +2126,8 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/vid/common/payload-hash/{payload}:
     get:
       tags: [v1]
@@ -1986,7 +2140,8 @@ paths:
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/block-state/commit/{commit}/{height}:
     get:
       tags: [v1]
@@ -1999,7 +2154,9 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockProof'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
+        '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/status/success-rate:
     get:
       tags: [v1]
@@ -2008,6 +2165,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: number}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/status/time-since-last-decide:
     get:
       tags: [v1]
@@ -2016,6 +2174,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/status/metrics:
     get:
       tags: [v1]
@@ -2024,6 +2183,7 @@ paths:
       responses:
         '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size/namespace/{namespace}:
     get:
       tags: [v1]
@@ -2037,6 +2197,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size/namespace/{namespace}/{to}:
     get:
       tags: [v1]
@@ -2051,6 +2212,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/payloads/size/namespace/{namespace}/{from}/{to}:
     get:
       tags: [v1]
@@ -2066,6 +2228,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/sync-status:
     get:
       tags: [v1]
@@ -2074,16 +2237,18 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1SyncStatus'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/oldest-block:
     get:
       tags: [v1]
       summary: 'Get the oldest block whose payload is retained, or null if there is none'
       operationId: v1_node_oldest_block
       responses:
-        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {oneOf: [{$ref: '#/components/schemas/V1Block'}, {type: 'null'}]}}}}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
-        '503': {$ref: '#/components/responses/V1Error'}
+        '503': {$ref: '#/components/responses/Unexpected'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/oldest-leaf:
     get:
       tags: [v1]
@@ -2092,6 +2257,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/stake-table/current:
     get:
       tags: [v1]
@@ -2101,6 +2267,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1EpochTable'}}}}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/stake-table/{epoch}:
     get:
       tags: [v1]
@@ -2114,6 +2281,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/da-stake-table/current:
     get:
       tags: [v1]
@@ -2123,6 +2291,7 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1EpochTable'}}}}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/da-stake-table/{epoch}:
     get:
       tags: [v1]
@@ -2136,6 +2305,7 @@ paths:
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/block-reward:
     get:
       tags: [v1]
@@ -2144,6 +2314,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/block-reward/epoch/{epoch}:
     get:
       tags: [v1]
@@ -2154,6 +2325,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/fee-state/block-height:
     get:
       tags: [v1]
@@ -2162,6 +2334,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/fee-state/fee-balance/latest/{address}:
     get:
       tags: [v1]
@@ -2172,6 +2345,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state/block-height:
     get:
       tags: [v1]
@@ -2180,6 +2354,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state/reward-balance/latest/{address}:
     get:
       tags: [v1]
@@ -2190,6 +2365,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state/reward-balance/{height}/{address}:
     get:
       tags: [v1]
@@ -2201,6 +2377,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state/reward-amounts/{height}/{offset}/{limit}:
     get:
       tags: [v1]
@@ -2213,6 +2390,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: array}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state-v2/block-height:
     get:
       tags: [v1]
@@ -2221,6 +2399,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state-v2/reward-balance/latest/{address}:
     get:
       tags: [v1]
@@ -2231,6 +2410,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state-v2/reward-balance/{height}/{address}:
     get:
       tags: [v1]
@@ -2242,6 +2422,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state-v2/reward-amounts/{height}/{offset}/{limit}:
     get:
       tags: [v1]
@@ -2254,6 +2435,7 @@ paths:
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: array}}}}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/catchup/{rest...}:
     get:
       tags: [v1]
@@ -2264,6 +2446,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
     post:
       tags: [v1]
       summary: 'Not supported, because operators catch up over the peer-to-peer network'
@@ -2273,6 +2456,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/state-signature/{rest...}:
     get:
       tags: [v1]
@@ -2283,6 +2467,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/light-client/{rest...}:
     get:
       tags: [v1]
@@ -2293,6 +2478,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/state-cert/{epoch}:
     get:
       tags: [v1]
@@ -2303,6 +2489,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/state-cert-v2/{epoch}:
     get:
       tags: [v1]
@@ -2313,6 +2500,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/cert2/{height}:
     get:
       tags: [v1]
@@ -2323,6 +2511,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/availability/incorrect-encoding-proof/{height}/{namespace}:
     get:
       tags: [v1]
@@ -2334,6 +2523,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/vid/share/{rest...}:
     get:
       tags: [v1]
@@ -2344,6 +2534,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/validators/{epoch}:
     get:
       tags: [v1]
@@ -2354,6 +2545,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/all-validators/{epoch}/{offset}/{limit}:
     get:
       tags: [v1]
@@ -2366,6 +2558,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/node/participation/{rest...}:
     get:
       tags: [v1]
@@ -2376,6 +2569,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/fee-state/{rest...}:
     get:
       tags: [v1]
@@ -2386,6 +2580,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state/{rest...}:
     get:
       tags: [v1]
@@ -2396,6 +2591,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/reward-state-v2/{rest...}:
     get:
       tags: [v1]
@@ -2406,6 +2602,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/token/{rest...}:
     get:
       tags: [v1]
@@ -2416,6 +2613,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v1/config/{rest...}:
     get:
       tags: [v1]
@@ -2426,6 +2624,7 @@ paths:
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
 components:
   responses:
     Error:
@@ -2438,6 +2637,11 @@ components:
       headers:
         Retry-After: {schema: {type: integer}, description: 'Seconds to wait before retrying, sent with 429 and 503'}
       content: {application/json: {schema: {$ref: '#/components/schemas/V1Refused'}}}
+    Unexpected:
+      description: 'The node is starting or temporarily unavailable (503), or has an internal error (500). Only /v1 routes use V1Refused.'
+      headers:
+        Retry-After: {schema: {type: integer}, description: 'Seconds to wait before retrying, sent with 503'}
+      content: {application/json: {schema: {oneOf: [{$ref: '#/components/schemas/Error'}, {$ref: '#/components/schemas/V1Refused'}]}}}
   schemas:
     Number: {type: integer, minimum: 0, maximum: 18446744073709551615}
     Word: {type: string}
@@ -2670,7 +2874,7 @@ components:
       type: object
       required: [proof, transactions]
       properties:
-        proof: {$ref: '#/components/schemas/NamespaceProof', description: Null if the payload was encoded incorrectly and this node has no proof of that. Try another node in that case.}
+        proof: {oneOf: [{$ref: '#/components/schemas/NamespaceProof'}, {type: 'null'}], description: Null if the payload was encoded incorrectly and this node has no proof of that. Try another node in that case.}
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
         hashes: {type: array, items: {$ref: '#/components/schemas/TxHash'}, description: 'The transactions'' hashes, in order'}
     BlockParts:
@@ -2686,7 +2890,7 @@ components:
       required: [height, proof, transactions]
       properties:
         height: {type: integer}
-        proof: {$ref: '#/components/schemas/NamespaceProof'}
+        proof: {oneOf: [{$ref: '#/components/schemas/NamespaceProof'}, {type: 'null'}]}
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
         hashes: {type: array, items: {$ref: '#/components/schemas/TxHash'}, description: 'The transactions'' hashes, in order'}
     TransactionData:
@@ -3153,7 +3357,7 @@ components:
         hash: {$ref: '#/components/schemas/TxHash'}
         state: {type: string, enum: [decided, waiting, unknown],
           description: The state waiting means pending on this node. An unknown transaction may be pending on another node.}
-        block_height: {type: integer, nullable: true, description: 'The height of the block that contains it, or null'}
+        block_height: {type: [integer, 'null'], description: 'The height of the block that contains it, or null'}
     OrderedBlob:
       type: object
       description: The position of a blob's reference in a final block
@@ -3179,8 +3383,8 @@ components:
         state: {type: string, enum: [plain, encrypted, decrypted, dropped, unknown],
           description: The state unknown means that the node stopped searching for the key to limit its work.}
         reason: {type: string, description: 'Why the transaction was dropped, or empty'}
-        key_height: {type: integer, nullable: true, description: 'The block that contains its key, or null'}
-        delay_millis: {type: integer, nullable: true, description: 'The time between the two blocks, or null'}
+        key_height: {type: [integer, 'null'], description: 'The block that contains its key, or null'}
+        delay_millis: {type: [integer, 'null'], description: 'The time between the two blocks, or null'}
         plaintext: {$ref: '#/components/schemas/Base64', description: Empty unless it was decrypted}
     EvidenceSummary:
       type: object
@@ -3227,7 +3431,7 @@ components:
         view: {type: integer}
         height: {type: integer}
         transactions: {type: integer, description: The number of finalized transactions}
-        bytes: {type: integer, description: The number of finalized transactions}
+        bytes: {type: integer, description: 'The size of all finalized payloads, in bytes'}
         pending_transactions: {type: integer}
         pending_bytes: {type: integer}
         seconds_since_last_decide: {type: number}
@@ -3250,8 +3454,7 @@ components:
         from_epoch: {type: integer}
         outdated: {type: boolean, description: True if this node does not support a scheduled or announced protocol version}
         release:
-          type: object
-          nullable: true
+          type: [object, 'null']
           description: The newest release that the AVS announced on L1
           required: [version, digest, deadline, uri, protocol]
           properties:
@@ -3313,7 +3516,7 @@ components:
         missing_leaves: {type: integer}
         missing_vid_common: {type: integer}
         missing_vid_shares: {type: integer}
-        pruned_height: {type: integer, description: 'The last pruned height, or null'}
+        pruned_height: {type: [integer, 'null'], description: 'The last pruned height, or null'}
     V1Resource:
       type: object
       required: [missing, ranges]
@@ -3365,8 +3568,8 @@ components:
       required: [window, prev, next]
       properties:
         window: {type: array, items: {$ref: '#/components/schemas/V1Header'}, description: 'At most window_limit headers. If next is null, continue after the last one.'}
-        prev: {$ref: '#/components/schemas/V1Header', description: 'The header before the window, or null'}
-        next: {$ref: '#/components/schemas/V1Header', description: 'The first header after the window, or null'}
+        prev: {oneOf: [{$ref: '#/components/schemas/V1Header'}, {type: 'null'}], description: 'The header before the window, or null'}
+        next: {oneOf: [{$ref: '#/components/schemas/V1Header'}, {type: 'null'}], description: 'The first header after the window, or null'}
     V1Header:
       type: object
       description: A header in the format of Espresso's version 0.4
@@ -3393,7 +3596,7 @@ components:
         builder_signature: {type: 'null'}
         reward_merkle_tree_root: {type: string, description: The commitment to an empty tree}
         total_reward_distributed: {type: string, description: Always 0}
-        next_stake_table_hash: {type: string, description: 'STAKE_TABLE~… in an epoch root, and otherwise null'}
+        next_stake_table_hash: {type: [string, 'null'], description: 'STAKE_TABLE~… in an epoch root, and otherwise null'}
     V1NsTable:
       type: object
       required: [bytes]
@@ -3446,7 +3649,7 @@ components:
       type: object
       required: [proof, transactions]
       properties:
-        proof: {$ref: '#/components/schemas/V1Proof', description: Null if there are no transactions}
+        proof: {oneOf: [{$ref: '#/components/schemas/V1Proof'}, {type: 'null'}], description: Null if there are no transactions}
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
     V1Transaction:
       type: object
@@ -3455,7 +3658,7 @@ components:
         transaction: {$ref: '#/components/schemas/Transaction'}
         hash: {$ref: '#/components/schemas/TxHash'}
         index: {type: integer, description: The transaction's index in the block}
-        proof: {$ref: '#/components/schemas/V1Proof', description: 'The proof for the whole namespace, or null in streams'}
+        proof: {oneOf: [{$ref: '#/components/schemas/V1Proof'}, {type: 'null'}], description: 'The proof for the whole namespace, or null in streams'}
         block_hash: {$ref: '#/components/schemas/BlockHash'}
         block_height: {type: integer}
         namespace: {type: integer}
@@ -3465,7 +3668,7 @@ components:
       required: [leaf, qc]
       properties:
         leaf: {$ref: '#/components/schemas/V1Leaf'}
-        qc: {$ref: '#/components/schemas/V1Certificate', description: 'The certificate for this block, or null until its child is final'}
+        qc: {oneOf: [{$ref: '#/components/schemas/V1Certificate'}, {type: 'null'}], description: 'The certificate for this block, or null until its child is final'}
     V1Leaf:
       type: object
       required: [view_number, justify_qc, parent_commitment, block_header, proposer_id]
@@ -3482,7 +3685,7 @@ components:
         leaf_commitment: {$ref: '#/components/schemas/BlockHash'}
         view_number: {type: integer}
         genesis: {type: boolean}
-        BN254: {$ref: '#/components/schemas/Certificate', description: 'The certificate in the /v0 format, or null for block 0'}
+        BN254: {oneOf: [{$ref: '#/components/schemas/Certificate'}, {type: 'null'}], description: 'The certificate in the /v0 format, or null for block 0'}
     V1PlainTransaction:
       type: object
       required: [transaction, hash, index, block_hash, block_height, namespace, pos_in_namespace]
@@ -3513,7 +3716,7 @@ components:
         rollups: {type: array, items: {type: integer}, description: The transaction's namespace}
         height: {type: integer}
         offset: {type: integer, description: The transaction's index in the block}
-        num_transactions: {type: integer, description: 'The block''s timestamp, in Unix milliseconds'}
+        num_transactions: {type: integer, description: The number of transactions in the block}
         time: {type: string, description: 'RFC 3339'}
     V1Overview:
       type: object

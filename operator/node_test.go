@@ -15,6 +15,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -61,6 +62,7 @@ type cluster struct {
 	empty    func(types.Slot) bool // See Dependencies.Empty.
 	l1       finalizedChain        // If nil, a staticL1 is used.
 	escrow   builders.Escrow
+	vouchers vouchers.Deposits
 	treeFrom int // See Dependencies.TreeFrom.
 	// signed, if set, is called for each statement that a node signs.
 	signed  func(i int, s types.Statement)
@@ -185,7 +187,7 @@ func (cl *cluster) tryRun(i int) error {
 		start.Tables = append(start.Tables, ownTable(c))
 	}
 	deps := Dependencies{Start: start, L1: l1, Members: cl.members, Keeper: signer, Version: "test", Now: time.Now,
-		Log: log, Empty: cl.empty, Escrow: cl.escrow, TreeFrom: cl.treeFrom}
+		Log: log, Empty: cl.empty, Escrow: cl.escrow, Vouchers: cl.vouchers, TreeFrom: cl.treeFrom}
 	if cl.links != nil {
 		cl.attach(cl.hosts[i], &cfg, &deps)
 	}

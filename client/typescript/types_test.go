@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -33,10 +34,33 @@ func TestTypesFollowTheDocument(t *testing.T) {
 	schemas := doc.Components.Schemas.Content
 	for i := 0; i < len(schemas); i += 2 {
 		if name := schemas[i].Value; !strings.HasPrefix(name, "V1") { // the /v1 schemas are for Espresso's SDKs
-			fmt.Fprintf(out, "\nexport type %s = %s;\n", name, typeOf(schemas[i+1], ""))
+			fmt.Fprintf(out, "\nexport type %s = %s;\n", name, asReleased(t, name, typeOf(schemas[i+1], "")))
 		}
 	}
 	compare(t, "src/types.ts", out.Bytes())
+}
+
+// releasedWithoutNull lists the fields that can be null, but whose released types do not include null. Adding it would
+// stop existing programs from compiling.
+var releasedWithoutNull = map[string][]string{
+	"Decryption":        {"key_height", "delay_millis"},
+	"NamespaceData":     {"proof"},
+	"StreamedNamespace": {"proof"},
+	"TransactionState":  {"block_height"},
+	"Upgrade":           {"release"},
+}
+
+// asReleased replaces the type null with a comment, in the fields of releasedWithoutNull.
+func asReleased(t *testing.T, name, definition string) string {
+	for _, field := range releasedWithoutNull[name] {
+		nullable := regexp.MustCompile(`(?sm)^(  ` + field + `: .*?) \| null;$`)
+		if !nullable.MatchString(definition) {
+			t.Errorf("%s.%s cannot be null", name, field)
+		}
+		definition = nullable.ReplaceAllString(definition,
+			"  /** Can be null, which the type omits for compatibility. */\n$1;")
+	}
+	return definition
 }
 
 // typeOf returns the TypeScript type for a schema.
@@ -55,14 +79,19 @@ func typeOf(schema *yaml.Node, indent string) string {
 	if kind == nil {
 		return "unknown"
 	}
-	if kind.Kind == yaml.SequenceNode { // A list of scalar types, such as [string, 'null'].
+	if kind.Kind == yaml.SequenceNode { // A list of types, such as [string, 'null'].
 		var union []string
 		for _, one := range kind.Content {
-			union = append(union, strings.Replace(one.Value, "integer", "Integer", 1))
+			union = append(union, singleType(one.Value, schema, indent))
 		}
 		return strings.Join(union, " | ")
 	}
-	switch kind.Value {
+	return singleType(kind.Value, schema, indent)
+}
+
+// singleType returns the TypeScript type for one of a schema's types.
+func singleType(kind string, schema *yaml.Node, indent string) string {
+	switch kind {
 	case "integer":
 		return "Integer"
 	case "array":
@@ -73,7 +102,7 @@ func typeOf(schema *yaml.Node, indent string) string {
 	case "object":
 		return objectOf(schema, indent)
 	default: // string, number, boolean, null
-		return kind.Value
+		return kind
 	}
 }
 

@@ -91,6 +91,14 @@ func TestOpenAPIHasEveryField(t *testing.T) {
 	}
 }
 
+// Validators ignore the keyword of OpenAPI 3.0, and then reject the null that it was meant to allow.
+func TestOpenAPIDoesNotUseNullable(t *testing.T) {
+	doc, err := os.ReadFile("../../docs/openapi.yaml")
+	if err != nil || strings.Contains(string(doc), "nullable:") {
+		t.Errorf("OpenAPI 3.1 has no keyword nullable, so use the type 'null' (%v)", err)
+	}
+}
+
 func fieldsOf(typ reflect.Type) map[string]bool {
 	out := map[string]bool{}
 	for f := range typ.Fields() {

@@ -27,6 +27,9 @@ func (s *Server) statusOf(n Status) schema.Status {
 		ClockOffset: n.ClockOffset.Seconds(), Health: string(n.Health),
 		Faults: []schema.Fault{}, Upgrade: n.Upgrade,
 	}
+	if out.Upgrade.Programs == nil {
+		out.Upgrade.Programs = []schema.Program{}
+	}
 	if archiver, ok := s.node.(Archiver); ok {
 		out.Archive = archiver.Archived()
 	}

@@ -205,6 +205,7 @@ export type Leaf = {
 };
 
 export type NamespaceData = {
+  /** Can be null, which the type omits for compatibility. */
   proof: NamespaceProof;
   transactions: Array<Transaction>;
   hashes?: Array<TxHash>;
@@ -219,6 +220,7 @@ export type BlockParts = {
 
 export type StreamedNamespace = {
   height: Integer;
+  /** Can be null, which the type omits for compatibility. */
   proof: NamespaceProof;
   transactions: Array<Transaction>;
   hashes?: Array<TxHash>;
@@ -600,6 +602,7 @@ export type TransactionSummary = {
 export type TransactionState = {
   hash: TxHash;
   state: string;
+  /** Can be null, which the type omits for compatibility. */
   block_height: Integer;
 };
 
@@ -619,7 +622,9 @@ export type Dealing = {
 export type Decryption = {
   state: string;
   reason: string;
+  /** Can be null, which the type omits for compatibility. */
   key_height: Integer;
+  /** Can be null, which the type omits for compatibility. */
   delay_millis: Integer;
   plaintext: Base64;
 };
@@ -679,6 +684,7 @@ export type Upgrade = {
   next: Integer;
   from_epoch: Integer;
   outdated: boolean;
+  /** Can be null, which the type omits for compatibility. */
   release: {
     version: string;
     digest: string;
