@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-const initVaultHelp = `Creates the slashing protection database (key.vault) for a BLS key that was generated somewhere else,
-such as a key that is mounted into a container. Run it once, before you register the key.
+const initVaultHelp = `Creates the slashing protection database (key.vault) for a BLS key that was generated
+elsewhere, such as a key that is mounted into a container. Run it once, before you register the key.
 
   espresso operator init-vault --config operator.yaml
 

@@ -23,7 +23,7 @@ func docker(args []string) error {
 		"compose up -d":             composeUp,
 		"compose exec operator":     execute,
 		"compose stop":              func([]string) error { return stop() },
-		"compose down --volumes":    func([]string) error { return errors.Join(stop(), os.RemoveAll(state("volumes"))) },
+		"compose down --volumes":    composeDown,
 	})
 }
 
@@ -82,6 +82,8 @@ func composeUp([]string) error {
 	}
 	return c.start()
 }
+
+func composeDown([]string) error { return errors.Join(stop(), os.RemoveAll(state("volumes"))) }
 
 // composeFile is the output of `docker-compose config`.
 type composeFile struct {
