@@ -45,6 +45,10 @@ type Options struct {
 
 	// NoNativeETH leaves native ETH out of operator set 0, as config-files/deploy-private.yaml does.
 	NoNativeETH bool
+	// OnlyNativeETH leaves the tokens out of operator set 0, as the sample does. Network.Tokens then count in no set.
+	OnlyNativeETH bool
+	// NativeETHLast lists the tokens of operator set 0 before native ETH, as the devnet does.
+	NativeETHLast bool
 	// PlainCheckpoints selects the light client that needs no consistency proofs, and that starts with an older
 	// protocol. Only tests of compatibility, and tests of that light client, set it.
 	PlainCheckpoints bool
@@ -186,8 +190,13 @@ func (n *Network) deployAVS(t testing.TB, o Options) {
 		EjectionDelay:     o.EjectionDelay,
 		StrictCheckpoints: !o.PlainCheckpoints,
 	}
-	if o.NoNativeETH {
-		cfg.Strategies = cfg.Strategies[1:]
+	switch native, tokens := core.Strategies[:1], core.Strategies[1:]; {
+	case o.NoNativeETH:
+		cfg.Strategies = tokens
+	case o.OnlyNativeETH:
+		cfg.Strategies = native
+	case o.NativeETHLast:
+		cfg.Strategies = slices.Concat(tokens, native)
 	}
 	if o.NoTimelock {
 		cfg.Owner = owner.From
