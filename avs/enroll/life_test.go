@@ -40,6 +40,24 @@ func TestRotateReplacesKey(t *testing.T) {
 	}
 }
 
+// The manual's response to a stolen key leaves first, which deallocates. That must not raise the stake that is at risk.
+func TestRotateRestoresTheAllocationAfterLeaving(t *testing.T) {
+	w := newTestChain(t)
+	w.mint(t, 1, stake)
+	cfg := w.config(t, 1)
+	cfg.Magnitude = enroll.FullMagnitude / 4
+	w.run(t, cfg)
+	cfg.Deposit, cfg.Magnitude, cfg.Observe = nil, 0, w.mineThroughWaits(t)
+	_, err := w.operator(t, cfg).Depart(t.Context(), enroll.Departure{Deallocate: true}, true)
+	noError(t, err)
+	cfg.BLS = blsKey(t, 99)
+	op := w.operator(t, cfg)
+	_, err = op.Rotate(t.Context(), true)
+	if noError(t, err); w.weight(t, op) != 25e9 {
+		t.Errorf("the weight is %d, want a quarter of the stake", w.weight(t, op))
+	}
+}
+
 // A member must keep the minimum stake, but an operator that has left can deallocate everything.
 func TestAllocateAndDeallocate(t *testing.T) {
 	w := newTestChain(t)

@@ -21,7 +21,9 @@ import (
 // plan adds the steps that lead from the operator's state on chain to the configured one. It is a pure function, so
 // the BLS signature that the RegisterKey step needs is added later.
 func plan(b *stepBuilder, v *chainState, c Config) {
-	planJoining(b, v, c, v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude}))
+	j := v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
+	warnOfDelegators(b, c, j.Changes)
+	planJoining(b, v, c, j)
 }
 
 // planJoining adds the steps that register the operator with the selected stake.
@@ -30,7 +32,6 @@ func planJoining(b *stepBuilder, v *chainState, c Config, j position.Joining) {
 		return
 	}
 	b.notes = j.After.LeftOut(true, j.Changes...)
-	warnOfDelegators(b, c, j.Changes)
 	planOperator(b, v, c)
 	if j.Into != nil {
 		planDeposit(b, c, j.Into, j.Deposit)

@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"slices"
 	"context"
 	"errors"
 
@@ -17,26 +18,53 @@ func (o *Operator) Rotate(ctx context.Context, broadcast bool) ([]Step, error) {
 	}
 	c := o.cfg
 	c.ReplaceKey = true
-	onlySetZero := false
+	var kept []position.Change
 	return o.run(ctx, broadcast, func(b *stepBuilder, v *chainState) {
-		onlySetZero = onlySetZero || v.Sets[0].Member && !v.Sets[1].Member
-		planRotation(b, v, c, !onlySetZero)
+		if kept == nil {
+			kept = allocationsToKeep(v)
+		}
+		planRotation(b, v, c, kept)
 	})
 }
 
-// planRotation adds the steps that replace the key. If setOne is true, the operator also rejoins set 1 if it has
-// allocated stake to it.
-func planRotation(b *stepBuilder, v *chainState, c Config, setOne bool) {
+// allocationsToKeep returns the allocations with which the operator rejoins. If it has already left and is deallocating
+// everything, they are those that it had before.
+func allocationsToKeep(v *chainState) []position.Change {
+	planned, previous := []position.Change{}, []position.Change{}
+	for _, slot := range v.Slots(0, 1) {
+		switch {
+		case !slot.Counts() || v.Sets[0].Member && !v.Sets[slot.Set].Member:
+		case slot.Planned() > 0:
+			planned = append(planned, slot.Keep())
+		case slot.Magnitude > 0 && !v.Sets[0].Member:
+			previous = append(previous, position.Change{Slot: slot, Target: slot.Magnitude})
+		}
+	}
+	if len(planned) == 0 {
+		return previous
+	}
+	return planned
+}
+
+// planRotation adds the steps that replace the key.
+func planRotation(b *stepBuilder, v *chainState, c Config, kept []position.Change) {
 	j := position.Joining{After: v.Position}
 	for _, slot := range v.Slots(0, 1) {
-		if slot.Planned() > 0 && slot.Counts() && (slot.Set == 0 || setOne) {
-			j.Changes, j.InSetOne = append(j.Changes, slot.Keep()), j.InSetOne || slot.Set == 1
+		i := slices.IndexFunc(kept, func(k position.Change) bool { return k.Same(slot) })
+		if i < 0 {
+			continue
 		}
+		change := slot.Keep()
+		if change.Target == 0 {
+			change.Target = min(kept[i].Target, slot.Reachable())
+		}
+		j.Changes, j.InSetOne = append(j.Changes, change), j.InSetOne || slot.Set == 1
 	}
 	if len(j.Changes) == 0 || c.Deposit.Sign() > 0 || c.Magnitude > 0 {
 		inSetOne := j.InSetOne
 		j = v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
 		j.InSetOne = j.InSetOne || inSetOne
+		warnOfDelegators(b, c, j.Changes)
 	}
 	if !v.Sets[0].Member || v.CurrentKey == c.BLS.Public().Hash() {
 		planJoining(b, v, c, j)

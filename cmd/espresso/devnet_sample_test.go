@@ -76,18 +76,6 @@ func TestDevnetWithProcessesSlashesAndResumesWithoutWarnings(t *testing.T) {
 	}
 }
 
-// The account in keys/operator.json has 100 tokens and no validator. The contracts accept it if it joins both sets.
-func TestOperatorGuideRegistersAHolderOfOnlyTheToken(t *testing.T) {
-	t.Parallel()
-	d := startDevnet(t, func(c *devnet.Config) { c.Operators, c.Epoch = 1, types.MinEpochBlocks })
-	user, guide := newUserMachine(t, beside(t, d.dir), d.rpc()), commandsUnder(t, "### Try it first")
-	useDeploymentOf(t, d.dir, user.dir)
-	user.enter(guide[0])
-	// The guide's 32 tokens are fewer than the minimum of 32 shares.
-	user.enter(strings.Replace(guide[1], "--deposit 32 ", "--deposit 44 ", 1), "and operator set 1")
-	user.enter("espresso operator status", "member       since")
-}
-
 // devnetChain compares the contracts of a running devnet with config-files/deploy.yaml.
 type devnetChain struct {
 	*deploy.Deployment

@@ -105,13 +105,8 @@ func TestInitRegisterAndRunProduceAVotingNode(t *testing.T) {
 	server := newUserMachine(t, t.TempDir(), rpc, "0x…", second.Hex())
 	server.write("deployment.json", network.read("deployment.json"))
 	server.enter(commandsUnder(t, "### 1. Set up the server")[0], "--proof proof.json")
-	workstation := newUserMachine(t, t.TempDir(), rpc, "https://…", rpc)
-	workstation.write("deployment.json", network.read("deployment.json"))
-	workstation.write("operator.json", network.read("keys/builder.json"))
-	workstation.write("password", network.read("keys/builder.password"))
-	workstation.write("proof.json", server.read("proof.json"))
-	workstation.enter(commandsUnder(t, "### 2. Register")[0]+" --broadcast --ecdsa-password-file password",
-		"done: 6 steps")
+	workstation := newWorkstation(t, d, server.shell, "builder")
+	workstation.enter(commandsUnder(t, "#### With a liquid staking token")[0], "done: 6 steps")
 	server.enter("espresso operator status", "start the node")
 	server.startNode(guide[2])
 
@@ -136,7 +131,7 @@ func checkGenesisOperatorStatus(m *userMachine) {
 	}
 }
 
-// fundSecondOperator gives the devnet's spare builder account 32 tokens to stake, and returns its address.
+// fundSecondOperator gives the devnet's spare builder account 40 tokens to stake, and returns its address.
 func fundSecondOperator(network *shell, rpc string) common.Address {
 	check := func(err error) {
 		if network.t.Helper(); err != nil {
@@ -159,7 +154,7 @@ func fundSecondOperator(network *shell, rpc string) common.Address {
 	token, err := bindings.NewDevToken(d.Token, client)
 	check(err)
 	to := common.HexToAddress(account.Public)
-	tx, err := token.Mint(admin, to, new(big.Int).Mul(big.NewInt(32), big.NewInt(1e18)))
+	tx, err := token.Mint(admin, to, new(big.Int).Mul(big.NewInt(40), big.NewInt(1e18)))
 	check(err)
 	_, err = bind.WaitMined(network.t.Context(), client, tx)
 	check(err)

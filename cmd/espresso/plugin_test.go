@@ -22,7 +22,7 @@ func TestPluginExamplesJoinUpdateAndLeave(t *testing.T) {
 		"@password")
 	examples := regexp.MustCompile(`docker run "\$\{plugin\[@\]\}" (.*)`).
 		FindAllStringSubmatch(strings.ReplaceAll(string(page), "\\\n", ""), -1)
-	statusAfter := []string{"node.example.org:9470", "32 ", "new.example.org:9470", "slashable"}
+	statusAfter := []string{"node.example.org:9470", "40 ", "new.example.org:9470", "slashable"}
 	if len(examples) != len(statusAfter) {
 		t.Fatalf("the page has %d examples, want %d", len(examples), len(statusAfter))
 	}

@@ -86,11 +86,15 @@ func newUser(t *testing.T, root, name string) *user {
 	return u
 }
 
+// operatorSections leaves out the section for validators, because the EigenPod guide has the same commands.
+var operatorSections = []string{"Try it first", "1. Set up the server", "With a liquid staking token",
+	"With delegated or existing stake", "3. Start the node"}
+
 func newScenario(t *testing.T) *scenario {
 	root := t.ArtifactDir()
 	s := &scenario{
 		t:             t,
-		operatorGuide: readPage(t, "operators/operator.md"),
+		operatorGuide: readPage(t, "operators/operator.md", operatorSections...),
 		podGuide:      readPage(t, "operators/eigenpods.md"),
 		marketGuide:   readPage(t, "markets/market.md"),
 		admin:         newUser(t, root, "admin"),

@@ -55,14 +55,12 @@ func (s *scenario) startSequencer() {
 
 // join follows the guide's variant with a server and a workstation.
 func (s *scenario) join() {
-	s.newcomer.run(`espresso deploy mint --amount 32 "${on[@]}" --broadcast`)
+	s.newcomer.run(`espresso deploy mint --amount 64 "${on[@]}" --broadcast`)
 	s.initNode(s.server,
 		s.operatorGuide.next("operator init").without("--systemd").with("--operator", s.newcomer.Address.Hex()))
 	s.newcomer.write("proof.json", s.server.read("proof.json"))
-	register := s.operatorGuide.next("operator register").with("--rpc", s.l1.url).
-		with("--ecdsa-keystore", "keys/operator.json").with("--ecdsa-password-file", "keys/operator.password")
-	s.newcomer.run(register)
-	s.newcomer.run(register + " --broadcast")
+	s.newcomer.run(s.operatorGuide.next("operator register").with("--deposit", "64"))
+	s.newcomer.run(s.operatorGuide.next("operator register")) // It halves the allocation.
 	s.services = append(s.services, s.server.start("operator", "espresso operator run"))
 	s.l1.finalize()
 	s.requireProgress()

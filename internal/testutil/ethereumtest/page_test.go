@@ -37,11 +37,19 @@ type page struct {
 
 var commandLine = regexp.MustCompile(`(?m)^ *espresso (?:operator|marketplace) .*$`)
 
-func readPage(t *testing.T, name string) *page {
+func readPage(t *testing.T, name string, headings ...string) *page {
 	raw, err := os.ReadFile(filepath.Join("../../../docs", name))
 	must(t, err)
-	p := &page{t: t, name: name}
-	for _, line := range commandLine.FindAllString(strings.ReplaceAll(string(raw), "\\\n", ""), -1) {
+	p, text := &page{t: t, name: name}, string(raw)
+	if len(headings) > 0 { // Only the sections under these headings are read, in this order.
+		text = ""
+		for _, heading := range headings {
+			_, section, _ := strings.Cut(string(raw), " "+heading+"\n")
+			section, _, _ = strings.Cut(section, "\n#")
+			text += section + "\n"
+		}
+	}
+	for _, line := range commandLine.FindAllString(strings.ReplaceAll(text, "\\\n", ""), -1) {
 		p.commands = append(p.commands, command(strings.Join(strings.Fields(line), " ")))
 	}
 	return p
