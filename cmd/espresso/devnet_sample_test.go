@@ -5,7 +5,6 @@ import (
 	"math/big"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
@@ -20,7 +19,6 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/deployconfig"
-	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 

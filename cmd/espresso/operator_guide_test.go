@@ -92,16 +92,16 @@ func TestOperatorGuideLeadsFromJoiningUntilTheStakeIsBack(t *testing.T) {
 	validator.manage(eth, 1, "")
 	validator.manage(eth, 2, "32 ETH")
 	after := validator.status()
-	gained := wholeTokens(new(big.Int).Sub(after.EtherWei, before.EtherWei))
-	if gained < 31.9 || len(after.Steps) > 0 {
-		t.Errorf("the validator got %v ETH back, and must still %q", gained, after.Next)
+	gained := new(big.Int).Sub(after.EtherWei, before.EtherWei)
+	if tenths := gained.Div(gained, big.NewInt(1e17)).Int64(); tenths < 319 || len(after.Steps) > 0 {
+		t.Errorf("the validator got %v tenths of an ETH back after gas, and must still %q", tenths, after.Next)
 	}
 
 	holder.manage("### Get tokens back", 0, "80 LST")
 	holder.enter(holder.status().Steps[0].Command+` "${on[@]}"`, "available immediately")
 	end := holder.status()
-	if wallet := wholeTokens(end.Position.Strategy(chain.Redistributing[0]).Wallet.Int); wallet < 79.999 ||
-		len(end.Steps) > 0 {
+	token := end.Position.Strategy(chain.Redistributing[0])
+	if wallet := token.Unit.Format(token.Wallet.Int); wallet != "80 LST" || len(end.Steps) > 0 {
 		t.Errorf("the holder has %v of 80 tokens, and must still %q", wallet, end.Next)
 	}
 }

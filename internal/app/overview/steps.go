@@ -16,10 +16,11 @@ import (
 func (o *Overview) listSteps(cfg *operator.Config, options nextsteps.Options) {
 	o.Goal = cmp.Or(options.Goal, nextsteps.DefaultGoal(o.Position))
 	options.Now, options.BlockTime = time.Now(), time.Duration(o.BlockSeconds*float64(time.Second))
-	options.Acknowledged = func(block uint64) bool { return doctor.SlashAcknowledged(cfg, block) }
-	o.Steps = nextsteps.List(o.Position, options)
-	// A node must not be started while its key may be in other hands.
-	if advice, stopped := doctor.StoppedByEvidence(cfg); stopped && !o.Node.Running && o.Position.Sets[0].Slashable {
+	advice, stopped := doctor.StoppedByEvidence(cfg)
+	stopped = stopped && !o.Node.Running && o.Position.Sets[0].Slashable
+	// The advice of a stopped node replaces that for a slash. In both cases, the node must not simply be started.
+	options.Acknowledged = func(block uint64) bool { return stopped || doctor.SlashAcknowledged(cfg, block) }
+	if o.Steps = nextsteps.List(o.Position, options); stopped {
 		o.Steps = slices.Insert(o.Steps, 0, nextsteps.Step{Text: advice})
 	} else if nextsteps.OpenSlash(o.Position, options.Acknowledged) == 0 {
 		for _, text := range o.nodeSteps() {

@@ -132,11 +132,15 @@ func (s *Strategy) Total() *big.Int { return s.Tokens(s.Shares) }
 var dust = big.NewInt(1_000)
 
 // Missing returns the tokens that must be deposited for the own stake to reach a target. It ignores a difference that
-// rounding can have caused.
+// rounding can have caused, both from the own stake and from the wallet.
 func (s *Strategy) Missing(target *big.Int) *big.Int {
 	missing := new(big.Int).Sub(target, s.Own.Int)
 	if missing.Sign() < 0 || missing.Cmp(dust) <= 0 && s.Own.Sign() > 0 {
 		return new(big.Int)
+	}
+	short := new(big.Int).Sub(missing, s.Wallet.Int)
+	if short.Sign() > 0 && short.Cmp(dust) <= 0 && s.Wallet.Sign() > 0 {
+		return s.Wallet.Int
 	}
 	return missing
 }
