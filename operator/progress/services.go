@@ -96,8 +96,9 @@ func (h *Health) signing(hasRecord bool) api.Service {
 	}
 	if !hasRecord {
 		otherwise, reason = api.Down,
-			"the safety record is lost or outdated; signing resumes automatically once peers "+
-				"have reported how far this key may have signed"
+			"the safety record is lost or outdated; this node can only sign again after a quorum of operators has "+
+				"responded and the chain has advanced, so it cannot recover on a chain that has stalled or has no "+
+				"block yet (docs/operators/keys.md)"
 	}
 	return service(Signing, "Signing", "the safety record is intact and this node votes",
 		hasRecord && h.inView && !firstVoteDue && !overdue, otherwise, reason)
