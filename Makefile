@@ -213,6 +213,9 @@ preconfer-test: ## test a preconfer's process with wallets, and kill it PRECONFE
 	test -e rollup/testdata/wallets/node_modules/.bin/cast || npm ci --prefix rollup/testdata/wallets
 	PRECONFER_TEST=1 go test -v -count 1 -timeout 30m -run '^TestPreconfer' ./cmd/espresso
 
+guide-test: ## run the operator guide on the sample's sets, from joining over a move until the stake is back
+	TEST_SIZE=full go test -v -count 1 -timeout 20m -run TestOperatorGuideLeads ./cmd/espresso
+
 market-test: ## run docs/start/devnet-market.md, with every participant in its own process
 	MARKET_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetMarket ./cmd/espresso
 

@@ -53,7 +53,10 @@ func describeAllocation(v *chainState, c position.Change) string {
 
 func describeDeallocation(v *chainState, c position.Change) string {
 	s, set := c.Strategy, v.Sets[c.Set]
-	freed := s.Unit.Format(s.Portion(s.Total(), c.Planned()-c.Target))
+	freed := "share"
+	if s.Total().Sign() > 0 {
+		freed = s.Unit.Format(s.Portion(s.Total(), c.Planned()-c.Target))
+	}
 	text := fmt.Sprintf("reduce the allocation to operator set %d to %s of the stake in %s; the deallocated %s ", c.Set,
 		position.Percent(c.Target, s.MaxMagnitude), s.Place(), freed)
 	switch {

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/internal/app/overview"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // newWorkstation returns the machine of "2. Register" in the operator guide. It has one of the devnet's accounts, and
@@ -61,6 +62,7 @@ func (m *userMachine) status() overview.Overview {
 // Two operators follow the manual on the sample's sets, with a process for every command. A validator joins, votes,
 // moves to another machine, leaves and gets its ETH back. A holder of only the liquid token joins and leaves meanwhile.
 func TestOperatorGuideLeadsFromJoiningUntilTheStakeIsBack(t *testing.T) {
+	testsize.FullOnly(t) // It waits four minutes for the slashable window.
 	t.Parallel()
 	d := startDevnet(t, func(c *devnet.Config) {
 		joinable(c)

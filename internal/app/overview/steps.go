@@ -23,8 +23,12 @@ func (o *Overview) listSteps(cfg *operator.Config, options nextsteps.Options) {
 	if o.Steps = nextsteps.List(o.Position, options); stopped {
 		o.Steps = slices.Insert(o.Steps, 0, nextsteps.Step{Text: advice})
 	} else if nextsteps.OpenSlash(o.Position, options.Acknowledged) == 0 {
-		for _, text := range o.nodeSteps() {
-			o.Steps = append(o.Steps, nextsteps.Step{Text: text})
+		at := slices.IndexFunc(o.Steps, func(s nextsteps.Step) bool { return s.From > 0 || s.Beacon })
+		if at < 0 || !o.Position.Sets[0].Slashable { // A node that has duties cannot wait for the other steps.
+			at = len(o.Steps)
+		}
+		for i, text := range o.nodeSteps() {
+			o.Steps = slices.Insert(o.Steps, at+i, nextsteps.Step{Text: text})
 		}
 	}
 	o.Next = []string{}

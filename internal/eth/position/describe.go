@@ -80,6 +80,9 @@ func (p *Position) DescribeOwn(strategies ...*Strategy) string {
 // DescribeAllocation states how much of a strategy an allocation holds, for which set, and how that will change.
 func (p *Position) DescribeAllocation(s *Strategy, a Allocation) string {
 	amount := func(magnitude uint64) string {
+		if s.Total().Sign() == 0 {
+			return Percent(magnitude, s.MaxMagnitude)
+		}
 		return s.Unit.Format(s.Portion(s.Total(), magnitude)) + " (" + Percent(magnitude, s.MaxMagnitude) + ")"
 	}
 	text := fmt.Sprintf("%s in %s to set %d", amount(a.Magnitude), s.Place(), a.Set)
@@ -130,7 +133,10 @@ func (p *Position) EjectionWarning(weight uint64) string {
 // DescribeStake states the own and delegated stake in the strategy, and the tokens in the account. It returns "" if
 // there are none.
 func (s *Strategy) DescribeStake() string {
-	if s.Own.Sign() == 0 && s.Delegated.Sign() == 0 && s.Wallet.Sign() == 0 {
+	switch staked := s.Own.Sign() > 0 || s.Delegated.Cmp(dust) > 0; {
+	case !staked && s.Wallet.Sign() > 0:
+		return "none in " + s.Place() + "; " + s.Unit.Format(s.Wallet.Int) + " in the account"
+	case !staked:
 		return ""
 	}
 	text := s.Unit.Format(s.Own.Int) + " of your own"

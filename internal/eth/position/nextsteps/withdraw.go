@@ -100,15 +100,14 @@ func (l *list) completion(from uint64, native bool, what string) Step {
 // after the slashable window, because a deallocation takes effect immediately from then on.
 func (l *list) free(slot position.Slot) Step {
 	s, member := slot.Strategy, l.p.Sets[slot.Set].Member
-	what := fmt.Sprintf("%s of the stake in %s that set %d holds",
-		position.Percent(max(slot.Magnitude, slot.Planned()), s.MaxMagnitude), s.Place(), slot.Set)
+	what := fmt.Sprintf("the allocation of the stake in %s to set %d", s.Place(), slot.Set)
 	switch {
 	case slot.Planned() == 0:
-		return Step{Text: "other AVSs can use the " + what, From: slot.EffectBlock}
+		return Step{Text: what + " ends", From: slot.EffectBlock}
 	case member && slot.Pending == 0:
-		return Step{Text: "other AVSs can use the " + what, From: l.releaseBlock(slot.Set)}
+		return Step{Text: what + " ends", From: l.releaseBlock(slot.Set)}
 	}
-	step := Step{Text: "free the " + what, From: slot.EffectBlock, Command: l.command("espresso operator deregister")}
+	step := Step{Text: "free " + what, From: slot.EffectBlock, Command: l.command("espresso operator deregister")}
 	if slot.Counts() {
 		step.From = max(step.From, l.releaseBlock(slot.Set))
 	}
