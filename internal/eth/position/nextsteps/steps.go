@@ -84,8 +84,11 @@ type Options struct {
 // List returns the remaining steps in the order in which they should be done.
 func List(p *position.Position, o Options) []Step {
 	l := &list{p: p, options: o, steps: []Step{}}
-	l.reviewSlash()
-	if cmp.Or(o.Goal, DefaultGoal(p)) == Withdraw {
+	goal := cmp.Or(o.Goal, DefaultGoal(p))
+	if goal == Vote || p.Sets[0].Slashable || p.Sets[1].Slashable { // Otherwise, the key can do no more harm.
+		l.reviewSlash()
+	}
+	if goal == Withdraw {
 		l.withdraw()
 	} else {
 		l.vote()
@@ -128,10 +131,10 @@ func (l *list) beaconCommand(line string) string {
 	return l.command("%s", line)
 }
 
-// OpenSlash returns the block of this AVS's latest slash of the key that the operator still uses, or 0 if there is none
-// or the user has dealt with it. acknowledged may be nil.
+// OpenSlash returns the block of this AVS's latest slash of the key with which the operator last joined, or 0 if there
+// is none or the user has dealt with it. acknowledged may be nil.
 func OpenSlash(p *position.Position, acknowledged func(block uint64) bool) uint64 {
-	if len(p.Slashes) == 0 || !p.Sets[0].Member {
+	if len(p.Slashes) == 0 {
 		return 0
 	}
 	if block := p.Slashes[0].Block; block >= p.JoinedBlock && (acknowledged == nil || !acknowledged(block)) {

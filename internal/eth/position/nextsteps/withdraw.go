@@ -75,7 +75,8 @@ func (l *list) emptyPod() []Step {
 			l.add(Step{Text: "finish the open EigenPod checkpoint", Command: checkpoint})
 		}
 		l.add(Step{Text: "to get their ETH back, request the exit of the pod's validators, unless they are already " +
-			"exiting; this cannot be undone", Command: l.beaconCommand("espresso operator pod exit --all")})
+			"exiting; this cannot be undone, and a new validator must first have been active for 27 hours",
+			Command: l.beaconCommand("espresso operator pod exit --all"), Beacon: true})
 		l.add(Step{Text: "once their ETH has reached the pod, count it with an EigenPod checkpoint, and check the " +
 			"status again for the rewards that it adds", Command: checkpoint, Beacon: true})
 	case uncounted.Cmp(big.NewInt(1e9)) >= 0: // A pod only counts whole gwei.
