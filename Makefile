@@ -57,7 +57,7 @@ LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpoc
   core/sim:TooManyTwins core/sim:CrashAtEvery core/sim:ChainStaysLive core/sim:FallbackErasCommit \
   core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed core/sim:ProviderFaults \
   core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:ReplayUnderReorgs \
-  avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation
+  avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation cmd/espresso:OperatorLifeCycle
 FOR ?= 30m
 
 hunt: ## run each randomized test for the duration FOR (default 30m); select tests with LAWS=core/sim:Soak
@@ -71,6 +71,10 @@ node-sim: ## simulate whole nodes with new seeds for the duration FOR (default 3
 .PHONY: durability-test
 durability-test: ## check that the simulation of whole nodes finds each removed sync before a signature
 	operator/sync-mutants.sh
+
+.PHONY: lifecycle-mutants-test
+lifecycle-mutants-test: ## check that the test of an operator's life cycle finds each mistake that is put into the commands
+	cmd/espresso/lifecycle-mutants.sh
 
 fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 	@set -e; for pkg in $$(go list ./...); do \

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,13 +109,18 @@ func (w *lifeWorld) register() {
 		w.selection(strategies))
 }
 
-// deposit raises the own stake in a token, often to an amount that it has had before a slash.
+// deposit raises the own stake in a token, often by less than a slash has taken.
 func (w *lifeWorld) deposit() {
-	if s := oneOf(w, w.tokenStrategies()...); w.oneIn(2) {
+	s := oneOf(w, w.tokenStrategies()...)
+	if s.set == noSet || w.now.in(w.liquidStrategy()).hasOwnStake() && w.oneIn(2) {
+		s = w.liquidStrategy()
+	}
+	if !w.oneIn(4) {
 		w.mint(s, w.self, weiOf(60))
 	}
-	w.command("stake --deposit " + oneOf(w, "10", "40", "44", "64.5", "75.5", "90") +
-		oneOf(w, "", "", "", " --magnitude 0.9") + w.selection(w.tokenStrategies()))
+	own := math.Ceil(w.now.in(s).own)
+	w.command(fmt.Sprint("stake --deposit ", oneOf(w, own+1, own+1, 10, 40, 64.5)) +
+		oneOf(w, "", "", "", "", " --magnitude 0.9") + w.selection([]lifeStrategy{s}))
 }
 
 func (w *lifeWorld) changeAllocation() {
@@ -125,7 +131,8 @@ func (w *lifeWorld) changeAllocation() {
 }
 
 func (w *lifeWorld) deregister() {
-	w.command("deregister" + oneOf(w, "", "", " --withdraw", " --withdraw", " --set 1", " --set 1 --withdraw"))
+	w.command("deregister" + oneOf(w, "", "", " --withdraw", " --withdraw", " --keep-allocation", " --set 1",
+		" --set 1 --withdraw"))
 }
 
 func (w *lifeWorld) queueWithdrawal() {

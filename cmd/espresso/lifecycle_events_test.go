@@ -152,10 +152,11 @@ func (w *lifeWorld) slash() {
 		}
 	}
 	w.count("event: slash after leaving", !w.now.sets[0].member)
-	if steps := w.slashed("slash").Steps; !slices.ContainsFunc(steps, func(step lifeStep) bool {
-		return step.Command == "" && strings.Contains(step.Text, "slash")
+	if status := w.slashed("slash"); !slices.ContainsFunc(status.Steps, func(step lifeStep) bool {
+		return step.Command == "" && strings.Contains(step.Text, "slashed") &&
+			strings.Contains(step.Text, fmt.Sprint(w.now.block))
 	}) {
-		w.fault("no step reports the slash: %+v", steps)
+		w.fault("no step reports the slash: %q", status.Next)
 	}
 }
 

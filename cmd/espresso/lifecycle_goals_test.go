@@ -124,8 +124,8 @@ func (c *lifeCommand) checkMagnitude(name string) {
 	holds := func(h lifeHolding) bool {
 		return h.hasStake() || c.after.in(h.strategy).hasStake() || c.has("strategy")
 	}
-	if name == "deallocate" {
-		holds = func(h lifeHolding) bool { return h.here.planned() > 0 }
+	if name == "deallocate" { // A pending deallocation counts, so that repeating a command changes nothing.
+		holds = func(h lifeHolding) bool { return h.here.exists() }
 	}
 	c.checkOneStrategy("that allocation", holds, func(was, is lifeHolding) bool {
 		switch before := was.fraction(was.here.planned()); {
@@ -189,7 +189,10 @@ func (c *lifeCommand) checkLeft() {
 		// a change is pending.
 		set, is := c.before.sets[was.strategy.set], c.after.in(was.strategy)
 		mustWait := was.here.pending != 0 || set.slashable && !set.member
-		if is.here.planned() > 0 && !mustWait {
+		if c.has("keep-allocation") && is.here.planned() != was.here.planned() {
+			c.fault("changed the allocation of %s", was.strategy.symbol)
+		}
+		if is.here.planned() > 0 && !mustWait && !c.has("keep-allocation") {
 			c.fault("exited with 0, but %s stays allocated", was.strategy.symbol)
 		}
 		if c.has("withdraw") && (is.hasOwnStake() || !nearly(is.queued, was.queued+was.own)) {

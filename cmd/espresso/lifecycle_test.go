@@ -43,7 +43,14 @@ func TestOperatorLifeCycle(t *testing.T) {
 	seeds, required := lifeSeeds(t)
 	counts, ran := lifeCounts{}, 0
 	for seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { runLife(t, seed, counts) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			own := lifeCounts{}
+			runLife(t, seed, own)
+			for name, count := range own {
+				counts[name] += count
+			}
+			t.Logf("reached %q", slices.Sorted(maps.Keys(own)))
+		})
 		ran++
 	}
 	report := fmt.Sprintf("%d seeds reached:", ran)
@@ -91,18 +98,16 @@ func lifeSeeds(t *testing.T) (_ iter.Seq[uint64], required []string) {
 const lifeActions = 16
 
 func runLife(t *testing.T, seed uint64, counts lifeCounts) {
-	w := &lifeWorld{t: t, rand: rand.New(rand.NewPCG(seed, 0)), counts: counts}
+	w := newLifeWorld(t, seed, counts)
 	defer func() {
 		if err := recover(); err != nil {
 			t.Errorf("%v\n%s", err, debug.Stack())
 		}
 		if t.Failed() {
-			t.Logf("seed %d failed. Repeat it with %s=%d. Its steps were:\n%s\n\nThe last command printed:\n%s\n"+
-				"The contracts held:\n%s", seed, lifeSeedsVariable, seed, strings.Join(w.history, "\n"), w.printed,
-				w.now)
+			t.Logf("seed %d failed. Repeat it with %s=%[1]d.", seed, lifeSeedsVariable)
 		}
 	}()
-	w.start()
+	w.start(w.oneIn(4))
 	w.chooseStake()
 	for range lifeActions {
 		w.act()
@@ -126,7 +131,7 @@ func (w *lifeWorld) act() {
 		{2, func() { w.followPartly("vote") }},
 		{weightIf(s.joined, 2), func() { w.followPartly("withdraw") }},
 		{3 + weightIf(len(w.slashes) > 0, 3), w.deposit},
-		{1 + weightIf(s.operator, 6), w.changeAllocation},
+		{1 + weightIf(s.operator, 9), w.changeAllocation},
 		{weightIf(s.joined, 3), w.deregister},
 		{weightIf(len(s.holding(lifeHolding.hasOwnStake)) > 0, 4), w.queueWithdrawal},
 		{weightIf(len(s.withdrawals) > 0, 3), w.completeWithdrawals},
@@ -135,13 +140,13 @@ func (w *lifeWorld) act() {
 
 		{2, w.delegate},
 		{weightIf(len(w.delegators) > 0, 2), w.undelegate},
-		{weightIf(s.slashable() > lifeDust, 6), w.slash},
-		{weightIf(s.operator, 3), w.allocateElsewhere},
+		{weightIf(s.slashable() > lifeDust, 5), w.slash},
+		{weightIf(s.operator, 4), w.allocateElsewhere},
 		{weightIf(len(s.holding(lifeHolding.isAllocatedElsewhere)) > 0, 4), w.slashElsewhere},
 		{2, w.raiseSharePrice},
 		{weightIf(s.pod.validators > 0, 1), w.rewardValidator},
 		{weightIf(member && s.ejection == 0 && (s.weight < w.minimum || s.block >= s.quietUntil), 3), w.startEjection},
-		{weightIf(s.ejection > 0, 4), w.completeEjection},
+		{weightIf(s.ejection > 0, 14), w.completeEjection},
 		{3, w.passTime},
 	}
 	var choices []func()

@@ -82,6 +82,18 @@ type lifeWorld struct {
 	printed  string // The output of the last command other than `status`.
 }
 
+// newLifeWorld returns a world that must still be started. If the test fails, it prints the world's history.
+func newLifeWorld(t *testing.T, seed uint64, counts lifeCounts) *lifeWorld {
+	w := &lifeWorld{t: t, rand: rand.New(rand.NewPCG(seed, 0)), counts: counts}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("The steps were:\n%s\n\nThe last command printed:\n%s\nThe contracts held:\n%s",
+				strings.Join(w.history, "\n"), w.printed, w.now)
+		}
+	})
+	return w
+}
+
 // lifeStrategy is a strategy of EigenLayer. The token of native ETH is zero.
 type lifeStrategy struct {
 	address, token common.Address
@@ -117,11 +129,11 @@ func (w *lifeWorld) record(format string, args ...any) {
 	w.history = append(w.history, fmt.Sprintf("%5d  ", w.head())+fmt.Sprintf(format, args...))
 }
 
-// start copies the chain, and sets up the operator's directory with `init`.
-func (w *lifeWorld) start() {
+// start copies the chain, and sets up the operator's directory with `init`. The AVS has the sample's sets. If
+// likeDevnet is true, set 0 also has a token, which comes before native ETH.
+func (w *lifeWorld) start(likeDevnet bool) {
 	sample := orPanic(deployconfig.Load(filepath.Join("..", "..", "config-files", "deploy.yaml")))
 	w.minimum = uint64(orPanic(strconv.ParseFloat(sample.MinimumStake, 64)) * 1e9)
-	likeDevnet := w.oneIn(4)
 	o := chaintest.Options{
 		Chain:         devl1.Config{Seed: "life cycle", Accounts: lifeFirstDelegator + lifeActions + 4},
 		Window:        lifeWindow,
@@ -180,6 +192,10 @@ func (w *lifeWorld) connect(n *chaintest.Network) {
 
 func (w *lifeWorld) tokenStrategies() []lifeStrategy {
 	return slices.DeleteFunc(slices.Clone(w.strategies), lifeStrategy.isNative)
+}
+
+func (w *lifeWorld) liquidStrategy() lifeStrategy {
+	return w.strategies[slices.IndexFunc(w.strategies, func(s lifeStrategy) bool { return s.set == 1 })]
 }
 
 // acceptedStrategies returns the strategies that count in a set of the AVS.
