@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/internal/app/overview"
-	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
 // newWorkstation returns the machine of "2. Register" in the operator guide. It has one of the devnet's accounts, and
