@@ -149,6 +149,12 @@ func (w *lifeWorld) completeWithdrawals() {
 	w.command(oneOf(w, "withdrawal complete", "withdrawal complete", "withdrawal complete --as-shares", "pod withdraw"))
 }
 
+// addValidator deposits ETH that the pod does not know about until the validator is verified.
+func (w *lifeWorld) addValidator() {
+	w.writeDeposits(lifeOperator, 32)
+	w.command("pod stake --deposit-data deposit_data.json")
+}
+
 func (w *lifeWorld) contest() { w.command("contest") }
 
 // rotateKey replaces the key, and then changes operator.yaml as the command tells the user to.

@@ -79,7 +79,6 @@ func (w *lifeWorld) follow(goal string) {
 			goal, start.block, j.reached.block, sent, required)
 	}
 	if j.reached != start {
-		w.count("follow: "+goal+" from unverified validator", beacon.balance > 0 && start.pod.validators == 0)
 		j.countStart(start)
 	}
 }

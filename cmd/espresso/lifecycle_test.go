@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum/common"
+
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -137,6 +139,7 @@ func (w *lifeWorld) act() {
 		{weightIf(len(s.withdrawals) > 0, 3), w.completeWithdrawals},
 		{weightIf(s.ejection > 0, 4), w.contest},
 		{weightIf(member, 1), w.rotateKey},
+		{weightIf(s.pod.address != common.Address{}, 1), w.addValidator},
 
 		{2, w.delegate},
 		{weightIf(len(w.delegators) > 0, 2), w.undelegate},
