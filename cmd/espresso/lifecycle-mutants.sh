@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Puts one mistake at a time into the operator commands, and fails unless a fixed seed of the life cycle test reports it.
-# All changes are compiled into one binary, and the variable MUTANT selects one of them.
+# Puts one mistake at a time into the operator commands, and fails unless a fixed seed of the life cycle test reports
+# it. All changes are compiled into one binary, and the variable MUTANT selects one of them.
 # Usage: lifecycle-mutants.sh [NAME...]
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -102,7 +102,8 @@ func (w *lifeWorld) selection(strategies []lifeStrategy) string {
 
 func (w *lifeWorld) register() {
 	deposit, strategies := "", w.acceptedStrategies()
-	if len(w.now.holding(func(h lifeHolding) bool { return !h.strategy.isNative() && h.wallet > 0 })) > 0 && !w.oneIn(3) {
+	inWallet := w.now.holding(func(h lifeHolding) bool { return !h.strategy.isNative() && h.wallet > 0 })
+	if len(inWallet) > 0 && !w.oneIn(3) {
 		deposit, strategies = " --deposit "+oneOf(w, "20", "40", "44", "44", "75.5"), w.tokenStrategies()
 	}
 	w.command("register" + deposit + oneOf(w, "", "", "", " --magnitude 0.8", " --magnitude 1") +

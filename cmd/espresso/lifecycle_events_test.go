@@ -146,7 +146,8 @@ func (w *lifeWorld) slash() {
 	}
 	w.record("this AVS slashes the operator")
 	slasher := orPanic(bindings.NewEquivocationSlasher(w.d.Slasher, w.l1.Client()))
-	for _, log := range w.mined(slasher.ProveProposals(w.signer(lifeAdmin), c.Operator, c.Slot, c.A, c.B, c.Proof)).Logs {
+	receipt := w.mined(slasher.ProveProposals(w.signer(lifeAdmin), c.Operator, c.Slot, c.A, c.B, c.Proof))
+	for _, log := range receipt.Logs {
 		if slashed, err := w.allocation.ParseOperatorSlashed(*log); err == nil {
 			w.slashes = append(w.slashes, lifeSlash{log.BlockNumber, int(slashed.OperatorSet.Id)})
 		}
@@ -190,8 +191,11 @@ func (w *lifeWorld) createOtherAVS() {
 func (w *lifeWorld) allocateElsewhere() {
 	operator, h := w.signer(lifeOperator), oneOf(w, append(w.now.holding(lifeHolding.hasStake), w.now.holdings...)...)
 	if !orPanic(w.allocation.IsMemberOfOperatorSet(nil, w.self, w.otherSet())) {
-		w.mined(w.allocation.RegisterForOperatorSets(operator, w.self,
-			AllocationManager.IAllocationManagerTypesRegisterParams{Avs: w.otherSet().Avs, OperatorSetIds: []uint32{0}}))
+		sets := AllocationManager.IAllocationManagerTypesRegisterParams{
+			Avs:            w.otherSet().Avs,
+			OperatorSetIds: []uint32{0},
+		}
+		w.mined(w.allocation.RegisterForOperatorSets(operator, w.self, sets))
 	}
 	percent := oneOf[uint64](w, 0, 30, 30, 70, 70, 100)
 	if h.strategy.isNative() {
@@ -200,10 +204,12 @@ func (w *lifeWorld) allocateElsewhere() {
 	magnitude := min(h.maximum/100*percent, h.elsewhere.current+h.free)
 	if h.elsewhere.pending == 0 && magnitude != h.elsewhere.current {
 		w.record("the operator allocates %d of %s to the other AVS", magnitude, h.strategy.symbol)
-		w.mined(w.allocation.ModifyAllocations(operator, w.self, []AllocationManager.IAllocationManagerTypesAllocateParams{
-			{OperatorSet: w.otherSet(), Strategies: []common.Address{h.strategy.address},
-				NewMagnitudes: []uint64{magnitude}},
-		}))
+		change := []AllocationManager.IAllocationManagerTypesAllocateParams{{
+			OperatorSet:   w.otherSet(),
+			Strategies:    []common.Address{h.strategy.address},
+			NewMagnitudes: []uint64{magnitude},
+		}}
+		w.mined(w.allocation.ModifyAllocations(operator, w.self, change))
 		w.count("event: allocation to another AVS", true)
 	}
 	w.checkStatus("")

@@ -11,8 +11,8 @@ import (
 const (
 	// lifeMostRounds is the number of lists of steps after which the user gives up.
 	lifeMostRounds = 4
-	// lifeSlack is the number of blocks by which a goal may be late. A user sees a block only once it is mined, and a pod
-	// can only be given proofs about the previous block.
+	// lifeSlack is the number of blocks by which a goal may be late. A user sees a block only once it is mined, and a
+	// pod can only be given proofs about the previous block.
 	lifeSlack = 3
 	// lifeGas is more ETH than the operator's transactions cost on the way to a goal.
 	lifeGas = 0.1
@@ -52,8 +52,8 @@ func (w *lifeWorld) followPartly(goal string) {
 	}
 }
 
-// follow does the printed steps in order, and reads the status again after the last one. Once no step is left, it checks
-// the result and the time that it took.
+// follow does the printed steps in order, and reads the status again after the last one. Once no step is left, it
+// checks the result and the time that it took.
 func (w *lifeWorld) follow(goal string) {
 	j, start := &lifeJourney{w: w, goal: goal}, w.refresh()
 	beacon, chores := w.readBeacon(), w.chores

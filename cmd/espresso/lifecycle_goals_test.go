@@ -51,7 +51,9 @@ func (c *lifeCommand) isPossible(name string) bool {
 			return !h.strategy.isNative() && (h.maximum == 0 || h.own+h.wallet < c.number("deposit")+lifeDust)
 		})
 	case "withdrawal queue":
-		own := s.holding(func(h lifeHolding) bool { return c.selects(h) && !h.strategy.isNative() && h.own+h.queued > 0 })
+		own := s.holding(func(h lifeHolding) bool {
+			return c.selects(h) && !h.strategy.isNative() && h.own+h.queued > 0
+		})
 		return len(own) > 0 && own[0].own > c.number("amount")+lifeDust
 	case "contest":
 		return s.ejection > 0 && s.weight >= c.w.minimum
@@ -73,15 +75,17 @@ func (c *lifeCommand) checkUntouched(name string) {
 			c.fault("changed the allocation of %s, which it does not select", was.strategy.symbol)
 		case is.own < was.own-lifeDust && !mayQueue:
 			c.fault("lowered the own stake in %s", was.strategy.symbol)
-		case is.own > was.own+lifeDust && !pod && !c.has("as-shares") && (!selected || is.own > c.number("deposit")+lifeDust):
+		case is.own > was.own+lifeDust && !pod && !c.has("as-shares") &&
+			(!selected || is.own > c.number("deposit")+lifeDust):
 			c.fault("deposited more %s than it was asked to", was.strategy.symbol)
 		}
 	}
 }
 
-// checkOneStrategy checks a command that acts on one strategy. If any selected strategy holds the stake that the command
-// is about, the goal must be reached in such a strategy, and the output must name those in which it is not.
-func (c *lifeCommand) checkOneStrategy(goal string, holds func(lifeHolding) bool, reached func(was, is lifeHolding) bool) {
+// checkOneStrategy checks a command that acts on one strategy. If any selected strategy holds the stake that the
+// command is about, the goal must be reached in such a strategy, and the output must name those in which it is not.
+func (c *lifeCommand) checkOneStrategy(goal string, holds func(lifeHolding) bool,
+	reached func(was, is lifeHolding) bool) {
 	candidates := c.before.holding(func(h lifeHolding) bool { return c.selects(h) && holds(h) })
 	if len(candidates) == 0 {
 		return
@@ -93,7 +97,8 @@ func (c *lifeCommand) checkOneStrategy(goal string, holds func(lifeHolding) bool
 	}
 	for _, h := range missed {
 		c.w.count("goal: names the stake that it leaves out", true)
-		if !strings.Contains(c.w.printed, h.strategy.address.Hex()) && !strings.Contains(c.w.printed, h.strategy.symbol) {
+		if !strings.Contains(c.w.printed, h.strategy.address.Hex()) &&
+			!strings.Contains(c.w.printed, h.strategy.symbol) {
 			c.fault("left out the stake in %s without naming it", h.strategy.symbol)
 		}
 	}
@@ -138,8 +143,8 @@ func (c *lifeCommand) checkMagnitude(name string) {
 	lowered := c.after.holding(func(h lifeHolding) bool {
 		return h.strategy.set == 0 && h.here.planned() < c.before.in(h.strategy).here.planned()
 	})
-	if len(lowered) > 0 && c.after.sets[0].member && c.after.plannedWeight() < float64(c.w.minimum)/1e9-lifeDust {
-		c.fault("lowered the allocation in set 0 to less than the minimum weight")
+	if len(lowered) > 0 && c.after.plannedWeight() < min(c.before.plannedWeight(), float64(c.w.minimum)/1e9)-lifeDust {
+		c.fault("lowered the weight in set 0 to less than the minimum")
 	}
 }
 
@@ -216,7 +221,8 @@ func (c *lifeCommand) checkQueued() {
 
 // checkCompleted checks the withdrawals of tokens. Native ETH is only included if it returns to the stake.
 func (c *lifeCommand) checkCompleted() {
-	for _, was := range c.before.holding(func(h lifeHolding) bool { return !h.strategy.isNative() || c.has("as-shares") }) {
+	included := func(h lifeHolding) bool { return !h.strategy.isNative() || c.has("as-shares") }
+	for _, was := range c.before.holding(included) {
 		is, due := c.after.in(was.strategy), 0.0
 		for _, withdrawal := range c.before.withdrawals {
 			if withdrawal.ready <= c.before.block {

@@ -138,8 +138,8 @@ func (w *lifeWorld) readSet(id int) lifeSet {
 		slashable: orPanic(w.allocation.IsOperatorSlashable(nil, w.self, w.operatorSet(id))),
 	}
 	if set.slashable && !set.member { // EigenLayer has no getter for the end of the window.
-		left := orPanic(w.allocation.FilterOperatorRemovedFromOperatorSet(&bind.FilterOpts{Start: w.head() - lifeWindow},
-			[]common.Address{w.self}))
+		window := &bind.FilterOpts{Start: w.head() - lifeWindow}
+		left := orPanic(w.allocation.FilterOperatorRemovedFromOperatorSet(window, []common.Address{w.self}))
 		defer left.Close()
 		for left.Next() {
 			if left.Event.OperatorSet == w.operatorSet(id) {

@@ -184,7 +184,8 @@ func (w *lifeWorld) compareHolding(d *lifeDifferences, status lifeStatus, h life
 	}
 	got := status.Position.Strategies[i]
 	d.same(name+" token", got.Token, h.strategy.token)
-	d.same(name+" operator_sets", got.Sets, slices.DeleteFunc([]int{h.strategy.set}, func(id int) bool { return id < 0 }))
+	d.same(name+" operator_sets", got.Sets,
+		slices.DeleteFunc([]int{h.strategy.set}, func(id int) bool { return id == noSet }))
 	d.same(name+" max_magnitude", got.Maximum, h.maximum)
 	if h.strategy.isNative() {
 		got.Wallet = status.Exact.Ether
@@ -246,7 +247,8 @@ func (w *lifeWorld) compareSlashes(d *lifeDifferences, status lifeStatus) {
 	}
 	for _, slash := range w.slashes {
 		if slash.Block+lifeWindow > w.now.block {
-			d.same(fmt.Sprintf("the listing of slash %+v", slash), slices.Contains(status.Position.Slashes, slash), true)
+			d.same(fmt.Sprintf("the listing of slash %+v", slash),
+				slices.Contains(status.Position.Slashes, slash), true)
 		}
 	}
 }

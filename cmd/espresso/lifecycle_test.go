@@ -26,8 +26,33 @@ var lifeTiers = []struct {
 	seeds    []uint64
 	required []string
 }{
-	{seeds: []uint64{2}},
-	{},
+	{
+		seeds: []uint64{11, 13, 26},
+		required: []string{
+			"network: sample", "status: pod allocated", "status: delegated stake",
+			"status: member with weight in set 1 only", "status: slashed own stake", "status: slashable withdrawal",
+			"status: deallocation pending", "event: slash", "event: slash by another AVS", "event: share price",
+			"event: undelegation", "event: ejection", "goal: register joins both sets", "goal: deposit after a slash",
+			"goal: deallocate", "goal: deregister", "goal: stake outside the first strategy", "goal: with --strategy",
+			"goal: with --set", "goal: with --magnitude", "follow: vote from never joined",
+			"follow: withdraw from member", "follow: withdraw from pod",
+		},
+	},
+	{
+		seeds: []uint64{22, 2, 4, 6, 25, 29, 52},
+		required: []string{
+			"network: token in set 0", "status: member with weight in both sets", "status: member without own stake",
+			"status: member with an allocation delay", "status: allocation pending", "status: allocated to both AVSs",
+			"status: member below the minimum", "status: fully slashed strategy",
+			"status: stake in a strategy of no set", "event: slash after leaving", "event: validator reward",
+			"command: waits for a delay", "command: dry run", "goal: allocate", "goal: withdrawal queue",
+			"goal: contest", "goal: rotate-key", "goal: pod verify", "goal: names the stake that it leaves out",
+			"follow: obtains tokens", "follow: vote from left", "follow: vote from slashed",
+			"follow: vote from ejection pending", "follow: vote from queued withdrawal",
+			"follow: withdraw from change pending", "follow: withdraw from left but allocated",
+			"follow: withdraw from slashed", "follow: withdraw from another AVS's allocation",
+		},
+	},
 }
 
 // lifeCounts counts how often each state and each check was reached.

@@ -218,7 +218,8 @@ func (w *lifeWorld) keystoreFlags(account int) string {
 	return "--ecdsa-keystore " + file + " --ecdsa-password-file password"
 }
 
-// signer has a fixed gas limit, because an estimate is too low if EigenLayer already has a snapshot for the newest block.
+// signer returns an account with a fixed gas limit. An estimate is too low if EigenLayer has already stored a snapshot
+// in the newest block.
 func (w *lifeWorld) signer(account int) *bind.TransactOpts {
 	signer := signerOf(w.t, w.l1, account)
 	signer.GasLimit = 5_000_000
