@@ -82,8 +82,8 @@ type Config struct {
 	// Deposit is the operator's own stake after slashes, in the token's smallest unit. Leave it nil if the stake comes
 	// from delegation or an EigenPod.
 	Deposit *big.Int
-	// Magnitude is the fraction of the remaining stake to allocate, where FullMagnitude is 100%. If it is 0, an existing
-	// allocation is kept, or else everything is allocated.
+	// Magnitude is the fraction of the remaining stake to allocate, where FullMagnitude is 100%. If it is 0, an
+	// existing allocation is kept, or else everything is allocated.
 	Magnitude       uint64
 	AllocationDelay uint32      // The number of blocks until an allocation takes effect.
 	ChangeDelay     bool        // Whether to replace an existing allocation delay with AllocationDelay.

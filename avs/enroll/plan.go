@@ -114,7 +114,7 @@ func planDeposit(b *stepBuilder, c Config, s *position.Strategy, missing *big.In
 		[]any{s.Address, s.Token, missing}, "deposit %s into strategy %s", amount, s.Address)
 }
 
-// waitForWeight waits until the allocations have taken effect, because the AVS checks the weight when an operator joins.
+// waitForWeight waits until the allocations have taken effect, because joining requires the weight.
 func waitForWeight(b *stepBuilder, v *chainState, c Config, j position.Joining) {
 	const until = "until the allocation takes effect (the operator's allocation delay)"
 	if slices.ContainsFunc(j.Changes, position.Change.Raises) {

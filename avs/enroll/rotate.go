@@ -1,9 +1,9 @@
 package enroll
 
 import (
-	"slices"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/espresso-avs/espresso/internal/eth/position"
 )

@@ -43,8 +43,8 @@ func (o *Operator) Stake(ctx context.Context, t Target, broadcast bool) ([]Step,
 	})
 }
 
-// Allocate raises the operator's allocation to a fraction of the remaining stake, or as far as other operator sets leave
-// room. The operator need not be a member. Allocate never lowers the allocation.
+// Allocate raises the operator's allocation to a fraction of the remaining stake, or as far as other operator sets
+// leave room. The operator need not be a member. Allocate never lowers the allocation.
 func (o *Operator) Allocate(ctx context.Context, magnitude uint64, broadcast bool) ([]Step, error) {
 	return o.changeSlot(ctx, broadcast, (*position.Position).ForAllocation,
 		func(b *stepBuilder, v *chainState, slot position.Slot, first bool) {

@@ -116,6 +116,12 @@ func (s *Status) stake(l *statusLines) {
 	if pod := p.Pod; pod != nil {
 		l.add("pod", "%s; restaked validators: %d; it holds %s", pod.Address, pod.Validators,
 			position.Ether.Format(pod.Balance.Int))
+		if u := pod.Unrestaked; u == nil && !s.InSetZero() {
+			l.add("pod", "validators that are not restaked are not shown; pass --beacon to find them")
+		} else if u != nil && (u.Idle.Sign() > 0 || u.Exiting.Sign() > 0) {
+			l.add("pod", "validators with %s are not restaked, and others with %s are exiting",
+				position.Ether.Format(u.Idle.Int), position.Ether.Format(u.Exiting.Int))
+		}
 	}
 	for _, w := range p.Withdrawals {
 		when := "ready"

@@ -124,6 +124,39 @@ func (p *Pod) findRestaked(ctx context.Context, node *beaconchain.Node) (keys []
 	return keys, append(others, all.others...), nil
 }
 
+// Unrestaked returns the ETH on the beacon chain that withdraws to the pod but is not restaked, in gwei. idle belongs
+// to validators that can still be verified, or whose deposit is queued. exiting will reach the pod by itself. It
+// downloads a whole beacon state.
+func (p *Pod) Unrestaked(ctx context.Context, node *beaconchain.Node) (idle, exiting uint64, err error) {
+	head, _, err := syncedHead(ctx, p.chain, node)
+	if err != nil {
+		return 0, 0, err
+	}
+	all, err := p.find(ctx, Source{Node: node}, beaconchain.Root(*head.ParentBeaconRoot))
+	if err != nil {
+		return 0, 0, err
+	}
+	restaked := map[beaconchain.Pubkey]bool{}
+	for _, v := range all.validators {
+		known, err := p.info(ctx, beaconchain.PubkeyHash(v.Pubkey))
+		switch restaked[v.Pubkey] = known.Status != unknown; {
+		case err != nil:
+			return 0, 0, err
+		case known.Status == active:
+		case v.Exiting():
+			exiting += v.Balance
+		default:
+			idle += v.Balance
+		}
+	}
+	for _, deposit := range all.others {
+		if !restaked[beaconchain.Pubkey(deposit.Pubkey)] {
+			idle += deposit.Gwei
+		}
+	}
+	return idle, exiting, nil
+}
+
 // awaitedFromLogs returns the indices of the validators whose balance proofs an open EigenPod checkpoint still needs.
 // The pod's logs only provide candidates. Its state confirms each one, and its count of remaining proofs confirms that
 // none is missing. It returns an error if the logs cannot be read or are incomplete.

@@ -50,7 +50,8 @@ func TestCommandsAskOnATerminal(t *testing.T) {
 	if screen, err = w.typing("Y\n", "register --broadcast"); err != nil || !w.refresh().sets[0].member {
 		t.Fatalf("with a yes: %v\n%s", err, screen)
 	}
-	if screen, err = w.typing("", "register --magnitude 1 --broadcast"); err != nil || strings.Contains(screen, "[y/N]") {
+	screen, err = w.typing("", "register --magnitude 1 --broadcast")
+	if err != nil || strings.Contains(screen, "[y/N]") {
 		t.Fatalf("with a magnitude: %v\n%s", err, screen)
 	}
 	if screen, err = w.typing("yes\n", "deregister --broadcast"); err != nil || len(w.refresh().withdrawals) != 1 {

@@ -34,8 +34,9 @@ func changeCommands() []*cli.Command {
 		},
 		command("allocate", "Increase the share of stake allocated to an operator set",
 			"The allocation takes effect after the operator's allocation delay, and is slashable from then on. A "+
-				"member of the set can use \"espresso operator stake\" to deposit and allocate in one command. If other "+
-				"operator sets leave less than --magnitude free, the command allocates what is free.\n\n"+strategyHelp,
+				"member of the set can use \"espresso operator stake\" to deposit and allocate in one command. If "+
+				"other operator sets leave less than --magnitude free, the command allocates what is free.\n\n"+
+				strategyHelp,
 			func(c *cli.Context) error { return allocate(c, true) }, setFlag(),
 			share("Target `FRACTION` of the remaining stake, above 0 and at most 1")),
 		command("deallocate", "Decrease the share of stake allocated to an operator set",
@@ -106,7 +107,7 @@ func allocate(c *cli.Context, grow bool) error {
 	case grow && share.Sign() == 0:
 		return errors.New("--magnitude is missing: pass the fraction of the stake to allocate, above 0 and up to 1")
 	}
-	change, nothing := (*enroll.Operator).Deallocate, "nothing to do: at most this share of the strategy stays allocated"
+	change, nothing := (*enroll.Operator).Deallocate, "nothing to do: at most this share stays allocated"
 	if grow {
 		change, nothing = (*enroll.Operator).Allocate, "nothing to do: this share of the strategy is already allocated"
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 )
 
-const deregisterHelp = `Leaves the operator sets and deallocates the stake. With --withdraw, it also queues the withdrawal of
-the operator's own stake, including that of its EigenPod. On a terminal, it offers to do so. The delays
-of all three run at the same time, and take 100,800 blocks on mainnet.
+const deregisterHelp = `Leaves the operator sets and deallocates the stake. With --withdraw, it also queues the
+withdrawal of the operator's own stake, including that of its EigenPod. On a terminal, it offers to do
+so. The delays of all three run at the same time, and take 100,800 blocks on mainnet.
 
 The operator is removed from the next stake table that is read from Ethereum. Keep the node running
 until it logs that it can be turned off. The stake stays slashable during the delay, so keep the node's

@@ -3,14 +3,18 @@ package main
 import (
 	"fmt"
 	"io"
+	"math/big"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/pod"
 	"github.com/espresso-avs/espresso/internal/app/overview"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 )
 
@@ -19,8 +23,10 @@ func statusCommand() *cli.Command {
 		Name: "status", Usage: "Show whether an operator votes, where its stake is, and the remaining steps",
 		Description: "The output ends with every step that remains until the operator votes, with its command and " +
 			"date. After the operator has left or was ejected, the steps lead to the return of its tokens instead.",
-		Flags: append(chainFlags(), setFlag(), operatorFlag(), &cli.StringFlag{Name: "goal",
-			Usage: "`GOAL` of the listed steps: vote or withdraw (default: withdraw after leaving, otherwise vote)"}),
+		Flags: append(chainFlags(), setFlag(), operatorFlag(),
+			beaconFlag("to find validators that are not restaked, if the steps depend on them"),
+			&cli.StringFlag{Name: "goal", Usage: "`GOAL` of the listed steps: vote or withdraw (default: withdraw " +
+				"after leaving, otherwise vote)"}),
 		Action: withJSONError(status),
 	}
 }
@@ -46,6 +52,13 @@ func status(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	// A beacon state is large, so an operator that votes does not download it.
+	if p := s.Position; p.Pod != nil && c.String("beacon") != "" &&
+		(goal == nextsteps.Withdraw || p.WeightGwei < p.Required()) {
+		if err := e.findUnrestaked(c, p); err != nil {
+			note(c, "warning: validators that are not restaked are not shown: %v\n", err)
+		}
+	}
 	view := overview.Read(c.Context, s, e.cfg.Deployment, c.StringSlice("rpc"), operatorConfig(c),
 		nextsteps.Options{Goal: goal, Flags: configFlag(c)})
 	if c.Bool("json") {
@@ -59,6 +72,27 @@ func status(c *cli.Context) error {
 	}
 	_, err = io.WriteString(c.App.Writer, text)
 	return err
+}
+
+// findUnrestaked adds the validators that withdraw to the position's pod but are not restaked.
+func (e *operatorSession) findUnrestaked(c *cli.Context, p *position.Position) error {
+	node, err := beaconchain.NewNode(c.String("beacon"), stateProgress(c))
+	if err != nil {
+		return err
+	}
+	eigenPod, err := pod.Open(c.Context, e.client, pod.Config{Deployment: e.cfg.Deployment, Owner: p.Operator})
+	if err != nil {
+		return err
+	}
+	idle, exiting, err := eigenPod.Unrestaked(c.Context, node)
+	if err != nil {
+		return err
+	}
+	wei := func(gwei uint64) position.Amount {
+		return position.Amount{Int: new(big.Int).Mul(new(big.Int).SetUint64(gwei), big.NewInt(1e9))}
+	}
+	p.Pod.Unrestaked = &position.Unrestaked{Idle: wei(idle), Exiting: wei(exiting)}
+	return nil
 }
 
 // configFlag returns the --config flag that a suggested command needs to read the same configuration, or "".

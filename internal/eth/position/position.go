@@ -154,6 +154,22 @@ type Pod struct {
 	Balance        Amount         `json:"balance"`
 	Payable        Amount         `json:"payable"` // The part of Balance that an EigenPod checkpoint has counted.
 	OpenCheckpoint bool           `json:"open_checkpoint"`
+	// Unrestaked is nil unless a beacon node was asked, because Ethereum's contracts do not know such validators.
+	Unrestaked *Unrestaked `json:"not_restaked,omitempty"`
+}
+
+// Unrestaked is the ETH of validators that withdraw to a pod but are not restaked.
+type Unrestaked struct {
+	Idle    Amount `json:"idle"`    // It can be restaked once its validators are active.
+	Exiting Amount `json:"exiting"` // It is on its way to the pod.
+}
+
+// Idle returns the ETH that is known to be waiting for `pod verify`. pod may be nil.
+func (pod *Pod) Idle() *big.Int {
+	if pod == nil || pod.Unrestaked == nil {
+		return new(big.Int)
+	}
+	return pod.Unrestaked.Idle.Int
 }
 
 // Slash is a slash by this AVS.

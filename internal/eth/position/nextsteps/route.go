@@ -54,10 +54,12 @@ func bestRoute(p *position.Position) (route, bool) {
 		switch {
 		case r.lacking == nil:
 			return 0
-		case r.into.Native() == newcomer:
+		case r.into.Native() && p.Pod.Idle().Cmp(r.lacking) >= 0:
 			return 1
+		case r.into.Native() == newcomer:
+			return 2
 		}
-		return 2
+		return 3
 	}
 	return slices.MinFunc(routes, func(a, b route) int {
 		return cmp.Or(cmp.Compare(effort(a), effort(b)), cmp.Compare(a.ready, b.ready))

@@ -34,8 +34,8 @@ func DefaultGoal(p *position.Position) Goal {
 type Step struct {
 	Text    string `json:"text"`
 	Command string `json:"command,omitempty"` // It is empty for advice and for a wait.
-	// From is the first block in which the step can be done, or 0 for now. It is an estimate if it depends on an earlier
-	// step. By is the step's deadline, or 0.
+	// From is the first block in which the step can be done, or 0 for now. It is an estimate if it depends on an
+	// earlier step. By is the step's deadline, or 0.
 	From uint64 `json:"from_block,omitempty"`
 	By   uint64 `json:"by_block,omitempty"`
 	// Time is the estimated time of From, or else of By. It is zero if the block time is unknown.

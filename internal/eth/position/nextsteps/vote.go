@@ -112,12 +112,14 @@ func (l *list) addValidators(r route) {
 		l.add(Step{Text: "create the EigenPod, which your validators must use as their withdrawal address",
 			Command: l.command("espresso operator pod create")})
 	}
-	l.add(Step{
-		Text: "write deposit_data.json with a deposit tool, and deposit " + position.Ether.Format(r.lacking) +
-			" for new validators, unless some already withdraw to the pod",
-		Command: l.beaconCommand("espresso operator pod stake --deposit-data deposit_data.json"),
-		Needs:   &Needs{Amount: position.Amount{Int: new(big.Int).Set(r.lacking)}},
-	})
+	if lacking := new(big.Int).Sub(r.lacking, l.p.Pod.Idle()); lacking.Sign() > 0 {
+		l.add(Step{
+			Text: "write deposit_data.json with a deposit tool, and deposit " + position.Ether.Format(lacking) +
+				" for new validators, unless you have already done so",
+			Command: l.beaconCommand("espresso operator pod stake --deposit-data deposit_data.json"),
+			Needs:   &Needs{Amount: position.Amount{Int: lacking}},
+		})
+	}
 	l.add(Step{Text: "once the beacon chain has activated them, restake the validators",
 		Command: l.beaconCommand("espresso operator pod verify"), Beacon: true})
 }

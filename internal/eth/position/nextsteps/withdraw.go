@@ -62,30 +62,46 @@ func (l *list) keepRunning() {
 
 // emptyPod adds the steps that move the ETH of validators into the pod, and that count it there. It returns the steps
 // that must wait for a delay.
-func (l *list) emptyPod() []Step {
+func (l *list) emptyPod() (pending []Step) {
 	pod, native := l.p.Pod, l.p.Strategy(deploy.NativeETH)
 	if pod == nil || native != nil && native.MaxMagnitude == 0 { // After a full slash, the pod pays nothing.
 		return nil
 	}
 	checkpoint := l.beaconCommand("espresso operator pod checkpoint")
+	if pod.OpenCheckpoint {
+		l.add(Step{Text: "finish the open EigenPod checkpoint", Command: checkpoint})
+	}
+	if idle := pod.Idle(); idle.Sign() > 0 {
+		l.add(Step{Text: "restake the " + position.Ether.Format(idle) + " of the other validators, so that the pod " +
+			"can exit them (or exit them with their own keys, and skip two steps)",
+			Command: l.beaconCommand("espresso operator pod verify"), Beacon: true})
+		pending = append(pending, l.queueETH(idle))
+	}
 	uncounted := new(big.Int).Sub(pod.Balance.Int, pod.Payable.Int)
+	if pod.Unrestaked != nil {
+		uncounted.Add(uncounted, pod.Unrestaked.Exiting.Int)
+	}
 	switch {
-	case pod.Validators > 0:
-		if pod.OpenCheckpoint {
-			l.add(Step{Text: "finish the open EigenPod checkpoint", Command: checkpoint})
-		}
+	case pod.Validators > 0 || len(pending) > 0:
 		l.add(Step{Text: "to get their ETH back, request the exit of the pod's validators, unless they are already " +
 			"exiting; this cannot be undone, and a new validator must first have been active for 27 hours",
 			Command: l.beaconCommand("espresso operator pod exit --all"), Beacon: true})
 		l.add(Step{Text: "once their ETH has reached the pod, count it with an EigenPod checkpoint, and check the " +
 			"status again for the rewards that it adds", Command: checkpoint, Beacon: true})
 	case uncounted.Cmp(big.NewInt(1e9)) >= 0: // A pod only counts whole gwei.
-		amount := position.Ether.Format(uncounted)
-		l.add(Step{Text: "count the " + amount + " that has reached the pod", Command: checkpoint})
-		l.add(Step{Text: "queue its withdrawal", Command: l.command("espresso operator pod withdraw --amount all")})
-		return []Step{l.completion(l.p.Block+sendBlocks+uint64(l.p.WithdrawalDelay)+1, true, amount+" from EigenPods")}
+		l.add(Step{Text: "once " + position.Ether.Format(uncounted) + " is in the pod, count it", Command: checkpoint,
+			Beacon: pod.Unrestaked != nil && pod.Unrestaked.Exiting.Sign() > 0})
+		pending = append(pending, l.queueETH(uncounted))
 	}
-	return nil
+	return pending
+}
+
+// queueETH adds the step that queues ETH which the previous step has added to the stake. It returns the step that
+// completes the withdrawal.
+func (l *list) queueETH(amount *big.Int) Step {
+	l.add(Step{Text: "queue its withdrawal", Command: l.command("espresso operator pod withdraw --amount all")})
+	return l.completion(l.p.Block+sendBlocks+uint64(l.p.WithdrawalDelay)+1, true,
+		position.Ether.Format(amount)+" from EigenPods")
 }
 
 func (l *list) completion(from uint64, native bool, what string) Step {
