@@ -70,17 +70,18 @@ func describeDeallocation(v *chainState, c position.Change) string {
 		"instead, it is available immediately", v.DeallocationDelay, v.ReleaseBlock(c.Set))
 }
 
-// warnOfDelegators sets the plan's warning if it allocates delegators' stake although no magnitude was given.
-func warnOfDelegators(b *stepBuilder, c Config, changes []position.Change) {
-	if c.Magnitude > 0 || !slices.ContainsFunc(changes, position.Change.TakesDelegated) {
+// warnOfDefault sets the plan's warning if no magnitude was given, and the stake that becomes slashable may be more
+// than the user expects. That is the case for delegators' stake, and for a former member whose allocation is gone.
+func warnOfDefault(b *stepBuilder, c Config, j position.Joining) {
+	exposed := j.Exposed()
+	raises := slices.ContainsFunc(exposed, position.Change.Raises)
+	rejoins := raises && j.After.JoinedBlock > 0 && !j.After.Sets[0].Member
+	if c.Magnitude > 0 || !rejoins && !slices.ContainsFunc(exposed, position.Change.TakesDelegated) {
 		return
 	}
-	var risks []string
-	for _, change := range changes {
-		if change.Raises() {
-			risks = append(risks, change.Risk())
-		}
+	b.warning = "no --magnitude was given, so the existing allocation is used"
+	if raises {
+		b.warning = "no --magnitude was given, so all stake that is free is allocated"
 	}
-	b.warning = "no --magnitude was given, so all stake that is free is allocated. This makes " +
-		strings.Join(risks, " and ")
+	b.warning += ". This makes " + position.Risks(exposed)
 }

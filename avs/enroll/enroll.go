@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"errors"
@@ -83,7 +84,8 @@ type Config struct {
 	// from delegation or an EigenPod.
 	Deposit *big.Int
 	// Magnitude is the fraction of the remaining stake to allocate, where FullMagnitude is 100%. If it is 0, an
-	// existing allocation is kept, or else everything is allocated.
+	// existing allocation is kept, one that a former member is still deallocating is restored, or else everything is
+	// allocated.
 	Magnitude       uint64
 	AllocationDelay uint32      // The number of blocks until an allocation takes effect.
 	ChangeDelay     bool        // Whether to replace an existing allocation delay with AllocationDelay.
@@ -96,9 +98,10 @@ type Config struct {
 	Sender *poster.Sender
 	// Notify optionally receives warnings, and a message for all stake that an operation leaves out.
 	Notify func(message string)
-	// ConfirmDelegated is called before delegators' stake is allocated although Magnitude is 0. If it returns an error,
-	// nothing is sent. If it is nil, Notify gets the warning.
-	ConfirmDelegated func(warning string) error
+	// ConfirmDefault is called if Magnitude is 0 and the plan makes delegators' stake slashable, or allocates
+	// everything for a former member. If it returns an error, nothing is sent. If it is nil, Notify gets the
+	// warning.
+	ConfirmDefault func(warning string) error
 }
 
 func (c Config) validate() error {
@@ -179,8 +182,8 @@ func New(chain Chain, cfg Config) (*Operator, error) {
 	if cfg.Notify == nil {
 		cfg.Notify = func(string) {}
 	}
-	if cfg.ConfirmDelegated == nil {
-		cfg.ConfirmDelegated = func(warning string) error {
+	if cfg.ConfirmDefault == nil {
+		cfg.ConfirmDefault = func(warning string) error {
 			cfg.Notify("warning: " + warning)
 			return nil
 		}
@@ -195,5 +198,10 @@ func (o *Operator) Plan(ctx context.Context) ([]Step, error) { return o.Run(ctx,
 // Run executes the plan until no step remains, and returns the steps that it executed. If broadcast is false, it only
 // returns the plan. An interrupted Run can be started again. A member of operator set 0 needs no BLS key or socket.
 func (o *Operator) Run(ctx context.Context, broadcast bool) ([]Step, error) {
-	return o.run(ctx, broadcast, func(b *stepBuilder, v *chainState) { plan(b, v, o.cfg) })
+	c := o.cfg
+	return o.run(ctx, broadcast, func(b *stepBuilder, v *chainState) {
+		// The previous fraction is only visible until its deallocation takes effect, which the plan waits for.
+		c.Magnitude = cmp.Or(c.Magnitude, v.PreviousFraction(c.scope()))
+		plan(b, v, c)
+	})
 }

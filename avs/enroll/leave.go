@@ -85,7 +85,7 @@ func planLeaving(b *stepBuilder, v *chainState, c Config, sets []uint32) {
 		[]any{AllocationManager.IAllocationManagerTypesDeregisterParams{Operator: v.Operator, Avs: v.AVS,
 			OperatorSetIds: ids}},
 		"leave operator sets %v; the stake loses its voting weight immediately, but stays slashable for %d more "+
-			"blocks, so keep the node's safety record%s", ids, v.DeallocationDelay, warning)
+			"blocks, so keep the node's slashing protection database%s", ids, v.DeallocationDelay, warning)
 }
 
 // planWithdrawal queues one withdrawal for each strategy, so that ETH which is still on the beacon chain does not hold

@@ -126,3 +126,36 @@ func TestDeallocateAccountsForOtherStrategies(t *testing.T) {
 		t.Errorf("deallocating a removed strategy: %+v, %v", steps, err)
 	}
 }
+
+func TestDepartWithdrawsFromARemovedStrategy(t *testing.T) {
+	w := newTestChain(t)
+	w.mint(t, 1, stake)
+	w.run(t, w.config(t, 1))
+	w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
+		return w.avs(t).RemoveStrategies(o, 0, []common.Address{w.strategy})
+	})
+	everything := enroll.Departure{Deallocate: true, WithdrawTokens: true}
+	steps, err := w.operator(t, w.config(t, 1)).Depart(t.Context(), everything, true)
+	if err != nil || kinds(steps) != "deallocate leave queue_withdrawal" {
+		t.Errorf("did %s, %v", kinds(steps), err)
+	}
+}
+
+// Set 1 keeps its allocation here, although the operator has left that set on purpose.
+func TestResumedRotationOnlyRejoinsTheSetsThatItLeft(t *testing.T) {
+	w := newTestChain(t)
+	first, second := w.joinBothSets(t)
+	for _, op := range []*enroll.Operator{second, first} {
+		_, err := op.Deregister(t.Context(), true)
+		noError(t, err)
+	}
+	cfg := w.config(t, 1)
+	cfg.Deposit, cfg.BLS = nil, blsKey(t, 99)
+	for range 2 { // The second plan is made after the slashable window.
+		steps, err := w.operator(t, cfg).Rotate(t.Context(), false)
+		if noError(t, err); strings.Contains(steps[len(steps)-1].Text, "set 1") {
+			t.Errorf("the plan ends with %q", steps[len(steps)-1].Text)
+		}
+		noError(t, w.l1.Mine(int(delays.Deallocation)+1))
+	}
+}

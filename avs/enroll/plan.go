@@ -22,7 +22,7 @@ import (
 // the BLS signature that the RegisterKey step needs is added later.
 func plan(b *stepBuilder, v *chainState, c Config) {
 	j := v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
-	warnOfDelegators(b, c, j.Changes)
+	warnOfDefault(b, c, j)
 	planJoining(b, v, c, j)
 }
 
@@ -52,7 +52,7 @@ func planJoining(b *stepBuilder, v *chainState, c Config, j position.Joining) {
 	} else if c.Set == 0 && c.Socket != "" && c.Socket != v.Socket {
 		planSocket(b, v, c)
 	}
-	planMembership(b, v, c, sets)
+	planMembership(b, v, c, sets, j.Exposed())
 }
 
 func planOperator(b *stepBuilder, v *chainState, c Config) {
@@ -166,7 +166,7 @@ func waitForRejoin(b *stepBuilder, v *chainState, sets []uint32) {
 }
 
 // planMembership joins the sets in one transaction, so that the weight in set 1 counts toward the minimum.
-func planMembership(b *stepBuilder, v *chainState, c Config, sets []uint32) {
+func planMembership(b *stepBuilder, v *chainState, c Config, sets []uint32, exposed []position.Change) {
 	if len(sets) == 0 || b.err != nil {
 		return
 	}
@@ -179,8 +179,12 @@ func planMembership(b *stepBuilder, v *chainState, c Config, sets []uint32) {
 	if slices.Contains(sets, 1) {
 		texts = append(texts, "operator set 1, whose slashed stake pays the reporters of offenses")
 	}
+	text := strings.Join(texts, ", and ")
+	if len(exposed) > 0 {
+		text += "; this makes " + position.Risks(exposed)
+	}
 	b.call(Join, c.Deployment.AllocationManager, AllocationManager.AllocationManagerMetaData,
-		"registerForOperatorSets", []any{v.Operator, params}, "join %s", strings.Join(texts, ", and "))
+		"registerForOperatorSets", []any{v.Operator, params}, "join %s", text)
 }
 
 func encodeString(s string) ([]byte, error) {

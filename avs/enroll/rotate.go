@@ -33,7 +33,7 @@ func allocationsToKeep(v *chainState) []position.Change {
 	planned, previous := []position.Change{}, []position.Change{}
 	for _, slot := range v.Slots(0, 1) {
 		switch {
-		case !slot.Counts() || v.Sets[0].Member && !v.Sets[slot.Set].Member:
+		case !slot.Counts() || slot.Set == 1 && !rejoinsSetOne(v):
 		case slot.Planned() > 0:
 			planned = append(planned, slot.Keep())
 		case slot.Magnitude > 0 && !v.Sets[0].Member:
@@ -44,6 +44,16 @@ func allocationsToKeep(v *chainState) []position.Change {
 		return previous
 	}
 	return planned
+}
+
+// rejoinsSetOne reports whether the operator is in set 1, or has left it together with set 0. Once the slashable window
+// has ended, that is unknown, and the operator only rejoins set 1 if it needs that weight.
+func rejoinsSetOne(v *chainState) bool {
+	zero, one := v.Sets[0], v.Sets[1]
+	if zero.Slashable {
+		return one.Member || !zero.Member && one.Slashable && one.SlashableUntil == zero.SlashableUntil
+	}
+	return v.WeightAfter(false) < v.Required()
 }
 
 // planRotation adds the steps that replace the key.
@@ -64,7 +74,7 @@ func planRotation(b *stepBuilder, v *chainState, c Config, kept []position.Chang
 		inSetOne := j.InSetOne
 		j = v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
 		j.InSetOne = j.InSetOne || inSetOne
-		warnOfDelegators(b, c, j.Changes)
+		warnOfDefault(b, c, j)
 	}
 	if !v.Sets[0].Member || v.CurrentKey == c.BLS.Public().Hash() {
 		planJoining(b, v, c, j)

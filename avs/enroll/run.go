@@ -69,10 +69,10 @@ func (o *Operator) present(ctx context.Context, b *stepBuilder, broadcast bool) 
 		}
 		return o.finishPlan(ctx, b.steps)
 	}
-	if err := o.checkFunds(ctx, slices.Clone(b.steps)); err != nil || b.warning == "" {
+	if err := o.checkWholePlan(ctx, slices.Clone(b.steps)); err != nil || b.warning == "" {
 		return err
 	}
-	return o.cfg.ConfirmDelegated(b.warning)
+	return o.cfg.ConfirmDefault(b.warning)
 }
 
 // finishPlan adds the proof of possession, so that the steps can be sent by another tool, and then simulates them.
@@ -85,11 +85,18 @@ func (o *Operator) finishPlan(ctx context.Context, steps []Step) error {
 	return o.simulate(ctx, steps)
 }
 
-// checkFunds returns an error if the account would run out of ETH between the steps that it can send now. It accepts a
-// plan whose cost is unknown, because each transaction is checked again when it is sent.
-func (o *Operator) checkFunds(ctx context.Context, steps []Step) error {
-	if len(steps) < 2 || o.finishPlan(ctx, steps) != nil {
+// checkWholePlan returns an error if a plan would stop halfway, because a step reverts or the account runs out of ETH.
+// It accepts what it cannot check, because each transaction is checked again when it is sent.
+func (o *Operator) checkWholePlan(ctx context.Context, steps []Step) error {
+	if len(steps) < 2 {
 		return nil
+	}
+	if err := o.finishPlan(ctx, steps); err != nil {
+		// The simulation uses the latest block. If the plan is based on an older one, it is about to be replaced.
+		if nonce, nonceErr := o.chain.NonceAt(ctx, o.cfg.Wallet.Address, nil); nonceErr == nil && nonce != o.nonce {
+			return nil
+		}
+		return err
 	}
 	cost := new(big.Int)
 	for _, s := range steps {

@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/big"
@@ -46,7 +47,7 @@ func (o *Operator) Stake(ctx context.Context, t Target, broadcast bool) ([]Step,
 // Allocate raises the operator's allocation to a fraction of the remaining stake, or as far as other operator sets
 // leave room. The operator need not be a member. Allocate never lowers the allocation.
 func (o *Operator) Allocate(ctx context.Context, magnitude uint64, broadcast bool) ([]Step, error) {
-	return o.changeSlot(ctx, broadcast, (*position.Position).ForAllocation,
+	return o.changeSlot(ctx, broadcast, (*position.Position).ForIncrease,
 		func(b *stepBuilder, v *chainState, slot position.Slot, first bool) {
 			change := slot.To(min(magnitude, FullMagnitude))
 			if change.Lowers() {
@@ -102,7 +103,7 @@ func planStake(b *stepBuilder, v *chainState, c Config, slot position.Slot, t Ta
 		missing := s.Missing(t.Deposit)
 		if !slot.Counts() {
 			b.err = checkAllocatable(v, slot.Keep())
-		} else if b.err = checkDeposit(v, c, s, missing); b.err == nil {
+		} else if b.err = cmp.Or(checkAccount(v, c), checkDeposit(v, c, s, missing)); b.err == nil {
 			planDeposit(b, c, s, missing)
 		}
 		v = &chainState{Position: v.WithStake(s.Address, missing)}

@@ -124,11 +124,11 @@ func (s *Status) stake(l *statusLines) {
 		}
 	}
 	for _, w := range p.Withdrawals {
-		when := "ready"
-		if w.ReadyFrom > s.Block {
-			when = "ready in " + s.until(w.ReadyFrom)
+		when := "now"
+		if left := w.ReadyFrom - min(w.ReadyFrom, s.Block); left > 0 {
+			when = fmt.Sprintf("in %d blocks (block %d%s)", left, w.ReadyFrom, s.time(left))
 		}
-		l.add("withdrawal", "%s is queued, and %s", p.DescribeWithdrawal(w), when)
+		l.add("withdrawal", "%s is queued, and can be completed %s", p.DescribeWithdrawal(w), when)
 	}
 }
 

@@ -87,7 +87,7 @@ type Event struct {
 type stepBuilder struct {
 	steps   []Step
 	notes   []string // They describe the stake that the plan leaves out.
-	warning string   // It is set if the plan allocates delegators' stake by default.
+	warning string   // It is set if the plan's default allocation needs a confirmation.
 	err     error
 }
 

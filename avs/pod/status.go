@@ -120,7 +120,7 @@ func (p *Pod) readPod(ctx context.Context, s *Status) error {
 		}
 		s.Remaining = open.ProofsRemaining.Uint64()
 	}
-	s.Withdrawing, err = p.withdrawals(ctx)
+	s.Withdrawing, err = p.withdrawals(opts)
 	return err
 }
 

@@ -28,8 +28,7 @@ type Withdrawal struct {
 }
 
 // withdrawals returns the owner's queued withdrawals that contain native ETH.
-func (p *Pod) withdrawals(ctx context.Context) (out []Withdrawal, err error) {
-	opts := &bind.CallOpts{Context: ctx}
+func (p *Pod) withdrawals(opts *bind.CallOpts) (out []Withdrawal, err error) {
 	queued, err := p.delegation.GetQueuedWithdrawals(opts, p.cfg.Owner)
 	if err != nil {
 		return nil, fmt.Errorf("read the queued withdrawals: %w", revert.Explain(err))
@@ -113,11 +112,13 @@ func (p *Pod) planWithdrawal(ctx context.Context, head uint64, amount *big.Int) 
 // planCompletion adds a step for each withdrawal that is due in block head and that the pod can pay. It returns
 // ErrRefused if that leaves one unpaid. The next block does not count, because nodes estimate gas at the newest one.
 func (p *Pod) planCompletion(ctx context.Context, b *builder, head uint64) error {
-	waiting, err := p.withdrawals(ctx)
+	// A provider that lags must not show a withdrawal that this program has already completed.
+	opts := &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(max(head, p.last))}
+	waiting, err := p.withdrawals(opts)
 	if err != nil {
 		return err
 	}
-	free, err := p.pod.WithdrawableRestakedExecutionLayerGwei(&bind.CallOpts{Context: ctx})
+	free, err := p.pod.WithdrawableRestakedExecutionLayerGwei(opts)
 	if err != nil {
 		return fmt.Errorf("read the pod's withdrawable balance: %w", revert.Explain(err))
 	}

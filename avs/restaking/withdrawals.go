@@ -58,9 +58,17 @@ func (a *Account) Withdrawals() ([]Withdrawal, error) {
 }
 
 // Complete plans to complete every withdrawal that is ready, either as tokens or as shares in the strategies. sender
-// must be the operator. It does not pay out native ETH, which avs/pod handles because it must first leave the beacon
-// chain. If nothing else is ready, that is an error.
+// must be the operator. It skips native ETH, which avs/pod handles because it must first leave the beacon chain.
 func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step, error) {
+	return a.complete(sender, asShares, false)
+}
+
+// Restake is like Complete with shares, but also returns native ETH to the stake.
+func (a *Account) Restake(sender common.Address) ([]enroll.Step, error) {
+	return a.complete(sender, true, true)
+}
+
+func (a *Account) complete(sender common.Address, asShares, withNative bool) ([]enroll.Step, error) {
 	if err := a.requireOperator(sender); err != nil {
 		return nil, err
 	}
@@ -75,7 +83,7 @@ func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step,
 	for _, w := range p.Withdrawals {
 		switch {
 		case p.Block < w.ReadyFrom:
-		case w.NativeETH() != nil && !asShares:
+		case w.NativeETH() != nil && !withNative:
 			skipped = "a withdrawal of native ETH is ready, which only `espresso operator pod withdraw` pays out"
 		default:
 			var of []common.Address
@@ -85,9 +93,7 @@ func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step,
 			ready, tokens, texts = append(ready, w.Raw), append(tokens, of), append(texts, p.DescribeWithdrawal(w))
 		}
 	}
-	if len(ready) == 0 && skipped != "" {
-		return nil, refused("%s", skipped)
-	} else if len(ready) == 0 {
+	if len(ready) == 0 {
 		return nil, nil
 	}
 	to := "as tokens"
@@ -98,7 +104,7 @@ func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step,
 	return one(enroll.NewStep(CompleteWithdrawal, a.Deployment.DelegationManager,
 		DelegationManager.DelegationManagerMetaData, "completeQueuedWithdrawals",
 		[]any{ready, tokens, slices.Repeat([]bool{!asShares}, len(ready))},
-		"complete %d withdrawals %s: %s", len(ready), to, text))
+		"complete the withdrawals that are ready %s: %s", to, text))
 }
 
 // requireOperator rejects any sender other than the operator, because EigenLayer would withdraw the sender's own stake.

@@ -50,9 +50,9 @@ func askYesNo(c *cli.Context, question string) (bool, error) {
 	}
 }
 
-// confirmDelegated returns the function that asks before delegators' stake is allocated by default. Without a terminal,
+// confirmDefault returns the function that asks before a default allocation is made. Without a terminal,
 // it only prints the warning.
-func confirmDelegated(c *cli.Context) func(string) error {
+func confirmDefault(c *cli.Context) func(string) error {
 	return func(warning string) error {
 		if note(c, "warning: %s\n", warning); !onTerminal(c) {
 			return nil

@@ -67,7 +67,8 @@ func changeCommands() []*cli.Command {
 }
 
 const strategyHelp = "The command acts on one strategy. Without --strategy and --set, that is the first one that " +
-	"holds the stake, starting with set 0. The command names any stake that it leaves out."
+	"holds the stake, starting with set 0. Allocated stake comes before other stake. The command names any " +
+	"stake that it leaves out."
 
 func operatorFlag() cli.Flag {
 	return &cli.StringFlag{Name: "operator", Usage: "`ADDRESS` of the operator, instead of --ecdsa-keystore"}
@@ -107,9 +108,10 @@ func allocate(c *cli.Context, grow bool) error {
 	case grow && share.Sign() == 0:
 		return errors.New("--magnitude is missing: pass the fraction of the stake to allocate, above 0 and up to 1")
 	}
-	change, nothing := (*enroll.Operator).Deallocate, "nothing to do: at most this share stays allocated"
+	change := (*enroll.Operator).Deallocate
+	nothing := "nothing to do: the allocation is not above this fraction"
 	if grow {
-		change, nothing = (*enroll.Operator).Allocate, "nothing to do: this share of the strategy is already allocated"
+		change, nothing = (*enroll.Operator).Allocate, "nothing to do: this fraction is already allocated"
 	}
 	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
 		return change(op, ctx, share.Uint64(), send)

@@ -118,6 +118,6 @@ func joinAndLeaveWithTheToken(t *testing.T, d *runningDevnet) *userMachine {
 	if s := m.status(); s.WeightGwei < s.MinimumWeightGwei {
 		t.Fatalf("the holder has not joined: %q", s.Next)
 	}
-	m.manage("### Leave", 0, "free the")
+	m.manage("### Leave", 0, "deallocate the stake")
 	return m
 }

@@ -18,15 +18,17 @@ import (
 
 const deregisterHelp = `Leaves the operator sets and deallocates the stake. With --withdraw, it also queues the
 withdrawal of the operator's own stake, including that of its EigenPod. On a terminal, it offers to do
-so. The delays of all three run at the same time, and take 100,800 blocks on mainnet.
+so. The slashable window, the deallocation and the withdrawal then end together, after 100,800
+blocks on mainnet.
 
 The operator is removed from the next stake table that is read from Ethereum. Keep the node running
 until it logs that it can be turned off. The stake stays slashable during the delay, so keep the node's
 slashing protection database too. "espresso operator status" lists the remaining steps with their dates.
 
 If an allocation has a pending change, or if the operator has already left or was ejected, deallocating
-would start a new delay. The command then leaves the allocation alone. Run it again after the delay, which
-frees the stake immediately. It also leaves out a pod whose ETH Ethereum's Gloas fork would lock.`
+would start a new delay. The command then skips that allocation. Run it again after the delay, which
+frees the stake immediately. It also skips a pod whose ETH Ethereum's Gloas fork would lock. It only
+detects a fork that is scheduled but not active with --beacon.`
 
 func deregisterCommand() *cli.Command {
 	return &cli.Command{
@@ -37,6 +39,7 @@ func deregisterCommand() *cli.Command {
 			&cli.UintFlag{Name: "set", Usage: "Operator `SET` to leave: 0, which also leaves set 1, or 1"},
 			&cli.BoolFlag{Name: "withdraw", Usage: "Also queue the withdrawal of the operator's own stake"},
 			&cli.BoolFlag{Name: "keep-allocation", Usage: "Do not deallocate, for example to rejoin later"},
+			beaconFlag("to check that the pod can pay a withdrawal"),
 		), sendFlags()...),
 		Action: withJSONError(deregister),
 	}
@@ -50,15 +53,14 @@ func deregister(c *cli.Context) error {
 			printStepsAfterLeaving(c, op, steps)
 		}
 		return steps, err
-	}, "nothing to leave: the operator is not a member of the operator set", func(e *operatorSession) error {
-		return e.chooseWithdrawals(c, &departure)
-	})
+	}, "nothing to leave: the operator is not a member of the operator set, and no stake can be released now",
+		func(e *operatorSession) error { return e.chooseWithdrawals(c, &departure) })
 }
 
 // chooseWithdrawals decides which of the operator's own stake is withdrawn.
 func (e *operatorSession) chooseWithdrawals(c *cli.Context, d *enroll.Departure) error {
 	p, err := e.position(c.Context)
-	if err != nil || e.cfg.Set > 1 { // Package enroll rejects the set.
+	if err != nil {
 		return err
 	}
 	own := p.Withdrawable([]uint32{0, 1}[e.cfg.Set:]...)
@@ -67,40 +69,39 @@ func (e *operatorSession) chooseWithdrawals(c *cli.Context, d *enroll.Departure)
 		p.Operator == e.cfg.Wallet.Address
 	if offer && broadcast(c) && onTerminal(c) {
 		d.WithdrawTokens, err = askYesNo(c, "Also queue the withdrawal of "+p.DescribeOwn(own...)+
-			"? If you queue it later, it takes longer.")
+			"? If you queue it later, its delay starts later.")
 	} else if offer {
 		note(c, "The operator's own %s stays in EigenLayer. Add --withdraw to queue its withdrawal at the same time.\n",
 			p.DescribeOwn(own...))
 	}
 	if i := slices.IndexFunc(own, (*position.Strategy).Native); d.WithdrawTokens && i >= 0 {
-		locked := e.checkPodCanPay(c, own[i].Own.Int)
-		if d.WithdrawPod = locked == nil; locked != nil {
-			note(c, "warning: the pod's ETH is not queued: %v\n", locked)
-		}
+		d.WithdrawPod, err = e.podCanPay(c, own[i].Own.Int)
 	}
 	return err
 }
 
-// checkPodCanPay returns an error if a withdrawal of this much native ETH could be locked in the pod.
-func (e *operatorSession) checkPodCanPay(c *cli.Context, amount *big.Int) (err error) {
-	var locked error
-	cfg := pod.Config{Deployment: e.cfg.Deployment, Wallet: e.cfg.Wallet, ConfirmLock: func(warning string) error {
-		locked = errors.New(warning)
-		return locked
-	}}
-	if node := operatorConfig(c); node != nil && node.Account.Beacon != "" {
-		if cfg.Node, err = beaconchain.NewNode(node.Account.Beacon, nil); err != nil {
-			return err
+// podCanPay reports whether a withdrawal of this much native ETH is safe from being locked in the pod.
+func (e *operatorSession) podCanPay(c *cli.Context, amount *big.Int) (safe bool, err error) {
+	safe = true
+	cfg := pod.Config{Deployment: e.cfg.Deployment, Wallet: enroll.Wallet{Address: e.account(nil).Operator}}
+	cfg.ConfirmLock = func(why string) error {
+		safe = false
+		note(c, "warning: the pod's ETH is not queued. %s\n", why)
+		return pod.ErrRefused
+	}
+	if url := c.String("beacon"); url != "" {
+		if cfg.Node, err = beaconchain.NewNode(url, nil); err != nil {
+			return false, err
 		}
 	}
 	p, err := pod.Open(c.Context, e.client, cfg)
 	if err == nil {
 		_, err = p.Withdraw(c.Context, amount, false)
 	}
-	if errors.Is(err, pod.ErrRefused) { // The pod's other withdrawals do not matter here.
-		return locked
+	if err != nil && !errors.Is(err, pod.ErrRefused) { // The pod's other withdrawals do not matter here.
+		return false, fmt.Errorf("check the pod before its withdrawal: %w", err)
 	}
-	return err
+	return safe, nil
 }
 
 // printStepsAfterLeaving prints what remains to be done. The command has succeeded, so it ignores errors.
@@ -109,7 +110,7 @@ func printStepsAfterLeaving(c *cli.Context, op *enroll.Operator, sent []enroll.S
 	if err != nil {
 		return
 	}
-	if s.InSetZero() || !broadcast(c) && len(sent) > 0 {
+	if s.InSetZero() || c.Bool("keep-allocation") || !broadcast(c) && len(sent) > 0 {
 		note(c, "The stake can be slashed for %s. Keep the node running and its slashing protection database "+
 			"unchanged.\nRun `espresso operator status` to see what remains.\n", s.Leaving())
 		return
@@ -119,7 +120,7 @@ func printStepsAfterLeaving(c *cli.Context, op *enroll.Operator, sent []enroll.S
 		Goal:      nextsteps.Withdraw,
 		Now:       time.Now(),
 		BlockTime: time.Duration(s.BlockSeconds * float64(time.Second)),
-		Flags:     configFlag(c),
+		Flags:     suggestedFlags(c, s.Position.Operator),
 		HasBeacon: cfg != nil && cfg.Account.Beacon != "",
 	}) {
 		note(c, "%-16s %s\n", "next", step)

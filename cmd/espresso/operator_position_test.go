@@ -59,7 +59,7 @@ func TestDepositAfterASlashRestoresTheStake(t *testing.T) {
 	w.prints("register --deposit 40 --broadcast")
 	w.refresh()
 	w.slash()
-	w.prints("status", "this AVS slashed the operator", "36 LST of your own", "--deposit 40 --broadcast")
+	w.prints("status", "this AVS slashed the operator", "36 LST of your own", "--deposit 40.01 --broadcast")
 	w.prints("stake --deposit 40 --broadcast", "deposit 4 LST")
 	if weight := w.refresh().weight; weight != w.minimum {
 		t.Errorf("the weight is %d, want the minimum", weight)
@@ -88,6 +88,39 @@ func TestLeavingStartsAllDelaysTogether(t *testing.T) {
 	w.mineUntil(w.head() + lifeWindow + 1)
 	w.prints("allocations", "nothing is allocated")
 	w.prints("withdrawal complete --broadcast", "50 LST")
+}
+
+func TestRejoiningNeverRaisesTheRiskUnnoticed(t *testing.T) {
+	w := lifeCase(t, false)
+	w.restakeValidators(lifeOperator, "", 32)
+	w.mint(w.liquid(), w.self, weiOf(200))
+	w.prints("register --deposit 200 --magnitude 0.8 --broadcast")
+	w.prints("stake --magnitude 0.3 --broadcast", "reduce the allocation to operator set 1")
+	w.mineUntil(w.head() + lifeWindow + 1)
+	w.prints("status --goal withdraw --operator "+w.l1.Account(lifeAdmin).Address.Hex(), "--account 0x")
+
+	w.prints("deregister --broadcast")
+	w.prints("status --goal vote", "register --magnitude 0.3 --broadcast", "rotate-key")
+	w.prints("register", "allocate 30.00 %")
+	w.mineUntil(w.head() + lifeWindow + 1)
+	w.prints("register", "warning: no --magnitude")
+
+	w.prints("register --set 1 --magnitude 0.3 --broadcast")
+	w.prints("deregister --keep-allocation --broadcast")
+	w.prints("status", "rotate-key")
+	w.prints("register", "this makes 60 LST slashable")
+}
+
+// The deallocation cannot be undone, so it must not be sent if leaving would revert.
+func TestDeregisterSendsNothingIfItMayNotLeave(t *testing.T) {
+	w := lifeCase(t, false)
+	w.mint(w.liquid(), w.self, weiOf(50))
+	w.prints("register --deposit 50 --broadcast")
+	w.prints("appointee add --right allocate --broadcast --appointee " + w.l1.Account(lifeFirstDelegator).Address.Hex())
+	w.rejects("deregister --broadcast --operator "+w.self.Hex()+" "+w.keystoreFlags(lifeFirstDelegator), "would revert")
+	if weight := w.refresh().weight; weight != 40e9 {
+		t.Errorf("the weight has changed to %d", weight)
+	}
 }
 
 // An appointee that may only deregister could do so before the command also deallocated.

@@ -23,10 +23,10 @@ The steps are:
   5. Join operator set 0 with --socket, and set 1 if the stake is there
      (AllocationManager.registerForOperatorSets).
 
-Afterward, the operator is a member, and its allocations give it at least the minimum weight. Without
---strategy, the command starts with the first strategy that holds stake, and adds further ones only to
-reach the minimum. It names any stake that it leaves out. On a terminal, it asks before it allocates
-delegators' stake without --magnitude.
+Afterward, the operator is a member, and has at least the minimum weight once its allocations have taken
+effect. Without --strategy, the command starts with the first strategy that holds stake, and adds
+further ones only to reach the minimum. It names any stake that it leaves out. On a terminal, it asks
+before it makes delegators' stake slashable without --magnitude.
 
 Stake in operator set 1 has the same voting power, but if it is slashed, it funds the reporters'
 bounties instead of being burned. Both sets use the same BLS key and socket. To add more stake later,

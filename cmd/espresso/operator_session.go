@@ -59,10 +59,11 @@ func openEnrolment(c *cli.Context) (*operatorSession, error) {
 		return nil, err
 	}
 	notePrivateCore(c, d)
-	// Only operator sets 0 and 1 exist. A larger --set becomes 2, which package enroll rejects, so that the conversion
-	// to uint32 cannot wrap around to a valid set.
-	e := &operatorSession{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
-	e.cfg.AnySet, e.cfg.Notify, e.cfg.ConfirmDelegated = !c.IsSet("set"), noteLines(c), confirmDelegated(c)
+	if c.Uint("set") > 1 {
+		return nil, fmt.Errorf("invalid operator set %d: use 0 or 1", c.Uint("set"))
+	}
+	e := &operatorSession{cfg: enroll.Config{Deployment: d, Set: uint32(c.Uint("set"))}}
+	e.cfg.AnySet, e.cfg.Notify, e.cfg.ConfirmDefault = !c.IsSet("set"), noteLines(c), confirmDefault(c)
 	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
@@ -60,15 +61,15 @@ func status(c *cli.Context) error {
 		}
 	}
 	view := overview.Read(c.Context, s, e.cfg.Deployment, c.StringSlice("rpc"), operatorConfig(c),
-		nextsteps.Options{Goal: goal, Flags: configFlag(c)})
+		nextsteps.Options{Goal: goal, Flags: suggestedFlags(c, s.Position.Operator)})
 	if c.Bool("json") {
 		return printJSON(c.App.Writer, view)
 	}
 	text := view.String()
 	hasCommand := func(s nextsteps.Step) bool { return s.Command != "" }
-	if operatorConfig(c) == nil && slices.ContainsFunc(view.Steps, hasCommand) {
-		text += "\nAdd the flags for the network and your account to these commands. A first registration also needs " +
-			"--proof.\n"
+	if !configuresSender(c, s.Position.Operator) && slices.ContainsFunc(view.Steps, hasCommand) {
+		text += "\nRun these commands on the machine with the operator's Ethereum key, and add --deployment, " +
+			"--l1-rpc and --ecdsa-keystore.\nTo join, `register` also needs --proof with the node's proof.json.\n"
 	}
 	_, err = io.WriteString(c.App.Writer, text)
 	return err
@@ -95,8 +96,24 @@ func (e *operatorSession) findUnrestaked(c *cli.Context, p *position.Position) e
 	return nil
 }
 
-// configFlag returns the --config flag that a suggested command needs to read the same configuration, or "".
-func configFlag(c *cli.Context) string {
+// configuresSender reports whether the configuration that the command has read has the operator's Ethereum key.
+func configuresSender(c *cli.Context, operator common.Address) bool {
+	cfg := operatorConfig(c)
+	if cfg == nil || cfg.Account.Keystore == "" {
+		return false
+	}
+	if cfg.Account.Address != "" {
+		return common.HexToAddress(cfg.Account.Address) == operator
+	}
+	return !c.IsSet("operator") && c.Path("ecdsa-keystore") == cfg.Account.Keystore
+}
+
+// suggestedFlags returns the flags with which a suggested command acts on the same operator. Without them, it could
+// act on the operator of a different configuration.
+func suggestedFlags(c *cli.Context, operator common.Address) string {
+	if !configuresSender(c, operator) {
+		return " --account " + operator.Hex()
+	}
 	path := c.Path("config")
 	if path == "" {
 		return ""

@@ -8,6 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/restaking"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
@@ -39,7 +40,7 @@ func withdrawalCommand() *cli.Command {
 			{Name: "complete", Usage: "Complete all withdrawals of tokens whose delay has passed",
 				Action: withJSONError(completeWithdrawals), Flags: append(append(chainFlags(),
 					&cli.BoolFlag{Name: "as-shares", Usage: "Return the stake to its strategies instead of receiving " +
-						"tokens"}),
+						"tokens; native ETH is only included if --strategy names it"}),
 					sendFlags()...)},
 		},
 	}
@@ -119,8 +120,12 @@ func (e *operatorSession) strategyToWithdraw(a *restaking.Account) (*position.St
 }
 
 func completeWithdrawals(c *cli.Context) error {
-	return withAccount(c, "no withdrawal is ready: `espresso operator withdrawal status` shows the remaining delay",
+	return withAccount(c, "no withdrawal of tokens is ready: `espresso operator withdrawal status` shows the "+
+		"remaining delay, and `espresso operator pod withdraw` pays out native ETH",
 		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
+			if c.Bool("as-shares") && e.cfg.Strategy == deploy.NativeETH {
+				return a.Restake(e.cfg.Wallet.Address)
+			}
 			return a.Complete(e.cfg.Wallet.Address, c.Bool("as-shares"))
 		})
 }

@@ -120,7 +120,7 @@ func (o *Overview) String() string {
 	if len(o.Next) == 0 {
 		line("next", "nothing to do")
 	}
-	if o.Goal == nextsteps.Withdraw && !o.InSetZero() {
+	if o.Goal == nextsteps.Withdraw && !o.InSetZero() && o.JoinedAtBlock > 0 {
 		line("to rejoin", "`espresso operator status --goal vote` lists the steps")
 	}
 	return text

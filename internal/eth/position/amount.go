@@ -128,18 +128,27 @@ func (s *Strategy) Portion(amount *big.Int, magnitude uint64) *big.Int {
 // Total returns the operator's own and delegated tokens.
 func (s *Strategy) Total() *big.Int { return s.Tokens(s.Shares) }
 
-// dust is the largest amount that rounding between tokens and shares can lose.
-var dust = big.NewInt(1_000)
+// dust returns the largest amount that rounding between tokens and shares can lose. That is a few shares' worth, and at
+// least 1,000 wei of a token with 18 decimals.
+func (s *Strategy) dust() *big.Int {
+	few := new(big.Int).Add(s.Tokens(big.NewInt(3)), big.NewInt(3))
+	if step := s.Unit.Step(15); step.Cmp(few) > 0 {
+		return step
+	}
+	return few
+}
+
+func (s *Strategy) hasDelegated() bool { return s.Delegated.Cmp(s.dust()) > 0 }
 
 // Missing returns the tokens that must be deposited for the own stake to reach a target. It ignores a difference that
 // rounding can have caused, both from the own stake and from the wallet.
 func (s *Strategy) Missing(target *big.Int) *big.Int {
 	missing := new(big.Int).Sub(target, s.Own.Int)
-	if missing.Sign() < 0 || missing.Cmp(dust) <= 0 && s.Own.Sign() > 0 {
+	if missing.Sign() < 0 || missing.Cmp(s.dust()) <= 0 && s.Own.Sign() > 0 {
 		return new(big.Int)
 	}
 	short := new(big.Int).Sub(missing, s.Wallet.Int)
-	if short.Sign() > 0 && short.Cmp(dust) <= 0 && s.Wallet.Sign() > 0 {
+	if short.Sign() > 0 && short.Cmp(s.dust()) <= 0 && s.Wallet.Sign() > 0 {
 		return s.Wallet.Int
 	}
 	return missing

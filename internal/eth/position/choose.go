@@ -44,13 +44,44 @@ func (s Slot) HasStake() bool { return s.Counts() && s.Strategy.Shares.Sign() > 
 
 func (s Slot) hasAllocatedStake() bool { return s.HasStake() && s.Allocated() }
 
-// ForAllocation returns the slots in the order in which a command chooses one to allocate. Unallocated stake of
+func (s Slot) usable() bool { return s.HasStake() && s.Reachable() > 0 }
+
+func (s Slot) hasUsableOwnStake() bool { return s.usable() && s.Strategy.Own.Sign() > 0 }
+
+// ForAllocation returns the slots in the order in which a command chooses one whose magnitude it sets. Existing
+// allocations come first, so that a command which is meant to lower one never opens another. Unallocated stake of
 // delegators comes last, because anyone can add some, and must not change what a command line means.
 func (p *Position) ForAllocation(scope Scope) []Slot {
-	usable := func(s Slot) bool { return s.HasStake() && s.Reachable() > 0 }
-	return prefer(p.InScope(scope),
-		func(s Slot) bool { return usable(s) && (s.Allocated() || s.Strategy.Own.Sign() > 0) },
-		usable, Slot.HasStake, Slot.Counts)
+	return prefer(p.InScope(scope), Slot.hasAllocatedStake, Slot.hasUsableOwnStake, Slot.usable, Slot.HasStake,
+		Slot.Counts)
+}
+
+// ForIncrease is like ForAllocation, for a command that can only raise an allocation. If the operator already has an
+// allocation in set 0, its own stake in that set's first strategy comes first, as it has in every release.
+func (p *Position) ForIncrease(scope Scope) []Slot {
+	slots, zero := p.ForAllocation(scope), p.Slots(0)
+	if !slices.ContainsFunc(zero, Slot.hasAllocatedStake) {
+		return slots
+	}
+	return prefer(slots, func(s Slot) bool { return s.Same(zero[0]) && s.hasUsableOwnStake() })
+}
+
+// PreviousFraction returns the fraction that a former member is still deallocating, or the smallest one if there are
+// several. It returns 0 if there is none, or if an allocation in the scope stays.
+func (p *Position) PreviousFraction(scope Scope) (least uint64) {
+	for _, slot := range p.InScope(scope) {
+		switch {
+		case slot.Planned() > 0:
+			return 0
+		case slot.Magnitude > 0 && !p.Sets[slot.Set].Member:
+			// Rounding the rest down rounds the fraction up, so that it gives at least the same magnitude.
+			rest := slot.Strategy.Portion(new(big.Int).SetUint64(Full), slot.Strategy.MaxMagnitude-slot.Magnitude)
+			if fraction := Full - rest.Uint64(); least == 0 || fraction < least {
+				least = fraction
+			}
+		}
+	}
+	return least
 }
 
 // ForDeallocation returns the slots in the order in which a command chooses one to deallocate.
@@ -97,6 +128,22 @@ type Joining struct {
 // Weight returns the resulting voting weight in gwei.
 func (j Joining) Weight() uint64 { return j.After.WeightAfter(j.InSetOne, j.Changes...) }
 
+// Exposed returns the allocations that become slashable, because they are raised or because the operator joins their
+// set.
+func (j Joining) Exposed() (exposed []Change) {
+	for _, slot := range j.After.Slots(0, 1) {
+		change := slot.Keep()
+		if i := slices.IndexFunc(j.Changes, func(c Change) bool { return c.Same(slot) }); i >= 0 {
+			change = j.Changes[i]
+		}
+		joins := !j.After.Sets[slot.Set].Member && (slot.Set == 0 || j.InSetOne)
+		if change.Raises() || joins && change.Target > 0 && slot.HasStake() {
+			exposed = append(exposed, change)
+		}
+	}
+	return exposed
+}
+
 // Join selects the stake for a request. It starts with the strategy that the request names or implies. If the request
 // names none, it adds one strategy after another until the weight reaches the minimum. The result may still be too
 // little, and the deposit may exceed the wallet.
@@ -119,7 +166,7 @@ func (p *Position) Join(r Request) Joining {
 		}
 		// A strategy that is in both sets can only be allocated once.
 		taken := slices.ContainsFunc(j.Changes, func(c Change) bool { return c.Strategy == slot.Strategy })
-		if !taken && slot.HasStake() && slot.Reachable() > 0 {
+		if !taken && slot.usable() {
 			j.add(slot, r.Fraction)
 		}
 	}

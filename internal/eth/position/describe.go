@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Risk states how much stake a change that raises an allocation makes slashable, and whose it is.
+// Risk states how much stake a change makes slashable, and whose it is.
 func (c Change) Risk() string {
 	s := c.Strategy
 	text := s.Unit.Format(s.Portion(s.Total(), c.Target)) + " slashable"
@@ -19,8 +19,17 @@ func (c Change) Risk() string {
 	return text
 }
 
-// TakesDelegated reports whether the change makes more of the delegators' stake slashable.
-func (c Change) TakesDelegated() bool { return c.Raises() && c.Strategy.Delegated.Cmp(dust) > 0 }
+// TakesDelegated reports whether the change's allocation includes stake of delegators.
+func (c Change) TakesDelegated() bool { return c.Target > 0 && c.Strategy.hasDelegated() }
+
+// Risks states how much stake the changes make slashable.
+func Risks(changes []Change) string {
+	var risks []string
+	for _, c := range changes {
+		risks = append(risks, c.Risk())
+	}
+	return strings.Join(risks, ", and ")
+}
 
 // Accepted lists the kinds of stake that this AVS accepts, with the way to add each.
 func (p *Position) Accepted() string {
@@ -108,6 +117,9 @@ func (p *Position) LeftOut(unallocated bool, acted ...Change) (notes []string) {
 		flags := fmt.Sprintf("pass --set %d --strategy %s", slot.Set, s.Address)
 		switch {
 		case slices.ContainsFunc(acted, func(c Change) bool { return c.Same(slot) }):
+		case slot.Planned() > 0 && slot.Set == 1 && !p.Sets[1].Member && unallocated:
+			notes = append(notes, fmt.Sprintf("%s is allocated to set 1, which the operator has not joined; to join "+
+				"it, run `espresso operator register --set 1`", s.Describe(s.Portion(s.Total(), slot.Planned()))))
 		case slot.Planned() > 0 && len(acted) > 0:
 			notes = append(notes, fmt.Sprintf("%s stays allocated to set %d; to change that, %s",
 				s.Describe(s.Portion(s.Total(), slot.Planned())), slot.Set, flags))
@@ -133,14 +145,14 @@ func (p *Position) EjectionWarning(weight uint64) string {
 // DescribeStake states the own and delegated stake in the strategy, and the tokens in the account. It returns "" if
 // there are none.
 func (s *Strategy) DescribeStake() string {
-	switch staked := s.Own.Sign() > 0 || s.Delegated.Cmp(dust) > 0; {
+	switch staked := s.Own.Sign() > 0 || s.hasDelegated(); {
 	case !staked && s.Wallet.Sign() > 0:
 		return "none in " + s.Place() + "; " + s.Unit.Format(s.Wallet.Int) + " in the account"
 	case !staked:
 		return ""
 	}
 	text := s.Unit.Format(s.Own.Int) + " of your own"
-	if s.Delegated.Cmp(dust) > 0 {
+	if s.hasDelegated() {
 		text += " and " + s.Unit.Format(s.Delegated.Int) + " of delegators"
 	}
 	if text += " in " + s.Place(); len(s.Sets) == 0 {

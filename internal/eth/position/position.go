@@ -34,6 +34,8 @@ type Position struct {
 	Slashes []Slash `json:"slashes"` // This AVS's slashes within the last slashable window, newest first.
 	// SlashesUnknown is true if stake was slashed, and the logs that would name the AVS could not be read.
 	SlashesUnknown bool `json:"slashes_unknown,omitempty"`
+	// Gloas is true if that fork of Ethereum is active. EigenPods then accept no proofs of validators.
+	Gloas bool `json:"-"`
 }
 
 // Registration is the part of a position that does not depend on a strategy.
@@ -105,7 +107,7 @@ type Strategy struct {
 	DepositShares *big.Int `json:"-"` // EigenLayer's measure of the own stake, which slashes do not reduce.
 	QueuedShares  *big.Int `json:"-"` // The shares of all stakers' withdrawals that can still be slashed.
 	Allowance     *big.Int `json:"-"` // The tokens that StrategyManager may take from the account.
-	Multiplier    *big.Int `json:"-"` // The weight of 1e18 shares, in wei.
+	Multiplier    *big.Int `json:"-"` // The weight of 1e18 shares, in wei. It stays after a removal.
 	Price         *big.Int `json:"-"` // The tokens for PriceShares shares.
 }
 
@@ -217,14 +219,14 @@ func (p *Position) Queued(s *Strategy) *big.Int {
 }
 
 // Withdrawable returns the strategies whose own stake an operator withdraws when it leaves the given sets. They count
-// in one of those sets or are allocated to it, and are not allocated to a set of this AVS in which the operator stays.
+// or have counted in one of those sets, and are not allocated to a set of this AVS in which the operator stays.
 func (p *Position) Withdrawable(sets ...uint32) (out []*Strategy) {
 	for _, s := range p.Strategies {
-		used, kept := false, false
+		used, kept := s.Removed() && slices.Contains(sets, 0), false
 		for set := range uint32(2) {
 			slot := p.Slot(s, set)
 			if slices.Contains(sets, set) {
-				used = used || slot.Counts() || slot.Magnitude > 0
+				used = used || slot.Counts()
 			} else {
 				kept = kept || p.Sets[set].Member && slot.Planned() > 0
 			}
@@ -257,6 +259,9 @@ func (p *Position) WithStake(strategy common.Address, tokens *big.Int) *Position
 
 // Native reports whether the strategy is native ETH, which is staked through EigenPods.
 func (s *Strategy) Native() bool { return s.Address == deploy.NativeETH }
+
+// Removed reports whether this AVS has accepted the strategy in the past, but no longer does.
+func (s *Strategy) Removed() bool { return len(s.Sets) == 0 && s.Multiplier.Sign() > 0 }
 
 // Place names the strategy in a sentence.
 func (s *Strategy) Place() string {

@@ -8,6 +8,8 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
 )
 
 // Balances reads the ETH of accounts. *ethclient.Client implements it.
@@ -20,6 +22,10 @@ func (r *Reader) Details(p *Position, balances Balances) error {
 	if err := r.readPod(p, balances); err != nil {
 		return err
 	}
+	p.Gloas = get(r, "the latest block", func(opts *bind.CallOpts) (bool, error) {
+		head, err := r.chain.HeaderByNumber(opts.Context, opts.BlockNumber)
+		return err == nil && gaslimit.IsAmsterdam(head), err // Both forks begin at the same time.
+	})
 	r.readSlashes(p)
 	return r.err
 }

@@ -95,9 +95,7 @@ func (r *Reader) listStrategies(p *Position, others []common.Address) (addresses
 // its amounts count in shares, because one broken token must not stop an operator from leaving.
 func (r *Reader) readToken(s *Strategy, named bool) {
 	s.Unit, s.Price, s.Wallet, s.Allowance = Ether, PriceShares, Amount{new(big.Int)}, new(big.Int)
-	if s.Multiplier = new(big.Int); len(s.Sets) > 0 {
-		s.Multiplier = get1(r, "EspressoAVS.multiplier", r.avs.Multiplier, s.Address)
-	}
+	s.Multiplier = get1(r, "EspressoAVS.multiplier", r.avs.Multiplier, s.Address)
 	if s.Native() || r.err != nil {
 		return
 	}

@@ -27,11 +27,12 @@ type route struct {
 }
 
 // bestRoute returns the fastest route with the operator's own means, or else one for which it must obtain more stake.
-// Of equally fast routes, it prefers one that keeps the existing allocations.
+// Of equally fast routes, it prefers one that keeps the existing allocations. Before all that, it prefers a route that
+// can prevent a pending ejection.
 func bestRoute(p *position.Position) (route, bool) {
 	var routes []route
 	for _, start := range startingPoints(p) {
-		for _, start.fraction = range []uint64{0, position.Full} {
+		for _, start.fraction = range []uint64{p.PreviousFraction(position.Scope{Sets: bothSets}), position.Full} {
 			if r, ok := start.finish(start.before); ok {
 				routes = append(routes, r)
 				continue
@@ -61,9 +62,20 @@ func bestRoute(p *position.Position) (route, bool) {
 		}
 		return 3
 	}
+	lateness := func(r route) int {
+		if r.misses(p.EjectionAfter) {
+			return 1
+		}
+		return 0
+	}
 	return slices.MinFunc(routes, func(a, b route) int {
-		return cmp.Or(cmp.Compare(effort(a), effort(b)), cmp.Compare(a.ready, b.ready))
+		return cmp.Or(lateness(a)-lateness(b), cmp.Compare(effort(a), effort(b)), cmp.Compare(a.ready, b.ready))
 	}), true
+}
+
+// misses reports whether the route ends after a deadline, which may be 0 for none. A new validator takes days.
+func (r route) misses(deadline uint64) bool {
+	return deadline > 0 && (r.ready > deadline || r.into != nil && r.into.Native())
 }
 
 // startingPoints returns a route that starts with the present stake, and one that restakes the queued withdrawals.
@@ -128,9 +140,9 @@ var validatorBalance = new(big.Int).Mul(big.NewInt(32), big.NewInt(1e18))
 const maxSteps = 1 << 46
 
 // deposit completes the route with the least deposit into a strategy that reaches the minimum. It uses whole validators
-// or hundredths of a token, which leaves some room for the share price to rise.
+// or hundredths of a token.
 func (r route) deposit(s *position.Strategy) (route, bool) {
-	if len(s.Sets) == 0 || s.MaxMagnitude == 0 {
+	if len(s.Sets) == 0 || s.MaxMagnitude == 0 || s.Native() && r.before.Gloas {
 		return r, false
 	}
 	step := s.Unit.Step(2)
@@ -146,13 +158,16 @@ func (r route) deposit(s *position.Strategy) (route, bool) {
 		r.into, r.target = s, target
 		return r.finish(r.before.WithStake(s.Address, s.Missing(target)))
 	}
+	enough := func(steps int64) bool {
+		_, ok := with(withoutMargin(s, at(steps)))
+		return ok
+	}
 	low, high := int64(0), int64(maxSteps)
-	if _, ok := with(at(high)); !ok {
+	if !enough(high) {
 		return r, false
 	}
 	for low+1 < high {
-		middle := low + (high-low)/2
-		if _, ok := with(at(middle)); ok {
+		if middle := low + (high-low)/2; enough(middle) {
 			high = middle
 		} else {
 			low = middle
@@ -167,4 +182,13 @@ func (r route) deposit(s *position.Strategy) (route, bool) {
 	}
 	r.lacking = lacking
 	return with(at(high))
+}
+
+// withoutMargin reduces a deposit by 0.2% if the strategy earns a yield. A suggested deposit then stays large enough
+// while the share price rises for a few weeks.
+func withoutMargin(s *position.Strategy, target *big.Int) *big.Int {
+	if s.Price.Cmp(position.PriceShares) == 0 {
+		return target
+	}
+	return new(big.Int).Sub(target, new(big.Int).Div(s.Missing(target), big.NewInt(500)))
 }

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
-	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
@@ -24,7 +24,10 @@ func (l *list) vote() {
 		if !ok {
 			return
 		}
-		contest.From, restaked = r.ready, r.restake
+		if contest.From, restaked = r.ready, r.restake; r.misses(p.EjectionAfter) {
+			contest.By, contest.Text = 0, fmt.Sprintf("cancel the ejection if it is still pending; no step is fast "+
+				"enough to prevent it, because anyone can complete it after block %d", p.EjectionAfter)
+		}
 	}
 	if p.EjectionAfter > 0 && p.EjectionForStake {
 		l.add(contest)
@@ -49,9 +52,14 @@ func (l *list) gainWeight() (route, bool) {
 			"operator status --goal withdraw`", position.FormatWeight(p.Required()))})
 		return r, false
 	}
+	if !p.Sets[0].Member && p.JoinedBlock > 0 {
+		l.add(Step{Text: "the steps below rejoin with the old BLS key; to replace it, run `espresso operator " +
+			"rotate-key …` instead of `register`"})
+	}
 	if r.lacking != nil {
-		l.add(Step{Text: fmt.Sprintf("add stake, because the minimum weight is %s; %s; the next steps are for %s",
-			position.FormatWeight(p.MinimumGwei), p.Accepted(), r.into.Unit.Symbol)})
+		l.add(Step{Text: "choose the stake to add: " + p.Accepted()})
+		l.add(Step{Text: fmt.Sprintf("the steps below reach the minimum weight of %s with %s",
+			position.FormatWeight(p.MinimumGwei), r.into.Unit.Symbol)})
 	}
 	if !p.Sets[0].Member && p.Sets[0].Members >= uint64(p.Capacity) {
 		l.add(Step{Text: fmt.Sprintf("wait until an operator leaves, because all %d places are taken", p.Capacity)})
@@ -63,8 +71,12 @@ func (l *list) gainWeight() (route, bool) {
 // follow adds the steps of a route.
 func (l *list) follow(r route) {
 	if r.restake {
+		line := "espresso operator withdrawal complete --as-shares"
+		if slices.ContainsFunc(l.p.Withdrawals, func(w position.Withdrawal) bool { return w.NativeETH() != nil }) {
+			line += " --strategy " + deploy.NativeETH.Hex()
+		}
 		l.add(Step{Text: "return the queued withdrawals to the stake", From: lastReady(l.p),
-			Command: l.command("espresso operator withdrawal complete --as-shares")})
+			Command: l.command("%s", line)})
 	}
 	switch {
 	case r.into == nil:
@@ -89,7 +101,7 @@ func (l *list) deposit(r route) bool {
 			Needs: &Needs{s.Token, position.Amount{Int: r.lacking}}})
 	}
 	flags := fmt.Sprintf(" --strategy %s --deposit %s", s.Address, position.FormatUnits(r.target, s.Unit.Decimals))
-	text := "raise the own stake to " + s.Describe(r.target) + " or more"
+	text := "raise your own stake to " + s.Describe(r.target) + " or more"
 	alone := r.before.Join(position.Request{Scope: position.Scope{Sets: bothSets, Strategy: s.Address},
 		Deposit: r.target, Fraction: r.fraction})
 	if !l.p.Sets[0].Member && alone.Weight() >= l.p.Required() && slices.EqualFunc(alone.Changes, r.joining.Changes,
@@ -127,20 +139,14 @@ func (l *list) addValidators(r route) {
 // register returns the step that allocates the stake and joins the operator sets.
 func (l *list) register(r route, j position.Joining, flags string) Step {
 	if r.fraction > 0 {
-		flags += " --magnitude 1"
-	}
-	var risks []string
-	for _, c := range j.Changes {
-		if c.Raises() {
-			risks = append(risks, c.Risk())
-		}
+		flags += " --magnitude " + position.FormatUnits(new(big.Int).SetUint64(r.fraction), 18)
 	}
 	text := "join"
 	if l.p.Sets[0].Member {
 		text = "raise the weight to the minimum"
 	}
-	if len(risks) > 0 {
-		text += ", which makes " + strings.Join(risks, " and ")
+	if exposed := j.Exposed(); len(exposed) > 0 {
+		text += ", which makes " + position.Risks(exposed)
 	}
 	return Step{Text: text, Command: l.command("espresso operator register%s", flags), From: r.start}
 }

@@ -3,6 +3,7 @@ package nextsteps
 import (
 	"fmt"
 	"math/big"
+	"slices"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/internal/eth/position"
@@ -16,6 +17,13 @@ const sendBlocks = 3
 func (l *list) withdraw() {
 	p := l.p
 	own, member := p.Withdrawable(0, 1), p.Sets[0].Member || p.Sets[1].Member
+	if l.podIsLocked() {
+		own = slices.DeleteFunc(own, (*position.Strategy).Native)
+	}
+	if !member && slices.ContainsFunc(p.Slots(0, 1), func(s position.Slot) bool { return s.Planned() > 0 }) {
+		l.add(Step{Text: "decide whether to withdraw, which the steps below do; if you are replacing the BLS key, run " +
+			"`espresso operator rotate-key …` instead; to rejoin, see `espresso operator status --goal vote`"})
+	}
 	switch {
 	case member && len(own) > 0:
 		l.add(Step{Text: "leave, deallocate, and queue the withdrawal of " + p.DescribeOwn(own...),
@@ -24,7 +32,7 @@ func (l *list) withdraw() {
 		l.add(Step{Text: "leave and deallocate", Command: l.command("espresso operator deregister")})
 	default:
 		for _, s := range own {
-			l.add(Step{Text: "queue the withdrawal of " + p.DescribeOwn(s) + " now, because it has a delay of its own",
+			l.add(Step{Text: "queue the withdrawal of " + p.DescribeOwn(s) + " now, so that the delays overlap",
 				Command: l.command("%s", s.WithdrawCommand())})
 		}
 	}
@@ -60,18 +68,27 @@ func (l *list) keepRunning() {
 	}
 }
 
+// podIsLocked reports whether the pod cannot count the ETH of its validators, and therefore cannot pay it out.
+func (l *list) podIsLocked() bool { return l.p.Gloas && l.p.Pod != nil && l.p.Pod.Validators > 0 }
+
 // emptyPod adds the steps that move the ETH of validators into the pod, and that count it there. It returns the steps
 // that must wait for a delay.
 func (l *list) emptyPod() (pending []Step) {
 	pod, native := l.p.Pod, l.p.Strategy(deploy.NativeETH)
-	if pod == nil || native != nil && native.MaxMagnitude == 0 { // After a full slash, the pod pays nothing.
+	// A pod pays nothing after a full slash. If this AVS has never accepted native ETH, the pod is for other AVSs.
+	if pod == nil || native == nil || native.MaxMagnitude == 0 || native.Multiplier.Sign() == 0 {
+		return nil
+	}
+	if l.podIsLocked() {
+		l.add(Step{Text: "keep the pod's validators running until EigenLayer upgrades its pods, because Ethereum's " +
+			"Gloas fork would lock their ETH in the pod (docs/operators/eigenpods.md)"})
 		return nil
 	}
 	checkpoint := l.beaconCommand("espresso operator pod checkpoint")
 	if pod.OpenCheckpoint {
 		l.add(Step{Text: "finish the open EigenPod checkpoint", Command: checkpoint})
 	}
-	if idle := pod.Idle(); idle.Sign() > 0 {
+	if idle := pod.Idle(); idle.Sign() > 0 && !l.p.Gloas {
 		l.add(Step{Text: "restake the " + position.Ether.Format(idle) + " of the other validators, so that the pod " +
 			"can exit them (or exit them with their own keys, and skip two steps)",
 			Command: l.beaconCommand("espresso operator pod verify"), Beacon: true})
@@ -83,8 +100,12 @@ func (l *list) emptyPod() (pending []Step) {
 	}
 	switch {
 	case pod.Validators > 0 || len(pending) > 0:
-		l.add(Step{Text: "to get their ETH back, request the exit of the pod's validators, unless they are already " +
-			"exiting; this cannot be undone, and a new validator must first have been active for 27 hours",
+		warning := "an exit cannot be undone"
+		if l.p.BacksOtherAVS(native) {
+			warning += ", and other AVSs lose this stake too"
+		}
+		l.add(Step{Text: "request the exit of the pod's validators that are not exiting yet, once they have been " +
+			"active for 27 hours (" + warning + ")",
 			Command: l.beaconCommand("espresso operator pod exit --all"), Beacon: true})
 		l.add(Step{Text: "once their ETH has reached the pod, count it with an EigenPod checkpoint, and check the " +
 			"status again for the rewards that it adds", Command: checkpoint, Beacon: true})
@@ -117,14 +138,15 @@ func (l *list) completion(from uint64, native bool, what string) Step {
 // after the slashable window, because a deallocation takes effect immediately from then on.
 func (l *list) free(slot position.Slot) Step {
 	s, member := slot.Strategy, l.p.Sets[slot.Set].Member
-	what := fmt.Sprintf("the allocation of the stake in %s to set %d", s.Place(), slot.Set)
+	what := fmt.Sprintf("the stake in %s from set %d", s.Place(), slot.Set)
 	switch {
 	case slot.Planned() == 0:
-		return Step{Text: what + " ends", From: slot.EffectBlock}
+		return Step{Text: "the deallocation of " + what + " takes effect", From: slot.EffectBlock}
 	case member && slot.Pending == 0:
-		return Step{Text: what + " ends", From: l.releaseBlock(slot.Set)}
+		return Step{Text: "the deallocation of " + what + " takes effect", From: l.releaseBlock(slot.Set)}
 	}
-	step := Step{Text: "free " + what, From: slot.EffectBlock, Command: l.command("espresso operator deregister")}
+	step := Step{Text: "deallocate " + what, From: slot.EffectBlock,
+		Command: l.command("espresso operator deregister")}
 	if slot.Counts() {
 		step.From = max(step.From, l.releaseBlock(slot.Set))
 	}
