@@ -19,11 +19,14 @@ import (
 )
 
 // plan adds the steps that lead from the operator's state on chain to the configured one. It is a pure function, so
-// the BLS signature that the RegisterKey step needs is added later.
-func plan(b *stepBuilder, v *chainState, c Config) {
+// the BLS signature that the RegisterKey step needs is added later. It reports whether the operator ends up in set 1,
+// which setOne enforces.
+func plan(b *stepBuilder, v *chainState, c Config, setOne bool) bool {
 	j := v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
+	j.InSetOne = j.InSetOne || setOne
 	warnOfDefault(b, c, j)
 	planJoining(b, v, c, j)
+	return j.InSetOne
 }
 
 // planJoining adds the steps that register the operator with the selected stake.

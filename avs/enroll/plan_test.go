@@ -71,7 +71,7 @@ func leaveSet(v *chainState) {
 
 func planned(v *chainState, c Config) ([]Step, error) {
 	b := new(stepBuilder)
-	plan(b, v, c)
+	plan(b, v, c, false)
 	return b.steps, b.err
 }
 

@@ -219,9 +219,11 @@ func (c *lifeCommand) checkQueued() {
 	})
 }
 
-// checkCompleted checks the withdrawals of tokens. Native ETH is only included if it returns to the stake.
+// checkCompleted checks the withdrawals of tokens. Native ETH is only included if it is named for restaking.
 func (c *lifeCommand) checkCompleted() {
-	included := func(h lifeHolding) bool { return !h.strategy.isNative() || c.has("as-shares") }
+	included := func(h lifeHolding) bool {
+		return !h.strategy.isNative() || c.has("as-shares") && c.has("strategy") && c.selects(h)
+	}
 	for _, was := range c.before.holding(included) {
 		is, due := c.after.in(was.strategy), 0.0
 		for _, withdrawal := range c.before.withdrawals {

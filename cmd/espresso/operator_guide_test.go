@@ -92,7 +92,8 @@ func TestOperatorGuideLeadsFromJoiningUntilTheStakeIsBack(t *testing.T) {
 		return err == nil && balance.Cmp(big.NewInt(1e18)) > 0
 	})
 	validator.manage(eth, 1, "")
-	validator.manage(eth, 2, "32 ETH")
+	validator.manage(eth, 2, "")
+	validator.manage(eth, 3, "32 ETH")
 	after := validator.status()
 	gained := new(big.Int).Sub(after.EtherWei, before.EtherWei)
 	if tenths := gained.Div(gained, big.NewInt(1e17)).Int64(); tenths < 319 || len(after.Steps) > 0 {

@@ -161,8 +161,10 @@ func (p *Position) Join(r Request) Joining {
 		j.add(p.ForAllocation(r.Scope)[0], r.Fraction)
 	}
 	for _, slot := range j.After.ForAllocation(r.Scope) {
-		if named || j.Weight() >= p.Required() {
-			break
+		// A newcomer joins every set to which it has allocated stake, for example in a run that was interrupted.
+		prepared := p.JoinedBlock == 0 && slot.Planned() > 0 && slot.Set == 1 && !j.InSetOne
+		if named || j.Weight() >= p.Required() && !prepared {
+			continue
 		}
 		// A strategy that is in both sets can only be allocated once.
 		taken := slices.ContainsFunc(j.Changes, func(c Change) bool { return c.Strategy == slot.Strategy })

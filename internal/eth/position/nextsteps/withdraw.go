@@ -107,8 +107,9 @@ func (l *list) emptyPod() (pending []Step) {
 		l.add(Step{Text: "request the exit of the pod's validators that are not exiting yet, once they have been " +
 			"active for 27 hours (" + warning + ")",
 			Command: l.beaconCommand("espresso operator pod exit --all"), Beacon: true})
-		l.add(Step{Text: "once their ETH has reached the pod, count it with an EigenPod checkpoint, and check the " +
-			"status again for the rewards that it adds", Command: checkpoint, Beacon: true})
+		l.add(Step{Text: "once their ETH has reached the pod, count it", Command: checkpoint, Beacon: true})
+		l.add(Step{Text: "queue the withdrawal of any rewards that the checkpoint has added",
+			Command: l.command("espresso operator deregister --withdraw")})
 	case uncounted.Cmp(big.NewInt(1e9)) >= 0: // A pod only counts whole gwei.
 		l.add(Step{Text: "once " + position.Ether.Format(uncounted) + " is in the pod, count it", Command: checkpoint,
 			Beacon: pod.Unrestaked != nil && pod.Unrestaked.Exiting.Sign() > 0})
