@@ -1,6 +1,7 @@
 package enroll
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ func (o *Operator) run(ctx context.Context, broadcast bool, plan planner) ([]Ste
 			return b.steps, b.err
 		case b.err != nil || len(b.steps) == 0:
 			return done, b.err
-		case n > 0 && b.steps[0].Kind != Wait && done[n-1].Kind == b.steps[0].Kind:
+		case n > 0 && repeats(b.steps[0], done[n-1]):
 			return done, fmt.Errorf("%q was mined, but the chain does not show its effect: check that no other "+
 				"program uses the account, and that the RPC's nodes are in sync", b.steps[0].Kind)
 		}
@@ -55,6 +56,13 @@ func (o *Operator) run(ctx context.Context, broadcast bool, plan planner) ([]Ste
 		done = append(done, next)
 		retry.Reset()
 	}
+}
+
+// repeats reports whether the next step would do the work of the previous one again. Two deallocations can follow each
+// other, because a delay may end between them.
+func repeats(next, previous Step) bool {
+	return next.Kind == previous.Kind && next.Kind != Wait &&
+		(next.Kind != Deallocate || bytes.Equal(next.Data, previous.Data))
 }
 
 // present reports the notes of an operation's first plan. It simulates a dry run. Otherwise, it returns an error if the

@@ -108,7 +108,7 @@ func (e *operatorSession) podCanPay(c *cli.Context, amount *big.Int) (safe bool,
 // printStepsAfterLeaving prints what remains to be done. The command has succeeded, so it ignores errors.
 func printStepsAfterLeaving(c *cli.Context, op *enroll.Operator, sent []enroll.Step) {
 	s, err := op.Status(c.Context)
-	if err != nil {
+	if err != nil || s.InSetZero() && len(sent) == 0 {
 		return
 	}
 	if s.InSetZero() || c.Bool("keep-allocation") || !broadcast(c) && len(sent) > 0 {

@@ -20,13 +20,15 @@ func (l *list) vote() {
 	}
 	restaked := false
 	if !p.Sets[0].Member || p.WeightGwei < p.Required() {
+		first := len(l.steps)
 		r, ok := l.gainWeight()
 		if !ok {
 			return
 		}
-		if contest.From, restaked = r.ready, r.restake; r.misses(p.EjectionAfter) {
-			contest.By, contest.Text = 0, fmt.Sprintf("cancel the ejection if it is still pending; no step is fast "+
-				"enough to prevent it, because anyone can complete it after block %d", p.EjectionAfter)
+		if contest.From, restaked = r.ready, r.restake; p.EjectionForStake && r.misses(p.EjectionAfter) {
+			contest.By, contest.Text = 0, "cancel the ejection if it is still pending"
+			l.steps = slices.Insert(l.steps, first, Step{By: p.EjectionAfter,
+				Text: "the weight must reach the minimum to prevent the ejection, but no step is fast enough"})
 		}
 	}
 	if p.EjectionAfter > 0 && p.EjectionForStake {
