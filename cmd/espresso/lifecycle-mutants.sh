@@ -45,7 +45,8 @@ prepend $position/amount.go 'if missing.Sign() < 0 ||' 'missing.Sub(target, s.To
 
 # A command acts on the first strategy, even if the stake is in another one.
 mutant first-strategy 'deallocate.*no strategy that holds the stake'
-prepend $position/choose.go 'return prefer(p.InScope(scope), Slot.hasAllocatedStake' 'return p.InScope(scope)'
+prepend $position/choose.go 'return prefer(p.InScope(scope), Slot.hasAllocatedStake, Slot.Allocated,' \
+  'return p.InScope(scope)'
 
 # The status only suggests the withdrawal once the slashable window has ended.
 mutant late-withdrawal 'the steps to withdraw took'
