@@ -247,10 +247,12 @@ func (c *lifeCommand) checkPodWithdrawal() {
 	if c.value("amount") == "all" || amount > was.own {
 		amount = was.own
 	}
-	if paid := c.before.pod.balance - c.after.pod.balance; !nearly(is.own, was.own-amount) ||
-		!nearly(is.queued+paid, was.queued+amount) {
+	// EigenPod rounds each payout down to a whole gwei, and keeps the rest.
+	kept := was.queued + amount - is.queued - (c.before.pod.balance - c.after.pod.balance)
+	if !nearly(is.own, was.own-amount) || kept < -lifeDust || kept > lifeDust+1e-9*float64(len(c.before.withdrawals)) {
 		c.fault("exited with 0, but did not queue that amount")
 	}
+	c.w.slashedETH += kept
 	for _, withdrawal := range c.after.withdrawals {
 		if due, ok := withdrawal.parts[is.strategy.address]; ok && withdrawal.ready <= c.before.block &&
 			due <= c.after.pod.payable {
