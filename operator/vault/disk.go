@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -16,7 +17,7 @@ import (
 // implementation that can lose power during any operation.
 type disk interface {
 	Open(name string) (file, error)   // Open opens an existing file for reading and writing.
-	Create(name string) (file, error) // Create creates an empty file, or truncates an existing one.
+	Create(name string) (file, error) // Create creates an empty file, which replaces an existing one.
 	Rename(from, to string) error
 	SyncDir() error
 }
@@ -36,13 +37,26 @@ type osFile struct{ *os.File }
 // Sync calls fdatasync if the operating system has it, and fsync otherwise.
 func (f osFile) Sync() error { return fsync.Data(f.File) }
 
+// Open does not follow a link out of the directory, because root also opens vaults that belong to other users.
 func (d directory) Open(name string) (file, error) {
-	f, err := os.OpenFile(d.path(name), os.O_RDWR, 0)
+	root, err := os.OpenRoot(filepath.Clean(string(d)))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = root.Close() }()
+	f, err := root.OpenFile(name, os.O_RDWR, 0)
+	if failed := new(fs.PathError); errors.As(err, &failed) {
+		failed.Path = d.path(name)
+	}
 	return osFile{f}, err
 }
 
+// Create removes an existing file instead of truncating it, because it could be a link to any other file.
 func (d directory) Create(name string) (file, error) {
-	f, err := os.OpenFile(d.path(name), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err := os.Remove(d.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	f, err := os.OpenFile(d.path(name), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err == nil {
 		atomicfile.InheritOwner(f.Name())
 	}

@@ -29,7 +29,7 @@ func createFile(path string, content []byte) error {
 	if err != nil {
 		return fmt.Errorf("create key file: %w", err)
 	}
-	atomicfile.InheritOwner(tmp.Name())
+	atomicfile.ReturnToSudoUser(tmp.Name())
 	_, err = tmp.Write(content)
 	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err == nil {
 		err = atomicfile.RenameNew(tmp.Name(), path)
