@@ -33,7 +33,7 @@ func Load(path, example string, out any, validate func() error, paths ...*string
 	} else if err := read(path, example, out, origins); err != nil {
 		return err
 	}
-	if err := applyVariables(example, out, origins); err != nil {
+	if err := applyVariables(example, out, origins, path != NoFile); err != nil {
 		return err
 	}
 	Beside(path, paths...)

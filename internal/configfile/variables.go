@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/xrash/smetrics"
 	"gopkg.in/yaml.v3"
@@ -90,9 +91,9 @@ func settingsOf(t reflect.Type, key string) (settings []setting) {
 	return settings
 }
 
-// applyVariables stores the service's variables in out, and records their names in origins. It reports every misspelled
-// variable and every invalid value.
-func applyVariables(example string, out any, origins map[string]string) error {
+// applyVariables stores the service's variables in out, and records their names in origins. It reports every invalid
+// value. A misspelled variable is only a warning if there is a file, because it may belong to the user's own scripts.
+func applyVariables(example string, out any, origins map[string]string, hasFile bool) error {
 	values, known := variablesOf(example), map[string]setting{}
 	if len(values) == 0 {
 		return nil
@@ -105,31 +106,50 @@ func applyVariables(example string, out any, origins map[string]string) error {
 		if s, ok := known[name]; ok {
 			origins[s.key] = name
 			errs = append(errs, s.store(name, values[name], out))
-		} else {
-			errs = append(errs, unknownVariable(name, Variable(example, ""), known))
+			continue
+		}
+		similar := strings.Join(similarVariables(name, Variable(example, ""), known), " or ")
+		switch {
+		case similar == "":
+		case hasFile:
+			warnOnce(fmt.Sprintf("environment variable %s is not a setting, and is ignored; did you mean %s?", name,
+				similar))
+		default:
+			errs = append(errs, fmt.Errorf("environment variable %s: no such setting in "+
+				"docs/reference/configuration.md; did you mean %s?", name, similar))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// unknownVariable returns an error that suggests the most similar known variable. The error omits the value. It returns
-// nil if none is similar, because users' scripts have variables of their own, such as ESPRESSO_OPERATOR_IMAGE.
-func unknownVariable(name, prefix string, known map[string]setting) error {
-	typed, advice := strings.ToUpper(strings.TrimPrefix(name, prefix)), ""
-	best := 1 + len(typed)/3
+// warned holds the warnings that were printed, because a command may read its configuration several times.
+var warned sync.Map
+
+// warnOnce prints to stderr, because the logger depends on the configuration that is being read.
+func warnOnce(text string) {
+	if _, repeated := warned.LoadOrStore(text, true); !repeated {
+		fmt.Fprintln(os.Stderr, "warning:", text)
+	}
+}
+
+// similarVariables returns the known variables that are closest to name. It returns none if no name is close, as for
+// ESPRESSO_OPERATOR_IMAGE.
+func similarVariables(name, prefix string, known map[string]setting) (similar []string) {
+	typed := strings.ToUpper(strings.TrimPrefix(name, prefix))
+	best := len(typed) / 3
 	for _, candidate := range slices.Sorted(maps.Keys(known)) {
 		distance := smetrics.WagnerFischer(typed, strings.TrimPrefix(candidate, prefix), 1, 1, 1)
 		if strings.HasSuffix(candidate, "_"+typed) { // The name only lacks its section.
 			distance = min(distance, 1)
 		}
 		if distance < best {
-			best, advice = distance, "did you mean "+candidate+"?"
+			best, similar = distance, nil
+		}
+		if distance == best {
+			similar = append(similar, candidate)
 		}
 	}
-	if advice == "" {
-		return nil
-	}
-	return fmt.Errorf("environment variable %s: no such setting in docs/reference/configuration.md; %s", name, advice)
+	return similar
 }
 
 // store checks the text of a variable like a value in a file, and replaces the setting's value in out.

@@ -102,6 +102,34 @@ func TestVariablesThatResembleNoSettingAreIgnored(t *testing.T) {
 	}
 }
 
+func TestUnknownVariablesOnlyCauseAWarningIfThereIsAFile(t *testing.T) {
+	dir, stderr := t.TempDir(), os.Stderr
+	log, err := os.Create(filepath.Join(dir, "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	warned.Clear()
+	os.Stderr = log
+	defer func() { os.Stderr = stderr }()
+	t.Setenv("ESPRESSO_OPERATOR_ADDRESS", "secret")
+	var s struct {
+		Account, Signer struct {
+			Address string `yaml:"address"`
+		}
+	}
+	for range 2 {
+		if err := Load(writeFile(t, dir, "a.yaml", ""), "operator.yaml", &s, func() error { return nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const want = "warning: environment variable ESPRESSO_OPERATOR_ADDRESS is not a setting, and is ignored; did you " +
+		"mean ESPRESSO_OPERATOR_ACCOUNT_ADDRESS or ESPRESSO_OPERATOR_SIGNER_ADDRESS?\n"
+	if got, _ := os.ReadFile(log.Name()); string(got) != want {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestVariablesOfKubernetesServicesAreIgnored(t *testing.T) {
 	for _, suffix := range []string{"", "P2P_"} {
 		for name, value := range map[string]string{
