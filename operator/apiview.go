@@ -319,7 +319,7 @@ func (v *apiView) Status() api.Status {
 	s.Upgrade = upgradeStatus(versions)
 	s.Services = append(v.progress.Health.Services(v.conditions(epoch, s.Upgrade.Outdated)),
 		reachServices(v.clockOffset(), v.socket())...)
-	markSigner(s.Services, v.signer)
+	markSigner(s.Services, v.signer, v.observing())
 	markProtocolAdvisory(s.Services, versions)
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
 	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2))

@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -173,14 +174,9 @@ func (n *Node) recoverRecord(ctx context.Context) error {
 		return nil
 	}
 	c := n.newRecovery(n.tables)
-	highest, err := c.Run(ctx)
+	highest, err := n.startRecovery(ctx, &c)
 	if err != nil {
 		return err
-	}
-	if err := n.signer.Return(highest); err != nil {
-		n.deps.Log.Error().Err(err).Msg(
-			"the signer refused to recover its slashing protection, so this node still does not vote")
-		return nil
 	}
 	n.doppelganger.Settle(false)
 	if m, back := n.signer.Protection().Comeback(); back {
@@ -191,6 +187,25 @@ func (n *Node) recoverRecord(ctx context.Context) error {
 	}
 	c.Every = duplicateCheckTimeouts * n.cfg.Consensus.ViewTimeout
 	return c.Watch(ctx, func() bool { _, back := n.signer.Protection().Comeback(); return back })
+}
+
+// startRecovery passes the peers' result to the signer, and returns it. It retries until the signer accepts, because a
+// remote signer only does so after a restart with --comeback. Each attempt asks the peers again.
+func (n *Node) startRecovery(ctx context.Context, c *doppelganger.Recovery) (types.Rank, error) {
+	for {
+		highest, err := c.Run(ctx)
+		if err != nil {
+			return highest, err
+		}
+		if err = n.signer.Return(highest); err == nil {
+			return highest, nil
+		}
+		n.deps.Log.Error().Err(err).Msg(
+			"the signer refused to recover its slashing protection, so this node still does not vote")
+		if err := clock.Sleep(ctx, duplicateCheckTimeouts*n.cfg.Consensus.ViewTimeout); err != nil {
+			return highest, err
+		}
+	}
 }
 
 // duplicateCheckTimeouts is the number of view timeouts between two checks, during recovery, for another instance that

@@ -66,6 +66,7 @@ type cluster struct {
 	treeFrom int // See Dependencies.TreeFrom.
 	// signed, if set, is called for each statement that a node signs.
 	signed  func(i int, s types.Statement)
+	wrap    func(Signer) Signer // If set, it replaces the signer of each node that starts.
 	members []committee.Member
 
 	links *simnet.Network // Nil if the nodes use real sockets.
@@ -180,6 +181,9 @@ func (cl *cluster) tryRun(i int) error {
 	signer := Signer(key)
 	if cl.signed != nil {
 		signer = recordingSigner{key, func(s types.Statement) { cl.signed(i, s) }}
+	}
+	if cl.wrap != nil {
+		signer = cl.wrap(signer)
 	}
 	start := cl.start
 	start.Tables = nil

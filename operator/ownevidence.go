@@ -165,27 +165,25 @@ func (n *Node) noteSuspect(s *suspect) {
 	}
 }
 
-// judgeSuspect stops the node if the latest offense was committed after the acknowledgement. undecided is true if the
-// node does not have a block from after the acknowledgement yet.
+// judgeSuspect stops the node unless the acknowledgement covers the latest offense. undecided is true if the node does
+// not have a block from after the acknowledgement yet.
 func (n *Node) judgeSuspect() (undecided bool, err error) {
 	g := n.guard
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	s := g.latest
-	if s == nil {
-		return false, nil
-	}
+	// The boundary is resolved even without an offense, while the node still has the blocks.
+	var boundary *incident.Boundary
 	a, err := g.files.Acknowledgement()
 	if err == nil && !a.Time.IsZero() {
-		first, known := firstRankAfter(n.disk, a.Time)
-		if !known {
+		if boundary, undecided = n.boundaryAt(a.Time); undecided {
 			return true, nil
 		}
-		// The view of that block may have begun long before, if the chain had halted.
-		if !first.Less(s.rank) || a.Names(&s.Offense) {
-			g.latest = nil
-			return false, nil
-		}
+	}
+	s := g.latest
+	// The view of the boundary may have begun long before the acknowledgement, if the chain had halted.
+	if s == nil || err == nil && a.Names(&s.Offense) || boundary != nil && !boundary.Rank.Less(s.rank) {
+		g.latest = nil
+		return false, nil
 	}
 	n.deps.Log.Error().Stringer("evidence", s.ID).Str("kind", s.Kind).Str("slot", s.Slot).
 		Msg("this node's key signed conflicting messages; stopping")
@@ -197,15 +195,42 @@ func (n *Node) judgeSuspect() (undecided bool, err error) {
 	return false, health.Permanent(errors.Join(&s.Offense, err))
 }
 
-// firstRankAfter returns the rank of the first stored block that was proposed after t. known is false if there is none.
-func firstRankAfter(disk *store.Store, t time.Time) (rank types.Rank, known bool) {
+// boundaryAt returns the boundary of an acknowledgement at time t, and stores it. undecided is true if the node has no
+// later block yet. Otherwise, the boundary is nil if the node lacks the blocks around t, because it has pruned them or
+// has started from a checkpoint. The caller must hold the guard's mutex.
+func (n *Node) boundaryAt(t time.Time) (boundary *incident.Boundary, undecided bool) {
+	files := n.guard.files
+	if stop, err := files.Stop(); err == nil && stop.Boundary != nil && stop.Boundary.Time.Equal(t) {
+		return stop.Boundary, false
+	}
+	first := firstStoredAfter(n.disk, t)
+	if first == nil {
+		return nil, true
+	}
+	if first.Height > 0 {
+		if parent, err := n.disk.BlockAt(first.Height - 1); err != nil || isAfter(parent, t) {
+			return nil, false
+		}
+	}
+	boundary = &incident.Boundary{Time: t, Rank: first.Slot.Rank()}
+	if err := files.UpdateStop(func(s *incident.Stop) { s.Boundary = boundary }); err != nil {
+		n.deps.Log.Warn().Err(err).Msg("failed to store which offenses the acknowledgement covers")
+	}
+	return boundary, false
+}
+
+// firstStoredAfter returns a stored block that was proposed after t, and whose parent is either older or missing. It
+// returns nil if the newest block is older.
+func firstStoredAfter(disk *store.Store, t time.Time) (first *types.Block) {
 	sort.Search(int(disk.Tip().Height)+1, func(h int) bool {
-		b, err := disk.BlockAt(types.Height(h)) // Only the oldest blocks can be missing.
-		after := err == nil && int64(b.Header.TimestampMs) > t.UnixMilli()
+		b, err := disk.BlockAt(types.Height(h))
+		after := err == nil && isAfter(b, t)
 		if after {
-			rank, known = b.Slot.Rank(), true
+			first = b
 		}
 		return after
 	})
-	return rank, known
+	return first
 }
+
+func isAfter(b *types.Block, t time.Time) bool { return int64(b.Header.TimestampMs) > t.UnixMilli() }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -226,6 +227,52 @@ func TestNodeIgnoresEvidenceFromBeforeTheSlashableWindow(t *testing.T) {
 		w.start.Window = window
 		w.checkStopped(w.tryRun(0), id)
 	})
+}
+
+// A node that starts from a checkpoint lacks the blocks around its acknowledgement.
+func TestOldAcknowledgementCoversNoLaterOffenseAfterACheckpoint(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	for name, stored := range map[string]bool{"with a stored boundary": true, "without one": false} {
+		t.Run(name, func(t *testing.T) {
+			runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+				l1 := w.withCheckpoints(4)
+				w.runAll()
+				w.await(accused, 2)
+				old := w.doubleVote(accused, w.keys[accused], types.Slot{View: 1}, 0)
+				w.stop(accused)
+				w.acknowledge(accused)
+				if stored {
+					w.run(accused)
+					w.eventually("the boundary is stored", func() bool {
+						stop, err := w.incident(accused).Stop()
+						return err == nil && stop.Boundary != nil
+					})
+					w.stop(accused)
+				}
+				w.driveTo(0, w.nodes[0].progress.IndexedHeight()+3)
+				later := w.doubleVote(accused, w.keys[accused], w.currentSlot(), 0)
+				checkpoint := w.start.Params.First(later.Epoch()+2) + 1
+				w.driveTo(0, checkpoint)
+				l1.post(t, w.nodes[0], checkpoint)
+				if err := os.RemoveAll(filepath.Join(w.dirs[accused], "store")); err != nil {
+					t.Fatal(err)
+				}
+				w.run(accused)
+				w.await(accused, checkpoint)
+				n, self := w.nodes[accused], w.members[accused].Operator
+				note := func(e *evidence.Evidence) {
+					n.noteSuspect(n.newSuspect(e.ID(self), e.Kind, e.Slot(), e.Slot().Rank()))
+				}
+				if stored {
+					note(old)
+					w.checkKeepsRunning(accused)
+				}
+				note(later)
+				w.awaitStop(accused, later.ID(self))
+			})
+		})
+	}
 }
 
 // slashingL1 finalizes a block every second, and has the slashes of one operator.

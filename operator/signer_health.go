@@ -19,16 +19,20 @@ var (
 	_ waitingSigner   = (*remote.Client)(nil)
 )
 
-// markSigner reports in the signing service that a remote signer is unreachable, or that the key waits for the end of
-// its recovery.
-func markSigner(services []api.Service, signer Signer) {
+// markSigner reports in the signing service that a remote signer is unreachable or must allow a recovery, or that the
+// key waits for the end of its recovery. observing is true if the safety record is lost or outdated.
+func markSigner(services []api.Service, signer Signer, observing bool) {
 	var reason string
 	if lost, back := signer.Protection().Comeback(); back {
 		reason = fmt.Sprintf("the safety record was lost or outdated, so this node does not vote yet; it resumes "+
 			"automatically, at the latest in epoch %d", lost.Epoch+2)
 	}
-	if s, ok := signer.(offlineReporter); ok && s.Offline() {
+	switch s, isRemote := signer.(offlineReporter); {
+	case isRemote && s.Offline():
 		reason = "waiting for the remote signer, which is unreachable; the log has the error"
+	case isRemote && observing:
+		reason = "the safety record is lost or outdated; this node can only recover if the remote signer runs with " +
+			"--comeback and a quorum of operators has responded (docs/operators/keys.md)"
 	}
 	for i := range services {
 		if reason != "" && services[i].ID == string(progress.Signing) {

@@ -87,7 +87,7 @@ func acknowledge(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return printAcknowledged(c, acknowledged{stopped, a.Time, a.L1Block, a.Evidence})
+	return printAcknowledged(c, acknowledged{stopped, a.Time, a.L1Block, a.Evidence}, cfg.Signer.Set())
 }
 
 // evidenceAgainst returns the IDs of the stored evidence against an operator.
@@ -121,16 +121,21 @@ func latestBlock(ctx context.Context, cfg *operator.Config) (uint64, error) {
 	return head.Number, err
 }
 
-func printAcknowledged(c *cli.Context, a acknowledged) error {
+func printAcknowledged(c *cli.Context, a acknowledged, remoteSigner bool) error {
 	if c.Bool("json") {
 		return printJSON(c.App.Writer, a)
 	}
 	b := new(strings.Builder)
 	fmt.Fprintf(b, "acknowledged  all offenses before %s\n", a.Time.Format(time.RFC3339))
 	if a.Stopped == nil {
-		fmt.Fprintln(b, "node          it was not stopped by evidence")
+		fmt.Fprintln(b, "stop          the node was not stopped by evidence")
 	} else {
-		fmt.Fprintf(b, "node          it had stopped because %s\nnext          start the node\n", a.Stopped.Summary())
+		fmt.Fprintf(b, "stop          the node had stopped because %s\nnext          start the node\n",
+			a.Stopped.Summary())
+	}
+	if remoteSigner {
+		fmt.Fprintln(b, "signer        if the node then reports an outdated safety record, restart the remote signer "+
+			"with --comeback until the node votes")
 	}
 	_, err := io.WriteString(c.App.Writer, b.String())
 	return err

@@ -97,7 +97,8 @@ func (c *checker) reportStatus(check string, s *enroll.Status) {
 			s.EjectionAfterBlock, s.Block), "cancel the ejection with `espresso operator contest --broadcast`; if "+
 			"the stake is below the minimum, increase it first")
 	}
-	if block := nextsteps.OpenSlash(p, func(block uint64) bool { return SlashAcknowledged(&c.cfg, block) }); block > 0 {
+	block := nextsteps.OpenSlash(p, func(block uint64) bool { return SlashAcknowledged(&c.cfg, block) })
+	if block > 0 && !c.stopped { // checkEvidence has reported a stop, which has the same remedy.
 		c.record("slash", Fault, fmt.Sprintf("this AVS slashed the operator in L1 block %d", block),
 			nextsteps.SlashAdvice)
 	}

@@ -37,6 +37,15 @@ func TestReportStatusExplainsLeavingAndSlashedStake(t *testing.T) {
 	}
 }
 
+func TestReportStatusOmitsTheSlashIfTheStopWasReported(t *testing.T) {
+	c := &checker{stopped: true}
+	c.reportStatus("registration", &enroll.Status{Member: true, WeightGwei: 16e9,
+		Position: &position.Position{Slashes: []position.Slash{{Block: 7}}}})
+	if len(c.report.Findings) != 1 || c.report.Findings[0].Grade != OK {
+		t.Errorf("got %v", c.report.Findings)
+	}
+}
+
 func TestReportReplacedKeyComparesKeys(t *testing.T) {
 	members := epochstest.NewGenesis(t, 2).Tables[0].Members()
 	c := &checker{members: members, key: members[0].Key}

@@ -43,9 +43,8 @@ func (o *Offense) Summary() string {
 }
 
 // Remedy lists what the user must do before the node signs again.
-const Remedy = "find the cause before you restart the node. If a second machine or a restored backup signed, turn " +
-	"that off and run `espresso operator acknowledge`. Otherwise, treat the key as stolen, and replace it with " +
-	"`espresso operator rotate-key`. See \"Evidence against your key\" in docs/operators/keys.md"
+const Remedy = "remove the cause, such as a second machine or a restored backup, and run `espresso operator " +
+	"acknowledge`. If you find no cause, replace the key with `espresso operator rotate-key` (docs/operators/keys.md)"
 
 // Error implements error.
 func (o *Offense) Error() string { return "signing has stopped because " + o.Summary() + ": " + Remedy }
@@ -56,6 +55,14 @@ type Stop struct {
 	Offense *Offense `json:"offense,omitempty"` // The offense that last stopped the node.
 	// Cleared is an L1 block up to which every slash was for an acknowledged offense, or for an earlier key.
 	Cleared uint64 `json:"cleared_l1_block,omitempty"`
+	// Boundary is kept here because the node may later lack the blocks from which it was derived.
+	Boundary *Boundary `json:"boundary,omitempty"`
+}
+
+// Boundary is the position in consensus that corresponds to the time of an acknowledgement.
+type Boundary struct {
+	Time time.Time  `json:"time"`
+	Rank types.Rank `json:"rank"` // The rank of the chain's first block after Time.
 }
 
 // Acknowledgement covers every offense before its time, and also the listed ones, whose slots may be later.
