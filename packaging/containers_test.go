@@ -79,3 +79,34 @@ func TestComposeStartsEveryServiceAfterAReboot(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheNewestReleaseIsPublishedAsLatest(t *testing.T) {
+	bin := t.TempDir()
+	for name, script := range map[string]string{"docker": `echo "$@"`, "git": `[ "$2" != --list ] || echo "$TAG"`} {
+		if err := os.WriteFile(filepath.Join(bin, name), []byte("#!/bin/sh\n"+script+"\n"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	for _, tc := range []struct {
+		registry, tag string
+		latest        bool
+	}{{"r", "v0.1.0", true}, {"r", "v0.100.0-rc1", true}, {"r", "v100.0.0", false}, {"", "v100.0.0", true}} {
+		t.Setenv("REGISTRY", tc.registry)
+		t.Setenv("TAG", tc.tag)
+		if build := tool(t, ".", "sh", "image.sh"); strings.Contains(build, ":latest") != tc.latest {
+			t.Errorf("%+v: image.sh runs docker %s", tc, build)
+		}
+	}
+}
+
+// The guide creates keys, etc and .env in packaging/docker.
+func TestDockerContextOmitsTheDirectoryOfCompose(t *testing.T) {
+	ignored, err := os.ReadFile("docker/Dockerfile.dockerignore")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if line := regexp.MustCompile(`(?m)^!packaging/?(docker.*)?$`).Find(ignored); line != nil {
+		t.Errorf("%s sends an operator's secrets to the build", line)
+	}
+}

@@ -76,7 +76,7 @@ func filterContext(dir, ignoreFile string) (string, error) {
 	context, err := os.MkdirTemp(state(), "context")
 	for line := range strings.Lines(string(text)) {
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), "!"); ok && err == nil {
-			err = host("cp", "--archive", filepath.Join(dir, name), context)
+			err = host("env", "--chdir", dir, "cp", "--archive", "--parents", name, context)
 		}
 	}
 	return context, err

@@ -14,7 +14,8 @@ keys:
   secret: espresso-keys
   # Set this for a new key, and install the chart before you register the key. An init container then creates the key's
   # slashing protection database, without which the node does not vote. It never creates one for a key that may have
-  # signed, even if the volume is empty (docs/operators/containers.md).
+  # signed, even if the volume is empty. Turn it off after the first start, because a pod that has lost its volume would
+  # otherwise not start (docs/operators/containers.md).
   initVault: false
 
 # The contracts' addresses: --set-file deployment=config-files/deployments/CHAIN.json
