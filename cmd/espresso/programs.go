@@ -29,9 +29,13 @@ func operatorCommand() *cli.Command {
 				Usage: "Configuration `FILE` of the node; if the default is missing, operator.yaml is used",
 			}, &cli.BoolFlag{Name: "stay",
 				Usage: "After an error with exit code 1, wait for SIGTERM instead of exiting, so that Docker or " +
-					"Kubernetes does not restart the node"}},
+					"Kubernetes does not restart the node. If the key is not registered, wait for its registration"}},
 			Action: withStay(untilStopped(func(c *cli.Context) error {
-				return daemon.Operator(c.Context, serviceConfig(c, "operator.yaml"), endProgram)
+				ctx := c.Context
+				if c.Bool("stay") {
+					ctx = daemon.WithRegistrationWait(ctx)
+				}
+				return daemon.Operator(ctx, serviceConfig(c, "operator.yaml"), endProgram)
 			})),
 		}},
 	}

@@ -121,6 +121,13 @@ func blockTime(ctx context.Context, l1 *chain.Chain, block types.L1Ref) (time.Ti
 	return time.Unix(int64(header.Time), 0), nil
 }
 
+type registrationWaitKey struct{}
+
+// WithRegistrationWait returns a context in which a node waits for its key to be registered instead of failing.
+func WithRegistrationWait(ctx context.Context) context.Context {
+	return context.WithValue(ctx, registrationWaitKey{}, true)
+}
+
 // AwaitNode creates the operator node. It needs no L1 if the store has blocks and knows the key. Otherwise, it waits
 // until the operator's registration is finalized, and a node with an empty store syncs from the latest checkpoint. It
 // returns an InputError if the key is not registered at all, or if the store belongs to a different chain.
@@ -141,12 +148,12 @@ func AwaitNode(
 }
 
 // awaitRegistration returns the operator set at the finalized L1 block, once it includes key. It returns an InputError
-// if the latest block does not include the key either.
+// if the latest block does not include the key either, unless ctx is from WithRegistrationWait.
 func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash,
 	log zerolog.Logger) ([]committee.Member, error) {
 	hasKey := func(m committee.Member) bool { return m.Key.Hash() == key }
-	errPending := errors.New("waiting for Ethereum to finalize this operator's registration")
 	var checked types.L1Ref // Reading the operator set is expensive, so it is read once per finalized block.
+	var pending error       // The result for that block.
 	registration := Dependency{"membership", "the operator set on Ethereum (l1_rpc)"}
 	return Await(ctx, log, registration, func() ([]committee.Member, error) {
 		final, err := l1.Finalized(ctx)
@@ -154,7 +161,7 @@ func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash
 			return nil, err
 		}
 		if final == checked {
-			return nil, errPending
+			return nil, pending
 		}
 		members, _, err := l1.Table(ctx, final)
 		if err != nil || slices.ContainsFunc(members, hasKey) {
@@ -168,13 +175,18 @@ func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash
 		if members, _, err = l1.Table(ctx, head); err != nil {
 			return nil, err
 		}
-		if !slices.ContainsFunc(members, hasKey) {
-			if behind != nil {
-				return nil, fmt.Errorf("this BLS key is not registered yet, but %w", behind)
-			}
+		switch {
+		case slices.ContainsFunc(members, hasKey):
+			pending = errors.New("waiting for Ethereum to finalize this operator's registration")
+		case behind != nil:
+			return nil, fmt.Errorf("this BLS key is not registered yet, but %w", behind)
+		case ctx.Value(registrationWaitKey{}) == nil:
 			return nil, InputError{operator.ErrNotMember}
+		default:
+			pending = errors.New("this BLS key is not registered yet: run `espresso operator register` if you have " +
+				"not. The node starts once Ethereum has finalized the registration")
 		}
 		checked = final
-		return nil, errPending
+		return nil, pending
 	})
 }

@@ -186,7 +186,7 @@ func (s *site) machine(n int, kind string) *machine {
 	must(t, err)
 	token, err := bindings.NewDevTokenTransactor(s.Tokens[0].Token, s.L1.Client())
 	must(t, err)
-	tx, err := token.Mint(signer, account.Address, new(big.Int).Mul(big.NewInt(32), big.NewInt(1e18)))
+	tx, err := token.Mint(signer, account.Address, new(big.Int).Mul(big.NewInt(40), big.NewInt(1e18)))
 	must(t, err)
 	devl1test.Mined(t, s.L1, tx)
 
