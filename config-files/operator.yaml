@@ -30,8 +30,8 @@ key:
   # The file with the keystore's password. Only this node should be able to read it.
   password_file: keys/bls.password
   # The directory of the slashing protection database, which `espresso keys new` creates. Without it, the node does not
-  # vote. Never copy it, delete it or restore it from a backup. Keep it outside data_dir, so that deleting one does not
-  # delete the other.
+  # vote. Never delete it or restore it from a backup, and only copy it in a move (docs/operators/keys.md). Keep it
+  # outside data_dir, so that deleting one does not delete the other.
   vault: vault
   # How long a starting node listens for another instance that uses its key, before it signs anything
   # (docs/operators/keys.md). Use at least twice consensus.view_timeout.

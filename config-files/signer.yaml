@@ -14,7 +14,7 @@ keystore: keys/bls.json
 password_file: keys/bls.password
 
 # The directory of the slashing protection database, which `espresso keys new --vault` creates. Only this process may
-# use it. Never copy it or restore it from a backup.
+# use it. Never restore it from a backup, and only copy it in a move (docs/operators/keys.md).
 vault: vault
 
 # The address to which the node connects. The connection uses mutual TLS 1.3, but you should still open the port to the

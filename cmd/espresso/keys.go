@@ -37,10 +37,10 @@ such a file. The files in config-files/deployments only work after the AVS is de
   espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment deployment.json
 
 The vault directory is the slashing protection database, which records what the BLS key has signed.
-Without it, a node follows the chain but does not vote. Never copy it or restore it from a backup,
-because two nodes with the same key, or a node with an outdated record, can commit the offenses above.
-Use "espresso keys protect" to move a key safely. Store the vault outside the node's data directory,
-so that deleting one does not delete the other.
+Without it, a node follows the chain but does not vote. Never restore it from a backup, and only copy it
+in a move with "espresso keys protect". Two nodes with the same key, or a node with an outdated record,
+can commit the offenses above. Store the vault outside the node's data directory, so that deleting one
+does not delete the other.
 
 The password is the first line of --password-file, or is read from a prompt. Existing files are never
 overwritten.`
@@ -253,7 +253,7 @@ func printKey(c *cli.Context, made madeKey) error {
 	fmt.Fprintf(b, "keystore  %s (%s, %s)\npublic    %s\n", made.Path, made.Kind, made.Format, made.Public)
 	switch {
 	case made.Vault != "":
-		fmt.Fprintf(b, "vault     %s (slashing protection database). Never copy it or restore it from a backup.\n",
+		fmt.Fprintf(b, "vault     %s (slashing protection database). "+vaultRule+"\n",
 			made.Vault)
 	case made.Kind == keystore.BLS:
 		fmt.Fprintln(b,
@@ -317,3 +317,6 @@ func printJSON(w io.Writer, v any) error {
 	enc.SetIndent("", "  ")
 	return enc.Encode(v)
 }
+
+// vaultRule is printed by the commands that create a slashing protection database.
+const vaultRule = "Never restore it from a backup, and only copy it in a move (docs/operators/keys.md)."

@@ -3,12 +3,14 @@ package main
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,6 +32,7 @@ type movingNode struct {
 	root        string
 	layout      onboard.Layout
 	api, socket string
+	flags       []string // More flags for `operator run`.
 }
 
 func (m *movingNode) check(err error) {
@@ -52,7 +55,7 @@ func (m *movingNode) init() {
 // try runs a line in a shell, in the directory of the configuration. ssh runs its command on this machine.
 func (m *movingNode) try(line string) (string, error) {
 	line = strings.NewReplacer("/etc/", m.root+"/etc/", "/var/", m.root+"/var/", "-C /", "-C "+m.root).Replace(line)
-	cmd := exec.CommandContext(m.d.context(), "bash", "-eo", "pipefail", "-c", `espresso() { "$PROGRAM" "$@"; }
+	cmd := exec.CommandContext(m.d.context(), "bash", "-ec", `espresso() { "$PROGRAM" "$@"; }
 		ssh() { cd "$ROOT" && sh -c "$2"; }
 		`+line)
 	cmd.Dir, cmd.Env = m.layout.Dir, append(os.Environ(), "PROGRAM="+os.Args[0], "ROOT="+m.root, "HOME="+m.root)
@@ -77,7 +80,7 @@ func (m *movingNode) command() (*exec.Cmd, *bytes.Buffer) {
 	config := filepath.Join(m.layout.Dir, "service.yaml")
 	m.check(os.WriteFile(config, bytes.ReplaceAll(text, []byte(doctor.CredentialsDir), []byte("keys")), 0o600))
 	node, log := exec.CommandContext(m.d.context(), os.Args[0], "operator", "run", "--config", config), &bytes.Buffer{}
-	node.Stderr = log
+	node.Args, node.Stderr = append(node.Args, m.flags...), log
 	return node, log
 }
 
@@ -98,6 +101,24 @@ func (m *movingNode) runUntil(what string, holds func() bool) {
 func (m *movingNode) isVoting() bool {
 	health, _ := doctor.NodeHealth(m.t.Context(), m.api)
 	return health.Status == "ok"
+}
+
+// joinAfterStart starts the node before it registers on the running chain, as the guide for containers does.
+func (m *movingNode) joinAfterStart() {
+	m.t.Helper()
+	m.checkExits("is not registered")
+	m.flags = []string{"--stay"}
+	registered := false
+	m.runUntil("the first vote", func() bool {
+		health, _ := doctor.NodeHealth(m.t.Context(), m.api)
+		if text := fmt.Sprint(health); !registered && strings.Contains(text, "membership") &&
+			strings.Contains(text, "not registered yet") {
+			m.enter("espresso operator register --deposit 32 --broadcast", "")
+			registered = true
+		}
+		return health.Status == "ok"
+	})
+	m.flags = nil
 }
 
 // checkExits runs the node until it exits, which must be with code 1 and the given message.
@@ -127,16 +148,13 @@ func (m *movingNode) files() map[string]types.Hash {
 // created the directory taken. runUntil stands in for the lines that start and stop the node.
 func (m *movingNode) move(heading, taken string) {
 	m.t.Helper()
-	var lines []string
-	for _, line := range moveCommands(m.t, heading) {
-		if !strings.HasPrefix(line, "systemctl") && line != "espresso operator run" {
-			lines = append(lines, line)
-		}
+	steps := slices.DeleteFunc(moveCommands(m.t, heading), func(step string) bool {
+		return step == "espresso operator run" || strings.HasPrefix(step, "systemctl enable")
+	})
+	if len(steps) != 3 {
+		m.t.Fatalf("want an export, a copy and an import, and a separate step that starts the node: %q", steps)
 	}
-	if len(lines) != 4 {
-		m.t.Fatalf("want an export, a copy, an import and a removal: %q", lines)
-	}
-	out := m.enter(lines[0], "retired at")
+	out := m.enter(strings.TrimPrefix(steps[0], "systemctl disable --now espresso-operator &&"), "retired at")
 	for _, dir := range []string{m.layout.Dir, taken} {
 		if !strings.Contains(out, "copy     "+dir+"\n") {
 			m.t.Errorf("the export does not list %s", dir)
@@ -144,7 +162,11 @@ func (m *movingNode) move(heading, taken string) {
 	}
 	m.checkExits("retired")
 	want, archive := m.files(), filepath.Join(m.t.TempDir(), "stream")
-	send, receive, _ := strings.Cut(lines[1], " | ")
+	send, receive, _ := strings.Cut(steps[1], " | ")
+	receive = "{ " + receive + "\n}"
+	if out, err := m.try("tar() { false; }; ssh() { true; }\n" + steps[1]); err == nil || out != "" {
+		m.t.Error("the copy hides an error of tar")
+	}
 	m.enter(send+" > "+archive, "")
 
 	m.check(os.RemoveAll(m.root))
@@ -160,10 +182,9 @@ func (m *movingNode) move(heading, taken string) {
 		m.t.Fatalf("the move lost %v", want)
 	}
 	m.checkExits("retired")
-	if strings.Contains(m.enter(lines[2], "after   armed above"), "Warning") {
+	if strings.Contains(m.enter(steps[2], "after   armed above"), "Warning") {
 		m.t.Error("the import printed a warning")
 	}
-	m.enter(lines[3], "")
 	m.runUntil("a vote on the new machine", m.isVoting)
 }
 
@@ -174,7 +195,7 @@ func (m *movingNode) enterFromRoot(line string) {
 	outside.enter(line, "")
 }
 
-// moveCommands returns the commands in the numbered steps under a heading of docs/operators/keys.md.
+// moveCommands returns the commands of each numbered step under a heading of docs/operators/keys.md.
 func moveCommands(t *testing.T, heading string) (commands []string) {
 	t.Helper()
 	raw, err := os.ReadFile("../../docs/operators/keys.md")
@@ -183,8 +204,8 @@ func moveCommands(t *testing.T, heading string) (commands []string) {
 	}
 	_, text, _ := strings.Cut(strings.ReplaceAll(string(raw), "\\\n", ""), heading+"\n")
 	text, _, _ = strings.Cut(text, "\n#")
-	for _, match := range regexp.MustCompile(`(?m)^ {7}(\S.*)$`).FindAllStringSubmatch(text, -1) {
-		commands = append(commands, strings.TrimSuffix(match[1], " &&"))
+	for _, block := range regexp.MustCompile(`(?m)(^ {7}\S.*\n)+`).FindAllString(text, -1) {
+		commands = append(commands, strings.TrimSpace(block))
 	}
 	return commands
 }
@@ -202,8 +223,8 @@ func (m *movingNode) useSystemdLayout() {
 	m.check(errors.Join(os.RemoveAll(own), os.RemoveAll(own+".unused")))
 }
 
-// A node moves in both layouts. In between, its key is slashed while it is offline. The acknowledgement must
-// survive the second move.
+// A node joins a running chain, and moves in both layouts. In between, its key is slashed while it is offline. The
+// acknowledgement must survive the second move.
 func TestNodeMovesAndIsStoppedByASlashAsTheGuideDescribes(t *testing.T) {
 	t.Parallel()
 	d := startDevnet(t, func(c *devnet.Config) {
@@ -214,8 +235,7 @@ func TestNodeMovesAndIsStoppedByASlashAsTheGuideDescribes(t *testing.T) {
 	m := &movingNode{t: t, d: d, root: root, layout: onboard.Layout{Dir: filepath.Join(root, "espresso")},
 		api: freeAddress(t), socket: freeAddress(t)}
 	m.init()
-	m.enter("espresso operator register --deposit 32 --broadcast", "")
-	m.runUntil("the first vote", m.isVoting)
+	m.joinAfterStart()
 	m.move("### Move a node in its own directory", m.layout.Dir)
 
 	m.useSystemdLayout()
@@ -244,15 +264,57 @@ func TestNodeMovesAndIsStoppedByASlashAsTheGuideDescribes(t *testing.T) {
 	m.move("### Move a node that systemd runs", m.layout.Service.State)
 }
 
-func TestProtectWarnsAboutAnIncompleteMove(t *testing.T) {
+// configuredShell is like deployedShell, with an operator.yaml that names the key.
+func configuredShell(t *testing.T) *shell {
 	s, _ := deployedShell(t)
-	s.write("operator.yaml", "deployment: deployment.json\nl1_rpc: [http://127.0.0.1:1]\n"+
+	s.write("operator.yaml", "deployment: deployment.json\nl1_rpc: [http://127.0.0.1:1]\ndata_dir: data\n"+
 		"key: {keystore: bls.json, password_file: password, vault: vault}\n")
+	return s
+}
+
+func TestImportRejectsAnIncompleteMoveBeforeItWrites(t *testing.T) {
+	s := configuredShell(t)
+	check := (&movingNode{t: t}).check
+	const protect = "keys protect %s --config @operator.yaml "
+	exports := fmt.Sprintf(protect, "export") + "--out @p.json"
+	imports := fmt.Sprintf(protect, "import") + "--from @p.json --write --nothing-signed-since"
+	files := []string{"data/blobs/1/a", "data/vouchers/a", "data/reservations.json", "data/evidence.acknowledged"}
+	for _, name := range files {
+		check(os.MkdirAll(filepath.Dir(s.path(name)), 0o700))
+		s.write(name, "content")
+	}
+	s.must(exports)
+	s.refused(imports, "this database was not retired")
+	check(os.Rename(s.path("p.json"), s.path("backup.json")))
+
+	s.must(exports + " --retire")
+	for _, name := range files {
+		s.write(name, "cont")
+		s.refused(imports, name)
+		check(os.Remove(s.path(name)))
+		s.refused(imports, name)
+		s.write(name, "content")
+	}
+	check(os.Rename(s.path("p.json.files"), s.path("list")))
+	s.refused(imports, "data/identity")
+	s.says("keys protect show --vault @vault", "retired")
+	check(os.Rename(s.path("list"), s.path("p.json.files")))
+	s.says(imports, "after   armed above")
+
+	// The disk is lost. That only counts as an incomplete move if there is a list of files.
+	check(errors.Join(os.RemoveAll(s.path("vault")), os.RemoveAll(s.path("data"))))
+	s.refused(imports, "has not been copied")
+	s.says(strings.Replace(imports, "p.json", "backup.json", 1), "after   armed above")
+}
+
+func TestProtectOnlyWarnsAboutAnIncompleteMoveIfFlagsNameAllPaths(t *testing.T) {
+	s := configuredShell(t)
 	m := newUserMachine(t, s.dir, "")
 	const imports = "espresso keys protect import --from p.json"
 	m.enter("espresso keys protect show", "armed above epoch/era/view 0/0/5")
 	m.enter("espresso keys protect export --out p.json", "still signs")
-	m.enter(imports, "this database was not retired", "the node's data has not been copied")
+	m.enter(imports+" --vault vault --keystore bls.json --deployment deployment.json --write",
+		"this database was not retired", "the node's data has not been copied")
 	m.enter(imports+" --vault elsewhere --keystore bls.json --deployment deployment.json",
 		"the node does not read elsewhere, because its key.vault is")
 

@@ -18,7 +18,6 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/internal/configfile"
-	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
@@ -33,7 +32,8 @@ Stop the node, and export on the old machine. Copy all of the node's files, and 
   espresso keys protect import --from protection.json --nothing-signed-since --write
 
 An import never removes a restriction from an existing database. Without --write, it only shows what
-would change. See docs/operators/keys.md for the full procedure.`
+would change. If it takes its paths from operator.yaml, it fails if the copied database was not
+retired, or if the copy is incomplete. See docs/operators/keys.md for the full procedure.`
 
 func protectCommand() *cli.Command {
 	database := func() []cli.Flag {
@@ -103,7 +103,7 @@ func readVaultState(dir string) (vaultState, error) {
 	return stateOf(dir, p), nil
 }
 
-func showProtection(c *cli.Context, _ *operator.Config) error {
+func showProtection(c *cli.Context, _ *protectedNode) error {
 	s, err := readVaultState(c.Path("vault"))
 	if err != nil {
 		return err
@@ -147,7 +147,7 @@ func explainOtherKey(dir string, err error) error {
 	return err
 }
 
-func exportProtection(c *cli.Context, node *operator.Config) (err error) {
+func exportProtection(c *cli.Context, node *protectedNode) (err error) {
 	if _, err := os.Stat(c.Path("vault")); err != nil {
 		return fmt.Errorf("no slashing protection database at --vault or key.vault: %w", err)
 	}
@@ -167,6 +167,11 @@ func exportProtection(c *cli.Context, node *operator.Config) (err error) {
 	if err := daemon.WriteNew(c.Path("out"), text, 0o600); err != nil {
 		return err
 	}
+	if node != nil && node.configured && (c.Bool("retire") || v.Protection().Retired()) {
+		if err := writeFileList(c.Path("out"), node.Config); err != nil {
+			return errors.Join(err, os.Remove(c.Path("out")))
+		}
+	}
 	// Retire the database, which stops it from signing, only after the exported file is on disk, so that the signing
 	// history cannot be lost.
 	if c.Bool("retire") {
@@ -177,7 +182,7 @@ func exportProtection(c *cli.Context, node *operator.Config) (err error) {
 	s := stateOf(c.Path("vault"), v.Protection())
 	exported := exportedState{vaultState: s}
 	if node != nil && !s.Signs {
-		exported.Copy = nodeDirectories(cmp.Or(c.Path("config"), onboard.FindConfig()), node)
+		exported.Copy = nodeDirectories(cmp.Or(c.Path("config"), onboard.FindConfig()), node.Config)
 	}
 	return printExport(c, exported, len(text))
 }
@@ -199,8 +204,8 @@ func printExport(c *cli.Context, s exportedState, size int) error {
 	}
 	if s.Signs {
 		fmt.Fprintln(b,
-			"\nThis database still signs, and the file is outdated after its next signature. To move the key, export "+
-				"again with --retire.")
+			"\nThis database still signs, and the file is outdated after its next signature. To move the key, remove "+
+				"the file, and export again with --retire.")
 	}
 	_, err := io.WriteString(c.App.Writer, b.String())
 	return err
@@ -214,7 +219,7 @@ type importedState struct {
 	Written bool       `json:"written"`
 }
 
-func importProtection(c *cli.Context, node *operator.Config) (err error) {
+func importProtection(c *cli.Context, node *protectedNode) (err error) {
 	text, err := readInterchange(c.Path("from"))
 	if err != nil {
 		return err
@@ -239,7 +244,9 @@ func importProtection(c *cli.Context, node *operator.Config) (err error) {
 		return err
 	}
 	if node != nil {
-		warnAboutMove(c, node, before)
+		if err := checkMove(c, node, before, data.Protection); err != nil {
+			return err
+		}
 	}
 	if c.Bool("write") {
 		if !c.Bool("nothing-signed-since") {
@@ -253,19 +260,6 @@ func importProtection(c *cli.Context, node *operator.Config) (err error) {
 	}
 	return printImport(c, importedState{stateOf(c.Path("vault"), before), stateOf(c.Path("vault"), after), others,
 		c.Bool("write")}, after)
-}
-
-// warnAboutMove prints a warning for each sign that a step of the move was skipped.
-func warnAboutMove(c *cli.Context, node *operator.Config, before vault.Protection) {
-	if _, signed := before.Top(); signed && !before.Retired() && !before.Observing() {
-		note(c, "Warning: this database was not retired. If you copied it from the old machine, that machine can "+
-			"still sign. Do not start the node until you have exported there with --retire.\n")
-	}
-	if missing := missingNodeFiles(node); len(missing) > 0 {
-		note(c, "Warning: the node's data has not been copied here (missing: %s). Peers cannot restore its shares of "+
-			"blobs, its vouchers or its evidence, so copy them before you start the node.\n",
-			strings.Join(missing, ", "))
-	}
 }
 
 // needsConfirmation returns an error if, after an import, slashing protection would rely on the imported file alone.

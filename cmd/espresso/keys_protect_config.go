@@ -37,15 +37,23 @@ func loadNodeConfig(c *cli.Context) (*operator.Config, error) {
 	return &cfg, nil
 }
 
+// protectedNode is the node whose slashing protection database a `keys protect` command works on.
+type protectedNode struct {
+	*operator.Config
+	// configured is true if the command takes paths from the configuration, and false if flags name all of them.
+	configured bool
+}
+
 // withNodeFiles sets the omitted flags of a `keys protect` command from the node's configuration, and then runs action.
-// The configuration that action receives is nil unless its node uses the selected database.
-func withNodeFiles(action func(*cli.Context, *operator.Config) error) cli.ActionFunc {
+// The node that action receives is nil unless it uses the selected database.
+func withNodeFiles(action func(*cli.Context, *protectedNode) error) cli.ActionFunc {
 	return withExitCode(func(c *cli.Context) error {
 		missing := slices.DeleteFunc([]string{"vault", "keystore", "deployment"}, func(name string) bool {
 			return c.IsSet(name) || !definesFlag(c.Command, name)
 		})
 		cfg, err := loadNodeConfig(c)
-		switch complete := len(missing) == 0 && !c.IsSet("config"); {
+		complete := len(missing) == 0 && !c.IsSet("config")
+		switch {
 		case complete && (err != nil || cfg == nil || cfg.Signer.Set()):
 			return action(c, nil) // A complete command line does not depend on the working directory.
 		case err != nil:
@@ -61,7 +69,7 @@ func withNodeFiles(action func(*cli.Context, *operator.Config) error) cli.Action
 			return err
 		}
 		if samePath(c.Path("vault"), cfg.Key.Vault) {
-			return action(c, cfg)
+			return action(c, &protectedNode{cfg, !complete})
 		}
 		if !c.IsSet("keystore") || samePath(c.Path("keystore"), cfg.Key.Keystore) || isAbsent(c.Path("vault")) {
 			note(c, "Warning: the node does not read %s, because its key.vault is %s. Omit --vault to use that "+
@@ -125,10 +133,4 @@ func nodeDirectories(config string, cfg *operator.Config) (dirs []string) {
 		}
 	}
 	return dirs
-}
-
-// missingNodeFiles returns the files that every node has once it has run, but that are absent here.
-func missingNodeFiles(cfg *operator.Config) []string {
-	return slices.DeleteFunc([]string{filepath.Join(cfg.DataDir, "store"), filepath.Join(cfg.DataDir, "identity"),
-		string(incident.Of(cfg.EvidenceFile, cfg.DataDir))}, func(path string) bool { return !isAbsent(path) })
 }

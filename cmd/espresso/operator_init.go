@@ -159,7 +159,7 @@ func (r initReport) text(hasEthereumKey bool) string {
 	}
 	fmt.Fprintf(b, "\noperator  %s\nconfig    %s\n", r.Operator, r.Config)
 	fmt.Fprintf(b, "keystore  %s, with its password in %s. Back up both.\n", r.Keystore, r.PasswordFile)
-	fmt.Fprintf(b, "vault     %s (slashing protection database). Never copy it or restore it from a backup.\n\n",
+	fmt.Fprintf(b, "vault     %s (slashing protection database). "+vaultRule+"\n\n",
 		r.Vault)
 	b.WriteString("This network accepts the following stake:\n")
 	if r.Stake.NativeETH {

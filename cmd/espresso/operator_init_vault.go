@@ -52,7 +52,7 @@ func initVault(c *cli.Context) error {
 	if created {
 		result = "was created"
 	}
-	_, err = fmt.Fprintf(c.App.Writer, "vault  %s %s. Never copy it or restore it from a backup.\n", cfg.Key.Vault,
+	_, err = fmt.Fprintf(c.App.Writer, "vault  %s %s. "+vaultRule+"\n", cfg.Key.Vault,
 		result)
 	return err
 }

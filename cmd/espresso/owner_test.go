@@ -7,10 +7,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/filelock"
+	"github.com/espresso-avs/espresso/internal/health/incident"
 )
 
 const otherUser = 961
@@ -28,6 +30,7 @@ func giveAway(t *testing.T, dir string) {
 func TestCommandsOfRootLeaveFilesToTheOwnerOfTheDirectory(t *testing.T) {
 	s, _ := deployedShell(t)
 	giveAway(t, s.dir)
+	t.Setenv("SUDO_UID", fmt.Sprint(otherUser))
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
 	s.must("keys protect export --vault @vault --out @p.json --retire" + with)
 	s.must("keys protect import --vault @new/vault --from @p.json --write --nothing-signed-since" + with)
@@ -50,6 +53,50 @@ func TestCommandsOfRootLeaveFilesToTheOwnerOfTheDirectory(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+func TestRootKeepsANewKeyFromAServiceThatOwnsTheDirectory(t *testing.T) {
+	s := newShell(t)
+	giveAway(t, s.dir)
+	for _, user := range []string{"", "1000"} {
+		t.Setenv("SUDO_UID", user)
+		s.must("keys new --kind ecdsa --password-file @password --keystore @key" + user)
+		if owner, _ := ownerOf(s.path("key" + user)); owner != 0 {
+			t.Errorf("with SUDO_UID=%s, the key belongs to user %d", user, owner)
+		}
+	}
+}
+
+// A service can put links into its own directories, which root's commands must not write through.
+func TestCommandsDoNotWriteThroughLinks(t *testing.T) {
+	s := configuredShell(t)
+	check := (&movingNode{t: t}).check
+	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
+	s.must("keys protect export --vault @vault --out @p.json" + with)
+	s.write("precious", "content")
+	for i, name := range []string{"record.new", "record", "record.torn", "lock"} {
+		for _, target := range []string{"precious", "absent"} {
+			dir := fmt.Sprint(target, i)
+			check(os.Mkdir(s.path(dir), 0o700))
+			check(os.Symlink(s.path(target), s.path(dir+"/"+name)))
+			line := "keys protect import --from @p.json --write --nothing-signed-since --vault @" + dir + with
+			if name == "record" || name == "lock" {
+				s.refused(line, dir+"/"+name)
+			} else {
+				s.must(line)
+			}
+		}
+	}
+	check(os.Symlink(s.path("absent"), s.path("link.json")))
+	s.refused("keys protect export --vault @vault --out @link.json"+with, "file exists")
+	check(os.Symlink(s.path("precious"), s.path("q.json.files")))
+	s.must("keys protect export --config @operator.yaml --out @q.json --retire")
+	check(os.Symlink(s.path("absent"), s.path("evidence.acknowledged")))
+	_, err := incident.Files(s.path("evidence")).Acknowledge(time.Now(), 0)
+	check(err)
+	if text, _ := os.ReadFile(s.path("precious")); string(text) != "content" || !isAbsent(s.path("absent")) {
+		t.Error("a command wrote through a link")
+	}
 }
 
 func TestOwnerAdviceNamesTheFileOfAnotherUser(t *testing.T) {

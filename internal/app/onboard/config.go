@@ -138,7 +138,8 @@ func (l Layout) hasConfig(want operator.Config) (bool, error) {
 }
 
 const configHeader = `# Configuration of an operator's node, which the "espresso operator" commands also read.
-# docs/reference/configuration.md describes all settings. Never copy key.vault or restore it from a backup.
+# docs/reference/configuration.md describes all settings. Never restore key.vault from a backup, and only
+# copy it in a move (docs/operators/keys.md).
 `
 
 // writeConfig writes the settings that Init has determined. Other users cannot read the file, because the URLs may
