@@ -199,11 +199,22 @@ func (c *Client) requestSignature(s types.Statement) (*reply, error) {
 func (c *Client) Return(highest types.Rank) error {
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
+	c.pending = types.Keccak(nil) // The signer discards its outdated consensus state.
 	if _, err := c.roundTrip(&request{kind: requestReturn, returning: highest}); err != nil {
+		if errors.As(err, new(*vault.Refusal)) {
+			c.pending = c.base // Nothing was written.
+		}
 		return fmt.Errorf("start recovery on remote signer: %w", err)
 	}
 	c.disconnect() // Reconnect, because the signer sends its new state at the start of a connection.
-	return c.ensureConnected(false, time.Now().Add(c.cfg.Patience))
+	if err := c.ensureConnected(false, time.Now().Add(c.cfg.Patience)); err != nil {
+		return err
+	}
+	c.base = c.pending
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.record = nil
+	return nil
 }
 
 // Close closes the connection, which frees the signer for another node.

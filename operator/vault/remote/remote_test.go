@@ -338,6 +338,26 @@ func TestSignerRequiresAllowReturnForRecovery(t *testing.T) {
 	}
 }
 
+// A recovery discards the signer's record, which the client must not mistake for a write by another node.
+func TestClientRecoversFromAnOutdatedRecord(t *testing.T) {
+	w := newFixture(t)
+	w.allowReturn = true
+	c := w.dial(w.start("127.0.0.1:0").address)
+	if err := c.Persist([]byte("outdated"), vote(1, 1)); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Return(types.Rank{Epoch: 3}); err != nil {
+		t.Fatal(err)
+	}
+	if _, back := c.Protection().Comeback(); !back || len(c.Record()) > 0 {
+		t.Errorf("the state is %s, with the record %q", c.Protection(), c.Record())
+	}
+	c.disconnect()
+	if err := c.Persist([]byte("new")); err != nil {
+		t.Errorf("after a broken connection: %v", err)
+	}
+}
+
 // If the vault fails, the signer must exit, so that it reads the state from disk again when it restarts.
 func TestServeStopsWhenVaultFails(t *testing.T) {
 	w := newFixture(t)
