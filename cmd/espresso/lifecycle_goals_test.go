@@ -43,7 +43,15 @@ func (c *lifeCommand) isPossible(name string) bool {
 	case "register":
 		weight := 0.0
 		for _, h := range s.holding(c.selects) {
-			weight += h.weightAt(h.here.planned() + h.free)
+			// Without --magnitude, the help promises to keep an allocation. One that is ending limits all new ones.
+			switch {
+			case h.here.planned() > 0:
+				weight += h.weightAt(h.here.planned())
+			case h.here.current > 0:
+				return false
+			default:
+				weight += h.weightAt(h.free)
+			}
 		}
 		return !c.has("deposit") && !c.has("magnitude") && weight > float64(c.w.minimum)/1e9+lifeDust
 	case "stake":

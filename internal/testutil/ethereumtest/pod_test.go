@@ -103,6 +103,7 @@ func (s *scenario) forkToGloas() {
 	s.l1.skipUntil("Gloas", func() bool { return s.l1.beacon.forkEpoch() == epoch })
 	s.l1.finalize()
 	s.staker.expect(1, p.fullExit, "--allow-locked")
+	s.staker.expect(1, s.podGuide.next("operator pod exit"), "--allow-locked") // This one is for all validators.
 	s.staker.expect(1, p.withdraw.with("--amount", "200"), "--allow-locked")
 	s.staker.expect(1, p.checkpoint, "the beacon chain is at fork gloas")
 	if sent := s.stakerNonce() - nonce; sent != 0 {

@@ -49,9 +49,10 @@ func (l *list) gainWeight() (route, bool) {
 	}
 	r, ok := bestRoute(p)
 	if !ok {
-		l.add(Step{Text: fmt.Sprintf("no stake can reach the minimum weight of %s, because it was slashed or other "+
-			"operator sets hold it; deallocate stake from those, or list the steps to withdraw with `espresso "+
-			"operator status --goal withdraw`", position.FormatWeight(p.Required()))})
+		l.add(Step{Text: fmt.Sprintf("no stake can reach the minimum weight of %s, because it was slashed, other "+
+			"operator sets hold it, or Ethereum's Gloas fork prevents new validators; deallocate stake from other "+
+			"sets, or list the steps to withdraw with `espresso operator status --goal withdraw`",
+			position.FormatWeight(p.Required()))})
 		return r, false
 	}
 	if !p.Sets[0].Member && p.JoinedBlock > 0 {

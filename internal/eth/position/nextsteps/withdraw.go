@@ -21,8 +21,8 @@ func (l *list) withdraw() {
 		own = slices.DeleteFunc(own, (*position.Strategy).Native)
 	}
 	if !member && slices.ContainsFunc(p.Slots(0, 1), func(s position.Slot) bool { return s.Planned() > 0 }) {
-		l.add(Step{Text: "decide whether to withdraw, which the steps below do; if you are replacing the BLS key, run " +
-			"`espresso operator rotate-key …` instead; to rejoin, see `espresso operator status --goal vote`"})
+		l.add(Step{Text: "decide whether to withdraw, which the steps below do; if you are replacing the BLS key, " +
+			"run `espresso operator rotate-key …` instead; to rejoin, see `espresso operator status --goal vote`"})
 	}
 	switch {
 	case member && len(own) > 0:
