@@ -138,6 +138,8 @@ func (s *Strategy) dust() *big.Int {
 	return few
 }
 
+func (s *Strategy) hasOwn() bool { return s.Own.Cmp(s.dust()) > 0 }
+
 func (s *Strategy) hasDelegated() bool { return s.Delegated.Cmp(s.dust()) > 0 }
 
 // Missing returns the tokens that must be deposited for the own stake to reach a target. It ignores a difference that

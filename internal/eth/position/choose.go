@@ -39,14 +39,15 @@ func prefer(slots []Slot, tests ...func(Slot) bool) []Slot {
 	return slots
 }
 
-// HasStake reports whether the slot's strategy counts, and has own or delegated stake.
-func (s Slot) HasStake() bool { return s.Counts() && s.Strategy.Shares.Sign() > 0 }
+// HasStake reports whether the slot's strategy counts, and has own or delegated stake. It ignores the few shares
+// that rounding leaves after a slash and a withdrawal.
+func (s Slot) HasStake() bool { return s.Counts() && s.Strategy.Total().Cmp(s.Strategy.dust()) > 0 }
 
 func (s Slot) hasAllocatedStake() bool { return s.HasStake() && s.Allocated() }
 
 func (s Slot) usable() bool { return s.HasStake() && s.Reachable() > 0 }
 
-func (s Slot) hasUsableOwnStake() bool { return s.usable() && s.Strategy.Own.Sign() > 0 }
+func (s Slot) hasUsableOwnStake() bool { return s.usable() && s.Strategy.hasOwn() }
 
 // ForAllocation returns the slots in the order in which a command chooses one whose magnitude it sets. Existing
 // allocations come first, so that a command which is meant to lower one never opens another. Unallocated stake of
@@ -105,7 +106,7 @@ func (p *Position) ForDeposit(scope Scope, target *big.Int) []Slot {
 	return prefer(p.InScope(scope),
 		func(s Slot) bool { return token(s) && s.Allocated() && s.HasStake() },
 		func(s Slot) bool { return token(s) && s.Strategy.Wallet.Cmp(s.Strategy.Missing(target)) >= 0 },
-		func(s Slot) bool { return token(s) && (s.Strategy.Wallet.Sign() > 0 || s.Strategy.Own.Sign() > 0) },
+		func(s Slot) bool { return token(s) && (s.Strategy.Wallet.Sign() > 0 || s.Strategy.hasOwn()) },
 		token)
 }
 
@@ -192,8 +193,8 @@ func (j *Joining) add(slot Slot, fraction uint64) {
 func (p *Position) ForWithdrawal(scope Scope) *Strategy {
 	token := func(s Slot) bool { return !s.Strategy.Native() }
 	slots := prefer(p.InScope(scope),
-		func(s Slot) bool { return token(s) && (s.Strategy.Own.Sign() > 0 || p.Queued(s.Strategy).Sign() > 0) },
-		func(s Slot) bool { return s.Strategy.Own.Sign() > 0 }, token)
+		func(s Slot) bool { return token(s) && (s.Strategy.hasOwn() || p.Queued(s.Strategy).Sign() > 0) },
+		func(s Slot) bool { return s.Strategy.hasOwn() }, token)
 	if len(slots) == 0 {
 		return nil
 	}

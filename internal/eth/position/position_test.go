@@ -52,6 +52,10 @@ func TestJoinSelectsTheStake(t *testing.T) {
 		}, "LST 100.00 %"},
 		"a delegator cannot change the default": {func(_, n, l *Strategy, _ *Request) { n.hold(0, 64); l.hold(50, 0) },
 			"LST 100.00 %"},
+		"rounding leaves no stake": {func(s, n, _ *Strategy, r *Request) {
+			s.Shares, s.Allocations, r.Fraction = big.NewInt(25), []Allocation{{Magnitude: Full}}, Full
+			n.hold(0, 32)
+		}, "ETH 100.00 %"},
 		"the token in the wallet": {func(_, _, l *Strategy, r *Request) {
 			l.Wallet, r.Deposit = tokens(40), tokens(40).Int
 		}, "LST 100.00 %"},

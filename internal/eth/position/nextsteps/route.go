@@ -49,7 +49,7 @@ func bestRoute(p *position.Position) (route, bool) {
 	}
 	// A validator is the first kind of stake to suggest to a newcomer. It takes days, so it is the last one otherwise.
 	newcomer := !slices.ContainsFunc(p.Slots(0, 1), func(s position.Slot) bool {
-		return s.Strategy.Shares.Sign() > 0 || s.Strategy.Wallet.Sign() > 0
+		return s.HasStake() || s.Strategy.Wallet.Sign() > 0
 	})
 	effort := func(r route) int {
 		switch {
