@@ -198,10 +198,10 @@ func (o *Operator) Plan(ctx context.Context) ([]Step, error) { return o.Run(ctx,
 // Run executes the plan until no step remains, and returns the steps that it executed. If broadcast is false, it only
 // returns the plan. An interrupted Run can be started again. A member of operator set 0 needs no BLS key or socket.
 func (o *Operator) Run(ctx context.Context, broadcast bool) ([]Step, error) {
-	c, setOne := o.cfg, false
+	c, selected := o.cfg, position.Joining{}
 	return o.run(ctx, broadcast, func(b *stepBuilder, v *chainState) {
 		// The previous fraction is only visible until its deallocation takes effect, which the plan waits for.
 		c.Magnitude = cmp.Or(c.Magnitude, v.PreviousFraction(c.scope()))
-		setOne = plan(b, v, c, setOne) // A later plan may not need the stake that this one allocates to set 1.
+		selected = plan(b, v, c, selected)
 	})
 }

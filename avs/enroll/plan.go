@@ -19,14 +19,18 @@ import (
 )
 
 // plan adds the steps that lead from the operator's state on chain to the configured one. It is a pure function, so
-// the BLS signature that the RegisterKey step needs is added later. It reports whether the operator ends up in set 1,
-// which setOne enforces.
-func plan(b *stepBuilder, v *chainState, c Config, setOne bool) bool {
-	j := v.Join(position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude})
-	j.InSetOne = j.InSetOne || setOne
+// the BLS signature that the RegisterKey step needs is added later. It returns the selected stake. earlier is the selection of
+// the run's previous plan, which stays valid although the run's own steps may have made other stake the first choice.
+func plan(b *stepBuilder, v *chainState, c Config, earlier position.Joining) position.Joining {
+	request := position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude}
+	if earlier.Into != nil && v.Strategy(earlier.Into.Address) != nil {
+		request.Into = earlier.Into.Address
+	}
+	j := v.Join(request)
+	j.InSetOne = j.InSetOne || earlier.InSetOne
 	warnOfDefault(b, c, j)
 	planJoining(b, v, c, j)
-	return j.InSetOne
+	return j
 }
 
 // planJoining adds the steps that register the operator with the selected stake.

@@ -71,7 +71,7 @@ func leaveSet(v *chainState) {
 
 func planned(v *chainState, c Config) ([]Step, error) {
 	b := new(stepBuilder)
-	plan(b, v, c, false)
+	plan(b, v, c, position.Joining{})
 	return b.steps, b.err
 }
 
@@ -177,6 +177,18 @@ func TestPlanReturnsMissingSteps(t *testing.T) {
 				t.Fatalf("planned %q, want %q", strings.Join(got, " "), c.want)
 			}
 		})
+	}
+}
+
+// The run has deposited the second token, and has also allocated the first one to reach the minimum.
+func TestPlanKeepsTheStrategyOfItsDeposit(t *testing.T) {
+	v, c := completeState(t)
+	second := *stakeOf(v)
+	second.Address, stakeOf(v).Own, c.Strategy = common.Address{9}, amount(5), common.Address{}
+	v.Strategies = append(v.Strategies, &second)
+	b := new(stepBuilder)
+	if plan(b, v, c, position.Joining{Into: &second}); b.err != nil || len(b.steps) > 0 {
+		t.Errorf("planned %v, %v", b.steps, b.err)
 	}
 }
 

@@ -1,6 +1,7 @@
 package position
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 
@@ -103,9 +104,12 @@ func (p *Position) ForDeposit(scope Scope, target *big.Int) []Slot {
 	token := func(s Slot) bool {
 		return s.Counts() && !s.Strategy.Native() && s.Strategy.Unit.Decimals == first.Unit.Decimals
 	}
+	enough := func(s Slot) bool { return token(s) && s.Strategy.Wallet.Cmp(s.Strategy.Missing(target)) >= 0 }
 	return prefer(p.InScope(scope),
-		func(s Slot) bool { return token(s) && s.Allocated() && s.HasStake() },
-		func(s Slot) bool { return token(s) && s.Strategy.Wallet.Cmp(s.Strategy.Missing(target)) >= 0 },
+		func(s Slot) bool {
+			return token(s) && s.Allocated() && (s.Strategy.hasOwn() || enough(s) && s.HasStake())
+		},
+		enough,
 		func(s Slot) bool { return token(s) && (s.Strategy.Wallet.Sign() > 0 || s.Strategy.hasOwn()) },
 		token)
 }
@@ -113,8 +117,10 @@ func (p *Position) ForDeposit(scope Scope, target *big.Int) []Slot {
 // Request is the stake with which an operator wants to join.
 type Request struct {
 	Scope
-	Deposit  *big.Int // The target for the own stake in the chosen strategy. It may be nil.
-	Fraction uint64   // The fraction to allocate, or 0 to keep existing allocations and allocate new stake in full.
+	Deposit *big.Int // The target for the own stake in the chosen strategy. It may be nil.
+	// Into is the strategy of the deposit, if an earlier plan of the same run has chosen it.
+	Into     common.Address
+	Fraction uint64 // The fraction to allocate, or 0 to keep existing allocations and allocate new stake in full.
 }
 
 // Joining is the stake that a request leads to.
@@ -154,7 +160,7 @@ func (p *Position) Join(r Request) Joining {
 	switch {
 	case len(p.InScope(r.Scope)) == 0:
 	case r.Deposit != nil && r.Deposit.Sign() > 0:
-		slot := p.ForDeposit(r.Scope, r.Deposit)[0]
+		slot := p.ForDeposit(Scope{r.Sets, cmp.Or(r.Into, r.Strategy)}, r.Deposit)[0]
 		j.Into, j.Deposit = slot.Strategy, slot.Strategy.Missing(r.Deposit)
 		j.After = p.WithStake(j.Into.Address, j.Deposit)
 		j.add(j.After.Slot(j.After.Strategy(j.Into.Address), slot.Set), r.Fraction)
