@@ -18,9 +18,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
-// plan adds the steps that lead from the operator's state on chain to the configured one. It is a pure function, so
-// the BLS signature that the RegisterKey step needs is added later. It returns the selected stake. earlier is the selection of
-// the run's previous plan, which stays valid although the run's own steps may have made other stake the first choice.
+// plan adds the steps that lead from the operator's state on chain to the configured one, and returns the selected
+// stake. earlier is the selection of the run's previous plan, which stays valid although the run's own steps may have
+// made other stake the first choice. plan is a pure function, so the BLS signature of RegisterKey is added later.
 func plan(b *stepBuilder, v *chainState, c Config, earlier position.Joining) position.Joining {
 	request := position.Request{Scope: c.scope(), Deposit: c.Deposit, Fraction: c.Magnitude}
 	if earlier.Into != nil && v.Strategy(earlier.Into.Address) != nil {

@@ -37,5 +37,5 @@ func TestOperatorCommandsUseTheConfigurationAndAProof(t *testing.T) {
 
 	s.must("operator socket --socket 127.0.0.1:9471 --broadcast")
 	s.prints(register+"proof.json", "fully registered")
-	s.prints("operator status", "socket 127.0.0.1:9471", "slashable    32 ETH")
+	s.prints("operator status", "socket 127.0.0.1:9471", "slashable    32 STAKE")
 }

@@ -76,7 +76,7 @@ func TestOperatorCommandsSignWithWeb3Signer(t *testing.T) {
 	who := on + " --operator " + account.Hex()
 	for command, want := range map[string]string{
 		"operator withdrawal status": "4 STAKE",
-		"operator allocations":       "100 % of strategy",
+		"operator allocations":       "(100.00 %) in strategy",
 		"operator rewards show":      "has published no rewards",
 		"operator admin list":        account.Hex() + " admin",
 		"operator appointee list":    "no account has any of the rights",
