@@ -101,7 +101,8 @@ func TestOperatorGuideLeadsFromJoiningUntilTheStakeIsBack(t *testing.T) {
 	}
 
 	holder.manage("### Get tokens back", 0, "80 LST")
-	holder.enter(holder.status().Steps[0].Command+` "${on[@]}"`, "available immediately")
+	steps := holder.status().Steps
+	holder.enter(steps[len(steps)-1].Command+` "${on[@]}"`, "available immediately")
 	end := holder.status()
 	token := end.Position.Strategy(chain.Redistributing[0])
 	if wallet := token.Unit.Format(token.Wallet.Int); wallet != "80 LST" || len(end.Steps) > 0 {
