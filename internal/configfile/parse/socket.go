@@ -23,7 +23,7 @@ func HostPort(text string) error {
 	if err != nil {
 		return errors.New("expected host:port, " + examples)
 	}
-	//nolint:noctx // Looking up a port does not use the network.
+	// Looking up a port does not use the network.
 	if _, err := net.LookupPort("tcp", port); err != nil {
 		return errors.New("the port must be a number up to 65535")
 	}
