@@ -11,7 +11,8 @@ import {BlockWords, Words} from "../lib/Words.sol";
 /// @title BuilderEscrow
 /// @notice Holds the deposits from which builders pay proposers. Anyone can settle a fee by submitting a final block
 /// whose header names the fee, along with the builder's signed offer. The fee is credited to the block's proposer.
-/// Withdrawals require a notice period, so that unsettled fees remain covered.
+/// Unsettled fees are unsecured. Withdrawals require a notice period, but a builder that is also a proposer can empty
+/// its deposit at once, with a fee to itself.
 /// @dev The contract has no owner and is not upgradeable. Invalid input reverts with a custom error.
 contract BuilderEscrow {
     using Words for BlockWords;

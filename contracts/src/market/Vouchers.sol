@@ -8,8 +8,8 @@ import {Statements} from "../lib/Statements.sol";
 
 /// @title Vouchers
 /// @notice Settles data fees that are too small for one L1 transaction each. A voucher is a signed running total of
-/// what a payer owes a payee, so the latest voucher replaces all earlier ones. One deposit backs the vouchers of all
-/// payees, and a payee that redeems late may find it empty.
+/// what a payer owes a payee, so the latest voucher replaces all earlier ones. Unredeemed vouchers are unsecured. One
+/// deposit pays all payees, and a payer can empty it without notice, with a voucher to itself.
 /// @dev The contract has no owner and is not upgradeable.
 contract Vouchers {
     error NothingDue();
