@@ -37,7 +37,7 @@ func Explore(in Instance, stop Law) (Result, error) {
 			r.timeoutSets, in.Honest)
 	}
 	res := Result{Broken: map[Law]int{}, Example: map[Law]string{}}
-	x := explorer{rules: r, res: &res, seed: maphash.MakeSeed(), verdicts: map[[2 * maxSlots]uint8]uint8{}}
+	x := explorer{rules: r, res: &res, seed: maphash.MakeSeed(), verdicts: map[certified]uint8{}}
 	level := []state{start()}
 	for _, l := range r.layers {
 		level = x.next(level, l)
@@ -57,7 +57,7 @@ type explorer struct {
 	res       *Result
 	seed      maphash.Seed
 	seen      map[[2]uint64]struct{} // Canonical states in this layer, each keyed by two independent hashes.
-	verdicts  map[[2 * maxSlots]uint8]uint8
+	verdicts  map[certified]uint8
 	out       []state
 	described uint8 // Bit mask of the invariants whose violation has an example.
 }
@@ -143,10 +143,10 @@ func (e *explorer) add(s state, l layer) {
 	}
 	e.seen[key] = struct{}{}
 	e.out = append(e.out, s)
-	bits, known := e.verdicts[s.certs]
+	bits, known := e.verdicts[s.certified]
 	if !known {
 		bits = e.violations(&s)
-		e.verdicts[s.certs] = bits
+		e.verdicts[s.certified] = bits
 	}
 	why := ""
 	if bits&^e.described != 0 {

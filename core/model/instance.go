@@ -31,6 +31,10 @@ const (
 	LatestLaneNamed     // R14: a timeout only names the lane that won the latest fallback era.
 	LanesUnchecked      // R14: a TC may include timeouts that name different lanes.
 	WrongLaneNamed      // R14: a replica names a different lane than the one whose QC it has merged.
+
+	groupsNotMerged     // The contract weighs each group of a TC separately.
+	checkpointsOnly     // A slasher only gets the second QC of a commit, which is the one in a checkpoint.
+	closingBlocksUnread // A slasher does not get the certificates of closing blocks.
 )
 
 // Instance holds the size of a model to explore.
@@ -46,8 +50,10 @@ type Instance struct {
 
 	Mutant Mutant
 
-	// untilConvicted skips the successors of states in which the coalition can be convicted. That is exact for
-	// Accountability, because evidence never disappears.
+	// coalition is the number of Byzantine replicas. Accountability is only checked if it is set.
+	coalition int
+	// untilConvicted skips the successors of states in which more than one third of the replicas contradict a QC. Every
+	// later fork meets the contract's rule, because evidence never disappears.
 	untilConvicted bool
 }
 

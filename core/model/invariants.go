@@ -10,7 +10,7 @@ const (
 	Uniqueness                // There is at most one QC per rank, ignoring losing fallback chains.
 	Framing                   // No honest replica commits a slashable offense (E1 or E3).
 	Progress                  // The next leader can find a certificate for any rank that a timeout reports.
-	Accountability            // After a fork, the contract convicts more than one third of the replicas.
+	Accountability            // After a fork, more than one third of the replicas contradict one QC.
 	lawCount
 )
 
@@ -44,7 +44,7 @@ func (r *rules) violations(s *state) (bits uint8) {
 			}
 		}
 	}
-	if bits&(1<<Agreement) != 0 && !r.convicts(s, certs) {
+	if bits&(1<<Agreement) != 0 && r.coalition > 0 && !r.forkIsSlashed(s, certs) {
 		bits |= 1 << Accountability
 	}
 	return bits
@@ -63,21 +63,21 @@ func (r *rules) endorsedCerts(s *state, out []cert) []cert {
 // final reports whether b is final, which requires a certified child in the next view of the same era and lane (Rule
 // R6).
 func (r *rules) final(s *state, certs []cert, b cert) bool {
-	if b == 0 || r.slots[b.slot()].handOver {
-		return false
-	}
 	for _, c := range certs {
-		if c == b || s.parent(c) != b {
-			continue
-		}
-		of, to := &r.slots[b.slot()], &r.slots[c.slot()]
-		alike := of.epoch == to.epoch && of.lane == to.lane
-		if to.before == b.slot() || r.Mutant == GapCommit && alike && of.era == to.era || r.Mutant == EraIgnored &&
-			alike && of.view+1 == to.view {
+		if s.parent(c) == b && r.commits(s, c) {
 			return true
 		}
 	}
 	return false
+}
+
+// commits reports whether the certificate c makes its parent final.
+func (r *rules) commits(s *state, c cert) bool {
+	b := s.parent(c)
+	of, to := &r.slots[b.slot()], &r.slots[c.slot()]
+	alike := of.epoch == to.epoch && of.lane == to.lane
+	return !of.handOver && (to.before == b.slot() || r.Mutant == GapCommit && alike && of.era == to.era ||
+		r.Mutant == EraIgnored && alike && of.view+1 == to.view)
 }
 
 func (s *state) extends(c, b cert) bool {

@@ -35,7 +35,13 @@ type replica struct {
 // state is one state of the model. Certificates are derived from votes, and are retained after the votes are dropped.
 type state struct {
 	replicas [maxHonest]replica
-	certs    [2 * maxSlots]uint8 // Each certificate's parent plus one, or zero if it does not exist.
+	certified
+}
+
+// certified holds the certificates of a state, which are all that the invariants about blocks depend on.
+type certified struct {
+	certs   [2 * maxSlots]uint8   // Each certificate's parent plus one, or zero if it does not exist.
+	signers [2 * maxSlots]signers // Only recorded for the endorsed certificates of an instance with a coalition.
 }
 
 func start() state {
@@ -60,6 +66,9 @@ func (r *rules) certify(s *state, at int) {
 			blocks = append(blocks, b)
 			if certs < 2 && r.count(s, at, b) >= r.Need {
 				s.certs[2*at+certs] = uint8(b.parent()) + 1
+				if r.coalition > 0 && r.endorsed(cert(2*at)) {
+					s.signers[2*at+certs] = r.countSigners(s, at, b)
+				}
 				certs++
 			}
 		}
@@ -153,8 +162,10 @@ func (r *replica) compare(o *replica) int {
 func (s *state) mix() uint64 {
 	h := uint64(14695981039346656037)
 	word := func(b uint8) { h = (h ^ uint64(b)) * 1099511628211 }
-	for _, c := range s.certs {
-		word(c)
+	for i, c := range s.certs {
+		if word(c); c != 0 {
+			word(uint8(s.signers[i]))
+		}
 	}
 	for i := range s.replicas {
 		p := &s.replicas[i]
