@@ -236,8 +236,7 @@ func TestNodeRecoversFromLostSafetyRecord(t *testing.T) {
 			return signed && m.Less(top)
 		})
 		top, _ := signer.Protection().Top()
-		if allowed := top.Epoch > m.Epoch+1 || top.Epoch == m.Epoch+1 && top.Era >= 2 || top.Epoch == m.Epoch &&
-			top.Era > m.Era+1; !allowed {
+		if allowed := top.Epoch > m.Epoch+1 || top.Epoch == m.Epoch+1 && top.Era >= 2; !allowed {
 			t.Fatalf("signed at %s, the lost record may have gone to %s", top, m)
 		}
 	})

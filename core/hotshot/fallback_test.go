@@ -512,9 +512,4 @@ func TestObserverEntersErasWithoutCoins(t *testing.T) {
 	if r := h.nodes[3]; r.Rank().Era != 2 || len(r.signed) != 0 || r.height() < 7 {
 		t.Fatalf("in %s at height %d, signed %d", r.Rank(), r.height(), len(r.signed))
 	}
-	h.step(3, "", hotshot.RecordRecovery{Max: types.Rank{Era: 0, View: 20}})
-	h.runWithDead(h.nodes[0].height()+2, 9)
-	if len(h.nodes[3].signed) == 0 {
-		t.Fatal("does not sign, two eras later")
-	}
 }

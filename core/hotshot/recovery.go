@@ -12,17 +12,15 @@ import "github.com/espresso-avs/espresso/core/types"
 // To sign in an era, the key needed the certificate or coin that ended the previous era. That took the signatures of a
 // quorum, which overlaps the reporting quorum in an honest operator. The key was therefore at most one era ahead of m:
 // it signed nothing above era m.Era+1 of m's epoch, and nothing above era 1 of the next epoch.
+//
+// The node does not resume in a later era of m's epoch, because it would then also sign at the start of the next one.
+// The key may already have signed there, after a handover that the other operators did not receive.
 func mayRecover(r *Record, m types.Rank) bool {
-	q := r.HighQC.Slot
-	switch {
-	case r.Epoch >= m.Epoch+2:
+	if r.Epoch >= m.Epoch+2 {
 		return true
-	case q.IsHandOver() || !q.Era.Steady() || q.Epoch != r.Epoch:
-		return false
-	case r.Epoch == m.Epoch+1:
-		return q.Era >= 2
 	}
-	return r.Epoch == m.Epoch && q.Era > m.Era+1
+	q := r.HighQC.Slot
+	return r.Epoch == m.Epoch+1 && q.Epoch == r.Epoch && q.Era.Steady() && q.Era >= 2
 }
 
 // tryRecovery lets a node that lost its safety record resume signing, once it is past anything that its key can have

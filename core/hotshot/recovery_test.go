@@ -1,11 +1,14 @@
 package hotshot_test
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 
+	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/vault"
 )
 
 // storyFailure is the panic value with which a scripted test reports a violated invariant.
@@ -222,6 +225,80 @@ func TestRecoveryResumesSigningOnlyAtASafeRank(t *testing.T) {
 	}
 }
 
+// The vault is independent of the state machine, and a statement that it rejects stops the node. The key may have
+// signed at the start of the next epoch, even if the others continue this epoch in a later era.
+func TestRecoveredNodeSignsOnlyWhatItsVaultAllows(t *testing.T) {
+	h := newEpochCluster(t, 4, nil)
+	h.run(3)
+	h.deliveries = nil
+	r, lostAt := h.open(3, hotshot.DiskState{}, h.newTableSet()), types.Rank{View: 20}
+	h.nodes[3] = r
+	h.step(3, "", hotshot.Start{})
+	h.finalized(3, 100, 120)
+	h.step(3, "", hotshot.RecordRecovery{Max: lostAt})
+	r.disconnected = true
+	h.timeOutEra(0, 1, 2)
+	h.deliverAll()
+	h.runLanes()
+	r.disconnected = false
+	h.runWithDead(2*epochBlocks+4, 3)
+
+	protection := recoveringVault(t, lostAt)
+	for _, v := range votes(r) {
+		var err error
+		if protection, err = protection.With(v); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if len(votes(r)) == 0 {
+		t.Errorf("the node has not voted in %s", r.Rank())
+	}
+}
+
+// A node that resumes in era 2 of the next epoch must report a QC that its vault accepts in a timeout.
+func TestRecoveredNodeResumesAfterFallbackOfNextEpoch(t *testing.T) {
+	h := newEpochCluster(t, 4, nil)
+	r, lostAt := h.open(3, hotshot.DiskState{}, h.newTableSet()), types.Rank{View: 20}
+	h.run(3)
+	h.nodes[3] = r
+	h.step(3, "", hotshot.Start{})
+	h.finalized(3, 100, 120)
+	h.step(3, "", hotshot.RecordRecovery{Max: lostAt})
+	h.runWithDead(epochBlocks+2, 3)
+	h.deliveries, r.disconnected = nil, true
+	h.timeOutEra(0, 1, 2)
+	h.deliverAll()
+	h.runLanes()
+	r.disconnected = false
+	h.runWithDead(h.nodes[0].height()+3, 3)
+	h.fire(3, hotshot.TimerView)
+	if at := r.Rank(); at.Epoch != 1 || at.Era != 2 || len(votes(r)) == 0 {
+		t.Fatalf("%d votes in %s", len(votes(r)), at)
+	}
+	if _, err := recoveringVault(t, lostAt).WithRecord(hotshot.EncodeRecord(r.record), r.signed...); err != nil {
+		t.Error(err)
+	}
+	if len(timeouts(r)) == 0 {
+		t.Error("the node has signed no timeout")
+	}
+}
+
+// recoveringVault returns the state of a vault whose record was lost at the given rank.
+func recoveringVault(t *testing.T, lostAt types.Rank) vault.Protection {
+	key, err := bls.SecretKeyFromBytes(append(make([]byte, 31), 1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := vault.Observe(t.TempDir(), key, types.Domain{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(v.Return(lostAt), v.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return v.Protection()
+}
+
 // The disk holds blocks of the next epoch, but the decided chain ends in this one. Those blocks must not be decided
 // before the proof that this epoch has ended arrives.
 func TestRecoveryStartsInTheEpochOfTheDecidedChain(t *testing.T) {
@@ -257,7 +334,7 @@ func TestMayRecover(t *testing.T) {
 	}{
 		"same era":            {at(5, 2, 900), false},
 		"fallback after it":   {at(5, 3, 2), false},
-		"the era after":       {at(5, 4, 1), true},
+		"the era after":       {at(5, 4, 1), false},
 		"a fallback later":    {at(5, 5, 1), false},
 		"next epoch, era 0":   {at(6, 0, 9), false},
 		"next epoch, era 2":   {at(6, 2, 1), true},

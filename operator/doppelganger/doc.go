@@ -15,8 +15,8 @@
 // from a quorum in the previous epoch. The answers of a quorum therefore bound the key's last era (see Tally.Max).
 // Peers that have lost their own record do not count.
 //
-// The vault then rejects everything up to that bound. The key resumes signing two eras later, in era 2 or later of the
-// next epoch, or in the epoch after that.
+// The vault then rejects everything up to that bound. The key resumes signing in era 2 or later of the next epoch, or
+// in the epoch after that.
 //
 // The package only receives verified messages, and takes no action itself. The node either stops, or passes the result
 // to the vault and the state machine. Listener and Tally are not safe for concurrent use. Detector and SeenRanks are.

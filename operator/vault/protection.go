@@ -156,8 +156,8 @@ func (p Protection) String() string {
 	}
 	text := fmt.Sprintf("armed above epoch/era/view %s", top)
 	if m, back := p.Comeback(); back {
-		text = fmt.Sprintf("coming back: the safety record was lost at about %s; signing resumes in era %d of epoch "+
-			"%d, in era 2 of the next epoch, or in the epoch after that", m, m.Era+2, m.Epoch)
+		text = fmt.Sprintf("coming back: the safety record was lost at about %s; signing resumes in era 2 of epoch "+
+			"%d, or in the epoch after that", m, m.Epoch+1)
 	}
 	return text
 }
