@@ -234,6 +234,11 @@ func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, err
 		return j, false, refuse(RefusedLowTimeout, "timeout of %s with high rank %s below the voted justify %s", slot,
 			t.High, j.justify)
 	}
+	// A lost record may have had a vote that builds on any QC of the eras that canSignIn excludes.
+	if !j.canSignIn(t.High.Epoch, t.High.Era) {
+		return j, false, refuse(RefusedLowTimeout, "timeout of %s with high rank %s: the safety record was lost at "+
+			"about %s, so the key may have voted on a higher QC", slot, t.High, *j.lostAt)
+	}
 	if err := j.checkElected(t); err != nil {
 		return j, false, err
 	}
