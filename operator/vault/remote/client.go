@@ -61,7 +61,7 @@ type Client struct {
 	session  types.Hash
 	closed   chan struct{}
 	once     sync.Once
-	offline  atomic.Bool // Set if the last attempt to connect has failed.
+	offline  atomic.Bool // Set if the last attempt to reach the signer has failed.
 	stopping atomic.Bool // Set by StopWaiting.
 
 	exchange sync.Mutex // Serializes requests, and guards the next four fields.
@@ -94,7 +94,7 @@ func Dial(ctx context.Context, cfg ClientConfig) (*Client, error) {
 	defer stop()
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
-	if err := c.ensureConnected(true, time.Now().Add(cfg.Patience)); err != nil {
+	if err := c.retry(func() error { return c.connect(true) }); err != nil {
 		if ctx.Err() != nil {
 			err = ctx.Err()
 		}
@@ -132,7 +132,7 @@ func (c *Client) Protection() vault.Protection {
 // Return is called.
 func (c *Client) Observing() bool { return c.Protection().Observing() }
 
-// Offline reports whether the last attempt to connect to the signer has failed. It does not block.
+// Offline reports whether the last attempt to reach the signer has failed. It does not block.
 func (c *Client) Offline() bool { return c.offline.Load() }
 
 // Persist calls Vault.Persist on the signer, which durably stores the node's consensus state.
@@ -207,7 +207,7 @@ func (c *Client) Return(highest types.Rank) error {
 		return fmt.Errorf("start recovery on remote signer: %w", err)
 	}
 	c.disconnect() // Reconnect, because the signer sends its new state at the start of a connection.
-	if err := c.ensureConnected(false, time.Now().Add(c.cfg.Patience)); err != nil {
+	if err := c.retry(func() error { return c.connect(false) }); err != nil {
 		return err
 	}
 	c.base = c.pending
@@ -255,18 +255,28 @@ func (c *Client) roundTrip(q *request) (*reply, error) {
 	if err != nil {
 		return nil, err
 	}
-	limit := time.Now().Add(c.cfg.Patience)
-	for {
-		if err := c.ensureConnected(false, limit); err != nil {
-			return nil, err
+	var p *reply
+	send := func() (err error) {
+		if p, err = c.roundTripOnce(body); err != nil {
+			c.cfg.Log.Warn().Err(err).Msg("lost connection to the remote signer")
+			c.disconnect()
 		}
-		p, err := c.roundTripOnce(body)
-		if err == nil {
-			return p, p.err()
-		}
-		c.cfg.Log.Warn().Err(err).Msg("lost connection to the remote signer")
-		c.disconnect()
+		return err
 	}
+	if c.conn != nil && send() == nil { // An old connection can be broken although the signer is reachable.
+		return p, p.err()
+	}
+	// An attempt includes the request, because a signer with a slow disk accepts connections, but responds too late.
+	err = c.retry(func() error {
+		if err := c.connect(false); err != nil {
+			return err
+		}
+		return send()
+	})
+	if err != nil {
+		return nil, err
+	}
+	return p, p.err()
 }
 
 // roundTripOnce sends one request on the current connection, and reads the response.
@@ -294,17 +304,18 @@ func (c *Client) disconnect() {
 // permanentErrors lists the errors that a retry cannot fix.
 var permanentErrors = []error{ErrFenced, ErrPeer, ErrProtocol, vault.ErrOtherKey, vault.ErrBroken}
 
-// ensureConnected connects to the signer if necessary, retrying until limit. It returns permanent errors immediately.
-func (c *Client) ensureConnected(fresh bool, limit time.Time) error {
-	retry := backoff.New(firstBackoff, maxBackoff)
-	for c.conn == nil {
-		pause := retry.Next()
+// retry repeats an attempt to reach the signer until it succeeds, for as long as the configuration allows. It returns
+// permanent errors immediately.
+func (c *Client) retry(attempt func() error) error {
+	delays, limit := backoff.New(firstBackoff, maxBackoff), time.Now().Add(c.cfg.Patience)
+	for {
+		pause := delays.Next()
 		select {
 		case <-c.closed:
 			return vault.ErrClosed
 		default:
 		}
-		err := c.connect(fresh)
+		err := attempt()
 		c.offline.Store(err != nil)
 		switch {
 		case err == nil:
@@ -332,7 +343,6 @@ func (c *Client) ensureConnected(fresh bool, limit time.Time) error {
 		case <-timer.C:
 		}
 	}
-	return nil
 }
 
 // connect dials the signer, verifies its certificate and sends the hello request.
