@@ -99,6 +99,19 @@ func (w *evidenceWindow) addProposal(m *Machine, p *types.ProposalMsg, hash type
 	return true
 }
 
+// addBlock compares the certificates of a verified block that did not arrive as a proposal.
+func (w *evidenceWindow) addBlock(m *Machine, b *types.Block) {
+	if !m.epochOpen || b.Slot.Epoch != m.rec.Epoch {
+		return
+	}
+	if !b.Cert.Slot.IsHandOver() {
+		w.addQC(m, &b.Cert)
+	}
+	if b.TC != nil && b.TC.Epoch == m.rec.Epoch {
+		w.addTC(m, b.TC)
+	}
+}
+
 // addQC compares a verified certificate with the first one for its slot, and with known votes and timeouts. Two
 // different certificates for one slot incriminate every operator that signed both.
 func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {

@@ -133,7 +133,8 @@ func (m *Machine) alignEpoch(h *types.HandOverMsg) error {
 func (m *Machine) Rank() types.Rank { return m.slotOf(m.view).Rank() }
 
 // Step processes one input and returns the effects that the caller must perform, in order. An error is permanent, and
-// every later call returns it too.
+// every later call returns it too. The only effects that can accompany an error are of type Accuse, because the
+// certificate that reveals a fork is also the evidence of it.
 func (m *Machine) Step(in Input) ([]Effect, error) {
 	if m.fatal != nil {
 		return nil, m.fatal
@@ -145,7 +146,7 @@ func (m *Machine) Step(in Input) ([]Effect, error) {
 	}
 	if err != nil {
 		m.fatal = err
-		return nil, err
+		return m.out.accusations(), err
 	}
 	return m.out.flush(&m.rec, &m.rules, m.recordLost), nil
 }
@@ -272,6 +273,7 @@ func (m *Machine) start() error {
 		if b.Slot.Epoch > m.rec.Epoch {
 			break // The safety record and its end-of-epoch proof are lost, so fetch the proof and these blocks.
 		}
+		m.evidence.addBlock(m, b)
 		if _, err := m.addBlock("", b, b.Hash()); err != nil {
 			return err
 		}
@@ -420,4 +422,14 @@ func (o *outbox) flush(r *Record, rules *ruleset, lost bool) []Effect {
 	all = append(all, o.rest...)
 	*o = outbox{stores: o.stores[:0], signs: o.signs[:0], rest: o.rest[:0]}
 	return all
+}
+
+// accusations returns the Accuse effects of the current step.
+func (o *outbox) accusations() (found []Effect) {
+	for _, e := range o.rest {
+		if _, ok := e.(Accuse); ok {
+			found = append(found, e)
+		}
+	}
+	return found
 }

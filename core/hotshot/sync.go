@@ -206,6 +206,7 @@ func (m *Machine) onFetched(from Peer, blocks []verify.Verified[*types.Block]) e
 		if at >= 0 {
 			f.missing = slices.Delete(f.missing, at, at+1)
 		}
+		m.evidence.addBlock(m, b)
 		next, err := m.addBlock(from, b, hash)
 		if err != nil {
 			return err

@@ -256,20 +256,18 @@ func (ex *executor) countVotes(final []hotshot.Decided) {
 	}
 }
 
-func (ex *executor) accuse(a hotshot.Accuse) job {
-	return func(context.Context) (hotshot.Event, error) {
-		found, err := evidence.FromMessagesWithLanes(ex.domain, a.A, a.B, a.Lanes)
-		if err != nil {
-			ex.log.Debug().Err(err).Msg("conflicting messages yield no slashable evidence")
-			return nil, nil
-		}
-		for _, e := range found {
-			if err := ex.evidencePool.addEvidence(e); err != nil {
-				return nil, err
-			}
-		}
-		return nil, nil
+func (ex *executor) accuse(a hotshot.Accuse) error {
+	found, err := evidence.FromMessagesWithLanes(ex.domain, a.A, a.B, a.Lanes)
+	if err != nil {
+		ex.log.Debug().Err(err).Msg("conflicting messages yield no slashable evidence")
+		return nil
 	}
+	for _, e := range found {
+		if err := ex.evidencePool.addEvidence(e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (ex *executor) readTable(r hotshot.ReadTable) job { return ex.epochs.ReadTable(r) }

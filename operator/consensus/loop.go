@@ -60,7 +60,7 @@ type effectHandler interface {
 	fetchBlock(hotshot.FetchBlock) job
 	decide(hotshot.Decide) error
 	persisted(*hotshot.Record) error
-	accuse(hotshot.Accuse) job
+	accuse(hotshot.Accuse) error
 	reject(hotshot.Reject)
 	readTable(hotshot.ReadTable) job
 	openEpoch(hotshot.OpenEpoch) job
@@ -153,7 +153,7 @@ func (l *loop) step(in hotshot.Input) error {
 		queue[0].NowMs = uint64(l.now().UnixMilli())
 		effects, err := l.machine.Step(queue[0])
 		if err != nil {
-			return fmt.Errorf("consensus state machine: %w", err)
+			return errors.Join(fmt.Errorf("consensus state machine: %w", err), l.storeEvidence(effects))
 		}
 		for len(effects) > 0 {
 			signatures := leadingStatements(effects)
@@ -177,6 +177,16 @@ func (l *loop) step(in hotshot.Input) error {
 		}
 	}
 	return nil
+}
+
+// storeEvidence stores the accusations of a step that has failed. It cannot queue them, because the workers stop too.
+func (l *loop) storeEvidence(effects []hotshot.Effect) (err error) {
+	for _, e := range effects {
+		if a, ok := e.(hotshot.Accuse); ok {
+			err = errors.Join(err, l.executor.accuse(a))
+		}
+	}
+	return err
 }
 
 // leadingStatements returns the messages to sign for the consecutive Sign effects at the start of effects.
@@ -239,7 +249,7 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.Decide:
 		return l.executor.decide(e)
 	case hotshot.Accuse:
-		l.slow.add(l.executor.accuse(e))
+		l.slow.add(func(context.Context) (hotshot.Event, error) { return nil, l.executor.accuse(e) })
 	case hotshot.Reject:
 		l.executor.reject(e)
 	case hotshot.EnteredView:

@@ -85,3 +85,23 @@ func TestLoopFetchesHandoversDuringL1Outage(t *testing.T) {
 		t.Errorf("before the hand-over: %v, %v", got, err)
 	}
 }
+
+// accusedHandler is an effect handler that records accusations.
+type accusedHandler struct {
+	effectHandler
+	accused []hotshot.Accuse
+}
+
+func (h *accusedHandler) accuse(a hotshot.Accuse) error {
+	h.accused = append(h.accused, a)
+	return nil
+}
+
+// The node exits after a failed step, so the evidence must be stored without a worker.
+func TestLoopStoresEvidenceOfFailedStep(t *testing.T) {
+	h := &accusedHandler{}
+	l := newLoop(newInbox(), nil, nil, h, time.Now)
+	if err := l.storeEvidence([]hotshot.Effect{hotshot.Accuse{Epoch: 3}}); err != nil || len(h.accused) != 1 {
+		t.Errorf("stored %v: %v", h.accused, err)
+	}
+}
