@@ -455,6 +455,24 @@ paths:
         '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Evidence'}}}}}
         '429': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}
+  /v0/evidence/certificates/{height}/{era}/{view}/{lane}:
+    get:
+      tags: [finality]
+      summary: Get the certificates that prove or contradict the commit of the block in a slot, which slashers need after a fork
+      description: The operator searches all blocks that it has stored at the height, including undecided and closing blocks. It returns their QCs for the slot and for the next view, and one TC that hides the commit. At the last height of an epoch, it adds the handover. Each element is an encoded consensus message.
+      operationId: evidence_certificates
+      parameters:
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of the blocks to search}
+        - {name: era, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The era of the committed block}
+        - {name: view, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The view of the committed block}
+        - {name: lane, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'The lane of the committed block, which is 0 in a steady era'}
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Hex'}}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/evidence/fallback:
     get:
       tags: [finality]

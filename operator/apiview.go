@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
@@ -295,6 +296,21 @@ func (v *apiView) FallbackCommit() (commit schema.FallbackCommit, err error) {
 		err = json.Unmarshal(content, &commit)
 	}
 	return commit, err
+}
+
+// Certificates returns the stored certificates at a height that prove or contradict a commit.
+func (v *apiView) Certificates(h types.Height, committed types.Slot) ([]types.Message, error) {
+	blocks, err := v.disk.BlocksAt(h)
+	if err != nil {
+		return nil, apiError(err)
+	}
+	var handOver *types.HandOverMsg
+	if e := v.params.EpochOf(h); h == v.params.Last(e) {
+		if handOver, err = v.disk.HandOver(e + 1); err != nil && !errors.Is(err, store.ErrNotFound) {
+			return nil, apiError(err)
+		}
+	}
+	return branches.Select(blocks, handOver, committed), nil
 }
 
 func evidenceList(cases []cases.Case) ([]api.Evidence, error) {

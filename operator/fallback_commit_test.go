@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -41,6 +43,38 @@ func TestNodeServesCommitOfFallbackEra(t *testing.T) {
 		if b.Hash() != commit.Parent.Hash() || messages[0].(*types.QCMsg).Block != b.Hash() ||
 			messages[1].(*types.TCMsg).Lanes.Of(b.Slot.Era) != b.Slot.Lane {
 			t.Errorf("the certificates do not prove the block of slot %s", b.Slot)
+		}
+		node := &operatorapi.Node{URL: "http://" + w.nodes[0].API(), Client: http.DefaultClient}
+		stored, err := branches.Fetch(t.Context(), node, commit.Child.Height, b.Slot)
+		if err != nil || !slices.ContainsFunc(stored, certifies(b.Hash())) {
+			t.Errorf("%d stored certificates lack the QC of the lane's first block: %v", len(stored), err)
+		}
+	})
+}
+
+func certifies(block types.Hash) func(types.Message) bool {
+	return func(m types.Message) bool {
+		q, ok := m.(*types.QCMsg)
+		return ok && q.Block == block
+	}
+}
+
+// The QC of an epoch's last block is in no decided block.
+func TestNodeServesCertificatesThatEndAnEpoch(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
+		w.setGenesis(shortEpochs(), 4)
+		w.l1 = newChangingL1(w, w.members)
+		w.runAll()
+		last := w.start.Params.Last(0)
+		w.await(0, last+1)
+		b, _ := w.block(0, last)
+		node := &operatorapi.Node{URL: "http://" + w.nodes[0].API(), Client: http.DefaultClient}
+		list, err := branches.Fetch(t.Context(), node, last, b.Slot)
+		if err != nil || len(list) < 2 || list[len(list)-1].Kind() != types.KindHandOver ||
+			!slices.ContainsFunc(list, certifies(b.Hash())) {
+			t.Errorf("want the last block's QC and the handover, got %v: %v", list, err)
 		}
 	})
 }

@@ -17,6 +17,18 @@ type chaos struct {
 	clocks *rand.Rand // Separate random stream for clock jumps.
 }
 
+// beginChaos draws the faults of the network, which last until GST.
+func (si *Simulation) beginChaos() {
+	si.gstMs = si.nowMs + si.cfg.ChaosMs
+	si.loss = pick(si.rng, 0, 0.02, 0.1, 0.3)
+	si.double = pick(si.rng, 0, 0.05)
+	si.crash = pick(si.rng, 0, 0, 0.002, 0.01)
+	si.slowMs = pick(si.rng, uint64(20), si.cfg.TauMs/4, si.cfg.TauMs)
+	si.chaos.views = si.rng.IntN(2) == 0
+	si.keepPartitioning()
+	si.after(si.cfg.ChaosMs, si.stabilize)
+}
+
 // keepPartitioning repartitions the network at random intervals of a few view timeouts at most, until GST.
 func (si *Simulation) keepPartitioning() {
 	if si.nowMs >= si.gstMs {

@@ -18,17 +18,19 @@ type Config struct {
 	Domain types.Domain
 	Twins  []types.OperatorIndex // Byzantine operators that run two replicas with the same key.
 
-	ChaosMs  uint64 // Time until GST. If it is 0, the network is stable from the start.
-	Blocks   int    // Blocks that every honest committee member must finalize after GST.
-	PlayMs   uint64 // Minimum time to run after GST.
-	Quiet    bool   // There are never any transactions.
-	Busy     bool   // There are always transactions.
-	RealKeys bool   // Use real BLS signatures instead of cheap stand-ins.
-	Down     []types.OperatorIndex
-	TauMs    uint64  // View timeout. The default is one second.
-	Loss     float64 // Message loss rate after GST.
-	GapTau   uint64  // Maximum view timeouts between blocks after GST. The default is 60.
-	TreeFrom int     // Overrides committee.TreeFrom if it is not 0.
+	ChaosMs uint64 // Time until GST. If it is 0, the network is stable from the start.
+	// ChaosFrom delays the ChaosMs before GST until an honest replica has finalized this height.
+	ChaosFrom types.Height
+	Blocks    int    // Blocks that every honest committee member must finalize after GST.
+	PlayMs    uint64 // Minimum time to run after GST.
+	Quiet     bool   // There are never any transactions.
+	Busy      bool   // There are always transactions.
+	RealKeys  bool   // Use real BLS signatures instead of cheap stand-ins.
+	Down      []types.OperatorIndex
+	TauMs     uint64  // View timeout. The default is one second.
+	Loss      float64 // Message loss rate after GST.
+	GapTau    uint64  // Maximum view timeouts between blocks after GST. The default is 60.
+	TreeFrom  int     // Overrides committee.TreeFrom if it is not 0.
 	// Exchange overrides committee.ExchangeUpTo if it is not 0. A negative value disables the broadcasting of votes.
 	Exchange int
 	DelayMs  uint64 // Fixed message delay, with instant local work. If it is 0, delays are random.
@@ -94,6 +96,9 @@ type Config struct {
 	// Committed is like Final, but includes the commits of fallback eras, and is called for every honest replica. chain
 	// holds that replica's block hashes by height, up to and including the checkpoint's parent.
 	Committed func(chain []types.Hash, c *types.Checkpoint)
+	// Stored is called with the effects that an honest replica could serve to a slasher: each Decide and Accuse, and
+	// each Store and Persist once it is synced.
+	Stored func(types.OperatorIndex, hotshot.Effect)
 	// AfterForkMs is the longest time for which the run continues after the first fork.
 	AfterForkMs uint64
 

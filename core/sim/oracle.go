@@ -151,6 +151,9 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 		w.res.GapMs = max(w.res.GapMs, w.nowMs-max(o.lastMs, w.gstMs))
 	}
 	o.lastMs = w.nowMs
+	if b.Height == w.cfg.ChaosFrom && w.cfg.ChaosMs > 0 {
+		w.beginChaos()
+	}
 	w.startOutages(b.Height)
 	o.checkLeader(b)
 	if len(o.fallbackEras) > 0 && w.nowMs > w.gstMs {

@@ -156,6 +156,9 @@ func (r *replica) step(from hotshot.Peer, e hotshot.Event) {
 	for len(r.inbox) > 0 && r.machine != nil && r.w.res.Violation == "" {
 		effects, err := r.machine.Step(r.inbox[0])
 		if err != nil {
+			for _, accusation := range effects {
+				r.do(accusation)
+			}
 			r.halt(err)
 			return
 		}
@@ -220,6 +223,13 @@ func (r *replica) reportPersisted(e hotshot.Effect, rest []hotshot.Effect) {
 		}
 	}
 	r.w.cfg.Persisted(r.op, p.Record, about)
+}
+
+// reportStored calls Config.Stored.
+func (r *replica) reportStored(e hotshot.Effect) {
+	if !r.twin && r.w.cfg.Stored != nil {
+		r.w.cfg.Stored(r.op, e)
+	}
 }
 
 // reportCommitted calls Config.Committed with the certificate behind a decision, if it has one.
@@ -297,8 +307,10 @@ func (r *replica) do(e hotshot.Effect) {
 	case hotshot.FetchDealing:
 		r.answerFetchDealing(e)
 	case hotshot.Decide:
+		r.reportStored(e)
 		r.onDecide(e)
 	case hotshot.Accuse:
+		r.reportStored(e)
 		if !r.twin {
 			w.oracle.onAccused(r, e)
 		}
@@ -326,6 +338,12 @@ func (r *replica) persist(rec *hotshot.Record) {
 		r.w.res.Returned++
 		r.w.addLineOf(r, "signs again", "epoch %d, era %d", rec.Epoch, rec.Era)
 	}
+	for _, p := range r.disk.pending {
+		if s, ok := p.(stored); ok {
+			r.reportStored(hotshot.Store{Block: s.block, Hash: s.hash})
+		}
+	}
+	r.reportStored(hotshot.Persist{Record: rec})
 	r.disk.persist(rec)
 	if r.w.costs != nil {
 		r.addWait(r.w.costs.costs.Record)

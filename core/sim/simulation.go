@@ -229,14 +229,8 @@ func (si *Simulation) maxEvents() int {
 }
 
 func (si *Simulation) runEvents() {
-	if si.cfg.ChaosMs > 0 {
-		si.loss = pick(si.rng, 0, 0.02, 0.1, 0.3)
-		si.double = pick(si.rng, 0, 0.05)
-		si.crash = pick(si.rng, 0, 0, 0.002, 0.01)
-		si.slowMs = pick(si.rng, uint64(20), si.cfg.TauMs/4, si.cfg.TauMs)
-		si.chaos.views = si.rng.IntN(2) == 0
-		si.keepPartitioning()
-		si.after(si.cfg.ChaosMs, si.stabilize)
+	if si.cfg.ChaosMs > 0 && si.cfg.ChaosFrom == 0 {
+		si.beginChaos()
 	} else {
 		si.loss, si.crash = si.cfg.Loss, si.cfg.Restarts
 	}

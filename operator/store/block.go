@@ -90,8 +90,27 @@ func (s *Store) Pending() ([]*types.Block, error) {
 	if t := s.tip.Load(); t != nil {
 		from = t.Height + 1
 	}
+	blocks, err := s.listedBlocks(heightKey(kindAtHeight, from), after([]byte{kindAtHeight}))
+	if err != nil {
+		return nil, fmt.Errorf("read the blocks above the tip: %w", err)
+	}
+	return blocks, nil
+}
+
+// BlocksAt returns all blocks at a height that Prune has not passed, whether or not they are decided.
+func (s *Store) BlocksAt(h types.Height) ([]*types.Block, error) {
+	prefix := heightKey(kindAtHeight, h)
+	blocks, err := s.listedBlocks(prefix, after(prefix))
+	if err != nil {
+		return nil, fmt.Errorf("read the blocks at height %d: %w", h, err)
+	}
+	return blocks, nil
+}
+
+// listedBlocks returns the blocks in a range of the list by height.
+func (s *Store) listedBlocks(from, until []byte) ([]*types.Block, error) {
 	var hashes []types.Hash
-	err := s.scan(heightKey(kindAtHeight, from), after([]byte{kindAtHeight}), func(key, _ []byte) (bool, error) {
+	err := s.scan(from, until, func(key, _ []byte) (bool, error) {
 		var h types.Hash
 		if copy(h[:], key[1+8:]) != len(h) {
 			return false, s.corrupt(key, fmt.Errorf("key of %d bytes", len(key)))
@@ -100,13 +119,13 @@ func (s *Store) Pending() ([]*types.Block, error) {
 		return true, nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("list blocks above the tip: %w", err)
+		return nil, err
 	}
 	var out []*types.Block
 	for _, h := range hashes {
 		block, err := s.Block(h)
 		if err != nil {
-			return nil, fmt.Errorf("block above the tip: %w", err)
+			return nil, err
 		}
 		out = append(out, block)
 	}
