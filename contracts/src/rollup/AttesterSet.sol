@@ -45,8 +45,11 @@ abstract contract AttesterSet {
         uint64[] caps;
     }
 
-    /// @notice Limits the gas of an attestation and of a deposit, which both read the stake of every attester.
+    /// @notice Limits the gas of an attestation, which reads the choice of every attester.
     uint256 public constant MAX_ATTESTERS = 32;
+
+    /// @notice Distinguishes this contract from the bridges of version 0.4.0 and earlier, whose weights follow stake.
+    bool public constant FIXED_WEIGHTS = true;
 
     /// @dev In a set of at least this size, no attester has more than a quarter of the weight.
     uint256 private constant SAFE_SIZE = 4;
@@ -63,8 +66,7 @@ abstract contract AttesterSet {
     /// @notice The account that can propose or veto a recovery.
     address public guardian;
 
-    /// @notice The sum of the attesters' caps. Every threshold is a fraction of this value, so it does not become
-    /// easier to reach when attesters leave.
+    /// @notice The sum of the attesters' weights. Every threshold is a fraction of this value.
     uint256 public totalWeight;
 
     /// @notice Whether an operator is a current attester.
@@ -109,28 +111,20 @@ abstract contract AttesterSet {
         return members;
     }
 
-    /// @notice Returns the attesters with their weights and caps, in gwei. A weight is the attester's current stake in
-    /// the AVS, up to its cap.
+    /// @notice Returns the attesters with their weights and caps, in gwei. A weight always equals its cap.
+    /// @dev A weight is fixed until the set is replaced. If it followed the attester's stake, delegators could remove
+    /// the attester's vote and veto.
     function attesterWeights()
-        public
+        external
         view
         returns (address[] memory operators, uint64[] memory weights, uint64[] memory limits)
     {
-        (operators, limits) = (members, caps);
-        weights = AVS.weights(operators);
-        for (uint256 i = 0; i < operators.length; ++i) {
-            if (weights[i] > limits[i]) weights[i] = limits[i];
-        }
+        return (members, caps, caps);
     }
 
-    /// @notice Whether the attesters together still have enough weight to accept a state root.
-    function hasQuorum() public view returns (bool) {
-        (, uint64[] memory weights,) = attesterWeights();
-        uint256 sum;
-        for (uint256 i = 0; i < weights.length; ++i) {
-            sum += weights[i];
-        }
-        return isQuorum(sum);
+    /// @notice Deprecated. The attesters together always have enough weight to accept a state root.
+    function hasQuorum() external view returns (bool) {
+        return isQuorum(totalWeight);
     }
 
     function isQuorum(uint256 weight) internal view returns (bool) {
@@ -139,9 +133,8 @@ abstract contract AttesterSet {
 
     /// @dev Returns the weight of the attesters whose entry in `choices` is `choice`.
     function weightOf(mapping(address => bytes32) storage choices, bytes32 choice) internal view returns (uint256 sum) {
-        (address[] memory operators, uint64[] memory weights,) = attesterWeights();
-        for (uint256 i = 0; i < operators.length; ++i) {
-            if (choices[operators[i]] == choice) sum += weights[i];
+        for (uint256 i = 0; i < members.length; ++i) {
+            if (choices[members[i]] == choice) sum += caps[i];
         }
     }
 
@@ -209,10 +202,9 @@ abstract contract AttesterSet {
         require(isPending() && proposed.id == id, ProposalNotPending(id));
         vetoed[operator] = id;
         emit Vetoed(id, operator);
-        (address[] memory operators, uint64[] memory weights,) = attesterWeights();
         uint256 sum;
-        for (uint256 i = 0; i < operators.length; ++i) {
-            if (vetoed[operators[i]] == id) sum += weights[i];
+        for (uint256 i = 0; i < members.length; ++i) {
+            if (vetoed[members[i]] == id) sum += caps[i];
         }
         if (sum * 3 >= totalWeight) cancel();
     }

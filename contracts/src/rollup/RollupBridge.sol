@@ -109,15 +109,15 @@ contract RollupBridge is Inbox, AttesterSet {
         emit PartnerPaid(msg.sender, msg.value);
     }
 
-    /// @notice Credits the ETH to an account on the rollup. It reverts while no state root can be accepted.
+    /// @notice Credits the ETH to an account on the rollup. It reverts while the bridge is stalled.
     function deposit(address to) public payable override {
         require(depositsOpen(), DepositsClosed());
         super.deposit(to);
     }
 
-    /// @notice Whether the attesters have enough weight to accept a root, and have done so recently.
+    /// @notice Whether a state root has settled recently.
     function depositsOpen() public view returns (bool) {
-        return block.number < stalledFrom() && hasQuorum();
+        return block.number < stalledFrom();
     }
 
     // ---- State roots ----
