@@ -17,7 +17,8 @@ contract NamespaceReader {
         (LIGHT_CLIENT, DOMAIN) = (lightClient, Statements.separator(block.chainid, avs));
     }
 
-    /// @notice Returns all bytes of a namespace in a final block. It reverts if a proof is invalid.
+    /// @notice Returns the transactions of a namespace in a final block, each after its length as four big-endian
+    /// bytes. It reverts if a proof is invalid.
     function read(
         BlockWords calldata words,
         ILightClient.BlockProof calldata below,

@@ -50,8 +50,9 @@ library Namespaces {
         bytes32 shardRoot;
     }
 
-    /// @notice Returns all bytes of a namespace in a final block. It reverts if a proof is invalid, or if the stake
-    /// table of the block's epoch has expired, because its operators may no longer have anything at stake.
+    /// @notice Returns the transactions of a namespace in a final block, as `open` does. It reverts if a proof is
+    /// invalid, or if the stake table of the block's epoch has expired, because its operators may no longer have
+    /// anything at stake.
     /// @param domain Statements.separator(block.chainid, EspressoAVS).
     /// @param sound A certificate by more than one third of the stake that the payload is a codeword. If its
     /// non-signers do not fit into the transaction, record them in the light client's CertificateVerifier first.
@@ -90,7 +91,8 @@ library Namespaces {
         }
     }
 
-    /// @notice Returns a namespace's bytes. It reverts unless they match the payload commitment.
+    /// @notice Returns the transactions that nodes read from a namespace, each after its length as four big-endian
+    /// bytes. It reverts unless the namespace's bytes match the payload commitment.
     function open(Opening calldata o, bytes32 payload, uint64 size, uint64 namespace)
         internal
         view
@@ -101,7 +103,20 @@ library Namespaces {
         bytes32 commitment = commit(o.code, o.k, o.n, size, o.table, shards(o, shard, start, end));
         require(commitment == payload, NotUnderCommitment(payload));
         uint256 offset = start % shard % CHUNK;
-        return o.covered[offset:offset + end - start];
+        uint256 count = uint32(bytes4(o.table[ROW * o.row + 12:ROW * (o.row + 1)]));
+        return counted(o.covered[offset:offset + end - start], count);
+    }
+
+    /// @dev Returns the first `count` transactions, and stops at one that is incomplete. A leader can append other
+    /// bytes, which nodes ignore (Transactions in core/tiramisu/payload).
+    function counted(bytes calldata data, uint256 count) private pure returns (bytes calldata) {
+        uint256 end = 0;
+        for (; count != 0 && end + 4 <= data.length; --count) {
+            uint256 next = end + 4 + uint32(bytes4(data[end:end + 4]));
+            if (next > data.length) break;
+            end = next;
+        }
+        return data[:end];
     }
 
     /// @dev Reverts unless more than one third of the epoch's stake has signed the digest.
