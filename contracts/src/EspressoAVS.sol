@@ -66,6 +66,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     event MinimumStakeSet(uint64 gweiWeight);
     event CapacitySet(uint32 capacity);
     event MultiplierSet(address indexed strategy, uint96 multiplier);
+    event StrategyRetired(uint32 indexed operatorSetId, address indexed strategy, bool retired);
     event StewardSet(address indexed steward);
     event EjectionStarted(address indexed operator, address indexed by, uint64 executableAt, string reason);
     event EjectionContested(address indexed operator);
@@ -139,6 +140,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         uint32 ejectionDelay;
         mapping(uint32 id => mapping(address token => uint64)) paidUntil;
         mapping(uint32 id => mapping(address token => PartialPayment)) partialPayments;
+        mapping(uint32 id => mapping(address strategy => uint64)) retiredAt;
     }
 
     // keccak256(abi.encode(uint256(keccak256("espresso.avs")) - 1)) & ~bytes32(uint256(0xff))
@@ -440,16 +442,26 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     {
         require(strategies.length == multipliers_.length, LengthMismatch());
         ALLOCATION_MANAGER.addStrategiesToOperatorSet(address(this), id, strategies);
+        for (uint256 i = 0; i < strategies.length; ++i) {
+            _setRetired(id, strategies[i], false);
+        }
         setMultipliers(strategies, multipliers_);
     }
 
+    /// @notice Retires a strategy in an operator set, or reinstates it. A retired strategy has no weight, and its stake
+    /// stays slashable.
+    function setRetired(uint32 id, address strategy, bool retired_) external onlyOwner {
+        _setRetired(id, strategy, retired_);
+    }
+
     /// @notice Removes strategies from an operator set. Stake in them stops being slashable immediately, although
-    /// existing stake tables still count it. Set their multipliers to 1 a slashable window earlier.
+    /// existing stake tables still count it. Retire them a slashable window earlier.
     function removeStrategies(uint32 id, address[] calldata strategies) external onlyOwner {
         ALLOCATION_MANAGER.removeStrategiesFromOperatorSet(address(this), id, strategies);
     }
 
-    /// @notice Sets a strategy's multiplier, which must not be zero.
+    /// @notice Sets a strategy's multiplier, which must not be zero. It is the value of one share, so it is also the
+    /// price at which the treasury pays rewards in the strategy's token.
     function setMultiplier(address strategy, uint96 multiplier_) external onlyOwner {
         _setMultiplier(strategy, multiplier_);
     }
@@ -482,6 +494,12 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         require(multiplier_ != 0, InvalidMultiplier(strategy));
         state().multipliers[strategy] = multiplier_;
         emit MultiplierSet(strategy, multiplier_);
+    }
+
+    function _setRetired(uint32 id, address strategy, bool retired_) private {
+        if (retired(id, strategy) == retired_) return;
+        state().retiredAt[id][strategy] = retired_ ? uint64(block.number) : 0;
+        emit StrategyRetired(id, strategy, retired_);
     }
 
     function _setMinimumStake(uint64 gweiWeight) private {
@@ -563,6 +581,16 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     /// @inheritdoc IEspressoAVS
     function multiplier(address strategy) external view returns (uint96) {
         return state().multipliers[strategy];
+    }
+
+    /// @notice Returns whether a strategy has no weight in an operator set, because the owner has retired it.
+    function retired(uint32 id, address strategy) public view returns (bool) {
+        return retiredAt(id, strategy) != 0;
+    }
+
+    /// @notice Returns the L1 block since which a strategy has been retired in an operator set, or zero.
+    function retiredAt(uint32 id, address strategy) public view returns (uint64) {
+        return state().retiredAt[id][strategy];
     }
 
     function minimumStake() external view returns (uint64) {
@@ -659,9 +687,9 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         return weigh(one)[0];
     }
 
-    /// @dev Returns each operator's weight in gwei. It is the sum of stake times multiplier over all strategies of both
-    /// sets, rounded down at the end. The weight is zero unless the operator is a member of set 0, because that is the
-    /// set in which its key is registered.
+    /// @dev Returns each operator's weight in gwei. It is the sum of stake times multiplier over the strategies of both
+    /// sets that are not retired, rounded down at the end. The weight is zero unless the operator is a member of set 0,
+    /// because that is the set in which its key is registered.
     function weigh(address[] memory operators) private view returns (uint64[] memory out) {
         uint256[] memory sum = new uint256[](operators.length);
         addWeights(setOf(0), operators, sum);
@@ -680,12 +708,16 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     function addWeights(OperatorSet memory set, address[] memory operators, uint256[] memory sum) private view {
         address[] memory strategies = ALLOCATION_MANAGER.getStrategiesInOperatorSet(set);
         if (strategies.length == 0) return;
+        uint256[] memory factors = new uint256[](strategies.length);
+        for (uint256 j = 0; j < strategies.length; ++j) {
+            if (!retired(set.id, strategies[j])) factors[j] = state().multipliers[strategies[j]];
+        }
         uint256[][] memory stake =
             ALLOCATION_MANAGER.getMinimumSlashableStake(set, operators, strategies, type(uint32).max);
         for (uint256 i = 0; i < operators.length; ++i) {
             if (set.id != 0 && !ALLOCATION_MANAGER.isMemberOfOperatorSet(operators[i], set)) continue;
             for (uint256 j = 0; j < strategies.length; ++j) {
-                sum[i] += stake[i][j] * state().multipliers[strategies[j]];
+                sum[i] += stake[i][j] * factors[j];
             }
         }
     }

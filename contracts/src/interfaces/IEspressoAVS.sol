@@ -30,7 +30,8 @@ interface IEspressoAVS {
     /// left. Departures of all operators are numbered together, starting with 1.
     function leaving(address operator) external view returns (uint64);
 
-    /// @notice Returns the weight of one share of a strategy. At 1e18, one share has a weight of 1 wei.
+    /// @notice Returns the value of one share of a strategy, which is also its weight unless the strategy is retired.
+    /// At 1e18, one share is worth 1 wei.
     function multiplier(address strategy) external view returns (uint96);
 
     /// @notice Returns the IDs of the operator sets in which offenses are slashed.
