@@ -29,6 +29,7 @@ abstract contract Checkpoints is ILightClient, Arguments {
     error InvalidParameters();
     error ConsistencyProofRequired();
     error WrongPreviousBlock(uint64 finalizedHeight);
+    error OldBlockTooSoon(uint256 allowedAt);
 
     /// @notice Emitted when a block becomes final on L1. `entry` is its index in the history.
     event Checkpoint(uint64 indexed height, bytes32 indexed blockHash, uint256 entry);
@@ -45,6 +46,9 @@ abstract contract Checkpoints is ILightClient, Arguments {
     /// @notice The number of final block hashes that the ring buffer retains. All entries are filled at the start, so
     /// that no checkpoint pays for a new storage slot.
     uint256 public constant HISTORY = 64;
+
+    /// @dev The age in seconds above which a block is old. It is also the delay after an old checkpoint.
+    uint256 private constant MAX_AGE = 300;
 
     bytes32 public immutable DOMAIN;
 
@@ -72,6 +76,8 @@ abstract contract Checkpoints is ILightClient, Arguments {
     Head internal head;
     bytes32[HISTORY] internal history;
     mapping(uint64 epoch => Epoch) internal epochs;
+    uint64 private oldBlockAllowedAt; // The Unix time from which a strict light client accepts any old block again.
+    uint64 private oldStep; // The number of blocks by which the last old checkpoint advanced.
 
     constructor(bytes32 domain, ChainParameters memory p) {
         // These are the same bounds as for Params in core/types.
@@ -100,19 +106,33 @@ abstract contract Checkpoints is ILightClient, Arguments {
         return false;
     }
 
-    /// @notice Is like `checkpoints`, and also verifies that each checkpoint extends the one before it.
+    /// @notice Is like `checkpoints`, and also verifies that each checkpoint extends the one before it. In a
+    /// strict light client, a call whose last block is over 5 minutes old must post an epoch root, come at least 5
+    /// minutes after the last such call, or advance at least twice as far as that one did.
     /// @param previous The latest final block.
     /// @param paths For each checkpoint, the Merkle path of the final block before it, in the tree of its `parent`.
     function extend(Commit[] calldata list, BlockWords calldata previous, bytes32[][] calldata paths) external {
         require(list.length != 0, NothingToPost());
         require(paths.length == list.length, ConsistencyProofRequired());
         checkLatest(previous);
+        (uint64 due, uint64 from) = (head.due, head.height);
         for (uint256 i = 0; i < list.length; ++i) {
             Commit calldata c = list[i];
             advance(c.child, c.parent, c.certificate, c.roots);
             Finality.checkExtends(c.parent, previous, paths[i]);
             previous = c.parent;
         }
+        if (STRICT() && head.due == due && previous.timestampMs / 1000 + MAX_AGE < block.timestamp) {
+            spaceOldBlocks(previous.height - from);
+        }
+    }
+
+    /// @dev Every checkpoint invalidates the consistency proofs of the pending ones, so a series of old blocks could
+    /// keep all recent ones out. The delay is in seconds, because a second chain has a different block time. A longer
+    /// step needs no delay, because small steps could otherwise hold back a halted chain, whose blocks are all old.
+    function spaceOldBlocks(uint64 step) private {
+        require(block.timestamp >= oldBlockAllowedAt || step / 2 >= oldStep, OldBlockTooSoon(oldBlockAllowedAt));
+        (oldBlockAllowedAt, oldStep) = (uint64(block.timestamp + MAX_AGE), step);
     }
 
     /// @dev Reverts unless this is the latest final block.
