@@ -32,20 +32,6 @@ library Finality {
         require(!parent.closing(), ClosingParent());
     }
 
-    /// @notice Is like checkCommit for the two blocks of a lane in a fallback era. The caller must also check that the
-    /// lane was elected.
-    function checkLane(BlockWords calldata child, BlockWords calldata parent) internal pure {
-        require(child.parent == parent.hash(), ParentMismatch());
-        require(parent.slot.equals(child.justify), JustifyMismatch());
-        (Slot calldata first, Slot calldata second) = (parent.slot, child.slot);
-        require(first.epoch == second.epoch, EpochMismatch());
-        require(
-            first.era == second.era && first.lane == second.lane && first.view_ == 1 && second.view_ == 2,
-            ViewNotConsecutive()
-        );
-        require(!parent.closing(), ClosingParent());
-    }
-
     /// @notice Reverts unless the block tree of `top` begins with the block tree of `previous`, followed by `previous`
     /// itself. `path` is the Merkle path of `previous` in the tree of `top`.
     function checkExtends(BlockWords calldata top, BlockWords calldata previous, bytes32[] calldata path)

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-import {Finality} from "../lib/Finality.sol";
 import {Quorum} from "../lib/Quorum.sol";
-import {Statements} from "../lib/Statements.sol";
-import {BlockWords, Slot, Words} from "../lib/Words.sol";
+import {StakeTable} from "../lib/StakeTable.sol";
+import {Slot} from "../lib/Words.sol";
 import {Cases} from "./Cases.sol";
+import {FinalityErrors} from "./FinalityErrors.sol";
 import {Offences} from "./Offences.sol";
 
 /// @title CaseVerifier
@@ -13,9 +13,7 @@ import {Offences} from "./Offences.sol";
 /// reads the network's settings from the slasher that calls it.
 /// @dev This code does not fit into the slasher (EIP-170). Each function has the name and the arguments of a function
 /// of Cases, which documents it and forwards its calldata unchanged.
-contract CaseVerifier {
-    using Words for BlockWords;
-
+contract CaseVerifier is FinalityErrors {
     // ---- Offenses ----
 
     function proveCertificates(
@@ -78,7 +76,8 @@ contract CaseVerifier {
         private
         view
     {
-        c.table = tableOf(c.slot.epoch);
+        c.table = Cases(msg.sender).AUDITOR().tableFor(c.slot.epoch, StakeTable.commitmentOf(a.table));
+        require(c.table != 0, Cases.UnknownTable(c.slot.epoch));
         c.signatures = Offences.signatures(a.sigma, b.sigma);
         c.guilty = signersOf(a, c.table, Quorum.threshold(a.table.total), c.digestA);
         c.guilty = Offences.common(c.guilty, signersOf(b, c.table, 1, c.digestB));
@@ -86,79 +85,34 @@ contract CaseVerifier {
 
     // ---- Forks ----
 
-    function proveFork(Cases.Case calldata c, Cases.Final calldata a, Cases.Final calldata b)
+    /// @dev A quorum can have any table admitted, in private and at any time. If the weights of such a table always
+    /// counted, it could make one operator's accident a third of the stake.
+    function escalate(Cases.Case calldata c) public view returns (Cases.Case memory fork) {
+        Cases slasher = Cases(msg.sender);
+        require(
+            slasher.contradicted(c.table, c.digestA) || slasher.contradicted(c.table, c.digestB), Cases.ThirdNotProven()
+        );
+        require(slasher.AUDITOR().stands(c.slot.epoch, c.table), Cases.TableNotFinal(c.table));
+        fork = c;
+        (fork.kind, fork.slot) = (Offences.FORK, Slot({epoch: c.slot.epoch, era: 0, view_: 0, lane: 0}));
+    }
+
+    function proveFork(Cases.Case calldata c, Cases.Final calldata, Cases.Final calldata)
         external
         view
         returns (Cases.Case memory)
     {
-        Finality.checkCommit(a.child, a.parent, a.parent.hash());
-        Finality.checkCommit(b.child, b.parent, b.parent.hash());
-        return escalate(c, a, b);
+        return escalate(c);
     }
 
     function proveFallbackFork(
         Cases.Case calldata c,
-        Cases.Final calldata a,
-        Cases.Final calldata b,
-        Cases.Endorsement calldata endorsementA,
-        Cases.Endorsement calldata endorsementB
+        Cases.Final calldata,
+        Cases.Final calldata,
+        Cases.Endorsement calldata,
+        Cases.Endorsement calldata
     ) external view returns (Cases.Case memory) {
-        checkCommit(a, endorsementA);
-        checkCommit(b, endorsementB);
-        return escalate(c, a, b);
-    }
-
-    /// @dev Reverts unless a certificate for the child commits the parent, in a steady era or in an elected lane. A
-    /// quorum must name the lane, because any smaller group could consist of offenders only.
-    function checkCommit(Cases.Final calldata f, Cases.Endorsement calldata e) private view {
-        Slot calldata slot = f.child.slot;
-        if (slot.lane == 0) return Finality.checkCommit(f.child, f.parent, f.parent.hash());
-        Finality.checkLane(f.child, f.parent);
-        require(Offences.elects(e.election, e.era, slot), Cases.LaneNotElected());
-        // `finalBlock` checks that the certificate's table is this one.
-        bytes32 table = tableOf(slot.epoch);
-        uint256[] memory counted = new uint256[]((uint256(f.certificate.table.n) + 255) / 256);
-        uint256 weight = 0;
-        for (uint256 i = 0; i < e.groups.length; ++i) {
-            Cases.Group calldata g = e.groups[i];
-            bytes32 digest =
-                Statements.timeout(domain(), slot.epoch, e.era, e.view_, Statements.hash(g.high), e.election.root);
-            addDisjoint(counted, signersOf(g.certificate, table, g.weight, digest));
-            weight += g.weight;
-        }
-        require(weight >= Quorum.threshold(f.certificate.table.total), Cases.LaneNotElected());
-    }
-
-    function addDisjoint(uint256[] memory counted, uint256[] memory signers) private pure {
-        for (uint256 i = 0; i < signers.length; ++i) {
-            require(counted[i] & signers[i] == 0, Cases.LaneNotElected());
-            counted[i] |= signers[i];
-        }
-    }
-
-    function escalate(Cases.Case calldata c, Cases.Final calldata a, Cases.Final calldata b)
-        private
-        view
-        returns (Cases.Case memory fork)
-    {
-        (uint64 heightA, bytes32 hashA) = finalBlock(c.slot.epoch, a);
-        (uint64 heightB, bytes32 hashB) = finalBlock(c.slot.epoch, b);
-        require(heightA == heightB && hashA != hashB && c.kind != Offences.FORK, Cases.NoFork());
-        fork = c;
-        fork.kind = Offences.FORK;
-        fork.slot = Slot({epoch: c.slot.epoch, era: 0, view_: 0, lane: 0});
-    }
-
-    /// @dev Verifies the certificate of a commit, and returns the block that it proves to be final.
-    function finalBlock(uint64 epoch, Cases.Final calldata f) private view returns (uint64 height, bytes32 blockHash) {
-        uint64 own = f.child.slot.epoch;
-        require(own == epoch || own == epoch + 1, Cases.NoFork());
-        bytes32 digest =
-            Statements.vote(domain(), Statements.hash(f.child.slot), f.child.hash(), Statements.rankOf(f.parent.slot));
-        signersOf(f.certificate, tableOf(own), Quorum.threshold(f.certificate.table.total), digest);
-        if (f.path.length == 0) return (f.parent.height, f.parent.hash());
-        require(Finality.inTree(f.parent, f.height, f.blockHash, f.path), Cases.NoFork());
-        return (f.height, f.blockHash);
+        return escalate(c);
     }
 
     // ---- Helpers ----
@@ -174,10 +128,5 @@ contract CaseVerifier {
         returns (uint256[] memory)
     {
         return Cases(msg.sender).VERIFIER().verify(c, table, minimum, digest);
-    }
-
-    function tableOf(uint64 epoch) private view returns (bytes32 table) {
-        table = Cases(msg.sender).AUDITOR().tableOf(epoch);
-        require(table != 0, Cases.UnknownTable(epoch));
     }
 }

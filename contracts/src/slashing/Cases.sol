@@ -10,6 +10,8 @@ import {StakeTable} from "../lib/StakeTable.sol";
 import {BlockWords, Rank, Slot} from "../lib/Words.sol";
 import {Bounties} from "./Bounties.sol";
 import {CaseVerifier} from "./CaseVerifier.sol";
+import {Contradictions} from "./Contradictions.sol";
+import {FinalityErrors} from "./FinalityErrors.sol";
 import {Offences} from "./Offences.sol";
 import {Records} from "./Records.sol";
 import {TableAuditor} from "./TableAuditor.sol";
@@ -18,28 +20,23 @@ import {TableAuditor} from "./TableAuditor.sol";
 /// @notice Slashes all operators that signed both of two conflicting certificates. The certificates are verified once
 /// and the hash of the resulting case is stored. Once the stake table has passed its audit, the offenders are slashed
 /// in batches.
-/// @dev Two different final blocks at the same height escalate a case to a fork, which costs the entire allocation. A
-/// fork is a separate kind of offense with its own per-epoch cap, so an operator cannot avoid the penalty by first
-/// reporting a lesser offense of its own.
-abstract contract Cases is Records, Bounties {
+/// @dev A case can be escalated to a fork, which costs the entire allocation, if more than one third of the weight has
+/// contradicted its quorum certificate. A fork is a separate kind of offense with its own per-epoch cap, so an operator
+/// cannot avoid the penalty by first reporting a lesser offense of its own.
+abstract contract Cases is Records, Bounties, Contradictions, FinalityErrors {
     error AlreadyProven(bytes32 caseId);
     error NotProven(bytes32 caseId);
     error TableNotAudited(bytes32 table);
     error TooManyOperators(uint256 count);
     error NotGuilty(uint32 index);
+    error OtherVote(bytes32 vote);
     /// @dev The verifiers revert with these errors. They are declared here so that callers can decode them.
     error QuorumMissing(uint256 signed, uint256 quorum);
     error InvalidSignature();
     error UnknownTable(uint64 epoch);
-    error NoFork();
-    error LaneNotElected();
     error NobodyGuilty();
-    error EpochMismatch();
-    error NotSteady();
-    error ViewNotConsecutive();
-    error JustifyMismatch();
-    error ParentMismatch();
-    error ClosingParent();
+    error ThirdNotProven();
+    error TableNotFinal(bytes32 table);
 
     /// @notice Emitted when an operator is slashed, with the digests of the two messages that it signed.
     event Convicted(
@@ -66,18 +63,16 @@ abstract contract Cases is Records, Bounties {
         uint256[] guilty; // A bitmap of the offenders. Row i of the table is bit i % 256 of word i / 256.
     }
 
-    /// @dev Proves that a block is final. If `path` is empty, the block is `parent`. Otherwise, it is the block given
-    /// by `height` and `blockHash` in the block tree of `parent`.
+    /// @dev Deprecated. Final, Endorsement and Group are the ignored arguments of `proveFork` and `proveFallbackFork`.
     struct Final {
         BlockWords child;
         BlockWords parent;
         Quorum.Certificate certificate;
         uint64 height;
         bytes32 blockHash;
-        bytes32[] path; // The Merkle path, starting at the leaf.
+        bytes32[] path;
     }
 
-    /// @dev A timeout certificate that names the lane of a Final as elected. It is empty for a Final of a steady era.
     struct Endorsement {
         uint64 era;
         uint64 view_;
@@ -85,7 +80,6 @@ abstract contract Cases is Records, Bounties {
         Group[] groups;
     }
 
-    /// @dev The signers of a timeout certificate that report the same high QC, with their total weight.
     struct Group {
         Rank high;
         uint64 weight;
@@ -104,7 +98,7 @@ abstract contract Cases is Records, Bounties {
     /// client's, unless the light client is too old to have one.
     CertificateVerifier public immutable VERIFIER;
 
-    /// @notice The contract that audits stake tables, and recovers those of skipped epochs.
+    /// @notice The contract that audits stake tables, and supplies those that the light client lacks.
     TableAuditor public immutable AUDITOR;
 
     address private immutable OWN_CASE_VERIFIER;
@@ -144,8 +138,8 @@ abstract contract Cases is Records, Bounties {
         Quorum.Certificate calldata certificateA,
         Quorum.Certificate calldata certificateB
     ) external {
-        (a, b, certificateA, certificateB);
-        prove(slot.epoch);
+        (a, b);
+        proveOffense(slot.epoch, certificateA, certificateB);
     }
 
     /// @notice Proves an E3 case from a quorum certificate, and one signer group of a timeout certificate that
@@ -157,8 +151,8 @@ abstract contract Cases is Records, Bounties {
         Quorum.Certificate calldata certificate,
         Quorum.Certificate calldata group
     ) external {
-        (vote, timeout, certificate, group);
-        prove(slot.epoch);
+        (vote, timeout);
+        proveOffense(slot.epoch, certificate, group);
     }
 
     /// @notice Is like `proveLyingCertificates`, for a timeout that names the elected lanes of earlier fallback eras.
@@ -170,19 +164,61 @@ abstract contract Cases is Records, Bounties {
         Quorum.Certificate calldata certificate,
         Quorum.Certificate calldata group
     ) external {
-        (vote, timeout, election, certificate, group);
-        prove(slot.epoch);
+        (vote, timeout, election);
+        proveOffense(slot.epoch, certificate, group);
     }
 
-    /// @notice Escalates a proven case to a fork, by showing two different final blocks at the same height. Their
-    /// certificates must be from the case's epoch or the next one.
+    /// @dev Proves a case. If the weights of its two certificates already show an overlap of more than one third, as
+    /// those of two quorums always do, the case needs no call of `weigh`.
+    function proveOffense(uint64 epoch, Quorum.Certificate calldata a, Quorum.Certificate calldata b) private {
+        checkAge(epoch);
+        Case memory c = prove();
+        if (3 * (absentWeight(a, c.table) + absentWeight(b, c.table)) >= 2 * uint256(a.table.total)) return;
+        setContradicted(c.table, c.digestA);
+        if (c.kind == Offences.TWO_VOTES) setContradicted(c.table, c.digestB);
+    }
+
+    /// @dev Returns the weight of a verified certificate's non-signers.
+    function absentWeight(Quorum.Certificate calldata c, bytes32 table) private view returns (uint256 weight) {
+        if (Quorum.isRecorded(c)) (weight,) = VERIFIER.sumOf(table, c.table.n, c.proof);
+        for (uint256 i = 0; i < c.nonSigners.length; ++i) {
+            weight += StakeTable.weightOf(c.nonSigners[i]);
+        }
+    }
+
+    // ---- Forks ----
+
+    /// @notice Counts offenders of a proven case against one of its votes, given their rows in the stake table. The
+    /// offenders of all cases against that vote add up, in any number of calls and in any order.
+    /// @param vote The digest of the vote in the case's quorum certificate.
+    function weigh(
+        Case calldata c,
+        bytes32 vote,
+        StakeTable.Table calldata table,
+        StakeTable.Row[] calldata rows,
+        bytes32[] calldata proof
+    ) external {
+        requireProven(c);
+        require(vote == c.digestA || (vote == c.digestB && c.kind == Offences.TWO_VOTES), OtherVote(vote));
+        checkRows(c, table, rows, proof);
+        count(c.table, vote, table.total, rows);
+    }
+
+    /// @notice Escalates a proven case to a fork. It reverts unless more than one third of the weight has contradicted
+    /// the case's vote, or if the light client has finalized a different stake table for the epoch.
+    /// @dev A case that was proven in time can be escalated and executed as a fork after the deadline. Otherwise, a
+    /// third could prove its own offense in the last block, have another operator slashed for the fork, and escape.
+    function escalate(Case calldata c) external {
+        proveEscalation(c);
+    }
+
+    /// @notice Deprecated. It is the same as `escalate`, and ignores the proofs of finality.
     function proveFork(Case calldata c, Final calldata a, Final calldata b) external {
         (a, b);
-        requireProven(c);
-        prove(c.slot.epoch);
+        proveEscalation(c);
     }
 
-    /// @notice Is like `proveFork`, but also accepts blocks that the elected lane of a fallback era has committed.
+    /// @notice Deprecated. It is the same as `escalate`, and ignores the proofs of finality.
     function proveFallbackFork(
         Case calldata c,
         Final calldata a,
@@ -191,13 +227,16 @@ abstract contract Cases is Records, Bounties {
         Endorsement calldata endorsementB
     ) external {
         (a, b, endorsementA, endorsementB);
+        proveEscalation(c);
+    }
+
+    function proveEscalation(Case calldata c) private {
         requireProven(c);
-        prove(c.slot.epoch);
+        prove();
     }
 
     /// @dev Forwards the current call to CaseVerifier, and stores the case that it returns.
-    function prove(uint64 epoch) private nonReentrant {
-        checkAge(epoch);
+    function prove() private nonReentrant returns (Case memory c) {
         // solhint-disable-next-line avoid-low-level-calls
         (bool ok, bytes memory out) = CASE_VERIFIER().staticcall(msg.data);
         if (!ok) {
@@ -205,7 +244,7 @@ abstract contract Cases is Records, Bounties {
                 revert(add(out, 0x20), mload(out))
             }
         }
-        Case memory c = abi.decode(out, (Case));
+        c = abi.decode(out, (Case));
         bytes32 id = keccak256(abi.encode(c));
         require(!proven[id], AlreadyProven(id));
         proven[id] = true;
@@ -226,7 +265,7 @@ abstract contract Cases is Records, Bounties {
         G2Point[] calldata keys
     ) external nonReentrant {
         requireConvicting(c);
-        checkAge(c.slot.epoch);
+        if (c.kind != Offences.FORK) checkAge(c.slot.epoch);
         require(rows.length <= CHUNK && rows.length == keys.length, TooManyOperators(rows.length));
         checkRows(c, table, rows, proof);
         checkPredecessorReplaced();

@@ -1,17 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
+import {CertificateVerifier} from "../CertificateVerifier.sol";
 import {G1Point, IKeyRegistrar} from "../interfaces/EigenLayer.sol";
 import {IEspressoAVS} from "../interfaces/IEspressoAVS.sol";
 import {ILightClient} from "../interfaces/ILightClient.sol";
 import {BN254} from "../lib/BN254.sol";
 import {Epochs} from "../lib/Epochs.sol";
+import {Quorum} from "../lib/Quorum.sol";
 import {StakeTable} from "../lib/StakeTable.sol";
+import {Statements} from "../lib/Statements.sol";
 import {BlockWords, Words} from "../lib/Words.sol";
 
 /// @dev The view of LightClient that returns the latest stake table that it has built from EigenLayer's state.
 interface ISnapshots {
     function sealedSnapshot() external view returns (uint256 id, uint64 l1Block, StakeTable.Table memory table);
+}
+
+/// @dev The view of the slasher that returns its certificate verifier.
+interface ICertificateJudge {
+    // solhint-disable-next-line func-name-mixedcase
+    function VERIFIER() external view returns (CertificateVerifier);
 }
 
 /// @title TableAuditor
@@ -25,11 +34,14 @@ contract TableAuditor {
     error NotASegment();
     error KeyNotProven(uint32 index);
     error NotAFinalRoot(uint64 height);
+    error NotARoot(uint64 height);
+    error TableNotNamed(bytes32 table);
     error UnknownTable(uint64 epoch);
 
     /// @notice Emitted when the last segment of a table has been audited.
     event Audited(bytes32 indexed table, bool passed);
     event TableRecovered(uint64 indexed epoch, bytes32 table);
+    event TableAdmitted(uint64 indexed epoch, bytes32 table);
 
     enum Verdict {
         Incomplete,
@@ -49,10 +61,13 @@ contract TableAuditor {
     uint256 public constant SEGMENT = 1024;
 
     IEspressoAVS private immutable AVS;
+    ICertificateJudge private immutable SLASHER = ICertificateJudge(msg.sender);
 
     mapping(bytes32 table => Progress) private audits;
     // A table is only used with the light client that proved it, because that one may be replaced for being wrong.
     mapping(ILightClient light => mapping(uint64 epoch => bytes32 table)) private recovered;
+    // Several roots of one epoch can be certified, and they can name different tables.
+    mapping(ILightClient light => mapping(uint64 epoch => mapping(bytes32 table => bool))) private admitted;
 
     constructor(IEspressoAVS avs) {
         AVS = avs;
@@ -124,6 +139,40 @@ contract TableAuditor {
         ILightClient light = AVS.LIGHT_CLIENT();
         table = light.tableOf(epoch);
         if (table == 0) table = recovered[light][epoch];
+    }
+
+    /// @notice Returns `wanted` if it has been admitted for the epoch, and `tableOf(epoch)` otherwise.
+    function tableFor(uint64 epoch, bytes32 wanted) external view returns (bytes32) {
+        return admitted[AVS.LIGHT_CLIENT()][epoch][wanted] ? wanted : tableOf(epoch);
+    }
+
+    /// @notice Returns whether a table's weights count for an epoch. Those of the final table do. Until one is known,
+    /// so do those of every admitted table.
+    function stands(uint64 epoch, bytes32 table) public view returns (bool) {
+        bytes32 known = tableOf(epoch);
+        return known != 0 ? table == known : admitted[AVS.LIGHT_CLIENT()][epoch][table];
+    }
+
+    /// @notice Admits the stake table that an epoch root names, as evidence for the epoch after the next one. The root
+    /// only needs its own quorum certificate, because honest operators check the table before they vote.
+    /// @dev The certificate's table may have expired. A chain with an expired table continues to a new one, and a fork
+    /// of that table must not be free.
+    /// @param table The root's table. If the root names none, it is the table of the next epoch.
+    function admitTable(BlockWords calldata root, Quorum.Certificate calldata certificate, bytes32 table) external {
+        (ILightClient light, uint64 epoch) = (AVS.LIGHT_CLIENT(), root.slot.epoch);
+        require(root.height == Epochs.rootOf(epoch, light.parameters().epochBlocks), NotARoot(root.height));
+        require(root.nextTable != 0 ? table == root.nextTable : stands(epoch + 1, table), TableNotNamed(table));
+        bytes32 signers = StakeTable.commitmentOf(certificate.table);
+        require(stands(epoch, signers), UnknownTable(epoch));
+        bytes32 vote = Statements.vote(
+            Statements.separator(block.chainid, address(AVS)),
+            Statements.hash(root.slot),
+            Words.hash(root),
+            Statements.rankOf(root.justify)
+        );
+        SLASHER.VERIFIER().verify(certificate, signers, Quorum.threshold(certificate.table.total), vote);
+        admitted[light][epoch + 2][table] = true;
+        emit TableAdmitted(epoch + 2, table);
     }
 
     /// @notice Recovers the stake table of an epoch that the light client skipped, from the root of two epochs earlier
