@@ -44,6 +44,9 @@ type offenceKey struct {
 	// evidence that they accept.
 	fallback bool
 	limit    int // The maximum number of stored offenses with this key.
+	// against has the first statement of a fork by weight. All evidence against one certificate is needed to reach a
+	// third, so evidence against other certificates must not crowd it out.
+	against types.Statement
 }
 
 // readOffence decodes single-operator or multi-operator evidence, and returns its offenceKey.
@@ -55,14 +58,18 @@ func readOffence(operator types.Address, canonical []byte) (offenceKey, error) {
 		}
 		singleVote := j.Offence() == evidence.TwoVotes && min(j.A.Signers.Count(), j.B.Signers.Count()) == 1
 		newer := singleVote || j.InvolvesFallback() || j.NamesLanes()
-		return offenceKey{types.Address{}, j.Epoch(), j.Kind(), j.Provable(), newer, MaxJoint}, nil
+		key := offenceKey{types.Address{}, j.Epoch(), j.Kind(), j.Provable(), newer, MaxJoint, nil}
+		if !j.ForkTable.IsZero() {
+			key.against = j.A.Statement
+		}
+		return key, nil
 	}
 	e, err := evidence.Decode(canonical)
 	if err != nil {
 		return offenceKey{}, err
 	}
 	return offenceKey{operator, e.Epoch(), e.Kind, e.Provable(), e.InvolvesFallback() || e.NamesLanes(),
-		MaxPerOffender}, nil
+		MaxPerOffender, nil}, nil
 }
 
 // accusedBy returns the operators that multi-operator evidence accuses, and nil for other evidence.

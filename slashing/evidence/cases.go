@@ -188,11 +188,8 @@ func (t *Transcript) votesOfOperators(epoch types.Epoch, single bool) map[types.
 	return out
 }
 
-// Joints returns multi-operator evidence that covers every operator that the epoch's certificates incriminate. Each
-// element adds at least one operator. If two different blocks at one height are final in the epoch, the elements are
-// forks. The result does not depend on the order in which messages were added.
-func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
-	all := slices.Clone(t.joints[epoch])
+// contradictions pairs each of the epoch's quorum certificates with the statements that may contradict it.
+func (t *Transcript) contradictions(epoch types.Epoch) (all []*Joint) {
 	for _, a := range t.qcs[epoch] {
 		for _, b := range t.bySlot[signingSlot{TwoVotes, a.Slot}] {
 			if b.Statement != a.Vote() {
@@ -206,6 +203,14 @@ func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 			}
 		}
 	}
+	return all
+}
+
+// Joints returns multi-operator evidence that covers every operator that the epoch's certificates incriminate. Each
+// element adds at least one operator. If the transcript has two different final blocks at one height in the epoch, the
+// elements have Branches. The result does not depend on the order in which messages were added.
+func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
+	all := slices.Concat(t.joints[epoch], t.contradictions(epoch))
 	branches := t.branches(epoch)
 	if branches != nil {
 		for i, j := range all {
@@ -213,11 +218,7 @@ func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 		}
 	}
 	all = slices.DeleteFunc(all, func(j *Joint) bool { return j.Conflict(t.domain) != nil })
-	slices.SortFunc(all, func(a, b *Joint) int {
-		return cmp.Or(b.Guilty().Count()-a.Guilty().Count(),
-			b.A.Signers.Count()+b.B.Signers.Count()-a.A.Signers.Count()-a.B.Signers.Count(), // Non-signers cost gas.
-			bytes.Compare(a.Encode(), b.Encode()))
-	})
+	slices.SortFunc(all, largestFirst)
 	var named types.Bitmap
 	var out []*Joint
 	for _, j := range all {

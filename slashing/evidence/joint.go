@@ -14,14 +14,19 @@ import (
 // certificate that under-reports it (E3). The contract verifies the evidence once and then slashes the operators in
 // batches.
 //
-// If Branches proves that two different blocks at the same height are both final, the offense is a fork, for which the
-// entire allocation is slashed. Two certificates at the same height but for different slots are not an offense, because
-// an honest view change can produce them.
+// If more than one third of the weight has contradicted the quorum certificate, in this evidence or together with
+// other evidence, the offense is a fork and costs the entire allocation (see Forks). Two certificates at the same height
+// but for different slots are not an offense, because an honest view change can produce them.
 type Joint struct {
-	A, B     SignedStatement // Votes in ascending order of digest, or a QC and then the timeouts that contradict it.
+	A, B SignedStatement // Votes in ascending order of digest, or a QC and then the timeouts that contradict it.
+	// Branches makes the offense a fork for the contracts of version 0.4.0 and earlier, by two different final blocks at
+	// the same height.
 	Branches *[2]Branch
 	// ElectionPath is as in Evidence.
 	ElectionPath []types.Hash
+	// ForkTable makes the offense a fork. It is the commitment to the stake table in which the offenders were weighed.
+	// Verify does not check their weight, because other evidence can be part of it. It is zero if Branches is set.
+	ForkTable types.Hash
 }
 
 // NewJoint returns evidence with the two certificates in canonical order. It does not verify them.
@@ -58,10 +63,9 @@ func (j *Joint) Offence() Kind {
 	return TwoVotes
 }
 
-// Kind returns the offense for which the operators are slashed, which is Fork if the evidence includes two conflicting
-// final blocks.
+// Kind returns the offense for which the operators are slashed, which is Fork if ForkTable or Branches is set.
 func (j *Joint) Kind() Kind {
-	if j.Branches != nil {
+	if j.Branches != nil || !j.ForkTable.IsZero() {
 		return Fork
 	}
 	return j.Offence()
@@ -73,7 +77,7 @@ func (j *Joint) Epoch() types.Epoch { return j.slot().Epoch }
 // Slot returns the consensus position that identifies the offense. For a fork only the epoch is set, because the
 // contract treats all forks in an epoch as one offense.
 func (j *Joint) Slot() types.Slot {
-	if j.Branches != nil {
+	if j.Kind() == Fork {
 		return types.Slot{Epoch: j.Epoch()}
 	}
 	return j.slot()
@@ -89,13 +93,16 @@ func (j *Joint) slot() types.Slot {
 // Guilty returns the operators that both certificates list as signers. Only Verify checks that they really signed.
 func (j *Joint) Guilty() types.Bitmap { return j.A.Signers.And(j.B.Signers) }
 
-// ID returns the case ID. It covers the kind, the slot, both statements and the accused operators, but not the
-// signatures.
+// ID returns the case ID. It covers the kind, the slot, both statements, the accused operators and ForkTable,
+// but not the signatures.
 func (j *Joint) ID(d types.Domain) types.Hash {
 	a, b, s := d.Digest(j.A.Statement), d.Digest(j.B.Statement), j.Slot()
 	place := binary.BigEndian.AppendUint64([]byte{byte(j.Kind())}, uint64(s.Epoch))
 	place = binary.BigEndian.AppendUint64(place, uint64(s.Era))
 	place = binary.BigEndian.AppendUint64(place, uint64(s.View))
+	if !j.ForkTable.IsZero() {
+		place = append(place, j.ForkTable[:]...)
+	}
 	return types.Keccak([]byte("espresso/evidence/joint/v1"), place, a[:], b[:], j.Guilty())
 }
 
@@ -170,6 +177,9 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 	if err != nil {
 		return &verify.Error{Reason: OtherEpoch, Detail: err}
 	}
+	if !j.ForkTable.IsZero() && j.ForkTable != c.Commitment() {
+		return reject(OtherEpoch, "the fork is in stake table %s, not in %s", j.ForkTable.Short(), c.Commitment().Short())
+	}
 	// Only one certificate for a vote must be a quorum. The other side can be as small as one operator's signature.
 	quorum, other := j.A, j.B
 	if w, err := c.Weight(j.A.Signers); err == nil && w < c.Quorum() && j.Offence() == TwoVotes {
@@ -209,6 +219,13 @@ func checkWeight(d types.Domain, c *committee.Committee, t SignedStatement, leas
 // finality proofs with Merkle paths, which take 20 KiB, and two endorsements with the most groups.
 const MaxJointBytes = 1152 << 10
 
+// The byte after the certificates states what makes the offense a fork. Releases up to 0.4.0 cannot read forkByWeight.
+const (
+	noFork         = 0
+	forkByFinality = 1
+	forkByWeight   = 2
+)
+
 // Encode returns the canonical encoding. Its second byte is always the number of Fork, which distinguishes it from
 // single-operator evidence.
 func (j *Joint) Encode() []byte {
@@ -222,7 +239,14 @@ func (j *Joint) Encode() []byte {
 		writeElected(&w, &j.B)
 		writePath(&w, j.ElectionPath)
 	}
-	if w.Option(j.Branches != nil) {
+	switch {
+	case !j.ForkTable.IsZero():
+		w.U8(forkByWeight)
+		w.Raw(j.ForkTable[:])
+	case j.Branches == nil:
+		w.U8(noFork)
+	default:
+		w.U8(forkByFinality)
 		for i := range j.Branches {
 			j.Branches[i].encode(&w)
 			if e := j.Branches[i].Endorsement; j.NamesLanes() && w.Option(e != nil) {
@@ -253,7 +277,13 @@ func DecodeJoint(b []byte) (*Joint, error) {
 		readElected(r, &j.B)
 		j.ElectionPath = readPath(r)
 	}
-	if r.Option() {
+	switch fork := r.U8(); fork {
+	case noFork:
+	case forkByWeight:
+		if j.ForkTable = r.Hash(); j.ForkTable.IsZero() {
+			r.Fail("a fork without a stake table")
+		}
+	case forkByFinality:
 		j.Branches = new([2]Branch)
 		for i := range j.Branches {
 			j.Branches[i] = readBranch(r)
@@ -261,6 +291,8 @@ func DecodeJoint(b []byte) (*Joint, error) {
 				j.Branches[i].Endorsement = readEndorsement(r)
 			}
 		}
+	default:
+		r.Fail("fork of type %d", fork)
 	}
 	if err := finish(r, namesLanes == j.NamesLanes()); err != nil {
 		return nil, err

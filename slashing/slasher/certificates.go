@@ -2,6 +2,7 @@ package slasher
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
@@ -27,16 +28,26 @@ func (c *certifiedCall) add(table *committee.Committee, values ...*bindings.Quor
 }
 
 // JointCalldata returns the contract calls that prove verified evidence against several operators: one for its
-// certificates, and a second one if it is a fork. It does not split large certificates into parts.
+// certificates, and a second one if it is a fork. It does not split large certificates into parts, and leaves out
+// the calls of `weigh` that a fork may need in between.
 func JointCalldata(d types.Domain, tables func(types.Epoch) (*committee.Committee, error),
 	j *evidence.Joint) ([][]byte, error) {
-	t, err := newJointCase(d, tables, j)
+	table, err := tables(j.Epoch())
+	if err != nil {
+		return nil, fmt.Errorf("find the stake table of epoch %d: %w", j.Epoch(), err)
+	}
+	t, err := newJointCase(d, tables, &namedTable{Committee: table}, j)
 	if err != nil {
 		return nil, err
 	}
 	builders := []func() (*certifiedCall, error){t.proofCall}
 	if j.Branches != nil {
-		builders = append(builders, t.forkCall)
+		builders = append(builders, t.finalityCall)
+	}
+	if !j.ForkTable.IsZero() {
+		builders = append(builders, func() (*certifiedCall, error) {
+			return &certifiedCall{encode: func() ([]byte, error) { return t.abi.Pack("escalate", t.proof) }}, nil
+		})
 	}
 	out := make([][]byte, len(builders))
 	for i, build := range builders {
@@ -59,7 +70,8 @@ func (j *jointCase) proofCall() (*certifiedCall, error) {
 	}
 	out := &certifiedCall{}
 	if timeout, ok := j.j.B.Statement.(types.Timeout); ok {
-		c, err := calldata.LyingCertificates(j.domain, j.table, certificate(&j.j.A), timeout, j.j.B.Signers, j.j.B.Sig)
+		c, err := calldata.LyingCertificates(j.domain, j.table.Committee, certificate(&j.j.A), timeout, j.j.B.Signers,
+			j.j.B.Sig)
 		out.encode = func() ([]byte, error) {
 			if timeout.Elected.IsZero() {
 				return j.abi.Pack("proveLyingCertificates", c.Slot, c.Vote, c.Timeout, c.Certificate, c.Group)
@@ -67,66 +79,13 @@ func (j *jointCase) proofCall() (*certifiedCall, error) {
 			return j.abi.Pack("proveLyingCertificatesAfterFallback", c.Slot, c.Vote, c.Timeout,
 				calldata.Election(timeout, j.j.ElectionPath), c.Certificate, c.Group)
 		}
-		return out.add(j.table, &c.Certificate, &c.Group), err
+		return out.add(j.table.Committee, &c.Certificate, &c.Group), err
 	}
-	c, err := calldata.TwoCertificates(j.domain, j.table, certificate(&j.j.A), certificate(&j.j.B))
+	c, err := calldata.TwoCertificates(j.domain, j.table.Committee, certificate(&j.j.A), certificate(&j.j.B))
 	out.encode = func() ([]byte, error) {
 		return j.abi.Pack("proveCertificates", c.Slot, c.A, c.B, c.CertificateA, c.CertificateB)
 	}
-	return out.add(j.table, &c.CertificateA, &c.CertificateB), err
-}
-
-// forkCall returns the call that proves the two conflicting final blocks.
-func (j *jointCase) forkCall() (*certifiedCall, error) {
-	var sides [2]bindings.CasesFinal
-	var endorsements [2]bindings.CasesEndorsement
-	out := &certifiedCall{encode: func() ([]byte, error) {
-		if j.j.HasFallbackCommit() {
-			return j.abi.Pack("proveFallbackFork", j.proof, sides[0], sides[1], endorsements[0], endorsements[1])
-		}
-		return j.abi.Pack("proveFork", j.proof, sides[0], sides[1])
-	}}
-	for i := range j.j.Branches {
-		b := &j.j.Branches[i]
-		table, err := j.tables(b.Child.Slot.Epoch)
-		if err != nil {
-			return nil, err
-		}
-		if len(b.Path) == 0 {
-			sides[i], err = calldata.Final(j.domain, table, &b.Checkpoint)
-		} else {
-			sides[i], err = calldata.FinalBelow(j.domain, table, &b.Checkpoint, b.Height, b.Block, b.Path)
-		}
-		if err != nil {
-			return nil, err
-		}
-		out.add(table, &sides[i].Certificate)
-		if endorsements[i], err = endorsementOf(j.domain, table, b.Endorsement); err != nil {
-			return nil, err
-		}
-		for g := range endorsements[i].Groups {
-			out.add(table, &endorsements[i].Groups[g].Certificate)
-		}
-	}
-	return out, nil
-}
-
-// endorsementOf converts a verified endorsement to its contract type, which is empty if e is nil.
-func endorsementOf(d types.Domain, table *committee.Committee,
-	e *evidence.Endorsement) (out bindings.CasesEndorsement, err error) {
-	if e == nil {
-		return out, nil
-	}
-	for _, g := range e.Groups {
-		t, _ := g.Statement.(types.Timeout)
-		group, err := calldata.Group(d, table, t, g.Signers, g.Sig)
-		if err != nil {
-			return out, err
-		}
-		out.Era, out.View, out.Election = uint64(t.Era), uint64(t.View), calldata.Election(t, e.Path)
-		out.Groups = append(out.Groups, group)
-	}
-	return out, nil
+	return out.add(j.table.Committee, &c.CertificateA, &c.CertificateB), err
 }
 
 // fit returns the calldata of a call, and the parts that it needs if it is too large for one transaction.

@@ -140,7 +140,7 @@ func simulate(ctx context.Context, l1 L1, at Contracts, from common.Address, dat
 var permanentReverts = map[string]bool{
 	"AlreadyPunished": true, "EpochCapReached": true, "WrongKey": true, "BeforeJoining": true, "EvidenceTooOld": true,
 	"NotSlashable": true, "InvalidSignatures": true, "NotCanonical": true, "NotConflicting": true, "InvalidPoint": true,
-	"NoFork": true,
+	"NoFork": true, "TableNotFinal": true,
 }
 
 func isPermanentRevert(err error) bool { return permanentReverts[contractError(err)] }
@@ -232,14 +232,14 @@ func (c *slasherContract) slashed(ctx context.Context, ids map[etypes.Hash]bool,
 
 // isPunished reports whether an operator has been slashed for this kind of offense in this epoch, with no operator set
 // still outstanding.
-func (c *slasherContract) isPunished(ctx context.Context, j *evidence.Joint, operator etypes.Address,
+func (c *slasherContract) isPunished(ctx context.Context, t *jointCase, operator etypes.Address,
 	at *big.Int) (bool, error) {
 	opts := &bind.CallOpts{Context: ctx, BlockNumber: at}
-	mark, err := c.call.Punished(opts, common.Address(operator), uint64(j.Epoch()), uint8(j.Kind()))
+	mark, err := c.call.Punished(opts, common.Address(operator), t.proof.Slot.Epoch, t.executedCase().Kind)
 	if err != nil || mark == [32]byte{} {
 		return false, err
 	}
-	if calldata.EvidenceID(uint8(j.Kind()), operator, j.Slot()) != mark {
+	if t.evidenceID(operator) != mark {
 		// The operator was slashed for the same kind of offense elsewhere in the epoch, and that conviction covers any
 		// remaining operator sets.
 		return true, nil
@@ -249,16 +249,15 @@ func (c *slasherContract) isPunished(ctx context.Context, j *evidence.Joint, ope
 }
 
 // punished returns the number of operators that the contract has slashed for exactly this evidence, as of a block.
-func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table *committee.Committee,
-	at *big.Int) (n int, err error) {
+func (c *slasherContract) punished(ctx context.Context, t *jointCase, at *big.Int) (n int, err error) {
 	opts := &bind.CallOpts{Context: ctx, BlockNumber: at}
-	for i := range j.Guilty().All() {
-		operator := table.Member(i).Operator
-		mark, err := c.call.Punished(opts, common.Address(operator), uint64(j.Epoch()), uint8(j.Kind()))
+	for i := range t.guilty.All() {
+		operator := t.table.Member(i).Operator
+		mark, err := c.call.Punished(opts, common.Address(operator), t.proof.Slot.Epoch, t.executedCase().Kind)
 		if err != nil {
 			return 0, fmt.Errorf("check whether %s was slashed: %w", operator, err)
 		}
-		if mark == calldata.EvidenceID(uint8(j.Kind()), operator, j.Slot()) {
+		if mark == t.evidenceID(operator) {
 			n++
 		}
 	}

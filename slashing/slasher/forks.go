@@ -144,7 +144,14 @@ func sameBlock(ctx context.Context, a, b Source, h types.Height) (bool, error) {
 // offerFork collects the certificates of both branches around the height at which they diverge, and stores all evidence
 // that they yield.
 func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTip) error {
-	r := forkReader{Transcript: evidence.NewTranscript(s.d.Domain, s.tables.At(ctx)), epochs: map[types.Epoch]bool{}}
+	byWeight, err := s.slashesByWeight(ctx)
+	if err != nil {
+		return err
+	}
+	// Both branches have the same stake table in the epoch in which they first contradict each other.
+	tables := s.tables.along(ctx, a.from)
+	r := forkReader{Transcript: evidence.NewTranscript(s.d.Domain, tables), epochs: map[types.Epoch]bool{},
+		needsFinality: !byWeight}
 	r.readBranch(ctx, part, a, b)
 	r.readBranch(ctx, part, b, a)
 	if err := errors.Join(r.problems...); err != nil {
@@ -152,13 +159,13 @@ func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTi
 	}
 	// Operators also report certificates that are in neither chain.
 	for _, c := range s.d.Docket.Cases() {
-		if j, err := evidence.DecodeJoint(c.Evidence); err == nil && j.Branches == nil {
+		if j, err := evidence.DecodeJoint(c.Evidence); err == nil && j.Kind() != evidence.Fork {
 			r.AddJoint(j)
 		}
 	}
 	var errs []error
 	for epoch := range r.epochs {
-		errs = append(errs, s.offerAll(ctx, r.Transcript, epoch))
+		errs = append(errs, s.offerAll(ctx, r.Transcript, tables, epoch))
 	}
 	return errors.Join(errs...)
 }
@@ -169,6 +176,8 @@ type forkReader struct {
 	*evidence.Transcript
 	epochs   map[types.Epoch]bool
 	problems []error
+	// needsFinality is set if the contract needs proofs of finality.
+	needsFinality bool
 }
 
 func (r *forkReader) note(from Source, err error) {
@@ -188,7 +197,10 @@ func (r *forkReader) readBranch(ctx context.Context, part types.Height, own, oth
 	if err != nil {
 		commit = own.proof // Only a fallback era has committed the block so far.
 	}
-	r.note(own.from, r.proveFinal(ctx, own.from, part, commit))
+	r.note(own.from, r.Add(&types.QCMsg{QC: commit.Cert}))
+	if r.needsFinality {
+		r.note(own.from, r.proveFinal(ctx, own.from, part, commit))
+	}
 	r.readBlocks(ctx, own, commit.Child.Height, 1)
 	passes := sort.Search(int(other.proof.Parent.Height-part), func(i int) bool {
 		b, err := other.from.Block(ctx, part+types.Height(i))
@@ -197,7 +209,7 @@ func (r *forkReader) readBranch(ctx context.Context, part types.Height, own, oth
 	r.readBlocks(ctx, other, part+types.Height(passes), 3)
 }
 
-// readBlocks adds the certificates and finality proofs of up to n blocks.
+// readBlocks adds the certificates of up to n blocks, and those that commit them.
 func (r *forkReader) readBlocks(ctx context.Context, tip finalTip, first, n types.Height) {
 	for h := first; h < first+n && h <= tip.proof.Parent.Height; h++ {
 		b, err := tip.from.Block(ctx, h)
@@ -206,30 +218,27 @@ func (r *forkReader) readBlocks(ctx context.Context, tip finalTip, first, n type
 		}
 		r.epochs[b.Slot.Epoch] = true
 		r.note(tip.from, r.AddBlock(b))
-		if c, err := tip.from.Final(ctx, h); err == nil {
+		if c, err := tip.from.Final(ctx, h); err == nil && r.needsFinality {
 			r.note(tip.from, r.AddCheckpoint(c))
+		} else if err == nil {
+			r.note(tip.from, r.Add(&types.QCMsg{QC: c.Cert}))
 		}
 	}
 }
 
-// proveFinal adds the proof that c finalizes the first block of an operator's branch. A fork requires two final blocks
-// at the same height, but the branches may have their commits at different heights.
-func (r *forkReader) proveFinal(ctx context.Context, from Source, part types.Height, c *types.Checkpoint) error {
-	if c.Parent.Height == part {
-		return r.AddCheckpoint(c)
-	}
-	b, err := from.Block(ctx, part)
+// offerAll stores the evidence that a transcript has for an epoch, starting with the forks.
+func (s *Slasher) offerAll(ctx context.Context, t *evidence.Transcript, tables tableFunc, epoch types.Epoch) error {
+	table, err := tables(epoch)
 	if err != nil {
 		return err
 	}
-	path, err := from.Path(ctx, part, c.Parent.Height)
+	forks, err := t.Forks(epoch)
 	if err != nil {
 		return err
 	}
-	return r.AddFinal(b.Slot.Epoch, evidence.Branch{Checkpoint: *c, Height: part, Block: b.Hash(), Path: path})
-}
-
-func (s *Slasher) offerAll(ctx context.Context, t *evidence.Transcript, epoch types.Epoch) error {
+	if err := s.storeForks(table, forks); err != nil {
+		return err
+	}
 	joints, err := t.Joints(epoch)
 	if err != nil {
 		return err

@@ -7,83 +7,17 @@ import (
 	"math/big"
 	"time"
 
-	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/certparts"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
-
-// jointCase holds what is needed to submit evidence against several operators. The contract first verifies the two
-// conflicting certificates, then the two final blocks if the offense is a fork, and finally slashes the offenders in
-// batches.
-type jointCase struct {
-	j      *evidence.Joint
-	domain types.Domain
-	tables tableFunc
-	table  *committee.Committee
-	abi    *abi.ABI
-	proof  bindings.CasesCase // The record of the offense that the contract stores once the certificates are proven.
-}
-
-// executedCase returns the contract's record of the offense to slash for. That is the fork if the evidence includes two
-// conflicting final blocks.
-func (j *jointCase) executedCase() bindings.CasesCase {
-	c := j.proof
-	if j.j.Branches != nil {
-		c.Kind, c.Slot = calldata.KindFork, calldata.Slot(types.Slot{Epoch: j.j.Epoch()})
-	}
-	return c
-}
-
-// needsAuditor reports whether only a contract with an auditor accepts the evidence. Earlier ones need two quorums for
-// a double vote, and do not know elected lanes.
-func (j *jointCase) needsAuditor() bool {
-	a, _ := j.table.Weight(j.j.A.Signers) // Verify has already checked the signers.
-	b, _ := j.table.Weight(j.j.B.Signers)
-	return j.j.NamesLanes() || j.j.Offence() == evidence.TwoVotes && min(a, b) < j.table.Quorum()
-}
-
-// caseID returns the key under which the contract stores its record of an offense, which is keccak256(abi.encode(c)).
-func (j *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
-	packed, err := j.abi.Methods["claimCase"].Inputs[:1].Pack(c)
-	if err != nil {
-		return types.Hash{}, fmt.Errorf("encode case: %w", err)
-	}
-	return types.Hash(crypto.Keccak256Hash(packed)), nil
-}
-
-func newJointCase(d types.Domain, tables tableFunc, j *evidence.Joint) (*jointCase, error) {
-	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
-	if err != nil {
-		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
-	}
-	table, err := tables(j.Epoch())
-	if err != nil {
-		return nil, fmt.Errorf("find the stake table of epoch %d: %w", j.Epoch(), err)
-	}
-	words := make([]*big.Int, (table.N()+255)/256)
-	for i := range words {
-		words[i] = new(big.Int)
-	}
-	for i := range j.Guilty().All() {
-		words[i/256].SetBit(words[i/256], int(i%256), 1)
-	}
-	single := evidence.Joint{A: j.A, B: j.B}
-	return &jointCase{j: j, domain: d, tables: tables, table: table, abi: contract, proof: bindings.CasesCase{
-		Kind: uint8(j.Offence()), Slot: calldata.Slot(single.Slot()), DigestA: d.Digest(j.A.Statement),
-		DigestB: d.Digest(j.B.Statement),
-		Table:   table.Commitment(), Signatures: signaturesOf(&j.A, &j.B), Guilty: words,
-	}}, nil
-}
 
 // advanceJoint performs the next step in slashing an offense of several operators. It sends one transaction at a time,
 // after simulating it at the head.
@@ -95,14 +29,17 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	if !j.Provable() {
 		return evidence.ErrOffChain
 	}
-	t, err := newJointCase(s.d.Domain, s.tables.At(ctx), j)
+	t, err := s.openJoint(ctx, j)
 	if err != nil {
 		return err
 	}
-	if t.needsAuditor() {
-		if err := s.requireAuditor(ctx); err != nil {
-			return err
-		}
+	if followed, err := s.followForks(ctx, c, t); err != nil || followed {
+		return err
+	}
+	if err := s.checkVersion(ctx, t); errors.Is(err, errOutdated) {
+		return s.closeIfPunished(ctx, c, t, err)
+	} else if err != nil {
+		return err
 	}
 	next, err := s.nextStep(ctx, t, nil)
 	switch {
@@ -111,6 +48,10 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 			_, err := s.nextStep(ctx, t, at)
 			return err
 		})
+	case contractError(err) == "ThirdNotProven" && j.Branches != nil:
+		// Proofs of finality do not count any more, so the offense may only cost the ordinary share.
+		_, offerErr := s.OfferJoint(ctx, j.Ordinary())
+		return errors.Join(err, offerErr)
 	case err != nil:
 		return err
 	case next == nil:
@@ -126,8 +67,37 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	return s.postStep(ctx, c, next)
 }
 
+// checkVersion returns errOutdated if the contract is too old for the evidence.
+func (s *Slasher) checkVersion(ctx context.Context, t *jointCase) error {
+	switch {
+	case !t.j.ForkTable.IsZero():
+		return s.requireWeights(ctx)
+	case t.needsAuditor():
+		return s.requireAuditor(ctx)
+	}
+	return nil
+}
+
+// closeIfPunished closes a case that cannot be submitted, if other evidence has got all of its offenders slashed as of
+// the finalized L1 block. Otherwise, it returns why.
+func (s *Slasher) closeIfPunished(ctx context.Context, c cases.Case, t *jointCase, why error) error {
+	final, err := s.finalizedL1(ctx)
+	if err != nil {
+		return err
+	}
+	if done, err := s.allPunished(ctx, t, new(big.Int).SetUint64(final)); err != nil || !done {
+		return why // The contract may be newer than that block.
+	}
+	return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: nobodyLeft}, nil)
+}
+
+const nobodyLeft = "every accused operator was punished already or has nothing to slash"
+
 // maxBudgets is the highest multiple of the fee budget that the transaction manager accepts for one job.
 const maxBudgets = 1000
+
+// slashStep is the name of the step that slashes a batch of offenders.
+const slashStep = "slash of a chunk"
 
 // caseStep is one of the transactions that prove and slash an offense of several operators.
 type caseStep struct {
@@ -177,12 +147,12 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 }
 
 // nextStep returns the next transaction for an offense of several operators, as of an L1 block (nil for the latest). It
-// returns nil if none remains, and an error if the offense cannot be slashed. The stake table is recovered and audited
-// before the proof, but only if nothing else makes the proof revert.
+// returns nil if none remains, and an error if the offense cannot be slashed. The stake table is recovered or
+// admitted, and audited, before the proof, but only if nothing else makes the proof revert.
 func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
 	next, why := s.simulatedStep(ctx, t, at)
-	skipped := contractError(why) == "UnknownTable"
-	if (why != nil || next == nil) && !skipped && contractError(why) != "TableNotAudited" {
+	unknown := contractError(why) == "UnknownTable" || contractError(why) == "WrongTable" && t.table.root != nil
+	if (why != nil || next == nil) && !unknown && contractError(why) != "TableNotAudited" {
 		return nil, why
 	}
 	auditor, err := s.openAuditor(ctx)
@@ -191,17 +161,20 @@ func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*cas
 	} else if err != nil {
 		return nil, err
 	}
-	steps, err := s.auditSteps(ctx, auditor, t.table, at)
+	steps, err := s.auditSteps(ctx, auditor, t.table.Committee, at)
 	if err != nil {
 		return nil, err
 	}
-	if len(steps) == 0 && !skipped {
+	if len(steps) == 0 && !unknown {
 		return next, why
 	}
 	if done, err := s.allPunished(ctx, t, at); err != nil || done {
 		return nil, err
 	}
-	if skipped {
+	if unknown && t.table.root != nil {
+		return s.admissionStep(ctx, auditor, t.table, at)
+	}
+	if unknown {
 		epoch, _ := revertArg[uint64](why, 0)
 		return s.recoveryStep(ctx, auditor, types.Epoch(epoch))
 	}
@@ -210,9 +183,9 @@ func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*cas
 
 // allPunished reports whether other evidence has already got every offender slashed for this kind of offense.
 func (s *Slasher) allPunished(ctx context.Context, t *jointCase, at *big.Int) (bool, error) {
-	for i := range t.j.Guilty().All() {
+	for i := range t.guilty.All() {
 		request, cancel := context.WithTimeout(ctx, s.set.Timeout)
-		done, err := s.contract.isPunished(request, t.j, t.table.Member(i).Operator, at)
+		done, err := s.contract.isPunished(request, t, t.table.Member(i).Operator, at)
 		cancel()
 		if err != nil || !done {
 			return false, err
@@ -236,23 +209,24 @@ func (s *Slasher) simulatedStep(ctx context.Context, t *jointCase, at *big.Int) 
 }
 
 func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
-	guilty := t.j.Guilty().Count()
 	proven, err := s.isCaseStored(ctx, t, t.proof, at)
 	if err != nil {
 		return nil, err
 	}
+	if !proven && t.j == nil {
+		return nil, errors.New("the contract does not have the case that its event reports")
+	}
 	if !proven {
 		data, parts, err := s.fit(ctx, t.proofCall)
-		return &caseStep{name: "proof of the certificates", data: data, operators: guilty, parts: parts}, err
+		return &caseStep{name: "proof of the certificates", data: data, operators: t.guilty.Count(), parts: parts}, err
 	}
 	final := t.executedCase()
-	if t.j.Branches != nil {
+	if t.fork {
 		if proven, err = s.isCaseStored(ctx, t, final, at); err != nil {
 			return nil, err
 		}
 		if !proven {
-			data, parts, err := s.fit(ctx, t.forkCall)
-			return &caseStep{name: "proof of the fork", data: data, operators: guilty, parts: parts}, err
+			return s.escalationStep(ctx, t, at)
 		}
 	}
 	left, err := s.unpunished(ctx, t, at)
@@ -261,9 +235,9 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 	}
 	// With many strategies, the contract slashes as many operators as its gas allows and leaves the rest for the next
 	// transaction.
-	call := calldata.Execute(final, t.table, left)
+	call := calldata.Execute(final, t.table.Committee, left)
 	data, err := t.abi.Pack("execute", call.Case, call.Table, call.Rows, call.Proof, call.Keys)
-	return &caseStep{name: "slash of a chunk", data: data, operators: len(left)}, err
+	return &caseStep{name: slashStep, data: data, operators: len(left)}, err
 }
 
 func (s *Slasher) isCaseStored(ctx context.Context, t *jointCase, c bindings.CasesCase, at *big.Int) (bool, error) {
@@ -283,9 +257,8 @@ func (s *Slasher) isCaseStored(ctx context.Context, t *jointCase, c bindings.Cas
 // unpunished returns the next batch of offenders that still have stake that can be slashed for this offense. At the
 // head, it skips those that needed no slash in an earlier call, because there may be thousands.
 func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (left []types.OperatorIndex, err error) {
-	id := t.j.ID(s.d.Domain)
-	for i := range t.j.Guilty().All() {
-		if at == nil && i < s.nextOffender[id] {
+	for i := range t.guilty.All() {
+		if at == nil && i < s.nextOffender[t.id] {
 			continue
 		}
 		slashable, err := s.isSlashable(ctx, t, i, at)
@@ -295,7 +268,7 @@ func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (le
 		case slashable:
 			left = append(left, i)
 		case at == nil && len(left) == 0:
-			s.nextOffender[id] = i + 1
+			s.nextOffender[t.id] = i + 1
 		}
 		if len(left) == calldata.MaxSlashed {
 			break
@@ -308,12 +281,12 @@ func (s *Slasher) isSlashable(ctx context.Context, t *jointCase, i types.Operato
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
 	operator := t.table.Member(i).Operator
-	if done, err := s.contract.isPunished(ctx, t.j, operator, at); err != nil {
+	if done, err := s.contract.isPunished(ctx, t, operator, at); err != nil {
 		return false, fmt.Errorf("check whether %s was slashed: %w", operator, err)
 	} else if done {
 		return false, nil
 	}
-	one := calldata.Execute(t.executedCase(), t.table, []types.OperatorIndex{i})
+	one := calldata.Execute(t.executedCase(), t.table.Committee, []types.OperatorIndex{i})
 	data, err := t.abi.Pack("execute", one.Case, one.Table, one.Rows, one.Proof, one.Keys)
 	if err != nil {
 		return false, err
@@ -336,31 +309,29 @@ func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) er
 		return err
 	}
 	if next, err := s.nextStep(ctx, t, at); err != nil || next != nil {
-		delete(s.resolvedSince, c.ID) // A reorg removed some of the slashes.
-		delete(s.nextOffender, c.ID)
+		s.forget(c.ID) // A reorg removed some of the slashes.
 		return err
 	}
 	// There is one request per offender.
-	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout*time.Duration(1+t.j.Guilty().Count()/calldata.MaxSlashed))
+	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout*time.Duration(1+t.guilty.Count()/calldata.MaxSlashed))
 	defer cancel()
 	head, err := s.l1Head(ctx)
 	if err != nil {
 		return err
 	}
 	ids := map[types.Hash]bool{}
-	for i := range t.j.Guilty().All() {
-		ids[calldata.EvidenceID(uint8(t.j.Kind()), t.table.Member(i).Operator, t.j.Slot())] = true
+	for i := range t.guilty.All() {
+		ids[t.evidenceID(t.table.Member(i).Operator)] = true
 	}
 	// The contract's state determines the outcome. The logs only add the last transaction, and may have been pruned.
-	slashed, err := s.contract.punished(ctx, t.j, t.table, at)
+	slashed, err := s.contract.punished(ctx, t, at)
 	if err != nil {
 		return err
 	}
 	if slashed == 0 {
-		return s.mark(c.ID, cases.Mark{State: cases.Refused,
-			Detail: "every accused operator was punished already or has nothing to slash"}, nil)
+		return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: nobodyLeft}, nil)
 	}
-	detail := fmt.Sprintf("%d of %d accused are slashed", slashed, t.j.Guilty().Count())
+	detail := fmt.Sprintf("%d of %d accused are slashed", slashed, t.guilty.Count())
 	// The error is ignored, because only the newest log is needed.
 	convicted, _ := s.contract.convictions(ctx, ids, head)
 	if len(convicted) == 0 {

@@ -243,7 +243,7 @@ func (s *Slasher) claimOf(ctx context.Context, contract common.Address, c cases.
 		if err != nil {
 			return nil, err
 		}
-		trial, err := newJointCase(s.d.Domain, s.tables.At(ctx), j)
+		trial, err := s.openJoint(ctx, j)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -76,8 +77,10 @@ type Slasher struct {
 	finalized    uint64 // The finalized L1 block, cached for one pass over the offenses, or 0.
 	operators    *operators
 	failing      failingCases
-	auditor      *tableAuditor // Set by openAuditor.
-	lastEntry    uint64        // The previous result of historyEntry.
+	auditor      *tableAuditor        // Set by openAuditor.
+	lastEntry    uint64               // The previous result of historyEntry.
+	byWeight     atomic.Pointer[bool] // Set by slashesByWeight.
+	proven       provenCases
 
 	mu sync.Mutex // Guards verified.
 	// verified has the hashes of evidence that Offer has accepted, because operators report it repeatedly.
@@ -114,17 +117,18 @@ func (s *Slasher) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.d.Poster.Run(ctx) })
 	group.Go(func() error { return s.loop(ctx) })
-	group.Go(func() error { return s.repeat(ctx, s.pollOperators) })
-	group.Go(func() error { return s.repeat(ctx, s.checkRewards) })
+	group.Go(func() error { return repeat(ctx, s.set.Poll, s.pollOperators) })
+	group.Go(func() error { return repeat(ctx, s.set.Poll, s.checkRewards) })
+	group.Go(func() error { return repeat(ctx, pollsPerProofScan*s.set.Poll, s.scanProofs) })
 	for _, from := range s.d.Sources {
 		group.Go(func() error { return s.followOperator(ctx, from) })
 	}
 	return group.Wait()
 }
 
-// repeat calls do once per polling interval, until the context ends or do returns an error.
-func (s *Slasher) repeat(ctx context.Context, do func(context.Context) error) error {
-	tick := time.NewTicker(s.set.Poll)
+// repeat calls do once per interval, until the context ends or do returns an error.
+func repeat(ctx context.Context, interval time.Duration, do func(context.Context) error) error {
+	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for {
 		if err := do(ctx); err != nil {
@@ -223,11 +227,30 @@ func (s *Slasher) wake() {
 	}
 }
 
-// OfferJoint verifies and stores evidence against several operators, as Offer does for one.
+// OfferJoint verifies and stores evidence against several operators, as Offer does for one. If that completes a third
+// of the weight against one quorum certificate, it also stores the evidence against that certificate as a fork.
 func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, error) {
-	if err := j.Verify(s.d.Domain, s.tables.At(ctx)); err != nil {
+	hash := types.Keccak(j.Encode()) // Nodes list a certificate once for each of its signers.
+	if s.isVerified(hash) {
+		return false, nil
+	}
+	if _, err := s.tables.ofJoint(ctx, j); err != nil {
 		return false, err
 	}
+	if j.Kind() != evidence.Fork {
+		if err := s.addForks(ctx, j); err != nil {
+			return false, err
+		}
+	}
+	fresh, err := s.storeJoint(j)
+	if err == nil {
+		s.setVerified(hash)
+	}
+	return fresh, err
+}
+
+// storeJoint stores verified evidence against several operators, and returns true if it is new.
+func (s *Slasher) storeJoint(j *evidence.Joint) (bool, error) {
 	id := j.ID(s.d.Domain)
 	fresh, err := s.add(id, types.Address{}, j.Encode())
 	if err != nil || !fresh {
@@ -251,7 +274,7 @@ func (s *Slasher) add(id types.Hash, operator types.Address, canonical []byte) (
 // Step takes the next step in slashing every unfinished offense, and checks the rewards once. It is for callers that do
 // not use Run. It only returns an error if the evidence store or the transaction journal fails.
 func (s *Slasher) Step(ctx context.Context) error {
-	return errors.Join(s.advanceCases(ctx), s.checkRewards(ctx))
+	return errors.Join(s.scanProofs(ctx), s.advanceCases(ctx), s.checkRewards(ctx))
 }
 
 // advanceCases takes the next step in slashing every unfinished offense, starting with the newest epoch. That order
@@ -291,7 +314,7 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 			s.logWaiting(c.ID, err)
 		}
 	}
-	return nil
+	return s.completeForks(ctx)
 }
 
 // checkRewards calls claimRewards, and logs any error other than a disk error.
@@ -327,14 +350,19 @@ func (s *Slasher) markAs(id types.Hash, m cases.Mark, slash *Slash, line logLine
 	}
 	delete(s.waitReasons, id)
 	if m.State.Ended() {
-		delete(s.resolvedSince, id)
-		delete(s.nextOffender, id)
+		s.forget(id)
 	}
 	s.d.Log.WithLevel(line.level).Stringer("case", id).Stringer("operator", before.Operator).
 		Stringer("state", m.State).Stringer("tx", m.Tx).Uint64("l1_block", m.Block).Str("detail", m.Detail).
 		Msg(line.message)
 	s.notify(id, slash)
 	return nil
+}
+
+// forget discards the progress of a case that is only in memory.
+func (s *Slasher) forget(id types.Hash) {
+	delete(s.resolvedSince, id)
+	delete(s.nextOffender, id)
 }
 
 // logWaiting logs why an offense cannot be slashed yet, unless the reason is the same as last time.

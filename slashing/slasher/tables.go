@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -22,15 +23,25 @@ import (
 
 // StakeTables finds the stake table with which a piece of evidence is verified. It is safe for concurrent use.
 //
-// Certificates need the table that Ethereum confirms, which the embedded Tables returns. An operator's own signatures
-// only need its registered key, so a table on Ethereum that is false or missing must not affect them.
+// Certificates need the table that Ethereum confirms, which the embedded Tables returns, or one that a certified epoch
+// root names. An operator's own signatures only need its registered key, so a table on Ethereum that is false or
+// missing must not affect them.
 type StakeTables struct {
 	*operatorapi.Tables
 	light   *bindings.LightClientCaller
 	avs     *bindings.EspressoAVSCaller
 	sources *failover.Group[operatorapi.TableSource]
-	chains  *failover.Group[Source] // The operators that provide the epoch roots of skipped epochs.
+	chains  *failover.Group[Source] // The operators that provide the epoch roots that the light client lacks.
+	domain  types.Domain
+	params  atomic.Pointer[types.Params] // Set by firstUnknown.
+
+	named    cache[chainEpoch, *namedTable]
+	fetched  cache[types.Hash, *committee.Committee] // The tables that certified roots name, by commitment.
+	verified cache[types.Hash, verdict]              // The results of verifyWith.
 }
+
+// verdict is the result of verifying evidence.
+type verdict struct{ err error }
 
 // NewStakeTables returns the stake tables of a network. It only uses the fields Domain, Genesis, Tables, Sources,
 // Contracts and L1 of d, and makes no requests.
@@ -50,8 +61,8 @@ func NewStakeTables(d Deps) (*StakeTables, error) {
 		}
 	}
 	options := failover.Options{Timeout: time.Minute, Skip: failover.DefaultSkip}
-	t := &StakeTables{light: light, avs: avs, sources: failover.Of(options, d.Tables, nil),
-		chains: failover.Of(options, chains, Source.String)}
+	t := &StakeTables{domain: d.Domain, light: light, avs: avs,
+		sources: failover.Of(options, d.Tables, nil), chains: failover.Of(options, chains, Source.String)}
 	t.Tables = operatorapi.NewTables(d.Genesis, t.commitment, d.Tables...)
 	return t, nil
 }
@@ -91,15 +102,96 @@ func (t *StakeTables) ofCase(ctx context.Context, d types.Domain, e *evidence.Ev
 	})
 }
 
+// VerifyJoint verifies evidence against several operators, and returns the table of its certificates.
+func (t *StakeTables) VerifyJoint(ctx context.Context, j *evidence.Joint) (*committee.Committee, error) {
+	table, err := t.ofJoint(ctx, j)
+	if err != nil {
+		return nil, err
+	}
+	return table.Committee, nil
+}
+
+// ofJoint is like VerifyJoint, and also returns the origin of the table.
+func (t *StakeTables) ofJoint(ctx context.Context, j *evidence.Joint) (*namedTable, error) {
+	if err := j.Conflict(t.domain); err != nil {
+		return nil, err
+	}
+	return t.ofCertificates(ctx, j.Epoch(), func(c *committee.Committee) error { return t.verifyWith(ctx, j, c) })
+}
+
+// verifyWith verifies evidence with one table of its epoch. It remembers the result, because every step of a case
+// looks for its table again.
+func (t *StakeTables) verifyWith(ctx context.Context, j *evidence.Joint, table *committee.Committee) error {
+	commitment := table.Commitment()
+	key := types.Keccak(commitment[:], j.Encode())
+	if result, known := t.verified.get(key); known {
+		return result.err
+	}
+	err := j.Verify(t.domain, t.besides(ctx, table))
+	if err == nil || j.Branches == nil { // The table of a branch may have been unavailable.
+		t.verified.put(key, verdict{err})
+	}
+	return err
+}
+
+// besides returns a function that returns table for its epoch, and the final tables for all other epochs.
+func (t *StakeTables) besides(ctx context.Context, table *committee.Committee) tableFunc {
+	return func(epoch types.Epoch) (*committee.Committee, error) {
+		if epoch == table.Epoch() {
+			return table, nil
+		}
+		return t.Committee(ctx, epoch)
+	}
+}
+
+// ofFinal returns the final table of an epoch, if it passes check.
+func (t *StakeTables) ofFinal(ctx context.Context, epoch types.Epoch,
+	check func(*committee.Committee) error) (*namedTable, error) {
+	table, err := t.final(ctx, epoch)
+	if err != nil {
+		return nil, fmt.Errorf("%w: find the stake table of epoch %d: %w", evidencesource.ErrUnverified, epoch, err)
+	}
+	return table, check(table.Committee)
+}
+
+// ofCertificates is like ofFinal, and also tries the tables that certified roots name.
+func (t *StakeTables) ofCertificates(ctx context.Context, epoch types.Epoch,
+	check func(*committee.Committee) error) (*namedTable, error) {
+	table, err := t.ofFinal(ctx, epoch, check)
+	if err == nil {
+		return table, nil
+	}
+	if epoch > 1 {
+		if table, other := t.firstCertified(ctx, epoch, check); other == nil {
+			return table, nil
+		}
+	}
+	return nil, err
+}
+
+// servedWith returns a request for an epoch's table, which fails unless the table has this commitment.
+func servedWith(epoch types.Epoch,
+	commitment types.Hash) failover.Request[operatorapi.TableSource, *committee.Committee] {
+	return func(ctx context.Context, source operatorapi.TableSource) (*committee.Committee, error) {
+		table, err := source.Table(ctx, epoch)
+		if err == nil && table.Commitment() != commitment {
+			return nil, operatorapi.ErrNoTable
+		}
+		return table, err
+	}
+}
+
 // find returns a table of the evidence's epoch that passes check. For an operator's own signatures, it also tries the
 // tables that operators serve.
 func (t *StakeTables) find(ctx context.Context, e *evidence.Evidence,
 	check func(*committee.Committee) error) (*committee.Committee, error) {
-	c, err := t.Committee(ctx, e.Epoch())
-	if err != nil {
-		err = fmt.Errorf("%w: find the stake table of epoch %d: %w", evidencesource.ErrUnverified, e.Epoch(), err)
-	} else if err = check(c); err == nil {
-		return c, nil
+	search := t.ofCertificates
+	if e.Provable() {
+		search = t.ofFinal
+	}
+	table, err := search(ctx, e.Epoch(), check)
+	if err == nil {
+		return table.Committee, nil
 	}
 	if e.Epoch() <= 1 || !e.Provable() {
 		return nil, err

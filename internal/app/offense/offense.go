@@ -70,15 +70,12 @@ func Verify(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 	}
 	d := eth.Start.Domain
 	if j := p.Joint; j != nil {
-		if err := j.Verify(d, tables.At(ctx)); err != nil {
+		table, err := tables.VerifyJoint(ctx, j)
+		if err != nil {
 			return nil, fmt.Errorf("invalid evidence: %w", err)
 		}
 		out := &Case{ID: j.ID(d), Offence: j.Kind().String(), Slot: j.Slot().String(),
 			Detail: "The evidence is valid."}
-		table, err := tables.Committee(ctx, j.Epoch())
-		if err != nil {
-			return nil, err
-		}
 		for i := range j.Guilty().All() {
 			out.Operators = append(out.Operators, table.Member(i).Operator)
 		}

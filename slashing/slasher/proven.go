@@ -1,0 +1,231 @@
+package slasher
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+	"sync"
+
+	"github.com/ethereum/go-ethereum"
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/slashing/cases"
+	"github.com/espresso-avs/espresso/slashing/evidence"
+)
+
+// A third of the stake can prove its own offense to the contract, and so raise another operator's accident to a fork.
+// No node has that evidence, so the slasher also completes the forks that other accounts have proven. It reads them
+// from the contract's events, again after a restart, and earns no bounty for them.
+
+// pollsPerProofScan is the number of polling intervals between two searches for proven cases.
+const pollsPerProofScan = 30
+
+// contradictedVote identifies a quorum certificate in the contract.
+type contradictedVote struct{ table, vote types.Hash }
+
+// provenCases holds the cases that the contract has verified for any account.
+type provenCases struct {
+	// Only scanProofs uses these fields.
+	next    uint64 // The first L1 block that has not been read, or 0.
+	against map[contradictedVote][]bindings.CasesCase
+	changed map[contradictedVote]bool // The certificates whose offenders have not been weighed since their last case.
+
+	mu    sync.Mutex                // Guards forks.
+	forks map[types.Hash]*jointCase // The forks that may have offenders left, by the contract's case ID.
+}
+
+// scanProofs reads the newly finalized proofs, and finds the forks among them. It logs errors and returns nil.
+func (s *Slasher) scanProofs(ctx context.Context) error {
+	if byWeight, err := s.slashesByWeight(ctx); err != nil || !byWeight || !s.set.Broadcast {
+		return nil
+	}
+	if err := s.readProofs(ctx); err != nil && ctx.Err() == nil {
+		s.d.Log.Warn().Err(err).Msg("cannot read all cases that other accounts have proven")
+	}
+	for _, key := range slices.Collect(maps.Keys(s.proven.changed)) {
+		if err := s.findProvenFork(ctx, key); err != nil {
+			s.d.Log.Debug().Err(err).Msg("cannot weigh the offenders of a proven case yet")
+			continue
+		}
+		delete(s.proven.changed, key)
+	}
+	return nil
+}
+
+// readProofs reads the CaseProven events up to the finalized L1 block. It starts one slashable window before that
+// block, or as early as the provider has logs.
+func (s *Slasher) readProofs(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*s.set.Timeout)
+	defer cancel()
+	p := &s.proven
+	final, err := s.d.L1.HeaderByNumber(ctx, big.NewInt(int64(rpc.FinalizedBlockNumber)))
+	if err != nil {
+		return fmt.Errorf("read the finalized L1 block: %w", err)
+	}
+	to := final.Number.Uint64()
+	if p.next == 0 {
+		window, err := s.contract.call.Window(&bind.CallOpts{Context: ctx})
+		if err != nil {
+			return fmt.Errorf("read the slashable window: %w", err)
+		}
+		p.next = max(1, s.d.Contracts.Since, to-min(to, window.Uint64()))
+		p.against, p.changed = map[contradictedVote][]bindings.CasesCase{}, map[contradictedVote]bool{}
+	}
+	if p.next > to {
+		return nil
+	}
+	logs, first, err := ethlogs.Newest(ctx, p.next, to, func(from, to uint64) ([]gethtypes.Log, error) {
+		return s.contract.proofLogs(ctx, from, to)
+	})
+	if first <= to && ctx.Err() == nil {
+		p.next = to + 1
+	}
+	for _, l := range logs {
+		if ev, err := s.contract.logs.ParseCaseProven(l); err == nil {
+			p.add(ev.Verdict)
+		}
+	}
+	return err
+}
+
+func (c *slasherContract) proofLogs(ctx context.Context, from, to uint64) ([]gethtypes.Log, error) {
+	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
+	if err != nil {
+		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
+	}
+	q := ethereum.FilterQuery{
+		FromBlock: new(big.Int).SetUint64(from), ToBlock: new(big.Int).SetUint64(to),
+		Addresses: []common.Address{c.at.Slasher}, Topics: [][]common.Hash{{contract.Events["CaseProven"].ID}},
+	}
+	if to-from < ethlogs.Recent {
+		return c.l1.FilterLogs(ctx, q)
+	}
+	return ethlogs.Filter(ctx, c.l1, q)
+}
+
+// add lists an ordinary case under each vote that its offenders have contradicted.
+func (p *provenCases) add(c bindings.CasesCase) {
+	votes := map[evidence.Kind][]types.Hash{evidence.TwoVotes: {c.DigestA, c.DigestB}, evidence.LyingTimeout: {c.DigestA}}
+	for _, vote := range votes[evidence.Kind(c.Kind)] {
+		key := contradictedVote{c.Table, vote}
+		p.against[key], p.changed[key] = append(p.against[key], c), true
+	}
+}
+
+// findProvenFork hands the cases against a certificate to completeForks, if their offenders have more than one third.
+func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) error {
+	list := s.proven.against[key]
+	tables, err := s.tables.standing(ctx, types.Epoch(list[0].Slot.Epoch))
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(tables, func(c *committee.Committee) bool { return c.Commitment() == key.table })
+	if i < 0 {
+		return nil
+	}
+	var offenders types.Bitmap
+	forks := map[types.Hash]*jointCase{}
+	for _, c := range list {
+		t, err := provenFork(c, key.vote, tables[i])
+		if err != nil {
+			return err
+		}
+		offenders, forks[t.id] = offenders.Or(t.guilty), t
+	}
+	if w, err := tables[i].Weight(offenders); err != nil || w < tables[i].Blocking() {
+		return err
+	}
+	s.proven.mu.Lock()
+	defer s.proven.mu.Unlock()
+	maps.Copy(forks, s.proven.forks)
+	s.proven.forks = forks
+	return nil
+}
+
+// provenFork returns the fork of a case that is already proven, which therefore needs no evidence.
+func provenFork(c bindings.CasesCase, vote types.Hash, table *committee.Committee) (t *jointCase, err error) {
+	t = &jointCase{table: &namedTable{Committee: table}, proof: c, guilty: types.NewBitmap(calldata.Guilty(c)...),
+		fork: true, vote: vote}
+	if t.abi, err = bindings.EquivocationSlasherMetaData.GetAbi(); err != nil {
+		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
+	}
+	t.id, err = t.caseID(c)
+	return t, err
+}
+
+// completeForks takes the next step for each fork that is proven in the contract. It only returns disk errors.
+func (s *Slasher) completeForks(ctx context.Context) error {
+	s.proven.mu.Lock()
+	forks := slices.Collect(maps.Values(s.proven.forks))
+	s.proven.mu.Unlock()
+	for _, t := range forks {
+		if s.awaitsFinality(ctx, t.id) || s.isSubmittingFork(t) {
+			continue
+		}
+		done, err := s.completeFork(ctx, t)
+		switch {
+		case isDiskError(err):
+			return err
+		case err != nil:
+			s.logWaiting(t.id, err)
+		case done:
+			s.forget(t.id)
+			s.proven.mu.Lock()
+			delete(s.proven.forks, t.id)
+			s.proven.mu.Unlock()
+		}
+	}
+	return nil
+}
+
+// isSubmittingFork reports whether a stored fork with the same certificates is still open.
+func (s *Slasher) isSubmittingFork(t *jointCase) bool {
+	return slices.ContainsFunc(s.storedJoints(t.table.Epoch()), func(c storedJoint) bool {
+		return !c.State.Ended() && c.Kind() == evidence.Fork && signaturesOf(&c.A, &c.B) == t.proof.Signatures
+	})
+}
+
+// completeFork sends the next transaction of a proven fork. It returns true once a finalized block shows that none
+// remains, or that none can succeed.
+func (s *Slasher) completeFork(ctx context.Context, t *jointCase) (bool, error) {
+	remaining := func(at *big.Int) (*caseStep, error) {
+		next, err := s.nextStep(ctx, t, at)
+		if isPermanentRevert(err) {
+			return nil, nil
+		}
+		if err != nil || next == nil || next.name == slashStep {
+			return next, err
+		}
+		if done, err := s.allPunished(ctx, t, at); err != nil || done {
+			return nil, err
+		}
+		return next, nil
+	}
+	next, err := remaining(nil)
+	if err != nil {
+		return false, err
+	}
+	if next != nil {
+		return false, s.postStep(ctx, cases.Case{ID: t.id}, next)
+	}
+	at, err := s.finalSinceResolved(ctx, t.id)
+	if err != nil || at == nil {
+		return false, err
+	}
+	if err := s.requireInCharge(ctx, at); err != nil {
+		return false, err
+	}
+	next, err = remaining(at)
+	s.forget(t.id) // If a reorg removed some of the slashes, they are sent again.
+	return next == nil && err == nil, err
+}
