@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/core/vm"
 	"github.com/ethereum/go-ethereum/core/vm/program"
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
 )
@@ -65,7 +67,7 @@ func (w *fixture) markRegistered(table *committee.Committee) {
 	writer, original := w.deployRaw(w.t, p.Bytes()), w.slot(w.core.KeyRegistrar, implementationSlot)
 	admin, err := bindings.NewProxyAdmin(w.slot(w.core.KeyRegistrar, adminSlot), w.client)
 	must(w.t, err)
-	for chunk := range slices.Chunk(table.Members(), 512) {
+	for chunk := range slices.Chunk(table.Members(), 128) { // More new slots exceed the gas cap under Amsterdam.
 		var slots []byte
 		for _, m := range chunk {
 			key := m.Key.G1()
@@ -77,6 +79,21 @@ func (w *fixture) markRegistered(table *committee.Committee) {
 	}
 	tx, err := admin.UpgradeAndCall(w.owner, w.core.KeyRegistrar, original, nil)
 	w.sent("restore the registrar", tx, err)
+}
+
+// proveForged submits two certificates that one key has signed alone, for a table that names it as its aggregate key.
+func (w *fixture) proveForged(rows *committee.Committee, table bindings.StakeTableTable, key *bls.SecretKey,
+	a, b avs.QC) (*types.Transaction, error) {
+	w.t.Helper()
+	forge := func(qc avs.QC) bindings.QuorumCertificate {
+		digest := w.domain.Digest(qc.Vote())
+		c, err := calldata.Certificate(rows, qc.Signers, key.Sign(digest), digest)
+		must(w.t, err)
+		c.Table, c.Key = table, calldata.G2(key.Public().G2())
+		return c
+	}
+	return w.slasher.ProveCertificates(w.owner, calldata.Slot(a.Slot), calldata.VoteBody(a.Vote()),
+		calldata.VoteBody(b.Vote()), forge(a), forge(b))
 }
 
 // A quorum certifies a table with the true rows, but with an aggregate key of its own choice. That key alone can then
@@ -93,15 +110,9 @@ func TestSlasherSparesHonestOperatorInFalseTable(t *testing.T) {
 
 	c.later[2] = c.table
 	a, b := c.conflict(2)
-	fa, fb := w.finals(c, a, b)
-	for f, vote := range map[*bindings.CasesFinal]avs.Vote{&fa: a.Cert.Vote(), &fb: b.Cert.Vote()} {
-		f.Certificate.Table, f.Certificate.Key = part.Table, calldata.G2(key.Public().G2())
-		f.Certificate.Sigma = calldata.G1(key.Sign(w.domain.Digest(vote)))
-	}
-	tx, err = w.slasher.ProveCertificates(w.owner, calldata.Slot(a.Cert.Slot), calldata.VoteBody(a.Cert.Vote()),
-		calldata.VoteBody(b.Cert.Vote()), fa.Certificate, fb.Certificate)
-	tx, err = w.slasher.ProveFork(w.owner, w.proven(w.sent("two certificates", tx, err)), fa, fb)
-	call := calldata.Execute(w.proven(w.sent("fork", tx, err)), c.table, []avs.OperatorIndex{honest})
+	tx, err = w.proveForged(c.table, part.Table, key, a.Cert, b.Cert)
+	fork := w.escalated(w.proven(w.sent("two certificates", tx, err)))
+	call := calldata.Execute(fork, c.table, []avs.OperatorIndex{honest})
 	for range 2 { // The first attempt is before the audit.
 		tx, err = w.slasher.Execute(w.owner, call.Case, part.Table, call.Rows, call.Proof, call.Keys)
 		w.wantRevert("TableNotAudited", tx, err)

@@ -2,21 +2,20 @@ package contracts_test
 
 import (
 	"fmt"
+	"slices"
 
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// openCase builds two conflicting chains, and proves a double vote by two quorums, which a fork proof can later build
-// on. It also finds an L1 block in which all stake tables have expired, but the light client's initial snapshot of the
-// stake has not.
+// openCase proves a double vote by two quorums, whose offenders can later be weighed. It also finds an L1 block in
+// which all stake tables have expired, but the light client's initial snapshot of the stake has not.
 func (d *differential) openCase() {
 	t := d.w.t
 	t.Helper()
 	a, b := forked(d.c)
-	d.sides = [2]*chain{a, b}
-	tx, err := d.w.proveCertificates(d.c, a.certify(&a.blocks[4]), b.certify(&b.blocks[4]))
+	d.sides = [2]avs.QC{a.certify(&a.blocks[4], 2), b.certify(&b.blocks[4], 6)}
+	tx, err := d.w.proveCertificates(d.c, d.sides[0], d.sides[1])
 	d.verdict = d.w.proven(d.w.sent("case", tx, err))
 	age, err := d.w.light.EpochAge(d.w.call(), 1)
 	must(t, err)
@@ -68,29 +67,26 @@ func (d *differential) lyingCertificates() differentialCall {
 		valid: quorum && sound && lies}
 }
 
-// fork returns a fork proof with one block from each chain, usually at the same height.
-func (d *differential) fork() differentialCall {
-	one := 2 + d.r.IntN(3) // Both chains have the same block at height 2.
-	two := one
-	if d.r.IntN(6) == 0 {
-		two = 2 + d.r.IntN(3)
+// weigh returns a call that counts random rows against a vote. They are usually offenders of the open case, and the
+// vote is usually one of its two.
+func (d *differential) weigh() differentialCall {
+	vote, valid := d.w.domain.Digest(d.sides[d.r.IntN(2)].Vote()), true
+	if d.r.IntN(8) == 0 {
+		vote, valid = d.hash(), false
 	}
-	a, hashA, soundA := d.final(d.sides[0], one)
-	b, hashB, soundB := d.final(d.sides[min(1, d.r.IntN(6))], two)
-	input, err := d.slasher.Pack("proveFork", d.verdict, a, b)
+	var rows avs.Bitmap
+	for range 1 + d.r.IntN(3) {
+		row := avs.OperatorIndex(d.r.IntN(d.c.table.N()))
+		rows, valid = rows.With(row), valid && d.sides[0].Signers.Has(row) && d.sides[1].Signers.Has(row)
+	}
+	call := calldata.Weigh(d.verdict, vote, d.c.table, slices.Collect(rows.All()))
+	if d.r.IntN(8) == 0 {
+		call.Rows, valid = lighter(call.Rows), false
+	}
+	input, err := d.slasher.Pack("weigh", call.Case, call.Vote, call.Table, call.Rows, call.Proof)
 	must(d.w.t, err)
-	return differentialCall{name: fmt.Sprintf("blocks of heights %d and %d", one, two), to: d.w.slasherAt, input: input,
-		valid: soundA && soundB && one == two && hashA != hashB}
-}
-
-func (d *differential) final(side *chain, height int) (f bindings.CasesFinal, block avs.Hash, quorum bool) {
-	child, parent := side.blocks[height+1], side.blocks[height]
-	v := avs.Vote{Slot: child.Slot, Block: child.Hash(), Justify: child.Justify.Rank()}
-	signers, sig, quorum := d.signed(d.c.table, v)
-	f, err := calldata.Final(d.w.domain, d.c.table, &avs.Checkpoint{Child: child, Parent: parent,
-		Cert: avs.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: signers, Sig: sig}})
-	must(d.w.t, err)
-	return f, parent.Hash(), quorum
+	return differentialCall{name: fmt.Sprintf("rows %v against %s", rows, vote), to: d.w.slasherAt, input: input,
+		valid: valid}
 }
 
 // resume returns a random statement that restarts the light client, signed by operators of its initial stake snapshot,

@@ -55,7 +55,7 @@ func TestGoAndSolidityAgree(t *testing.T) {
 		trials := make([]differentialCall, batch)
 		for k := range trials {
 			trials[k] = []func() differentialCall{d.votes, d.proposals, d.lie, d.certificate, d.twoCertificates,
-				d.lyingCertificates, d.fork, d.resume}[d.r.IntN(8)]()
+				d.lyingCertificates, d.weigh, d.resume}[d.r.IntN(8)]()
 			if trials[k].valid {
 				valid++
 			}
@@ -73,7 +73,7 @@ type differential struct {
 	r              *rand.Rand
 	operators      []operator
 	slasher, light *abi.ABI
-	sides          [2]*chain // The two chains of a fork.
+	sides          [2]avs.QC // The two certificates of the open case.
 	verdict        bindings.CasesCase
 	expired        uint64 // An L1 block in which all stake tables have expired.
 }

@@ -58,6 +58,13 @@ func (w *fixture) finals(c *chain, a, b *avs.Checkpoint) (fa, fb bindings.CasesF
 	return fa, fb
 }
 
+// escalated escalates a proven case, and returns the case of the fork.
+func (w *fixture) escalated(verdict bindings.CasesCase) bindings.CasesCase {
+	w.t.Helper()
+	tx, err := w.slasher.Escalate(w.owner, verdict)
+	return w.proven(w.sent("escalate", tx, err))
+}
+
 func (w *fixture) execute(c *chain, verdict bindings.CasesCase,
 	guilty ...avs.OperatorIndex) (*types.Transaction, error) {
 	call := calldata.Execute(verdict, c.of(avs.Epoch(verdict.Slot.Epoch)), guilty)
@@ -110,14 +117,7 @@ func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
 	tx, err = w.proveCertificates(c, qcB, qcA)
 	w.wantRevert("AlreadyProven", tx, err)
 
-	fa, fb := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fa)
-	w.wantRevert("NoFork", tx, err)
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
-	r = w.sent("fork", tx, err)
-	t.Logf("gas: fork of a case %d", r.GasUsed)
-	fork := w.proven(r)
-
+	fork := w.escalated(verdict)
 	all := calldata.Guilty(fork)
 	tx, err = w.execute(c, fork, all...)
 	w.wantRevert("TooManyOperators", tx, err)
@@ -137,11 +137,10 @@ func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
 }
 
 // A quorum voted for a block, and some of the voters then signed a timeout that reports a lower quorum certificate than
-// the block's (offense E3). Without a fork, this costs the fixed share of their stake.
+// the block's (offense E3). It costs the fixed share, because the offenders have less than a third of the weight.
 func TestSlasherSlashesCommonSignersOfTimeoutCase(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
-	a, b := forked(c)
-	qc := a.certify(&a.blocks[4], 0)
+	qc := c.certify(c.to(4), 0)
 	timeout := avs.Timeout{View: 4, High: avs.Rank{View: 2}}
 	signers, sig := c.sign(c.table, timeout, 1, 2)
 	honest := avs.Timeout{View: 4, High: qc.Justify}
@@ -167,23 +166,10 @@ func TestSlasherSlashesCommonSignersOfTimeoutCase(t *testing.T) {
 	v := qc.Vote()
 	tx, err = w.proveLie(w.owner, w.lie(c.operator(3), v, timeout))
 	w.wantRevert("AlreadyPunished", tx, err)
-
-	// Two final blocks at the same height escalate the proven offense to a fork. Chain b has grown past that height, so
-	// its block is proven with a Merkle proof from a later block.
-	b.to(7)
-	fa, _ := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
-	top := b.final(&b.blocks[7], &b.blocks[6])
-	fb, err := calldata.FinalBelow(w.domain, c.table, top, 4, b.leaves[4], avs.TreeProof(b.leaves[:6], 4))
-	must(t, err)
-	wrong := fb
-	wrong.BlockHash = avs.Hash{1}
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, wrong)
-	w.wantRevert("NoFork", tx, err)
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
-	fork := w.proven(w.sent("fork", tx, err))
-	tx, err = w.execute(c, fork, 3)
-	w.sent("everything", tx, err)
-	w.wantMagnitudes(c.operator(3), 0)
+	// The group has half of the weight, but only its operators that also voted count.
+	tx, err = c.weigh(verdict, qc, 3)
+	w.sent("weigh", tx, err)
+	c.wantNoThird(verdict, qc)
 }
 
 func TestSlasherRejectsForgedCases(t *testing.T) {
@@ -211,12 +197,14 @@ func TestSlasherRejectsForgedCases(t *testing.T) {
 	twin.Kind = calldata.KindFork
 	tx, err = w.execute(c, twin, 0)
 	w.wantRevert("NotProven", tx, err)
-	fa, fb := w.finals(c, a.final(&a.blocks[4], &a.blocks[3]), b.final(&b.blocks[5], &b.blocks[4]))
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb) // The heights differ.
-	w.wantRevert("NoFork", tx, err)
-	fb.Certificate = fa.Certificate
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
-	w.wantRevert("InvalidHint", tx, err)
+	twin = verdict
+	twin.Signatures[0]++
+	tx, err = w.slasher.Escalate(w.owner, twin)
+	w.wantRevert("NotProven", tx, err)
+	tx, err = c.weigh(twin, qcA, 0)
+	w.wantRevert("NotProven", tx, err)
+	tx, err = w.slasher.Escalate(w.owner, w.escalated(verdict))
+	w.wantRevert("AlreadyProven", tx, err)
 	must(t, w.l1.Mine(delay))
 	tx, err = w.execute(c, verdict, 0)
 	w.wantRevert("EvidenceTooOld", tx, err)

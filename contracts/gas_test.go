@@ -11,12 +11,14 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
+	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -158,6 +160,7 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 		out.Signatures = signatureGas(w, c, digests)
 	}
 	measureOffenses(w, c, out.Calls)
+	measureCases(t, o, out.Calls)
 	out.Calls["consistency proof, height 2^20"] = consistencyGas(g, 20)
 	out.Calls[longestProof] = consistencyGas(g, 30)
 	p := calldata.Audit(c.table)[0]
@@ -390,4 +393,23 @@ func measureOffenses(w *fixture, c *chain, calls map[string]uint64) {
 	must(w.t, w.l1.Mine(claimBlocks))
 	tx, err = w.slasher.Settle(w.owner, id)
 	calls["settle"] = w.sent("settle", tx, err).GasUsed
+}
+
+// measureCases records the gas of each step of a case by two of four operators. Every QC lacks one signer.
+func measureCases(t *testing.T, o chaintest.Options, calls map[string]uint64) {
+	w, c := startedChainOf(t, o, 100, 100, 100, 100)
+	record := func(name string) func(*types.Transaction, error) *types.Receipt {
+		return func(tx *types.Transaction, err error) *types.Receipt {
+			r := w.sent(name, tx, err)
+			calls["case: "+name] = r.GasUsed
+			return r
+		}
+	}
+	record("admitTable")(c.admit(rootNaming(0, c.table.Commitment()), c.table.Commitment(), 3))
+	qc := c.quorumAt(0, 5, 3)
+	lie := w.proven(record("proveLyingCertificates")(c.proveTimeouts(qc, avs.Timeout{View: 5}, 0)))
+	record("weigh, 1 operator")(c.weigh(lie, qc, 0))
+	votes := w.proven(record("proveCertificates")(w.proveCertificates(c, qc, c.otherVotes(qc, 1, 0, 1, 3))))
+	fork := w.proven(record("escalate")(w.slasher.Escalate(w.owner, votes)))
+	record("execute, 2 operators")(w.execute(c, fork, 0, 1))
 }

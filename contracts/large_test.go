@@ -158,38 +158,6 @@ func (l *largeChain) checkpoint(operation string, height avs.Height, absent func
 	}
 }
 
-// proveFork proves a fork by one third of the stake, and slashes the offenders that are registered.
-func (l *largeChain) proveFork() {
-	w, slasher := l.w, bindings.EquivocationSlasherMetaData
-	w.t.Helper()
-	// The rows differ from those of the checkpoints in every segment, so that no recorded part is reused.
-	shifted := func(k int) func(int) bool { return func(row int) bool { return row >= 36 && row/2%3 == k } }
-	a, b := l.finalWithout(40, 1, shifted(0)), l.finalWithout(40, 2, shifted(1))
-	c, err := calldata.TwoCertificates(w.domain, l.large, &a.Cert, &b.Cert)
-	must(w.t, err)
-	verdict := w.proven(l.call("fork: proof", w.slasherAt, slasher, "proveCertificates",
-		func() []any { return []any{c.Slot, c.A, c.B, c.CertificateA, c.CertificateB} },
-		l.large, &c.CertificateA, &c.CertificateB))
-	fa, fb := w.finals(l.chain, a, b)
-	verdict = w.proven(l.call("fork: proof", w.slasherAt, slasher, "proveFork",
-		func() []any { return []any{verdict, fa, fb} }, l.large, &fa.Certificate, &fb.Certificate))
-	guilty := calldata.Guilty(verdict)
-	if !slices.Equal(guilty, slices.Collect(a.Cert.Signers.And(b.Cert.Signers).All())) {
-		w.t.Fatalf("the %d offenders are not the signers of both certificates", len(guilty))
-	}
-	w.markRegistered(l.large)
-	for _, p := range calldata.Audit(l.large) {
-		l.call("fork: audit", w.auditorAt(), bindings.TableAuditorMetaData, "audit",
-			func() []any { return []any{p.Table, p.Rows, p.Proof} }, nil)
-	}
-	e := calldata.Execute(verdict, l.large, guilty[:l.table.N()])
-	l.call("fork: one batch of slashes", w.slasherAt, slasher, "execute",
-		func() []any { return []any{e.Case, e.Table, e.Rows, e.Proof, e.Keys} }, nil)
-	for i := range avs.OperatorIndex(l.table.N()) {
-		w.wantMagnitudes(l.operator(i), 0)
-	}
-}
-
 // registryCode returns a contract that stands in for EspressoAVS and EigenLayer during a snapshot, so that thousands
 // of operators need not register. It has n members. An operator's weight and secret key are its address.
 func registryCode(n int) []byte {
@@ -247,20 +215,19 @@ func (l *largeChain) resume() {
 	}
 }
 
-var largeOperators = flag.Int("operators", 14_000, "the committee size in BenchmarkLargeCommittee")
+var largeOperators = flag.Int("operators", 14_000, "the size of a large committee")
 
-// BenchmarkLargeCommittee reports the gas of every operation that needs a certificate, with 14,000 operators. It fails
-// if a transaction exceeds the limit on size or gas. With -update-gas, it writes testdata/gas-large.json.
+// BenchmarkLargeCommittee reports the gas of the light client's operations with 14,000 operators. It fails if a
+// transaction exceeds the limit on size or gas. With -update-gas, it writes testdata/gas-large.json.
 func BenchmarkLargeCommittee(b *testing.B) {
 	o := options(1, 0, 1000) // Like TestGasTable, it measures one strategy, and no consistency proofs.
 	o.NoNativeETH, o.PlainCheckpoints = true, true
-	l := newLargeChain(b, o, *largeOperators, calldata.MaxSlashed)
+	l := newLargeChain(b, o, *largeOperators, 1)
 	l.checkpoint("checkpoint, 2% absent", 34, func(row int) bool { return row%50 == 49 })
 	l.checkpoint("checkpoint, a third absent", 35, third(0))
 	l.checkpoint("checkpoint, the same third absent again", 36, third(0))
 	l.checkpoint("epoch root, a third absent", params.Root(2), third(1))
 	l.w.wantNextRoot(3)
-	l.proveFork()
 	l.resume()
 	raw, err := json.MarshalIndent(map[string]any{"operators": *largeOperators, "operations": l.costs}, "", "  ")
 	must(b, err)

@@ -157,13 +157,11 @@ func TestBountyForForkGoesToFirstReporter(t *testing.T) {
 	finder, copier := signer(t, w.l1, 40), signer(t, w.l1, 41)
 	full, part := b.certify(&b.blocks[4]), b.certify(&b.blocks[4], 3)
 	qc := a.certify(&a.blocks[4])
-	fa, fb := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
 	forkOf := func(other avs.QC) func() calldata.ExecuteCall {
 		return func() calldata.ExecuteCall {
 			tx, err := w.proveCertificates(c, qc, other)
-			verdict := w.proven(w.sent("case", tx, err))
-			tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
-			return calldata.Execute(w.proven(w.sent("fork", tx, err)), c.table, []avs.OperatorIndex{0, 1, 2})
+			fork := w.escalated(w.proven(w.sent("case", tx, err)))
+			return calldata.Execute(fork, c.table, []avs.OperatorIndex{0, 1, 2})
 		}
 	}
 	pot := calldata.PotID(calldata.KindFork, avs.Slot{})

@@ -27,9 +27,7 @@ func (c *chain) provenFork(epoch avs.Epoch) bindings.CasesCase {
 	w.t.Helper()
 	a, b := c.conflict(epoch)
 	tx, err := w.proveCertificates(c, a.Cert, b.Cert)
-	fa, fb := w.finals(c, a, b)
-	tx, err = w.slasher.ProveFork(w.owner, w.proven(w.sent("two certificates", tx, err)), fa, fb)
-	return w.proven(w.sent("fork", tx, err))
+	return w.escalated(w.proven(w.sent("two certificates", tx, err)))
 }
 
 // firstRows returns a stake table with the first n operators.
