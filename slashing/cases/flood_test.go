@@ -69,3 +69,19 @@ func TestStoreEvictsOldestEpoch(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A fork only counts if all of its evidence is submitted, including the part whose offenders are already accused.
+func TestStoreKeepsAllEvidenceOfAFork(t *testing.T) {
+	s := InMemory(MaxCases)
+	for view := range types.View(2 * MaxJoint) {
+		e, err := evidence.Decode(offence(1, view))
+		if err != nil {
+			t.Fatal(err)
+		}
+		fork := e.Joint()
+		fork.ForkTable = types.Hash{1}
+		if fresh, err := s.Add(types.Hash{byte(view)}, types.Address{}, fork.Encode()); err != nil || !fresh {
+			t.Fatalf("the fork in view %d: fresh %v, %v", view, fresh, err)
+		}
+	}
+}

@@ -80,7 +80,8 @@ func TestSlasherAuditsTableOnceForAllCases(t *testing.T) {
 		t.Fatalf("%d transactions, want no audit for an offender that is already slashed", sent)
 	}
 
-	w.finish(w.offerVotes(slot, group{0, 1, 2}, group{1}), w.offerVotes(slot, group{2}, group{0, 1, 2}))
+	w.finish(w.offerVotes(types.Slot{Epoch: 2, View: 6}, group{0, 1, 2}, group{1}),
+		w.offerVotes(types.Slot{Epoch: 2, View: 7}, group{2}, group{0, 1, 2}))
 	w.wantLeft(full, 90, 90, 90, 100)
 	if sent := w.Nonce(t, w.payer) - 1; sent != 5 {
 		t.Errorf("%d transactions, want one audit, and a proof and a slash for each case", sent)

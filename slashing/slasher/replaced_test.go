@@ -101,7 +101,7 @@ func TestSlasherFinishesOpenCasesAfterTheContractIsReplaced(t *testing.T) {
 		return err == nil && pot.Reporter == w.poster.Address() && w.state(single) == cases.Final &&
 			w.state(joint.ID(w.Start.Domain)) == cases.Final
 	})
-	for i, want := range []uint64{full - full/10, full - full/10, full - full/10, full} {
+	for i, want := range []uint64{full - full/10, 0, 0, full} {
 		if got := w.magnitude(types.OperatorIndex(i)); got != want {
 			t.Errorf("operator %d has an allocation of %d, want %d", i, got, want)
 		}
@@ -125,7 +125,7 @@ func TestSlasherKeepsCertificatesWhileEigenLayerIsPaused(t *testing.T) {
 	_, err = manager.Unpause(owner, new(big.Int))
 	w.must(err)
 	w.finish(id)
-	w.wantLeft(full, 100, 90, 90, 100)
+	w.wantLeft(full, 100, 0, 0, 100)
 }
 
 func TestSlasherKeepsExpiredCaseWhileReplacementIsPending(t *testing.T) {

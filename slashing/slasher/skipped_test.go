@@ -18,10 +18,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
-// withReleasedSlasher deploys a network like those of version 0.2.0. Its slasher contract has no auditor.
-func withReleasedSlasher(t *testing.T, o avstest.Options) *avstest.Fixture {
+// withReleasedSlasher deploys a network with the slasher contract of a release. That of 0.2.0 has no auditor.
+func withReleasedSlasher(t *testing.T, version string, o avstest.Options) *avstest.Fixture {
 	t.Helper()
-	code, err := os.ReadFile("../../contracts/testdata/0.2.0/EquivocationSlasher.hex")
+	code, err := os.ReadFile("../../contracts/testdata/" + version + "/EquivocationSlasher.hex")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,8 @@ func (f *slasherFixture) resume(at *types.Block) {
 // A resume skips epochs 2 and 3. The released contract rejects their evidence, and its replacement slashes for it.
 func TestSlasherKeepsEvidenceOfSkippedEpochsForNewContract(t *testing.T) {
 	testsize.Slow(t)
-	w := newSlasherFixture(t, withReleasedSlasher(t, avstest.Options{Operators: 4, EpochBlocks: 16, Window: 120}))
+	w := newSlasherFixture(t, withReleasedSlasher(t, "0.2.0",
+		avstest.Options{Operators: 4, EpochBlocks: 16, Window: 120}))
 	chain := w.chainUpTo(66, w.laterTable().Commitment())
 	other := w.chainUpTo(66, types.Hash{1}) // Its epoch roots are not final, and must be ignored.
 	w.tables = []operatorapi.TableSource{fixedTable{w.laterTable()}}
@@ -95,7 +96,7 @@ func TestSlasherKeepsEvidenceOfSkippedEpochsForNewContract(t *testing.T) {
 	w.finish(w.offerVotes(types.Slot{View: 5}, group{0, 1, 2}, group{1, 2, 3}))
 	w.wantLeft(full, 100, 90, 90, 100)
 
-	w.Mine(t, 60)
+	w.Mine(t, 120) // The new contract would count this offense as a fork until its deadline.
 	w.resume(chain.blocks[66])
 	sent := w.Nonce(t, w.payer)
 	ids := []types.Hash{
@@ -112,8 +113,8 @@ func TestSlasherKeepsEvidenceOfSkippedEpochsForNewContract(t *testing.T) {
 	w.kill()
 	w.open(withoutReward, other, chain)
 	w.finish(ids...)
-	w.wantLeft(full, 81, 81, 81, 100)
-	if sent = w.Nonce(t, w.payer) - sent; sent != 8 {
-		t.Errorf("%d transactions, want two recoveries, one audit, two proofs and three slashes", sent)
+	w.wantLeft(full, 81, 0, 0, 100)
+	if sent = w.Nonce(t, w.payer) - sent; sent != 9 {
+		t.Errorf("%d transactions, want two recoveries, an audit, two proofs, an escalation and three slashes", sent)
 	}
 }

@@ -298,22 +298,22 @@ func firstCommitterIsPaid(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// Two conflicting certificates for one view count as one offense, for which every operator that signed both is slashed
-// in one batch.
+// A certificate and a group of conflicting votes count as one offense, for which every operator that signed both is
+// slashed in one batch. These offenders have less than a third of the weight.
 func certificatesSlashAllCommonSigners(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	defer w.kill()
 	v := types.Vote{Slot: types.Slot{View: 70}, Block: types.Hash{1}, Justify: types.Rank{View: 69}}
 	other := v
 	other.Block = types.Hash{2}
-	a, b := w.certificate(v, 0, 1, 2, 3, 7, 8, 9), w.certificate(other, 3, 4, 5, 6, 7, 8, 9)
-	guilty := []types.OperatorIndex{7, 8, 9} // Operator 3 was already slashed for this offense in this epoch.
+	a, b := w.certificate(v, 0, 1, 2, 3, 7, 8, 9), w.certificate(other, 3, 4, 8, 9)
+	guilty := []types.OperatorIndex{8, 9} // Operator 3 was already slashed for this offense in this epoch.
 	before := map[types.OperatorIndex]uint64{}
 	for _, i := range append(guilty, 3) {
 		before[i] = w.magnitude(i)
 	}
 	stored := w.cases(&types.QCMsg{QC: a}, &types.QCMsg{QC: b})
-	if len(stored) != 4 {
+	if len(stored) != 3 {
 		t.Fatalf("%d cases", len(stored))
 	}
 	w.offer(stored[0]) // Evidence against one operator is enough to slash all of them.
