@@ -190,6 +190,13 @@ var espressoMessages = map[string]string{
 		"and its certificates convict no operator",
 	"NotAFinalRoot(uint64)": "the block at height {0} is not an epoch root, or the proof does not show that it is " +
 		"final",
+	"NotARoot(uint64)":       "the block at height {0} is not the root of its epoch",
+	"TableNotNamed(bytes32)": "the epoch root does not name stake table {0}",
+	"OtherVote(bytes32)":     "the offenders of this case have not contradicted the vote {0}",
+	"ThirdNotProven()": "the case is not a fork yet: the operators that are known to have contradicted its " +
+		"certificate have at most one third of the weight",
+	"TableNotFinal(bytes32)": "the case is not a fork, because its stake table {0} differs from the one that the " +
+		"light client has for the epoch",
 	"LaneNotElected()": "the timeout certificate does not show that a quorum named the block's lane as elected",
 	"NoFork()": "the two blocks are not a fork: they are identical, or have different " +
 		"heights or epochs",
