@@ -35,7 +35,8 @@ account:
 # Bundles with a bid. Submitters pay this builder for them, and it pays leaders for the space that they take.
 bids:
   # The directory in which vouchers are stored, such as vouchers. Back it up, because a voucher that is lost before it
-  # is redeemed is lost income. If it is empty, the builder accepts no bids.
+  # is redeemed is lost income. If it is empty, the builder accepts no bids. Bids are unsecured, so a dishonest
+  # submitter can make the builder lose its voucher deposit (docs/markets/builders.md#unsecured-payments).
   voucher_dir: ""
   # The percentage of each bid that the builder keeps. It offers the rest to the leader.
   margin_percent: 10

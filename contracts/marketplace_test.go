@@ -42,8 +42,10 @@ func TestMarketplace(t *testing.T) {
 		{"SellsBundleAboveSingleBids", testMarketplaceSellsBundleAboveSingleBids},
 		{"FindsTheBestAllocation", testMarketplaceFindsTheBestAllocation},
 		{"LotteryDividesRoundsByTickets", testMarketplaceLotteryDividesRoundsByTickets},
+		{"LotteryLetsSellerDiluteBuyersForFree", testLotteryLetsSellerDiluteBuyersForFree},
 		{"ReleasesBondAfterNotice", testMarketplaceReleasesBondAfterNotice},
 		{"VouchersPayEachTotalOnce", testVouchersPayEachTotalOnce},
+		{"VouchersAreUnsecuredUntilRedeemed", testVouchersAreUnsecuredUntilRedeemed},
 		{"LetsProposerTakeItsRound", testMarketplaceLetsProposerTakeItsRound},
 		{"PreconferDoesNotOutbidItself", testPreconferDoesNotOutbidItself},
 		{"PreconferDistrustsLaggingEndpoint", testPreconferDistrustsLaggingEndpoint},
@@ -328,20 +330,23 @@ func testMarketplaceReleasesBondAfterNotice(t *testing.T, w *fixture) {
 	s.wantBalanced()
 }
 
+// redeem signs a voucher with the first buyer's account, and redeems it.
+func (w *fixture) redeem(vouchers *bindings.Vouchers, payee common.Address, total int64) (*types.Transaction, error) {
+	domain, err := vouchers.DOMAIN(w.call())
+	must(w.t, err)
+	body := crypto.Keccak256(crypto.Keccak256([]byte("Voucher(address payee,uint128 total)")),
+		common.BytesToHash(payee[:]).Bytes(), common.BigToHash(big.NewInt(total)).Bytes())
+	signature := w.signWith(firstBuyer, avs.Keccak([]byte{0x19, 0x01}, domain[:], body))
+	return vouchers.Redeem(w.owner, payee, big.NewInt(total), signature[:])
+}
+
 func testVouchersPayEachTotalOnce(t *testing.T, w *fixture) {
 	_, tx, vouchers, err := bindings.DeployVouchers(w.owner, w.client, 100)
 	w.sent("deploy", tx, err)
 	payer, payee := signer(t, w.l1, firstBuyer), common.Address{0xac}
 	tx, err = vouchers.Deposit(paying(payer, big.NewInt(1000)))
 	w.sent("deposit", tx, err)
-	domain, err := vouchers.DOMAIN(w.call())
-	must(t, err)
-	redeem := func(total int64) (*types.Transaction, error) {
-		body := crypto.Keccak256(crypto.Keccak256([]byte("Voucher(address payee,uint128 total)")),
-			common.BytesToHash(payee[:]).Bytes(), common.BigToHash(big.NewInt(total)).Bytes())
-		signature := w.signWith(firstBuyer, avs.Keccak([]byte{0x19, 0x01}, domain[:], body))
-		return vouchers.Redeem(w.owner, payee, big.NewInt(total), signature[:])
-	}
+	redeem := func(total int64) (*types.Transaction, error) { return w.redeem(vouchers, payee, total) }
 	wantRevert := func(want string) func(*types.Transaction, error) {
 		return func(_ *types.Transaction, err error) {
 			t.Helper()

@@ -1,9 +1,11 @@
 // Package vouchers implements payments for data that are too small for an Ethereum transaction each
 // (docs/markets/builders.md).
 //
-// A voucher is a signed running total of what a payer owes a payee. The payer's deposit in the Vouchers contract backs
-// it, and the payee only has to redeem the newest one. A Payer signs vouchers, and a Payee accepts them. Both write to
-// disk before they return.
+// A voucher is a signed running total of what a payer owes a payee. It is paid from the payer's deposit in the
+// Vouchers contract, and the payee only has to redeem the newest one. It is unsecured until then, because the payer can
+// empty that deposit at any time.
+//
+// A Payer signs vouchers, and a Payee accepts them. Both write to disk before they return.
 package vouchers
 
 import (

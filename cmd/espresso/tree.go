@@ -37,8 +37,9 @@ func escrowCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "escrow",
 		Usage: "Manage the deposit that backs a builder's offers, and the fees that it pays",
-		Description: "A builder pays a leader a fee to propose its payload, and backs that offer with a deposit on " +
-			"Ethereum. See docs/markets/builders.md.\n\nEvery command is a dry run unless --broadcast is given.",
+		Description: "A builder pays a leader a fee to propose its payload, from a deposit on Ethereum. The fee is " +
+			"unsecured until it is settled, because a builder can empty that deposit without notice. See " +
+			"docs/markets/builders.md.\n\nEvery command is a dry run unless --broadcast is given.",
 		Subcommands: slices.DeleteFunc(marketCommand().Subcommands, func(c *cli.Command) bool {
 			return !slices.Contains(escrowSubcommands, c.Name)
 		}),

@@ -15,8 +15,8 @@ import (
 )
 
 const vouchersHelp = `Submitters pay builders, and builders pay operators, with vouchers. A voucher is a signed
-running total of what a payer owes a payee. The payer's deposit backs it, and the payee redeems it on Ethereum. See
-docs/markets/builders.md.
+running total of what a payer owes a payee. The payee redeems it from the payer's deposit on Ethereum. It is unsecured
+until then, because the payer can empty that deposit without notice. See docs/markets/builders.md.
 
 Without --broadcast, a command only simulates its transactions and prints the gas. For a multisig, use --calldata or
 --safe-file with --account ADDRESS.`
@@ -36,7 +36,7 @@ func vouchersCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			{Name: "show", Usage: "Show an account's deposit, and the vouchers in a directory",
 				Flags: append(voucherFlags(), dir(false)), Action: withVouchers(showVouchers)},
-			sending("deposit", "Deposit ETH to back your vouchers, and cancel a withdrawal", depositForVouchers,
+			sending("deposit", "Deposit ETH to pay your vouchers, and cancel a withdrawal", depositForVouchers,
 				&cli.StringFlag{Name: "amount", Required: true, Usage: "Amount in `ETH`, such as 0.5"}),
 			sending("redeem", "Pay received vouchers out to their payees; any account can send this", redeemVouchers,
 				dir(true), &cli.StringFlag{Name: "min", Value: "0",
