@@ -34,6 +34,8 @@ type promises struct {
 	c        *chain
 	prover   *dispute.Prover
 	payloads map[avs.Height]*dispute.Payload
+	// undercount makes the table of each new block count only one transaction in its first namespace.
+	undercount bool
 }
 
 func TestDisputes(t *testing.T) {
@@ -57,6 +59,7 @@ func TestDisputes(t *testing.T) {
 func TestDisputesInPaddedMarketplace(t *testing.T) {
 	runDisputes(t, bindings.PaddedMarketplaceMetaData, []disputeCase{
 		{"ReadersAndContractAgreeOnRuns", testReadersAndContractAgreeOnRuns},
+		{"MessageCountsOutsideTheCountedTransactions", testMessageCountsOutsideTheCountedTransactions},
 		{"ReadersAndContractAgreeOnWhatCounts", testReadersAndContractAgreeOnWhatCounts},
 		{"AnswerFitsIntoTransactionsDespiteSpam", testAnswerFitsIntoTransactionsDespiteSpam},
 		{"AnswerForLongestRunIsPaidByTheStake", testAnswerForLongestRunIsPaidByTheStake},
@@ -131,7 +134,9 @@ func (p *promises) addBlock(second uint64, txs ...payload.Transaction) avs.Heigh
 		return c.add(b).Height
 	}
 	raw, table, err := payload.Build(txs, 1<<23)
-	must(t, err)
+	if must(t, err); p.undercount {
+		table[0].Count = 1
+	}
 	code, err := savoiardi.NewParams(c.table.Weights())
 	must(t, err)
 	encoder, err := savoiardi.NewEncoder(code)

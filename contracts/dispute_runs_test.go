@@ -69,6 +69,21 @@ func testReadersAndContractAgreeOnRuns(t *testing.T, p *promises) {
 	}
 }
 
+// Readers search all bytes of the marketplace's namespace. If the contract only accepted the transactions that the
+// table counts, a leader could make a kept promise impossible to prove.
+func testMessageCountsOutsideTheCountedTransactions(t *testing.T, p *promises) {
+	round := p.nextRound()
+	m := p.promise(round, nil, 0, nil)
+	a := p.Messages().Pack(p.announce(firstBuyer, 0, round, p.buyers[0].From, "").Encode())[0]
+	from := p.addBlock(p.Start(round)-1, payload.Transaction{Namespace: marketNamespace, Data: a})
+	p.undercount = true
+	h := p.addBlock(p.Start(round), payload.Transaction{Namespace: marketNamespace, Data: []byte{1}}, p.published(m)[0])
+	p.finish(round)
+	if contract, rollup := p.hasAnswer(m, []avs.Height{h}), p.countWithStream(round, from) == 1; !contract || !rollup {
+		t.Errorf("it counts for the contract: %t, and for a rollup: %t", contract, rollup)
+	}
+}
+
 // Anyone can put a preconfirmation at the end of a long run, in a block with many namespaces.
 func testAnswerForLongestRunIsPaidByTheStake(t *testing.T, p *promises) {
 	round, body := p.nextRound(), bytes.Repeat([]byte{1}, market.MaxRunBytes/market.MaxRun-market.PreconfirmationHead)
