@@ -79,6 +79,7 @@ func LyingCertificates(d types.Domain, table *committee.Committee, qc *types.QC,
 }
 
 // Final prepares one of the two conflicting blocks for EquivocationSlasher.proveFork, from the block's finality proof.
+// Only the contracts of version 0.4.0 and earlier need it.
 func Final(d types.Domain, table *committee.Committee, c *types.Checkpoint) (bindings.CasesFinal, error) {
 	call, err := Checkpoint(d, table, c)
 	if err != nil {

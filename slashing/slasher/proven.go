@@ -27,8 +27,12 @@ import (
 // No node has that evidence, so the slasher also completes the forks that other accounts have proven. It reads them
 // from the contract's events, again after a restart, and earns no bounty for them.
 
-// pollsPerProofScan is the number of polling intervals between two searches for proven cases.
-const pollsPerProofScan = 30
+const (
+	// pollsPerProofScan is the number of polling intervals between two searches for proven cases.
+	pollsPerProofScan = 30
+	// scansPerRetry is the number of searches after which a search starts over, if it could not read some blocks.
+	scansPerRetry = 60
+)
 
 // contradictedVote identifies a quorum certificate in the contract.
 type contradictedVote struct{ table, vote types.Hash }
@@ -37,6 +41,7 @@ type contradictedVote struct{ table, vote types.Hash }
 type provenCases struct {
 	// Only scanProofs uses these fields.
 	next    uint64 // The first L1 block that has not been read, or 0.
+	retryIn int    // The number of searches until all blocks are read again, or 0 if none is missing.
 	against map[contradictedVote][]bindings.CasesCase
 	changed map[contradictedVote]bool // The certificates whose offenders have not been weighed since their last case.
 
@@ -73,6 +78,10 @@ func (s *Slasher) readProofs(ctx context.Context) error {
 		return fmt.Errorf("read the finalized L1 block: %w", err)
 	}
 	to := final.Number.Uint64()
+	if p.retryIn == 1 {
+		p.next = 0
+	}
+	p.retryIn = max(0, p.retryIn-1)
 	if p.next == 0 {
 		window, err := s.contract.call.Window(&bind.CallOpts{Context: ctx})
 		if err != nil {
@@ -87,9 +96,13 @@ func (s *Slasher) readProofs(ctx context.Context) error {
 	logs, first, err := ethlogs.Newest(ctx, p.next, to, func(from, to uint64) ([]gethtypes.Log, error) {
 		return s.contract.proofLogs(ctx, from, to)
 	})
-	if first <= to && ctx.Err() == nil {
-		p.next = to + 1
+	if first > to {
+		return err
 	}
+	if first > p.next && p.retryIn == 0 {
+		p.retryIn = scansPerRetry
+	}
+	p.next = to + 1
 	for _, l := range logs {
 		if ev, err := s.contract.logs.ParseCaseProven(l); err == nil {
 			p.add(ev.Verdict)
