@@ -15,8 +15,8 @@ const slashableHelp = `An operator is slashed if its BLS key signs any of the fo
   - two different proposals for the same slot;
   - a timeout that reports an older certificate than the one in a block it has already voted for.
 
-Each offense costs a share of the allocation that is fixed at deployment, 10% by default. If the
-signatures helped to finalize two conflicting blocks (a fork), they cost the entire allocation.`
+Each offense costs a share of the allocation that is fixed at deployment, 10% by default. If more
+than a third of the stake contradicts the same quorum certificate, as in a fork, it costs the entire allocation.`
 
 const signTwiceHelp = `Commits the first offense below on a test network. An operator's node never signs twice, so this
 command acts as a stolen key. It sends two votes for one slot to another operator, which records the
