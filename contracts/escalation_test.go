@@ -382,6 +382,6 @@ func TestSlasherCompletesCaseThatWasProvenBeforeTheDeadline(t *testing.T) {
 	must(t, w.l1.Mine(1))
 	tx, err := w.proveCertificates(c, qc, c.otherVotes(qc, 3, 2))
 	w.wantRevert("EvidenceTooOld", tx, err)
-	c.slash(w.escalated(coalition))
+	c.slash(w.escalated(c.weighed(coalition, qc)))
 	c.wantAllocations(0, 0, 5e17, 0)
 }

@@ -61,8 +61,9 @@ func (l *largeChain) admitAndAudit() {
 		func(row int) bool { return row%3 == 2 && row < l.large.N()-1 })
 	c, err := calldata.AdmitTable(w.domain, l.large, root, &qc, l.large.Commitment())
 	must(w.t, err)
-	l.call("admitTable, with its parts", w.auditorAt(), bindings.TableAuditorMetaData, "admitTable",
-		func() []any { return []any{c.Root, c.Certificate, c.Table} }, l.large, &c.Certificate)
+	l.record("parts of the root's QC", &c.Certificate)
+	l.call("admitTable", w.auditorAt(), bindings.TableAuditorMetaData, "admitTable",
+		func() []any { return []any{c.Root, c.Certificate, c.Table} }, nil)
 	w.markRegistered(l.large)
 	for _, p := range calldata.Audit(l.large) {
 		l.call("audit", w.auditorAt(), bindings.TableAuditorMetaData, "audit",
