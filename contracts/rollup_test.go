@@ -23,11 +23,17 @@ type payloadProofs struct {
 
 // addPayload adds a block with these transactions to the chain.
 func (c *chain) addPayload(txs []payload.Transaction) (*avs.Words, payloadProofs) {
+	c.w.t.Helper()
+	raw, table, err := payload.Build(txs, 1<<22)
+	must(c.w.t, err)
+	return c.addRawPayload(raw, table)
+}
+
+// addRawPayload adds a block with any payload and namespace table to the chain.
+func (c *chain) addRawPayload(raw []byte, table []avs.Namespace) (*avs.Words, payloadProofs) {
 	t := c.w.t
 	t.Helper()
 	params, err := savoiardi.NewParams(c.table.Weights())
-	must(t, err)
-	raw, table, err := payload.Build(txs, 1<<22)
 	must(t, err)
 	encoder, err := savoiardi.NewEncoder(params)
 	must(t, err)
