@@ -62,6 +62,8 @@ func describeDeallocation(v *chainState, c position.Change) string {
 	switch {
 	case !set.Slashable || !c.Counts():
 		return text + "is available immediately"
+	case set.Member && c.Retired():
+		return text + fmt.Sprintf("can be slashed for %d more blocks", v.DeallocationDelay)
 	case set.Member:
 		return text + fmt.Sprintf("can be slashed for %d more blocks, but loses its voting weight immediately",
 			v.DeallocationDelay)

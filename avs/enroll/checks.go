@@ -124,6 +124,10 @@ func checkAllocatable(v *chainState, c position.Change) error {
 	if !c.Counts() {
 		return refused("strategy %s does not count in operator set %d; %s", c.Strategy.Address, c.Set, v.Accepted())
 	}
+	if c.Retired() {
+		return refused("strategy %s is retired in operator set %d, so its stake has no weight; %s", c.Strategy.Address,
+			c.Set, v.Accepted())
+	}
 	if c.Reachable() == 0 {
 		return errNothingFree(c.Strategy)
 	}

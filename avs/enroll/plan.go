@@ -134,7 +134,7 @@ func waitForWeight(b *stepBuilder, v *chainState, c Config, j position.Joining) 
 	}
 	var last uint64
 	for _, slot := range v.Slots(0, 1) {
-		if slot.Pending > 0 && slot.Counts() && (slot.Set == 0 || j.InSetOne) {
+		if slot.Pending > 0 && slot.Weighs() && (slot.Set == 0 || j.InSetOne) {
 			last = max(last, slot.EffectBlock)
 		}
 	}

@@ -33,7 +33,7 @@ func allocationsToKeep(v *chainState) []position.Change {
 	planned, previous := []position.Change{}, []position.Change{}
 	for _, slot := range v.Slots(0, 1) {
 		switch {
-		case !slot.Counts() || slot.Set == 1 && !rejoinsSetOne(v):
+		case !slot.Weighs() || slot.Set == 1 && !rejoinsSetOne(v):
 		case slot.Planned() > 0:
 			planned = append(planned, slot.Keep())
 		case slot.Magnitude > 0 && !v.Sets[0].Member:

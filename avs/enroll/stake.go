@@ -101,7 +101,7 @@ func planStake(b *stepBuilder, v *chainState, c Config, slot position.Slot, t Ta
 	}
 	if s := slot.Strategy; t.Deposit != nil && t.Deposit.Sign() > 0 {
 		missing := s.Missing(t.Deposit)
-		if !slot.Counts() {
+		if !slot.Weighs() {
 			b.err = checkAllocatable(v, slot.Keep())
 		} else if b.err = cmp.Or(checkAccount(v, c), checkDeposit(v, c, s, missing)); b.err == nil {
 			planDeposit(b, c, s, missing)
@@ -127,7 +127,7 @@ func planChange(b *stepBuilder, v *chainState, c Config, change position.Change,
 	tooLittle := change.Lowers() && change.Counts() && v.Sets[0].Member && v.Sets[change.Set].Member &&
 		weight < v.Required() && weight < v.WeightAfter(v.Sets[1].Member)
 	switch {
-	case change.Raises() && !change.Counts():
+	case change.Raises() && !change.Weighs():
 		b.err = checkAllocatable(v, change)
 	case change.Raises() && !v.Delay.Set:
 		b.err = refused("%s has no allocation delay in effect, which EigenLayer requires before an allocation: set it "+

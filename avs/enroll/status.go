@@ -56,7 +56,7 @@ type Status struct {
 	DeallocationBlocks uint32 `json:"deallocation_delay_blocks"`
 	Exact              Exact  `json:"exact"`
 	// SlashableGwei is the value that the AVS can slash in both sets. It includes stake that has no voting weight
-	// because it is being deallocated or withdrawn, or because the operator has left.
+	// because it is being deallocated or withdrawn, its strategy is retired, or the operator has left.
 	SlashableGwei uint64 `json:"slashable_gwei"`
 	// Stakes lists the slashable allocations in all strategies and both sets.
 	Stakes []Stake `json:"stakes,omitempty"`
@@ -148,8 +148,8 @@ func statusOf(p *position.Position, c Config) *Status {
 			s.Stakes = append(s.Stakes, Stake{
 				OperatorSet:   slot.Set,
 				Strategy:      strategy.Address,
-				TotalGwei:     strategy.Weight(strategy.MaxMagnitude),
-				AllocatedGwei: strategy.Weight(slot.Magnitude),
+				TotalGwei:     slot.Weight(strategy.MaxMagnitude),
+				AllocatedGwei: slot.Weight(slot.Magnitude),
 				MaxMagnitude:  strategy.MaxMagnitude,
 			})
 		}

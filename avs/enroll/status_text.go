@@ -2,6 +2,7 @@ package enroll
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -88,7 +89,13 @@ func (s *Status) weight(l *statusLines) {
 	l.add("weight", "%s, the AVS requires %s", position.FormatWeight(s.WeightGwei),
 		position.FormatWeight(s.MinimumWeightGwei))
 	if s.SlashableGwei > s.WeightGwei+1 { // The two values are rounded differently.
-		slashable += ", which includes stake that is leaving and has no voting weight"
+		cause := "is leaving"
+		if slices.ContainsFunc(s.position().Slots(0, 1), func(slot position.Slot) bool {
+			return slot.Retired() && slot.Magnitude > 0
+		}) {
+			cause = "is leaving or retired,"
+		}
+		slashable += ", which includes stake that " + cause + " and has no voting weight"
 	}
 	l.add("slashable", "%s", slashable)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"math/big"
 	"slices"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 const (
@@ -28,7 +30,7 @@ var ErrHistoryUnavailable = errors.New("cannot read the operators' stake during 
 
 // SetStake is the stake in one operator set, added up over one or more blocks.
 type SetStake struct {
-	// Multipliers holds each strategy's multiplier, as of the last block in which the strategy was in the set.
+	// Multipliers holds each strategy's multiplier, as of the last block in which the strategy had weight in the set.
 	Multipliers map[common.Address]*big.Int
 	// Weights holds each member's allocated shares times their multiplier. Members with a weight of zero are left out.
 	Weights map[common.Address]*big.Int
@@ -38,24 +40,50 @@ type SetStake struct {
 type Stakes [operatorSets]SetStake
 
 // ReadStakes adds up the operators' weights in each set over the blocks. A set only counts while the operator is a
-// member, because EigenLayer does not pay for other days.
+// member, because EigenLayer does not pay for other days. A retired strategy only counts for an operator that has no
+// other stake in any of the blocks, because that operator must be paid for what it signed before the retirement.
 func ReadStakes(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, operators []common.Address,
 	blocks []uint64) (*Stakes, error) {
-	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend)
+	r := setReader{set: AllocationManager.OperatorSet{Avs: d.EspressoAVS}}
+	var err error
+	if r.manager, err = AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend); err != nil {
+		return nil, err
+	}
+	if r.avs, err = bindings.NewEspressoAVSCaller(d.EspressoAVS, backend); err != nil {
+		return nil, err
+	}
+	stakes, err := r.sum(ctx, operators, blocks)
 	if err != nil {
 		return nil, err
 	}
-	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, backend)
+	unpaid := slices.DeleteFunc(slices.Clone(operators), func(o common.Address) bool {
+		return stakes.totalOf(o).Sign() > 0
+	})
+	if len(unpaid) == 0 {
+		return stakes, nil
+	}
+	r.withRetired = true
+	retired, err := r.sum(ctx, unpaid, blocks)
 	if err != nil {
 		return nil, err
 	}
+	for id, set := range retired {
+		if len(set.Weights) > 0 {
+			maps.Copy(stakes[id].Weights, set.Weights)
+			maps.Copy(stakes[id].Multipliers, set.Multipliers)
+		}
+	}
+	return stakes, nil
+}
+
+// sum adds up the operators' weights over the blocks.
+func (r setReader) sum(ctx context.Context, operators []common.Address, blocks []uint64) (*Stakes, error) {
 	stakes := new(Stakes)
 	for id := range stakes {
 		stakes[id] = SetStake{Multipliers: map[common.Address]*big.Int{}, Weights: map[common.Address]*big.Int{}}
 	}
 	for _, block := range blocks {
-		r := setReader{manager, avs, AllocationManager.OperatorSet{Avs: d.EspressoAVS},
-			&bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}}
+		r.at = &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}
 		if err := stakes.addBlock(r, operators); err != nil {
 			return nil, fmt.Errorf("read the operator sets at block %d: %w", block, err)
 		}
@@ -111,11 +139,29 @@ type setReader struct {
 	avs     *bindings.EspressoAVSCaller
 	set     AllocationManager.OperatorSet
 	at      *bind.CallOpts
+
+	withRetired bool // whether retired strategies count
+}
+
+// strategies returns the strategies that count in the set.
+func (r setReader) strategies() (counted []common.Address, err error) {
+	all, err := r.manager.GetStrategiesInOperatorSet(r.at, r.set)
+	if err != nil || r.withRetired {
+		return all, err
+	}
+	for _, strategy := range all {
+		if retired, err := position.IsRetired(r.at, r.avs, r.set.Id, strategy); err != nil {
+			return nil, err
+		} else if !retired {
+			counted = append(counted, strategy)
+		}
+	}
+	return counted, nil
 }
 
 // addTo adds the members' stake that stays allocated until the given block.
 func (r setReader) addTo(total SetStake, operators []common.Address, until uint32) error {
-	strategies, err := r.manager.GetStrategiesInOperatorSet(r.at, r.set)
+	strategies, err := r.strategies()
 	if err != nil || len(strategies) == 0 {
 		return err
 	}

@@ -11,7 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/steward"
+	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func (c *rewardsChain) deallocate(account, set int, magnitude uint64) {
@@ -64,5 +66,38 @@ func TestReadStakesFollowsTheWeightsOfTheReleasedAVS(t *testing.T) {
 	w.deallocate(operator, 0, 1e17)
 	if after := weight(); after != before {
 		t.Errorf("the weight changed from %s to %s", before, after)
+	}
+}
+
+func (c *rewardsChain) retire(set int) {
+	c.Helper()
+	avs, err := bindings.NewEspressoAVS(c.d.EspressoAVS, c.l1.Client())
+	c.must(err)
+	c.sent(avs.SetRetired(c.signer(0), uint32(set), c.strategy(set), true))
+}
+
+func TestPayoutLeavesOutARetiredStrategy(t *testing.T) {
+	testsize.Slow(t)
+	w := newRewardsChain(t)
+	w.join(1, 0, 60)
+	w.join(1, 1, 40)
+	w.join(2, 0, 100)
+	r := w.lastDay(tokens(200), w.address(1), w.address(2))
+	w.retire(0) // The second operator has no other stake. It has already signed, so it must be paid.
+	w.passMidnight()
+	want := map[common.Address][2]int64{w.address(1): {0, 100}, w.address(2): {100, 0}}
+	p := w.payout(r)
+	for _, s := range p.Shares {
+		if sets := want[s.Operator]; s.Sets[0].Cmp(tokens(sets[0])) != 0 || s.Sets[1].Cmp(tokens(sets[1])) != 0 {
+			t.Errorf("%s gets %v, want %v tokens", s.Operator, s.Sets, sets)
+		}
+	}
+	w.send(p.Steps)
+
+	// Once no operator signs with the retired stake alone, its stakers get no part of the rewards.
+	stakes, err := w.lastDay(tokens(1), w.address(1)).CurrentStakes(t.Context(), w.l1.Client(), w.d)
+	w.must(err)
+	if multiplier := stakes[0].Multipliers[w.strategy(0)]; multiplier != nil {
+		t.Errorf("the retired strategy is submitted with the multiplier %v", multiplier)
 	}
 }

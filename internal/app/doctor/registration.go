@@ -87,7 +87,7 @@ func (c *checker) reportStatus(check string, s *enroll.Status) {
 		c.record(check, Fault, fmt.Sprintf("operator %s has a stake weight of %s, but the AVS requires %s",
 			s.Operator, weight, position.FormatWeight(p.Required())),
 			"add stake as `espresso operator status` describes, or the operator can be ejected; stake that is being "+
-				"deallocated or withdrawn has no weight")
+				"deallocated or withdrawn has no weight, and neither has stake in a retired strategy")
 	default:
 		c.ok(check, fmt.Sprintf("operator %s is one of %d members, with a stake weight of %s", s.Operator, s.Members,
 			weight))

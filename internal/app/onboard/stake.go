@@ -11,6 +11,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
 // AcceptedStake lists the kinds of stake that count in either of the network's operator sets.
@@ -20,7 +22,7 @@ type AcceptedStake struct {
 }
 
 func (n *network) acceptedStake(ctx context.Context) AcceptedStake {
-	stake, all := AcceptedStake{Tokens: []string{}}, slices.Concat(n.deployment.Strategies, n.deployment.Redistributing)
+	stake, all := AcceptedStake{Tokens: []string{}}, n.strategiesWithWeight(ctx)
 	for i, strategy := range all {
 		switch {
 		case strategy == deploy.NativeETH:
@@ -30,6 +32,23 @@ func (n *network) acceptedStake(ctx context.Context) AcceptedStake {
 		}
 	}
 	return stake
+}
+
+// strategiesWithWeight returns the strategies of the deployment file, without those that are known to be retired.
+func (n *network) strategiesWithWeight(ctx context.Context) (all []common.Address) {
+	avs, bindErr := bindings.NewEspressoAVSCaller(n.deployment.EspressoAVS, n.client)
+	for set, strategies := range [][]common.Address{n.deployment.Strategies, n.deployment.Redistributing} {
+		for _, strategy := range strategies {
+			retired := false
+			if bindErr == nil { // The list is only a hint, and registration checks the strategy again.
+				retired, _ = position.IsRetired(&bind.CallOpts{Context: ctx}, avs, uint32(set), strategy)
+			}
+			if !retired {
+				all = append(all, strategy)
+			}
+		}
+	}
+	return all
 }
 
 // tokenName returns the symbol of a strategy's token. If that cannot be read, it names the strategy instead.

@@ -46,7 +46,9 @@ func (s Slot) HasStake() bool { return s.Counts() && s.Strategy.Total().Cmp(s.St
 
 func (s Slot) hasAllocatedStake() bool { return s.HasStake() && s.Allocated() }
 
-func (s Slot) usable() bool { return s.HasStake() && s.Reachable() > 0 }
+func (s Slot) usable() bool { return s.HasStake() && s.Weighs() && s.Reachable() > 0 }
+
+func (s Slot) hasAllocatedWeight() bool { return s.hasAllocatedStake() && s.Weighs() }
 
 func (s Slot) hasUsableOwnStake() bool { return s.usable() && s.Strategy.hasOwn() }
 
@@ -54,14 +56,17 @@ func (s Slot) hasUsableOwnStake() bool { return s.usable() && s.Strategy.hasOwn(
 // allocations come first, so that a command which is meant to lower one never opens another. Unallocated stake of
 // delegators comes last, because anyone can add some, and must not change what a command line means.
 func (p *Position) ForAllocation(scope Scope) []Slot {
-	return prefer(p.InScope(scope), Slot.hasAllocatedStake, Slot.hasUsableOwnStake, Slot.usable, Slot.HasStake,
-		Slot.Counts)
+	return prefer(p.InScope(scope), Slot.hasAllocatedWeight, Slot.hasAllocatedStake, Slot.hasUsableOwnStake,
+		Slot.usable, Slot.HasStake, Slot.Counts)
 }
+
+// forWeight is like ForAllocation, but puts the slots that give no weight last.
+func (p *Position) forWeight(scope Scope) []Slot { return prefer(p.ForAllocation(scope), Slot.Weighs) }
 
 // ForIncrease is like ForAllocation, for a command that can only raise an allocation. If the operator already has an
 // allocation in set 0, its own stake in that set's first strategy comes first, as it has in every release.
 func (p *Position) ForIncrease(scope Scope) []Slot {
-	slots, zero := p.ForAllocation(scope), p.Slots(0)
+	slots, zero := p.forWeight(scope), p.Slots(0)
 	if !slices.ContainsFunc(zero, Slot.hasAllocatedStake) {
 		return slots
 	}
@@ -97,12 +102,12 @@ func (p *Position) ForDeallocation(scope Scope) []Slot {
 func (p *Position) ForDeposit(scope Scope, target *big.Int) []Slot {
 	var first *Strategy
 	for _, slot := range p.InScope(scope) {
-		if first == nil && slot.Counts() && !slot.Strategy.Native() {
+		if first == nil && slot.Weighs() && !slot.Strategy.Native() {
 			first = slot.Strategy
 		}
 	}
 	token := func(s Slot) bool {
-		return s.Counts() && !s.Strategy.Native() && s.Strategy.Unit.Decimals == first.Unit.Decimals
+		return s.Weighs() && !s.Strategy.Native() && s.Strategy.Unit.Decimals == first.Unit.Decimals
 	}
 	enough := func(s Slot) bool { return token(s) && s.Strategy.Wallet.Cmp(s.Strategy.Missing(target)) >= 0 }
 	return prefer(p.InScope(scope),
@@ -165,7 +170,7 @@ func (p *Position) Join(r Request) Joining {
 		j.After = p.WithStake(j.Into.Address, j.Deposit)
 		j.add(j.After.Slot(j.After.Strategy(j.Into.Address), slot.Set), r.Fraction)
 	case named || r.Fraction > 0 || !slices.Contains(r.Sets, 0):
-		j.add(p.ForAllocation(r.Scope)[0], r.Fraction)
+		j.add(p.forWeight(r.Scope)[0], r.Fraction)
 	}
 	for _, slot := range j.After.ForAllocation(r.Scope) {
 		// A newcomer joins every set to which it has allocated stake, for example in a run that was interrupted.

@@ -11,7 +11,7 @@ func (c Change) Risk() string {
 	s := c.Strategy
 	text := s.Unit.Format(s.Portion(s.Total(), c.Target)) + " slashable"
 	if !s.Native() {
-		text += " (a weight of " + FormatWeight(s.Weight(c.Target)) + ")"
+		text += " (a weight of " + FormatWeight(c.Weight(c.Target)) + ")"
 	}
 	if c.TakesDelegated() {
 		text += ", of which " + s.Unit.Format(s.Portion(s.Delegated.Int, c.Target)) + " belongs to delegators"
@@ -36,7 +36,7 @@ func (p *Position) Accepted() string {
 	var kinds []string
 	for _, s := range p.Strategies {
 		switch {
-		case len(s.Sets) == 0 || s.MaxMagnitude == 0:
+		case !s.Accepted() || s.MaxMagnitude == 0:
 		case s.Native():
 			kinds = slices.Insert(kinds, 0, "validators' ETH (start with `espresso operator pod create`)")
 		default:
@@ -102,6 +102,8 @@ func (p *Position) DescribeAllocation(s *Strategy, a Allocation) string {
 		text += ", which no longer accepts it"
 	case !p.Sets[a.Set].Member:
 		text += ", of which the operator is not a member"
+	case slices.Contains(s.RetiredIn, a.Set):
+		text += ", where the strategy is retired, so this stake has no weight but is still slashable"
 	}
 	if a.Pending != 0 {
 		text += fmt.Sprintf("; becomes %s in block %d", amount(a.Planned()), a.EffectBlock)
@@ -117,13 +119,13 @@ func (p *Position) LeftOut(unallocated bool, acted ...Change) (notes []string) {
 		flags := fmt.Sprintf("pass --set %d --strategy %s", slot.Set, s.Address)
 		switch {
 		case slices.ContainsFunc(acted, func(c Change) bool { return c.Same(slot) }):
-		case slot.Planned() > 0 && slot.Set == 1 && !p.Sets[1].Member && unallocated:
+		case slot.Planned() > 0 && slot.Set == 1 && !p.Sets[1].Member && unallocated && !slot.Retired():
 			notes = append(notes, fmt.Sprintf("%s is allocated to set 1, which the operator has not joined; to join "+
 				"it, run `espresso operator register --set 1`", s.Describe(s.Portion(s.Total(), slot.Planned()))))
 		case slot.Planned() > 0 && len(acted) > 0:
 			notes = append(notes, fmt.Sprintf("%s stays allocated to set %d; to change that, %s",
 				s.Describe(s.Portion(s.Total(), slot.Planned())), slot.Set, flags))
-		case unallocated && slot.Planned() == 0 && slot.HasStake() && slot.Reachable() > 0 &&
+		case unallocated && slot.Planned() == 0 && slot.usable() &&
 			!slices.ContainsFunc(acted, func(c Change) bool { return c.Strategy.Address == s.Address }):
 			notes = append(notes, fmt.Sprintf("%s is not allocated to set %d; to allocate it, %s",
 				s.Describe(s.Total()), slot.Set, flags))
@@ -157,6 +159,8 @@ func (s *Strategy) DescribeStake() string {
 	}
 	if text += " in " + s.Place(); len(s.Sets) == 0 {
 		text += ", which this AVS does not accept"
+	} else if !s.Accepted() {
+		text += ", which this AVS has retired"
 	}
 	if s.Wallet.Sign() > 0 {
 		text += "; " + s.Unit.Format(s.Wallet.Int) + " more in the account"

@@ -92,7 +92,9 @@ type Strategy struct {
 	Address common.Address `json:"strategy"`
 	Token   common.Address `json:"token"` // Zero for native ETH.
 	Unit    Unit           `json:"unit"`
-	Sets    []uint32       `json:"operator_sets"` // This AVS's sets in which the strategy counts.
+	Sets    []uint32       `json:"operator_sets"` // This AVS's sets that include the strategy.
+	// RetiredIn lists those of Sets in which the strategy is retired. Its stake there is slashable, but has no weight.
+	RetiredIn []uint32 `json:"retired_in_sets,omitempty"`
 
 	Wallet    Amount `json:"wallet"` // The tokens in the operator's account. It is 0 for native ETH.
 	Own       Amount `json:"own"`
@@ -107,7 +109,7 @@ type Strategy struct {
 	DepositShares *big.Int `json:"-"` // EigenLayer's measure of the own stake, which slashes do not reduce.
 	QueuedShares  *big.Int `json:"-"` // The shares of all stakers' withdrawals that can still be slashed.
 	Allowance     *big.Int `json:"-"` // The tokens that StrategyManager may take from the account.
-	Multiplier    *big.Int `json:"-"` // The weight of 1e18 shares, in wei. It stays after a removal.
+	Multiplier    *big.Int `json:"-"` // The value of 1e18 shares, in wei. It stays after a retirement or a removal.
 	Price         *big.Int `json:"-"` // The tokens for PriceShares shares.
 }
 
@@ -262,6 +264,9 @@ func (s *Strategy) Native() bool { return s.Address == deploy.NativeETH }
 
 // Removed reports whether this AVS has accepted the strategy in the past, but no longer does.
 func (s *Strategy) Removed() bool { return len(s.Sets) == 0 && s.Multiplier.Sign() > 0 }
+
+// Accepted reports whether stake in the strategy has weight in at least one of this AVS's sets.
+func (s *Strategy) Accepted() bool { return len(s.Sets) > len(s.RetiredIn) }
 
 // Place names the strategy in a sentence.
 func (s *Strategy) Place() string {

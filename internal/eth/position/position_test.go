@@ -66,6 +66,14 @@ func TestJoinSelectsTheStake(t *testing.T) {
 			n.hold(90, 0)
 			n.MaxMagnitude, n.Free, r.Fraction = 9e17, 9e17, Full/2
 		}, "ETH 50.00 %"},
+		"not a retired allocation": {func(s, n, _ *Strategy, r *Request) {
+			s.hold(64, 0)
+			s.RetiredIn, s.Allocations, s.Free, r.Fraction = s.Sets, []Allocation{{Magnitude: Full / 2}}, Full/2, Full
+			n.hold(32, 0)
+		}, "ETH 100.00 %"},
+		"not a retired token in the wallet": {func(s, _, l *Strategy, r *Request) {
+			s.RetiredIn, s.Wallet, l.Wallet, r.Deposit = s.Sets, tokens(40), tokens(40), tokens(40).Int
+		}, "LST 100.00 %"},
 		"what another AVS leaves": {func(_, n, _ *Strategy, _ *Request) { n.hold(200, 0); n.Free = 3e17 },
 			"ETH 30.00 %"},
 	} {

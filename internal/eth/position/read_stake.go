@@ -9,6 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
@@ -74,6 +75,9 @@ func (r *Reader) listStrategies(p *Position, others []common.Address) (addresses
 			}
 			if s := add(address); !slices.Contains(s.Sets, set.Id) {
 				s.Sets = append(s.Sets, set.Id)
+				if r.isRetired(set.Id, address) {
+					s.RetiredIn = append(s.RetiredIn, set.Id)
+				}
 			}
 		}
 		if p.IsOperator {
@@ -89,6 +93,23 @@ func (r *Reader) listStrategies(p *Position, others []common.Address) (addresses
 		add(address)
 	}
 	return addresses
+}
+
+func (r *Reader) isRetired(set uint32, strategy common.Address) bool {
+	return get(r, "EspressoAVS.retired", func(opts *bind.CallOpts) (bool, error) {
+		return IsRetired(opts, r.avs, set, strategy)
+	})
+}
+
+// IsRetired reports whether a strategy is retired in an operator set. It returns false for an EspressoAVS of release
+// 0.4.0 or earlier, which cannot retire strategies.
+func IsRetired(opts *bind.CallOpts, avs *bindings.EspressoAVSCaller, set uint32,
+	strategy common.Address) (bool, error) {
+	retired, err := avs.Retired(opts, set, strategy)
+	if _, hasData := revert.Data(err); hasData || Reverted(err) {
+		return false, nil
+	}
+	return retired, err
 }
 
 // readToken reads a strategy's token, price and weight. If the token reverts and the user has not named the strategy,

@@ -37,6 +37,20 @@ func (p *Position) Slots(sets ...uint32) (out []Slot) {
 // Counts reports whether the slot's strategy is in its operator set. Otherwise, it has no weight and is not slashable.
 func (s Slot) Counts() bool { return slices.Contains(s.Strategy.Sets, s.Set) }
 
+// Retired reports whether the slot's stake is slashable, but has no weight because its strategy is retired.
+func (s Slot) Retired() bool { return slices.Contains(s.Strategy.RetiredIn, s.Set) }
+
+// Weighs reports whether stake in the slot has voting weight.
+func (s Slot) Weighs() bool { return s.Counts() && !s.Retired() }
+
+// Weight returns the weight in gwei that a magnitude gives in the slot.
+func (s Slot) Weight(magnitude uint64) uint64 {
+	if !s.Weighs() {
+		return 0
+	}
+	return s.Strategy.Weight(magnitude)
+}
+
 // Allocated reports whether the slot has a magnitude now, or will have one.
 func (s Slot) Allocated() bool { return s.Magnitude > 0 || s.Pending > 0 }
 
@@ -81,14 +95,14 @@ func (p *Position) WeightAfter(inSetOne bool, changes ...Change) uint64 {
 		if i := slices.IndexFunc(changes, func(c Change) bool { return c.Same(slot) }); i >= 0 {
 			magnitude = changes[i].Target
 		}
-		if slot.Counts() && (slot.Set == 0 || inSetOne) {
+		if slot.Weighs() && (slot.Set == 0 || inSetOne) {
 			sum.Add(sum, slot.Strategy.weigh(slot.Strategy.Shares, magnitude))
 		}
 	}
 	return toGwei(sum)
 }
 
-// Weight returns the weight in gwei that a magnitude of the strategy gives.
+// Weight returns the weight in gwei that a magnitude of the strategy gives in a set that accepts it.
 func (s *Strategy) Weight(magnitude uint64) uint64 { return toGwei(s.weigh(s.Shares, magnitude)) }
 
 // weigh returns the weight of a magnitude of some shares, in wei times 1e18. It rounds as AllocationManager does,

@@ -49,7 +49,7 @@ func bestRoute(p *position.Position) (route, bool) {
 	}
 	// A validator is the first kind of stake to suggest to a newcomer. It takes days, so it is the last one otherwise.
 	newcomer := !slices.ContainsFunc(p.Slots(0, 1), func(s position.Slot) bool {
-		return s.HasStake() || s.Strategy.Wallet.Sign() > 0
+		return !s.Retired() && (s.HasStake() || s.Strategy.Wallet.Sign() > 0)
 	})
 	effort := func(r route) int {
 		switch {
@@ -119,7 +119,7 @@ func (r route) finish(p *position.Position) (route, bool) {
 		r.ready += sendBlocks + delay
 	}
 	for _, slot := range p.Slots(0, 1) {
-		if slot.Pending > 0 && slot.HasStake() {
+		if slot.Pending > 0 && slot.HasStake() && slot.Weighs() {
 			r.ready = max(r.ready, slot.EffectBlock)
 		}
 	}
@@ -142,7 +142,7 @@ const maxSteps = 1 << 46
 // deposit completes the route with the least deposit into a strategy that reaches the minimum. It uses whole validators
 // or hundredths of a token.
 func (r route) deposit(s *position.Strategy) (route, bool) {
-	if len(s.Sets) == 0 || s.MaxMagnitude == 0 || s.Native() && r.before.Gloas {
+	if !s.Accepted() || s.MaxMagnitude == 0 || s.Native() && r.before.Gloas {
 		return r, false
 	}
 	step := s.Unit.Step(2)

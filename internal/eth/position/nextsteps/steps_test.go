@@ -62,3 +62,15 @@ func TestListDoesNotLockETHUnderGloas(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestListSuggestsNoDepositIntoARetiredStrategy(t *testing.T) {
+	retired, other := common.Address{1}, member(common.Address{2}, 0).Strategies[0]
+	p := member(retired, 60)
+	p.Strategies[0].RetiredIn, p.Strategies[0].Wallet = []uint32{0}, tokens(100)
+	other.Allocations, other.Free = nil, position.Full
+	p.Strategies = append(p.Strategies, other)
+	text := fmt.Sprint(List(p, Options{}))
+	if strings.Contains(text, retired.Hex()) || !strings.Contains(text, other.Address.Hex()+" --deposit 32") {
+		t.Error(text)
+	}
+}
