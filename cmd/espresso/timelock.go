@@ -147,6 +147,7 @@ func proposeOperation(c *cli.Context, s *timelockSession) error {
 				note(c, "warning: %s\n", warning)
 			}
 		}
+		s.warn(c, op)
 		return s.lock.Propose(c.Context, s.account.Address, s.changes, op)
 	})
 }
@@ -161,10 +162,20 @@ func executeOperation(c *cli.Context, s *timelockSession) error {
 	return s.advance(c, func(op *timelock.Operation) ([]deploy.Step, error) {
 		steps, err := s.lock.Execute(op)
 		if len(steps) > 0 {
+			s.warn(c, op)
 			err = s.lock.CheckStillValid(c.Context, op)
 		}
 		return steps, err
 	})
+}
+
+// warn prints the side effects of operations to standard error.
+func (s *timelockSession) warn(c *cli.Context, list ...*timelock.Operation) {
+	for _, op := range list {
+		for _, warning := range s.lock.Warnings(c.Context, op) {
+			note(c, "warning for operation %s: %s\n", op.ID, warning)
+		}
+	}
 }
 
 // advance plans the next transaction of the selected timelock operation, sends it with --broadcast, and prints the
@@ -248,6 +259,7 @@ func showOperations(c *cli.Context, s *timelockSession) error {
 	if err != nil {
 		return err
 	}
+	s.warn(c, list...)
 	if c.Bool("json") {
 		return printJSON(c.App.Writer, struct {
 			Timelock   common.Address        `json:"timelock"`

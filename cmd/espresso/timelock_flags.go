@@ -26,8 +26,13 @@ func changeFlags() []cli.Flag {
 			"operation has already set"},
 		text("steward", "Replace the AVS admin (the steward) with `ADDRESS`"),
 		text("add-strategy", "Add the strategy at `ADDRESS` to operator set --set, with --weight"),
-		text("remove-strategy", "Remove the strategy at `ADDRESS` from operator set --set"),
-		text("update-strategy", "Change the weight of the strategy at `ADDRESS` to --weight"),
+		text("retire-strategy", "Take the voting weight away from the strategy at `ADDRESS` in operator set --set. "+
+			"Its stake stays slashable"),
+		text("reinstate-strategy", "Restore the voting weight of the retired strategy at `ADDRESS` in operator set "+
+			"--set"),
+		text("remove-strategy", "Remove the strategy at `ADDRESS` from operator set --set. Retire it first"),
+		text("update-strategy", "Change the weight of the strategy at `ADDRESS` to --weight, which is also its "+
+			"price in the treasury"),
 		&cli.Uint64Flag{Name: "set", Usage: "Operator `SET` of the strategy: 0, which all operators join, or the " +
 			"optional set 1"},
 		text("weight", "Voting weight that one whole share of the EigenLayer strategy gives an operator, in `ETH`"),
@@ -52,6 +57,7 @@ func readChanges(c *cli.Context) (timelock.Changes, error) {
 		{"add-proposer", &changes.AddProposer}, {"remove-proposer", &changes.RemoveProposer},
 		{"add-strategy", &changes.AddStrategy}, {"remove-strategy", &changes.RemoveStrategy},
 		{"update-strategy", &changes.UpdateStrategy}, {"light-client", &changes.LightClient},
+		{"retire-strategy", &changes.RetireStrategy}, {"reinstate-strategy", &changes.ReinstateStrategy},
 		{"add-rewards-appointee", &changes.AddRewardsAppointee},
 	} {
 		if !c.IsSet(f.name) {
@@ -98,9 +104,13 @@ const multiplierBits = 96
 
 func readStrategy(c *cli.Context, changes *timelock.Changes) error {
 	add, remove, update := c.IsSet("add-strategy"), c.IsSet("remove-strategy"), c.IsSet("update-strategy")
+	retire, reinstate := c.IsSet("retire-strategy"), c.IsSet("reinstate-strategy")
 	switch {
-	case c.IsSet("set") != (add || remove):
-		return errors.New("--set is required with --add-strategy and --remove-strategy, and not allowed otherwise")
+	case c.IsSet("set") != (add || remove || retire || reinstate):
+		return errors.New("--set is required with --add-strategy, --retire-strategy, --reinstate-strategy and " +
+			"--remove-strategy, and not allowed otherwise")
+	case retire && reinstate && changes.RetireStrategy == changes.ReinstateStrategy:
+		return errors.New("--retire-strategy and --reinstate-strategy must name different strategies")
 	case c.IsSet("weight") != (add || update):
 		return errors.New("--weight is required with --add-strategy and --update-strategy, and not allowed otherwise")
 	case c.Uint64("set") > 1:

@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/timelock"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // newTimelockShell returns a shell with the keystores proposer.json and anyone.json, and the flags for its chain.
@@ -100,12 +101,13 @@ func TestTimelockCalldataWorksWithoutAKey(t *testing.T) {
 	s.prints("timelock deploy-implementation --account "+proposer.From.Hex()+on, "Nothing to do")
 
 	for flags, want := range map[string]string{
-		"--id 0x12":              "64 hex digits",
-		"--id 0x12 --capacity 1": "not both",
-		"--capacity 4294967297":  "too large",
-		"--minimum-stake ten":    "not an amount",
-		"--protocol-fee yes":     "on or off",
-		"--weight 1":             "--weight is required",
+		"--id 0x12":                          "64 hex digits",
+		"--id 0x12 --capacity 1":             "not both",
+		"--capacity 4294967297":              "too large",
+		"--minimum-stake ten":                "not an amount",
+		"--protocol-fee yes":                 "on or off",
+		"--retire-strategy " + call.To.Hex(): "--set is required",
+		"--weight 1":                         "--weight is required",
 		"--add-strategy " + call.To.Hex() + " --weight 1": "--set is required",
 		"--steward 0x" + strings.Repeat("0", 40):          "zero address",
 	} {
@@ -131,4 +133,29 @@ func TestTimelockRemovesARewardsAppointeeWithoutADelay(t *testing.T) {
 	s.refused(remove+"anyone.json", "may not revoke appointees")
 	s.prints(remove+"proposer.json", "rewards appointee  none")
 	s.prints(remove+"proposer.json", "is not a rewards appointee", "Nothing to do")
+}
+
+func TestTimelockRetiresAStrategyAndWarnsOfOtherWays(t *testing.T) {
+	testsize.Slow(t)
+	s, w, on := newTimelockShell(t)
+	by, strategy := on+" --ecdsa-password-file @password --ecdsa-keystore @proposer.json", w.Strategy.Hex()
+	warns := func(line, want string) {
+		t.Helper()
+		if _, notes, err := s.run("timelock " + line); err != nil || !strings.Contains(notes, want) {
+			t.Errorf("%s: got %q and %v, want %q", line, notes, err, want)
+		}
+	}
+	lower := " --weight 0.5 --update-strategy " + strategy
+	warns("propose --dry-run"+lower+by, "is also the price")
+	warns("propose --set 0 --remove-strategy "+strategy+by, "is not retired")
+	s.must("timelock propose --broadcast" + lower + by)
+	warns("show"+on, "is also the price")
+	for _, change := range []string{"retire", "reinstate"} {
+		flags := " --broadcast --set 0 --" + change + "-strategy " + strategy + by
+		s.prints("timelock propose"+flags, "setRetired(id: 0, strategy: "+strategy)
+		w.Mine(t, 30)
+		s.prints("timelock execute"+flags, ": done")
+	}
+	warns("execute"+lower+by, "is also the price")
+	s.refused("timelock show --set 0 --retire-strategy "+strategy+" --reinstate-strategy "+strategy+on, "different")
 }

@@ -38,6 +38,9 @@ type Changes struct {
 	Set            uint32
 	Weight         *big.Int // stake weight of one share, where 1e18 means one wei
 
+	RetireStrategy    common.Address // strategy that loses its weight in operator set Set, and stays slashable
+	ReinstateStrategy common.Address // retired strategy that gets its weight back in operator set Set
+
 	AddRewardsAppointee common.Address // account that may submit stake-based rewards for the AVS
 	ProtocolFee         *bool          // whether the AVS opts in to EigenLayer's protocol fee
 
@@ -107,11 +110,17 @@ func (t *Timelock) changeList(ctx context.Context, c Changes) ([]change, error) 
 		list = append(list, change{t.proxyAdmin, bindings.ProxyAdminMetaData, "upgradeAndCall",
 			[]any{t.deployment.EspressoAVS, c.Implementation, []byte{}}, equals(current, c.Implementation)})
 	}
-	list = append(list, t.incentiveChanges(c)...) // These come last, because the upgrade may add their functions.
+	list = append(list, t.changesAfterUpgrade(c)...)
 	if len(list) == 0 {
 		return nil, errors.New("no change is given; see --help for the flags that describe one")
 	}
 	return list, nil
+}
+
+// changesAfterUpgrade returns the calls that come last, because an upgrade in the same operation may add their
+// functions.
+func (t *Timelock) changesAfterUpgrade(c Changes) []change {
+	return slices.Concat(t.incentiveChanges(c), t.retirementChanges(c))
 }
 
 func (t *Timelock) avsChange(inEffect condition, method string, args ...any) change {
@@ -139,12 +148,6 @@ func (t *Timelock) operatorSetChanges(c Changes, manager *AllocationManager.Allo
 	set := func(id uint32) AllocationManager.OperatorSet {
 		return AllocationManager.OperatorSet{Avs: t.deployment.EspressoAVS, Id: id}
 	}
-	inSet := func(strategy common.Address) condition {
-		return func(opts *bind.CallOpts) (bool, error) {
-			all, err := manager.GetStrategiesInOperatorSet(opts, set(c.Set))
-			return slices.Contains(all, strategy), err
-		}
-	}
 	weighs := func(strategy common.Address) condition {
 		return func(opts *bind.CallOpts) (bool, error) {
 			weight, err := t.avs.Multiplier(opts, strategy)
@@ -153,7 +156,7 @@ func (t *Timelock) operatorSetChanges(c Changes, manager *AllocationManager.Allo
 	}
 	if c.AddStrategy != none {
 		added := func(opts *bind.CallOpts) (bool, error) {
-			if in, err := inSet(c.AddStrategy)(opts); err != nil || !in {
+			if in, err := t.inSet(c.Set, c.AddStrategy)(opts); err != nil || !in {
 				return false, err
 			}
 			return weighs(c.AddStrategy)(opts)
@@ -162,7 +165,7 @@ func (t *Timelock) operatorSetChanges(c Changes, manager *AllocationManager.Allo
 			t.avsChange(added, "addStrategies", c.Set, []common.Address{c.AddStrategy}, []*big.Int{c.Weight}))
 	}
 	if c.RemoveStrategy != none {
-		removed := equals(inSet(c.RemoveStrategy), false)
+		removed := equals(t.inSet(c.Set, c.RemoveStrategy), false)
 		list = append(list, t.avsChange(removed, "removeStrategies", c.Set, []common.Address{c.RemoveStrategy}))
 	}
 	if c.UpdateStrategy != none {
@@ -210,7 +213,7 @@ func (t *Timelock) check(ctx context.Context, from common.Address, c Changes) er
 	}
 	return errors.Join(t.checkDelay(ctx, c.Delay), t.checkImplementation(ctx, c), t.checkTakeover(ctx, c),
 		t.checkSlasher(ctx, c.Slasher), t.checkStrategies(ctx, c), t.checkRemovedProposer(ctx, c.RemoveProposer),
-		t.checkStakeRemains(ctx, c), t.checkIncentives(ctx, c))
+		t.checkStakeRemains(ctx, c), t.checkIncentives(ctx, c), t.checkRetirement(ctx, c))
 }
 
 // checkRemovedProposer rejects an account that has no role, because revoking a role from it would succeed and leave the
@@ -227,27 +230,6 @@ func (t *Timelock) checkRemovedProposer(ctx context.Context, account common.Addr
 		}
 	}
 	return fmt.Errorf("%s is not a proposer, so it cannot be removed; check the address", account)
-}
-
-// checkStakeRemains rejects the removal of the last strategy of operator set 0.
-func (t *Timelock) checkStakeRemains(ctx context.Context, c Changes) error {
-	if c.RemoveStrategy == none || c.Set != 0 || c.AddStrategy != none {
-		return nil
-	}
-	manager, err := AllocationManager.NewAllocationManagerCaller(t.deployment.AllocationManager, t.client)
-	if err != nil {
-		return err
-	}
-	all, err := manager.GetStrategiesInOperatorSet(&bind.CallOpts{Context: ctx},
-		AllocationManager.OperatorSet{Avs: t.deployment.EspressoAVS})
-	if err != nil {
-		return fmt.Errorf("read the strategies of operator set 0: %w", err)
-	}
-	if slices.Equal(all, []common.Address{c.RemoveStrategy}) {
-		return fmt.Errorf("%s is the last strategy of operator set 0, which would have no stake without it; add "+
-			"another strategy first", c.RemoveStrategy)
-	}
-	return nil
 }
 
 func (t *Timelock) checkDelay(ctx context.Context, delay time.Duration) error {

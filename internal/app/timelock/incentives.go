@@ -3,7 +3,6 @@ package timelock
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -92,6 +91,12 @@ func (t *Timelock) checkIncentives(ctx context.Context, c Changes) error {
 	if slices.Contains(now.Appointees, c.AddRewardsAppointee) {
 		return fmt.Errorf("%s is already a rewards appointee; leave out --add-rewards-appointee", c.AddRewardsAppointee)
 	}
+	return t.requireFunction(ctx, c, "addRewardsAppointee", "has no rewards appointees or protocol fee")
+}
+
+// requireFunction returns an error if EspressoAVS lacks a function, unless the changes include an upgrade. The argument
+// lack describes the missing feature.
+func (t *Timelock) requireFunction(ctx context.Context, c Changes, method, lack string) error {
 	if c.Implementation != none {
 		return nil
 	}
@@ -103,10 +108,10 @@ func (t *Timelock) checkIncentives(ctx context.Context, c Changes) error {
 	if err != nil {
 		return fmt.Errorf("read the code of EspressoAVS: %w", err)
 	}
-	id, err := selector(bindings.EspressoAVSMetaData, "addRewardsAppointee")
+	id, err := selector(bindings.EspressoAVSMetaData, method)
 	if err == nil && !bytes.Contains(code, id[:]) {
-		err = errors.New("this network's EspressoAVS has no rewards appointees or protocol fee yet; run `espresso " +
-			"timelock deploy-implementation`, and add --upgrade with the address that it prints")
+		err = fmt.Errorf("this network's EspressoAVS %s yet; run `espresso timelock deploy-implementation`, and add "+
+			"--upgrade with the address that it prints", lack)
 	}
 	return err
 }

@@ -60,19 +60,27 @@ func (t *Timelock) checkCall(ctx context.Context, call Call, light common.Addres
 
 // addressArgument returns the address at a position in a call's arguments, if the call is to one of the methods.
 func addressArgument(meta *bind.MetaData, call Call, position int, methods ...string) (common.Address, bool) {
-	const selectorSize = 4
-	parsed, err := meta.GetAbi()
-	if err != nil || len(call.Data) < selectorSize {
-		return none, false
-	}
-	method, err := parsed.MethodById(call.Data)
-	if err != nil || !slices.Contains(methods, method.RawName) {
-		return none, false
-	}
-	values, err := method.Inputs.Unpack(call.Data[selectorSize:])
-	if err != nil {
+	method, values := unpack(meta, call)
+	if !slices.Contains(methods, method) {
 		return none, false
 	}
 	address, ok := values[position].(common.Address)
 	return address, ok
+}
+
+// unpack returns a call's method and arguments. The method is empty if the call is not valid for the contract.
+func unpack(meta *bind.MetaData, call Call) (name string, values []any) {
+	const selectorSize = 4
+	parsed, err := meta.GetAbi()
+	if err != nil || len(call.Data) < selectorSize {
+		return "", nil
+	}
+	method, err := parsed.MethodById(call.Data)
+	if err != nil {
+		return "", nil
+	}
+	if values, err = method.Inputs.Unpack(call.Data[selectorSize:]); err != nil {
+		return "", nil
+	}
+	return method.RawName, values
 }

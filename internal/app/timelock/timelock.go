@@ -195,7 +195,7 @@ func (t *Timelock) Propose(ctx context.Context, from common.Address, changes Cha
 	}
 	calls := op.Calls
 	if changes.Implementation != none { // The current implementation may lack the functions of the last calls.
-		calls = calls[:len(calls)-len(t.incentiveChanges(changes))]
+		calls = calls[:len(calls)-len(t.changesAfterUpgrade(changes))]
 	}
 	for _, call := range calls {
 		message := ethereum.CallMsg{From: t.deployment.Timelock, To: &call.To, Data: call.Data}
