@@ -169,7 +169,7 @@ func recoverFromDepartures(w *fixture, all []operator) {
 	w.leave(all[1])
 	must(w.t, w.l1.Mine(delay+1))
 	tx, err := bridge.Deposit(paying(w.owner, gwei(1e9)), w.owner.From)
-	w.wantRevert("DepositsClosed", tx, err)
+	w.sent("deposit before the stall", tx, err)
 	if w.attest(bridge.shared, 5, common.Hash{1}, all[2:]...) {
 		w.t.Fatal("half of the weight made the bridge accept a root")
 	}
@@ -180,6 +180,8 @@ func recoverFromDepartures(w *fixture, all []operator) {
 		w.sent("vote", tx, err)
 	}
 	must(w.t, w.l1.Mine(bridgeStallDelay-delay))
+	tx, err = bridge.Deposit(paying(w.owner, gwei(1e9)), w.owner.From)
+	w.wantRevert("DepositsClosed", tx, err)
 	tx, err = bridge.Recover(all[2].TransactOpts, sorted, w.owner.From)
 	w.sent("recover", tx, err)
 	must(w.t, w.l1.Mine(bridgeReplacementDelay))

@@ -84,8 +84,9 @@ func blsPasswordFlag() cli.Flag {
 
 // attesterWarning is for the commands that reduce an operator's weight. They cannot check the bridges themselves,
 // because the AVS has no list of them.
-const attesterWarning = "If the operator attests for a rollup's bridge, its weight there drops immediately, " +
-	"which can stop withdrawals. Have it replaced first (docs/rollups/bridge.md)."
+const attesterWarning = "If the operator attests for a rollup's bridge, have it replaced first " +
+	"(docs/rollups/bridge.md). In a bridge of release 0.4.0 or earlier, its weight drops immediately, which can " +
+	"stop withdrawals."
 
 // warnAttesters prints attesterWarning if one of the steps reduces the operator's weight.
 func warnAttesters(c *cli.Context, steps []enroll.Step) {

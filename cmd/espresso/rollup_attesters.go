@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
+	"github.com/espresso-avs/espresso/internal/eth/position"
 	"github.com/espresso-avs/espresso/internal/httpx/ethdial"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -181,11 +182,16 @@ func showAttesters(c *cli.Context) error {
 	return showClient(c, status, "%s", strings.TrimSuffix(describeAttesters(status), "\n"))
 }
 
+// attesterRows is a text with a label at the start of each line.
+type attesterRows struct{ strings.Builder }
+
+func (text *attesterRows) add(label, format string, args ...any) {
+	fmt.Fprintf(text, "%-10s %s\n", label, fmt.Sprintf(format, args...))
+}
+
 func describeAttesters(s *bridge.Status) string {
-	var text strings.Builder
-	row := func(label, format string, args ...any) {
-		fmt.Fprintf(&text, "%-10s %s\n", label, fmt.Sprintf(format, args...))
-	}
+	var text attesterRows
+	row := text.add
 	row("contract", "%s holds %s ETH in L1 block %d", s.Contract, enroll.FormatUnits(s.Balance.ToInt(), 18), s.L1Block)
 	for _, a := range s.Attesters {
 		percent := 0.0
@@ -194,13 +200,39 @@ func describeAttesters(s *bridge.Status) string {
 			percent = 100 * share
 		}
 		row("attester", "%s with %.1f%% of the weight", a.Address, percent)
+		if a.Stake != nil && (a.Stake.Own < a.Cap || a.Stake.Own < a.Weight) {
+			row("", "%s", describeStake(*a.Stake, a.Cap))
+		}
 	}
 	if !s.Quorum {
 		row("problem", "the attesters no longer have more than two thirds of the weight, so no root can be accepted")
 	}
-	if !s.Replaceable {
+	if s.Replaceable {
+		describeReplaceable(&text, s)
+	} else {
 		row("delays", "exit %d L1 blocks; this is the Rollup contract, whose attesters are fixed", s.ExitDelay)
-		return text.String()
+	}
+	for _, warning := range s.Warnings {
+		row("warning", "%s", warning)
+	}
+	return text.String()
+}
+
+// describeStake compares an attester's stake with its cap, which is 0 if the contract has no caps.
+func describeStake(stake bridge.Stake, limit uint64) string {
+	text := fmt.Sprintf("  stake %s, of which %s is its own", position.FormatWeight(stake.Total),
+		position.FormatWeight(stake.Own))
+	if limit > 0 {
+		text += "; cap " + position.FormatWeight(limit)
+	}
+	return text
+}
+
+// describeReplaceable adds the rows that only a RollupBridge has.
+func describeReplaceable(text *attesterRows, s *bridge.Status) {
+	row := text.add
+	if !s.FixedWeights {
+		row("weights", "follow the attesters' stake, because release 0.4.0 or earlier deployed this bridge")
 	}
 	row("guardian", "%s", s.Guardian)
 	row("delays", "exit %d, stall %d, replacement %d L1 blocks", s.ExitDelay, s.StallDelay, s.ReplacementDelay)
@@ -221,8 +253,10 @@ func describeAttesters(s *bridge.Status) string {
 		row("proposal", "%d, a %s, can be activated from L1 block %d", p.ID, kind, p.ReadyAt)
 		for i, address := range p.Attesters {
 			row("", "attester %s with %.1f%% of the weight", address, 100*p.Share(i))
+			if i < len(p.Stakes) {
+				row("", "%s", describeStake(p.Stakes[i], p.Caps[i]))
+			}
 		}
 		row("", "guardian %s", p.Guardian)
 	}
-	return text.String()
 }

@@ -294,6 +294,16 @@ groups:
           description: >-
             Withdrawals stop at two thirds. Run `espresso rollup attesters show`, and replace the attesters that have
             lost their stake (docs/rollups/bridge.md).
+      - alert: EspressoBridgeWeightUnsecured
+        expr: espresso_attester_unsecured_weight_ratio > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The attesters' own stake does not back {{ $value | humanizePercentage }} of the bridge's weight"
+          description: >-
+            In this older bridge, delegators can take away votes and vetoes. At one third they can stop withdrawals, and
+            above two thirds the guardian can then take the funds. Run `espresso rollup attesters show`, and raise each
+            attester's own stake to its cap (docs/rollups/bridge.md).
       - alert: EspressoBridgeProposalPending
         expr: espresso_attester_proposal_pending == 1
         for: 1m
@@ -302,7 +312,7 @@ groups:
           summary: "New attesters have been proposed for the bridge"
           description: >-
             They will control the bridge's funds. Review them with `espresso rollup attesters show`, and run `espresso
-            rollup attesters veto` if you did not expect this proposal (docs/rollups/bridge.md).
+            rollup attesters veto` if you did not expect this proposal or its weights (docs/rollups/bridge.md).
   - name: espresso-accounts
     rules:
       - alert: EspressoBalanceLow

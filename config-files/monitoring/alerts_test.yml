@@ -444,6 +444,7 @@ tests:
       - {series: 'espresso_attester_unconfirmed_roots{instance="a"}', values: '0x10 1x20'}
       - {series: 'espresso_attester_stall_ratio{instance="a"}', values: '0.3x10 0.6x20'}
       - {series: 'espresso_attester_remaining_weight_ratio{instance="a"}', values: '1x10 0.75x20'}
+      - {series: 'espresso_attester_unsecured_weight_ratio{instance="a"}', values: '0x10 0.1x20'}
       - {series: 'espresso_attester_proposal_pending{instance="a"}', values: '0x10 1x20'}
     promql_expr_test:
       - expr: count(ALERTS{alertname="EspressoBridgeWrongRoot", alertstate="firing"})
@@ -462,6 +463,12 @@ tests:
         eval_time: 10m
         exp_samples: []
       - expr: count(ALERTS{alertname="EspressoBridgeWeightLow", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoBridgeWeightUnsecured", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBridgeWeightUnsecured", alertstate="firing"})
         eval_time: 25m
         exp_samples: [{value: 1}]
       - expr: count(ALERTS{alertname="EspressoBridgeProposalPending", alertstate="firing"})

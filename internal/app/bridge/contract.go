@@ -34,6 +34,8 @@ type Contract struct {
 	l1      *ethclient.Client
 	shared  *bindings.Rollup       // bindings that work with both Rollup and RollupBridge
 	current *bindings.RollupBridge // nil for the older contract, which is named Rollup
+	// fixedWeights is false for the contracts of release 0.4.0 and earlier, whose weights follow the attesters' stake.
+	fixedWeights bool
 }
 
 // OpenContract detects whether the contract at an address is a Rollup or a RollupBridge, and opens it.
@@ -56,6 +58,9 @@ func OpenContract(ctx context.Context, l1 *ethclient.Client, address common.Addr
 	case err == nil:
 		c.current = current
 	case !poster.Reverts(err):
+		return nil, fmt.Errorf("read the rollup's contract %s: %w", address, err)
+	}
+	if c.fixedWeights, err = current.FIXEDWEIGHTS(at(ctx)); err != nil && !poster.Reverts(err) {
 		return nil, fmt.Errorf("read the rollup's contract %s: %w", address, err)
 	}
 	return c, nil
@@ -134,11 +139,7 @@ func (c *Contract) uncappedWeights(ctx context.Context) (attesters []AttesterSta
 	if err != nil {
 		return nil, nil, err
 	}
-	avsAddress, err := c.shared.AVS(at(ctx))
-	if err != nil {
-		return nil, nil, err
-	}
-	avs, err := bindings.NewEspressoAVS(avsAddress, c.l1)
+	_, avs, err := c.avs(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -156,6 +157,16 @@ func (c *Contract) uncappedWeights(ctx context.Context) (attesters []AttesterSta
 		total = sum
 	}
 	return attesters, total, nil
+}
+
+// avs returns the EspressoAVS contract in which the attesters have their stake.
+func (c *Contract) avs(ctx context.Context) (common.Address, *bindings.EspressoAVSCaller, error) {
+	address, err := c.shared.AVS(at(ctx))
+	if err != nil {
+		return address, nil, err
+	}
+	avs, err := bindings.NewEspressoAVSCaller(address, c.l1)
+	return address, avs, err
 }
 
 func sumWeights(attesters []AttesterStatus) *big.Int {

@@ -7,7 +7,6 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
@@ -34,20 +33,12 @@ func (w *world) addresses(accounts ...int) (out []common.Address) {
 	return out
 }
 
-func TestBridgeStopsAndRecoversIfAttestersLeave(t *testing.T) {
+func TestStakeWeightedBridgeStopsAndRecoversIfAttestersLeave(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
-	const delay = 40
 	chain := avstest.New(t, avstest.Options{Operators: 6})
 	ok(t, chain.L1.Fast(true))
-	w, released := newWorld(t, chain, false), newWorld(t, chain, true)
-	address, tx, _, err := bindings.DeployRollupBridge(w.transactor(0), w.L1.Client(), w.Deployment.EspressoAVS,
-		w.Deployment.PermissionController, bindings.RollupBridgeSettings{ChainId: testChainID,
-			Attesters: w.addresses(1, 2, 3, 4), Guardian: w.L1.Account(0).Address, ExitDelay: 1, StallDelay: delay,
-			ReplacementDelay: delay})
-	w.mined(tx, err)
-	w.contract, err = OpenContract(t.Context(), w.L1.Client(), address)
-	ok(t, err)
+	w, released := newBridgeWorld(t, chain, stakeWeightedBridge(t), shortestDelay), newWorld(t, chain, true)
 
 	w.loseTwoAttesters()
 	for _, w := range []*world{w, released} {
@@ -57,12 +48,12 @@ func TestBridgeStopsAndRecoversIfAttestersLeave(t *testing.T) {
 		}
 	}
 
-	w.Mine(t, delay)
+	w.Mine(t, shortestDelay)
 	ok(t, w.session(0).Recover(t.Context(), common.Address{}, Set{Attesters: w.addresses(3, 4, 5, 6)}))
 	for _, account := range []int{1, 2} { // Their vetoes have no weight.
 		ok(t, w.session(account).Veto(t.Context(), w.L1.Account(account).Address))
 	}
-	w.Mine(t, delay)
+	w.Mine(t, shortestDelay)
 	ok(t, w.session(0).Activate(t.Context()))
 	w.attestDirectly(6, w.node.root(6), 4, 5, 6)
 	if got := w.newestAccepted(); got != 6 {

@@ -13,7 +13,7 @@ type metrics struct {
 	registry                                  *prometheus.Registry
 	attestations, failures                    prometheus.Counter
 	finalized, attested, settled, unconfirmed prometheus.Gauge
-	weight, stall, proposal                   prometheus.Gauge
+	weight, unsecured, stall, proposal        prometheus.Gauge
 }
 
 func newMetrics() *metrics {
@@ -36,6 +36,9 @@ func newMetrics() *metrics {
 			"Accepted roots that differ from the rollup node's, or that have been ahead of it for 20 minutes."),
 		weight: gauge("espresso_attester_remaining_weight_ratio",
 			"The attesters' current weight as a fraction of the total. A root needs more than two thirds."),
+		unsecured: gauge("espresso_attester_unsecured_weight_ratio",
+			"The fraction of the total weight that the attesters have lost, or that their delegators can take away. "+
+				"Always 0 for a bridge with fixed weights."),
 		stall: gauge("espresso_attester_stall_ratio",
 			"The elapsed fraction of the stall delay. At 1, deposits close. Always 0 for the Rollup contract."),
 		proposal: gauge("espresso_attester_proposal_pending", "1 if new attesters have been proposed, otherwise 0."),
@@ -49,6 +52,9 @@ func (m *metrics) setStatus(s *Status) {
 	if s.TotalWeight.Sign() > 0 {
 		ratio, _ := new(big.Rat).SetFrac(sumWeights(s.Attesters), s.TotalWeight).Float64()
 		m.weight.Set(ratio)
+	}
+	if ratio, known := s.unsecuredWeight(); known {
+		m.unsecured.Set(ratio)
 	}
 	if s.Replaceable {
 		m.stall.Set(1 - (float64(s.StalledFrom)-float64(s.L1Block))/float64(s.StallDelay))

@@ -27,7 +27,7 @@ func (s *Session) checkPayable(ctx context.Context, to common.Address, wei *big.
 		return fmt.Errorf("chain %d is Ethereum, not a partner rollup: use `espresso rollup withdraw`",
 			s.Bridge.Status.L1Chain)
 	}
-	status, err := s.Contract.Status(ctx)
+	status, err := s.Contract.state(ctx)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func (s *Session) Recover(ctx context.Context, operator common.Address, next Set
 	if err != nil {
 		return err
 	}
-	status, err := poster.Plan(ctx, s.OnL1.Sender, "status", func() (*Status, error) { return s.Contract.Status(ctx) })
+	status, err := poster.Plan(ctx, s.OnL1.Sender, "status", func() (*Status, error) { return s.Contract.state(ctx) })
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (s *Session) voteForRecovery(ctx context.Context, operator common.Address, 
 
 // canPropose reports whether no proposal is pending, and more than one third of the weight has voted for the set.
 func (s *Session) canPropose(ctx context.Context, next Set) (bool, error) {
-	now, err := s.Contract.Status(ctx)
+	now, err := s.Contract.state(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -137,7 +137,14 @@ func (s *Session) Activate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if s.OnL1.Sender != nil {
+	if s.OnL1.Sender != nil { // A dry run reports the warnings with its result.
+		status, err := s.Contract.Status(ctx)
+		if err != nil {
+			return err
+		}
+		for _, warning := range status.Warnings {
+			s.Note("warning: " + warning)
+		}
 		if err := s.wait(fmt.Sprint("the delay ends in L1 block ", proposal.ReadyAt), func() (uint64, error) {
 			return proposal.ReadyAt, (&rollup.Bridge{L1: s.Contract.l1}).Reached(ctx, proposal.ReadyAt)
 		}); err != nil {

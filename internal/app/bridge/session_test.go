@@ -5,6 +5,7 @@ import (
 	"math/big"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
 	"github.com/ethereum/go-ethereum/common"
@@ -40,21 +41,26 @@ func TestSession(t *testing.T) {
 		}
 	})
 	t.Run("Status shows the weights of a proposal", func(t *testing.T) { showProposal(t, current) })
-	t.Run("deposits and withdrawals need a quorum", func(t *testing.T) {
-		current.unstake(1)
-		current.unstake(2)
-		for _, w := range []*world{current, released} {
-			s := w.withdrawalSession()
-			for _, err := range []error{
-				s.Deposit(t.Context(), common.Address{7}, big.NewInt(params.GWei)),
-				s.Withdraw(t.Context(), common.Address{0x77}, big.NewInt(params.GWei)),
-			} {
-				if !errors.Is(err, errNoQuorum) {
-					t.Error(err)
-				}
+	t.Run("only older contracts can lose their quorum", func(t *testing.T) { loseStake(t, current, released) })
+}
+
+func loseStake(t *testing.T, current, released *world) {
+	stakeWeighted := newBridgeWorld(t, current.Fixture, stakeWeightedBridge(t), 10_000)
+	current.unstake(1)
+	current.unstake(2)
+	for w, want := range map[*world]error{current: nil, stakeWeighted: errNoQuorum, released: errNoQuorum} {
+		s := w.withdrawalSession()
+		for _, err := range []error{
+			s.Deposit(t.Context(), common.Address{7}, big.NewInt(params.GWei)),
+			s.Withdraw(t.Context(), common.Address{0x77}, big.NewInt(params.GWei)),
+		} {
+			if !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
 			}
 		}
-	})
+	}
+	current.wantWarnings("has no stake in the AVS, but keeps its vote", 1, 2)
+	current.healthyRound(current.attester(1, time.Minute, ""))
 }
 
 // withdrawalSession returns a dry-run session that uses the Ethereum test chain as the rollup too. No genesis has

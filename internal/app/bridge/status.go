@@ -20,6 +20,10 @@ type Status struct {
 	// Quorum is true if the attesters together have enough weight to accept a root.
 	Quorum       bool `json:"quorum"`
 	DepositsOpen bool `json:"deposits_open"`
+	// FixedWeights is false for the contracts of release 0.4.0 and earlier, whose weights follow the attesters' stake.
+	FixedWeights bool `json:"fixed_weights"`
+	// Warnings describes the weights, current or proposed, that stake does not back.
+	Warnings []string `json:"warnings,omitempty"`
 
 	// Replaceable reports whether the attesters can be replaced. It is false for the older contract, Rollup, which has
 	// none of the following values.
@@ -41,6 +45,7 @@ type AttesterStatus struct {
 	Address common.Address `json:"address"`
 	Weight  uint64         `json:"weight"`
 	Cap     uint64         `json:"cap,omitzero"`
+	Stake   *Stake         `json:"stake,omitempty"` // nil if it could not be read
 }
 
 // Proposal is a set of attesters that can take over once its delay has passed.
@@ -51,6 +56,8 @@ type Proposal struct {
 	Attesters []common.Address `json:"attesters"`
 	Caps      []uint64         `json:"caps"` // in gwei, in the order of Attesters
 	Guardian  common.Address   `json:"guardian"`
+	// Stakes has the current stake of each of Attesters. Only Status sets it, and only if it can be read.
+	Stakes []Stake `json:"stakes,omitempty"`
 }
 
 // Share returns the fraction of the new set's weight that the attester with an index would have.
@@ -65,9 +72,24 @@ func (p *Proposal) Share(index int) float64 {
 // Stalled reports whether the bridge has gone too long without a new irreversible state root.
 func (s *Status) Stalled() bool { return s.Replaceable && s.L1Block >= s.StalledFrom }
 
-// Status reads the contract's current state.
+// Status reads the contract's current state, and compares its weights with the attesters' stake. A failure to read that
+// stake is only a warning, because a bridge with fixed weights must stay usable whatever happens to the AVS.
 func (c *Contract) Status(ctx context.Context) (*Status, error) {
-	s := &Status{Contract: c.address, DepositsOpen: true, Replaceable: c.current != nil}
+	s, err := c.state(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.addStakes(ctx, s); err != nil {
+		s.Warnings = []string{fmt.Sprintf("failed to compare the attesters' weights with their stake: %v", err)}
+	} else {
+		s.Warnings = append(s.weightWarnings(), s.proposalWarnings()...)
+	}
+	return s, nil
+}
+
+// state is like Status, without the stakes and the warnings.
+func (c *Contract) state(ctx context.Context) (*Status, error) {
+	s := &Status{Contract: c.address, DepositsOpen: true, Replaceable: c.current != nil, FixedWeights: c.fixedWeights}
 	err := c.readShared(ctx, s)
 	if err == nil && s.Replaceable {
 		err = c.readCurrent(ctx, s)

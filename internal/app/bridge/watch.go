@@ -17,7 +17,8 @@ const (
 	// aheadTimeout is how long the contract may have a root for a block that the node has not finalized, before the
 	// attester reports a problem.
 	aheadTimeout = 20 * time.Minute
-	// statusInterval is the least time between two reads of the contract's status, which takes about 12 requests.
+	// statusInterval is the least time between two reads of the contract's status, which takes about 30 requests,
+	// and one or two more for each attester.
 	statusInterval = 30 * time.Second
 )
 
@@ -56,15 +57,31 @@ func (a *Attester) watchContract(ctx context.Context) (member bool, err error) {
 		if err != nil {
 			return member, err
 		}
-		if p := status.Proposal; p != nil && p.ID != w.proposal {
-			w.proposal = p.ID
-			a.cfg.Log.Warn().Uint64("id", p.ID).Bool("recovery", p.Recovery).Uint64("ready_at", p.ReadyAt).
-				Msg("new attesters were proposed; review them with `espresso rollup attesters show`")
-		}
+		a.logChanges(status)
 		w.status, w.statusRead = status, a.cfg.Now()
 		a.metrics.setStatus(status)
 	}
 	return member, a.statusProblem(member)
+}
+
+// logChanges logs a new proposal with each attester's share, and the warnings that the previous status did not have.
+func (a *Attester) logChanges(status *Status) {
+	w := &a.watch
+	if p := status.Proposal; p != nil && p.ID != w.proposal {
+		w.proposal = p.ID
+		var shares []string
+		for i, attester := range p.Attesters {
+			shares = append(shares, fmt.Sprintf("%s %.1f%%", attester, 100*p.Share(i)))
+		}
+		a.cfg.Log.Warn().Uint64("id", p.ID).Bool("recovery", p.Recovery).Uint64("ready_at", p.ReadyAt).
+			Strs("shares", shares).
+			Msg("new attesters were proposed; review them with `espresso rollup attesters show`")
+	}
+	for _, warning := range status.Warnings {
+		if w.status == nil || !slices.Contains(w.status.Warnings, warning) {
+			a.cfg.Log.Warn().Str("problem", warning).Msg("a weight in the bridge may not be backed by stake")
+		}
+	}
 }
 
 func (a *Attester) statusProblem(member bool) error {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"math/big"
+	"os"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -28,6 +30,7 @@ import (
 const (
 	testChainID   = 4242
 	testExitDelay = 40
+	shortestDelay = 2 * testExitDelay // for a stall or a replacement
 	blockSeconds  = 10
 )
 
@@ -57,27 +60,43 @@ type world struct {
 
 // newWorld deploys the RollupBridge contract, or its predecessor Rollup if released is set, and funds it with 2 ETH.
 func newWorld(t *testing.T, chain *avstest.Fixture, released bool) *world {
-	w := &world{Fixture: chain, t: t}
-	var attesters []common.Address
-	for i := 1; i <= 4; i++ {
-		attesters = append(attesters, w.L1.Account(i).Address)
+	if !released {
+		return newBridgeWorld(t, chain, bindings.RollupBridgeMetaData.Bin, 10_000)
 	}
+	w := &world{Fixture: chain, t: t}
 	owner, d := w.transactor(0), w.Deployment
 	owner.Value = big.NewInt(2 * params.Ether)
-	var (
-		address common.Address
-		tx      *gethtypes.Transaction
-		err     error
-	)
-	if released {
-		address, tx, _, err = bindings.DeployRollup(owner, w.L1.Client(), d.EspressoAVS, d.PermissionController,
-			attesters, big.NewInt(testExitDelay), common.Address{})
-	} else {
-		address, tx, _, err = bindings.DeployRollupBridge(owner, w.L1.Client(), d.EspressoAVS, d.PermissionController,
-			bindings.RollupBridgeSettings{ChainId: testChainID, Attesters: attesters, Guardian: owner.From,
-				ExitDelay: testExitDelay, StallDelay: 10_000, ReplacementDelay: 2 * testExitDelay})
-	}
+	address, tx, _, err := bindings.DeployRollup(owner, w.L1.Client(), d.EspressoAVS, d.PermissionController,
+		w.addresses(1, 2, 3, 4), big.NewInt(testExitDelay), common.Address{})
 	w.mined(tx, err)
+	return w.open(address)
+}
+
+// stakeWeightedBridge returns the creation code of the RollupBridge of release 0.4.0, whose weights follow the stake.
+func stakeWeightedBridge(t *testing.T) string {
+	code, err := os.ReadFile("../../../contracts/testdata/0.4.0/RollupBridge.hex")
+	ok(t, err)
+	return strings.TrimSpace(string(code))
+}
+
+// newBridgeWorld deploys a version of RollupBridge with 2 ETH. Accounts 1 to 4 attest, and account 0 is the guardian.
+func newBridgeWorld(t *testing.T, chain *avstest.Fixture, code string, stallDelay uint32) *world {
+	w := &world{Fixture: chain, t: t}
+	owner, d := w.transactor(0), w.Deployment
+	owner.Value = big.NewInt(2 * params.Ether)
+	parsed, err := bindings.RollupBridgeMetaData.GetAbi()
+	ok(t, err)
+	address, tx, _, err := bind.DeployContract(owner, *parsed, common.FromHex(code), w.L1.Client(), d.EspressoAVS,
+		d.PermissionController, bindings.RollupBridgeSettings{ChainId: testChainID, Attesters: w.addresses(1, 2, 3, 4),
+			Guardian: owner.From, ExitDelay: testExitDelay, StallDelay: stallDelay, ReplacementDelay: shortestDelay})
+	w.mined(tx, err)
+	return w.open(address)
+}
+
+// open connects the world to a contract, and starts the rollup node.
+func (w *world) open(address common.Address) *world {
+	t := w.t
+	var err error
 	w.contract, err = OpenContract(t.Context(), w.L1.Client(), address)
 	ok(t, err)
 	w.node = &testNode{status: rollup.Status{ChainID: testChainID, Contract: address, L1Chain: w.L1.ChainID()}}
