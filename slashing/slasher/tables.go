@@ -34,7 +34,11 @@ type StakeTables struct {
 	chains  *failover.Group[Source] // The operators that provide the epoch roots that the light client lacks.
 	domain  types.Domain
 	params  atomic.Pointer[types.Params] // Set by firstUnknown.
+	*tableCaches
+}
 
+// tableCaches holds the results that StakeTables would otherwise fetch or verify again.
+type tableCaches struct {
 	named    cache[chainEpoch, *namedTable]
 	fetched  cache[types.Hash, *committee.Committee] // The tables that certified roots name, by commitment.
 	verified cache[types.Hash, verdict]              // The results of verifyWith.
@@ -61,7 +65,7 @@ func NewStakeTables(d Deps) (*StakeTables, error) {
 		}
 	}
 	options := failover.Options{Timeout: time.Minute, Skip: failover.DefaultSkip}
-	t := &StakeTables{domain: d.Domain, light: light, avs: avs,
+	t := &StakeTables{domain: d.Domain, light: light, avs: avs, tableCaches: &tableCaches{},
 		sources: failover.Of(options, d.Tables, nil), chains: failover.Of(options, chains, Source.String)}
 	t.Tables = operatorapi.NewTables(d.Genesis, t.commitment, d.Tables...)
 	return t, nil
