@@ -247,9 +247,14 @@ func (d *Network) byzantineOperators() []types.Address {
 	return out
 }
 
-// waitForForkEvidence waits until the slasher has fork evidence against exactly the Byzantine operators.
+// waitForForkEvidence waits until the two sides have decided different blocks, and the slasher has fork evidence
+// against exactly the Byzantine operators.
 func (d *Network) waitForForkEvidence(ctx context.Context) error {
 	table, err := d.tables.Reached(ctx, d.nodes[0], 0)
+	if err != nil {
+		return err
+	}
+	height, blocks, err := d.waitForDivergence(ctx)
 	if err != nil {
 		return err
 	}
@@ -263,27 +268,45 @@ func (d *Network) waitForForkEvidence(ctx context.Context) error {
 		if err != nil {
 			return false, nil // the slasher has not created its store yet
 		}
+		var offenders types.Bitmap // The groups of a timeout certificate are separate cases.
 		for _, c := range stored {
-			if !evidence.IsJoint(c.Evidence) {
-				continue
-			}
 			j, err := evidence.DecodeJoint(c.Evidence)
-			if err != nil {
-				return false, err
-			}
-			if j.Kind() != evidence.Fork || !slices.Equal(j.Guilty(), want) {
+			if err != nil || j.Kind() != evidence.Fork {
 				continue
 			}
-			b := j.Branches
-			d.events.emit("fork", map[string]any{"height": b[0].Height, "one": b[0].Block, "other": b[1].Block,
-				"guilty": d.byzantineOperators(), "case": c.ID},
-				"fork: blocks %s and %s at height %d are both final, and their certificates identify the three "+
-					"operators that signed both",
-				b[0].Block.Short(), b[1].Block.Short(), b[0].Height)
-			return true, nil
+			for i := range j.Guilty().All() {
+				offenders = offenders.With(i)
+			}
+			if slices.Equal(offenders, want) {
+				d.events.emit("fork", map[string]any{"height": height, "one": blocks[0], "other": blocks[1],
+					"guilty": d.byzantineOperators(), "case": c.ID},
+					"fork: blocks %s and %s at height %d are both final, and three operators with more than one "+
+						"third of the stake have contradicted a quorum certificate",
+					blocks[0].Short(), blocks[1].Short(), height)
+				return true, nil
+			}
 		}
 		return false, nil
 	})
+}
+
+// waitForDivergence returns the first height at which the two sides have decided different blocks, and their hashes.
+func (d *Network) waitForDivergence(ctx context.Context) (height types.Height, blocks [2]types.Hash, err error) {
+	for blocks[0] == blocks[1] && err == nil {
+		height++
+		err = d.waitOnChain(ctx, func() (bool, error) {
+			for side := range blocks {
+				header, err := d.nodes[side*firstIsolated].Header(ctx, height)
+				if err != nil {
+					return false, nil // the block is not decided yet
+				}
+				words := header.Words()
+				blocks[side] = words.Hash()
+			}
+			return true, nil
+		})
+	}
+	return height, blocks, err
 }
 
 // waitForSlashes waits until the Byzantine operators have lost all their stake. It returns an error if an honest
