@@ -57,7 +57,7 @@ func deployCommand() *cli.Command {
 				Usage: "Start the chain only if the operators' total stake is worth at least this much `ETH`"}},
 				calling...),
 			Action: withExitCode(startChain),
-		}, deployViewCommand(account), deployRecordCommand(calling)},
+		}, deployReaderCommand(account), deployViewCommand(account), deployRecordCommand(calling)},
 	}
 }
 

@@ -2,8 +2,9 @@ package main
 
 import "github.com/urfave/cli/v2"
 
-const oldSlasherWarning = "warning: a slasher service of version 0.3.0 or earlier cannot audit stake tables, which " +
-	"the new slasher contract requires before it punishes a fork. Run at least one slasher service of this release.\n"
+const oldSlasherWarning = "warning: a slasher service of version 0.4.0 or earlier cannot prove every fork to the new " +
+	"slasher contract, and one of version 0.3.0 or earlier cannot audit stake tables either. Run at least one " +
+	"slasher service of this release.\n"
 
 func strictFlag() cli.Flag {
 	return &cli.BoolFlag{Name: "strict-checkpoints", Usage: "Require each checkpoint to extend the previous one " +

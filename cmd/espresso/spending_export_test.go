@@ -28,6 +28,7 @@ const createsContracts = "it creates contracts, which a wallet's call cannot do,
 var notExportable = map[string]string{
 	"deploy":                         createsContracts,
 	"deploy core":                    createsContracts,
+	"deploy reader":                  createsContracts,
 	"deploy view":                    createsContracts,
 	"fund deploy":                    createsContracts,
 	"marketplace deploy":             createsContracts,

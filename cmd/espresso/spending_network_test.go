@@ -51,6 +51,7 @@ func networkSpending() spendingGroup {
 		{command: "deploy start", args: "$ON --min-total 1", transactions: anyTransactions, before: n.register},
 		{command: "market settle", args: "$ON --url $NODE --height 1", before: n.finalizeBlockWithFee},
 		{command: "market collect", args: "$ON"},
+		{command: "deploy reader", args: "$ON"},
 		{command: "deploy view", args: "$ON"},
 		{command: "deploy record", args: "$ON --url $NODE --view $VIEW", before: func(w *spendingWorld) {
 			_, view, _ := strings.Cut(w.do("deploy view --broadcast $ON"), "\nLightClientView ")

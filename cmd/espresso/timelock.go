@@ -29,6 +29,7 @@ Several flags form one operation. Every command is safe to run again, and is a d
   espresso timelock propose --minimum-stake 16 --rpc https://… --deployment deployment.json \
       --ecdsa-keystore keys/proposer.json --broadcast
 
+After a new release, run contracts to see which contracts are outdated.
 To upgrade EspressoAVS, run deploy-implementation, then propose --upgrade with the printed address.
 To replace the light client, the slasher or another contract, start with deploy-replacement.`
 
@@ -58,6 +59,7 @@ func timelockCommand() *cli.Command {
 				slices.Concat(id, send), cancelOperation),
 			command("execute", "Execute an operation after its delay",
 				slices.Concat(id, send), executeOperation),
+			contractsCommand(chain),
 			command("deploy-implementation",
 				"Deploy this release's EspressoAVS implementation for an upgrade",
 				account, deployImplementation),
@@ -87,7 +89,7 @@ func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error
 		return err
 	}
 	var wallet enroll.Wallet
-	if !slices.Contains([]string{"show", "anchor", "incentives"}, c.Command.Name) {
+	if !slices.Contains([]string{"show", "contracts", "anchor", "incentives"}, c.Command.Name) {
 		if wallet, err = openWallet(c, broadcast(c)); err != nil {
 			return err
 		}
@@ -148,7 +150,11 @@ func proposeOperation(c *cli.Context, s *timelockSession) error {
 			}
 		}
 		s.warn(c, op)
-		return s.lock.Propose(c.Context, s.account.Address, s.changes, op)
+		steps, err := s.lock.Propose(c.Context, s.account.Address, s.changes, op)
+		if err == nil && len(steps) > 0 {
+			err = warnIfSlasherIsOutdated(c, s)
+		}
+		return steps, err
 	})
 }
 

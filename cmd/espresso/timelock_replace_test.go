@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -38,6 +39,8 @@ func TestTimelockReplacesTheLightClientAtAnAnchor(t *testing.T) {
 		s.refused("timelock propose"+flags+by, want)
 	}
 	change += " --min-total 1 --anchor @anchor.json --broadcast"
+	reader := func() string { return strings.Fields(s.must("deploy reader --broadcast" + by))[1] }
+	before := reader()
 	s.prints("timelock propose"+change+by, "waiting until", "takeOverAt(", "anchor: {height: 7, blockHash: 0x")
 	w.Mine(t, 30)
 	s.prints("timelock execute"+change+by, ": done")
@@ -47,6 +50,9 @@ func TestTimelockReplacesTheLightClientAtAnAnchor(t *testing.T) {
 		t.Fatalf("the network uses the light client %s, want %s: %v", current, r.LightClient, err)
 	}
 	s.prints("timelock deploy-implementation"+by, r.Implementation.Hex(), "Nothing to do")
+	after, other := reader(), w.Deployment.Timelock.Hex()
+	s.prints("timelock contracts --address "+before+","+after+" --address "+other+on, current.Hex()+"  current",
+		before+"  stranded", "NamespaceReader      "+after+"  current", other+"  outdated", "upgrading.md")
 }
 
 // A stranger's deposit of 1 wei in the old escrow must not keep a builder out of the new one.

@@ -92,8 +92,18 @@ func (t *Timelock) checkTakeover(ctx context.Context, c Changes) error {
 
 // checkSlasherFollows verifies that a slasher for the new light client is in charge soon enough after the takeover. A
 // slasher of version 0.3.0 or earlier cannot punish a fork in an epoch that only the new light client knows, and
-// evidence is only certain to remain valid for half of the slashable window.
+// evidence is only certain to remain valid for half of the slashable window. A later slasher follows the takeover, so
+// its successor may take any time.
 func (t *Timelock) checkSlasherFollows(ctx context.Context, c Changes) error {
+	opts := &bind.CallOpts{Context: ctx}
+	current, err := t.deployment.CurrentSlasher(opts, t.client)
+	if err != nil {
+		return err
+	}
+	follows, err := deploy.HasAuditor(opts, t.client, current)
+	if err != nil {
+		return err
+	}
 	window, lasts, err := deploy.SlashableWindow(ctx, t.client, t.deployment.CoreAddresses)
 	if err != nil {
 		return err
@@ -107,7 +117,7 @@ func (t *Timelock) checkSlasherFollows(ctx context.Context, c Changes) error {
 	if err != nil {
 		return err
 	}
-	light, err := slasher.LIGHTCLIENT(&bind.CallOpts{Context: ctx})
+	light, err := slasher.LIGHTCLIENT(opts)
 	switch {
 	case err != nil:
 		return fmt.Errorf("check that %s is a slasher contract: %w", address, err)
@@ -115,6 +125,7 @@ func (t *Timelock) checkSlasherFollows(ctx context.Context, c Changes) error {
 		return fmt.Errorf("the slasher %s was deployed for the light client %s, and one of version 0.3.0 or earlier "+
 			"could not punish forks after the takeover; replace it with --slasher, in this operation or before it",
 			address, light)
+	case follows:
 	case gap > window/2 && c.Slasher != none:
 		return fmt.Errorf("EigenLayer delays a new slasher by %d blocks, and evidence of a fork could expire after "+
 			"%d; propose and execute --slasher alone, and then propose the takeover without it", gap, window/2)

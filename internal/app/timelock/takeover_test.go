@@ -23,7 +23,7 @@ import (
 )
 
 // newOldNetwork deploys EspressoAVS, the light client and the slasher of version 0.2.0.
-func newOldNetwork(t *testing.T, window uint32) *network {
+func newOldNetwork(t *testing.T, o avstest.Options) *network {
 	t.Helper()
 	for file, meta := range map[string]*bind.MetaData{
 		"testdata/EspressoAVS-0.2.0.hex":                            bindings.EspressoAVSMetaData,
@@ -37,7 +37,8 @@ func newOldNetwork(t *testing.T, window uint32) *network {
 		defer func(current string) { meta.Bin = current }(meta.Bin)
 		meta.Bin = strings.TrimSpace(string(released))
 	}
-	return newNetworkOf(t, avstest.Options{Window: window, PlainCheckpoints: true})
+	o.PlainCheckpoints = true
+	return newNetworkOf(t, o)
 }
 
 // replace deploys the replacement of a contract, and checks that a second run finds it instead of deploying another.
@@ -167,7 +168,7 @@ func (n *network) requireCheckpoints(from uint64, want ...types.Height) {
 
 func TestTakeoverSwitchesAllReadersAtTheSameTransaction(t *testing.T) {
 	testsize.Slow(t)
-	n := newOldNetwork(t, 160)
+	n := newOldNetwork(t, avstest.Options{Window: 160})
 	old := n.Deployment.LightClient
 	n.send(n.checkpoint(old, 1), nil)
 	r := n.replace("light-client")
@@ -207,12 +208,22 @@ func TestTakeoverSwitchesAllReadersAtTheSameTransaction(t *testing.T) {
 	}
 }
 
+// shortWindow makes a new slasher wait for more than half of the slashable window, as on mainnet.
+const shortWindow = 3
+
+func TestTakeoverWaitsOnlyForASlasherThatCannotFollowIt(t *testing.T) {
+	n := newOldNetwork(t, avstest.Options{Window: shortWindow})
+	r := n.replace("light-client")
+	n.refuse(takeover(r), "propose and execute --slasher alone")
+	n = newNetworkWith(t, shortWindow)
+	n.apply(takeover(n.replace("light-client")))
+}
+
 func TestTakeoverRejectsChangesThatWouldMissOrRepeatASlash(t *testing.T) {
-	n := newNetworkWith(t, 3) // As on mainnet, a new slasher waits for more than half of the slashable window.
+	n := newNetworkWith(t, shortWindow)
 	r, rival := n.replace("light-client"), n.replace("slasher")
 	alone := takeover(r)
 	alone.Slasher = common.Address{}
-	n.refuse(takeover(r), "propose and execute --slasher alone")
 	n.refuse(alone, "could not punish forks")
 	n.refuse(timelock.Changes{LightClient: r.LightClient, MinTotal: 1}, "requires --upgrade")
 	n.refuse(timelock.Changes{Implementation: r.Implementation}, "is not this release's EspressoAVS")
