@@ -12,7 +12,7 @@ ROUNDS ?= 3
 .PHONY: bench-blobs
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
-.PHONY: node-sim replace-test upgrade-test released-test contract-mutants reasons offered
+.PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
 .PHONY: services-test guide-test
 
 help: ## list the targets
@@ -254,6 +254,9 @@ replace-test: $(OLD) ## replace the light client and the slasher of a devnet tha
 
 upgrade-test: $(RELEASED)/espresso ## run docs/running/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/testutil/launchtest
+
+fork-test: $(RELEASED_040)/espresso ## upgrade a 0.4.0 network under load, then fork an epoch that its light client lacks and see the slash
+	RELEASED="$(abspath $(RELEASED_040))" go test -v -count 1 -timeout 30m -run TestForkOfAHiddenEpoch ./internal/testutil/launchtest
 
 released-test: $(RELEASED)/espresso $(RELEASED_040)/espresso ## run the programs of 0.3.0 and 0.4.0 on the contracts of this release, and upgrade those of 0.4.0
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/testutil/launchtest

@@ -25,6 +25,7 @@ func TestReleasedNetworkGetsIncentives(t *testing.T) {
 		reencrypt(l, "keys/*.json", keystore.LoadECDSA, keystore.CreateECDSA)
 		l.prepare(note)
 	})
+	l.run("Deploy an old slasher", "send_as deployer timelock deploy-replacement --contract slasher > old.txt")
 	l.run("Install this release", "PATH=%q:$PATH APPOINTEE=%s", buildBinary(t), l.address("steward"))
 	runSteps(t, l.sh, []step{{
 		heading: "Use the old contract",
@@ -37,6 +38,10 @@ func TestReleasedNetworkGetsIncentives(t *testing.T) {
 		commands: "send_as proposer timelock propose --protocol-fee on",
 		output:   "… add --upgrade …",
 		notes:    []string{"exits with code 1"},
+	}, {
+		heading:  "Propose the old slasher",
+		commands: `send_as proposer timelock propose --dry-run --slasher "$(grep -om 1 '0x[0-9a-fA-F]*' old.txt)"`,
+		output:   "warning: … is not this release's slasher contract…",
 	}}, l.prepare)
 
 	guide := readGuide(t, "admin/incentives.md")

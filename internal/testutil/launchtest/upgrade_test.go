@@ -66,34 +66,55 @@ func TestReleasedProgramsUseNewContracts(t *testing.T) {
 // Version 0.3.0 launches a network, which is upgraded under load as docs/running/upgrading.md describes. Two of its
 // four operators then fork it.
 func TestUpgradedNetworkSlashesAFork(t *testing.T) {
-	old := releasedCheckout(t, "upgrade-test")
+	u := startUpgrade(t, releasedCheckout(t, "upgrade-test"), 32)
+	u.run("Choose the guide's values", "MIN_TOTAL=100 RELEASE=v0.4.0 DEADLINE=$(date -u +%%F)")
+	guide := readGuide(t, "running/upgrading.md")
+	older := firstStep(guide, "Deploy the new contracts")
+	runSteps(t, u.sh, guide[older:], u.prepareUpgrade)
+	u.run("Post through the fund", `sed -i.old "/^fund:/,/address:/s|address:.*|address: \"$FUND\"|" aggregator.yaml
+		stop aggregator; start aggregator`)
+	runSteps(t, u.sh, guide[firstStep(guide, "Move the contracts that read the light client"):older], u.prepareUpgrade)
+	u.checkUpgrade()
+	await(t, "a payment from the new fund", func() bool {
+		balance, err := u.l1.client.BalanceAt(t.Context(), u.printed("fund.txt", ""), nil)
+		must(t, err)
+		return balance.Sign() > 0 && balance.Uint64() < 1e18
+	})
+	u.endLoad()
+	u.checkForkIsSlashed()
+}
+
+// startUpgrade launches a network with the binary and the guide of an earlier release, and puts it under load.
+func startUpgrade(t *testing.T, old string, epochBlocks int) *upgrade {
 	u := &upgrade{bin: buildBinary(t)}
-	// Ethereum's clock stays in the past until both delays of the timelock have been skipped.
+	// Ethereum's clock stays in the past until all delays have been skipped.
 	u.launch = newLaunch(t, old, old, startGeth(t, devl1.Config{Age: 2 * time.Hour}))
-	steps := readGuideIn(t, old, "launch.md")
+	steps := releasedLaunchGuide(t, old)
 	// Short epochs and a short L1 delay let the stake tables keep up while Ethereum runs through EigenLayer's delay.
-	faster := strings.NewReplacer("> deploy.yaml", "> deploy.yaml; echo '  epoch_blocks: 32' >> deploy.yaml",
-		"consensus: {", "consensus: {l1_delay: 2s, ")
+	faster := strings.NewReplacer("consensus: {", "consensus: {l1_delay: 2s, ",
+		"> deploy.yaml", fmt.Sprintf("> deploy.yaml; echo '  epoch_blocks: %d' >> deploy.yaml", epochBlocks))
 	for i := range steps {
 		steps[i].commands = faster.Replace(steps[i].commands)
 	}
 	runSteps(t, u.sh, steps[:firstStep(steps, "Rehearse a slash")], u.prepareLaunch)
 	services, err := filepath.Abs("testdata/services.sh")
 	must(t, err)
+	// Later stake tables then need an audit, and operator 4 keeps the minimum stake after a slash.
 	u.run("Change the stake", `source %q
-		send_as operator1 deploy mint --amount 2
-		send_as operator1 operator stake --deposit 34`, services)
+		send_as operator4 deploy mint --amount 4
+		send_as operator4 operator stake --deposit 36`, services)
 	u.load = startLoad(t, u.nodes(1, 2, 3, 4), u.verifier())
 	u.load.moveTo(u.nodes(1))
-	u.run("Choose the guide's values", "MIN_TOTAL=100 RELEASE=v0.4.0 DEADLINE=$(date -u +%%F)")
-	runSteps(t, u.sh, readGuide(t, "running/upgrading.md"), u.prepareUpgrade)
-	u.checkUpgrade()
+	return u
+}
+
+// endLoad stops the load once all of its transactions are decided.
+func (u *upgrade) endLoad() {
 	count := u.load.moveTo(nil)
 	if u.load.stop(); count < loadPerSecond {
-		t.Fatalf("only %d transactions were submitted", count)
+		u.t.Fatalf("only %d transactions were submitted", count)
 	}
-	t.Logf("each of the %d transactions was submitted once and decided once", count)
-	u.checkForkIsSlashed()
+	u.t.Logf("each of the %d transactions was submitted once and decided once", count)
 }
 
 // upgrade is one run of the procedure in docs/running/upgrading.md.
@@ -152,11 +173,19 @@ func reencrypt[K any](l *launch, pattern string, load func(string, keystore.Pass
 	}
 }
 
+// lightClient returns the light client that the network uses now.
+func (u *upgrade) lightClient() *bindings.LightClientCaller {
+	address, err := u.deployment().CurrentLightClient(u.opts(), u.l1.client)
+	must(u.t, err)
+	light, err := bindings.NewLightClientCaller(address, u.l1.client)
+	must(u.t, err)
+	return light
+}
+
 // awaitNewSlasher mines the blocks of EigenLayer's delay, and pauses whenever a stake table gets close to its expiry.
 func (u *upgrade) awaitNewSlasher() {
 	t, d := u.t, u.deployment()
-	light, err := bindings.NewLightClientCaller(d.LightClient, u.l1.client)
-	must(t, err)
+	light := u.lightClient()
 	await(t, "the new slasher to be in charge", func() bool {
 		epoch, epochErr := light.CurrentEpoch(u.opts())
 		age, ageErr := light.EpochAge(u.opts(), epoch)
@@ -174,12 +203,12 @@ func (u *upgrade) awaitNewSlasher() {
 func (u *upgrade) prepareUpgrade(note string) {
 	switch note {
 	case "replace the binaries":
-		u.replaceBinaries()
+		u.replaceOperators()
+		u.run(note, "stop aggregator slasher; start aggregator slasher")
+	case "replace the operators' binaries":
+		u.replaceOperators()
 	case "EigenLayer's delay passes":
 		u.awaitNewSlasher()
-	case "post through the fund":
-		u.run(note, `sed -i.old "/^fund:/,/address:/s|address:.*|address: \"$FUND\"|" aggregator.yaml
-			stop aggregator; start aggregator`)
 	case "start a second chain":
 		u.second = startGeth(u.t, devl1.Config{ChainID: devl1.DefaultChainID + 1, Age: 30 * time.Minute})
 		u.second.fund(u.t, []common.Address{u.address("deployer")})
@@ -189,21 +218,22 @@ func (u *upgrade) prepareUpgrade(note string) {
 	}
 }
 
-func (u *upgrade) replaceBinaries() {
+// replaceOperators installs this release, restarts the operators with it, and lists them all in the slasher's file.
+func (u *upgrade) replaceOperators() {
 	u.run("Install this release", "PATH=%q:$PATH", u.bin)
 	for i := 1; i <= 4; i++ {
 		u.load.moveTo(u.nodes(i%4 + 1))
 		u.run("Restart an operator", "stop operator%[1]d; start operator%[1]d; healthy %[1]d", i)
 	}
-	u.run("Restart the other services", `sed -i.old "s|^  - $API|  [$API, $(api 2), $(api 3), $(api 4)]|" slasher.yaml
-		stop aggregator slasher; start aggregator slasher`)
+	u.run("List all operators", `sed -i.old "s|^  - $API|  [$API, $(api 2), $(api 3), $(api 4)]|" slasher.yaml`)
 }
 
-// printed returns the first address in the output of one of the guide's commands.
-func (u *upgrade) printed(file string) common.Address {
+// printed returns the first address after a label in the output of one of the guide's commands.
+func (u *upgrade) printed(file, label string) common.Address {
 	text, err := os.ReadFile(filepath.Join(u.dir, file))
 	must(u.t, err)
-	_, rest, _ := strings.Cut(string(text), "0x")
+	_, rest, _ := strings.Cut(string(text), label)
+	_, rest, _ = strings.Cut(rest, "0x")
 	return common.HexToAddress(rest[:2*common.AddressLength])
 }
 
@@ -212,7 +242,8 @@ func (u *upgrade) checkUpgrade() {
 	t := u.t
 	address, err := u.deployment().CurrentLightClient(u.opts(), u.l1.client)
 	must(t, err)
-	for on, light := range map[*ethereum]common.Address{u.l1: address, u.second: u.printed("remote.txt")} {
+	remote := u.printed("remote.txt", "light client")
+	for on, light := range map[*ethereum]common.Address{u.l1: address, u.second: remote} {
 		if strict, err := deploy.IsStrict(u.opts(), on.client, light); err != nil || !strict {
 			t.Fatalf("the light client %s is not strict: %v", light, err)
 		}
@@ -226,16 +257,9 @@ func (u *upgrade) checkUpgrade() {
 			return status.Upgrade.Protocol == types.ProtocolElected
 		})
 	}
-	light, err := bindings.NewLightClientCaller(address, u.l1.client)
-	must(t, err)
 	await(t, "a checkpoint of protocol 4", func() bool {
-		final, err := light.Finalized(u.opts())
+		final, err := u.lightClient().Finalized(u.opts())
 		must(t, err)
 		return final.Height > height
-	})
-	await(t, "a payment from the new fund", func() bool {
-		balance, err := u.l1.client.BalanceAt(t.Context(), u.printed("fund.txt"), nil)
-		must(t, err)
-		return balance.Sign() > 0 && balance.Uint64() < 1e18
 	})
 }
