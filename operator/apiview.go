@@ -298,7 +298,9 @@ func (v *apiView) FallbackCommit() (commit schema.FallbackCommit, err error) {
 	return commit, err
 }
 
-// Certificates returns the stored certificates at a height that prove or contradict a commit.
+var _ branches.Server = (*apiView)(nil)
+
+// Certificates implements branches.Server.
 func (v *apiView) Certificates(h types.Height, committed types.Slot) ([]types.Message, error) {
 	blocks, err := v.disk.BlocksAt(h)
 	if err != nil {

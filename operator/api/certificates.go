@@ -8,12 +8,8 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 )
-
-// certificateReader is implemented by a Node that takes part in consensus, and therefore stores undecided blocks.
-type certificateReader interface {
-	Certificates(height types.Height, committed types.Slot) ([]types.Message, error)
-}
 
 // certificates returns the certificates with which a slasher proves a fork.
 func (s *Server) certificates(r *http.Request) (any, error) {
@@ -24,7 +20,7 @@ func (s *Server) certificates(r *http.Request) (any, error) {
 	if err := cmp.Or(errHeight, errEra, errView, errLane); err != nil {
 		return nil, err
 	}
-	reader, ok := s.node.(certificateReader)
+	reader, ok := s.node.(branches.Server)
 	if !ok {
 		return nil, fmt.Errorf("%w: a full node has no undecided blocks", ErrNotFound)
 	}

@@ -13,6 +13,31 @@ import (
 // The slasher contracts of version 0.4.0 and earlier only slash for a fork if both blocks have a proof of finality.
 // Replacing a contract takes weeks, so the service still collects and submits those proofs until then.
 
+// blocksAboveFork is the number of blocks of each branch that are searched for proofs of finality.
+const blocksAboveFork = 24
+
+// readFinality adds the commits at the start of one branch, and the TCs that name their lanes as elected.
+func (r *forkReader) readFinality(ctx context.Context, part types.Height, tip finalTip) {
+	commit, err := tip.from.Final(ctx, part)
+	if err != nil {
+		commit = tip.Commit // Only a fallback era has committed the block so far.
+	}
+	if commit != nil && commit.Parent.Height >= part {
+		r.note(tip.from, r.proveFinal(ctx, tip.from, part, commit))
+	}
+	for h := part; h-part <= blocksAboveFork && h <= tip.Height; h++ {
+		b, err := tip.from.Block(ctx, h)
+		if r.note(tip.from, err); err != nil {
+			continue
+		}
+		r.epochs[b.Slot.Epoch] = true
+		r.note(tip.from, r.AddBlock(b))
+		if c, err := tip.from.Final(ctx, h); err == nil {
+			r.note(tip.from, r.AddCheckpoint(c))
+		}
+	}
+}
+
 // proveFinal adds the proof that c finalizes the first block of an operator's branch. A fork requires two final blocks
 // at the same height, but the branches may have their commits at different heights.
 func (r *forkReader) proveFinal(ctx context.Context, from Source, part types.Height, c *types.Checkpoint) error {

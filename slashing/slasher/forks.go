@@ -4,46 +4,44 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
-	"sort"
 
-	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/slashing/evidence"
-)
-
-// The number of blocks that are read from each branch around the lowest height at which two operators differ. The
-// conflicting certificates are usually within a few blocks of that height. If views timed out in between, their
-// timeout certificates are in the next block.
-const (
-	blocksBelowFork = 2
-	blocksAboveFork = 24
 )
 
 // roundsPerForkRead is the number of polls after which a known fork is read again, because a missing certificate or
 // stake table may have become available.
 const roundsPerForkRead = 16
 
-// finalTip is an operator and its latest commit.
+// finalTip is the end of an operator's chain.
 type finalTip struct {
+	branches.Tip
 	from         Source
-	proof        *types.Checkpoint
 	certificates []types.Message // They accompany the commit of a lane.
 }
 
-// tipOf returns an operator's latest commit, which may be that of a fallback era. Its proof is nil if there is none.
+// tipOf returns an operator's height and its latest commit, which may be that of a fallback era.
 func tipOf(ctx context.Context, from Source) finalTip {
-	tip := finalTip{from: from}
+	tip := finalTip{Tip: branches.Tip{Node: chainSource{from}}, from: from}
 	if c, err := from.Latest(ctx); err == nil {
-		tip.proof = c
+		tip.Commit = c
 	}
 	if source, ok := from.(FallbackSource); ok {
 		c, certificates, err := source.FallbackCommit(ctx)
-		if err == nil && (tip.proof == nil || c.Parent.Height > tip.proof.Parent.Height) {
-			tip.proof = c
+		if err == nil && (tip.Commit == nil || c.Parent.Height > tip.Commit.Parent.Height) {
+			tip.Commit = c
 		}
 		tip.certificates = certificates
+	}
+	// A block that a handover has decided may have neither kind of commit.
+	if height, err := (chainSource{from}).height(ctx); err == nil {
+		tip.Height = height
+	} else if tip.Commit != nil {
+		tip.Height = tip.Commit.Parent.Height
 	}
 	return tip
 }
@@ -55,7 +53,7 @@ func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operat
 	// The group's order changes, but the rotation below needs a fixed one.
 	slices.SortFunc(among, func(a, b *failover.Member[operator]) int { return a.Endpoint.index - b.Endpoint.index })
 	for _, got := range failover.All(ctx, s.operators.group, among, request) {
-		if got.Value.proof != nil {
+		if got.Value.Height > 0 {
 			tips = append(tips, got.Value)
 		}
 	}
@@ -65,12 +63,14 @@ func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operat
 	// Each round compares a different operator with all the others. That limits the number of requests, and a dishonest
 	// operator cannot hide a fork between two honest ones.
 	s.nextComparison++
-	one := tips[s.nextComparison%len(tips)]
-	for _, other := range tips {
+	one, others := tips[s.nextComparison%len(tips)], &voters{s.operators.group, among}
+	// Only one fork per round is read from all operators. The random order keeps invented forks from always being first.
+	for _, i := range rand.Perm(len(tips)) { //nolint:gosec // the order only has to be fair
+		other := tips[i]
 		if other.from == one.from {
 			continue
 		}
-		if err := s.compareOperators(ctx, one, other); errors.Is(err, ErrDisk) {
+		if err := s.compareOperators(ctx, one, other, others); errors.Is(err, ErrDisk) {
 			return err
 		} else if err != nil {
 			s.d.Log.Debug().Err(err).Stringer("one", one.from).Stringer("other", other.from).
@@ -80,43 +80,46 @@ func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operat
 	return nil
 }
 
-// compareOperators compares the blocks of two operators at the highest height that both have finalized. If they differ,
-// it finds the height at which they diverge and collects evidence from both branches.
-func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
+// voters are the operators that may have voted on a branch without deciding it.
+type voters struct {
+	group   *failover.Group[operator]
+	unasked []*failover.Member[operator]
+}
+
+// request returns the certificates that all operators have stored for a fork. Only the first call makes requests.
+func (v *voters) request(ctx context.Context, fork *branches.Fork) (found []types.Message) {
+	request := func(ctx context.Context, o operator) ([]types.Message, error) {
+		list, _ := fork.Request(ctx, chainSource{o.source}) // Full nodes and older releases lack the route.
+		return list, nil
+	}
+	for _, got := range failover.All(ctx, v.group, v.unasked, request) {
+		found = append(found, got.Value...)
+	}
+	v.unasked = nil
+	return found
+}
+
+// compareOperators collects evidence from the branches of two operators, if their chains differ.
+func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip, others *voters) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*s.set.Timeout)
 	defer cancel()
-	top := min(a.proof.Parent.Height, b.proof.Parent.Height)
-	same, err := sameBlock(ctx, a.from, b.from, top)
-	if err != nil || same {
+	part, err := branches.Diverge(ctx, a.Tip, b.Tip)
+	if err != nil || part == 0 {
 		return err
 	}
-	low, high := types.Height(0), top // Binary search: the blocks match at low and differ at high.
-	for high-low > 1 {
-		middle := low + (high-low)/2
-		same, err = sameBlock(ctx, a.from, b.from, middle)
-		pruned := errors.Is(err, operatorapi.ErrPruned) // Only the blocks that both still have can be evidence.
-		if err != nil && !pruned {
-			return err
-		}
-		if same || pruned {
-			low = middle
-		} else {
-			high = middle
-		}
-	}
-	seen := forkKey{high, min(top, high+blocksAboveFork), a.from, b.from}
+	seen := forkKey{part, min(a.Height, b.Height, part+blocksAboveFork), a.from, b.from}
 	last, known := s.forks[seen]
 	if known && s.nextComparison < last+roundsPerForkRead {
 		return nil
 	}
 	if !known {
-		s.d.Log.Error().Uint64("height", uint64(high)).Stringer("one", a.from).Stringer("other", b.from).
+		s.d.Log.Error().Uint64("height", uint64(part)).Stringer("one", a.from).Stringer("other", b.from).
 			Msg("fork detected: two operators decided different blocks")
 	}
 	s.forks[seen] = s.nextComparison
-	err = s.offerFork(ctx, high, a, b)
+	err = s.offerFork(ctx, part, a, b, others)
 	if err != nil && !errors.Is(err, ErrDisk) {
-		s.d.Log.Warn().Err(err).Uint64("height", uint64(high)).Msg("cannot collect the evidence of a fork yet")
+		s.d.Log.Warn().Err(err).Uint64("height", uint64(part)).Msg("cannot collect the evidence of a fork yet")
 		return nil
 	}
 	return err
@@ -129,39 +132,29 @@ type forkKey struct {
 	one, other Source
 }
 
-func sameBlock(ctx context.Context, a, b Source, h types.Height) (bool, error) {
-	one, err := a.Block(ctx, h)
-	if err != nil {
-		return false, fmt.Errorf("block %d of %s: %w", h, a, err)
-	}
-	other, err := b.Block(ctx, h)
-	if err != nil {
-		return false, fmt.Errorf("block %d of %s: %w", h, b, err)
-	}
-	return one.Hash() == other.Hash(), nil
-}
-
-// offerFork collects the certificates of both branches around the height at which they diverge, and stores all evidence
-// that they yield.
-func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTip) error {
+// offerFork collects the certificates of two branches that diverge at a height, and stores all evidence that they
+// yield.
+func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTip, others *voters) error {
 	byWeight, err := s.slashesByWeight(ctx)
 	if err != nil {
 		return err
 	}
 	// Both branches have the same stake table in the epoch in which they first contradict each other.
 	tables := s.tables.along(ctx, a.from)
-	r := forkReader{Transcript: evidence.NewTranscript(s.d.Domain, tables), epochs: map[types.Epoch]bool{},
-		needsFinality: !byWeight}
-	r.readBranch(ctx, part, a, b)
-	r.readBranch(ctx, part, b, a)
-	if err := errors.Join(r.problems...); err != nil {
-		s.d.Log.Debug().Err(err).Uint64("height", uint64(part)).Msg("some proofs of a fork are missing or invalid")
-	}
+	r := forkReader{Transcript: evidence.NewTranscript(s.d.Domain, tables), epochs: map[types.Epoch]bool{}}
 	// Operators also report certificates that are in neither chain.
 	for _, c := range s.d.Docket.Cases() {
 		if j, err := evidence.DecodeJoint(c.Evidence); err == nil && j.Kind() != evidence.Fork {
 			r.AddJoint(j)
 		}
+	}
+	r.readCertificates(ctx, part, a, b, others)
+	if !byWeight {
+		r.readFinality(ctx, part, a)
+		r.readFinality(ctx, part, b)
+	}
+	if err := errors.Join(r.problems...); err != nil {
+		s.d.Log.Debug().Err(err).Uint64("height", uint64(part)).Msg("some proofs of a fork are missing or invalid")
 	}
 	var errs []error
 	for epoch := range r.epochs {
@@ -176,8 +169,6 @@ type forkReader struct {
 	*evidence.Transcript
 	epochs   map[types.Epoch]bool
 	problems []error
-	// needsFinality is set if the contract needs proofs of finality.
-	needsFinality bool
 }
 
 func (r *forkReader) note(from Source, err error) {
@@ -186,43 +177,25 @@ func (r *forkReader) note(from Source, err error) {
 	}
 }
 
-// readBranch reads the start of one branch, the commit that makes it final, and the blocks with which the other branch
-// passes that commit's view. Those blocks have the conflicting certificate or the false timeouts.
-func (r *forkReader) readBranch(ctx context.Context, part types.Height, own, other finalTip) {
-	for _, m := range own.certificates {
-		r.note(own.from, r.Add(m))
+func (r *forkReader) addAll(list []types.Message) {
+	for _, m := range list {
+		r.problems = append(r.problems, r.Add(m))
 	}
-	r.readBlocks(ctx, own, part-min(part, blocksBelowFork), blocksBelowFork+blocksAboveFork+1)
-	commit, err := own.from.Final(ctx, part)
-	if err != nil {
-		commit = own.proof // Only a fallback era has committed the block so far.
-	}
-	r.note(own.from, r.Add(&types.QCMsg{QC: commit.Cert}))
-	if r.needsFinality {
-		r.note(own.from, r.proveFinal(ctx, own.from, part, commit))
-	}
-	r.readBlocks(ctx, own, commit.Child.Height, 1)
-	passes := sort.Search(int(other.proof.Parent.Height-part), func(i int) bool {
-		b, err := other.from.Block(ctx, part+types.Height(i))
-		return err != nil || !b.Slot.Rank().Less(commit.Parent.Slot.Rank())
-	})
-	r.readBlocks(ctx, other, part+types.Height(passes), 3)
 }
 
-// readBlocks adds the certificates of up to n blocks, and those that commit them.
-func (r *forkReader) readBlocks(ctx context.Context, tip finalTip, first, n types.Height) {
-	for h := first; h < first+n && h <= tip.proof.Parent.Height; h++ {
-		b, err := tip.from.Block(ctx, h)
-		if r.note(tip.from, err); err != nil {
-			continue
-		}
-		r.epochs[b.Slot.Epoch] = true
-		r.note(tip.from, r.AddBlock(b))
-		if c, err := tip.from.Final(ctx, h); err == nil && r.needsFinality {
-			r.note(tip.from, r.AddCheckpoint(c))
-		} else if err == nil {
-			r.note(tip.from, r.Add(&types.QCMsg{QC: c.Cert}))
-		}
+// readCertificates adds the lower commit of two branches, and the certificates that contradict it. It turns to the
+// other operators if these two do not have enough.
+func (r *forkReader) readCertificates(ctx context.Context, part types.Height, a, b finalTip, others *voters) {
+	fork, err := branches.Locate(ctx, part, a.Tip, b.Tip)
+	r.epochs[fork.Epoch], r.problems = true, append(r.problems, err)
+	r.addAll(fork.Certificates)
+	for _, tip := range []finalTip{a, b} {
+		stored, err := fork.Request(ctx, tip)
+		r.problems = append(r.problems, err)
+		r.addAll(slices.Concat(tip.certificates, stored))
+	}
+	if forks, err := r.Forks(fork.Epoch); err == nil && len(forks) == 0 {
+		r.addAll(others.request(ctx, &fork))
 	}
 }
 

@@ -44,7 +44,7 @@ func newOperators(set Settings, d Deps) *operators {
 		}
 	}
 	return &operators{
-		// Reading the evidence takes two requests, and so does reading the latest commit.
+		// Reading the evidence takes two requests. Those for the tip and for a fork's certificates are small.
 		group: failover.Of(failover.Options{Timeout: 2 * set.Timeout, Skip: failover.DefaultSkip}, list, nil),
 		polls: health.NewJob(time.Now, "poll of the operators", set.Poll+health.ChainTimeout),
 		log:   d.Log,

@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -133,6 +134,34 @@ func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, err
 		return nil, fmt.Errorf("block %d of %s: %w", height, n, err)
 	}
 	return b, nil
+}
+
+// chainSource adds the requests that only the REST API offers to a Source.
+type chainSource struct{ Source }
+
+// Certificates implements branches.Node.
+func (c chainSource) Certificates(ctx context.Context, h types.Height, committed types.Slot) ([]types.Message, error) {
+	n, ok := c.Source.(Node)
+	if !ok {
+		return nil, errors.ErrUnsupported
+	}
+	return branches.Fetch(ctx, n.Node, h, committed)
+}
+
+// height requests GET /v0/status/block-height.
+func (c chainSource) height(ctx context.Context) (h types.Height, err error) {
+	n, ok := c.Source.(Node)
+	if !ok {
+		return 0, errors.ErrUnsupported
+	}
+	body, err := n.Get(ctx, "/v0/status/block-height", maxLine)
+	if err != nil {
+		return 0, err
+	}
+	if err := json.Unmarshal(body, &h); err != nil {
+		return 0, fmt.Errorf("read the response of %s: %w", n, err)
+	}
+	return h, nil
 }
 
 // decodeCases decodes the last maxCases pieces of evidence in a response, which are the newest. It skips malformed

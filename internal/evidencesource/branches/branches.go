@@ -193,7 +193,14 @@ func (f *Fork) Request(ctx context.Context, from Node) (found []types.Message, e
 		if err != nil {
 			return found, fmt.Errorf("certificates of %s: %w", from, err)
 		}
-		found = append(found, list...)
+		for _, m := range list {
+			// One TC is enough, and a dishonest node could fill the caller's memory with the groups of many.
+			if !isTC(m) || !slices.ContainsFunc(found, isTC) {
+				found = append(found, m)
+			}
+		}
 	}
 	return found, nil
 }
+
+func isTC(m types.Message) bool { return m.Kind() == types.KindTC }

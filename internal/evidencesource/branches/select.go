@@ -17,6 +17,12 @@ const (
 	maxResponseBytes = 8 << 20
 )
 
+// Server is implemented by a node that takes part in consensus, and therefore stores undecided blocks.
+type Server interface {
+	// Certificates returns the result of Select for the blocks that the node has stored at a height.
+	Certificates(height types.Height, committed types.Slot) ([]types.Message, error)
+}
+
 // Fetch requests the result of Select from an operator's REST API.
 func Fetch(ctx context.Context, from *operatorapi.Node, height types.Height,
 	committed types.Slot) ([]types.Message, error) {
