@@ -90,7 +90,8 @@ type Aggregator struct {
 	sources     *failover.Group[Source]
 	progress    *progress
 
-	best *types.Checkpoint
+	best      *types.Checkpoint
+	bestSince time.Time // The L1 time at which best was received.
 	// roots holds the verified proofs of epoch roots (blocks that fix a future stake table) that were not on L1 at the
 	// last poll.
 	roots   map[types.Epoch]*Proof
@@ -101,6 +102,8 @@ type Aggregator struct {
 
 	onChain   *types.Words  // The header of the light client's latest block, once it has been fetched.
 	lag       time.Duration // The result of lagIfBehind in the current step.
+	oldBlocks oldBlockDelay // How long checkpoints of old blocks must wait.
+	search    types.Height  // The height at which searchRootProof continues.
 	lastLarge *largePost    // The last checkpoint whose parts were all recorded.
 	conflict  error         // The first ErrConflict. It is reported until a restart, because it proves a fork.
 

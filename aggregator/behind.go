@@ -32,6 +32,9 @@ func (a *Aggregator) lagIfBehind(ctx context.Context, l1 *l1State) time.Duration
 	if idle := l1.now.Sub(l1.updatedAt); idle/behindIntervals >= interval {
 		return idle
 	}
+	if waited := l1.now.Sub(a.bestSince); waited >= minBehind && waited/behindIntervals >= interval {
+		return waited // The chain has halted, so its last block may be only slightly newer than the light client's.
+	}
 	if a.onChain == nil || a.onChain.Hash() != l1.block {
 		ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 		defer cancel()

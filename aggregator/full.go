@@ -58,7 +58,10 @@ func (a *Aggregator) postFull(ctx context.Context, l1 *l1State, decision Decisio
 		// The transaction is built from a.best, so replace that until this function returns.
 		defer func() { a.best = latest }()
 		all := a.fetchFull(ctx, latest.Parent.Height)
-		all = slices.DeleteFunc(all, func(c *types.Checkpoint) bool { return a.isTooOldForFund(&c.Parent, l1) })
+		needsRecent := len(roots) == 0 && !mayBeOld(&latest.Parent, l1)
+		all = slices.DeleteFunc(all, func(c *types.Checkpoint) bool {
+			return a.isTooOldForFund(&c.Parent, l1) || needsRecent && mayBeOld(&c.Parent, l1)
+		})
 		switch c := chooseFull(all, floor, latest); {
 		case c != nil:
 			a.best = c

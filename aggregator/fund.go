@@ -90,11 +90,13 @@ func (a *Aggregator) isTooOldForFund(b *types.Words, l1 *l1State) bool {
 // waitsForFund reports whether the aggregator only posts checkpoints that a fund reimburses.
 func (a *Aggregator) waitsForFund(l1 *l1State) bool { return l1.fund != nil && !a.set.Fund.PostUnpaid }
 
-// decide is like Decide, but also holds back checkpoints that the fund would not reimburse, unless the light
-// client is several intervals behind.
+// decide is like Decide, but also holds back an old block that the light client would reject. It holds back checkpoints
+// that the fund would not reimburse too, unless the light client is several intervals behind.
 func (a *Aggregator) decide(s Situation, l1 *l1State) Decision {
 	decision := Decide(a.set.Policy, s)
 	switch {
+	case decision.Post && s.Roots == 0 && a.oldBlocks.appliesTo(s.Best, l1):
+		return Decision{Due: true, Why: "the light client does not accept another old block yet"}
 	case !decision.Due || !a.waitsForFund(l1):
 		return decision
 	case s.Roots == 0 && a.lag == 0 && l1.now.Before(l1.fund.Due):

@@ -63,7 +63,6 @@ func (tc *testChain) runAgainstFund(t *testing.T, fund aggregator.Fund) (*proces
 	p.set.Policy.Blocks, p.set.Fund = 1, fund
 	p.start()
 	t.Cleanup(p.kill)
-	tc.growNow(t, 0)
 	before := tc.balance(t, p.address())
 	for range epochBlocks {
 		tc.grow(t, 1)
@@ -137,7 +136,7 @@ func TestAggregatorCatchesUpWhenOldBlocksUseUpTheInterval(t *testing.T) {
 	w := newTestChain(t)
 	for _, withFund := range []bool{false, true} {
 		p, first := w.newProcess(t), w.height()+1
-		w.growNow(t, first+1)
+		w.growTo(t, first+1)
 		target := w.Deployment.LightClient
 		data := w.extendCall(t, first)
 		if withFund {
@@ -166,7 +165,7 @@ func TestAggregatorHoldsBackABlockThatIsTooOldForTheFund(t *testing.T) {
 	w := newTestChain(t)
 	p := w.newProcess(t)
 	p.set.Fund.Address = w.deployFund(t, 1e18)
-	w.growNow(t, 2)
+	w.growTo(t, 3)
 	must(t, w.L1.Skip(5*time.Minute))
 	w.postAsRival(t, 1)
 	p.start()
@@ -176,7 +175,7 @@ func TestAggregatorHoldsBackABlockThatIsTooOldForTheFund(t *testing.T) {
 	w.wantFinal(t, 1)
 	must(t, w.L1.Skip(3*time.Duration(fundTerms.Interval)*time.Second))
 	p.steps(2)
-	w.wantFinal(t, 2)
+	w.wantFinal(t, 3)
 }
 
 // The fund does not measure calldata, so padding can represent the longer path on a chain of a billion blocks.
@@ -189,7 +188,7 @@ func fundCoversALongProof(t *testing.T, w *testChain) {
 	var used, paid uint64
 	for range 2 { // The first payment also fills a storage slot.
 		w.Mine(t, int(fundTerms.Interval))
-		w.growNow(t, w.height()+1)
+		w.growTo(t, w.height()+1)
 		data, err := contract.Pack("post", append(w.extendCall(t, w.height(), 3), bytes.Repeat([]byte{1}, 28*32)...))
 		must(t, err)
 		receipt := w.call(t, fund, data)
@@ -204,7 +203,7 @@ func fundCoversALongProof(t *testing.T, w *testChain) {
 
 func fundPaysNothingForPadding(t *testing.T, w *testChain) {
 	fund := w.deployFund(t, 1e18)
-	w.growNow(t, params.First(2)+1)
+	w.growTo(t, params.First(2)+1)
 	contract, err := bindings.CheckpointFundMetaData.GetAbi()
 	must(t, err)
 	data := w.extendCall(t, w.height())

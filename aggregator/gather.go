@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/failover"
@@ -30,7 +31,8 @@ func (a *Aggregator) pollOperators(ctx context.Context, l1 *l1State) error {
 	var errs []error
 	for _, got := range responses {
 		if got.Err == nil && l1 != nil {
-			got.Err = errors.Join(a.collectRoots(ctx, l1, got.Value.Parent.Height), a.acceptCheckpoint(ctx, got.Value))
+			got.Err = errors.Join(a.collectRoots(ctx, l1, got.Value.Parent.Height),
+				a.acceptCheckpoint(ctx, l1, got.Value))
 		}
 		a.sources.SetBehind(got.From, got.Err != nil || got.Value.Parent.Height+maxSourceLag < a.progress.proven)
 		if got.Err != nil {
@@ -53,6 +55,7 @@ func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed type
 			delete(a.roots, e)
 		}
 	}
+	chain := types.Params{EpochBlocks: uint64(l1.epochBlocks)}
 	for k := range types.Epoch(maxRoots) {
 		height, epoch := l1.nextRoot+types.Height(k)*l1.epochBlocks, l1.nextRootEpoch+k
 		if height > claimed {
@@ -64,8 +67,17 @@ func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed type
 		}
 		p, err := a.fetchProof(ctx, height)
 		if err == nil && late {
-			chain := types.Params{EpochBlocks: uint64(l1.epochBlocks)}
-			p, err = a.proveInNextEpoch(ctx, p, chain.First(epoch+1))
+			p, err = a.proveAsAncestor(ctx, height, chain.First(epoch+1))
+		}
+		if err != nil && claimed > height+schema.MaxPath {
+			if found := a.searchRootProof(ctx, height, chain.Root(epoch+1)); found != nil {
+				p, err = found, nil
+			}
+		}
+		if err != nil && claimed > chain.Last(epoch+1) {
+			return fmt.Errorf("found no proof of the root of epoch %d that the light client can verify; if epoch %d "+
+				"had no steady commit, run `espresso aggregator resume` once the stake tables have expired (see "+
+				"docs/services/checkpoints.md): %w", epoch, epoch+1, err)
 		}
 		if errors.Is(err, ErrNotFound) { // The operator reported a height that is not final yet.
 			return nil
@@ -100,25 +112,47 @@ func (a *Aggregator) fetchProof(ctx context.Context, height types.Height) (*Proo
 	return nil, cmp.Or(errors.Join(errs...), ErrNotFound)
 }
 
-// proveInNextEpoch proves an epoch root, the block that fixes a future stake table, as an ancestor of the next epoch's
-// first block. That is needed if the stake table of the root's own epoch has expired on L1 and the next one has not.
-func (a *Aggregator) proveInNextEpoch(ctx context.Context, root *Proof, first types.Height) (*Proof, error) {
-	top, err := a.fetchProof(ctx, first)
+// searchRootProof looks for a checkpoint up to the height last that proves an epoch root. A node only looks
+// schema.MaxPath blocks ahead, and more blocks than that can be committed in fallback eras, which yield no checkpoint.
+// Each call tries one range of heights, and returns nil if that fails. The search starts again after the last range.
+func (a *Aggregator) searchRootProof(ctx context.Context, root, last types.Height) *Proof {
+	if a.search += schema.MaxPath; a.search <= root || a.search > last {
+		a.search = min(root+schema.MaxPath, last)
+	}
+	p, err := a.proveAsAncestor(ctx, root, a.search)
+	if err != nil || p.Checkpoint.Parent.Height > last {
+		return nil
+	}
+	return p
+}
+
+// proveAsAncestor proves an epoch root, the block that fixes a future stake table, with the first checkpoint at or
+// above a later height. That is also needed if the stake table of the root's own epoch has expired on L1 and the next
+// one has not.
+func (a *Aggregator) proveAsAncestor(ctx context.Context, root, later types.Height) (*Proof, error) {
+	top, err := a.fetchProof(ctx, later)
 	if err != nil {
 		return nil, err
 	}
-	return failover.First(ctx, a.sources, func(ctx context.Context, s Source) (*Proof, error) {
-		path, err := s.Path(ctx, root.Block.Height, top.Checkpoint.Parent.Height)
+	return readHistory(ctx, a.sources, func(ctx context.Context, s HistorySource) (*Proof, error) {
+		header, err := s.Header(ctx, root)
 		if err != nil {
 			return nil, err
 		}
-		p := &Proof{Block: root.Block, Checkpoint: top.Checkpoint, Path: path}
+		path, err := s.Path(ctx, root, top.Checkpoint.Parent.Height)
+		if err != nil {
+			return nil, err
+		}
+		if header.Height != root || len(path) == 0 {
+			return nil, fmt.Errorf("the response does not prove block %d", root)
+		}
+		p := &Proof{Block: *header, Checkpoint: top.Checkpoint, Path: path}
 		return p, p.checkLinks()
 	})
 }
 
 // acceptCheckpoint makes c the best checkpoint if it is valid and higher than the current one.
-func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) error {
+func (a *Aggregator) acceptCheckpoint(ctx context.Context, l1 *l1State, c *types.Checkpoint) error {
 	if a.best != nil && c.Parent.Height <= a.best.Parent.Height {
 		return nil
 	}
@@ -129,7 +163,7 @@ func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) 
 		return nil
 	}
 	if err == nil {
-		a.best = c
+		a.best, a.bestSince = c, l1.now
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package aggregator_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 )
 
 // hungOperator never responds.
@@ -62,6 +65,38 @@ func TestAggregatorNeedsOneWorkingOperator(t *testing.T) {
 		p.steps(1)
 	}
 	w.wantFinal(t, 21)
+}
+
+// shortSightedOperator only finds a proof within schema.MaxPath blocks, as a real node does.
+type shortSightedOperator struct{ *honestOperator }
+
+func (o shortSightedOperator) Final(ctx context.Context, h types.Height) (*aggregator.Proof, error) {
+	p, err := o.honestOperator.Final(ctx, h)
+	if err == nil && len(p.Between) >= schema.MaxPath {
+		return nil, errors.New("503 Service Unavailable")
+	}
+	return p, err
+}
+
+// No checkpoint exists from the root of epoch 0 until late in epoch 1, as if those blocks were from fallback eras.
+func TestAggregatorProvesARootLongBeforeTheNextCheckpoint(t *testing.T) {
+	w := newTestChainOf(t, avstest.Options{EpochBlocks: 1200})
+	w.grow(t, 0)
+	root, tree := w.Start.Params.Root(0), types.EmptyTree()
+	first := root + 2*schema.MaxPath + 10
+	for w.height() < first {
+		tree = tree.Append(w.blocks[len(w.blocks)-1].Hash())
+		views := types.View(1)
+		if h := types.Height(len(w.blocks)); h > root && h <= first {
+			views = 2
+		}
+		w.blocks = append(w.blocks, w.childWith(views, tree))
+	}
+	p := w.newProcess(t, shortSightedOperator{&honestOperator{t: t, w: w}})
+	p.start()
+	defer p.kill()
+	p.steps(4)
+	w.wantFinal(t, first)
 }
 
 func TestNodeAcceptsV0AndHidesItsPassword(t *testing.T) {

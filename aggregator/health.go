@@ -36,6 +36,9 @@ func (p *progress) sawProof(height types.Height) {
 	}
 }
 
+// cancelSubmission stops the timeout of a submitted checkpoint that has to wait for the light client.
+func (p *progress) cancelSubmission() { p.submittedAt = time.Time{} }
+
 // endStep records the state after a step, and returns an error if the job has stalled.
 func (p *progress) endStep(s Stats) error {
 	p.steps.Report(nil)

@@ -322,6 +322,13 @@ func (a *Aggregator) l1Time(ctx context.Context) time.Time {
 
 // settlePost logs and counts the outcome of a checkpoint, and reports whether it reverted.
 func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) {
+	if delay, ok := parseOldBlockDelay(p, o); ok {
+		a.oldBlocks = delay
+		a.progress.cancelSubmission()
+		a.d.Log.Info().Uint64("height", uint64(p.Height)).Time("until", delay.until).
+			Msg("waiting for a recent block, because the light client does not accept another old block yet")
+		return false
+	}
 	log := a.d.Log.With().Uint64("height", uint64(p.Height)).Stringer("tx", o.Tx).Logger()
 	a.mu.Lock()
 	defer a.mu.Unlock()

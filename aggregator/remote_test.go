@@ -11,7 +11,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/remote"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
@@ -80,22 +79,13 @@ func (s *secondChain) settle() *remote.Status {
 	return status
 }
 
-// growNow extends the chain with blocks that have the timestamp of Ethereum's head.
-func (tc *testChain) growNow(t *testing.T, height types.Height) {
-	t.Helper()
-	head, err := tc.L1.Client().HeaderByNumber(t.Context(), nil)
-	must(t, err)
-	tc.clockMs = head.Time * 1000
-	tc.growTo(t, height)
-}
-
 func TestAggregatorKeepsASecondChainCurrent(t *testing.T) {
 	w := newTestChain(t)
 	first := w.newProcess(t)
 	first.set.Policy.Blocks = 1
 	first.start()
 	defer first.kill()
-	w.growNow(t, params.Root(0)+1)
+	w.growTo(t, params.Root(0)+1)
 	first.steps(3)
 	s := w.startSecondChain(t) // It starts between an epoch's root and its end, and needs three stake tables.
 	if status := s.settle(); status.Height != uint64(w.height()) || status.TablesCompared != 3 ||
@@ -103,7 +93,7 @@ func TestAggregatorKeepsASecondChainCurrent(t *testing.T) {
 		t.Fatalf("after the deployment: %+v", status)
 	}
 
-	w.growNow(t, params.First(3)+1)
+	w.growTo(t, params.First(3)+1)
 	first.steps(3)
 	if status := s.settle(); status.BlockHash != w.blocks[w.height()].Hash() || status.Conflict != "" ||
 		status.TablesCompared != 2 || status.Expired {
@@ -115,7 +105,7 @@ func TestAggregatorKeepsASecondChainCurrent(t *testing.T) {
 
 	stalled := w.height()
 	must(t, s.chain.Mine(remoteLifetime+50))
-	w.growNow(t, stalled+1)
+	w.growTo(t, stalled+1)
 	if status := s.settle(); !status.Expired || status.Height != uint64(stalled) ||
 		!strings.Contains(s.aggregator.Stats().Error, "espresso remote anchor") {
 		t.Fatalf("after the expiry: %+v, %+v", status, s.aggregator.Stats())
@@ -125,10 +115,10 @@ func TestAggregatorKeepsASecondChainCurrent(t *testing.T) {
 	}
 
 	w.Mine(t, remoteLifetime)
-	w.growNow(t, params.First(5)+1)
+	w.growTo(t, params.First(5)+1)
 	first.steps(3)
 	must(t, s.reanchor(w.trusted(t)))
-	w.growNow(t, w.height()+2)
+	w.growTo(t, w.height()+2)
 	if status := s.settle(); status.Height != uint64(w.height()) || s.aggregator.Stats().Error != "" {
 		t.Fatalf("after the restart: %+v, %+v", status, s.aggregator.Stats())
 	}
@@ -148,11 +138,11 @@ func TestAggregatorPostsALargeCheckpointToASecondChainThroughAFund(t *testing.T)
 	s.kill()
 	s.set.Fund.Address = *steps[0].At
 	s.start()
-	w.growNow(t, params.Root(1))
+	w.growTo(t, params.Root(1))
 	s.settle()
 
 	sent := s.wire.sent
-	w.growNow(t, params.First(2)+1)
+	w.growTo(t, params.First(2)+1)
 	must(t, s.chain.Mine(int(fundTerms.Interval)))
 	s.settle()
 	status := s.settle()

@@ -62,7 +62,7 @@ func onBothLightClients(t *testing.T, test func(*testing.T, *testChain)) {
 
 func newTestChainOf(t *testing.T, o avstest.Options) *testChain {
 	t.Helper()
-	o.Operators, o.EpochBlocks = 4, epochBlocks
+	o.Operators, o.EpochBlocks = 4, cmp.Or(o.EpochBlocks, epochBlocks)
 	w := &testChain{Fixture: avstest.New(t, o)}
 	w.blocks = []types.Words{w.Start.Block.Words}
 	first, err := w.Start.Committee(0)
@@ -76,15 +76,19 @@ func newTestChainOf(t *testing.T, o avstest.Options) *testChain {
 // height returns the height of the latest block that has a finality proof.
 func (tc *testChain) height() types.Height { return types.Height(max(0, len(tc.blocks)-2)) }
 
-// grow appends n blocks in consecutive views, so that each block finalizes its parent. A block that the method skip
-// appends comes after a gap in the views, so it finalizes nothing.
+// grow appends n recent blocks in consecutive views, so that each block finalizes its parent. A block that the method
+// skip appends comes after a gap in the views, so it finalizes nothing.
 func (tc *testChain) grow(t testing.TB, n int) {
 	t.Helper()
 	at, err := tc.Chain.Finalized(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	tc.l1 = at
+	head, err := tc.L1.Client().HeaderByNumber(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tc.l1, tc.clockMs = at, max(tc.clockMs, head.Time*1000)
 	for range n {
 		tc.blocks = append(tc.blocks, tc.child(1))
 	}
@@ -93,24 +97,29 @@ func (tc *testChain) grow(t testing.TB, n int) {
 func (tc *testChain) skip() { tc.blocks = append(tc.blocks, tc.child(2)) }
 
 func (tc *testChain) child(views types.View) types.Words {
+	tree := types.EmptyTree()
+	for _, h := range tc.hashes(types.Height(len(tc.blocks))) {
+		tree = tree.Append(h)
+	}
+	return tc.childWith(views, tree)
+}
+
+// childWith returns the next block, given the tree of all blocks so far.
+func (tc *testChain) childWith(views types.View, tree types.Tree) types.Words {
 	last := &tc.blocks[len(tc.blocks)-1]
 	height := last.Height + 1
-	epoch := params.EpochOf(height)
+	epoch := tc.Start.Params.EpochOf(height)
 	b := types.Words{
 		Slot: types.Slot{Epoch: epoch, View: last.Slot.View + views}, Height: height, Parent: last.Hash(),
 		Justify: last.Slot,
 		Header: types.Header{TimestampMs: max(last.Header.TimestampMs+1, tc.clockMs), L1: tc.l1,
 			Payload: types.Hash{1}},
 	}
-	tree := types.EmptyTree()
-	for _, h := range tc.hashes(height) {
-		tree = tree.Append(h)
-	}
 	b.Header.TreeRoot = tree.Root()
 	if epoch != last.Slot.Epoch { // This is the first block of the next epoch.
 		b.Slot.View, b.Justify = 1, types.HandOverSlot(epoch)
 	}
-	if height == params.Root(epoch) {
+	if height == tc.Start.Params.Root(epoch) {
 		b.Header.NextTable, b.Header.CoinSeed = tc.next, types.Hash{1}
 	}
 	return b
