@@ -56,7 +56,8 @@ func (c *chain) proveTimeouts(qc avs.QC, timeout avs.Timeout, by ...avs.Operator
 func (c *chain) timeoutCase(qc avs.QC, view, high avs.View, by ...avs.OperatorIndex) bindings.CasesCase {
 	c.w.t.Helper()
 	epoch := qc.Slot.Epoch
-	tx, err := c.proveTimeouts(qc, avs.Timeout{Epoch: epoch, View: view, High: avs.Rank{Epoch: epoch, View: high}}, by...)
+	timeout := avs.Timeout{Epoch: epoch, View: view, High: avs.Rank{Epoch: epoch, View: high}}
+	tx, err := c.proveTimeouts(qc, timeout, by...)
 	return c.w.proven(c.w.sent("timeouts", tx, err))
 }
 
