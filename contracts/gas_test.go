@@ -409,6 +409,7 @@ func measureCases(t *testing.T, o chaintest.Options, calls map[string]uint64) {
 	qc := c.quorumAt(0, 5, 3)
 	lie := w.proven(record("proveLyingCertificates")(c.proveTimeouts(qc, avs.Timeout{View: 5}, 0)))
 	record("weigh, 1 operator")(c.weigh(lie, qc, 0))
+	qc = c.quorumAt(0, 6, 3) // A QC that has been weighed against would save a new storage slot.
 	votes := w.proven(record("proveCertificates")(w.proveCertificates(c, qc, c.otherVotes(qc, 1, 0, 1, 3))))
 	fork := w.proven(record("escalate")(w.slasher.Escalate(w.owner, votes)))
 	record("execute, 2 operators")(w.execute(c, fork, 0, 1))
