@@ -35,9 +35,11 @@ account:
 # Bundles with a bid. Submitters pay this builder for them, and it pays leaders for the space that they take.
 bids:
   # The directory in which vouchers are stored, such as vouchers. Back it up, because a voucher that is lost before it
-  # is redeemed is lost income. If it is empty, the builder accepts no bids. Bids are unsecured, so a dishonest
-  # submitter can make the builder lose its voucher deposit (docs/markets/builders.md#unsecured-payments).
+  # is redeemed is lost income. If it is empty, the builder accepts no bids.
   voucher_dir: ""
+  # The most that the builder pays leaders in advance of redeemed bids, in gwei. Dishonest submitters and leaders can
+  # make it lose this amount (docs/markets/builders.md#the-loss-limit). The default is 0.1 ETH.
+  max_loss_gwei: 100000000
   # The percentage of each bid that the builder keeps. It offers the rest to the leader.
   margin_percent: 10
   # Whether to download the data of the pending transactions that leaders list, and show it at /v1/pending. This takes

@@ -35,6 +35,19 @@ type Payments struct {
 	// Inspect, if set, is called with a leader's list before the builder makes its offer. It may add bundles that
 	// contain listed transactions, and must return well within the leader's timeout.
 	Inspect func(PendingList)
+	// Limit must use Payer. If it is nil, a dishonest submitter can make the builder lose its whole deposit.
+	Limit *LossLimit
+}
+
+// fee returns the part of a bid that the builder offers to a leader.
+func (p *Payments) fee(bidGwei uint64) uint64 { return bidGwei - bidGwei*p.MarginPercent/100 }
+
+// pay returns a voucher for a leader.
+func (p *Payments) pay(leader types.Address, has vouchers.Received, gwei uint64) (*vouchers.Voucher, error) {
+	if p.Limit == nil {
+		return p.Payer.Pay(leader, has, gwei)
+	}
+	return p.Limit.pay(leader, has, gwei)
 }
 
 // bidState holds the bundles with bids, and the trades with leaders. The Builder's mutex guards it.
@@ -108,6 +121,10 @@ func (b *Builder) checkBid(bundle *market.Bundle, s *bundles.Submission) error {
 	}
 	if s.BidGwei == 0 || s.BidGwei > vouchers.MaxGwei {
 		return fmt.Errorf("%w: bid_gwei must be between 1 and %d", market.ErrBundle, uint64(vouchers.MaxGwei))
+	}
+	if pay := b.cfg.Payments; pay.Limit != nil && pay.fee(s.BidGwei) > pay.Limit.maxGwei {
+		return fmt.Errorf("%w: the bid exceeds this builder's loss limit of %d gwei", market.ErrBundle,
+			pay.Limit.maxGwei)
 	}
 	digest := bundles.BidDigest(b.cfg.Payments.Payer.Contract(), b.cfg.Account.Address(), bundle.ID(), s.BidGwei)
 	if signer, err := market.Recover(digest, s.Signature); err != nil || signer != s.Payer {

@@ -34,6 +34,8 @@ type Bids struct {
 	VoucherDir    string `yaml:"voucher_dir"`    // where vouchers are stored; if it is empty, bids are rejected
 	MarginPercent uint64 `yaml:"margin_percent"` // the part of each bid that the builder keeps
 	FetchPending  bool   `yaml:"fetch_pending"`  // whether to fetch the data of the transactions that leaders list
+	// MaxLossGwei limits what the builder has paid leaders and has not collected from submitters (see LossLimit).
+	MaxLossGwei uint64 `yaml:"max_loss_gwei,omitempty"`
 }
 
 // Payload holds the size limits for payloads and pending transactions.
@@ -48,7 +50,7 @@ type Payload struct {
 func DefaultConfig() Config {
 	return Config{Listen: "127.0.0.1:8800", Price: Price{BaseGwei: 1000, PerKiBGwei: 10},
 		Payload: Payload{MaxBytes: 4 << 20, MempoolBytes: 256 << 20, MaxTransaction: 1 << 20, MaxBundles: 4096},
-		Bids:    Bids{MarginPercent: 10}, LogLevel: "info"}
+		Bids:    Bids{MarginPercent: 10, MaxLossGwei: 100_000_000}, LogLevel: "info"}
 }
 
 // Limits returns the limits for the builder's mempool.

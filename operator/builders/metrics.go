@@ -8,7 +8,7 @@ func (b *Builder) metrics() []prometheus.Collector {
 	if pay == nil {
 		return nil
 	}
-	return []prometheus.Collector{
+	list := []prometheus.Collector{
 		prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "espresso_builder_received_gwei_total",
 			Help: "Sum of the vouchers that submitters have given this builder, including their unspent credit.",
@@ -18,4 +18,11 @@ func (b *Builder) metrics() []prometheus.Collector {
 			Help: "Sum of the vouchers that this builder has signed for operators.",
 		}, func() float64 { return float64(pay.Payer.SignedGwei()) }),
 	}
+	if pay.Limit == nil {
+		return list
+	}
+	return append(list, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "espresso_builder_uncollected_gwei",
+		Help: "What this builder has paid leaders and has not collected from submitters, up to bids.max_loss_gwei.",
+	}, func() float64 { return float64(pay.Limit.UncollectedGwei()) }))
 }

@@ -101,10 +101,11 @@ func (b *Builder) makeSpaceOffer(r *SpaceRequest, leader types.Address) SpaceOff
 		offer.listed[l.Hash] = true
 	}
 	room, used := min(r.Room, b.cfg.MaxBytes), map[types.Hash]bool{}
+	budget := b.cfg.Payments.Limit.left()
 	for _, t := range b.candidates(r.Height) {
 		hashes := t.bundle.Hashes()
-		size, fee := totalSize(offer.unlisted(t)), t.BidGwei-t.BidGwei*b.cfg.Payments.MarginPercent/100
-		if size > room || fee < bundles.Cost(r.GweiPerKiB, size) || len(used)+len(hashes) > MaxSold ||
+		size, fee := totalSize(offer.unlisted(t)), b.cfg.Payments.fee(t.BidGwei)
+		if size > room || fee > budget || fee < bundles.Cost(r.GweiPerKiB, size) || len(used)+len(hashes) > MaxSold ||
 			slices.ContainsFunc(hashes, func(h types.Hash) bool { return used[h] }) {
 			continue
 		}
@@ -114,7 +115,7 @@ func (b *Builder) makeSpaceOffer(r *SpaceRequest, leader types.Address) SpaceOff
 		if before == nil {
 			t.offers++
 		}
-		room, offer.bundles[t.id], offer.fees[t.id] = room-size, t, fee
+		room, budget, offer.bundles[t.id], offer.fees[t.id] = room-size, budget-fee, t, fee
 		out.Bundles = append(out.Bundles, OfferedBundle{ID: t.id, Transactions: hashes, Size: size, FeeGwei: fee})
 	}
 	if len(out.Bundles) > 0 {
@@ -189,7 +190,7 @@ func (b *Builder) ClaimSpace(c *SpaceClaim) (d SpaceDelivery, err error) {
 			d.Transactions = append(d.Transactions, Transaction{tx.Namespace, tx.Data})
 		}
 	}
-	if d.Voucher, err = b.cfg.Payments.Payer.Pay(leader, c.Received, total); err != nil {
+	if d.Voucher, err = b.cfg.Payments.pay(leader, c.Received, total); err != nil {
 		return SpaceDelivery{}, err
 	}
 	offer.sold, offer.before = sold, c.Received.TotalGwei

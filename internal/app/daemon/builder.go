@@ -68,5 +68,6 @@ func runBuilder(ctx context.Context, r *Runner, cfg *builders.Config, account bu
 	server.SetHealthCheck(pay.check(health.All(tables.problems, decided.problems)))
 	log.Info().Str("url", httpx.Redact(url)).Stringer("account", account.Address()).Msg("builder started")
 	r.Started()
-	return runAll(ctx, server.Run, pay.watchDeposit, tables.follow, decided.follow, decided.reviewUnsold)
+	return runAll(ctx, server.Run, pay.watchDeposit, pay.watchRedemptions, tables.follow, decided.follow,
+		decided.reviewUnsold)
 }

@@ -19,20 +19,26 @@ import (
 	"github.com/espresso-avs/espresso/operator/builders"
 )
 
-// depositInterval is the time between two reads of a builder's own voucher deposit.
-const depositInterval = 15 * time.Second
+const (
+	// depositInterval is the time between two reads of a builder's own voucher deposit.
+	depositInterval = 15 * time.Second
+	// redemptionInterval is the time between two searches for redeemed vouchers.
+	redemptionInterval = time.Minute
+)
 
 // payments holds the vouchers that a builder receives and signs. Its Payments are nil if the builder accepts no bids.
 type payments struct {
 	*builders.Payments
 	l1       *chain.Chain
 	deposits vouchers.Deposits
+	maxLoss  uint64 // In gwei.
+	log      zerolog.Logger
 	unusable atomic.Bool // Set if the builder's deposit is empty or is being withdrawn.
 }
 
 // openPayments opens a builder's voucher directory, if it has one.
 func openPayments(cfg *builders.Config, account vouchers.Account, log zerolog.Logger) (_ *payments, err error) {
-	p := &payments{}
+	p := &payments{maxLoss: cfg.Bids.MaxLossGwei, log: log}
 	if cfg.Bids.VoucherDir == "" {
 		return p, nil
 	}
@@ -52,6 +58,9 @@ func openPayments(cfg *builders.Config, account vouchers.Account, log zerolog.Lo
 	if p.Payer, err = vouchers.OpenPayer(cfg.Bids.VoucherDir, p.deposits.Contract(), account); err == nil {
 		p.Payee, err = vouchers.OpenPayee(vouchers.PayeeConfig{Dir: cfg.Bids.VoucherDir, Self: account.Address(),
 			Deposits: p.deposits, Now: time.Now})
+	}
+	if err == nil {
+		p.Limit, err = builders.OpenLossLimit(cfg.Bids.VoucherDir, p.maxLoss, p.Payer, p.deposits)
 	}
 	if err != nil {
 		p.close()
@@ -89,13 +98,30 @@ func (p *payments) watchDeposit(ctx context.Context) error {
 	return nil
 }
 
-// check adds the state of the builder's deposit to a health check.
+// watchRedemptions passes redeemed vouchers to the loss limit until ctx ends.
+func (p *payments) watchRedemptions(ctx context.Context) error {
+	for p.Payments != nil {
+		if err := p.Limit.Refresh(ctx); err != nil && ctx.Err() == nil {
+			p.log.Warn().Err(err).Msg("failed to count redeemed vouchers; they still count toward bids.max_loss_gwei")
+		}
+		if err := clock.Sleep(ctx, redemptionInterval); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// check adds the state of the builder's deposit and of its loss limit to a health check.
 func (p *payments) check(others health.Check) health.Check {
 	return func() []health.Problem {
 		problems := others()
 		if p.unusable.Load() {
 			problems = append(problems, health.Problem{Reason: "deposit", Detail: "the builder's voucher deposit is " +
 				"empty or is being withdrawn, so leaders reject its offers; run `espresso vouchers deposit`"})
+		}
+		if p.Payments != nil && p.Limit.UncollectedGwei() >= p.maxLoss-p.maxLoss/10 {
+			problems = append(problems, health.Problem{Reason: "deposit", Detail: "the builder has used 90% of " +
+				"bids.max_loss_gwei, and pays no leader beyond it; run `espresso vouchers redeem`"})
 		}
 		return problems
 	}
