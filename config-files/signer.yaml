@@ -35,7 +35,7 @@ tls:
   node_certificate: certs/node.crt
 
 # Set this only after the safety record was lost. The signer then recovers by trusting the node's report of a quorum of
-# operators. Set it back to false afterward.
+# operators. Set it back to false afterward. If an attacker has had control of the node, replace the key instead.
 comeback: false
 
 # The log level: debug, info, warn or error.

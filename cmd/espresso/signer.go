@@ -48,7 +48,7 @@ func signerCommand() *cli.Command {
 					&cli.BoolFlag{Name: "comeback",
 						Usage: "Recover a lost slashing protection record from the latest views that the node has " +
 							"collected from its peers; " +
-							"remove the flag after the recovery"},
+							"remove the flag after the recovery, and never use it after an attack on the node"},
 				},
 				Action: withExitCode(untilStopped(func(c *cli.Context) error {
 					cfg, err := loadSigner(c)

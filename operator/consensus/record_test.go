@@ -38,7 +38,9 @@ func TestRecoverStateRejectsUnknownRecordVersion(t *testing.T) {
 		Doppelganger: doppelganger.New(doppelganger.Config{}),
 		Machine:      hotshot.Config{Genesis: &types.Block{}}}}
 	if _, _, err := c.recoverState(); !errors.Is(err, hotshot.ErrRecord) ||
-		!strings.Contains(err.Error(), "start the version") {
+		!strings.Contains(err.Error(), "start the version") ||
+		// A remote signer stores any record that its node sends, and its history may cover an attacker's future votes.
+		!strings.Contains(err.Error(), "Never move or delete the slashing protection database") {
 		t.Errorf("a record of a later version: %v", err)
 	}
 	if !bytes.Equal(v.Record(), later) {

@@ -25,8 +25,9 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.R
 		if err != nil {
 			return found, nil, fmt.Errorf("decode the consensus state in the safety record: %w. The record was left "+
 				"unchanged: start the version of this program that last ran here. If that version cannot read it "+
-				"either, move the file `record` out of the slashing protection directory (never delete it), and the "+
-				"node will recover as it would from a lost record", err)
+				"either, follow \"If the node cannot read its safety record\" in docs/operators/keys.md. Never "+
+				"move or delete the slashing protection database, because its signing history is intact and "+
+				"prevents a slash", err)
 		}
 		if found.Record, err = dropVoteWithoutShares(record, c.cfg.Disk, c.cfg.Data.Holds); err != nil {
 			return found, nil, err

@@ -2,6 +2,7 @@ package vault
 
 import (
 	"errors"
+	"regexp"
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -43,25 +44,59 @@ func TestRecoveredVaultRejectsTimeoutBelowItsLostVotes(t *testing.T) {
 }
 
 // A remote signer does not know the chain's epoch, so an attacker who controls the node can obtain votes for future
-// slots. Only the record prevents a second vote in those slots, and a recovery must not discard that protection.
+// slots, and can store a record that stops the node. No documented way to recover may allow a second vote there.
 func TestRecoveryKeepsProtectionOfFutureVotes(t *testing.T) {
+	key := newKey(t, 1)
 	at := func(epoch types.Epoch, block byte) types.Vote {
 		return types.Vote{Slot: types.Slot{Epoch: epoch, View: 1}, Block: types.Hash{block},
 			Justify: types.Rank{Epoch: epoch}}
 	}
-	v := recovering(t, types.Rank{})
-	for _, epoch := range []types.Epoch{9, 1000} {
-		if _, err := v.Sign(at(epoch, 1)); err != nil {
+	check := func(v *Vault, err error) *Vault {
+		t.Helper()
+		if err != nil {
 			t.Fatal(err)
 		}
+		return v
 	}
-	if err := v.Return(types.Rank{Epoch: 3}); err != nil {
+	for name, remedy := range map[string]func(dir string){
+		"comeback": func(dir string) {
+			v := check(Open(dir, key, domain))
+			check(v, errors.Join(v.Return(types.Rank{Epoch: 3}), v.Close()))
+		},
+		"import without the record": func(dir string) { importWithoutRecord(t, dir) },
+	} {
+		dir := t.TempDir()
+		check(nil, Init(dir, key, domain))
+		v := check(Open(dir, key, domain))
+		check(v, errors.Join(v.Persist([]byte("unreadable"), at(9, 1), at(1000, 1)), v.Close()))
+		remedy(dir)
+		v = check(Open(dir, key, domain))
+		if lostAt, back := v.Protection().Comeback(); !back || lostAt.Epoch != 1000 || len(v.Record()) > 0 {
+			t.Errorf("%s: the state is %q, with the record %q", name, v.Protection(), v.Record())
+		}
+		for _, epoch := range []types.Epoch{9, 1000} {
+			if _, err := v.Sign(at(epoch, 2)); !errors.As(err, new(*Refusal)) {
+				t.Errorf("%s: a second vote in epoch %d: %v", name, epoch, err)
+			}
+		}
+		check(v, v.Close())
+	}
+}
+
+// importWithoutRecord follows "If the node cannot read its safety record" in docs/operators/keys.md.
+func importWithoutRecord(t *testing.T, dir string) {
+	key := newKey(t, 1)
+	v, err := OpenForMaintenance(dir, key, domain)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := v.Sign(at(9, 2)); !errors.As(err, new(*Refusal)) {
-		t.Errorf("a second vote after a recovery: %v", err)
-	}
-	if top, _ := v.Protection().Top(); top.Epoch != 1000 {
-		t.Errorf("the vault reports the position %s", top)
+	data, errExport := v.Export()
+	text, errEncode := EncodeInterchange(data, domain)
+	text = regexp.MustCompile(`"record": ".+"`).ReplaceAll(text, []byte(`"record": ""`))
+	data, _, errDecode := DecodeInterchange(text, key.Public(), domain)
+	errRetire := v.Retire()
+	_, _, err = v.Import(data, true)
+	if err := errors.Join(errExport, errEncode, errDecode, errRetire, err, v.Close()); err != nil {
+		t.Fatal(err)
 	}
 }

@@ -306,7 +306,7 @@ func (s *Server) returnAbove(highest types.Rank) error {
 	if !s.cfg.AllowReturn {
 		return &vault.Refusal{Reason: vault.RefusedObserver,
 			Detail: "this signer does not let its node start recovery: start the signer once with --comeback, or " +
-				"import slashing protection data"}
+				"import slashing protection data. If an attacker has had access to the signer, replace the key instead"}
 	}
 	if m, back := s.cfg.Authority.Protection().Comeback(); back && m == highest {
 		return nil // The node repeated the request after a broken connection.
