@@ -168,7 +168,8 @@ func TestOwnStakeSecuresAStakeWeightedBridge(t *testing.T) {
 	w.undelegate(1, 2, 3, 4)
 	service.wantRound(0.75, "less stake than its cap of 4 ETH", 4)
 	fixed.watcher().wantRound(0, "backed by stake", 0)
-	if w.status().Quorum || w.vetoesStopGuardian() {
+	oldest.watcher().wantRound(0.75, "less stake than the 16 ETH with which the contract was deployed", 1)
+	if w.status().Quorum || oldest.status().Quorum || w.vetoesStopGuardian() {
 		t.Fatal("the attesters of the released bridge have kept their weight without their delegators")
 	}
 
@@ -182,8 +183,11 @@ func TestOwnStakeSecuresAStakeWeightedBridge(t *testing.T) {
 	}
 	service.wantRound(0, "backed by stake", 0)
 	w.wantWarnings("")
-	if w.attestDirectly(5, w.node.root(5), 1, 2, 3); w.newestAccepted() != 5 {
-		t.Error("three attesters cannot settle a root")
+	oldest.watcher().wantRound(0, "backed by stake", 0)
+	for _, w := range []*world{w, oldest} {
+		if w.attestDirectly(5, w.node.root(5), 1, 2, 3); w.newestAccepted() != 5 {
+			t.Error("three attesters cannot settle a root")
+		}
 	}
 }
 

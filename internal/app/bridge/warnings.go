@@ -49,6 +49,12 @@ func (s *Status) weightWarnings() (warnings []string) {
 				"(docs/running/upgrading.md)")
 		}
 	}
+	if !s.Replaceable && sumWeights(s.Attesters).Cmp(s.TotalWeight) < 0 {
+		warnings = append(warnings, fmt.Sprintf("the attesters have less stake than the %s with which the contract "+
+			"was deployed, and withdrawals stop if a third of it is missing; they must raise their own stake, and "+
+			"then move the rollup to a new bridge (docs/running/upgrading.md)",
+			position.FormatWeight(s.TotalWeight.Uint64())))
+	}
 	return warnings
 }
 
