@@ -48,7 +48,9 @@ max_loss: "0.1"
 # bundles overlap, list the preferred one first. In an auction, the preconfer does not bid against its own winning bid.
 bids:
   - sellers: [] # The sellers whose rollups are bought together. An empty list means those of all `rollups`.
-    max_price: "0.01" # The most ETH to pay for one period. In a lottery, the preconfer bids exactly this amount.
+    # The most ETH to pay for one period. In a lottery, the preconfer bids exactly this amount, but only after you have
+    # placed the first bid in that group with `espresso marketplace bid`.
+    max_price: "0.01"
 
 # A builder to pay when preconfirmations are slow to become final. It needs a deposit (`espresso vouchers deposit`).
 builder:

@@ -1,6 +1,7 @@
 package contracts_test
 
 import (
+	"fmt"
 	"math/big"
 	"testing"
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 )
 
 // These tests show the risks that docs/markets describes. If one fails, update the manual.
@@ -49,7 +51,8 @@ func TestEscrowFeesAreUnsecuredUntilSettled(t *testing.T) {
 	w.wantRevert("NotCovered", tx, err)
 }
 
-func testLotteryLetsSellerDiluteBuyersForFree(t *testing.T, w *fixture) {
+// The seller's own bid is paid back to it, so it must not be able to take the buyer's rounds without a refund.
+func testLotteryGivesRoundsOrRefundDespiteSeller(t *testing.T, w *fixture) {
 	s := w.deployMarketplace(20)
 	seller, buyer := s.sellers[0], s.buyers[0]
 	group, period := s.offer(true, 1000)
@@ -65,8 +68,9 @@ func testLotteryLetsSellerDiluteBuyersForFree(t *testing.T, w *fixture) {
 			rounds++
 		}
 	}
-	if rounds > 1 || s.owed(seller.From) != 100_000 || s.owed(buyer.From) != 0 {
-		t.Errorf("the buyer holds %d rounds and is owed %d, and the seller is owed %d", rounds, s.owed(buyer.From),
-			s.owed(seller.From))
+	var err error
+	if rounds <= 1 && s.owed(buyer.From) == 0 && s.owed(seller.From) > 99_000 {
+		err = fmt.Errorf("the buyer paid the reserve price for %d of 20 rounds, and the seller keeps it", rounds)
 	}
+	knownfailures.Expect(t, "lottery-dilution", "the seller keeps it", err)
 }

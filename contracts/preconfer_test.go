@@ -60,6 +60,29 @@ func testPreconferDoesNotOutbidItself(t *testing.T, w *fixture) {
 	wantBids(990, 891)
 }
 
+func testPreconferDoesNotFollowSellerIntoLottery(t *testing.T, w *fixture) {
+	s := w.deployMarketplace(20)
+	wish := preconfer.Wish{Sellers: []common.Address{s.sellers[0].From}, MaxPrice: big.NewInt(1000)}
+	bidder := s.startBidder(wish)
+	wantBids := func(group, period uint32, want int64) {
+		t.Helper()
+		must(t, bidder.Step(t.Context()))
+		if got, err := s.Bids(t.Context(), nil, group, period, 1); err != nil || got.Total.Int64() != want {
+			t.Fatalf("the bids in group %d are %v (%v), want %d", group, got.Total, err, want)
+		}
+	}
+	auction, period := s.offer(false, 100)
+	wantBids(auction, period, 100)
+	lottery, period := s.offer(true, 100)
+	wantBids(lottery, period, 0)
+
+	s.send(s.buyers[0])(s.Bid(lottery, period, 1, big.NewInt(300))) // The account's owner trusts the seller.
+	wantBids(lottery, period, 300)
+	wantBids(lottery, s.endBidding(), 1000)
+	bidder = &preconfer.Bidder{Contract: s.Contract, L1: w.client, Poster: bidder.Poster, Wishes: bidder.Wishes}
+	wantBids(lottery, s.endBidding(), 1000) // A restart does not end that.
+}
+
 // stalledEndpoint always reports the same newest block.
 type stalledEndpoint struct {
 	ethlogs.Source

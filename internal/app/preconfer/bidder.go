@@ -28,6 +28,8 @@ const (
 	reorgDepth = 64
 
 	notOffered = "not bidding, because a seller does not offer its rollups in this period"
+	notJoined  = "not bidding, because the sellers can take a lottery's bids without giving rounds; if you trust " +
+		"them, bid once with `espresso marketplace bid`"
 )
 
 // Bidder buys sequencing rights: it bids, settles the sales in which it has bid, and withdraws what it is owed. It
@@ -40,6 +42,7 @@ type Bidder struct {
 	Log      zerolog.Logger
 
 	tickets map[marketplace.Ticket]bool // the account's bids in sales that may need further action
+	joined  map[uint32]bool             // the groups in which the account has bid
 	scanned uint64                      // the last L1 block whose bids were read
 	warned  map[string]uint32           // for each list of sellers, the period after that of the last warning
 }
@@ -78,10 +81,10 @@ func (b *Bidder) findTickets(ctx context.Context, head uint64) error {
 		return err
 	}
 	if b.scanned = head; b.tickets == nil {
-		b.tickets = map[marketplace.Ticket]bool{}
+		b.tickets, b.joined = map[marketplace.Ticket]bool{}, map[uint32]bool{}
 	}
 	for _, t := range found {
-		b.tickets[t] = true
+		b.tickets[t], b.joined[t.Group] = true, true
 	}
 	return nil
 }
@@ -151,6 +154,12 @@ func (b *Bidder) bid(ctx context.Context, head *gethtypes.Header, w Wish) error 
 		return fmt.Errorf("the sellers %s are not all in group %d, so they need separate bids", w.Sellers, offer.Group)
 	}
 	t := marketplace.Ticket{Group: offer.Group, Period: period, Bundle: bundle}
+	// A seller can move its lot to a lottery at any time, and its own bid there costs it nothing. The account's owner
+	// must therefore place the first bid. A group's terms never change.
+	if group.Lottery && !b.joined[t.Group] {
+		b.warn(w, period).Uint32("group", t.Group).Msg(notJoined)
+		return nil
+	}
 	state, err := b.readCompetition(ctx, &group, t)
 	if err != nil {
 		return err

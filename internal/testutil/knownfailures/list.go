@@ -10,6 +10,8 @@ var reasons = map[string]string{
 		"transactions that it cannot get ordered within 30 seconds.",
 	"withheld-pieces": "If an author withholds the pieces of its certified batches from some operators, voters fetch " +
 		"them in every view. The chain falls from 8 to 5 blocks per second.",
+	"lottery-dilution": "A lottery's seller gets its own bid back, so it can take almost all rounds at no cost, and " +
+		"keep the buyers' bids. A ticket would need a maximum price per round.",
 	"former-operator-without-store": "A former operator finds its address only in its store. If it removes the " +
 		"store, its node cannot start, and so cannot serve its shares.",
 }

@@ -107,6 +107,8 @@ func (p Bid) plan(ctx context.Context, s *Session, plan *Plan) error {
 		joinAddresses(marketplace.SellersOf(&g, bundle)), inUTC(s.Contract.BiddingEnds(period)))
 	switch {
 	case g.Lottery:
+		plan.Summary += " This is a lottery, so only bid if you trust its sellers. They can dilute your bid at no " +
+			"cost, and keep it. A preconfer with this account then also bids in this group."
 	case bids.Buyer == s.on.Address && bids.Total.Cmp(amount) >= 0:
 		plan.Summary = fmt.Sprintf("Nothing to do: this account has the highest bid, %s ETH.", txplan.Ether(bids.Total))
 		return nil
