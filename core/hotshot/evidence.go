@@ -99,7 +99,7 @@ func (w *evidenceWindow) addProposal(m *Machine, p *types.ProposalMsg, hash type
 	return true
 }
 
-// addBlock compares the certificates of a verified block that did not arrive as a proposal.
+// addBlock compares the certificates of a verified block, which may have been proposed, fetched or loaded.
 func (w *evidenceWindow) addBlock(m *Machine, b *types.Block) {
 	if !m.epochOpen || b.Slot.Epoch != m.rec.Epoch {
 		return

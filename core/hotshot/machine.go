@@ -273,7 +273,6 @@ func (m *Machine) start() error {
 		if b.Slot.Epoch > m.rec.Epoch {
 			break // The safety record and its end-of-epoch proof are lost, so fetch the proof and these blocks.
 		}
-		m.evidence.addBlock(m, b)
 		if _, err := m.addBlock("", b, b.Hash()); err != nil {
 			return err
 		}

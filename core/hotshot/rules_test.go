@@ -329,9 +329,10 @@ func TestForkBelowTipIsFatal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 2 {
-		if _, err := h.nodes[0].Step(hotshot.Input{NowMs: h.nowMs, Event: e}); !errors.Is(err, hotshot.ErrState) {
-			t.Fatalf("step: %v", err)
+	for _, accusations := range []int{1, 0} { // The certificate that reveals the fork is the second one of its slot.
+		effects, err := h.nodes[0].Step(hotshot.Input{NowMs: h.nowMs, Event: e})
+		if !errors.Is(err, hotshot.ErrState) || len(effects) != accusations {
+			t.Fatalf("step returned %v: %v", effects, err)
 		}
 	}
 }

@@ -33,6 +33,7 @@ func (m *Machine) addBlock(from Peer, b *types.Block, hash types.Hash) (missing 
 	if f.nodes[hash] != nil || f.orphans[hash] != nil {
 		return missingBlock{}, nil
 	}
+	m.evidence.addBlock(m, b) // This comes first, because attaching a block of another branch can stop the node.
 	if parent := f.nodes[b.Parent]; parent != nil {
 		return missingBlock{}, m.attachBlock(from, b, hash, parent)
 	}
@@ -206,7 +207,6 @@ func (m *Machine) onFetched(from Peer, blocks []verify.Verified[*types.Block]) e
 		if at >= 0 {
 			f.missing = slices.Delete(f.missing, at, at+1)
 		}
-		m.evidence.addBlock(m, b)
 		next, err := m.addBlock(from, b, hash)
 		if err != nil {
 			return err
