@@ -57,7 +57,8 @@ LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpoc
   core/sim:TooManyTwins core/sim:CrashAtEvery core/sim:ChainStaysLive core/sim:FallbackErasCommit \
   core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed core/sim:ProviderFaults \
   core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:ReplayUnderReorgs \
-  avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation cmd/espresso:OperatorLifeCycle
+  avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation cmd/espresso:OperatorLifeCycle \
+  internal/evidencesource/branches:SimulatedFork contracts:SimulatedForks
 FOR ?= 30m
 
 hunt: ## run each randomized test for the duration FOR (default 30m); select tests with LAWS=core/sim:Soak

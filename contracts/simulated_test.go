@@ -13,91 +13,73 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/sim"
 	avs "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
+	"github.com/espresso-avs/espresso/internal/testutil/simfork"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// This tests the slashing of forks from end to end. Half of the operators fork the real consensus protocol in the
-// simulator, using the keys that they registered on L1. From the merged messages that honest operators received, the
-// contract must slash all offenders and no other operator.
+// This tests the slashing of forks from end to end. Operators with more than a third of the stake, but no quorum, fork
+// the real consensus protocol in the simulator with the keys that they registered on L1. The certificates in the honest
+// operators' stores must cost more than a third of the stake everything, and the honest operators nothing. The light
+// client receives no checkpoint, so the tables after epoch 1 must come from certified roots.
 func TestSlasherSlashesSimulatedForks(t *testing.T) {
-	w, c := startedChain(t, 100, 100, 100, 100)
-	random := sim.Config{Operators: c.simOperators(), Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000, Blocks: 3,
-		Protocol: avs.ProtocolElected}
-	leaderless := random
-	leaderless.Drop = func(d sim.Delivery) bool {
-		p, ok := d.Message.(*avs.ProposalMsg)
-		return ok && p.Block.Slot.Era.Steady()
+	for name, stakes := range map[string][]int64{"equal": {100, 100, 100, 100}, "unequal": {300, 200, 100, 230, 170}} {
+		w, c := startedChain(t, stakes...)
+		// The last two operators are honest, and each of them completes a quorum with the others.
+		operators, twins := c.simOperators(), c.rowsOfFirst(len(stakes)-2)
+		scenarios := simfork.Scenarios(operators, twins...)
+		if name == "equal" {
+			scripted := sim.FallbackFork(operators)
+			scripted.UndealtCoins, scripted.AfterForkMs = true, 500
+			scenarios["hidden lane"] = scripted
+		}
+		for scenario, cfg := range scenarios {
+			cfg.Domain = w.domain
+			t.Run(name+"/"+scenario, func(t *testing.T) {
+				if cfg.EpochBlocks > 0 || name == "unequal" {
+					testsize.Slow(t)
+				}
+				t.Parallel()
+				simfork.EachFork(t, cfg, func(t *testing.T, run *simfork.Run) { slashSimulated(t, stakes, cfg, run) })
+			})
+		}
 	}
-	s := &forkSlasher{chain: c, guilty: avs.NewBitmap(random.Twins...), proven: map[avs.Hash]bindings.CasesCase{}}
-	s.slashForks("random", random)
-	s.slashForks("leaderless", leaderless)
-	s.hidden = nil
-	s.slashForks("scripted", sim.FallbackFork(random.Operators))
-	if len(s.hidden) == 0 {
-		t.Fatal("no fork of a fallback block was proven with timeouts that hide the elected lane")
-	}
-	for _, verdict := range s.hidden {
-		for _, i := range calldata.Guilty(verdict) {
-			if w.magnitudes(c.operator(i))[0] > 0 {
-				tx, err := w.execute(c, verdict, i)
-				w.sent("execution", tx, err)
+}
+
+// slashSimulated submits the evidence of a fork to a new deployment.
+func slashSimulated(t *testing.T, stakes []int64, cfg sim.Config, run *simfork.Run) {
+	twins := avs.NewBitmap(cfg.Twins...)
+	for _, fork := range run.Evidence(t) {
+		w, c := startedChain(t, stakes...)
+		c.admitTables(run.Tips(t), fork.Epoch)
+		if cfg.EpochBlocks == 0 { // With epochs, the schedule depends on the signatures, which seed the beacon.
+			c.checkAccusations(c.replay(cfg, run), twins)
+		}
+		c.slashFork(fork)
+		var slashed avs.Weight
+		for i := range avs.OperatorIndex(c.table.N()) {
+			switch left := w.magnitudes(c.operator(i))[0]; {
+			case left == 0 && twins.Has(i):
+				slashed += c.table.Member(i).Weight
+			case left != 5e17:
+				t.Errorf("operator %d has %d left, and the offenders are %v", i, left, cfg.Twins)
 			}
 		}
-	}
-	for i := range avs.OperatorIndex(c.table.N()) {
-		if left := w.magnitudes(c.operator(i))[0]; s.guilty.Has(i) && left != 0 || !s.guilty.Has(i) && left != 5e17 {
-			t.Errorf("operator %d has %d left", i, left)
+		if 3*slashed <= c.table.Total() {
+			t.Errorf("a fork in epoch %d cost weight %d of %d: %s", fork.Epoch, slashed, c.table.Total(), run.Violation)
 		}
 	}
 }
 
-// forkSlasher proves simulated forks to the contract. It only simulates the slashes, so that the offenders still have
-// stake for the next fork.
-type forkSlasher struct {
-	*chain
-	guilty avs.Bitmap                      // The simulator uses the stake table's indexes.
-	proven map[avs.Hash]bindings.CasesCase // By the hash of the calldata, because two runs can give the same proof.
-	hidden []bindings.CasesCase            // The forks of a fallback block whose offense is to hide the elected lane.
-}
-
-// slashForks runs schedules until enough of them have forked, and checks every fork. SIM_FORKS sets their number.
-func (s *forkSlasher) slashForks(name string, cfg sim.Config) {
-	t := s.w.t
-	// A dealt coin depends on the operators' keys. Without one, the test can find a schedule with placeholder
-	// signatures and replay it with real ones.
-	cfg.Domain, cfg.UndealtCoins, cfg.AfterForkMs = s.w.domain, true, 500
-	want := testsize.Of(t, "SIM_FORKS", 10, 1)
-	var forks, escalated, seed uint64
-	for ; forks < want && seed < 500*want; seed++ {
-		found, err := sim.Run(cfg, seed)
-		must(t, err)
-		if !found.Fork {
-			continue
-		}
-		forks++
-		merged, seen := s.replay(cfg, found)
-		individually := s.slashIndividually(merged, s.guilty)
-		convicted, forked := s.proveCases(merged)
-		conflict, provable := seen.conflict()
-		t.Logf("%s, seed %d: two final blocks %t, both provable %t", name, seed, conflict, provable)
-		if provable && !forked {
-			t.Fatalf("%s, seed %d: the offenses were not escalated to a fork", name, seed)
-		}
-		if forked {
-			escalated++
-		} else { // A replica stopped before it finalized the second block, or no quorum has named the lane yet.
-			convicted = convicted.Or(individually)
-		}
-		if !slices.Equal(convicted, s.guilty) {
-			t.Fatalf("%s, seed %d: slashed %v of %v", name, seed, convicted, s.guilty)
-		}
+// rowsOfFirst returns the stake table rows of the first n operators that registered.
+func (c *chain) rowsOfFirst(n int) (rows []avs.OperatorIndex) {
+	for k := range n {
+		i, _ := c.table.Index(avs.Address(signer(c.w.t, c.w.l1, k+1).From))
+		rows = append(rows, i)
 	}
-	if forks < want {
-		t.Fatalf("%s: %d forks in %d schedules", name, forks, seed)
-	}
-	t.Logf("%s: %d forks in %d schedules, of which %d cost the entire allocation", name, forks, seed, escalated)
+	return rows
 }
 
 func (c *chain) tableOf(e avs.Epoch) (*committee.Committee, error) { return c.of(e), nil }
@@ -115,127 +97,150 @@ func (c *chain) simOperators() *sim.Operators {
 	return out
 }
 
-// commits records what honest replicas have finalized, independently of package evidence.
-type commits struct {
-	chains [][]avs.Hash
-	slots  []avs.Slot // The slot of the certificate that commits each chain.
-	era    avs.Era    // The latest era of a relayed timeout certificate.
-}
-
-// conflict reports whether two chains differ, and whether both commits are steady or precede a timeout certificate.
-func (c *commits) conflict() (found, provable bool) {
-	named := func(i int) bool { return c.slots[i].Lane == 0 || c.slots[i].Era < c.era }
-	for i, a := range c.chains {
-		for k, b := range c.chains[:i] {
-			if top := min(len(a), len(b)) - 1; a[top] != b[top] {
-				found, provable = true, provable || named(i) && named(k)
-			}
-		}
-	}
-	return found, provable
-}
-
-// replay reruns a simulation that forked with placeholder signatures, this time with real ones. It returns the messages
-// that the honest operators received, and their commits.
-func (c *chain) replay(cfg sim.Config, found sim.Result) (*evidence.Transcript, *commits) {
+// admitTables gives the contract the stake tables up to an epoch, from the roots in the longest chain. The simulated
+// stakes never change.
+func (c *chain) admitTables(tips []branches.Tip, last avs.Epoch) {
 	t := c.w.t
-	t.Helper()
-	merged := evidence.NewTranscript(c.w.domain, c.tableOf)
-	cfg.RealKeys = true
-	seen := &commits{}
-	cfg.Heard = func(m avs.Message) {
-		if tc, ok := m.(*avs.TCMsg); ok {
-			seen.era = max(seen.era, tc.Era)
-		}
+	longest := slices.MaxFunc(tips, func(a, b branches.Tip) int { return int(a.Height) - int(b.Height) })
+	for e := avs.Epoch(2); e <= last; e++ {
+		root, err := longest.Block(t.Context(), params.Root(e-2))
+		must(t, err)
+		child, err := longest.Block(t.Context(), root.Height+1)
+		must(t, err)
+		qc := c.signedQC(child.Cert)
+		call, err := calldata.AdmitTable(c.w.domain, c.of(e-2), &root.Words, &qc, c.table.Commitment())
+		must(t, err)
+		tx, err := c.w.auditor().AdmitTable(c.w.owner, call.Root, call.Certificate, call.Table)
+		c.w.sent("admission", tx, err)
+		c.later[e] = c.table.WithEpoch(e, c.table.Seed())
+	}
+}
+
+// replay reruns a schedule with real signatures, and returns the messages that the honest operators received.
+func (c *chain) replay(cfg sim.Config, found *simfork.Run) *evidence.Transcript {
+	t, merged := c.w.t, evidence.NewTranscript(c.w.domain, c.tableOf)
+	cfg.RealKeys, cfg.Heard = true, func(m avs.Message) {
 		if m.Kind() != avs.KindCoinShare { // All shares of one common coin sign the same message, so none conflict.
 			must(t, merged.Add(m))
 		}
 	}
-	steady := map[avs.Hash]bool{} // The blocks whose proof of finality needs no elected lane.
-	cfg.Committed = func(hashes []avs.Hash, f *avs.Checkpoint) {
-		must(t, merged.AddCheckpoint(f))
-		seen.chains, seen.slots = append(seen.chains, hashes), append(seen.slots, f.Cert.Slot)
-		top := f.Parent.Height
-		steady[hashes[top]] = steady[hashes[top]] || f.Cert.Slot.Lane == 0
-		for h := top - 1; h > 0 && !steady[hashes[h]]; h-- {
-			must(t, merged.AddFinal(0, evidence.Branch{Checkpoint: *f, Height: h, Block: hashes[h],
-				Path: avs.TreeProof(hashes[:top], uint64(h))}))
-		}
+	if again := simfork.Simulate(t, cfg, found.Seed); again.Trace != found.Trace || again.Violation != found.Violation {
+		t.Fatalf("the schedule differs with real signatures: %s, then %s", found.Violation, again.Violation)
 	}
-	again, err := sim.Run(cfg, found.Seed)
-	must(t, err)
-	if again.Trace != found.Trace || again.Violation != found.Violation {
-		t.Fatalf("seed %d goes another way with real signatures: %s, then %s", found.Seed, found.Violation,
-			again.Violation)
-	}
-	return merged, seen
+	return merged
 }
 
-// slashIndividually submits all evidence against single operators, and returns the offenders. It checks that the
-// contract agrees, and that no honest operator is accused.
-func (c *chain) slashIndividually(merged *evidence.Transcript, guilty avs.Bitmap) (convicted avs.Bitmap) {
+// checkAccusations checks that the messages of epoch 0 accuse no honest operator, and that the contract would accept
+// the evidence against each single offender.
+func (c *chain) checkAccusations(merged *evidence.Transcript, twins avs.Bitmap) {
 	t := c.w.t
-	t.Helper()
 	cases, err := merged.Cases(0)
 	must(t, err)
+	var checked avs.Bitmap
 	for _, e := range cases {
-		if !guilty.Has(e.Operator) {
+		if !twins.Has(e.Operator) {
 			t.Fatalf("the honest operator %d is accused of %s at %s", e.Operator, e.Kind, e.Slot())
 		}
-		if convicted.Has(e.Operator) || !e.Provable() {
+		if checked.Has(e.Operator) || !e.Provable() {
 			continue
 		}
 		call, err := slasher.Calldata(c.w.domain, c.table, e)
 		must(t, err)
-		if err := slasher.SimulateCall(t.Context(), c.w.client, slasher.Contracts{Slasher: c.w.slasherAt},
-			call); err != nil {
+		err = slasher.SimulateCall(t.Context(), c.w.client, slasher.Contracts{Slasher: c.w.slasherAt}, call)
+		if err != nil {
 			t.Fatalf("%s of operator %d at %s: %v", e.Kind, e.Operator, e.Slot(), err)
 		}
-		convicted = convicted.With(e.Operator)
+		checked = checked.With(e.Operator)
 	}
-	return convicted
 }
 
-// proveCases submits the offenses that certificates prove, and returns the operators that the contract would slash for
-// them. forked is true if the contract has accepted them as a fork.
-func (s *forkSlasher) proveCases(merged *evidence.Transcript) (convicted avs.Bitmap, forked bool) {
-	t := s.w.t
-	t.Helper()
-	joints, err := merged.Joints(0)
+// slashFork sends the calls that the slasher service sends for the certificates of a fork: the proofs, the weights that
+// they do not show, the escalations and the executions.
+func (c *chain) slashFork(fork branches.Fork) {
+	t, w := c.w.t, c.w
+	transcript := evidence.NewTranscript(w.domain, c.tableOf)
+	for _, m := range fork.Certificates {
+		if m = c.signedCertificates(m); m != nil {
+			must(t, transcript.Add(m))
+		}
+	}
+	joints, err := transcript.Forks(fork.Epoch)
 	must(t, err)
+	var escalations [][]byte
 	for _, j := range joints {
-		verdict := s.prove(j)
-		forked = verdict.Kind == calldata.KindFork
-		if j.HasFallbackCommit() && j.Offence() == evidence.LyingTimeout {
-			s.hidden = append(s.hidden, verdict)
-		}
-		for _, i := range calldata.Guilty(verdict) {
-			call := calldata.Execute(verdict, s.table, []avs.OperatorIndex{i})
-			dry := *s.w.owner
-			dry.NoSend = true // Gas estimation is enough to execute the call.
-			_, err := s.w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys)
-			if err != nil {
-				t.Fatalf("execute %s: %s", j.Kind(), revertName(err))
-			}
-			convicted = convicted.With(i)
+		stored, err := evidence.DecodeJoint(j.Encode())
+		must(t, err)
+		calls, err := slasher.JointCalldata(w.domain, c.tableOf, stored)
+		must(t, err)
+		c.weighOffenders(w.proveRaw(calls[0]), j)
+		escalations = append(escalations, calls[1])
+	}
+	var slashed avs.Bitmap
+	for _, call := range escalations {
+		verdict := w.proveRaw(call)
+		if rest := slices.DeleteFunc(calldata.Guilty(verdict), slashed.Has); len(rest) > 0 {
+			tx, err := w.execute(c, verdict, rest...)
+			w.sent("execution", tx, err)
+			slashed = slashed.Or(avs.NewBitmap(rest...))
 		}
 	}
-	return convicted, forked
 }
 
-// prove sends the calls that the slasher service would send for the evidence after storing it.
-func (s *forkSlasher) prove(j *evidence.Joint) (verdict bindings.CasesCase) {
-	stored, err := evidence.DecodeJoint(j.Encode())
-	must(s.w.t, err)
-	calls, err := slasher.JointCalldata(s.w.domain, s.tableOf, stored)
-	must(s.w.t, err)
-	contract := bind.NewBoundContract(s.w.slasherAt, abi.ABI{}, s.w.client, s.w.client, s.w.client)
-	for _, data := range calls {
-		if _, known := s.proven[avs.Keccak(data)]; !known {
-			tx, err := contract.RawTransact(s.w.owner, data)
-			s.proven[avs.Keccak(data)] = s.w.proven(s.w.sent(j.Kind().String(), tx, err))
+// signedCertificates returns a copy of a message with real signatures instead of the simulator's placeholders, which
+// honest replicas have verified. It returns nil for the message of a single operator.
+func (c *chain) signedCertificates(m avs.Message) avs.Message {
+	switch m := m.(type) {
+	case *avs.QCMsg:
+		return &avs.QCMsg{QC: c.signedQC(m.QC)}
+	case *avs.HandOverMsg:
+		h := *m
+		h.HandOver.First, h.HandOver.Second = c.signedQC(h.HandOver.First), c.signedQC(h.HandOver.Second)
+		return &h
+	case *avs.TCMsg:
+		tc := m.TC
+		tc.Highest, tc.Groups = c.signedQC(tc.Highest), slices.Clone(tc.Groups)
+		for i := range tc.Groups {
+			tc.Groups[i].Sig = c.signatureOf(tc.Groups[i].Signers, tc.Timeout(&tc.Groups[i]))
 		}
-		verdict = s.proven[avs.Keccak(data)]
+		return &avs.TCMsg{TC: tc}
 	}
-	return verdict
+	return nil
+}
+
+func (c *chain) signedQC(q avs.QC) avs.QC {
+	if !q.Slot.IsHandOver() {
+		q.Sig = c.signatureOf(q.Signers, q.Vote())
+	}
+	return q
+}
+
+func (c *chain) signatureOf(signers avs.Bitmap, s avs.Statement) avs.Signature {
+	var absent []avs.OperatorIndex
+	for i := range avs.OperatorIndex(c.table.N()) {
+		if !signers.Has(i) {
+			absent = append(absent, i)
+		}
+	}
+	_, sig := c.sign(c.table, s, absent...)
+	return sig
+}
+
+// weighOffenders counts the offenders of a proven case against each of its QCs that is not yet contradicted.
+func (c *chain) weighOffenders(verdict bindings.CasesCase, j *evidence.Joint) {
+	w, table := c.w, c.of(j.Epoch())
+	for _, vote := range j.QuorumVotes(w.domain, table) {
+		done, err := w.slasher.Contradicted(w.call(), verdict.Table, vote)
+		if must(w.t, err); !done {
+			call := calldata.Weigh(verdict, vote, table, calldata.Guilty(verdict))
+			tx, err := w.slasher.Weigh(w.owner, call.Case, call.Vote, call.Table, call.Rows, call.Proof)
+			w.sent("weighing", tx, err)
+		}
+	}
+}
+
+// proveRaw sends a call to the slasher, and returns the case that it has proven.
+func (w *fixture) proveRaw(data []byte) bindings.CasesCase {
+	contract := bind.NewBoundContract(w.slasherAt, abi.ABI{}, w.client, w.client, w.client)
+	tx, err := contract.RawTransact(w.owner, data)
+	return w.proven(w.sent("proof", tx, err))
 }

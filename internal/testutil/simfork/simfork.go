@@ -26,13 +26,13 @@ const EpochBlocks = 16
 // Scenarios returns configurations in which the twins can fork the newest protocol. They must have more than one third
 // of the weight, but no quorum.
 func Scenarios(operators *sim.Operators, twins ...types.OperatorIndex) map[string]sim.Config {
-	// A dealt coin depends on the operators' keys. Without one, a schedule that was found with placeholder signatures
-	// can be replayed with real ones.
+	// A dealt coin depends on the operators' keys. Without one, a schedule within one epoch can be found with
+	// placeholder signatures, and replayed with real ones.
 	steady := sim.Config{Operators: operators, Twins: twins, ChaosMs: 30_000, Blocks: 3, GapTau: 400,
 		Protocol: types.ProtocolLatest, UndealtCoins: true, AfterForkMs: 3_000}
 	leaderless, handover := steady, steady
 	leaderless.Drop = dropLeadersBefore(1)
-	handover.EpochBlocks, handover.ChaosFrom = EpochBlocks, EpochBlocks-2
+	handover.EpochBlocks, handover.ChaosFrom, handover.UndealtCoins = EpochBlocks, EpochBlocks-2, false
 	unknownTable := handover
 	unknownTable.ChaosFrom, unknownTable.Drop = 2*EpochBlocks+1, dropLeadersBefore(2)
 	return map[string]sim.Config{"steady": steady, "leaderless": leaderless, "handover": handover,
