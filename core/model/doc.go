@@ -31,10 +31,18 @@
 //
 // # Slashing
 //
-// The slashing tests explore coalitions that can fork: two of four replicas, and three of seven. They check
-// that no honest replica commits an offense, and that every fork leaves two certificates that the contract accepts
-// against more than one third of the replicas (slashing.go). The second property fails if timeouts name no elected
-// lanes, if they only name the latest one, or if voters do not compare them (Rule R14).
+// The slashing tests explore coalitions that can fork: two of four replicas, and three or four of seven. They check that
+// no honest replica commits an offense, and that more than one third of the replicas contradict one QC in every fork
+// (slashing.go). A state records how many honest replicas can be in each block's QC and TC. The model counts only the
+// members of the coalition that must be in both of two certificates, however it chooses the signers.
+//
+// The evidence is what a slasher reads: the lower of two conflicting commits, and the first block of the other branch
+// that does not rank below it. Any two commits of the epoch in which the branches diverge must be enough. The larger
+// instances stop at the first contradicted QC, so they only show that every fork has one.
+//
+// The property fails if timeouts name no elected lanes, if they only name the latest one, or if voters do not compare
+// them (Rule R14). It also fails if the contract weighs the groups of a TC separately, if a slasher only gets
+// checkpoints or no closing blocks, and with three mutants of the safety rules.
 //
 // # Three exact reductions
 //
