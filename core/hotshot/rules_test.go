@@ -329,7 +329,7 @@ func TestForkBelowTipIsFatal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, accusations := range []int{1, 0} { // The certificate that reveals the fork is the second one of its slot.
+	for _, accusations := range []int{2, 0} { // The proposal and its QC are each the second one of their slot.
 		effects, err := h.nodes[0].Step(hotshot.Input{NowMs: h.nowMs, Event: e})
 		if !errors.Is(err, hotshot.ErrState) || len(effects) != accusations {
 			t.Fatalf("step returned %v: %v", effects, err)

@@ -31,10 +31,10 @@
 //
 // # Slashing
 //
-// The slashing tests explore coalitions that can fork: two of four replicas, and three or four of seven. They check that
-// no honest replica commits an offense, and that more than one third of the replicas contradict one QC in every fork
-// (slashing.go). A state records how many honest replicas can be in each block's QC and TC. The model counts only the
-// members of the coalition that must be in both of two certificates, however it chooses the signers.
+// The slashing tests explore coalitions that can fork: two of four replicas, and three or four of seven. They check
+// that no honest replica commits an offense, and that more than one third of the replicas contradict one QC in every
+// fork (slashing.go). A state records how many honest replicas can be in each block's QC and TC. The model counts
+// only the members of the coalition that must be in both of two certificates, however it chooses the signers.
 //
 // The evidence is what a slasher reads: the lower of two conflicting commits, and the first block of the other branch
 // that does not rank below it. Any two commits of the epoch in which the branches diverge must be enough. The larger

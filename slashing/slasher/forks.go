@@ -64,7 +64,7 @@ func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operat
 	// operator cannot hide a fork between two honest ones.
 	s.nextComparison++
 	one, others := tips[s.nextComparison%len(tips)], &voters{s.operators.group, among}
-	// Only one fork per round is read from all operators. The random order keeps invented forks from always being first.
+	// Only one fork per round is read from all operators. In a fixed order, an invented one could always win.
 	for _, i := range rand.Perm(len(tips)) { //nolint:gosec // the order only has to be fair
 		other := tips[i]
 		if other.from == one.from {

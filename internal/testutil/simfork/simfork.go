@@ -81,7 +81,7 @@ func Simulate(t testing.TB, cfg sim.Config, seed uint64) *Run {
 }
 
 // EachFork runs schedules, and calls check in a subtest for every one that forks. It stops after SIM_FORKS forks, or
-// after the duration HUNT_FOR. SIM_SEED sets the first seed, which is otherwise taken from the clock if HUNT_FOR is set.
+// after the duration HUNT_FOR. SIM_SEED sets the first seed, which a long run otherwise takes from the clock.
 func EachFork(t *testing.T, cfg sim.Config, check func(*testing.T, *Run)) {
 	t.Helper()
 	want, first := testsize.Of(t, "SIM_FORKS", 5, 1), uint64(1)
