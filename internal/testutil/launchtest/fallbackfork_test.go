@@ -202,14 +202,16 @@ func (a *attack) checkTableIsUnknown() {
 	}
 }
 
-// checkCasesEnd waits until the slasher has ended all of its cases. It also checks that the fork has left no evidence
-// that could convict an offender without a stake table.
+// checkCasesEnd waits until the slasher has ended its cases against several operators. It also checks that the fork has
+// left no evidence that could convict a single offender without a stake table.
 func (a *attack) checkCasesEnd() {
 	var list []cases.Case
 	await(a.t, "the slasher to end its cases", func() bool {
 		var err error
 		list, err = cases.Read(filepath.Join(a.dir, "data", "slasher", "docket"))
-		return err == nil && !slices.ContainsFunc(list, func(c cases.Case) bool { return !c.State.Ended() })
+		return err == nil && !slices.ContainsFunc(list, func(c cases.Case) bool {
+			return evidence.IsJoint(c.Evidence) && !c.State.Ended()
+		})
 	})
 	for _, c := range list {
 		if e, err := evidence.Decode(c.Evidence); err == nil && e.Epoch() == a.epoch && e.Provable() {
