@@ -128,7 +128,10 @@ func (c *slasherContract) proofLogs(ctx context.Context, from, to uint64) ([]get
 
 // add lists an ordinary case under each vote that its offenders have contradicted.
 func (p *provenCases) add(c bindings.CasesCase) {
-	votes := map[evidence.Kind][]types.Hash{evidence.TwoVotes: {c.DigestA, c.DigestB}, evidence.LyingTimeout: {c.DigestA}}
+	votes := map[evidence.Kind][]types.Hash{
+		evidence.TwoVotes:     {c.DigestA, c.DigestB},
+		evidence.LyingTimeout: {c.DigestA},
+	}
 	for _, vote := range votes[evidence.Kind(c.Kind)] {
 		key := contradictedVote{c.Table, vote}
 		p.against[key], p.changed[key] = append(p.against[key], c), true
