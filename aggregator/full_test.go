@@ -140,4 +140,16 @@ func TestAggregatorPostsFullCertificates(t *testing.T) {
 	w.blocks = w.blocks[:root+2]
 	o.startWith(p, time.Hour)
 	post("epoch root with a full certificate", root, 0, 500_000)
+	o.skipsAnOldFullCertificate(t, p)
+}
+
+// An old block would use up the light client's allowance for old blocks, or be rejected.
+func (o *largeOperator) skipsAnOldFullCertificate(t *testing.T, p *process) {
+	o.w.grow(t, 1)
+	o.full = []*types.Checkpoint{o.without(o.w.height(), 50)}
+	must(t, o.w.L1.Skip(5*time.Minute))
+	o.w.grow(t, 2)
+	o.startWith(p, time.Nanosecond)
+	p.steps(2)
+	o.w.wantFinal(t, o.w.height())
 }

@@ -121,6 +121,14 @@ func (r *Recovery) prepare(ctx context.Context, table *committee.Committee) (*En
 	if err != nil {
 		return nil, err
 	}
+	if err := r.checkStatement(ctx, e.Statement); err != nil {
+		return nil, err
+	}
+	if e.Weight < table.Quorum() {
+		return nil, fmt.Errorf("operators with %d of %d gwei have signed, but %d are needed: try again when more "+
+			"operators are connected, and provide the URLs of several. If the chain has halted, more operators must "+
+			"run `espresso operator approve-resume`", e.Weight, e.Total, table.Quorum())
+	}
 	if err := r.TableCheck.Reject(ctx, tablecheck.OfResume(e.Statement)...); err != nil {
 		return nil, err
 	}
@@ -207,7 +215,7 @@ func (r *Recovery) checkExpired(ctx context.Context) error {
 }
 
 // collectSignatures asks every operator where the light client should resume, and returns the statement whose signers
-// have the most weight in table. It returns an error if they are not a quorum.
+// have the most weight in table.
 func (r *Recovery) collectSignatures(ctx context.Context, table *committee.Committee) (*Endorsed, error) {
 	found := map[types.Resume]*Endorsed{}
 	var best *Endorsed
@@ -237,11 +245,6 @@ func (r *Recovery) collectSignatures(ctx context.Context, table *committee.Commi
 	}
 	if best == nil {
 		return nil, fmt.Errorf("no operator returned a resume statement: %w", errors.Join(errs...))
-	}
-	if best.Weight < table.Quorum() {
-		return nil, fmt.Errorf("operators with %d of %d gwei have signed, but %d are needed: try again when more "+
-			"operators are connected, and provide the URLs of several",
-			best.Weight, best.Total, table.Quorum())
 	}
 	return best, nil
 }

@@ -602,6 +602,20 @@ paths:
         '410': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}
+  /v0/node/stake-table/{epoch}/planned:
+    get:
+      tags: [node]
+      summary: Get the stake table of an epoch, even if that epoch has not started. Its seed is then zero.
+      operationId: node_stake_table_planned
+      parameters:
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table is fixed}
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '410': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /:
     get:
       tags: [explorer]
@@ -2942,7 +2956,7 @@ components:
         checkpoints: {type: array, items: {$ref: '#/components/schemas/Hex'}, description: 'Each has the encoding of the field `bytes` of a Checkpoint.'}
     Resumption:
       type: object
-      description: 'The statement for restarting the light client. It has the first block of an epoch, the stake tables of that epoch and the next, and the L1 block at which the older table was read.'
+      description: 'The statement for restarting the light client. It has the first block of an epoch, the stake tables of that epoch and the next, and the L1 block at which the older table was read. If the operator has approved a renewal of old tables, it has a recent L1 block, and its block is not below the latest one of the light client.'
       required: [epoch, height, block, tree_root, table, next_table, l1, signatures]
       properties:
         epoch: {type: integer}

@@ -41,6 +41,7 @@ type apiView struct {
 	domain          types.Domain
 	params          types.Params
 	tables          *epochs.Tables
+	planned         func(types.Epoch) (*committee.Committee, error)
 	disk            *store.Store
 	dir             string // The data directory.
 	retain          store.Retention
@@ -88,7 +89,7 @@ func (n *Node) newAPIView() *apiView {
 		admitNamespace: n.newNamespaceLimit(),
 		decryption:     n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
-		isMissing: n.indexer.isMissing, now: n.deps.Now,
+		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
 		socket:     n.network.SocketProblem,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
@@ -256,6 +257,12 @@ func (v *apiView) Committee(_ context.Context, e types.Epoch) (*committee.Commit
 		return c, nil
 	}
 	return nil, v.explainMissing(v.params.Last(min(e, v.progress.Epoch())), store.ErrNotFound)
+}
+
+// PlannedCommittee returns the fixed stake table of an epoch that may not have started.
+func (v *apiView) PlannedCommittee(e types.Epoch) (*committee.Committee, error) {
+	c, err := v.planned(e)
+	return c, apiError(err)
 }
 
 // Resumption implements api.Node.

@@ -248,8 +248,8 @@ func (n *Node) openConsensus() (err error) {
 // openAPI creates the API server and starts listening.
 func (n *Node) openAPI() (err error) {
 	v := n.newAPIView()
-	n.network.Handle(protoResume, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
-		return v.resumptions.serve(b)
+	n.network.Handle(protoResume, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
+		return v.resumptions.serve(ctx, b)
 	})
 	if err := progress.RegisterStatus(n.registry, v.Status); err != nil {
 		return err

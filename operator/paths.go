@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/espresso-avs/espresso/internal/eth/renewal"
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -15,6 +16,9 @@ func (c *Config) evidence() string { return string(incident.Of(c.EvidenceFile, c
 
 // fallbackFile returns the path of the file with the latest commit of a fallback era.
 func (c *Config) fallbackFile() string { return c.evidence() + ".fallback" }
+
+// approvalFile returns the path of the operator's approval to renew old stake tables.
+func (c *Config) approvalFile() string { return renewal.File(c.DataDir) }
 
 // resolvePaths sets the default path of the slashing protection database. It returns an error if the configuration
 // names a new location while the saved voting state or the slashing evidence is still at the default one. A node that

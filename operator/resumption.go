@@ -24,15 +24,17 @@ var protoResume = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(t
 // resumptionSigner signs the Resume statement that restarts the light client after all of its stake tables have expired
 // (docs/admin/deploying.md).
 //
-// A node signs one statement per epoch, built only from its own decided chain, so all honest nodes sign the same one
+// A node builds the statement only from its own decided chain, so all honest nodes sign the same one
 // regardless of the requester. It contains the epoch's first block, the stake tables of this epoch and the next, and
 // the L1 block at which the older table was read. That L1 block ensures that the light client never accepts a table for
-// longer than its stake is slashable.
+// longer than its stake is slashable. If that block is too old, as after a long halt, only the operator can decide to
+// name a recent one (see tableRenewer).
 type resumptionSigner struct {
 	self      types.Address
 	params    types.Params
 	disk      *store.Store
 	signer    Signer
+	renewer   *tableRenewer
 	requester p2p.Requester
 	peers     func() []types.Address // Returns the connected operators.
 	log       zerolog.Logger
@@ -43,29 +45,34 @@ var errOtherEpoch = errors.New("this node is in another epoch")
 
 // statement returns the message that authorizes restarting the L1 light client, for the epoch of the newest decided
 // block.
-func (r *resumptionSigner) statement() (types.Resume, error) {
+func (r *resumptionSigner) statement(ctx context.Context) (types.Resume, error) {
 	agenda, err := hotshot.DecodeAgenda(r.disk.Tip().Agenda)
 	if err != nil {
 		return types.Resume{}, err
 	}
-	first, err := r.disk.BlockAt(r.params.First(agenda.Now.Epoch))
-	if err != nil { // No block has been decided after genesis yet.
-		return types.Resume{}, fmt.Errorf("first block of epoch %d: %w", agenda.Now.Epoch, err)
-	}
-	return types.Resume{
-		Epoch: agenda.Now.Epoch, Height: first.Height, Block: first.Hash(), TreeRoot: first.Header.TreeRoot,
+	s, err := r.renewer.renew(ctx, types.Resume{
+		Epoch: agenda.Now.Epoch, Height: r.params.First(agenda.Now.Epoch),
 		Table: agenda.Now.Table, NextTable: agenda.Next.Table, L1: agenda.Now.L1,
-	}, nil
+	})
+	if err != nil {
+		return types.Resume{}, fmt.Errorf("renew the stake tables: %w", err)
+	}
+	b, err := r.disk.BlockAt(s.Height)
+	if err != nil { // No block has been decided after genesis yet, or the light client is ahead of this node.
+		return types.Resume{}, fmt.Errorf("block %d of epoch %d: %w", s.Height, s.Epoch, err)
+	}
+	s.Block, s.TreeRoot = b.Hash(), b.Header.TreeRoot
+	return s, nil
 }
 
 // serve handles a protoResume request, and returns the signature.
-func (r *resumptionSigner) serve(body []byte) ([]byte, error) {
+func (r *resumptionSigner) serve(ctx context.Context, body []byte) ([]byte, error) {
 	rd := types.NewReader(body)
 	epoch := types.Epoch(rd.U64())
 	if err := rd.Finish(); err != nil {
 		return nil, err
 	}
-	s, err := r.statement()
+	s, err := r.statement(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +87,7 @@ func (r *resumptionSigner) serve(body []byte) ([]byte, error) {
 // connected operator, and returns the signatures that it received. It does not verify them. The submitter must verify
 // them against the current stake.
 func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error) {
-	s, err := r.statement()
+	s, err := r.statement(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -115,5 +122,5 @@ func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error)
 
 func (n *Node) newResumptionSigner() *resumptionSigner {
 	return &resumptionSigner{self: n.self, params: n.deps.Start.Params, disk: n.disk, signer: n.signer,
-		requester: n.network, peers: n.connectedPeers, log: n.deps.Log}
+		renewer: n.newTableRenewer(), requester: n.network, peers: n.connectedPeers, log: n.deps.Log}
 }

@@ -13,7 +13,7 @@ func commandTree() []*cli.Command {
 	operator := operatorCommand()
 	operator.Subcommands = append(operator.Subcommands, registerCommands()...)
 	operator.Subcommands = append(operator.Subcommands, initVaultCommand(), doctorCommand(), reportCommand(),
-		acknowledgeCommand())
+		acknowledgeCommand(), approveResumeCommand())
 	builder := builderCommand()
 	builder.Subcommands = append(builder.Subcommands, escrowCommand())
 	commands := []*cli.Command{

@@ -94,6 +94,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: "/v0/node/payloads/size", answer: s.payloadSize},
 		{method: get, path: "/v0/node/stake-table/current", answer: s.tableCurrent},
 		{method: get, path: "/v0/node/stake-table/{epoch}", answer: s.table},
+		{method: get, path: "/v0/node/stake-table/{epoch}/planned", answer: s.plannedTable, heavy: true},
 		{method: get, path: "/v0/node/dealing/{epoch}", answer: s.dealing, heavy: true},
 	})
 }

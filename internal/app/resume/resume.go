@@ -1,4 +1,5 @@
-// Package resume recovers a light client whose stake tables have all expired, for `espresso aggregator resume`.
+// Package resume recovers a light client whose stake tables have all expired, for `espresso aggregator resume` and
+// `espresso operator approve-resume`.
 package resume
 
 import (
@@ -35,7 +36,7 @@ type Block struct {
 
 // String describes the block and its signers.
 func (b *Block) String() string {
-	return fmt.Sprintf("block %d (%s), the first of epoch %d, signed by %d operators with %d of %d gwei", b.Height,
+	return fmt.Sprintf("block %d (%s), in epoch %d, signed by %d operators with %d of %d gwei", b.Height,
 		b.Hash, b.Epoch, b.Signers, b.Weight, b.Total)
 }
 
@@ -121,16 +122,23 @@ func blockOf(e *aggregator.Endorsed, err error) (*Block, error) {
 // CurrentTable returns the stake table at the latest finalized L1 block, which is the table that consensus would now
 // choose for a future epoch.
 func CurrentTable(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) (*committee.Committee, error) {
+	table, _, err := readCurrent(ctx, l1, d)
+	return table, err
+}
+
+func readCurrent(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) (*committee.Committee, *registry.Table,
+	error) {
 	at, err := l1.Finalized(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	t, err := registry.ReadTable(ctx, l1, d, at)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(t.Members) == 0 {
-		return nil, errors.New("no operator has stake in the operator set")
+		return nil, nil, errors.New("no operator has stake in the operator set")
 	}
-	return committee.New(0, types.Hash{}, t.Members)
+	table, err := committee.New(0, types.Hash{}, t.Members)
+	return table, t, err
 }

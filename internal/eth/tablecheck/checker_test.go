@@ -2,6 +2,7 @@ package tablecheck
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,6 +18,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
+	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
@@ -158,6 +161,37 @@ func TestChecker(t *testing.T) {
 	})
 	t.Run("RetainsFalseTables", func(t *testing.T) { retainsFalseTables(t, h, pruned) })
 	t.Run("RetriesAfterARestart", func(t *testing.T) { retriesAfterARestart(t, h, pruned) })
+}
+
+// A resume of a halted chain names a table with a much later L1 block, at which some of its stake has left.
+func TestCheckerOnlyWarnsOfARenewedTable(t *testing.T) {
+	h := newHistory(t)
+	h.Start.Window, h.Start.Params.RootLag = 16, 1
+	h.Mine(t, 8+int(h.L1.Finality()))
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		root := types.Words{Header: types.Header{L1: types.L1Ref{Number: h.at[1]}}}
+		if strings.HasSuffix(r.URL.Path, fmt.Sprint("/", uint64(h.Start.Params.Root(2)))) {
+			root.Header.NextTable = h.tables[1] // The later roots keep this table.
+		}
+		json.NewEncoder(w).Encode(schema.NewHeader(&root))
+	}))
+	defer node.Close()
+	withNode := func() *Checker {
+		cfg := h.checker(t, h.L1.HTTP()).cfg
+		cfg.Nodes = []*operatorapi.Node{{URL: node.URL, Client: node.Client()}}
+		c, err := New(cfg)
+		must(t, err)
+		return c
+	}
+	renewed := Table{Epoch: 5, Commitment: h.tables[1], L1Block: h.at[2] + 12}
+	want(t, withNode(), renewed, Unchecked)
+	want(t, withNode(), Table{Epoch: 5, Commitment: types.Hash{1}, L1Block: renewed.L1Block}, False)
+	want(t, withNode(), Table{Epoch: 5, Commitment: h.tables[1], L1Block: renewed.L1Block, Exact: true}, False)
+	want(t, withNode(), Table{Epoch: 5, Commitment: h.tables[1], L1Block: h.at[2]}, False)
+	want(t, h.checker(t, h.L1.HTTP()), renewed, False)
+	informed := h.checker(t, h.L1.HTTP())
+	want(t, informed, Table{Epoch: 5, Commitment: h.tables[1], L1Block: h.at[1], Exact: true}, True)
+	want(t, informed, renewed, Unchecked)
 }
 
 func retriesAfterARestart(t *testing.T, h *history, pruned string) {

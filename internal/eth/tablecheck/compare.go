@@ -44,8 +44,8 @@ func (c *Checker) compare(ctx context.Context, t Table, work *comparison) (Resul
 	}
 	result, err := c.scan(ctx, t, work, t.L1Block)
 	if result == False && !t.Exact {
-		result = Unchecked
-		if work.last == 0 {
+		result, err = Unchecked, c.checkRenewed(ctx, t)
+		if err == nil && work.last == 0 {
 			work.last, _, err = c.recentHead(ctx, work)
 		}
 		if err == nil {

@@ -50,6 +50,7 @@ type Options struct {
 	Small       int      // This many of the last operators have 0.1% of the usual stake.
 	Sockets     []string // The p2p addresses of the first operators. The others get unused ports.
 	EpochBlocks uint64   // 0 selects the default epoch length.
+	BeaconSteps uint64   // 0 selects the default length of the VDF.
 	// Window is the number of L1 blocks for which stake stays slashable after an operator leaves. New mines that many
 	// blocks first, because EigenLayer cannot slash on a shorter chain. 0 selects a long window, with which slashing
 	// fails.
@@ -70,6 +71,7 @@ const spareAccounts = 64
 func (o Options) network() chaintest.Options {
 	parameters := deploy.DefaultParameters
 	parameters.EpochBlocks = cmp.Or(o.EpochBlocks, parameters.EpochBlocks)
+	parameters.BeaconSteps = cmp.Or(o.BeaconSteps, parameters.BeaconSteps)
 	return chaintest.Options{
 		Chain: devl1.Config{Seed: Seed, Accounts: max(o.Operators, 10) + spareAccounts + 2,
 			Amsterdam: o.Amsterdam},

@@ -1,0 +1,93 @@
+package operator
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/renewal"
+)
+
+// renewalTimeout limits the L1 requests for a renewed statement.
+const renewalTimeout = 30 * time.Second
+
+// renewalSource is an L1 that provides the values of a renewed statement.
+type renewalSource interface {
+	Number(ctx context.Context, number uint64) (types.L1Ref, error)
+	latestAnchor(ctx context.Context) (*registry.Anchor, error)
+}
+
+var _ renewalSource = Ethereum{}
+
+func (e Ethereum) latestAnchor(ctx context.Context) (*registry.Anchor, error) {
+	return registry.LatestAnchor(ctx, e.Chain, e.deployment)
+}
+
+// tableRenewer gives a Resume statement a recent L1 block, if the operator has approved that (see package renewal).
+// The requester chooses nothing, so all nodes that have the approval sign the same statement.
+type tableRenewer struct {
+	file      string
+	window    uint64
+	params    types.Params
+	l1        renewalSource // Nil if the node's L1 has no light client.
+	finalized *atomic.Pointer[types.L1Ref]
+
+	mu     sync.Mutex // Guards latest, and is held while L1 is read, so that public requests cannot multiply reads.
+	latest renewalPoint
+}
+
+// renewalPoint is what a renewed statement takes from L1.
+type renewalPoint struct {
+	seenAt types.L1Ref  // The node's finalized L1 block when the point was read.
+	l1     types.L1Ref  // The L1 block to name.
+	posted types.Height // The light client's latest block.
+}
+
+func (n *Node) newTableRenewer() *tableRenewer {
+	source, _ := n.deps.L1.(renewalSource)
+	return &tableRenewer{file: n.cfg.approvalFile(), window: n.deps.Start.Window, params: n.deps.Start.Params,
+		l1: source, finalized: &n.electedGate.finalized}
+}
+
+// renew returns s unchanged unless its tables need a renewal and have the approval. It also raises the height to the
+// light client's, because the contract rejects a lower one. The caller must then set the block's hashes.
+func (r *tableRenewer) renew(ctx context.Context, s types.Resume) (types.Resume, error) {
+	finalized := r.finalized.Load()
+	if r.l1 == nil || finalized == nil || !renewal.IsNeeded(r.window, s.L1.Number, finalized.Number) {
+		return s, nil
+	}
+	approval, err := renewal.Load(r.file)
+	if err != nil || !approval.Covers(s, finalized.Number) {
+		return s, err
+	}
+	point, err := r.read(ctx, *finalized)
+	if err != nil {
+		return s, err
+	}
+	s.L1, s.Height = point.l1, min(max(s.Height, point.posted), r.params.Last(s.Epoch))
+	return s, nil
+}
+
+func (r *tableRenewer) read(ctx context.Context, finalized types.L1Ref) (renewalPoint, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.latest.seenAt == finalized {
+		return r.latest, nil
+	}
+	// A peer's request may time out first. The read continues, so that the next request finds its result.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTimeout)
+	defer cancel()
+	anchor, err := r.l1.latestAnchor(ctx)
+	if err != nil {
+		return renewalPoint{}, err
+	}
+	named, err := r.l1.Number(ctx, renewal.L1Block(r.window, r.params.RootLag, finalized.Number))
+	if err != nil {
+		return renewalPoint{}, err
+	}
+	r.latest = renewalPoint{seenAt: finalized, l1: named, posted: anchor.Height}
+	return r.latest, nil
+}
