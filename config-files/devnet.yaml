@@ -10,7 +10,8 @@ operators: 4
 # restake through EigenPods. The choice is stored in data_dir. It cannot be combined with upgrade_from.
 sample_sets: false
 
-# Block time of the private Ethereum.
+# Block time of the private Ethereum. Below 1s, Ethereum's clock runs ahead. Once it is 5 minutes ahead, checkpoints
+# without an epoch root can be 300 of its blocks apart.
 l1_block_time: 1s
 # Number of blocks until an L1 block is final. It is 64 to 96 on mainnet.
 l1_finality: 2

@@ -21,11 +21,19 @@ const (
 	chainPollEvery = 100 * time.Millisecond
 
 	waitTimeout = 60 * time.Second // for events that must happen once the chain is running
+
+	oldBlockSeconds = 300 // the longest delay of an old block in a strict light client
 )
 
 // waitTimeout returns the timeout for events that also depend on the finality of an L1 block.
 func (d *Network) waitTimeout() time.Duration {
-	return waitTimeout + time.Duration(d.cfg.Finality)*d.cfg.BlockTime
+	blocks := d.cfg.Finality
+	if d.cfg.BlockTime < time.Second {
+		// Each block adds a second to Ethereum's clock, which therefore runs ahead. The light client then counts every
+		// sequencer block as old, and a checkpoint may have to wait.
+		blocks += oldBlockSeconds
+	}
+	return waitTimeout + time.Duration(blocks)*d.cfg.BlockTime
 }
 
 // firstBlock waits until every operator has decided a block.
