@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/renewal"
 	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -259,7 +260,9 @@ func (v *apiView) Committee(_ context.Context, e types.Epoch) (*committee.Commit
 	return nil, v.explainMissing(v.params.Last(min(e, v.progress.Epoch())), store.ErrNotFound)
 }
 
-// PlannedCommittee returns the fixed stake table of an epoch that may not have started.
+var _ renewal.Planner = (*apiView)(nil)
+
+// PlannedCommittee implements renewal.Planner.
 func (v *apiView) PlannedCommittee(e types.Epoch) (*committee.Committee, error) {
 	c, err := v.planned(e)
 	return c, apiError(err)

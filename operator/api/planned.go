@@ -5,19 +5,14 @@ import (
 	"net/http"
 
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/renewal"
 )
-
-// tablePlanner is implemented by a Node that takes part in consensus, and therefore has the tables of coming epochs.
-type tablePlanner interface {
-	PlannedCommittee(types.Epoch) (*committee.Committee, error)
-}
 
 // plannedTable is like table, but also returns the fixed table of an epoch that has not started, with a zero seed.
 func (s *Server) plannedTable(r *http.Request) (any, error) {
 	started, err := s.table(r)
-	planner, ok := s.node.(tablePlanner)
+	planner, ok := s.node.(renewal.Planner)
 	if !ok || !errors.Is(err, ErrNotFound) {
 		return started, err
 	}

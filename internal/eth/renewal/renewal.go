@@ -38,6 +38,11 @@ func CanRenew(window, rootLag, readAt, named uint64) bool {
 	return named > readAt && L1Block(window, rootLag, latest) == named && IsNeeded(window, readAt, latest)
 }
 
+// Planner is a node that has the fixed stake tables of coming epochs. An operator needs the next one for an approval.
+type Planner interface {
+	PlannedCommittee(types.Epoch) (*committee.Committee, error)
+}
+
 // Unbacked returns the weight in an old table that its operators no longer have in the current one. A replaced key has
 // no backing, because its signatures are not evidence.
 func Unbacked(old, current *committee.Committee) (missing types.Weight) {
