@@ -61,7 +61,7 @@ func (s *shell) run(line string) (stdout, stderr string, err error) {
 		Name: "espresso", Writer: &out, ErrWriter: &errs, ExitErrHandler: func(*cli.Context, error) {},
 		Commands: []*cli.Command{keysCommandAt(keystore.Light), deployCommand(), stewardCommand(), clientCommand(),
 			timelockCommand(), delegatorCommand(), marketCommand(), fundCommand(),
-			{Name: "operator", Subcommands: registerCommands()}},
+			{Name: "operator", Subcommands: append(registerCommands(), approveResumeCommand())}},
 	}
 	args := []string{"espresso"}
 	for _, word := range strings.Fields(line) {
