@@ -78,6 +78,15 @@ contract InvariantsTest is World {
         eq(handler.taken(), 0, "value slashed after the window");
     }
 
+    /// @dev A fork that is proven in the last block of the window can still be executed one block later.
+    function testAProvenForkDoesNotExpire() public {
+        (, uint64 l1Block,) = light.epochAge(0);
+        vm.roll(l1Block + slasher.window());
+        handler.convict(2 ** 32 + 1);
+        require(bytes(handler.broken()).length == 0, handler.broken());
+        yes(handler.forks() == 1 && handler.taken() != 0, "the fork was not slashed");
+    }
+
     /// @dev Checkpoints continue after a replacement, and an offense from before it is not slashed again.
     function testTheChainContinuesAfterAReplacement() public {
         handler.checkpoint(1);

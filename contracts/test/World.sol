@@ -200,12 +200,18 @@ abstract contract World is Check {
 
     /// @dev Returns whether the rows in the bitmap have more than two thirds of the weight.
     function isQuorum(Book memory b, uint256 signers) internal pure returns (bool) {
-        (uint256 signed, uint256 total) = (0, 0);
+        return 3 * weightOf(b, signers) > 2 * weightOf(b, type(uint256).max);
+    }
+
+    /// @dev Returns whether the rows in the bitmap have more than one third of the weight.
+    function isThird(Book memory b, uint256 signers) internal pure returns (bool) {
+        return 3 * weightOf(b, signers) > weightOf(b, type(uint256).max);
+    }
+
+    function weightOf(Book memory b, uint256 bitmap) private pure returns (uint256 sum) {
         for (uint256 i = 0; i < b.n; ++i) {
-            total += b.weight[i];
-            if ((signers >> i) & 1 == 1) signed += b.weight[i];
+            if ((bitmap >> i) & 1 == 1) sum += b.weight[i];
         }
-        return signed * 3 > total * 2;
     }
 
     /// @dev Returns a certificate signed by exactly these rows, even if they are not a quorum. In a forged table, it

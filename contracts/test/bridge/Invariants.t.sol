@@ -34,10 +34,10 @@ contract BridgeHandler is BridgeFixture {
 
     function deposit(uint32 amountGwei) external {
         uint256 amount = uint256(amountGwei) + 1;
-        bool open = vm.getBlockNumber() < bridge.stalledFrom() && bridge.hasQuorum();
+        bool open = vm.getBlockNumber() < bridge.stalledFrom();
         vm.deal(address(this), amount * 1 gwei);
         (bool ok,) = address(bridge).call{value: amount * 1 gwei}(abi.encodeCall(bridge.deposit, (address(1))));
-        yes(ok == open, "a deposit succeeds exactly if a root can be accepted");
+        yes(ok == open, "a deposit succeeds exactly if the bridge is not stalled");
         if (ok) (depositedGwei, onRollupGwei) = (depositedGwei + amount, onRollupGwei + amount);
     }
 

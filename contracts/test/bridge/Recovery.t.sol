@@ -69,13 +69,13 @@ contract BridgeRecoveryTest is BridgeFixture {
         yes(recover(operator(0), 0xf0) && vetoAsGuardian() && pending() == 0, "the guardian cannot veto");
     }
 
-    function testRecoveryCannotBeVetoedByAttestersThatHaveLeft() public {
+    function testRecoveryCanBeVetoedByAttestersThatHaveLeft() public {
         stakes.set(operator(0), 0);
         stakes.set(operator(1), 0);
         wait(STALL);
         yes(recover(GUARDIAN, 0xf0), "not proposed");
         veto(0x03);
-        yes(pending() != 0, "vetoed without stake");
+        eq(pending(), 0, "the proposal");
     }
 
     function testRecoveryLapsesWhenTheAttestersResume() public {

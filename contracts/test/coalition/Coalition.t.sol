@@ -1,56 +1,70 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-import {Check} from "../Vm.sol";
-import {Forks} from "./Forks.sol";
+import {Campaign} from "../Campaign.sol";
+import {Accidents} from "./Accidents.sol";
 
-/// @notice Checks the invariants C15 to C17 (docs/internals/verification.md) against a coalition of any size, on the
-/// real EigenLayer core. An action reverts if it finds a violation.
-contract CoalitionTest is Check {
-    Forks private handler;
-
+/// @notice Checks the invariants C15 to C21 (docs/internals/verification.md) against a coalition of any size, on the
+/// real EigenLayer core.
+contract CoalitionTest is Campaign {
     function setUp() public {
-        // Loading the artifact avoids compiling the handler a second time.
-        bytes memory code = vm.getCode("out/Forks.sol/Forks.json");
-        assembly ("memory-safe") {
-            sstore(handler.slot, create(0, add(code, 0x20), mload(code)))
-        }
-        yes(address(handler) != address(0), "the handler was not deployed");
-    }
-
-    function targetContracts() public view returns (address[] memory out) {
-        out = new address[](1);
-        out[0] = address(handler);
+        deployHandler("out/Accidents.sol/Accidents.json");
+        Accidents h = Accidents(handler);
+        h.start();
+        actions = [
+            h.wait.selector,
+            h.moveStake.selector,
+            h.delegate.selector,
+            h.govern.selector,
+            h.checkpoint.selector,
+            h.skipCheckpoint.selector,
+            h.race.selector,
+            h.resume.selector,
+            h.replace.selector,
+            h.fork.selector,
+            h.prosecute.selector,
+            h.slip.selector,
+            h.accuse.selector
+        ];
     }
 
     /// @dev Each run has its own coalition, so many short runs find more than a few long ones.
-    /// forge-config: default.invariant.runs = 256
     /// forge-config: default.invariant.depth = 32
     function invariantOffendersPayAndHonestOperatorsDoNot() public view {
-        handler.checkHonestStake();
+        Accidents(handler).check();
     }
 
-    /// @dev Checks that the actions can succeed, so that the invariants do not hold vacuously.
-    function testTheCoalitionReachesTheContracts() public {
-        vm.pauseGasMetering();
-        uint256 reached = 0;
-        for (uint256 run = 0; reached != 31 && run < 200; ++run) {
-            uint256 state = vm.snapshotState();
-            for (uint256 seed = 100 * run; seed < 100 * run + 8; ++seed) {
-                handler.moveStake(seed);
-                handler.checkpoint(seed);
-                handler.fork(seed);
-                handler.prosecute(seed);
-                handler.resume(seed);
-            }
-            reached |= bit(handler.checkpoints(), 0) | bit(handler.resumes(), 1) | bit(handler.punishedForks(), 2)
-            | bit(handler.forgedForks(), 3) | bit(handler.rotated(), 4);
-            vm.revertToStateAndDelete(state);
-        }
-        eq(reached, 31, "checkpoints, resumes, punished forks, forged forks and rotated keys");
-    }
-
-    function bit(uint256 count, uint256 position) private pure returns (uint256) {
-        return count == 0 ? 0 : 1 << position;
+    function testTheCoalitionReachesEverySituation() public {
+        situations = [
+            "checkpoint",
+            "race",
+            "resume",
+            "rotated key",
+            "delegation",
+            "ejection",
+            "updated strategy",
+            "retired strategy",
+            "reinstated strategy",
+            "removed strategy",
+            "added strategy",
+            "fork in a table that L1 has",
+            "fork in a table that L1 lacks",
+            "fork with several groups",
+            "fork by a quorum",
+            "fork in a forged table",
+            "forged blame",
+            "claim with other evidence",
+            "accident at the ordinary share",
+            "accident that a coalition joins",
+            "false table beside a final one",
+            "bounty paid",
+            "bounty in a retired token",
+            "excluded: fork in a false table",
+            "excluded: overruled fork",
+            "excluded: accident of a third",
+            "excluded: false final table",
+            "excluded: false table, L1 lacks"
+        ];
+        reachEverySituation(256, 32);
     }
 }

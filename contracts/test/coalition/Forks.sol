@@ -1,111 +1,103 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-import {Chain} from "./Chain.sol";
-import {StakeTable} from "../../src/lib/StakeTable.sol";
-import {Rank, Slot, Words} from "../../src/lib/Words.sol";
+import {Rewards} from "./Rewards.sol";
 import {Cases} from "../../src/slashing/Cases.sol";
-import {Offences} from "../../src/slashing/Offences.sol";
 
 /// @notice Lets the coalition fork, and submits the evidence at any time up to its deadline.
-contract Forks is Chain {
-    struct Fork {
-        uint256 reading;
-        Slot slot;
-        uint256[2] signers; // The rows that certified each branch.
-    }
+abstract contract Forks is Rewards {
+    address private constant RIVAL = address(0xabc1);
 
-    /// @dev EigenLayer rounds slashed shares down. This is the tolerance for that, in wei.
-    uint256 private constant ROUNDING = 1 gwei;
+    Offense[] private pending;
 
-    Fork[] private pending;
-    uint256 public punishedForks;
-    uint256 public forgedForks;
-
-    /// @dev Certifies two branches in a table that is still valid. The coalition signs both, and each honest operator
-    /// signs one. In a forged table, the certificates also name the honest operators as signers of both.
+    /// @dev Forks an unexpired table with a second quorum certificate, or with a timeout certificate that hides the
+    /// first one. The coalition signs both certificates, and each honest operator signs one. In a forged table, the
+    /// certificates also name the honest operators as signers of both.
     function fork(uint256 seed) public {
         form(seed);
-        (uint64 due,) = light.nextRoot();
-        uint64 epoch = due + 1;
-        if (draw(seed, "older", 3) == 0) epoch -= uint64(draw(seed, "epoch", due + 2 - light.currentEpoch()));
+        uint64 epoch = someEpoch(seed);
         Reading memory r = readings[readingOf[epoch]];
         if (vm.getBlockNumber() > r.l1Block + WINDOW / 2) return;
-        (uint256 all, uint256 both) = (2 ** r.book.n - 1, controlled(r.book));
-        for (uint256 k = 0; k <= all; ++k) {
-            uint256 side = k ^ draw(seed, "side", all + 1);
-            if (!isQuorum(r.book, both | side) || !isQuorum(r.book, both | (all ^ side))) continue;
-            pending.push(Fork(readingOf[epoch], freshSlot(epoch), [both | side, both | (all ^ side)]));
+        bool timeouts = draw(seed, "timeouts", 2) == 0;
+        bool apart = timeouts && draw(seed, "apart", 2) == 0;
+        for (uint256 k = 0; k <= EVERYONE; ++k) {
+            uint256 side = k ^ draw(seed, "side", 2 ** N);
+            (uint256 voters, uint256 others) = (coalition | side, coalition | (EVERYONE ^ side));
+            if (!isQuorum(r.book, rowsOf(r.book, voters)) || !isQuorum(r.book, rowsOf(r.book, others))) continue;
+            pending.push(Offense(readingOf[epoch], freshSlot(epoch), timeouts, voters, others, apart));
             return;
         }
     }
 
-    /// @dev Prosecutes the latest fork, which may be a new one. Most slashes are undone after the checks, so that the
-    /// coalition has stake for the rest of the run, and the same evidence is tried again after later actions.
+    /// @dev Prosecutes the latest fork, which may be a new one.
     function prosecute(uint256 seed) external {
         if (pending.length == 0 || draw(seed, "new", 2) == 0) fork(seed);
-        if (pending.length == 0) return;
-        if (draw(seed, "keep", 6) == 0) return submitEvidence(seed);
-        uint256 state = vm.snapshotState();
-        submitEvidence(seed);
-        checkHonestStake();
-        vm.revertToStateAndDelete(state);
+        while (pending.length != 0 && expired(pending[pending.length - 1])) pending.pop();
+        if (pending.length != 0) trial(submitFork, seed);
     }
 
-    /// @dev Submits the evidence of the latest fork, now or in the last block of its window. The cost of the fork is
-    /// what EigenLayer has taken from its authors since their stake was read.
-    function submitEvidence(uint256 seed) private {
-        Fork memory f = pending[pending.length - 1];
+    /// @dev Returns whether a commitment and the evidence no longer fit into the window.
+    function expired(Offense storage o) private view returns (bool) {
+        return vm.getBlockNumber() >= readings[o.reading].l1Block + WINDOW;
+    }
+
+    /// @dev Submits the evidence of the latest fork, now or in the last block of its window. The offenders may report
+    /// it as an ordinary offense first, and one of them may have committed to an unrelated offense of its own.
+    function submitFork(uint256 seed) private {
+        Offense memory o = pending[pending.length - 1];
         pending.pop();
-        Reading memory r = readings[f.reading];
-        if (vm.getBlockNumber() > r.l1Block + WINDOW) return;
-        if (draw(seed, "last moment", 2) == 0) vm.roll(r.l1Block + WINDOW);
-        Cases.Case memory c = proveFork(f, r.book);
+        Reading memory r = readings[o.reading];
+        Joint[N] memory joints = jointsOf(o, r.book);
+        Joint[N] memory decoy = decoyFor(o, r, seed);
+        Cases.Case memory c = asFork(firstOf(joints).verdict);
+        (uint64 slashedBefore,,,) = slasher.pots(potOf(c));
+        commit(c, REPORTER);
+        pass(1);
+        if (draw(seed, "last moment", 2) == 0) waitUntil(r.l1Block + WINDOW);
+
+        submitRoots(o.slot.epoch);
+        holds(proveAll(joints) || overruled[o.slot.epoch], "C16: the evidence of a fork was rejected");
         if (r.isTrue || draw(seed, "audit", 4) != 0) audit(r.book);
-        uint256 cost = 0;
-        for (uint256 row = 0; row < r.book.n; ++row) {
-            (uint256 i, uint256 before) = (r.book.who[row], slashedShares());
-            execute(c, r.book, 1 << row);
-            lost[i] += slashedShares() - before;
-            if (!r.isTrue || (c.guilty[0] >> row) & 1 == 0) continue;
-            cost += lost[i] - r.lost[i];
-            yes(
-                lost[i] - r.lost[i] + ROUNDING >= uint256(r.book.weight[row]) * 1 gwei,
-                "C16: a fork cost less than an offender's weight"
-            );
-        }
-        if (r.book.forgery != Forgery.None) ++forgedForks;
-        if (!r.isTrue) return;
-        yes(3 * (cost + ROUNDING) >= uint256(tableOf(r.book).total) * 1 gwei, "C16: a fork cost less than a third");
-        ++punishedForks;
+        if (draw(seed, "ordinary first", 4) == 0) executeAll(joints, r.book, EVERYONE, false);
+        escalateAll(joints, joints, r.book);
+        uint256 slashed = executeAll(joints, r.book, EVERYONE, true);
+        claim(c, REPORTER);
+        if (!promised(o, r)) return;
+        holds(aThirdHasPaid(o), "C16: a fork cost less than a third of the stake");
+        if (slashed == 0 || slashedBefore != 0) return;
+
+        if (decoy[0].proof.length != 0) claimWith(decoy, joints, r.book);
+        (,, address winner,) = slasher.pots(potOf(c));
+        holds(winner == REPORTER, "C19: a fork's bounty did not go to its reporter");
     }
 
-    function proveFork(Fork memory f, Book memory b) private returns (Cases.Case memory c) {
-        (Cases.Final memory x, Cases.Final memory y) = (branch(f, b, 0), branch(f, b, 1));
-        if (commitDigest(x.child) > commitDigest(y.child)) (x, y) = (y, x);
-        (c.kind, c.slot, c.guilty) = (Offences.TWO_VOTES, x.child.slot, new uint256[](1));
-        (c.digestA, c.digestB) = (commitDigest(x.child), commitDigest(y.child));
-        c.table = StakeTable.commitment(x.certificate.table);
-        c.signatures = keccak256(abi.encode(x.certificate.sigma, y.certificate.sigma));
-        c.guilty[0] = f.signers[0] & f.signers[1];
-        report(abi.encodeCall(slasher.proveCertificates, (c.slot, body(x), body(y), x.certificate, y.certificate)));
-        report(abi.encodeCall(slasher.proveFork, (c, x, y)));
-        (c.kind, c.slot) = (Offences.FORK, Slot(f.slot.epoch, 0, 0, 0));
+    /// @dev Returns whether the security model promises a penalty for a fork, and reports which kind of fork it is.
+    function promised(Offense memory o, Reading memory r) private returns (bool) {
+        if (r.book.forgery != Forgery.None) emit Reached("fork in a forged table");
+        if (!r.isTrue) emit Reached("excluded: fork in a false table");
+        else if (overruled[o.slot.epoch]) emit Reached("excluded: overruled fork");
+        if (!r.isTrue || overruled[o.slot.epoch]) return false;
+        if (isQuorum(r.book, rowsOf(r.book, coalition))) emit Reached("fork by a quorum");
+        else if (light.tableOf(o.slot.epoch) == 0) emit Reached("fork in a table that L1 lacks");
+        else emit Reached("fork in a table that L1 has");
+        if (o.apart) emit Reached("fork with several groups");
+        return true;
     }
 
-    function report(bytes memory data) private {
-        (bool ok,) = address(slasher).call(data);
-        yes(ok, "C16: the evidence of a fork was rejected");
+    /// @dev Sometimes lets an offender with at most a third of the weight sign a second vote in another slot of the
+    /// epoch, and commit to that evidence before the reporter can.
+    function decoyFor(Offense memory o, Reading memory r, uint256 seed) private returns (Joint[N] memory decoy) {
+        uint256 rival = coalition & 1 << draw(seed, "rival", N);
+        if (rival == 0 || !r.isTrue || isThird(r.book, rowsOf(r.book, rival))) return decoy;
+        decoy = jointsOf(Offense(o.reading, freshSlot(o.slot.epoch), false, EVERYONE, rival, false), r.book);
+        if (decoy[0].proof.length != 0) commit(asFork(decoy[0].verdict), RIVAL);
     }
 
-    function branch(Fork memory f, Book memory b, uint256 side) private view returns (Cases.Final memory out) {
-        (out.parent.slot, out.parent.payload) = (f.slot, bytes32(side));
-        out.parent.height = f.slot.epoch * EPOCH_BLOCKS + 1;
-        link(out.child, out.parent);
-        out.certificate = certificate(b, f.signers[side], commitDigest(out.child));
-    }
-
-    function body(Cases.Final memory f) private pure returns (Offences.VoteBody memory) {
-        return Offences.VoteBody(Words.hashMemory(f.child), Rank(f.parent.slot.epoch, 0, f.parent.slot.view_));
+    /// @dev Tries to claim a fork's bounty with other evidence, and to use the fork's weight for it.
+    function claimWith(Joint[N] memory decoy, Joint[N] memory joints, Book memory b) private {
+        proveAll(decoy);
+        escalateAll(decoy, joints, b);
+        claim(asFork(decoy[0].verdict), RIVAL);
+        emit Reached("claim with other evidence");
     }
 }

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-import {ICore, World} from "../World.sol";
-import {IAllocationManager, OperatorSet} from "../../src/interfaces/EigenLayer.sol";
+import {ICore} from "../World.sol";
+import {Actors} from "./Actors.sol";
+import {DevToken} from "../../src/dev/DevToken.sol";
+import {IAllocationManager, IStrategy, OperatorSet} from "../../src/interfaces/EigenLayer.sol";
+
+interface IDepositing {
+    function depositIntoStrategy(address strategy, address token, uint256 amount) external;
+}
 
 interface IDelegating {
     struct Withdrawal {
@@ -11,6 +17,12 @@ interface IDelegating {
         address withdrawer;
     }
 
+    struct Approval {
+        bytes signature;
+        uint256 expiry;
+    }
+
+    function delegateTo(address operator, Approval calldata approval, bytes32 salt) external;
     function undelegate(address staker) external;
     function queueWithdrawals(Withdrawal[] calldata list) external;
 }
@@ -24,36 +36,15 @@ interface IKeys {
         returns (bytes32);
 }
 
-/// @notice Lets a coalition of any size move its stake in every way that EigenLayer offers, while time passes. The
-/// coalition ignores calls that revert.
-abstract contract Stakes is World {
-    uint256 internal constant WINDOW = 200;
-
-    uint256 public coalition; // Bit i is set if member i is malicious. The first action chooses it.
-    uint256 public rotated; // Bit i is set if member i has its second key.
-    uint256[N] internal lost; // The shares that EigenLayer has taken from the stakers of each member.
-    address[] private stakers;
+/// @notice Lets a coalition of any size move its stake in every way that EigenLayer offers, and lets delegators join
+/// and leave any operator. Calls that revert are ignored.
+abstract contract Stakes is Actors {
+    uint256 internal rotated; // Bit i is set if member i has its second key.
+    address[] private stakers; // The latest delegator of each member.
+    uint160 private newcomers;
 
     constructor() {
-        load();
         stakers = vm.parseJsonAddressArray(vm.readFile(WORLD), ".stakers");
-    }
-
-    /// @dev Returns a number below `n`. The fuzzer prefers small seeds, so they are hashed.
-    function draw(uint256 seed, bytes32 what, uint256 n) internal pure returns (uint256) {
-        return uint256(keccak256(abi.encode(seed, what))) % n;
-    }
-
-    /// @dev Chooses the coalition, unless it exists. Every size is equally likely.
-    function form(uint256 seed) internal {
-        if (coalition != 0) return;
-        for (uint256 k = 0; k <= draw(seed, "size", N); ++k) {
-            coalition |= 1 << ((draw(seed, "first", N) + k) % N);
-        }
-    }
-
-    function wait(uint256 seed) external {
-        vm.roll(vm.getBlockNumber() + draw(seed, "blocks", draw(seed, "long", 5) == 0 ? WINDOW + 50 : 20));
     }
 
     /// @dev Makes the whole coalition or a part of it take one step.
@@ -62,19 +53,49 @@ abstract contract Stakes is World {
         uint256 movers = draw(seed, "all", 3) != 0 ? coalition : coalition & draw(seed, "some", 2 ** N);
         uint256 step = draw(seed, "step", 9);
         for (uint256 i = 0; i < N; ++i) {
-            if ((movers >> i) & 1 == 0) continue;
+            if (!has(movers, i)) continue;
             if (step < 2) allocate(i, uint64(step * 1e17));
             else if (step == 2) allocate(i, 5e17);
             else if (step < 5) leave(i, uint32(step - 3));
             else if (step == 5) act(i, address(delegation), abi.encodeCall(IDelegating.undelegate, (stakers[i])));
-            else if (step == 6) withdraw(i);
+            else if (step == 6) withdraw(members[i]);
             else rejoin(i);
         }
     }
 
-    function act(uint256 i, address target, bytes memory data) private returns (bool ok) {
-        vm.prank(members[i]);
-        (ok,) = target.call(data);
+    /// @dev Makes the delegators of some operators, whether honest or not, arrive, undelegate or withdraw.
+    function delegate(uint256 seed) external {
+        uint256 step = draw(seed, "step", 3);
+        for (uint256 i = 0; i < N; ++i) {
+            if (!has(draw(seed, "operators", 2 ** N), i)) continue;
+            address staker = stakers[i];
+            if (step == 0) arrive(i, 100e18 << draw(seed, bytes32(i), 6));
+            else if (step == 1) withdraw(staker);
+            else callAs(staker, address(delegation), abi.encodeCall(IDelegating.undelegate, (staker)));
+        }
+    }
+
+    function arrive(uint256 i, uint256 amount) private {
+        address staker = stakers[i] = address(0xde1e0000 + ++newcomers);
+        for (uint256 set = 0; set < 2; ++set) {
+            DevToken token = tokenOf(set);
+            token.mint(staker, amount);
+            vm.prank(staker);
+            token.approve(address(manager), amount);
+            vm.prank(staker);
+            IDepositing(address(manager)).depositIntoStrategy(strategies[set], address(token), amount);
+        }
+        vm.prank(staker);
+        IDelegating(address(delegation)).delegateTo(members[i], IDelegating.Approval("", 0), 0);
+        emit Reached("delegation");
+    }
+
+    function tokenOf(uint256 set) internal view returns (DevToken) {
+        return DevToken(IStrategy(strategies[set]).underlyingToken());
+    }
+
+    function act(uint256 i, address target, bytes memory data) private returns (bool) {
+        return callAs(members[i], target, data);
     }
 
     function allocate(uint256 i, uint64 magnitude) private {
@@ -86,18 +107,18 @@ abstract contract Stakes is World {
         }
     }
 
-    function leave(uint256 i, uint32 set) private {
+    function leave(uint256 i, uint32 set) internal {
         IAllocationManager.DeregisterParams memory p =
             IAllocationManager.DeregisterParams(members[i], address(avs), new uint32[](1));
         p.operatorSetIds[0] = set;
         act(i, address(core), abi.encodeCall(core.deregisterFromOperatorSets, (p)));
     }
 
-    function withdraw(uint256 i) private {
+    function withdraw(address staker) private {
         IDelegating.Withdrawal[] memory list = new IDelegating.Withdrawal[](1);
         list[0].strategies = strategies;
-        (, list[0].depositShares) = delegation.getWithdrawableShares(members[i], strategies);
-        act(i, address(delegation), abi.encodeCall(IDelegating.queueWithdrawals, (list)));
+        (, list[0].depositShares) = delegation.getWithdrawableShares(staker, strategies);
+        callAs(staker, address(delegation), abi.encodeCall(IDelegating.queueWithdrawals, (list)));
     }
 
     /// @dev Replaces the member's key if EigenLayer allows that, and joins the sets that the member has left.
@@ -112,31 +133,11 @@ abstract contract Stakes is World {
             bytes memory proof = abi.encode(signAll(1 << i, 1, digest));
             vm.prank(members[i]);
             keys.registerKey(members[i], setOf(0), key, proof);
+            emit Reached("rotated key");
         }
         ICore.RegisterParams memory p = ICore.RegisterParams(address(avs), new uint32[](1), abi.encode("here"));
         for (; p.operatorSetIds[0] < 2; ++p.operatorSetIds[0]) {
             act(i, address(core), abi.encodeCall(ICore.registerForOperatorSets, (members[i], p)));
-        }
-    }
-
-    function setOf(uint32 id) internal view returns (OperatorSet memory) {
-        return OperatorSet(address(avs), id);
-    }
-
-    /// @dev Returns all shares that EigenLayer has slashed, including those of queued withdrawals.
-    function slashedShares() internal view returns (uint256 sum) {
-        for (uint32 set = 0; set < 2; ++set) {
-            for (uint256 id = ICore(address(core)).getSlashCount(setOf(set)); id != 0; --id) {
-                sum += manager.getBurnOrRedistributableShares(setOf(set), id, strategies[set]);
-            }
-        }
-    }
-
-    function checkHonestStake() public view {
-        for (uint256 k = 0; k < 2 * N; ++k) {
-            if ((coalition >> (k / 2)) & 1 == 1) continue;
-            uint64 left = ICore(address(core)).getMaxMagnitude(members[k / 2], strategies[k % 2]);
-            yes(left == 1e18, "C15: an honest operator lost stake");
         }
     }
 }

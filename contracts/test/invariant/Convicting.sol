@@ -5,7 +5,7 @@ import {Accusing} from "./Accusing.sol";
 import {Posting} from "./Posting.sol";
 import {Quorum} from "../../src/lib/Quorum.sol";
 import {StakeTable} from "../../src/lib/StakeTable.sol";
-import {BlockWords, Rank, Slot, Words} from "../../src/lib/Words.sol";
+import {Rank, Slot} from "../../src/lib/Words.sol";
 import {Cases} from "../../src/slashing/Cases.sol";
 import {Offences} from "../../src/slashing/Offences.sol";
 
@@ -26,7 +26,7 @@ abstract contract Convicting is Accusing, Posting {
         law(proveCase(c, b, first, second) == want, "C3, C4: the contract and the rules disagree about a case");
         if (!want) return;
         audit(b);
-        if (seed / 2 ** 64 % 8 == 0) becomeFork(c, b, seed);
+        if (seed / 2 ** 64 % 8 == 0) escalate(c, b);
         uint256 chosen = seed / 2 ** 72 % 4 == 0 ? c.guilty[0] & seed / 2 ** 76 : c.guilty[0];
         punishAll(c, b, chosen == 0 ? c.guilty[0] : chosen, seed / 2 ** 90 % 2 == 0);
     }
@@ -50,15 +50,15 @@ abstract contract Convicting is Accusing, Posting {
         } catch {}
     }
 
-    function becomeFork(Cases.Case memory c, Book memory b, uint256 seed) private {
-        slasher.proveFork(c, finalBlock(c.slot.epoch, b, seed), finalBlock(c.slot.epoch, b, seed ^ 1));
+    /// @dev A case must become a fork if and only if its offenders have more than one third of the weight.
+    function escalate(Cases.Case memory c, Book memory b) private {
+        (bytes32[] memory proof,) = prove(b, c.guilty[0]);
+        slasher.weigh(c, c.digestA, tableOf(b), rows(b, c.guilty[0]), proof);
+        (bool got,) = address(slasher).call(abi.encodeCall(slasher.escalate, (c)));
+        law(got == isThird(b, c.guilty[0]), "C3, C6: the contract and the rules disagree about a fork");
+        if (!got) return;
         (c.kind, c.slot) = (Offences.FORK, Slot(c.slot.epoch, 0, 0, 0));
         ++forks;
-    }
-
-    function finalBlock(uint64 epoch, Book memory b, uint256 seed) private view returns (Cases.Final memory f) {
-        (f.child, f.parent) = pair(epoch, epoch * EPOCH_BLOCKS + 1, seed);
-        f.certificate = certificate(b, 2 ** b.n - 1, commitDigest(f.child));
     }
 
     function punishAll(Cases.Case memory c, Book memory b, uint256 chosen, bool committed) private {
@@ -84,8 +84,9 @@ abstract contract Convicting is Accusing, Posting {
         private
         returns (bool[N] memory hit, bool any)
     {
-        // The slashable window can end after the case was proven, while the reporter's commitment is mined.
-        if (!young(c.slot.epoch)) return (hit, false);
+        // The slashable window can end after the case was proven, while the reporter's commitment is mined. That
+        // does not protect the offenders of a fork.
+        if (c.kind != Offences.FORK && !young(c.slot.epoch)) return (hit, false);
         for (uint256 row = 0; row < b.n; ++row) {
             (uint256 i, uint64 epoch) = (b.who[row], c.slot.epoch);
             bool free = paused & SLASHING != 0 || punished[i][epoch][c.kind] || epoch < joinedIn[i] || !punishable(i);

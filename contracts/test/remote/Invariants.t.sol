@@ -18,7 +18,6 @@ import {RemoteLightClient} from "../../src/remote/RemoteLightClient.sol";
 interface FeeVm {
     function fee(uint256 baseFee) external;
     function txGasPrice(uint256 price) external;
-    function getBlockTimestamp() external view returns (uint256);
 }
 
 /// @notice Signs checkpoints for stake tables with a single operator whose secret key is 1. The tables differ in the
@@ -110,7 +109,7 @@ contract RemoteHandler is Check {
     }
 
     function time() private view returns (uint256) {
-        return FEES.getBlockTimestamp();
+        return vm.getBlockTimestamp();
     }
 
     function deployAt(uint64 at) private {
