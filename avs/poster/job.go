@@ -32,6 +32,9 @@ type Job struct {
 	// Deeds multiplies the job's fee budget. Set it to the number of operations in the call, such as operators slashed
 	// or checkpoints posted. Zero counts as one.
 	Deeds uint64 `json:"deeds,omitempty"`
+	// Divisible marks a call that performs as many of its Deeds as its gas allows. An estimate then only covers the
+	// first one, so it is multiplied. The journal does not store it, so a restart can make one call do less.
+	Divisible bool `json:"-"`
 	// Private sends the transaction only to Config.Relay for the first Config.PublicAfter blocks, which hides it from
 	// the public pool.
 	Private bool `json:"private,omitempty"`

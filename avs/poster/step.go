@@ -12,6 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/params"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/revert"
@@ -324,6 +325,9 @@ func (p *Poster) assignJob(v *chainState, s *nonceEntry, job Job, gas uint64) {
 // simulate returns the gas limit for a job, or a Refused outcome with the contract's error data if the call reverts.
 func (p *Poster) simulate(ctx context.Context, v *chainState, job Job) (gas uint64, refusal *Outcome, err error) {
 	gas, err = p.estimate(ctx, v, job)
+	if err == nil && job.Divisible {
+		gas = max(gas, min(gas*job.Deeds, params.MaxTxGas, gaslimit.Cap(v.head)/3*2))
+	}
 	if err == nil {
 		// The gas margin is larger than usual because of slashing transactions. The estimate may run in a block in
 		// which another slash of the same operator has already written EigenLayer's per-block history entries. That
