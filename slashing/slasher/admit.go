@@ -12,6 +12,25 @@ import (
 	"github.com/espresso-avs/espresso/internal/eth/certparts"
 )
 
+// lacksTable reports whether a step reverts because the contract has not received the case's table. A new light client
+// can also take that table away between the proof and the escalation.
+func (s *Slasher) lacksTable(ctx context.Context, t *jointCase, why error, at *big.Int) (bool, error) {
+	if name := contractError(why); name != "TableNotFinal" {
+		return name == "UnknownTable" || name == "WrongTable" && t.table.root != nil, nil
+	}
+	a, err := s.openAuditor(ctx)
+	if err != nil {
+		return false, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
+	defer cancel()
+	final, err := a.call.TableOf(&bind.CallOpts{Context: ctx, BlockNumber: at}, t.proof.Slot.Epoch)
+	if err != nil {
+		return false, fmt.Errorf("read the stake table commitment of epoch %d: %w", t.proof.Slot.Epoch, err)
+	}
+	return types.Hash(final).IsZero(), nil
+}
+
 // admissionStep returns the next transaction that makes a certified table usable as evidence, as of an L1 block. It
 // begins with the earlier tables on which that one depends.
 func (s *Slasher) admissionStep(ctx context.Context, a *tableAuditor, table *namedTable,

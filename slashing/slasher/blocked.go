@@ -56,7 +56,8 @@ func (s *Slasher) requireAuditor(ctx context.Context) error {
 }
 
 // checkLasting returns errBlocked if a replacement could lift a permanent revert. That only applies to the deadline,
-// because all other causes are in the evidence, in EigenLayer, or in records that a new contract inherits.
+// because all other causes are in the evidence, in EigenLayer, in a final stake table, or in records that a new
+// contract inherits.
 func (s *Slasher) checkLasting(ctx context.Context, why error) error {
 	if contractError(why) != "EvidenceTooOld" {
 		return nil

@@ -19,8 +19,8 @@ import (
 // The tables of later epochs then come from epoch roots with their own quorum certificates. Several roots of one epoch
 // can be certified, so each operator's chain is followed separately.
 
-// maxRemembered is the number of certified tables, and of verified certificates, that are cached.
-const maxRemembered = 1024
+// maxCertified is the number of certified tables that are cached.
+const maxCertified = 1024
 
 // namedTable is a stake table with its origin. If root is nil, it is the final table of its epoch on Ethereum.
 type namedTable struct {
@@ -35,10 +35,14 @@ type namedTable struct {
 type chainEpoch struct {
 	from  Source
 	epoch types.Epoch
+	// unknown is the result of firstUnknown. If the light client advances, a chain through a root that has lost no
+	// longer counts.
+	unknown types.Epoch
 }
 
-// cache is a map that is safe for concurrent use, and is emptied when it has maxRemembered entries.
+// cache is a map that is safe for concurrent use, and is emptied when it is full.
 type cache[K comparable, V any] struct {
+	limit   int
 	mu      sync.Mutex // Guards entries.
 	entries map[K]V
 }
@@ -53,7 +57,7 @@ func (c *cache[K, V]) get(key K) (V, bool) {
 func (c *cache[K, V]) put(key K, value V) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.entries == nil || len(c.entries) >= maxRemembered {
+	if c.entries == nil || len(c.entries) >= c.limit {
 		c.entries = map[K]V{}
 	}
 	c.entries[key] = value
@@ -77,10 +81,10 @@ func (t *StakeTables) firstCertified(ctx context.Context, epoch types.Epoch,
 
 // standing returns the tables whose weights count for an epoch. That is the final table if Ethereum has one, and
 // otherwise every table that an operator's chain names.
-func (t *StakeTables) standing(ctx context.Context, epoch types.Epoch) (tables []*committee.Committee, err error) {
-	final, notFinal := t.Committee(ctx, epoch)
+func (t *StakeTables) standing(ctx context.Context, epoch types.Epoch) (tables []*namedTable, err error) {
+	final, notFinal := t.final(ctx, epoch)
 	if notFinal == nil {
-		return []*committee.Committee{final}, nil
+		return []*namedTable{final}, nil
 	}
 	unknown, err := t.firstUnknown(ctx)
 	if err != nil {
@@ -89,10 +93,10 @@ func (t *StakeTables) standing(ctx context.Context, epoch types.Epoch) (tables [
 	for _, got := range failover.Poll(ctx, t.chains, func(ctx context.Context, from Source) (*namedTable, error) {
 		return t.certified(ctx, from, epoch, unknown)
 	}) {
-		if got.Err == nil && !slices.ContainsFunc(tables, func(c *committee.Committee) bool {
+		if got.Err == nil && !slices.ContainsFunc(tables, func(c *namedTable) bool {
 			return c.Commitment() == got.Value.Commitment()
 		}) {
-			tables = append(tables, got.Value.Committee)
+			tables = append(tables, got.Value)
 		}
 	}
 	if len(tables) == 0 {
@@ -101,28 +105,32 @@ func (t *StakeTables) standing(ctx context.Context, epoch types.Epoch) (tables [
 	return tables, nil
 }
 
-// along returns the final tables, and those of one operator's chain for the epochs that have none on Ethereum.
+// along returns the final tables, and those of one operator's chain for the epochs that have none on Ethereum. It looks
+// up each epoch once, because a node can serve any number of certificates for an invented one.
 func (t *StakeTables) along(ctx context.Context, from Source) tableFunc {
-	found := map[types.Epoch]*committee.Committee{}
+	lookups := map[types.Epoch]func() (*committee.Committee, error){}
 	return func(epoch types.Epoch) (*committee.Committee, error) {
-		if found[epoch] != nil {
-			return found[epoch], nil
+		if lookups[epoch] == nil {
+			lookups[epoch] = sync.OnceValues(func() (*committee.Committee, error) { return t.inChain(ctx, from, epoch) })
 		}
-		table, err := t.Committee(ctx, epoch)
-		if err != nil {
-			unknown, lightErr := t.firstUnknown(ctx)
-			if lightErr != nil {
-				return nil, lightErr
-			}
-			named, chainErr := t.certified(ctx, from, epoch, unknown)
-			if chainErr != nil {
-				return nil, errors.Join(err, chainErr)
-			}
-			table = named.Committee
-		}
-		found[epoch] = table
+		return lookups[epoch]()
+	}
+}
+
+func (t *StakeTables) inChain(ctx context.Context, from Source, epoch types.Epoch) (*committee.Committee, error) {
+	table, notFinal := t.Committee(ctx, epoch)
+	if notFinal == nil {
 		return table, nil
 	}
+	unknown, err := t.firstUnknown(ctx)
+	if err != nil {
+		return nil, err
+	}
+	named, err := t.certified(ctx, from, epoch, unknown)
+	if err != nil {
+		return nil, errors.Join(notFinal, err)
+	}
+	return named.Committee, nil
 }
 
 // firstUnknown returns the first epoch that the light client has not reached.
@@ -147,7 +155,7 @@ func (t *StakeTables) certified(ctx context.Context, from Source, epoch, unknown
 	if epoch <= 1 {
 		return nil, fmt.Errorf("no epoch root names the stake table of epoch %d", epoch)
 	}
-	if table, ok := t.named.get(chainEpoch{from, epoch}); ok {
+	if table, ok := t.named.get(chainEpoch{from, epoch, unknown}); ok {
 		return table, nil
 	}
 	e := epoch
@@ -156,12 +164,12 @@ func (t *StakeTables) certified(ctx context.Context, from Source, epoch, unknown
 	}
 	signers, err := t.final(ctx, e-2)
 	for ; err == nil && e <= epoch; e += 2 {
-		table, ok := t.named.get(chainEpoch{from, e})
+		table, ok := t.named.get(chainEpoch{from, e, unknown})
 		if !ok {
 			if table, err = t.followRoot(ctx, from, signers, unknown); err != nil {
 				return nil, fmt.Errorf("follow the epoch roots to epoch %d: %w", e, err)
 			}
-			t.named.put(chainEpoch{from, e}, table)
+			t.named.put(chainEpoch{from, e, unknown}, table)
 		}
 		signers = table
 	}

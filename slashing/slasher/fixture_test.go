@@ -25,12 +25,13 @@ import (
 // slasherFixture is one slasher on a shared L1 with registered operators.
 type slasherFixture struct {
 	*avstest.Fixture
-	t      *testing.T
-	dir    string
-	payer  int        // The index of the slasher's account.
-	l1     slasher.L1 // Optionally replaces the real chain.
-	tables []operatorapi.TableSource
-	lost   common.Hash // The transaction that forgetfulPoster reports as confirmed.
+	t        *testing.T
+	dir      string
+	payer    int        // The index of the slasher's account.
+	l1       slasher.L1 // Optionally replaces the real chain.
+	tables   []operatorapi.TableSource
+	previous common.Address // The slasher contract that the current one has replaced.
+	lost     common.Hash    // The transaction that forgetfulPoster reports as confirmed.
 
 	stored        *cases.Store
 	poster        *poster.Poster
@@ -77,7 +78,7 @@ func (f *slasherFixture) open(set slasher.Settings, sources ...slasher.Source) {
 	f.s, err = slasher.New(set, slasher.Deps{
 		Domain: f.Start.Domain, Genesis: f.Start.Committee, Tables: f.tables,
 		Contracts: slasher.Contracts{Slasher: f.Deployment.Slasher, AllocationManager: f.Deployment.AllocationManager,
-			LightClient: f.Deployment.LightClient, Since: f.Deployment.DeployedAtBlock},
+			LightClient: f.Deployment.LightClient, Since: f.Deployment.DeployedAtBlock, Previous: f.previous},
 		L1: l1, Docket: f.stored, Poster: forgetfulPoster{countingPoster{f.poster, &f.mostOperators}, f.lost},
 		Sources: sources, Log: zerolog.Nop(),
 		Notify: func(_ cases.Case, s *slasher.Slash) {

@@ -9,17 +9,17 @@ import (
 )
 
 // Health returns nil if the slasher can do its job. Otherwise, it returns the reasons: no node provides current
-// evidence, Ethereum is unreachable or stale, the account cannot send transactions, or a case is blocked or keeps
-// failing. Without Settings.Broadcast, the account needs no ETH.
+// evidence, Ethereum is unreachable or stale, the account cannot send transactions, or a case is blocked, keeps
+// failing or lacks its stake table. Without Settings.Broadcast, the account needs no ETH.
 func (s *Slasher) Health() error {
 	account := posting.AccountHealth(s.d.Poster)
 	if !s.set.Broadcast {
 		account = withoutFunds(account)
 	}
 	if len(s.d.Sources) == 0 {
-		return errors.Join(account, s.blockedCase(), s.failing.err())
+		return errors.Join(account, s.blockedCase(), s.failing.err(), s.proven.err())
 	}
-	return errors.Join(account, s.operators.polls.Err(), s.blockedCase(), s.failing.err())
+	return errors.Join(account, s.operators.polls.Err(), s.blockedCase(), s.failing.err(), s.proven.err())
 }
 
 // withoutFunds returns an account's problems other than its balance.

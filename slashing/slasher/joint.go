@@ -33,6 +33,9 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	if err != nil {
 		return err
 	}
+	if !j.ForkTable.IsZero() {
+		t.allies = t.allies.Or(s.groupsOf(t.table.Committee)[t.vote].offenders)
+	}
 	if followed, err := s.followForks(ctx, c, t); err != nil || followed {
 		return err
 	}
@@ -48,10 +51,8 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 			_, err := s.nextStep(ctx, t, at)
 			return err
 		})
-	case contractError(err) == "ThirdNotProven" && j.Branches != nil:
-		// Proofs of finality do not count any more, so the offense may only cost the ordinary share.
-		_, offerErr := s.OfferJoint(ctx, j.Ordinary())
-		return errors.Join(err, offerErr)
+	case contractError(err) == "ThirdNotProven":
+		return s.awaitThird(ctx, c, t, err)
 	case err != nil:
 		return err
 	case next == nil:
@@ -117,11 +118,12 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 		return s.postParts(ctx, next.parts)
 	}
 	job := poster.Job{
-		ID:      jobID(next.name, s.d.Contracts.scoped(types.Keccak(c.ID[:], next.data))),
-		To:      s.d.Contracts.Slasher,
-		Data:    next.data,
-		Private: true,
-		Deeds:   uint64(min(next.operators, maxBudgets)),
+		ID:        jobID(next.name, s.d.Contracts.scoped(types.Keccak(c.ID[:], next.data))),
+		To:        s.d.Contracts.Slasher,
+		Data:      next.data,
+		Private:   true,
+		Deeds:     uint64(min(next.operators, maxBudgets)),
+		Divisible: next.name == slashStep,
 	}
 	if next.auditorJob != (common.Hash{}) { // It reveals no evidence.
 		job.ID, job.To, job.Private = next.auditorJob, s.auditor.address, false
@@ -151,7 +153,10 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 // admitted, and audited, before the proof, but only if nothing else makes the proof revert.
 func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
 	next, why := s.simulatedStep(ctx, t, at)
-	unknown := contractError(why) == "UnknownTable" || contractError(why) == "WrongTable" && t.table.root != nil
+	unknown, err := s.lacksTable(ctx, t, why, at)
+	if err != nil {
+		return nil, err
+	}
 	if (why != nil || next == nil) && !unknown && contractError(why) != "TableNotAudited" {
 		return nil, why
 	}
@@ -175,15 +180,19 @@ func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*cas
 		return s.admissionStep(ctx, auditor, t.table, at)
 	}
 	if unknown {
-		epoch, _ := revertArg[uint64](why, 0)
+		epoch, named := revertArg[uint64](why, 0)
+		if !named {
+			epoch = t.proof.Slot.Epoch
+		}
 		return s.recoveryStep(ctx, auditor, types.Epoch(epoch))
 	}
 	return steps[0], nil
 }
 
-// allPunished reports whether other evidence has already got every offender slashed for this kind of offense.
+// allPunished reports whether other evidence has already got every offender slashed for this kind of offense. That
+// includes a fork's allies, because they may need the weight of its offenders.
 func (s *Slasher) allPunished(ctx context.Context, t *jointCase, at *big.Int) (bool, error) {
-	for i := range t.guilty.All() {
+	for i := range t.allies.All() {
 		request, cancel := context.WithTimeout(ctx, s.set.Timeout)
 		done, err := s.contract.isPunished(request, t, t.table.Member(i).Operator, at)
 		cancel()

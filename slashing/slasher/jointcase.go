@@ -22,6 +22,7 @@ type jointCase struct {
 	abi    *abi.ABI
 	proof  bindings.CasesCase // The record of the offense that the contract stores once the certificates are proven.
 	guilty types.Bitmap
+	allies types.Bitmap // The offenders that are weighed together with guilty, including those.
 	fork   bool
 	vote   types.Hash // The digest of the vote in the quorum certificate.
 
@@ -45,8 +46,8 @@ func newJointCase(d types.Domain, tables tableFunc, table *namedTable, j *eviden
 		words[i/256].SetBit(words[i/256], int(i%256), 1)
 	}
 	t := &jointCase{
-		id: j.ID(d), table: table, abi: contract, guilty: j.Guilty(), fork: j.Kind() == evidence.Fork,
-		j: j, domain: d, tables: tables,
+		id: j.ID(d), table: table, abi: contract, guilty: j.Guilty(), allies: j.Guilty(),
+		fork: j.Kind() == evidence.Fork, j: j, domain: d, tables: tables,
 		proof: bindings.CasesCase{
 			Kind: uint8(j.Offence()), Slot: calldata.Slot(j.Ordinary().Slot()),
 			DigestA: d.Digest(j.A.Statement), DigestB: d.Digest(j.B.Statement),

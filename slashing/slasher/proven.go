@@ -2,6 +2,7 @@ package slasher
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math/big"
@@ -16,7 +17,6 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/slashing/cases"
@@ -40,13 +40,17 @@ type contradictedVote struct{ table, vote types.Hash }
 // provenCases holds the cases that the contract has verified for any account.
 type provenCases struct {
 	// Only scanProofs uses these fields.
-	next    uint64 // The first L1 block that has not been read, or 0.
-	retryIn int    // The number of searches until all blocks are read again, or 0 if none is missing.
+	next    uint64              // The first L1 block that has not been read, or 0.
+	retryIn int                 // The number of searches until all blocks are read again, or 0 if none is missing.
+	seen    map[types.Hash]bool // The IDs of the cases in against.
 	against map[contradictedVote][]bindings.CasesCase
 	changed map[contradictedVote]bool // The certificates whose offenders have not been weighed since their last case.
 
-	mu    sync.Mutex                // Guards forks.
-	forks map[types.Hash]*jointCase // The forks that may have offenders left, by the contract's case ID.
+	mu sync.Mutex // Guards the fields below.
+	// unserved is set while a fork is proven in a stake table that no operator serves. Its offenders cannot be slashed,
+	// because that needs their rows.
+	unserved error
+	forks    map[types.Hash]*jointCase // The forks that may have offenders left, by the contract's case ID.
 }
 
 // scanProofs reads the newly finalized proofs, and finds the forks among them. It logs errors and returns nil.
@@ -57,14 +61,31 @@ func (s *Slasher) scanProofs(ctx context.Context) error {
 	if err := s.readProofs(ctx); err != nil && ctx.Err() == nil {
 		s.d.Log.Warn().Err(err).Msg("cannot read all cases that other accounts have proven")
 	}
+	var unserved error
 	for _, key := range slices.Collect(maps.Keys(s.proven.changed)) {
-		if err := s.findProvenFork(ctx, key); err != nil {
+		switch err := s.findProvenFork(ctx, key); {
+		case err == nil:
+			delete(s.proven.changed, key)
+		case errors.Is(err, errUnservedFork):
+			unserved = err
+			s.d.Log.Error().Err(err).Msg("cannot complete a fork that another account has proven")
+		default:
 			s.d.Log.Debug().Err(err).Msg("cannot weigh the offenders of a proven case yet")
-			continue
 		}
-		delete(s.proven.changed, key)
 	}
+	s.proven.mu.Lock()
+	defer s.proven.mu.Unlock()
+	s.proven.unserved = unserved
 	return nil
+}
+
+var errUnservedFork = errors.New("a fork is proven in a stake table that no operator serves")
+
+// err returns the fork that cannot be completed, or nil.
+func (p *provenCases) err() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.unserved
 }
 
 // readProofs reads the CaseProven events up to the finalized L1 block. It starts one slashable window before that
@@ -88,7 +109,10 @@ func (s *Slasher) readProofs(ctx context.Context) error {
 			return fmt.Errorf("read the slashable window: %w", err)
 		}
 		p.next = max(1, s.d.Contracts.Since, to-min(to, window.Uint64()))
+	}
+	if p.against == nil {
 		p.against, p.changed = map[contradictedVote][]bindings.CasesCase{}, map[contradictedVote]bool{}
+		p.seen = map[types.Hash]bool{}
 	}
 	if p.next > to {
 		return nil
@@ -104,7 +128,8 @@ func (s *Slasher) readProofs(ctx context.Context) error {
 	}
 	p.next = to + 1
 	for _, l := range logs {
-		if ev, err := s.contract.logs.ParseCaseProven(l); err == nil {
+		if ev, err := s.contract.logs.ParseCaseProven(l); err == nil && !p.seen[ev.CaseId] {
+			p.seen[ev.CaseId] = true
 			p.add(ev.Verdict)
 		}
 	}
@@ -145,9 +170,11 @@ func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) erro
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(tables, func(c *committee.Committee) bool { return c.Commitment() == key.table })
-	if i < 0 {
-		return nil
+	i := slices.IndexFunc(tables, func(c *namedTable) bool { return c.Commitment() == key.table })
+	if i < 0 && tables[0].root == nil {
+		return nil // Only the weights of the final table count.
+	} else if i < 0 {
+		return s.explainUnserved(ctx, key, tables[0].Epoch())
 	}
 	var offenders types.Bitmap
 	forks := map[types.Hash]*jointCase{}
@@ -157,6 +184,9 @@ func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) erro
 			return err
 		}
 		offenders, forks[t.id] = offenders.Or(t.guilty), t
+	}
+	for _, t := range forks {
+		t.allies = offenders
 	}
 	if w, err := tables[i].Weight(offenders); err != nil || w < tables[i].Blocking() {
 		return err
@@ -168,10 +198,21 @@ func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) erro
 	return nil
 }
 
+// explainUnserved returns the error for a case in an unknown table, which is errUnservedFork once it is a fork.
+func (s *Slasher) explainUnserved(ctx context.Context, key contradictedVote, epoch types.Epoch) error {
+	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
+	defer cancel()
+	third, err := s.contract.call.Contradicted(&bind.CallOpts{Context: ctx}, key.table, key.vote)
+	if err != nil || !third {
+		return errors.Join(err, fmt.Errorf("no operator serves stake table %s", key.table))
+	}
+	return fmt.Errorf("%w (%s, epoch %d); notify the AVS admin, and see docs/services/evidence.md", errUnservedFork,
+		key.table, epoch)
+}
+
 // provenFork returns the fork of a case that is already proven, which therefore needs no evidence.
-func provenFork(c bindings.CasesCase, vote types.Hash, table *committee.Committee) (t *jointCase, err error) {
-	t = &jointCase{table: &namedTable{Committee: table}, proof: c, guilty: types.NewBitmap(calldata.Guilty(c)...),
-		fork: true, vote: vote}
+func provenFork(c bindings.CasesCase, vote types.Hash, table *namedTable) (t *jointCase, err error) {
+	t = &jointCase{table: table, proof: c, guilty: types.NewBitmap(calldata.Guilty(c)...), fork: true, vote: vote}
 	if t.abi, err = bindings.EquivocationSlasherMetaData.GetAbi(); err != nil {
 		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
 	}
@@ -184,8 +225,13 @@ func (s *Slasher) completeForks(ctx context.Context) error {
 	s.proven.mu.Lock()
 	forks := slices.Collect(maps.Values(s.proven.forks))
 	s.proven.mu.Unlock()
+	submitting := map[types.Epoch]bool{}
 	for _, t := range forks {
-		if s.awaitsFinality(ctx, t.id) || s.isSubmittingFork(t) {
+		epoch := t.table.Epoch()
+		if _, known := submitting[epoch]; !known {
+			submitting[epoch] = s.isSubmittingFork(epoch)
+		}
+		if submitting[epoch] || s.awaitsFinality(ctx, t.id) {
 			continue
 		}
 		done, err := s.completeFork(ctx, t)
@@ -204,10 +250,11 @@ func (s *Slasher) completeForks(ctx context.Context) error {
 	return nil
 }
 
-// isSubmittingFork reports whether a stored fork with the same certificates is still open.
-func (s *Slasher) isSubmittingFork(t *jointCase) bool {
-	return slices.ContainsFunc(s.storedJoints(t.table.Epoch()), func(c storedJoint) bool {
-		return !c.State.Ended() && c.Kind() == evidence.Fork && signaturesOf(&c.A, &c.B) == t.proof.Signatures
+// isSubmittingFork reports whether a stored fork of an epoch has a transaction on its way. The contract's events also
+// list the cases of this slasher, which must not be sent twice.
+func (s *Slasher) isSubmittingFork(epoch types.Epoch) bool {
+	return slices.ContainsFunc(s.storedJoints(epoch), func(c storedJoint) bool {
+		return c.Kind() == evidence.Fork && !c.State.Ended() && c.State != cases.Found
 	})
 }
 

@@ -81,10 +81,13 @@ type Slasher struct {
 	lastEntry    uint64               // The previous result of historyEntry.
 	byWeight     atomic.Pointer[bool] // Set by slashesByWeight.
 	proven       provenCases
+	groups       map[tableAt]map[types.Hash]forkGroup // The results of groupsOf in this pass over the offenses.
 
-	mu sync.Mutex // Guards verified.
+	mu sync.Mutex // Guards the fields below.
 	// verified has the hashes of evidence that Offer has accepted, because operators report it repeatedly.
 	verified map[types.Hash]bool
+	// provisional has the epochs whose evidence was weighed while they had no final stake table.
+	provisional map[types.Epoch]bool
 }
 
 // New returns a Slasher. It makes no network requests.
@@ -107,7 +110,7 @@ func New(set Settings, d Deps) (*Slasher, error) {
 		rewardCheckAt: map[rewardKey]uint64{},
 		forks:         map[forkKey]int{}, resolvedSince: map[types.Hash]uint64{},
 		nextOffender: map[types.Hash]types.OperatorIndex{}, verified: map[types.Hash]bool{},
-		operators: newOperators(set, d),
+		operators: newOperators(set, d), provisional: map[types.Epoch]bool{},
 	}, nil
 }
 
@@ -119,6 +122,7 @@ func (s *Slasher) Run(ctx context.Context) error {
 	group.Go(func() error { return s.loop(ctx) })
 	group.Go(func() error { return repeat(ctx, s.set.Poll, s.pollOperators) })
 	group.Go(func() error { return repeat(ctx, s.set.Poll, s.checkRewards) })
+	group.Go(func() error { return repeat(ctx, s.set.Poll, s.weighAgain) })
 	group.Go(func() error { return repeat(ctx, pollsPerProofScan*s.set.Poll, s.scanProofs) })
 	for _, from := range s.d.Sources {
 		group.Go(func() error { return s.followOperator(ctx, from) })
@@ -228,8 +232,12 @@ func (s *Slasher) wake() {
 }
 
 // OfferJoint verifies and stores evidence against several operators, as Offer does for one. If that completes a third
-// of the weight against one quorum certificate, it also stores the evidence against that certificate as a fork.
+// of the weight against one quorum certificate, it also stores the evidence against that certificate as a fork. It
+// ignores j.ForkTable, which is only a claim.
 func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, error) {
+	if !j.ForkTable.IsZero() {
+		j = j.Ordinary()
+	}
 	hash := types.Keccak(j.Encode()) // Nodes list a certificate once for each of its signers.
 	if s.isVerified(hash) {
 		return false, nil
@@ -274,7 +282,7 @@ func (s *Slasher) add(id types.Hash, operator types.Address, canonical []byte) (
 // Step takes the next step in slashing every unfinished offense, and checks the rewards once. It is for callers that do
 // not use Run. It only returns an error if the evidence store or the transaction journal fails.
 func (s *Slasher) Step(ctx context.Context) error {
-	return errors.Join(s.scanProofs(ctx), s.advanceCases(ctx), s.checkRewards(ctx))
+	return errors.Join(s.scanProofs(ctx), s.weighAgain(ctx), s.advanceCases(ctx), s.checkRewards(ctx))
 }
 
 // advanceCases takes the next step in slashing every unfinished offense, starting with the newest epoch. That order
@@ -286,9 +294,9 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 	case <-s.woken:
 	default:
 	}
-	s.finalized = 0
+	s.finalized, s.groups = 0, map[tableAt]map[types.Hash]forkGroup{}
 	open := slices.DeleteFunc(s.d.Docket.Cases(), func(c cases.Case) bool { return c.State.Ended() })
-	slices.SortStableFunc(open, func(a, b cases.Case) int { return cmp.Compare(b.Epoch, a.Epoch) })
+	sortCases(open)
 	s.failing.retain(open)
 	for _, c := range open {
 		if len(s.woken) > 0 {
@@ -315,6 +323,20 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 		}
 	}
 	return s.completeForks(ctx)
+}
+
+// sortCases puts the newest epoch first, and within an epoch the cases with the most offenders.
+func sortCases(list []cases.Case) {
+	offenders := map[types.Hash]int{}
+	for _, c := range list {
+		offenders[c.ID] = 1
+		if j, err := evidence.DecodeJoint(c.Evidence); err == nil {
+			offenders[c.ID] = j.Guilty().Count()
+		}
+	}
+	slices.SortStableFunc(list, func(a, b cases.Case) int {
+		return cmp.Or(cmp.Compare(b.Epoch, a.Epoch), offenders[b.ID]-offenders[a.ID])
+	})
 }
 
 // checkRewards calls claimRewards, and logs any error other than a disk error.

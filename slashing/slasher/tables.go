@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/evidencesource"
 	"github.com/espresso-avs/espresso/internal/failover"
+	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -67,6 +68,7 @@ func NewStakeTables(d Deps) (*StakeTables, error) {
 	options := failover.Options{Timeout: time.Minute, Skip: failover.DefaultSkip}
 	t := &StakeTables{domain: d.Domain, light: light, avs: avs, tableCaches: &tableCaches{},
 		sources: failover.Of(options, d.Tables, nil), chains: failover.Of(options, chains, Source.String)}
+	t.named.limit, t.fetched.limit, t.verified.limit = maxCertified, maxCertified, cases.MaxCases
 	t.Tables = operatorapi.NewTables(d.Genesis, t.commitment, d.Tables...)
 	return t, nil
 }

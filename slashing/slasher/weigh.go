@@ -5,24 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"slices"
 	"strings"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 
 	"github.com/espresso-avs/espresso/contracts/calldata"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/slashing/cases"
-	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// An offense is a fork if more than one third of the weight has contradicted its quorum certificate. That can take
-// several pieces of evidence, which may arrive at different times. Each of them is then stored a second time as a fork,
-// because its ordinary case may already have ended.
-
-// slashesByWeight reports whether the contract has that rule. Those of version 0.4.0 and earlier need proofs of
-// finality instead.
+// slashesByWeight reports whether the contract weighs the offenders of a fork. Those of version 0.4.0 and earlier need
+// proofs of finality instead.
 func (s *Slasher) slashesByWeight(ctx context.Context) (bool, error) {
 	if known := s.byWeight.Load(); known != nil {
 		return *known, nil
@@ -44,97 +36,6 @@ func (s *Slasher) requireWeights(ctx context.Context) error {
 		return err
 	}
 	return errOutdated
-}
-
-// storedJoint is a case of several operators with its decoded evidence.
-type storedJoint struct {
-	cases.Case
-	*evidence.Joint
-}
-
-// storedJoints returns the cases of several operators in an epoch.
-func (s *Slasher) storedJoints(epoch types.Epoch) (out []storedJoint) {
-	for _, c := range s.d.Docket.Cases() {
-		if c.Epoch != epoch || !evidence.IsJoint(c.Evidence) {
-			continue
-		}
-		if j, err := evidence.DecodeJoint(c.Evidence); err == nil {
-			out = append(out, storedJoint{c, j})
-		}
-	}
-	return out
-}
-
-// addForks stores the forks that verified evidence forms, alone or with stored evidence against the same certificate.
-func (s *Slasher) addForks(ctx context.Context, j *evidence.Joint) error {
-	tables, err := s.tables.standing(ctx, j.Epoch())
-	if err != nil {
-		return err
-	}
-	stored := s.storedJoints(j.Epoch())
-	for _, table := range tables {
-		if s.tables.verifyWith(ctx, j, table) != nil {
-			continue
-		}
-		related := []*evidence.Joint{j}
-		for _, other := range stored {
-			if sharesVote(j, other.Joint) && s.tables.verifyWith(ctx, other.Ordinary(), table) == nil {
-				related = append(related, other.Joint)
-			}
-		}
-		if err := s.storeForks(table, evidence.Forks(s.d.Domain, table, related)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func sharesVote(a, b *evidence.Joint) bool {
-	return slices.ContainsFunc([]types.Statement{a.A.Statement, a.B.Statement}, func(s types.Statement) bool {
-		_, isVote := s.(types.Vote)
-		return isVote && (s == b.A.Statement || s == b.B.Statement)
-	})
-}
-
-// storeForks stores a result of evidence.Forks, unless stored forks already accuse all of its offenders. The two
-// branches of a fork can contradict each other in every view, and one view is enough.
-func (s *Slasher) storeForks(table *committee.Committee, forks []*evidence.Joint) error {
-	var accused types.Bitmap
-	for _, c := range s.storedJoints(table.Epoch()) {
-		if c.ForkTable == table.Commitment() {
-			accused = accused.Or(c.Guilty())
-		}
-	}
-	if !slices.ContainsFunc(forks, func(j *evidence.Joint) bool { return !j.Guilty().Within(accused) }) {
-		return nil
-	}
-	for _, j := range forks {
-		if _, err := s.storeJoint(j); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// followForks lets an ordinary case wait for the forks that accuse all of its offenders, because a fork takes
-// everything. It closes the case with their result, and returns false if there are no such forks.
-func (s *Slasher) followForks(ctx context.Context, c cases.Case, t *jointCase) (bool, error) {
-	if byWeight, err := s.slashesByWeight(ctx); err != nil || !byWeight || t.fork {
-		return false, err
-	}
-	var accused types.Bitmap
-	var last cases.Case
-	open := false
-	for _, fork := range s.storedJoints(c.Epoch) {
-		if fork.ForkTable == t.table.Commitment() && fork.State != cases.Refused && fork.Guilty().Intersects(t.guilty) {
-			accused, last, open = accused.Or(fork.Guilty()), fork.Case, open || !fork.State.Ended()
-		}
-	}
-	if covered := t.guilty.Within(accused); !covered || open {
-		return covered, nil
-	}
-	return true, s.mark(c.ID, cases.Mark{State: cases.Final, Tx: last.Tx, Block: last.Block,
-		Detail: fmt.Sprintf("the accused are slashed for a fork in case %s", last.ID.Short())}, nil)
 }
 
 // escalationStep returns the next transaction that turns a proven case into a fork, as of an L1 block. The case's

@@ -9,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
@@ -122,4 +123,23 @@ func TestSlasherProvesFinalityToReleasedContract(t *testing.T) {
 		})
 	})
 	w.wantLeft(full, 100, 0, 0, 100)
+}
+
+// The contract slashes as many offenders as its gas allows, so an estimate only covers the first one.
+func TestSlasherSlashesAWholeBatchInOneTransaction(t *testing.T) {
+	testsize.Slow(t)
+	const n = calldata.MaxSlashed
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: n, Window: 120}))
+	w.open(withoutReward)
+	defer w.kill()
+	all := make(group, n)
+	for i := range all {
+		all[i] = types.OperatorIndex(i)
+	}
+	full := w.magnitude(0)
+	w.finish(w.offerJoint(w.against(w.qcAt(0, 9, all...), all...)))
+	w.wantLeft(full, make([]uint64, n)...)
+	if sent := w.Nonce(t, w.payer); sent != 3 {
+		t.Errorf("%d transactions, want the proof, the escalation and one slash", sent)
+	}
 }

@@ -32,7 +32,9 @@ func Decode(text []byte) (p Proof, err error) {
 		return p, fmt.Errorf("read evidence: %w", err)
 	}
 	if evidence.IsJoint(raw) {
-		p.Joint, err = evidence.DecodeJoint(raw)
+		if p.Joint, err = evidence.DecodeJoint(raw); err == nil && !p.Joint.ForkTable.IsZero() {
+			p.Joint = p.Joint.Ordinary() // The slasher weighs the offenders itself.
+		}
 	} else {
 		p.Single, err = evidence.Decode(raw)
 	}

@@ -12,6 +12,8 @@ var reasons = map[string]string{
 		"them in every view. The chain falls from 8 to 5 blocks per second.",
 	"lottery-dilution": "A lottery's seller gets its own bid back, so it can take almost all rounds at no cost, and " +
 		"keep the buyers' bids. A ticket would need a maximum price per round.",
+	"fork-in-unserved-table": "In an epoch that the light client lacks, a third can raise an accident to 100% in the " +
+		"table of a root that was certified but not decided. No node serves it, so no slasher slashes that third.",
 	"former-operator-without-store": "A former operator finds its address only in its store. If it removes the " +
 		"store, its node cannot start, and so cannot serve its shares.",
 }
