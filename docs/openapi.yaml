@@ -473,6 +473,16 @@ paths:
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}
+  /v0/evidence/conflict:
+    get:
+      tags: [finality]
+      summary: Get the commit on another branch that has stopped this operator, from which slashers prove the fork
+      operationId: evidence_conflict
+      responses:
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Conflict'}}}}
+        '404': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/evidence/fallback:
     get:
       tags: [finality]
@@ -2982,6 +2992,16 @@ components:
         operator: {$ref: '#/components/schemas/Address'}
         slot: {$ref: '#/components/schemas/Slot'}
         bytes: {$ref: '#/components/schemas/Hex', description: The canonical encoding}
+    Conflict:
+      type: array
+      description: The commit that has stopped the node, followed by the node's own commit unless that is only in its chain
+      items:
+        type: object
+        required: [height, first, second]
+        properties:
+          height: {$ref: '#/components/schemas/Number'}
+          first: {$ref: '#/components/schemas/Hex', description: A message with the QC of the committed block}
+          second: {$ref: '#/components/schemas/Hex', description: A message with the QC of its child}
     FallbackCommit:
       type: object
       required: [commit]

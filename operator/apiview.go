@@ -59,6 +59,7 @@ type apiView struct {
 	fairOrder       *fairorder.Service
 	evidence        *cases.Store
 	fallbackFile    string
+	conflictFile    string
 	progress        *progress.Progress
 	admission       *admission
 	resumptions     *resumptionSigner
@@ -91,8 +92,9 @@ func (n *Node) newAPIView() *apiView {
 		decryption:     n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
-		socket:     n.network.SocketProblem,
-		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
+		conflictFile: n.cfg.conflictFile(),
+		socket:       n.network.SocketProblem,
+		stallAfter:   max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
 			transit: n.batches.ExtraDelay, ahead: n.pool.BytesAhead, sendable: n.sendableRate, waiting: func() int {
 				_, bytes := n.pool.Size()

@@ -111,7 +111,7 @@ func (n *Node) Run(ctx context.Context) error {
 		context.AfterFunc(ctx, remote.StopWaiting) // An offline signer must not keep the node from exiting.
 	}
 	for _, run := range []func(context.Context) error{
-		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.runIndexer,
+		n.network.Run, n.serveAPI, n.runConsensus, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
 		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,

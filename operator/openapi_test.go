@@ -87,6 +87,7 @@ func (c apiCluster) exercise() {
 	})
 	bribed = false
 	c.signTwice(4)
+	c.doc.must(c.nodes[0].storeConflict(emptyHalt{}))
 
 	// A contract creation without a signature has neither a sender nor a recipient.
 	creation := gethtypes.NewTx(&gethtypes.DynamicFeeTx{ChainID: big.NewInt(apiNamespace), Gas: 1})

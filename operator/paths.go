@@ -20,6 +20,9 @@ func (c *Config) fallbackFile() string { return c.evidence() + ".fallback" }
 // approvalFile returns the path of the operator's approval to renew old stake tables.
 func (c *Config) approvalFile() string { return renewal.File(c.DataDir) }
 
+// conflictFile returns the path of the commit on another branch that has stopped the node.
+func (c *Config) conflictFile() string { return c.evidence() + ".conflict" }
+
 // resolvePaths sets the default path of the slashing protection database. It returns an error if the configuration
 // names a new location while the saved voting state or the slashing evidence is still at the default one. A node that
 // starts without its voting state cannot sign for up to two epochs.

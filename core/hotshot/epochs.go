@@ -66,9 +66,7 @@ func (m *Machine) decideLastBlock(from Peer) error {
 	}
 	last := m.cfg.Params.Last(m.rec.Epoch - 1)
 	if f.tip.block.Height >= last {
-		return fmt.Errorf("%w: the chain has block %s at height %d, but the handover into epoch %d has %s", ErrState,
-			f.tip.hash,
-			f.tip.block.Height, m.rec.Epoch, m.epochChange.openingBlock)
+		return m.conflict(m.proofOf(nil, nil), nil)
 	}
 	if n := f.nodes[m.epochChange.openingBlock]; n != nil {
 		return m.decide(n, nil, nil)

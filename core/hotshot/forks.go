@@ -1,7 +1,7 @@
 package hotshot
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -30,6 +30,7 @@ type blockNode struct {
 type forks struct {
 	params   types.Params
 	tip      *blockNode
+	commit   *commitProof // the latest commit since the start, or nil
 	nodes    map[types.Hash]*blockNode
 	byHeight map[types.Height][]*blockNode
 	proposed map[types.Hash]struct{} // orphans that arrived as signed proposals
@@ -138,13 +139,13 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 		path = append(path, Decided{n.block, n.hash, n.tree, n.agenda})
 	}
 	if n == nil {
-		return fmt.Errorf("%w: block %s at height %d is final and does not extend %s", ErrState, b.hash, b.block.Height,
-			f.tip.hash)
+		return m.conflict(m.proofOf(child, q), cmp.Or(child, b))
 	}
 	if len(path) == 0 {
 		return nil
 	}
 	slices.Reverse(path)
+	f.commit = m.proofOf(child, q)
 	d := Decide{Blocks: path}
 	if child != nil && b == last && child.block.Slot.Lane == 0 { // clients cannot verify a fallback commit (Rule R6)
 		d.Child, d.Cert = child.block, *q

@@ -96,8 +96,8 @@ type Config struct {
 	// Committed is like Final, but includes the commits of fallback eras, and is called for every honest replica. chain
 	// holds that replica's block hashes by height, up to and including the checkpoint's parent.
 	Committed func(chain []types.Hash, c *types.Checkpoint)
-	// Stored is called with the effects that an honest replica could serve to a slasher: each Decide and Accuse, and
-	// each Store and Persist once it is synced.
+	// Stored is called with the effects that an honest replica could serve to a slasher: each Decide and Accuse,
+	// each Store and Persist once it is synced, and the error with which a conflicting commit stops it.
 	Stored func(types.OperatorIndex, hotshot.Effect)
 	// AfterForkMs is the longest time for which the run continues after the first fork.
 	AfterForkMs uint64

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -174,6 +175,9 @@ func (r *replica) step(from hotshot.Peer, e hotshot.Event) {
 func (r *replica) halt(err error) {
 	r.machine, r.inbox = nil, nil
 	r.boots++
+	if conflict := hotshot.Effect(nil); errors.As(err, &conflict) {
+		r.reportStored(conflict)
+	}
 	if !r.twin {
 		r.w.oracle.onHalted(r, err)
 	}

@@ -32,3 +32,12 @@ func (s *Server) certificates(r *http.Request) (any, error) {
 	}
 	return out, err
 }
+
+// conflict returns the commit on another branch that has stopped this node.
+func (s *Server) conflict(*http.Request) (any, error) {
+	reader, ok := s.node.(branches.Server)
+	if !ok {
+		return nil, fmt.Errorf("%w: a full node does not take part in consensus", ErrNotFound)
+	}
+	return reader.Conflict()
+}

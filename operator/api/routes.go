@@ -86,6 +86,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: "/v0/evidence", answer: s.evidence},
 		{method: get, path: "/v0/evidence/stream", raw: s.streamEvidence},
 		{method: get, path: "/v0/evidence/fallback", answer: s.fallbackCommit},
+		{method: get, path: "/v0/evidence/conflict", answer: s.conflict},
 		{method: get, path: "/v0/evidence/certificates/{height}/{era}/{view}/{lane}", answer: s.certificates,
 			heavy: true},
 

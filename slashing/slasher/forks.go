@@ -21,7 +21,8 @@ const roundsPerForkRead = 16
 type finalTip struct {
 	branches.Tip
 	from         Source
-	certificates []types.Message // They accompany the commit of a lane.
+	certificates []types.Message  // They accompany the commit of a lane.
+	conflict     *branches.Commit // The commit on another branch that has stopped the operator, or nil.
 }
 
 // tipOf returns an operator's height and its latest commit, which may be that of a fallback era.
@@ -43,26 +44,40 @@ func tipOf(ctx context.Context, from Source) finalTip {
 	} else if tip.Commit != nil {
 		tip.Height = tip.Commit.Parent.Height
 	}
+	if n, ok := from.(Node); ok {
+		tip.conflict, _ = branches.FetchConflict(ctx, n.Node) // Almost every node has none.
+	}
 	return tip
 }
 
-// findForks checks whether two operators have finalized different blocks at the same height.
-func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operator]) error {
-	var tips []finalTip
+// tips returns the tips of the operators that have seen a commit, in the order of among.
+func (s *Slasher) tips(ctx context.Context, among []*failover.Member[operator]) (tips []finalTip) {
 	request := func(ctx context.Context, o operator) (finalTip, error) { return tipOf(ctx, o.source), nil }
-	// The group's order changes, but the rotation below needs a fixed one.
-	slices.SortFunc(among, func(a, b *failover.Member[operator]) int { return a.Endpoint.index - b.Endpoint.index })
 	for _, got := range failover.All(ctx, s.operators.group, among, request) {
-		if got.Value.Height > 0 {
+		if got.Value.Height > 0 || got.Value.conflict != nil {
 			tips = append(tips, got.Value)
 		}
 	}
-	if len(tips) < 2 {
+	return tips
+}
+
+// findForks checks whether two operators have finalized different blocks at the same height, or a conflicting commit
+// has stopped one.
+func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operator]) error {
+	// The group's order changes, but the rotation below needs a fixed one.
+	slices.SortFunc(among, func(a, b *failover.Member[operator]) int { return a.Endpoint.index - b.Endpoint.index })
+	tips := s.tips(ctx, among)
+	if len(tips) == 0 {
 		return nil
+	}
+	s.nextComparison++
+	for _, tip := range tips {
+		if err := s.readConflict(ctx, tip, &voters{s.operators.group, among}); err != nil {
+			return err
+		}
 	}
 	// Each round compares a different operator with all the others. That limits the number of requests, and a dishonest
 	// operator cannot hide a fork between two honest ones.
-	s.nextComparison++
 	one, others := tips[s.nextComparison%len(tips)], &voters{s.operators.group, among}
 	// Only one fork per round is read from all operators. In a fixed order, an invented one could always win.
 	for _, i := range rand.Perm(len(tips)) { //nolint:gosec // the order only has to be fair
@@ -139,16 +154,10 @@ func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTi
 	if err != nil {
 		return err
 	}
-	// Both branches have the same stake table in the epoch in which they first contradict each other.
-	tables := s.tables.along(ctx, a.from)
-	r := forkReader{Transcript: evidence.NewTranscript(s.d.Domain, tables), epochs: map[types.Epoch]bool{}}
-	// Operators also report certificates that are in neither chain.
-	for _, c := range s.d.Docket.Cases() {
-		if j, err := evidence.DecodeJoint(c.Evidence); err == nil && j.Kind() != evidence.Fork {
-			r.AddJoint(j)
-		}
-	}
-	r.readCertificates(ctx, part, a, b, others)
+	r := s.newForkReader(ctx, a.from)
+	fork, err := branches.Locate(ctx, part, a.Tip, b.Tip)
+	r.problems = append(r.problems, err)
+	r.readCertificates(ctx, &fork, others, a, b)
 	if !byWeight {
 		r.readFinality(ctx, part, a)
 		r.readFinality(ctx, part, b)
@@ -158,7 +167,7 @@ func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTi
 	}
 	var errs []error
 	for epoch := range r.epochs {
-		errs = append(errs, s.offerAll(ctx, r.Transcript, tables, epoch))
+		errs = append(errs, s.offerAll(ctx, r.Transcript, r.tables, epoch))
 	}
 	return errors.Join(errs...)
 }
@@ -167,8 +176,24 @@ func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTi
 // certificates that are needed.
 type forkReader struct {
 	*evidence.Transcript
+	tables   tableFunc
 	epochs   map[types.Epoch]bool
 	problems []error
+}
+
+// newForkReader returns a reader with the stake tables of one branch. Both branches have the same table in the epoch in
+// which they first contradict each other.
+func (s *Slasher) newForkReader(ctx context.Context, from Source) *forkReader {
+	tables := s.tables.along(ctx, from)
+	r := &forkReader{Transcript: evidence.NewTranscript(s.d.Domain, tables), tables: tables,
+		epochs: map[types.Epoch]bool{}}
+	// Operators also report certificates that are in neither chain.
+	for _, c := range s.d.Docket.Cases() {
+		if j, err := evidence.DecodeJoint(c.Evidence); err == nil && j.Kind() != evidence.Fork {
+			r.AddJoint(j)
+		}
+	}
+	return r
 }
 
 func (r *forkReader) note(from Source, err error) {
@@ -184,18 +209,17 @@ func (r *forkReader) addAll(list []types.Message) {
 }
 
 // readCertificates adds the lower commit of two branches, and the certificates that contradict it. It turns to the
-// other operators if these two do not have enough.
-func (r *forkReader) readCertificates(ctx context.Context, part types.Height, a, b finalTip, others *voters) {
-	fork, err := branches.Locate(ctx, part, a.Tip, b.Tip)
-	r.epochs[fork.Epoch], r.problems = true, append(r.problems, err)
+// other operators if those at the tips do not have enough.
+func (r *forkReader) readCertificates(ctx context.Context, fork *branches.Fork, others *voters, tips ...finalTip) {
+	r.epochs[fork.Epoch] = true
 	r.addAll(fork.Certificates)
-	for _, tip := range []finalTip{a, b} {
+	for _, tip := range tips {
 		stored, err := fork.Request(ctx, tip)
 		r.problems = append(r.problems, err)
 		r.addAll(slices.Concat(tip.certificates, stored))
 	}
 	if forks, err := r.Forks(fork.Epoch); err == nil && len(forks) == 0 {
-		r.addAll(others.request(ctx, &fork))
+		r.addAll(others.request(ctx, fork))
 	}
 }
 

@@ -91,23 +91,19 @@ func (t Tip) block(ctx context.Context, h types.Height) (*types.Block, error) {
 func (t Tip) firstFrom(ctx context.Context, low types.Height, rank types.Rank) (types.Height, error) {
 	return search(low, t.Height+1, func(h types.Height) (bool, error) {
 		b, err := t.block(ctx, h)
+		if errors.Is(err, operatorapi.ErrPruned) {
+			return false, nil
+		}
 		return err == nil && !b.Slot.Rank().Less(rank), err
 	})
 }
 
-// commit is a block that a QC for its child has made final.
-type commit struct {
-	height types.Height
-	slot   types.Slot
-	proof  []types.Message
-}
-
 // commitFrom returns a commit of the given epoch that makes the block at a height final.
-func (t Tip) commitFrom(ctx context.Context, height types.Height, epoch types.Epoch) (*commit, error) {
+func (t Tip) commitFrom(ctx context.Context, height types.Height, epoch types.Epoch) (*Commit, error) {
 	first, _ := t.Final(ctx, height) // A fallback commit or a handover needs no checkpoint.
 	for _, c := range []*types.Checkpoint{first, t.Commit} {
 		if c != nil && c.Parent.Height >= height && c.Cert.Slot.Epoch == epoch {
-			return &commit{c.Parent.Height, c.Parent.Slot, []types.Message{&types.QCMsg{QC: c.Cert}}}, nil
+			return CommitOf(c), nil
 		}
 	}
 	next, err := t.firstFrom(ctx, height, types.Rank{Epoch: epoch + 1})
@@ -120,7 +116,7 @@ func (t Tip) commitFrom(ctx context.Context, height types.Height, epoch types.Ep
 	}
 	for _, m := range list {
 		if h, ok := m.(*types.HandOverMsg); ok {
-			return &commit{next - 1, h.HandOver.First.Slot, []types.Message{h}}, nil
+			return &Commit{Height: next - 1, Slot: h.HandOver.First.Slot, Proof: []types.Message{h}}, nil
 		}
 	}
 	return nil, fmt.Errorf("%s has no proof that block %d is final", t.Node, height)
@@ -145,19 +141,19 @@ func Locate(ctx context.Context, height types.Height, a, b Tip) (Fork, error) {
 	f := Fork{Epoch: first.Slot.Epoch}
 	low, errA := a.commitFrom(ctx, height, f.Epoch)
 	high, errB := b.commitFrom(ctx, height, f.Epoch)
-	if low == nil || high != nil && high.slot.Rank().Less(low.slot.Rank()) {
+	if low == nil || high != nil && high.Slot.Rank().Less(low.Slot.Rank()) {
 		low, high, a, b = high, low, b, a
 	}
 	if low == nil {
 		return f, errors.Join(errA, errB)
 	}
-	f.committed, f.Certificates = low.slot, low.proof
+	f.committed, f.Certificates = low.Slot, low.Proof
 	if high != nil {
-		f.Certificates = append(f.Certificates, high.proof...)
+		f.Certificates = append(f.Certificates, high.Proof...)
 	}
-	passing, err := b.firstFrom(ctx, height, low.slot.Rank())
+	passing, err := b.firstFrom(ctx, height, low.Slot.Rank())
 	// A QC is in the next block, which has the same height if it is a closing block.
-	f.heights = []types.Height{low.height, low.height + 1}
+	f.heights = []types.Height{low.Height, low.Height + 1}
 	if err == nil {
 		f.heights = append(f.heights, max(passing-1, height), passing, passing+1)
 	}

@@ -21,6 +21,8 @@ const (
 type Server interface {
 	// Certificates returns the result of Select for the blocks that the node has stored at a height.
 	Certificates(height types.Height, committed types.Slot) ([]types.Message, error)
+	// Conflict returns the latest commit on another branch that has stopped the node.
+	Conflict() (Conflict, error)
 }
 
 // Fetch requests the result of Select from an operator's REST API.

@@ -30,6 +30,27 @@ func TestEverySimulatedForkContradictsOneQC(t *testing.T) {
 	}
 }
 
+// In these schedules, a replica stops at the second commit, and no two chains differ. In the leaderless ones, it sees
+// both commits in one step, so it stores neither as decided.
+func TestForkThatOnlyStopsAReplicaContradictsOneQC(t *testing.T) {
+	operators, err := sim.NewOperators(1, 1, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenarios := simfork.Scenarios(operators, 0, 1)
+	for name, seeds := range map[string][]uint64{"leaderless": {276, 302, 397, 428, 776, 1408, 1581},
+		"after two epochs without leaders": {70, 74, 156, 323, 456}} {
+		for _, seed := range seeds {
+			r := simfork.Simulate(t, scenarios[name], seed)
+			for _, f := range r.Evidence(t) {
+				if got := offenders(f.Certificates); got.Count() != 2 {
+					t.Errorf("%s, seed %d: %d operators contradict one QC: %s", name, seed, got.Count(), r.Violation)
+				}
+			}
+		}
+	}
+}
+
 // offenders returns the largest set of operators whose certificates contradict one of the QCs.
 func offenders(messages []types.Message) (most types.Bitmap) {
 	for _, m := range slices.Clone(messages) {

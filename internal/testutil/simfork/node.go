@@ -18,14 +18,15 @@ type history struct {
 }
 
 // node serves a replica's history from a real store, as an operator's API does. It assumes that the offenders have
-// withheld all that they can. The store only has the blocks that the replica has voted for or decided, and a steady
-// block only has its TC in the first case.
+// withheld all that they can. The store only has the blocks that the replica has voted for, has decided or has
+// stopped at, and a steady block only has its TC in the first case.
 type node struct {
-	name   string
-	params types.Params
-	disk   *store.Store
-	voted  map[types.Hash]bool
-	commit *types.Checkpoint // The latest commit.
+	name     string
+	params   types.Params
+	disk     *store.Store
+	voted    map[types.Hash]bool
+	commit   *types.Checkpoint // The latest commit.
+	conflict *branches.Commit  // The commit that has stopped the replica, or nil.
 }
 
 func (n *node) apply(effect hotshot.Effect) error {
@@ -40,19 +41,35 @@ func (n *node) apply(effect hotshot.Effect) error {
 		}
 	case hotshot.Decide:
 		return n.decide(e)
+	case branches.Halt:
+		return n.halt(e)
 	}
 	return nil
+}
+
+func (n *node) halt(e branches.Halt) (err error) {
+	conflict, blocks := branches.ConflictOf(e)
+	n.conflict, err = conflict.Commit()
+	for _, b := range blocks {
+		err = errors.Join(err, n.disk.PutBlocks(n.received(b)))
+	}
+	return err
+}
+
+// received returns the copy of a block that the offenders would have sent.
+func (n *node) received(full *types.Block) *types.Block {
+	b := *full
+	if !n.voted[b.Hash()] && b.Slot.Era.Steady() {
+		b.TC = nil
+	}
+	return &b
 }
 
 func (n *node) decide(e hotshot.Decide) error {
 	var blocks []store.Decided
 	for _, d := range e.Blocks {
-		b := *d.Block
-		if !n.voted[d.Hash] && b.Slot.Era.Steady() {
-			b.TC = nil
-		}
-		if b.Height > n.tip().Height { // A replica decides blocks again after a crash.
-			blocks = append(blocks, store.Decided{Block: &b, Hash: d.Hash, Tree: d.Tree})
+		if d.Block.Height > n.tip().Height { // A replica decides blocks again after a crash.
+			blocks = append(blocks, store.Decided{Block: n.received(d.Block), Hash: d.Hash, Tree: d.Tree})
 		}
 	}
 	switch {

@@ -4,6 +4,7 @@ package simfork
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -106,11 +107,22 @@ func EachFork(t *testing.T, cfg sim.Config, check func(*testing.T, *Run)) {
 	t.Logf("%d forks in %d schedules", forks, runs)
 }
 
-// Evidence returns the certificates that a slasher finds for every two honest operators whose chains differ. If no
-// chains differ, an operator has stopped when it saw the second commit, and the result has the operators' accusations.
+// Evidence returns the certificates that a slasher finds for every two honest operators whose chains differ, and for
+// every operator that a conflicting commit has stopped. It uses nothing from the operators' evidence stores, because
+// the offenders can fill those.
 func (r *Run) Evidence(t testing.TB) (forks []branches.Fork) {
 	t.Helper()
 	tips := r.Tips(t)
+	collect := func(fork branches.Fork, err error) {
+		for _, from := range tips {
+			list, failed := fork.Request(t.Context(), from)
+			fork.Certificates, err = append(fork.Certificates, list...), errors.Join(err, failed)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		forks = append(forks, fork)
+	}
 	for i, a := range tips {
 		for _, b := range tips[:i] {
 			height, err := branches.Diverge(t.Context(), a, b)
@@ -118,31 +130,17 @@ func (r *Run) Evidence(t testing.TB) (forks []branches.Fork) {
 				t.Fatal(err)
 			}
 			if height > 0 {
-				forks = append(forks, collect(t, height, a, b, tips))
+				collect(branches.Locate(t.Context(), height, a, b))
 			}
 		}
-	}
-	if len(forks) > 0 {
-		return forks
-	}
-	t.Log("no two chains differ")
-	return []branches.Fork{r.accusations()}
-}
-
-// accusations returns the offenses of the latest epoch in which the honest operators have noticed any.
-func (r *Run) accusations() (f branches.Fork) {
-	for _, op := range slices.Sorted(maps.Keys(r.histories)) {
-		for _, e := range r.histories[op].effects {
-			a, ok := e.(hotshot.Accuse)
-			if ok && a.Epoch > f.Epoch {
-				f = branches.Fork{Epoch: a.Epoch}
-			}
-			if ok && a.Epoch == f.Epoch {
-				f.Certificates = append(f.Certificates, a.A, a.B)
-			}
+		if n, _ := a.Node.(*node); n.conflict != nil {
+			collect(branches.LocateHidden(t.Context(), n.conflict, a))
 		}
 	}
-	return f
+	if len(forks) == 0 {
+		t.Fatalf("no honest operator shows the fork: %s", r.Violation)
+	}
+	return forks
 }
 
 // Tips loads the honest operators' stores, which stay open until the test ends.
@@ -159,20 +157,4 @@ func (r *Run) Tips(t testing.TB) (tips []branches.Tip) {
 		tips = append(tips, n.tip())
 	}
 	return tips
-}
-
-func collect(t testing.TB, height types.Height, a, b branches.Tip, all []branches.Tip) branches.Fork {
-	t.Helper()
-	fork, err := branches.Locate(t.Context(), height, a, b)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, from := range all {
-		list, err := fork.Request(t.Context(), from)
-		if err != nil {
-			t.Fatal(err)
-		}
-		fork.Certificates = append(fork.Certificates, list...)
-	}
-	return fork
 }
