@@ -16,7 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-const evidenceFileHelp = "FILE contains the evidence as 0x-prefixed hex. Pass - to read standard input."
+const evidenceFileHelp = "FILE contains the evidence as 0x-prefixed hex, or a proof of finality that conflicts " +
+	"with the operators' chain, as the JSON of GET /v0/checkpoint/HEIGHT. Pass - to read standard input."
 
 func slasherCommand() *cli.Command {
 	config := &cli.PathFlag{Name: "config", Value: "config-files/slasher.yaml",

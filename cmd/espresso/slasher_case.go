@@ -92,7 +92,7 @@ func submitEvidence(c *cli.Context) error {
 			}
 			return printCase(c, j)
 		}
-		if p.Joint != nil {
+		if p.Single == nil {
 			j.Detail = "The evidence is valid. Nothing was sent or simulated, because multi-operator evidence takes " +
 				"several transactions. Add --broadcast to send them."
 			return printCase(c, j)

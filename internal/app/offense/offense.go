@@ -2,14 +2,18 @@
 package offense
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
@@ -18,15 +22,26 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// Proof is the content of an evidence file. Exactly one field is set: Single for evidence against one operator, or
-// Joint for multi-operator evidence.
+// Proof is the content of an evidence file. Exactly one field is set: Single for evidence against one operator, Joint
+// for multi-operator evidence, or Finality for a block that may conflict with the operators' chains.
 type Proof struct {
-	Single *evidence.Evidence
-	Joint  *evidence.Joint
+	Single   *evidence.Evidence
+	Joint    *evidence.Joint
+	Finality *types.Checkpoint
 }
 
-// Decode parses evidence that is encoded as hex.
+// Decode parses evidence that is encoded as hex, or the JSON of a proof of finality.
 func Decode(text []byte) (p Proof, err error) {
+	if bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
+		var f schema.Finality
+		if err = json.Unmarshal(text, &f); err == nil {
+			p.Finality, err = f.Checkpoint.Decode()
+		}
+		if err != nil {
+			return p, fmt.Errorf("read the proof of finality: %w", err)
+		}
+		return p, nil
+	}
 	raw, err := operatorapi.Hex(string(text))
 	if err != nil {
 		return p, fmt.Errorf("read evidence: %w", err)
@@ -61,6 +76,8 @@ type Case struct {
 	State     string          `json:"state,omitempty"`
 	Detail    string          `json:"detail,omitempty"`
 	Tx        *common.Hash    `json:"tx,omitempty"`
+
+	joints []*evidence.Joint // The multi-operator evidence. A fork can need several pieces, and ID is the first.
 }
 
 // Verify verifies p, and identifies the offenders.
@@ -71,17 +88,19 @@ func Verify(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 		return nil, err
 	}
 	d := eth.Start.Domain
-	if j := p.Joint; j != nil {
-		table, err := tables.VerifyJoint(ctx, j)
+	if p.Joint != nil {
+		return verifyJoints(ctx, d, tables, p.Joint)
+	}
+	if p.Finality != nil {
+		search := forkSearch{domain: d, tables: tables, proof: p.Finality}
+		for _, n := range cfg.Nodes() {
+			search.nodes = append(search.nodes, node{slasher.Node{Node: n}})
+		}
+		forks, err := search.run(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("invalid evidence: %w", err)
+			return nil, err
 		}
-		out := &Case{ID: j.ID(d), Offence: j.Kind().String(), Slot: j.Slot().String(),
-			Detail: "The evidence is valid."}
-		for i := range j.Guilty().All() {
-			out.Operators = append(out.Operators, table.Member(i).Operator)
-		}
-		return out, nil
+		return verifyJoints(ctx, d, tables, forks...)
 	}
 	e := p.Single
 	table, err := tables.Verify(ctx, d, e)
@@ -100,6 +119,26 @@ func Verify(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 	return out, err
 }
 
+// verifyJoints verifies and describes the pieces of one offense.
+func verifyJoints(ctx context.Context, d types.Domain, tables *slasher.StakeTables,
+	joints ...*evidence.Joint) (*Case, error) {
+	out := &Case{ID: joints[0].ID(d), Offence: joints[0].Kind().String(), Slot: joints[0].Slot().String(),
+		Detail: "The evidence is valid.", joints: joints}
+	var listed types.Bitmap
+	for _, j := range joints {
+		table, err := tables.VerifyJoint(ctx, j)
+		if err != nil {
+			return nil, fmt.Errorf("invalid evidence: %w", err)
+		}
+		for i := range j.Guilty().All() {
+			if !listed.Has(i) {
+				listed, out.Operators = listed.With(i), append(out.Operators, table.Member(i).Operator)
+			}
+		}
+	}
+	return out, nil
+}
+
 // Submit sends the evidence p, which Verify has described as j, and runs the slasher until the submission has an
 // outcome. It records that outcome in j, and returns an error unless the slashing is final.
 func Submit(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Proof, j *Case) error {
@@ -110,23 +149,25 @@ func Submit(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 	if err != nil {
 		return err
 	}
+	ids := []types.Hash{j.ID}
+	for _, joint := range j.joints {
+		ids = append(ids, joint.ID(eth.Start.Domain))
+	}
 	s, err := daemon.NewSlasher(ctx, cfg, eth, signer, func(k cases.Case) {
-		if k.ID == j.ID {
+		if !slices.Contains(ids, k.ID) {
+			return
+		}
+		if rest, err := outcome(cfg, ids); k.State != cases.Final || err != nil || rest.State.Ended() {
 			done()
 		}
 	})
 	if err != nil {
 		return err
 	}
-	if p.Joint != nil {
-		_, err = s.OfferJoint(ctx, p.Joint)
-	} else {
-		_, err = s.Offer(ctx, p.Single)
-	}
-	if err != nil {
+	if err := offer(ctx, s, p.Single, j.joints); err != nil {
 		return err
 	}
-	known, err := storedCase(cfg, j.ID)
+	known, err := outcome(cfg, ids)
 	if err != nil {
 		return err
 	}
@@ -134,27 +175,45 @@ func Submit(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p Pr
 		if err := s.Run(ctx); err != nil {
 			return err
 		}
-		if known, err = storedCase(cfg, j.ID); err != nil {
+		if known, err = outcome(cfg, ids); err != nil {
 			return err
 		}
 	}
 	tx := common.Hash(known.Tx)
 	j.Sent, j.State, j.Detail, j.Tx = true, known.State.String(), known.State.String()+": "+known.Detail, &tx
 	if known.State != cases.Final {
-		return fmt.Errorf("case %s is %s: %s", j.ID, known.State, known.Detail)
+		return fmt.Errorf("case %s is %s: %s", known.ID, known.State, known.Detail)
 	}
 	return nil
 }
 
-func storedCase(cfg *slasher.Config, id types.Hash) (cases.Case, error) {
-	stored, err := cases.Read(cfg.DocketFile())
-	if err != nil {
-		return cases.Case{}, err
+func offer(ctx context.Context, s *slasher.Slasher, single *evidence.Evidence, joints []*evidence.Joint) error {
+	if single != nil {
+		_, err := s.Offer(ctx, single)
+		return err
 	}
-	for _, k := range stored {
-		if k.ID == id {
-			return k, nil
+	for _, j := range joints {
+		if _, err := s.OfferJoint(ctx, j); err != nil {
+			return err
 		}
 	}
-	return cases.Case{}, fmt.Errorf("case %s is not stored", id)
+	return nil
+}
+
+// outcome returns the first of some stored cases that is not final, or else the last one.
+func outcome(cfg *slasher.Config, ids []types.Hash) (known cases.Case, err error) {
+	stored, err := cases.Read(cfg.DocketFile())
+	if err != nil {
+		return known, err
+	}
+	for _, id := range ids {
+		i := slices.IndexFunc(stored, func(k cases.Case) bool { return k.ID == id })
+		if i < 0 {
+			return known, fmt.Errorf("case %s is not stored", id)
+		}
+		if known = stored[i]; known.State != cases.Final {
+			break
+		}
+	}
+	return known, nil
 }
