@@ -47,6 +47,8 @@ type Table struct {
 	// Exact means that honest operators only certify the table of L1Block. Otherwise, it may also be from a later
 	// block, as in a fallback era (Rule R13) or a resume. That is harmless, because the table then expires earlier.
 	Exact bool `json:"exact"`
+	// Fallback means that an epoch root of a fallback era names the table, so a resume has not renewed it.
+	Fallback bool `json:"fallback,omitempty"`
 }
 
 // OfRoot returns the table that a final block names. Its commitment is zero unless the block is an epoch root.
@@ -56,6 +58,7 @@ func OfRoot(root *types.Words) Table {
 		Commitment: root.Header.NextTable,
 		L1Block:    root.Header.L1.Number,
 		Exact:      root.Slot.Era.Steady(),
+		Fallback:   !root.Slot.Era.Steady(),
 	}
 }
 

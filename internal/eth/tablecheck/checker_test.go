@@ -176,8 +176,9 @@ func TestCheckerOnlyWarnsOfARenewedTable(t *testing.T) {
 		json.NewEncoder(w).Encode(schema.NewHeader(&root))
 	}))
 	defer node.Close()
+	endpoint := h.L1.HTTP()
 	withNode := func() *Checker {
-		cfg := h.checker(t, h.L1.HTTP()).cfg
+		cfg := h.checker(t, endpoint).cfg
 		cfg.Nodes = []*operatorapi.Node{{URL: node.URL, Client: node.Client()}}
 		c, err := New(cfg)
 		must(t, err)
@@ -192,6 +193,20 @@ func TestCheckerOnlyWarnsOfARenewedTable(t *testing.T) {
 	informed := h.checker(t, h.L1.HTTP())
 	want(t, informed, Table{Epoch: 5, Commitment: h.tables[1], L1Block: h.at[1], Exact: true}, True)
 	want(t, informed, renewed, Unchecked)
+
+	// Only a resume renews a table. That also holds if the light client has reported the root's table first.
+	for _, stale := range h.tables[:2] {
+		root := OfRoot(&types.Words{Slot: types.Slot{Epoch: 3, Era: 1},
+			Header: types.Header{NextTable: stale, L1: types.L1Ref{Number: renewed.L1Block}}})
+		c := withNode()
+		want(t, c, Table{Epoch: 5, Commitment: stale, L1Block: renewed.L1Block}, Unchecked)
+		want(t, c, root, False)
+	}
+
+	// This endpoint has the state of the named block, but not that of the original one.
+	endpoint = rpctest.New(t, endpoint, rpctest.Behaviour{StateKept: 10}).URL
+	want(t, withNode(), Table{Epoch: 5, Commitment: types.Hash{1}, L1Block: renewed.L1Block, Exact: true}, False)
+	want(t, withNode(), renewed, Unchecked)
 }
 
 func retriesAfterARestart(t *testing.T, h *history, pruned string) {

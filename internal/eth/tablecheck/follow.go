@@ -32,6 +32,7 @@ type position struct {
 	light    common.Address
 	due      types.Epoch // The epoch whose root the light client expects next.
 	newest   types.Hash  // The light client's table of epoch due+1.
+	dueL1    uint64      // The L1 block of the table of epoch due. A resume can change this alone.
 	nextRoot types.Epoch // The epoch whose root is requested from the nodes next.
 	// commitments holds the tables that verify the next roots.
 	commitments map[types.Epoch]types.Hash
@@ -98,8 +99,8 @@ func (c *Checker) openLightClient(at *bind.CallOpts) (light *bindings.LightClien
 	return light, address, head, err
 }
 
-// readLightClient returns the light client's recent tables if it has learned one since the last call. The second result
-// is an L1 block at which it had them, or 0 on a second chain.
+// readLightClient returns the light client's recent tables if it has learned or renewed one since the last call. The
+// second result is an L1 block at which it had them, or 0 on a second chain.
 func (c *Checker) readLightClient(ctx context.Context) (tables []Table, knownAt uint64, err error) {
 	at := &bind.CallOpts{Context: ctx}
 	light, address, head, err := c.openLightClient(at)
@@ -112,7 +113,11 @@ func (c *Checker) readLightClient(ctx context.Context) (tables []Table, knownAt 
 	}
 	p, due := &c.follow, types.Epoch(root.Epoch)
 	newest, err := light.TableOf(at, root.Epoch+1)
-	if err != nil || address == p.light && due == p.due && newest == p.newest {
+	if err != nil {
+		return nil, 0, err
+	}
+	dueAge, err := light.EpochAge(at, root.Epoch)
+	if err != nil || address == p.light && due == p.due && newest == p.newest && dueAge.L1Block == p.dueL1 {
 		return nil, 0, err
 	}
 	current := max(due, 1) - 1
@@ -134,6 +139,7 @@ func (c *Checker) readLightClient(ctx context.Context) (tables []Table, knownAt 
 		}
 	}
 	p.light, p.due, p.newest, p.nextRoot = address, due, newest, max(p.nextRoot, current)
+	p.dueL1 = dueAge.L1Block
 	return tables, head.Number, nil
 }
 

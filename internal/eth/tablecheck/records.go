@@ -37,8 +37,9 @@ func (c *Checker) add(t Table, certifiedBy uint64) *record {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, r := range c.records {
-		// The light client reports the same table as the epoch root, but not whether it is exact.
-		if r.Epoch == t.Epoch && r.Commitment == t.Commitment && r.L1Block == t.L1Block && (r.Exact || !t.Exact) {
+		// The light client reports the same table as the epoch root, but not the root's era.
+		if r.Epoch == t.Epoch && r.Commitment == t.Commitment && r.L1Block == t.L1Block &&
+			(r.Exact || !t.Exact && (r.Fallback || !t.Fallback)) {
 			return r
 		}
 	}

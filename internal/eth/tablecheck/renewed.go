@@ -1,6 +1,7 @@
 package tablecheck
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -14,7 +15,11 @@ import (
 
 // checkRenewed returns an error if EigenLayer had a table long before the L1 block that it names. A resume of a halted
 // chain names such tables (see package renewal). They stay unchecked, because they are neither invented nor current.
+// It also returns an error if the endpoints cannot confirm or refute a node's claim of such a block.
 func (c *Checker) checkRenewed(ctx context.Context, t Table) error {
+	if t.Fallback {
+		return nil
+	}
 	isOld := func(readAt uint64) bool {
 		return renewal.CanRenew(c.cfg.Start.Window, c.cfg.Start.Params.RootLag, readAt, t.L1Block)
 	}
@@ -24,18 +29,22 @@ func (c *Checker) checkRenewed(ctx context.Context, t Table) error {
 	})
 	c.mu.Unlock()
 	renewed = renewed || t.Commitment == c.genesis && isOld(c.cfg.Start.Block.Header.L1.Number)
+	var unread error
 	if !renewed {
 		request := func(ctx context.Context, n *operatorapi.Node) (uint64, error) { return c.fetchReadAt(ctx, n, t) }
 		for _, got := range failover.All(ctx, c.nodes, c.nodes.Ordered(), request) {
 			if got.Err == nil && isOld(got.Value) {
 				// The node is not trusted, so its claim only counts if EigenLayer confirms it.
 				found, err := c.commitmentAt(ctx, got.Value)
-				renewed = renewed || err == nil && found == t.Commitment
+				renewed, unread = renewed || err == nil && found == t.Commitment, cmp.Or(unread, err)
 			}
 		}
 	}
 	if renewed {
 		return fmt.Errorf("a resume has renewed this table at L1 block %d, where the stake differs", t.L1Block)
+	}
+	if unread != nil {
+		return fmt.Errorf("a resume may have renewed this table: %w", unread)
 	}
 	return ctx.Err()
 }
