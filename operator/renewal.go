@@ -52,11 +52,12 @@ func (n *Node) newTableRenewer() *tableRenewer {
 		l1: source, finalized: &n.electedGate.finalized}
 }
 
-// renew returns s unchanged unless its tables need a renewal and have the approval. It also raises the height to the
-// light client's, because the contract rejects a lower one. The caller must then set the block's hashes.
-func (r *tableRenewer) renew(ctx context.Context, s types.Resume) (types.Resume, error) {
+// renew returns s unchanged unless both of its tables need a renewal and have the approval. nextReadAt is the L1 block
+// of the second table. A renewal also raises the height to the light client's, because the contract rejects a lower
+// one. The caller must then set the block's hashes.
+func (r *tableRenewer) renew(ctx context.Context, s types.Resume, nextReadAt uint64) (types.Resume, error) {
 	finalized := r.finalized.Load()
-	if r.l1 == nil || finalized == nil || !renewal.IsNeeded(r.window, s.L1.Number, finalized.Number) {
+	if r.l1 == nil || finalized == nil || !renewal.IsNeeded(r.window, max(s.L1.Number, nextReadAt), finalized.Number) {
 		return s, nil
 	}
 	approval, err := renewal.Load(r.file)

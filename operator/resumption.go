@@ -53,7 +53,7 @@ func (r *resumptionSigner) statement(ctx context.Context) (types.Resume, error) 
 	s, err := r.renewer.renew(ctx, types.Resume{
 		Epoch: agenda.Now.Epoch, Height: r.params.First(agenda.Now.Epoch),
 		Table: agenda.Now.Table, NextTable: agenda.Next.Table, L1: agenda.Now.L1,
-	})
+	}, agenda.Next.L1.Number)
 	if err != nil {
 		return types.Resume{}, fmt.Errorf("renew the stake tables: %w", err)
 	}

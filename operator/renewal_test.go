@@ -1,0 +1,44 @@
+package operator
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+
+	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/renewal"
+)
+
+// lightClientAt is an L1 whose light client has this height.
+type lightClientAt types.Height
+
+func (lightClientAt) Number(_ context.Context, number uint64) (types.L1Ref, error) {
+	return types.L1Ref{Number: number}, nil
+}
+
+func (h lightClientAt) latestAnchor(context.Context) (*registry.Anchor, error) {
+	anchor := new(registry.Anchor)
+	anchor.Height = types.Height(h)
+	return anchor, nil
+}
+
+// The services would report the renewal of a recent table as a false table.
+func TestRenewerWaitsUntilBothTablesAreOld(t *testing.T) {
+	const window, readAt, now = 100_800, 20_000_000, 20_060_000
+	r := &tableRenewer{file: renewal.File(t.TempDir()), window: window, l1: lightClientAt(3),
+		params: types.Params{EpochBlocks: 16, RootLag: 72}, finalized: new(atomic.Pointer[types.L1Ref])}
+	r.finalized.Store(&types.L1Ref{Number: now})
+	s := types.Resume{Height: 1, Table: types.Hash{1}, NextTable: types.Hash{2}, L1: types.L1Ref{Number: readAt}}
+	if err := renewal.NewApproval(window, now, s.Table, s.NextTable).Save(r.file); err != nil {
+		t.Fatal(err)
+	}
+	for nextReadAt, want := range map[uint64]bool{readAt: true, now - 7200: true, now - 5000: false, now: false} {
+		got, err := r.renew(t.Context(), s, nextReadAt)
+		accepted := renewal.CanRenew(window, r.params.RootLag, nextReadAt, got.L1.Number)
+		if err != nil || (got != s) != want || accepted != want {
+			t.Errorf("next table from L1 block %d: named block %d (%v), which the services accept: %t", nextReadAt,
+				got.L1.Number, err, accepted)
+		}
+	}
+}
