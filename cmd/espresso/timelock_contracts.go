@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -58,7 +57,7 @@ func showContracts(c *cli.Context, s *timelockSession) error {
 func contractsText(list []timelock.Installed) string {
 	b, advice := new(strings.Builder), "All of these contracts are current."
 	for _, c := range list {
-		fmt.Fprintf(b, "%-19s  %s  %s", cmp.Or(c.Name, "unknown contract"), c.Address, c.Status)
+		fmt.Fprintf(b, "%-19s  %s  %s", c.Name, c.Address, c.Status)
 		if c.InChargeFrom != 0 {
 			fmt.Fprintf(b, ", in charge from block %d", c.InChargeFrom)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
@@ -50,18 +51,30 @@ var builds = map[string][]*bind.MetaData{
 	"RollupBridge":        {bindings.RollupBridgeMetaData},
 }
 
-// unlisted names the contracts that any account deploys for itself, so that the deployment file does not list them.
-var unlisted = []string{"CheckpointFund", "LightClientView", "NamespaceReader", "RollupBridge"}
+// unlisted has the contracts that any account deploys for itself, so that the deployment file does not list them. Each
+// is recognized by functions that it has had in every release. Rollup is the predecessor of RollupBridge.
+var unlisted = []struct {
+	name      string
+	meta      *bind.MetaData
+	functions []string
+}{
+	{"CheckpointFund", bindings.CheckpointFundMetaData, []string{"fill", "post"}},
+	{"LightClientView", bindings.LightClientViewMetaData, []string{"LIGHT_CLIENT", "finalizedState"}},
+	{"NamespaceReader", bindings.NamespaceReaderMetaData, []string{"LIGHT_CLIENT", "read"}},
+	{"RollupBridge", bindings.RollupBridgeMetaData, []string{"OUTBOX", "BRIDGE_ID"}},
+	{"Rollup", bindings.RollupMetaData, []string{"OUTBOX", "attest"}},
+}
 
 // Inventory returns the status of the contracts that the network uses, followed by that of the unlisted contracts at
-// the given addresses. It compares their code, but not the arguments of their constructors.
+// the given addresses. It compares their code, but not the arguments of their constructors. It returns an error if
+// an address has none of the unlisted contracts.
 func (t *Timelock) Inventory(ctx context.Context, others []common.Address) ([]Installed, error) {
 	list, err := t.contractsInUse(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, address := range others {
-		name, err := t.identify(ctx, address, unlisted...)
+		name, err := t.identifyUnlisted(ctx, address)
 		if err != nil {
 			return nil, err
 		}
@@ -107,7 +120,9 @@ func (t *Timelock) contractsInUse(ctx context.Context) (list []Installed, err er
 
 // StatusOf compares the contract at an address with this release's contract of that name.
 func (t *Timelock) StatusOf(ctx context.Context, name string, address common.Address) (Status, error) {
-	if found, err := t.identify(ctx, address, name); err != nil || found == "" {
+	code, err := t.codeAt(ctx, address)
+	isInstalled := func(meta *bind.MetaData) bool { return installs(common.FromHex(meta.Bin), code) }
+	if err != nil || !slices.ContainsFunc(builds[name], isInstalled) {
 		return Outdated, err
 	}
 	switch name {
@@ -153,23 +168,37 @@ func (t *Timelock) statusOfReader(ctx context.Context, address common.Address) (
 	return Current, nil
 }
 
-// identify returns the name of the contract whose code is at an address, or "" if it is none of the named ones.
-func (t *Timelock) identify(ctx context.Context, address common.Address, names ...string) (string, error) {
-	code, err := t.client.CodeAt(ctx, address, nil)
+// identifyUnlisted returns the name of the unlisted contract at an address, which may be from any release.
+func (t *Timelock) identifyUnlisted(ctx context.Context, address common.Address) (string, error) {
+	code, err := t.codeAt(ctx, address)
 	if err != nil {
-		return "", fmt.Errorf("read the code at %s: %w", address, err)
+		return "", err
 	}
-	if len(code) == 0 {
-		return "", fmt.Errorf("there is no contract at %s on this chain", address)
-	}
-	for _, name := range names {
-		for _, meta := range builds[name] {
-			if installs(common.FromHex(meta.Bin), code) {
-				return name, nil
-			}
+	for _, c := range unlisted {
+		parsed, err := c.meta.GetAbi()
+		if err != nil {
+			return "", err
+		}
+		// The compiler omits the leading zeros of a selector.
+		isMissing := func(f string) bool { return !bytes.Contains(code, common.TrimLeftZeroes(parsed.Methods[f].ID)) }
+		if !slices.ContainsFunc(c.functions, isMissing) {
+			return c.name, nil
 		}
 	}
-	return "", nil
+	return "", fmt.Errorf("the contract at %s is not a bridge, checkpoint fund, namespace reader or light client "+
+		"view; check the address", address)
+}
+
+// codeAt returns the code at an address, or an error if there is none.
+func (t *Timelock) codeAt(ctx context.Context, address common.Address) ([]byte, error) {
+	code, err := t.client.CodeAt(ctx, address, nil)
+	if err != nil {
+		return nil, fmt.Errorf("read the code at %s: %w", address, err)
+	}
+	if len(code) == 0 {
+		return nil, fmt.Errorf("there is no contract at %s on this chain", address)
+	}
+	return code, nil
 }
 
 // installs reports whether creation code contains the runtime code. The compiler puts the runtime code after an INVALID

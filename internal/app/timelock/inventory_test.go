@@ -2,11 +2,16 @@ package timelock_test
 
 import (
 	"fmt"
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
+	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/timelock"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
@@ -56,5 +61,35 @@ func TestInventoryReportsAnOutdatedImplementationAlone(t *testing.T) {
 	n.requireNotCurrent("EspressoAVS outdated")
 	if _, err := n.lock.Inventory(t.Context(), []common.Address{n.proposer.From}); err == nil {
 		t.Error("an account without code has a status")
+	}
+}
+
+func TestInventoryTellsAnOldBridgeFromOtherContracts(t *testing.T) {
+	n := newNetwork(t)
+	d := n.Deployment
+	old, err := os.ReadFile("../../../contracts/testdata/0.4.0/RollupBridge.hex")
+	n.must(err)
+	parsed, err := bindings.RollupBridgeMetaData.GetAbi()
+	n.must(err)
+	settings := bindings.RollupBridgeSettings{ChainId: 4242, Guardian: n.proposer.From, ExitDelay: 10,
+		StallDelay: 1000, ReplacementDelay: 1000,
+		Attesters: []common.Address{common.Address(n.Start.Table[0].Operator)}}
+	for want, code := range map[timelock.Status]string{timelock.Outdated: strings.TrimSpace(string(old)),
+		timelock.Current: bindings.RollupBridgeMetaData.Bin} {
+		address, tx, _, err := bind.DeployContract(n.proposer, *parsed, common.FromHex(code), n.L1.Client(),
+			d.EspressoAVS, d.PermissionController, settings)
+		n.must(err)
+		n.Mine(t, 1)
+		devl1test.Mined(t, n.L1, tx)
+		list, err := n.lock.Inventory(t.Context(), []common.Address{address})
+		n.must(err)
+		if got := list[len(list)-1]; got.Name != "RollupBridge" || got.Status != want {
+			t.Errorf("got %+v, want a bridge that is %s", got, want)
+		}
+	}
+	for _, other := range []common.Address{d.LightClient, d.Escrow, d.Slasher, d.AllocationManager} {
+		if list, err := n.lock.Inventory(t.Context(), []common.Address{other}); err == nil {
+			t.Errorf("another contract is listed as %+v", list[len(list)-1])
+		}
 	}
 }
