@@ -42,6 +42,10 @@ func openPayments(cfg *builders.Config, account vouchers.Account, log zerolog.Lo
 	if cfg.Bids.VoucherDir == "" {
 		return p, nil
 	}
+	if p.maxLoss == 0 {
+		return nil, InputError{errors.New("bids.max_loss_gwei is 0, so the builder would reject every bid; set the " +
+			"amount that it may lose, or leave bids.voucher_dir empty")}
+	}
 	d, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return nil, err

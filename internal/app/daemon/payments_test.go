@@ -50,3 +50,11 @@ func TestBuilderHasDefaultLossLimitAndReportsItsUse(t *testing.T) {
 		t.Errorf("at 90%% of 0.1 ETH: %v", problems())
 	}
 }
+
+func TestBuilderRejectsALossLimitOfZero(t *testing.T) {
+	cfg := builders.DefaultConfig()
+	cfg.Bids.VoucherDir, cfg.Bids.MaxLossGwei = t.TempDir(), 0
+	if _, err := openPayments(&cfg, nil, zerolog.Nop()); err == nil || !strings.Contains(err.Error(), "max_loss_gwei") {
+		t.Errorf("got %v, want an error that names the setting", err)
+	}
+}
