@@ -9,8 +9,9 @@ import (
 )
 
 // Health returns nil if the slasher can do its job. Otherwise, it returns the reasons: no node provides current
-// evidence, Ethereum is unreachable or stale, the account cannot send transactions, or a case is blocked, keeps
-// failing or lacks its stake table. Without Settings.Broadcast, the account needs no ETH.
+// evidence, Ethereum is unreachable or stale, the account cannot send transactions, a case is blocked, keeps
+// failing or lacks its stake table, or a checkpoint conflicts with an operator's chain and yields no evidence. Without
+// Settings.Broadcast, the account needs no ETH.
 func (s *Slasher) Health() error {
 	account := posting.AccountHealth(s.d.Poster)
 	if !s.set.Broadcast {
@@ -19,7 +20,8 @@ func (s *Slasher) Health() error {
 	if len(s.d.Sources) == 0 {
 		return errors.Join(account, s.blockedCase(), s.failing.err(), s.proven.err())
 	}
-	return errors.Join(account, s.operators.polls.Err(), s.blockedCase(), s.failing.err(), s.proven.err())
+	return errors.Join(account, s.operators.polls.Err(), s.blockedCase(), s.failing.err(), s.proven.err(),
+		s.posted.err())
 }
 
 // withoutFunds returns an account's problems other than its balance.

@@ -159,3 +159,22 @@ func TestSubmitSlashesForConflictingProofOfFinality(t *testing.T) {
 	w.must(<-done)
 	w.wantLeft(full, 100, 0, 0, 100)
 }
+
+func TestRunFailsHealthCheckForCheckpointWithoutEvidence(t *testing.T) {
+	testsize.Slow(t)
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
+	low, high := w.lowAndHigh()
+	w.post(low, true)
+	w.l1 = &hiddenInput{w.L1.Client(), true}
+	w.open(withoutReward, high)
+	defer w.kill()
+	ctx, stop := contextUntil(t)
+	done := make(chan error, 1)
+	go func() { done <- w.s.Run(ctx) }()
+	avstest.Until(t, func() bool {
+		err := w.s.Health()
+		return err != nil && strings.Contains(err.Error(), "at height 2 conflicts")
+	})
+	stop()
+	w.must(<-done)
+}

@@ -81,6 +81,7 @@ type Slasher struct {
 	lastEntry    uint64               // The previous result of historyEntry.
 	byWeight     atomic.Pointer[bool] // Set by slashesByWeight.
 	proven       provenCases
+	posted       postedBlocks
 	groups       map[tableAt]map[types.Hash]forkGroup // The results of groupsOf in this pass over the offenses.
 
 	mu sync.Mutex // Guards the fields below.
@@ -124,6 +125,11 @@ func (s *Slasher) Run(ctx context.Context) error {
 	group.Go(func() error { return repeat(ctx, s.set.Poll, s.checkRewards) })
 	group.Go(func() error { return repeat(ctx, s.set.Poll, s.weighAgain) })
 	group.Go(func() error { return repeat(ctx, pollsPerProofScan*s.set.Poll, s.scanProofs) })
+	group.Go(func() error {
+		return repeat(ctx, pollsPerCheckpointScan*s.set.Poll, func(ctx context.Context) error {
+			return s.scanCheckpoints(ctx, &s.posted)
+		})
+	})
 	for _, from := range s.d.Sources {
 		group.Go(func() error { return s.followOperator(ctx, from) })
 	}
