@@ -186,7 +186,7 @@ func showAttesters(c *cli.Context) error {
 type attesterRows struct{ strings.Builder }
 
 func (text *attesterRows) add(label, format string, args ...any) {
-	fmt.Fprintf(text, "%-10s %s\n", label, fmt.Sprintf(format, args...))
+	fmt.Fprintf(&text.Builder, "%-10s %s\n", label, fmt.Sprintf(format, args...))
 }
 
 func describeAttesters(s *bridge.Status) string {

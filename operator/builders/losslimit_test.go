@@ -112,7 +112,7 @@ func TestLossLimitIsRestoredByRedemptionsButNotRaisedByEarnings(t *testing.T) {
 		b.wantUncollected(0)
 	}
 	b.restart()
-	if !b.trade(true) || !b.trade(true) || b.trade(true) {
+	if first, second, third := b.trade(true), b.trade(true), b.trade(true); !first || !second || third {
 		t.Error("want exactly two payments for bids that are not redeemed")
 	}
 	b.wantUncollected(2 * testFee)

@@ -15,12 +15,12 @@ import (
 // batches.
 //
 // If more than one third of the weight has contradicted the quorum certificate, in this evidence or together with
-// other evidence, the offense is a fork and costs the entire allocation (see Forks). Two certificates at the same height
-// but for different slots are not an offense, because an honest view change can produce them.
+// other evidence, the offense is a fork and costs the entire allocation (see Forks). Two certificates at the same
+// height but for different slots are not an offense, because an honest view change can produce them.
 type Joint struct {
 	A, B SignedStatement // Votes in ascending order of digest, or a QC and then the timeouts that contradict it.
-	// Branches makes the offense a fork for the contracts of version 0.4.0 and earlier, by two different final blocks at
-	// the same height.
+	// Branches makes the offense a fork for the contracts of version 0.4.0 and earlier, by two different final blocks
+	// at the same height.
 	Branches *[2]Branch
 	// ElectionPath is as in Evidence.
 	ElectionPath []types.Hash
@@ -178,7 +178,8 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 		return &verify.Error{Reason: OtherEpoch, Detail: err}
 	}
 	if !j.ForkTable.IsZero() && j.ForkTable != c.Commitment() {
-		return reject(OtherEpoch, "the fork is in stake table %s, not in %s", j.ForkTable.Short(), c.Commitment().Short())
+		return reject(OtherEpoch, "the fork is in stake table %s, not in %s", j.ForkTable.Short(),
+			c.Commitment().Short())
 	}
 	// Only one certificate for a vote must be a quorum. The other side can be as small as one operator's signature.
 	quorum, other := j.A, j.B

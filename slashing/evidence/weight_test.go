@@ -26,14 +26,14 @@ func TestForksNeedsMoreThanAThirdAgainstOneCertificate(t *testing.T) {
 		given   joints
 		forks   int
 	}{
-		"exactly a third":       {[]types.Weight{10, 10, 30, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 1)}, 0},
-		"one gwei more":         {[]types.Weight{11, 10, 29, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 1)}, 2},
-		"two certificates":      {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0), strayVotes(6, 1, 1)}, 0},
-		"one operator twice":    {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 0)}, 0},
-		"a non-signer":          {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0, 3)}, 0},
-		"no quorum":             {[]types.Weight{10, 10, 10, 15}, joints{strayVotes(5, 1, 0, 1)}, 0},
-		"two quorums":           {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 1, 2, 3)}, 1},
-		"the same in two views": {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0, 1), strayVotes(6, 1, 0, 1)}, 1},
+		"exactly a third":    {[]types.Weight{10, 10, 30, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 1)}, 0},
+		"one gwei more":      {[]types.Weight{11, 10, 29, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 1)}, 2},
+		"two certificates":   {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0), strayVotes(6, 1, 1)}, 0},
+		"one operator twice": {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 0)}, 0},
+		"a non-signer":       {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0, 3)}, 0},
+		"no quorum":          {[]types.Weight{10, 10, 10, 15}, joints{strayVotes(5, 1, 0, 1)}, 0},
+		"two quorums":        {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 1, 2, 3)}, 1},
+		"in two views":       {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0, 1), strayVotes(6, 1, 0, 1)}, 1},
 	} {
 		equal, _ := table(t, 4)
 		members := equal.Members()

@@ -111,7 +111,9 @@ func (t *StakeTables) along(ctx context.Context, from Source) tableFunc {
 	lookups := map[types.Epoch]func() (*committee.Committee, error){}
 	return func(epoch types.Epoch) (*committee.Committee, error) {
 		if lookups[epoch] == nil {
-			lookups[epoch] = sync.OnceValues(func() (*committee.Committee, error) { return t.inChain(ctx, from, epoch) })
+			lookups[epoch] = sync.OnceValues(func() (*committee.Committee, error) {
+				return t.inChain(ctx, from, epoch)
+			})
 		}
 		return lookups[epoch]()
 	}
