@@ -154,3 +154,22 @@ func TestSlasherPrefersForkWithFewerPieces(t *testing.T) {
 		t.Errorf("%d transactions, want the proof, the escalation and the slash", sent)
 	}
 }
+
+// Two QCs belong to the groups of both votes, and must not wait for the smaller of those.
+func TestSlasherSlashesTwoQuorumsAfterSmallerForkAgainstOne(t *testing.T) {
+	for name, side := range map[string]int{"first": 0, "second": 1} {
+		t.Run(name, func(t *testing.T) {
+			testsize.Slow(t)
+			w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 7, Window: 120}))
+			w.open(withoutReward)
+			defer w.kill()
+			full, qc := w.magnitude(0), w.qcAt(0, 9, 0, 1, 2, 3, 4)
+			vote := qc.Vote()
+			vote.Block[0]++
+			both := []types.QC{qc, w.certificate(vote, 0, 1, 2, 3, 5)}
+			w.offerJoint(w.hiding(both[side], 3, 0, 1, 2))
+			w.finish(w.offerJoint(w.against(qc, 0, 1, 2, 3, 5)))
+			w.wantLeft(full, 0, 0, 0, 0, 100, 100, 100)
+		})
+	}
+}

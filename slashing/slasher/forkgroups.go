@@ -167,6 +167,9 @@ func (s *Slasher) followForks(ctx context.Context, c cases.Case, t *jointCase) (
 	if byWeight, err := s.slashesByWeight(ctx); err != nil || !byWeight {
 		return false, err
 	}
+	if t.fork && len(t.j.QuorumVotes(s.d.Domain, t.table.Committee)) > 1 {
+		return false, nil // Two QCs are a piece of two groups, so they could wait for themselves.
+	}
 	groups, waits := s.groupsOf(t.table.Committee), false
 	for _, g := range groups {
 		if !t.allies.Within(g.offenders) || t.fork && g.pieces >= groups[t.vote].pieces {
