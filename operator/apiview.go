@@ -60,6 +60,7 @@ type apiView struct {
 	evidence        *cases.Store
 	fallbackFile    string
 	conflictFile    string
+	halted          func() bool
 	progress        *progress.Progress
 	admission       *admission
 	resumptions     *resumptionSigner
@@ -92,9 +93,9 @@ func (n *Node) newAPIView() *apiView {
 		decryption:     n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
-		conflictFile: n.cfg.conflictFile(),
-		socket:       n.network.SocketProblem,
-		stallAfter:   max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
+		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load,
+		socket:     n.network.SocketProblem,
+		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
 			transit: n.batches.ExtraDelay, ahead: n.pool.BytesAhead, sendable: n.sendableRate, waiting: func() int {
 				_, bytes := n.pool.Size()
@@ -351,6 +352,9 @@ func (v *apiView) Status() api.Status {
 		reachServices(v.clockOffset(), v.socket())...)
 	markSigner(s.Services, v.signer, v.observing())
 	markProtocolAdvisory(s.Services, versions)
+	if v.halted() {
+		markHalted(s.Services)
+	}
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
 	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2))
 	s.Health = progress.Overall(s.Services)

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/progress"
 )
 
 // conflictGrace is how long a node keeps serving after a commit on another branch has stopped its consensus. A
@@ -26,6 +27,7 @@ func (n *Node) runConsensus(ctx context.Context) error {
 	if !errors.As(stopped, &halt) {
 		return stopped
 	}
+	n.halted.Store(true)
 	if err := n.storeConflict(halt); err != nil {
 		return errors.Join(stopped, fmt.Errorf("store the conflicting commit: %w", err))
 	}
@@ -33,6 +35,17 @@ func (n *Node) runConsensus(ctx context.Context) error {
 		Msg("fork detected: this node has stopped voting, and serves the conflicting commit to slashers until it exits")
 	_ = clock.Sleep(ctx, conflictGrace) // The cause of the stop matters more than a shutdown.
 	return stopped
+}
+
+// markHalted fails the health and readiness checks of a stopped node, whose chain may be the wrong branch.
+func markHalted(services []api.Service) {
+	for i, s := range services {
+		if s.ID == string(progress.Network) || s.ID == string(progress.Signing) {
+			services[i].Status = api.Down
+			services[i].Reason = "a commit on another branch has stopped this node, and it exits within a minute " +
+				"(docs/services/evidence.md)"
+		}
+	}
 }
 
 func (n *Node) storeConflict(halt branches.Halt) error {

@@ -2,10 +2,12 @@ package operator
 
 import (
 	"errors"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,6 +61,29 @@ func (cl *cluster) twoBranches() (one, other []*types.Block) {
 	return one, other
 }
 
+// wantStopped checks that a node's health check and readiness check both name the fork.
+func (cl *cluster) wantStopped(i int) {
+	cl.t.Helper()
+	for _, path := range []string{"/healthz", "/readyz"} {
+		request, err := http.NewRequestWithContext(cl.t.Context(), http.MethodGet, "http://"+cl.nodes[i].API()+path,
+			http.NoBody)
+		if err != nil {
+			cl.t.Fatal(err)
+		}
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			cl.t.Fatal(err)
+		}
+		body, err := io.ReadAll(response.Body)
+		if err := errors.Join(err, response.Body.Close()); err != nil {
+			cl.t.Fatal(err)
+		}
+		if response.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), "another branch") {
+			cl.t.Errorf("%s returned %s: %s", path, response.Status, body)
+		}
+	}
+}
+
 // The node has both branches on disk, so it stops again at every start, before it has decided a block.
 func TestNodeServesTheCommitThatStoppedIt(t *testing.T) {
 	testsize.Slow(t)
@@ -95,6 +120,7 @@ func TestNodeServesTheCommitThatStoppedIt(t *testing.T) {
 			_, err := fetch()
 			return err == nil
 		})
+		w.wantStopped(witness)
 		for i := witness + 1; i < len(w.nodes); i++ {
 			w.stops[i]()
 			<-w.done[i] // An offender may have stopped at the evidence against its own key.

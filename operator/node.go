@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
@@ -77,6 +78,7 @@ type Node struct {
 	account         *accountReader
 	operatorMetrics *operatorMetrics
 	consensus       *consensus.Consensus
+	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
 	reservations *reservations.Book // Nil if the node offers no reservations.
 
