@@ -32,6 +32,8 @@ const (
 	pollsPerCheckpointScan = 90
 	checkpointsPerScan     = 256
 	searchesPerScan        = 8 // A search makes dozens of requests to every operator.
+	// patientScans is the number of scans for which the slasher waits for missing operators, or for missing logs.
+	patientScans = 20
 	// maxHiddenLead is how far a checkpoint may be above a chain that has stalled, and still be searched for a fork.
 	maxHiddenLead = 32
 )
@@ -41,14 +43,23 @@ type postedBlock struct {
 	height   types.Height
 	hash     types.Hash
 	tx       common.Hash
+	scan     int         // The scan that has read it.
 	epoch    types.Epoch // Only set with conflict.
 	conflict error       // Set if an operator has proven another block final, and the fork has no evidence yet.
+}
+
+// logGap is a range of L1 blocks whose logs the provider has not returned.
+type logGap struct {
+	from, to uint64
+	failures int // The number of attempts in a row that have read none of them.
 }
 
 // postedBlocks holds the checkpoints that are not known to be in the operators' chains. Only scanCheckpoints uses it,
 // except that err is safe for concurrent use.
 type postedBlocks struct {
-	next     uint64 // The first L1 block that has not been read, or 0.
+	next     uint64 // The first L1 block that has not been requested, or 0.
+	gaps     []logGap
+	scans    int
 	queue    []*postedBlock
 	searches int // The number of searches in the current scan.
 	conflict atomic.Pointer[error]
@@ -67,6 +78,7 @@ func (s *Slasher) scanCheckpoints(ctx context.Context, p *postedBlocks) error {
 	if len(s.d.Sources) == 0 {
 		return nil
 	}
+	p.scans++
 	if err := s.readCheckpoints(ctx, p); err != nil && ctx.Err() == nil {
 		s.d.Log.Warn().Err(err).Msg("cannot read all checkpoints of the light client to check them for a fork")
 	}
@@ -125,22 +137,51 @@ func (s *Slasher) readCheckpoints(ctx context.Context, p *postedBlocks) error {
 		from = max(1, s.d.Contracts.Since, to-min(to, window.Uint64()))
 	}
 	if from > to {
+		s.readGaps(ctx, p)
 		return nil
 	}
-	logs, first, err := ethlogs.Newest(ctx, from, to, func(from, to uint64) ([]gethtypes.Log, error) {
-		return s.checkpointLogs(ctx, from, to)
-	})
-	if first > to || first > from && p.next != 0 { // Only the blocks before the start may be pruned.
+	first, err := s.queueCheckpoints(ctx, p, from, to)
+	if first > to {
 		return err
 	}
 	p.next = to + 1
+	s.readGaps(ctx, p)
+	if first > from {
+		p.gaps = append(p.gaps, logGap{from: from, to: first - 1})
+	}
+	return err
+}
+
+// readGaps requests the missing logs again, because a provider may limit the range of a query, or have failed once. It
+// gives up on those that the provider seems to have pruned.
+func (s *Slasher) readGaps(ctx context.Context, p *postedBlocks) {
+	var left []logGap
+	for _, g := range p.gaps {
+		first, err := s.queueCheckpoints(ctx, p, g.from, g.to)
+		if g.failures++; first <= g.to {
+			g.to, g.failures = first-1, 0
+		}
+		if g.failures == patientScans {
+			s.d.Log.Warn().Err(err).Msg("old checkpoints of the light client are not checked for a fork")
+		} else if first > g.from {
+			left = append(left, g)
+		}
+	}
+	p.gaps = left
+}
+
+// queueCheckpoints queues the events of as many of the L1 blocks as possible, and returns the first of those blocks.
+func (s *Slasher) queueCheckpoints(ctx context.Context, p *postedBlocks, from, to uint64) (uint64, error) {
+	logs, first, err := ethlogs.Newest(ctx, from, to, func(from, to uint64) ([]gethtypes.Log, error) {
+		return s.checkpointLogs(ctx, from, to)
+	})
 	for _, l := range slices.Backward(logs) {
 		if len(l.Topics) == 3 {
 			p.queue = append(p.queue, &postedBlock{height: types.Height(l.Topics[1].Big().Uint64()),
-				hash: types.Hash(l.Topics[2]), tx: l.TxHash})
+				hash: types.Hash(l.Topics[2]), tx: l.TxHash, scan: p.scans})
 		}
 	}
-	return err
+	return first, err
 }
 
 func (s *Slasher) checkpointLogs(ctx context.Context, from, to uint64) ([]gethtypes.Log, error) {
@@ -164,8 +205,13 @@ func (s *Slasher) checkpointLogs(ctx context.Context, from, to uint64) ([]gethty
 func (s *Slasher) checkPosted(ctx context.Context, p *postedBlocks, b *postedBlock,
 	tips []finalTip) (done, agreed bool, err error) {
 	c := s.compareChains(ctx, b, tips)
-	if c.rival == nil && b.conflict == nil && 2*(c.same+c.pruned) > len(tips) {
-		return true, 2*c.same > len(tips), nil
+	// Operators that are offline count at first. Otherwise, a dishonest one could dismiss the checkpoint alone.
+	needed := len(s.d.Sources)/2 + 1
+	if p.scans-b.scan >= patientScans {
+		needed = max(1, (len(tips)+1)/2)
+	}
+	if c.rival == nil && b.conflict == nil && c.same+c.pruned >= needed {
+		return true, c.same >= needed, nil
 	}
 	if c.rival != nil {
 		b.epoch, c.suspect = c.epoch, c.rival

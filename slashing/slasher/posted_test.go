@@ -3,9 +3,11 @@ package slasher_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
@@ -177,4 +179,94 @@ func TestRunFailsHealthCheckForCheckpointWithoutEvidence(t *testing.T) {
 	})
 	stop()
 	w.must(<-done)
+}
+
+// offlineSource is an operator that can be switched off.
+type offlineSource struct {
+	*branchSource
+	offline bool
+}
+
+func (o *offlineSource) Latest(ctx context.Context) (*types.Checkpoint, error) {
+	if o.offline {
+		return nil, errors.New("503")
+	}
+	return o.branchSource.Latest(ctx)
+}
+
+// During the first scan, only a node that claims to have pruned the block responds.
+func TestOneNodeCannotDismissCheckpointWhileAnotherIsOffline(t *testing.T) {
+	testsize.Slow(t)
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
+	low, high := w.lowAndHigh()
+	w.post(low, true)
+	honest := &offlineSource{high, true}
+	w.open(withoutReward, honest, &branchSource{name: "liar", blocks: high.blocks, tip: high.tip, first: 99})
+	defer w.kill()
+	full := w.magnitude(0)
+	scan, _ := w.s.CheckpointScanner()
+	w.must(scan(t.Context()))
+	honest.offline = false
+	w.must(scan(t.Context()))
+	w.until(20, func() bool { return w.magnitude(1)+w.magnitude(2) == 0 })
+	w.wantLeft(full, 100, 0, 0, 100)
+}
+
+// countedSource counts the requests for blocks.
+type countedSource struct {
+	*branchSource
+	requests int
+}
+
+func (c *countedSource) Block(ctx context.Context, h types.Height) (*types.Block, error) {
+	c.requests++
+	return c.branchSource.Block(ctx, h)
+}
+
+func TestSlasherStopsComparingCheckpointWithNodeThatStaysBehind(t *testing.T) {
+	testsize.Slow(t)
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
+	low, _ := w.lowAndHigh()
+	w.post(low, true)
+	current := &countedSource{branchSource: low}
+	w.open(withoutReward, current, &branchSource{name: "stuck", blocks: low.blocks[:3], tip: low.blocks[3].Cert})
+	defer w.kill()
+	scan, health := w.s.CheckpointScanner()
+	for range 30 {
+		current.requests = 0
+		w.must(scan(t.Context()))
+	}
+	if w.must(health()); current.requests > 0 {
+		t.Errorf("%d requests in the last scan", current.requests)
+	}
+}
+
+// narrowLogs is a provider that limits the range of a query for logs.
+type narrowLogs struct{ *hiddenInput }
+
+func (n narrowLogs) FilterLogs(ctx context.Context, q ethereum.FilterQuery) ([]gethtypes.Log, error) {
+	if q.ToBlock.Uint64()-q.FromBlock.Uint64() >= 10 {
+		return nil, errors.New("the range is limited to 10 blocks")
+	}
+	return n.Client.FilterLogs(ctx, q)
+}
+
+// More blocks are finalized between two scans than one scan can read.
+func TestSlasherReadsCheckpointsAfterGapInLogs(t *testing.T) {
+	testsize.Slow(t)
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
+	low, high := w.lowAndHigh()
+	w.l1 = narrowLogs{&hiddenInput{w.L1.Client(), true}}
+	w.open(withoutReward, high)
+	defer w.kill()
+	scan, health := w.s.CheckpointScanner()
+	w.must(scan(t.Context()))
+	w.post(low, true)
+	w.Mine(t, 40)
+	for range 8 {
+		w.must(scan(t.Context()))
+	}
+	if err := health(); err == nil || !strings.Contains(err.Error(), "at height 2 conflicts") {
+		t.Errorf("health: %v", err)
+	}
 }
