@@ -275,6 +275,12 @@ export type Evidence = {
   bytes: Hex;
 };
 
+export type Conflict = Array<{
+  height: Number;
+  first: Hex;
+  second: Hex;
+}>;
+
 export type FallbackCommit = {
   commit: Hex;
   qc?: Hex;
