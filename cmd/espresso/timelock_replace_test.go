@@ -50,9 +50,10 @@ func TestTimelockReplacesTheLightClientAtAnAnchor(t *testing.T) {
 		t.Fatalf("the network uses the light client %s, want %s: %v", current, r.LightClient, err)
 	}
 	s.prints("timelock deploy-implementation"+by, r.Implementation.Hex(), "Nothing to do")
-	after, other := reader(), w.Deployment.Timelock.Hex()
-	s.prints("timelock contracts --address "+before+","+after+" --address "+other+on, current.Hex()+"  current",
-		before+"  stranded", "NamespaceReader      "+after+"  current", other+"  outdated", "upgrading.md")
+	after := reader()
+	s.prints("timelock contracts --address "+before+","+after+on, current.Hex()+"  current",
+		before+"  stranded", "NamespaceReader      "+after+"  current", "upgrading.md")
+	s.refused("timelock contracts --address "+after+" --address "+w.Deployment.Timelock.Hex()+on, "check the address")
 }
 
 // A stranger's deposit of 1 wei in the old escrow must not keep a builder out of the new one.
