@@ -114,8 +114,8 @@ var espressoMessages = map[string]string{
 		"block: the Merkle path or the intermediate headers do not match",
 	"ConsistencyProofRequired()": "this light client requires proof that each checkpoint extends the previous one: " +
 		"upgrade the aggregator",
-	"OldBlockTooSoon(uint256)": "the block is over 5 minutes old, and so was the last checkpoint: post a recent block " +
-		"or an epoch root, or wait until Unix time {0}",
+	"OldBlockTooSoon(uint256)": "the block is over 5 minutes old, and so was the last checkpoint: post a recent " +
+		"block or an epoch root, or wait until Unix time {0}",
 	"WrongPreviousBlock(uint64)": "the proof does not start at the light client's latest block, which has height " +
 		"{0}: another checkpoint was probably posted first",
 	"NotAnExtension(uint64,uint64)": "the block at height {0} does not extend the final block at height {1}: the " +

@@ -21,6 +21,7 @@ func strayVotes(view types.View, block byte, signers ...types.OperatorIndex) *ev
 
 func TestForksNeedsMoreThanAThirdAgainstOneCertificate(t *testing.T) {
 	type joints = []*evidence.Joint
+	even := []types.Weight{10, 10, 10, 10}
 	for name, c := range map[string]struct {
 		weights []types.Weight
 		given   joints
@@ -28,12 +29,12 @@ func TestForksNeedsMoreThanAThirdAgainstOneCertificate(t *testing.T) {
 	}{
 		"exactly a third":    {[]types.Weight{10, 10, 30, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 1)}, 0},
 		"one gwei more":      {[]types.Weight{11, 10, 29, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 1)}, 2},
-		"two certificates":   {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0), strayVotes(6, 1, 1)}, 0},
-		"one operator twice": {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 0)}, 0},
-		"a non-signer":       {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0, 3)}, 0},
+		"two certificates":   {even, joints{strayVotes(5, 1, 0), strayVotes(6, 1, 1)}, 0},
+		"one operator twice": {even, joints{strayVotes(5, 1, 0), strayVotes(5, 2, 0)}, 0},
+		"a non-signer":       {even, joints{strayVotes(5, 1, 0, 3)}, 0},
 		"no quorum":          {[]types.Weight{10, 10, 10, 15}, joints{strayVotes(5, 1, 0, 1)}, 0},
-		"two quorums":        {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 1, 2, 3)}, 1},
-		"in two views":       {[]types.Weight{10, 10, 10, 10}, joints{strayVotes(5, 1, 0, 1), strayVotes(6, 1, 0, 1)}, 1},
+		"two quorums":        {even, joints{strayVotes(5, 1, 1, 2, 3)}, 1},
+		"in two views":       {even, joints{strayVotes(5, 1, 0, 1), strayVotes(6, 1, 0, 1)}, 1},
 	} {
 		equal, _ := table(t, 4)
 		members := equal.Members()
