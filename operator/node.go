@@ -130,6 +130,9 @@ func (n *Node) Run(ctx context.Context) error {
 	if errors.Is(err, context.Canceled) {
 		err = nil
 	}
+	if hook := n.deps.simulation.beforeClose; hook != nil {
+		hook()
+	}
 	return errors.Join(err, n.close())
 }
 

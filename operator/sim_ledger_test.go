@@ -81,7 +81,7 @@ func (s *sim) recordBlocks(ctx context.Context, o *simOperator, p *simProcess) {
 		b := &simBlock{}
 		var err error
 		s.withoutTurn(func() { err = p.view.Await(ctx, h) })
-		if err != nil || p.stopping.Load() {
+		if err != nil || p.stopping.Load() || p.ended {
 			s.withoutTurn(func() { <-ctx.Done() })
 			return
 		}

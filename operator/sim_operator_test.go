@@ -66,6 +66,7 @@ type simProcess struct {
 	advanced time.Time    // When the API's tip last rose.
 	tip      types.Height
 	history  types.Height // The blocks before this height take very long to index.
+	ended    bool         // Set before the store closes, also if the node has stopped by itself.
 }
 
 func (s *sim) newOperator(i int) *simOperator {
@@ -97,7 +98,7 @@ func (s *sim) newOperator(i int) *simOperator {
 
 // serving returns the process if its API responds, and otherwise nil.
 func (o *simOperator) serving() *simProcess {
-	if p := o.process; p != nil && p.node != nil && !p.stopping.Load() {
+	if p := o.process; p != nil && p.node != nil && !p.stopping.Load() && !p.ended {
 		return p
 	}
 	return nil
@@ -155,7 +156,7 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 	node, err := SimDaemon.AwaitNode(ctx, o.cfg, Dependencies{Start: start, L1: ethereum, Keeper: signer,
 		Now: time.Now, Log: log, Escrow: builderAccount{}, Vouchers: richPayers{}, TreeFrom: s.setup.treeFrom,
 		simulation: simulation{network: s.hosts[o.index], crypto: &s.audit, beforeIndex: o.indexBrake(p),
-			peers: o.batchPeers}}, ethereum)
+			peers: o.batchPeers, beforeClose: func() { s.withTurn(func() { p.ended = true }) }}}, ethereum)
 	if err != nil {
 		return err
 	}

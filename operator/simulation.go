@@ -25,6 +25,7 @@ type simulation struct {
 	decryption func(*Node, *decryption.Config) // Changes the dependencies of the decryption service.
 
 	beforeIndex func(context.Context, *types.Block) // Delays the indexing of a block, at the tip or in a gap.
+	beforeClose func()                              // Runs when the node has stopped, while its store is still open.
 }
 
 // crypto returns the signature scheme.
