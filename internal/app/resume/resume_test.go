@@ -110,6 +110,9 @@ func TestResumeRenewsTheTablesOfAHaltedChain(t *testing.T) {
 	testsize.Slow(t)
 	n := newNetwork(t, 400*time.Millisecond)
 	n.startNodes(0, 1, 2, 3)
+	remaining := *n.aggregator // A renewal needs the light client's latest block, so that must be one of node 0.
+	remaining.Operators = remaining.Operators[:1]
+	n.writeYAML(n.path("aggregator.yaml"), &remaining)
 	stop := n.startAggregator()
 	epoch := n.haltSoon(2)
 	avstest.Until(t, func() bool {
@@ -117,6 +120,7 @@ func TestResumeRenewsTheTablesOfAHaltedChain(t *testing.T) {
 		return err == nil && n.posted() >= latest.Parent.Height
 	})
 	stop()
+	n.writeYAML(n.path("aggregator.yaml"), n.aggregator)
 	for _, stop := range n.stops {
 		stop()
 	}
@@ -129,9 +133,18 @@ func TestResumeRenewsTheTablesOfAHaltedChain(t *testing.T) {
 	posted := max(n.posted(), n.Start.Params.First(epoch))
 
 	n.startNodes(0, 1)
-	if testsize.Full() || posted > n.Start.Params.First(epoch) {
+	for _, node := range n.aggregator.Sources()[:2] {
+		avstest.Until(t, func() bool {
+			_, err := node.Latest(t.Context())
+			return err == nil
+		})
+	}
+	first, firstErr := n.light.EpochAge(&bind.CallOpts{Context: t.Context()}, uint64(epoch))
+	next, nextErr := n.light.EpochAge(&bind.CallOpts{Context: t.Context()}, uint64(epoch)+1)
+	must(t, errors.Join(firstErr, nextErr))
+	if testsize.Full() || posted > n.Start.Params.First(epoch) || first.L1Block < next.L1Block {
 		n.awaitDryRun("is too old for the light client")
-	} else { // No checkpoint of the last epoch was posted, so the statement only fails to renew the tables.
+	} else { // The light client has nothing newer than the statement, which then only fails to renew the tables.
 		n.awaitDryRun("")
 	}
 	n.approveOneByOne()
@@ -167,12 +180,17 @@ func (n *network) approveOneByOne() {
 	n.Mine(t, 40)
 	alone := *n.aggregator
 	alone.Operators = alone.Operators[:1]
+	var last string
 	avstest.Until(t, func() bool {
 		_, err := Run(t.Context(), &alone, false, zerolog.Nop())
 		if err == nil {
 			t.Fatal("an operator has signed without its approval")
 		}
-		return strings.Contains(err.Error(), "are needed")
+		if err.Error() != last {
+			last = err.Error()
+			t.Log("dry run with one approval:", last)
+		}
+		return strings.Contains(last, "are needed")
 	})
 	approved, err := Approve(t.Context(), &n.nodes[1], 50)
 	if must(t, err); approved.Tables[0].Percent != 50 || approved.Tables[1].Percent != 50 {
