@@ -2,6 +2,7 @@ package builders_test
 
 import (
 	"errors"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,6 +30,10 @@ type limitedBuilder struct {
 func newLimitedBuilder(t *testing.T) *limitedBuilder {
 	b := &limitedBuilder{dir: t.TempDir()}
 	b.bidFixture = newBidFixture(t, func(cfg *builders.BuilderConfig) { b.pay = cfg.Payments })
+	// The server reads the payments when it starts, so they are only replaced once it responds.
+	if err := must(http.Get(b.url + builders.PathHealth)).Body.Close(); err != nil {
+		t.Fatal(err)
+	}
 	b.from = b.payer(submitterKey)
 	b.open()
 	t.Cleanup(b.close)
