@@ -123,6 +123,7 @@ type conn struct {
 	queued    bool
 	closed    bool
 	closeSent bool
+	dropped   bool // If set, nothing that this end sends arrives.
 }
 
 // event is a condition variable with a deadline.

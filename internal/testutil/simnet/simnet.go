@@ -170,7 +170,7 @@ func (h *Host) sendTurn() {
 		c, h.busy = h.busy[0], h.busy[1:]
 	}
 	// A connection only counts as idle after a turn without data. Otherwise many small writes could starve the others.
-	if c.unsent == 0 && c.closed == c.closeSent {
+	if c.dropped || c.unsent == 0 && c.closed == c.closeSent {
 		c.queued = false
 		return
 	}

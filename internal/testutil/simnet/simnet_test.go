@@ -2,8 +2,10 @@ package simnet
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net"
+	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -65,6 +67,57 @@ func TestReadEndsAtItsDeadline(t *testing.T) {
 		}
 		if _, err := there.Read(make([]byte, 1)); err == nil {
 			t.Error("the data arrived before its delay had passed")
+		}
+	})
+}
+
+// arrives reports whether a byte that one end writes reaches the other within a minute. Neither end may get an error.
+func arrives(t *testing.T, from, to net.Conn) bool {
+	t.Helper()
+	if _, err := from.Write([]byte{1}); err != nil || to.SetReadDeadline(time.Now().Add(time.Minute)) != nil {
+		t.Fatal(err)
+	}
+	_, err := to.Read(make([]byte, 1))
+	if err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatal(err)
+	}
+	return err == nil
+}
+
+func TestDroppedConnectionsDieSilently(t *testing.T) {
+	for _, d := range []Direction{Outgoing, Incoming, BothWays} {
+		synctest.Test(t, func(t *testing.T) {
+			n := New(func(int, int) time.Duration { return testDelay })
+			go n.Run(t.Context())
+			host := n.AddHost(8)
+			here, there := connect(t, n, host)
+			host.DropConnections(d)
+			if out, in := arrives(t, here, there), arrives(t, there, here); out != (d == Incoming) ||
+				in != (d == Outgoing) {
+				t.Errorf("direction %d: outgoing data arrives: %t, incoming data arrives: %t", d, out, in)
+			}
+			if here, there := connect(t, n, host); !arrives(t, here, there) || !arrives(t, there, here) {
+				t.Errorf("direction %d: a new connection does not work", d)
+			}
+		})
+	}
+}
+
+func TestDroppedConnectionBlocksWritesAndHidesItsEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := New(func(int, int) time.Duration { return testDelay })
+		go n.Run(t.Context())
+		host := n.AddHost(8)
+		here, there := connect(t, n, host)
+		host.DropConnections(BothWays)
+		_ = here.SetWriteDeadline(time.Now().Add(time.Second))
+		_, first := here.Write(make([]byte, sendBuffer))
+		if _, second := here.Write([]byte{1}); first != nil || !errors.Is(second, os.ErrDeadlineExceeded) {
+			t.Errorf("the writes returned %v and %v, want success and a timeout", first, second)
+		}
+		_, _ = here.Close(), there.SetReadDeadline(time.Now().Add(time.Second))
+		if _, err := there.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+			t.Errorf("the peer's read returned %v, want a timeout", err)
 		}
 	})
 }
