@@ -123,7 +123,10 @@ type conn struct {
 	queued    bool
 	closed    bool
 	closeSent bool
-	dropped   bool // If set, nothing that this end sends arrives.
+
+	written, acknowledged int64
+	dropped               bool // If set, nothing that this end sends arrives.
+	backingOff            bool // If set, this end waits for its next retransmission.
 }
 
 // event is a condition variable with a deadline.
@@ -197,6 +200,7 @@ func (c *conn) Write(b []byte) (int, error) {
 			if !c.peer.closed {
 				c.peer.incoming.Write(b)
 			}
+			c.written += int64(len(b))
 			if c.unsent += len(b); c.host.plaintext {
 				c.overhead += recordOverhead * ((len(b) + recordBytes - 1) / recordBytes)
 			}
@@ -204,6 +208,14 @@ func (c *conn) Write(b []byte) (int, error) {
 			return len(b), nil
 		}
 	}
+}
+
+// Acknowledged returns how many of the written bytes the other host has confirmed, and whether there are others. It
+// stands for TCP_INFO on Linux.
+func (c *conn) Acknowledged() (bytes int64, pending bool) {
+	c.host.network.mu.Lock()
+	defer c.host.network.mu.Unlock()
+	return c.acknowledged, c.written > c.acknowledged
 }
 
 // Close implements net.Conn. The peer can still read the data that was written before.

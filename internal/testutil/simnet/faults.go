@@ -1,6 +1,9 @@
 package simnet
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // AnyZone is the zone of a host that no partition affects.
 const AnyZone = -1
@@ -47,19 +50,54 @@ func (h *Host) DropConnections(d Direction) {
 	}
 }
 
-// reaches reports whether no partition separates two hosts. The caller must hold the network's mutex.
-func (h *Host) reaches(other *Host) bool {
-	return h.zone == other.zone || h.zone == AnyZone || other.zone == AnyZone
+// SetOffline takes the host's line down, or brings it back. Unlike a partition, that also cuts the host off from
+// AnyZone. Neither side gets an error. Afterward, a connection that has lost data resumes with its next retransmission,
+// whose interval has doubled after each attempt, as in TCP.
+func (h *Host) SetOffline(offline bool) {
+	n := h.network
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if h.offline = offline; offline {
+		return
+	}
+	for _, s := range n.held {
+		if c := s.to.peer; !c.backingOff && (c.host == h || s.to.host == h) {
+			c.backingOff = true
+			time.AfterFunc(untilRetransmission(time.Since(s.held)), func() {
+				n.mu.Lock()
+				defer n.mu.Unlock()
+				c.backingOff = false
+				n.held = slices.DeleteFunc(n.held, segment.deliver)
+			})
+		}
+	}
 }
 
-// deliver lets the recipient read the segment. It returns false if a partition prevents that. The caller must hold the
-// network's mutex.
+// untilRetransmission returns the time until Linux next sends data that was first lost the given time ago.
+func untilRetransmission(ago time.Duration) time.Duration {
+	for interval := 200 * time.Millisecond; ago >= 0; interval = min(2*interval, 2*time.Minute) {
+		ago -= interval
+	}
+	return -ago
+}
+
+// reaches reports whether no partition or outage separates two hosts. The caller must hold the network's mutex.
+func (h *Host) reaches(other *Host) bool {
+	return !h.offline && !other.offline && (h.zone == other.zone || h.zone == AnyZone || other.zone == AnyZone)
+}
+
+// deliver lets the recipient read the segment, unless its connection has died. It returns false if the segment must
+// wait. The caller must hold the network's mutex.
 func (s segment) deliver() bool {
-	if s.to.peer.dropped {
+	from := s.to.peer
+	if from.dropped {
 		return true
 	}
-	if !s.to.host.reaches(s.to.peer.host) {
+	if from.backingOff || !s.to.host.reaches(from.host) {
 		return false
+	}
+	if !s.to.dropped { // The acknowledgement travels the other way.
+		from.acknowledged += int64(s.bytes)
 	}
 	s.to.arrived += s.bytes
 	s.to.ended = s.last

@@ -42,7 +42,8 @@ type Network struct {
 type segment struct {
 	to    *conn
 	bytes int
-	last  bool // Set if the sender has closed the connection.
+	last  bool      // Set if the sender has closed the connection.
+	held  time.Time // When it should have arrived, if it has to wait.
 }
 
 // New returns an empty network. The function delay returns the one-way delay between two hosts, which are numbered from
@@ -89,6 +90,7 @@ func (n *Network) advance() {
 	n.sending = busy
 	for _, s := range n.arrivals[n.steps] {
 		if !s.deliver() {
+			s.held = time.Now()
 			n.held = append(n.held, s)
 		}
 	}
@@ -110,6 +112,7 @@ type Host struct {
 	conns        []*conn // The open connections.
 	zone         int
 	down         bool
+	offline      bool
 }
 
 // Traffic holds the counters of a host. Bytes include the headers of TLS records and packets.

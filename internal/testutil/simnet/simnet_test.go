@@ -96,6 +96,9 @@ func TestDroppedConnectionsDieSilently(t *testing.T) {
 				in != (d == Outgoing) {
 				t.Errorf("direction %d: outgoing data arrives: %t, incoming data arrives: %t", d, out, in)
 			}
+			if bytes, pending := here.(*conn).Acknowledged(); bytes != 0 || !pending {
+				t.Errorf("direction %d: %d bytes are acknowledged, and others are pending: %t", d, bytes, pending)
+			}
 			if here, there := connect(t, n, host); !arrives(t, here, there) || !arrives(t, there, here) {
 				t.Errorf("direction %d: a new connection does not work", d)
 			}
@@ -118,6 +121,25 @@ func TestDroppedConnectionBlocksWritesAndHidesItsEnd(t *testing.T) {
 		_, _ = here.Close(), there.SetReadDeadline(time.Now().Add(time.Second))
 		if _, err := there.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("the peer's read returned %v, want a timeout", err)
+		}
+	})
+}
+
+func TestConnectionResumesWithARetransmissionAfterAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := New(func(int, int) time.Duration { return testDelay })
+		go n.Run(t.Context())
+		host := n.AddHost(8)
+		here, there := connect(t, n, host)
+		began := time.Now()
+		host.SetOffline(true)
+		time.AfterFunc(15*time.Second, func() { host.SetOffline(false) })
+		// The retransmissions are 12.6 and 25.4 seconds after the first attempt.
+		if !arrives(t, here, there) || time.Since(began).Truncate(time.Second) != 25*time.Second {
+			t.Errorf("the read ended after %v, want data after 25 seconds", time.Since(began))
+		}
+		if bytes, pending := here.(*conn).Acknowledged(); bytes != 1 || pending {
+			t.Errorf("%d bytes are acknowledged, and others are pending: %t", bytes, pending)
 		}
 	})
 }
