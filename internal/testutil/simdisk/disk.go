@@ -1,4 +1,5 @@
 // Package simdisk records which data in a directory has been synced, so that a test can simulate a power failure.
+// It can also stall the disk.
 //
 // The program still uses real files. The model only has what POSIX guarantees: a file's content is durable up to its
 // last sync, and a name is durable once its directory has been synced.
@@ -13,12 +14,14 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 )
 
 // Disk is a directory whose syncs are recorded. It is safe for concurrent use.
 type Disk struct {
-	dir string
+	dir   string
+	stall atomic.Pointer[stall] // The latest stall, or nil.
 
 	mu     sync.Mutex // Guards the fields below, and those of all inodes.
 	root   *inode

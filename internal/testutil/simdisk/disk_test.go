@@ -6,7 +6,10 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -72,4 +75,30 @@ func TestDiskImageIgnoresLaterWrites(t *testing.T) {
 	after := d.Image(".")
 	checkRestored(t, d, before, dir, map[string]string{"log": "one two"})
 	checkRestored(t, d, after, dir, map[string]string{"log": "ONE two three"})
+}
+
+func TestStallBlocksWritesAndSyncsUntilItEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		d, err := simdisk.Attach(dir)
+		must(t, err, os.Mkdir(filepath.Join(dir, "spared"), 0o700))
+		f, err := pebblefs.Default.Create(filepath.Join(dir, "log"), vfs.WriteCategoryUnspecified)
+		must(t, err)
+		began := time.Now()
+		time.AfterFunc(time.Minute, d.Stall("spared"))
+		var all sync.WaitGroup
+		expect := func(name string, want time.Duration, operation func() error) {
+			all.Go(func() {
+				if err := operation(); err != nil || time.Since(began) != want {
+					t.Errorf("%s returned %v after %v, want nil after %v", name, err, time.Since(began), want)
+				}
+			})
+		}
+		expect("Write", time.Minute, func() error { _, err := f.Write([]byte{1}); return err })
+		expect("Sync", time.Minute, f.Sync)
+		expect("SyncDir", time.Minute, func() error { return atomicfile.SyncDir(dir) })
+		expect("a spared write", 0, func() error { return atomicfile.Write(filepath.Join(dir, "spared/a"), nil, 0o600) })
+		all.Wait()
+		must(t, f.Close())
+	})
 }

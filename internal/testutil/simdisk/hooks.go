@@ -5,8 +5,8 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -30,9 +30,8 @@ func Attach(dir string) (*Disk, error) {
 
 // diskOf returns the disk that contains a path, or nil.
 func diskOf(path string) (found *Disk) {
-	const separator = string(filepath.Separator)
 	disks.Range(func(dir, d any) bool {
-		if strings.HasPrefix(path+separator, dir.(string)+separator) {
+		if isWithin(path, dir.(string)) {
 			found = d.(*Disk)
 		}
 		return found == nil
@@ -43,8 +42,9 @@ func diskOf(path string) (found *Disk) {
 // syncFile reads the whole file again, because the writes to an os.File cannot be observed.
 func syncFile(f *os.File) error {
 	d := diskOf(f.Name())
+	d.await(f.Name())
 	info, err := f.Stat()
-	if d == nil || err != nil {
+	if d == nil || err != nil || info.Sys().(*syscall.Stat_t).Nlink == 0 { // A file without a name cannot survive.
 		return err
 	}
 	d.mu.Lock()
@@ -121,6 +121,7 @@ func (f *file) Write(b []byte) (int, error) {
 // WriteAt implements vfs.File. It holds the disk's mutex, so that a concurrent sync sees all of the write or none.
 func (f *file) WriteAt(b []byte, at int64) (int, error) {
 	if f.disk != nil {
+		f.disk.await(f.path)
 		f.disk.mu.Lock()
 		defer f.disk.mu.Unlock()
 		f.inode.markWritten(at, at+int64(len(b)))
@@ -129,7 +130,10 @@ func (f *file) WriteAt(b []byte, at int64) (int, error) {
 }
 
 // Sync implements vfs.File.
-func (f *file) Sync() error { return f.withDisk(func() error { return f.disk.sync(f.inode, f.path) }) }
+func (f *file) Sync() error {
+	f.disk.await(f.path)
+	return f.withDisk(func() error { return f.disk.sync(f.inode, f.path) })
+}
 
 // SyncData implements vfs.File.
 func (f *file) SyncData() error { return f.Sync() }
