@@ -13,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 )
 
 // Errors that callers can test for. ErrUnavailable is temporary. ErrConflict means that either Ethereum's finality or a
@@ -31,8 +32,8 @@ type Chain struct {
 	last types.L1Ref
 	path string // The file that stores the last finalized block, or empty if there is none.
 
-	writing sync.Mutex // Guards written.
-	written uint64     // The number of the finalized block that was last written to the file.
+	writing disklock.Mutex // Guards written.
+	written uint64         // The number of the finalized block that was last written to the file.
 
 	seen      headerCache
 	multicall atomic.Int32 // One of multicallUnknown, multicallPresent and multicallAbsent.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -33,7 +34,7 @@ type disk struct {
 	full int64 // the size at which a new file is started: fullFile, or less in tests
 
 	// writing is held by the caller that writes the queued records. It guards out and changes to newest.
-	writing sync.Mutex
+	writing disklock.Mutex
 	file    vfs.File // nil if the next record starts a new file
 	out     appender
 

@@ -2,7 +2,6 @@ package decryption
 
 import (
 	"maps"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -11,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 )
 
 // signerRetryInterval is the time after a failure in which the signer is not asked again.
@@ -31,7 +31,7 @@ type secrets struct {
 	cfg      *Config
 	failures prometheus.Counter
 
-	mu       sync.Mutex // Guards the fields below, and is held while the signer decrypts.
+	mu       disklock.Mutex // Guards the fields below, and is held while the signer decrypts.
 	byEpoch  map[types.Epoch]*encrypted.Secret
 	failedAt time.Time
 }

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"sync"
 	"sync/atomic"
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 )
 
 // Vault signs statements with one key for one domain, subject to slashing protection.
@@ -20,11 +20,11 @@ type Vault struct {
 	disk      disk                       // Nil for a vault from Observer, which has no directory.
 	published atomic.Pointer[Protection] // The durable state, for readers that must not wait for a write.
 
-	mu         sync.Mutex  // Guards the fields below.
-	recordFile *recordFile // Nil while the signing history is lost.
-	journal    journal     // The signing history as it is on disk.
-	record     []byte      // The consensus state (the safety record) as it is on disk.
-	stopped    error       // Why signing has stopped: ErrBroken, ErrClosed or errMaintenance.
+	mu         disklock.Mutex // Guards the fields below.
+	recordFile *recordFile    // Nil while the signing history is lost.
+	journal    journal        // The signing history as it is on disk.
+	record     []byte         // The consensus state (the safety record) as it is on disk.
+	stopped    error          // Why signing has stopped: ErrBroken, ErrClosed or errMaintenance.
 	lock       io.Closer
 }
 

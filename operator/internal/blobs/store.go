@@ -9,12 +9,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"sync"
 	"sync/atomic"
 
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -47,9 +47,9 @@ type pendingShare struct {
 type Store struct {
 	dir    string
 	limits Limits
-	files  [256]sync.Mutex // Serializes the changes to a blob's files, by the first byte of its commitment.
+	files  [256]disklock.Mutex // Serializes the changes to a blob's files, by the first byte of its commitment.
 
-	mu      sync.Mutex // Guards the fields below.
+	mu      disklock.Mutex // Guards the fields below.
 	loaded  bool
 	total   int64
 	authors usage

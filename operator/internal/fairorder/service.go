@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/internal/places"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -69,7 +70,7 @@ type Service struct {
 	wake    chan struct{} // holds a token if a namespace was opened
 	places  *places.Table
 	tasks   sync.WaitGroup
-	signing sync.Mutex // lets one statement at a time use the signer, so that votes do not wait behind many
+	signing disklock.Mutex // lets one statement at a time use the signer, so that votes do not wait behind many
 
 	mu         sync.Mutex // guards the fields below, and everything in the namespaces except their readers
 	namespaces map[types.NamespaceID]*namespace

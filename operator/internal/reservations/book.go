@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 )
 
 // MaxAccounts is the number of accounts that can hold a reservation at one operator.
@@ -49,7 +50,7 @@ type Book struct {
 	metrics metrics
 	lookups *lookups
 
-	selling sync.Mutex // Serializes purchases, and guards the file. It is locked before mu.
+	selling disklock.Mutex // Serializes purchases, and guards the file. It is locked before mu.
 
 	mu       sync.Mutex // Guards the fields below, and the accounts' fields.
 	accounts map[types.Address]*account
