@@ -152,12 +152,21 @@ TCP_BLOBS = entry=6,blobkB=1200,blob=200000,readers=0
 TCP_FULL = for=15,kB=800,tx=16384;for=25,kB=800,tx=16384
 TCP ?= n=6,epoch=600,mbit=8,entry=2;for=5,kB=150;for=10,kB=150;for=5,$(TCP_BLOBS);for=15,$(TCP_BLOBS);$(TCP_FULL)
 
+# The namespaces hold the test's networks, and end all of its processes. ip, tc and nft are often in /usr/sbin.
+TCP_BINARY ?= $(CURDIR)/bin/espresso
+TCPBENCH = TCP_BINARY=$(TCP_BINARY) PATH="$$PATH:/usr/sbin:/sbin" \
+  unshare --map-root-user --net --pid --fork --kill-child --mount-proc bin/tcpbench.test -test.v -test.timeout 30m
+
 bench-tcp: build ## compare bench-wan with processes over real TCP (needs Linux, unshare, ip, tc and /dev/net/tun)
 	rm -f bin/simulated.json
 	WAN_JSON=$(CURDIR)/bin/simulated.json $(MAKE) bench-wan WAN='$(TCP)'
 	go test -c -o bin/tcpbench.test ./internal/testutil/tcpbench
-	TCP_BINARY=$(CURDIR)/bin/espresso WAN_JSON=bin/simulated.json \
-	  unshare --map-root-user --net bin/tcpbench.test -test.v -test.timeout 15m
+	WAN_JSON=bin/simulated.json $(TCPBENCH) -test.run TestSimulationMatchesTCP
+
+.PHONY: network-test
+network-test: build ## cause the faults of home networks; select with SCENARIOS=regexp (needs what bench-tcp does, nft and conntrack)
+	go test -c -o bin/tcpbench.test ./internal/testutil/tcpbench
+	NETWORK_SCENARIOS='$(or $(SCENARIOS),.)' $(TCPBENCH) -test.run TestNetwork
 
 bench-preconfer: ## measure the latency of preconfirmed receipts at PRECONFER_RATE transactions per second (default 200)
 	go test -run '^$$' -bench PreconfirmationLatency -benchtime 1x ./cmd/espresso

@@ -41,21 +41,26 @@ type phase struct {
 // TestSimulationMatchesTCP repeats the phases that `make bench-wan` has recorded in the file WAN_JSON, with the binary
 // in TCP_BINARY. It compares every second phase, because the others warm up.
 func TestSimulationMatchesTCP(t *testing.T) {
-	if os.Getenv("TCP_BINARY") == "" {
+	if os.Getenv("TCP_BINARY") == "" || os.Getenv("WAN_JSON") == "" {
 		t.Skip("run `make bench-tcp`")
 	}
 	simulated := readPhases(t, os.Getenv("WAN_JSON"))
-	network := parseSettings(t, simulated[0].Network)
-	nodes := startOperators(t, os.Getenv("TCP_BINARY"), int(network["n"]), int(network["epoch"]), network["mbit"])
-	awaitChain(t, nodes)
+	settings := parseSettings(t, simulated[0].Network)
+	n := startNetwork(t, layout{operators: int(settings["n"]), mbit: settings["mbit"], apiOnLine: true,
+		devnet: []string{"--epoch-blocks", strconv.Itoa(int(settings["epoch"]))}})
 	for i, want := range simulated {
-		runPhase(t, nodes, want, i%2 == 1)
+		runPhase(t, n, want, i%2 == 1)
 	}
-	verifyBlobs(t, nodes[0], uint64(network["epoch"]))
+	verifyBlobs(t, n.sites[0].client, uint64(settings["epoch"]))
+	for _, s := range n.sites {
+		for _, line := range s.log.since(time.Time{}) {
+			t.Logf("operator %d: %s", s.index, line.text)
+		}
+	}
 }
 
 // runPhase runs a phase of the simulation over TCP, and compares the results unless the phase only warms up.
-func runPhase(t *testing.T, nodes []*client.Client, want phase, compare bool) {
+func runPhase(t *testing.T, n *network, want phase, compare bool) {
 	t.Helper()
 	load, settings := measure, parseSettings(t, want.Network+","+want.Phase)
 	if settings["blobkB"] > 0 {
@@ -63,11 +68,11 @@ func runPhase(t *testing.T, nodes []*client.Client, want phase, compare bool) {
 	}
 	for attempt := 1; ; attempt++ {
 		takeLateness()
-		got := load(t, nodes, settings)
+		got := load(t, n.clients(), settings)
 		late := takeLateness()
 		t.Logf("%s: %.0f kB/s and %.2f s over TCP, %.0f kB/s and %.2f s in the simulation; packets were %v late",
 			want.Phase, got.Throughput, got.Latency, want.Throughput, want.Latency, late.Round(10*time.Microsecond))
-		logMetrics(t)
+		logMetrics(t, n.sites[0])
 		switch {
 		case !compare || isClose(got.Throughput, want.Throughput) && isClose(got.Latency, want.Latency):
 			return
@@ -81,12 +86,11 @@ func runPhase(t *testing.T, nodes []*client.Client, want phase, compare bool) {
 	}
 }
 
-// logMetrics logs the first operator's height, CPU time and network counters. They show whether the machine was the
+// logMetrics logs an operator's height, CPU time and network counters. They show whether the machine was the
 // limit.
-func logMetrics(t *testing.T) {
+func logMetrics(t *testing.T, s *site) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet,
-		"http://"+hostAddress(0)+":8770/v0/status/metrics", nil)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, s.api+"/v0/status/metrics", nil)
 	must(t, err)
 	response, err := http.DefaultClient.Do(request)
 	must(t, err)
@@ -130,23 +134,6 @@ func parseSettings(t *testing.T, text string) map[string]float64 {
 		must(t, err)
 	}
 	return settings
-}
-
-// awaitChain waits until every node is connected to all others and has indexed 20 more blocks.
-func awaitChain(t *testing.T, nodes []*client.Client) {
-	t.Helper()
-	deadline, goal := time.Now().Add(3*time.Minute), uint64(0)
-	for i := 0; i < len(nodes); time.Sleep(200 * time.Millisecond) {
-		s, err := nodes[i].Status(t.Context())
-		if err == nil && goal == 0 {
-			goal = s.Height + 20
-		}
-		if err == nil && s.Peers == len(nodes)-1 && s.Height >= goal {
-			i++
-		} else if time.Now().After(deadline) {
-			t.Fatalf("operator %d does not follow the chain: %+v, %v", i, s, err)
-		}
-	}
 }
 
 // measure submits transactions through the API of the entry nodes for one phase.
