@@ -64,7 +64,7 @@ func (n *Network) serveIdentity(_ context.Context, _ Caller, request []byte) ([]
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	l := n.operators[operator]
-	if l == nil || isCircuit(l.conn) {
+	if l == nil || l.circuit || l.live.overdue.Load() {
 		return nil, ErrNotFound
 	}
 	return []byte(l.id), nil
@@ -134,7 +134,7 @@ func newRelayLimiter() *rate.Limiter { return rate.NewLimiter(circuitRate, circu
 // succeeds or the link ends. The first attempt can fail because it arrives before the peer has finished authenticating
 // this node.
 func (n *Network) reserve(l *link) {
-	if isCircuit(l.conn) {
+	if l.circuit {
 		return
 	}
 	limits := &n.cfg.Limits
@@ -161,7 +161,7 @@ func (n *Network) connectThrough(ctx context.Context, t *target) error {
 	n.mu.Lock()
 	var carriers []*link
 	for _, l := range n.operators {
-		if l.operator != t.operator && !isCircuit(l.conn) {
+		if l.operator != t.operator && !l.circuit && !l.live.overdue.Load() {
 			carriers = append(carriers, l)
 		}
 	}

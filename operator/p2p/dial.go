@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,10 +22,10 @@ import (
 // target is an operator that this node should be connected to. One goroutine dials it for as long as it is a target.
 type target struct {
 	operator types.Address
-	text     string // The socket as written in the stake table.
-	socket   Socket // If Addr is nil, the socket is invalid and only the peer can dial.
-	lost     chan struct{}
+	text     string             // The socket as written in the stake table.
+	socket   Socket             // If Addr is nil, the socket is invalid and only the peer can dial.
 	stop     context.CancelFunc // Stops the goroutine.
+	knownID  peer.ID            // The identity that confirmDead has just found. Only the goroutine uses it, for one dial.
 	problem  string             // The error of the last dial. Guarded by Network.mu.
 }
 
@@ -33,21 +34,13 @@ func (n *Network) target(operator types.Address, text string, socket Socket) *ta
 	if t := n.targets[operator]; t != nil && t.text == text {
 		return t
 	}
-	t := &target{operator: operator, text: text, socket: socket, lost: make(chan struct{}, 1), stop: func() {}}
+	t := &target{operator: operator, text: text, socket: socket, stop: func() {}}
 	select {
 	case <-n.started:
 		n.startDialing(t)
 	default: // Run will start dialing.
 	}
 	return t
-}
-
-// redial wakes the dialing goroutine after a connection was lost.
-func (t *target) redial() {
-	select {
-	case t.lost <- struct{}{}:
-	default:
-	}
 }
 
 func (n *Network) startDialing(t *target) {
@@ -67,56 +60,98 @@ func (n *Network) startDialing(t *target) {
 // backoff with jitter, so that a restarted network does not dial in lockstep. The operator with the lower address makes
 // its first attempt immediately, and the other waits, which avoids most simultaneous dials.
 func (n *Network) keepConnected(ctx context.Context, t *target) {
-	retry := backoff.New(n.cfg.Limits.Backoff, n.cfg.Limits.BackoffTo)
+	limits := &n.cfg.Limits
+	losses := backoff.New(limits.Backoff, limits.BackoffTo)
 	var delay time.Duration
 	if bytes.Compare(n.cfg.Operator[:], t.operator[:]) >= 0 {
-		delay = retry.Next()
+		delay = limits.Backoff
 	}
-	for {
-		if clock.Sleep(ctx, jitter(delay)) != nil {
+	for unreachable := false; clock.Sleep(ctx, jitter(delay)) == nil; {
+		if unreachable {
+			_ = n.connectThrough(ctx, t) // If it fails, dialUntilLinked tries again and records the error.
+		}
+		l := n.dialUntilLinked(ctx, t)
+		if l == nil {
 			return
 		}
+		began := time.Now()
+		unreachable = n.awaitLoss(ctx, t, l)
+		// A peer that keeps closing new connections must not make this node repeat the handshake at full speed.
+		if time.Since(began) >= limits.Handshake {
+			losses.Reset()
+		}
+		delay = losses.Next()
+	}
+}
+
+// dialUntilLinked returns the link to an operator as soon as there is one, whichever side dialed. It returns nil if ctx
+// ends first.
+func (n *Network) dialUntilLinked(ctx context.Context, t *target) *link {
+	retry := backoff.New(n.cfg.Limits.Backoff, n.cfg.Limits.BackoffTo)
+	for reached := false; ; {
+		resumed := n.dialsResumed()
 		err := n.connect(ctx, t)
-		if errors.As(err, new(*unreachableError)) && !n.IsConnected(t.operator) {
+		unreachable := errors.As(err, new(*unreachableError))
+		if unreachable && !n.IsConnected(t.operator) {
 			err = errors.Join(err, n.connectThrough(ctx, t))
 		}
+		if !unreachable && !reached { // The backoff of an outage must not apply to the first failed handshake after it.
+			reached = true
+			retry.Reset()
+		}
+		delay := retry.Next()
 		n.mu.Lock()
 		l := n.operators[t.operator]
 		t.problem = ""
 		if err != nil {
 			t.problem = err.Error()
 		}
+		if unreachable {
+			delay = min(delay, n.longestRedial())
+		} else {
+			resumed = nil
+		}
 		n.mu.Unlock()
-		if l == nil {
-			n.metrics.dialFailed()
-			n.cfg.Log.Debug().Err(err).Stringer("operator", t.operator).Str("socket", t.text).Msg("failed to dial peer")
-			delay = retry.Next()
-			continue
+		if l != nil {
+			return l
 		}
-		if !t.awaitLoss(ctx, isCircuit(l.conn)) {
-			return
+		n.metrics.dialFailed()
+		n.cfg.Log.Debug().Err(err).Stringer("operator", t.operator).Str("socket", t.text).Msg("failed to dial peer")
+		select {
+		case <-time.After(jitter(delay)):
+		case <-resumed:
+		case <-ctx.Done():
+			return nil
 		}
-		retry.Reset()
-		delay = retry.Next()
 	}
 }
 
-// awaitLoss returns true when the operator should be dialed again, and false if ctx ends. For a relayed connection, it
-// also returns periodically, so that a direct connection can replace it.
-func (t *target) awaitLoss(ctx context.Context, circuit bool) bool {
-	var again <-chan time.Time
-	if circuit {
-		timer := time.NewTimer(jitter(directRetryInterval))
-		defer timer.Stop()
-		again = timer.C
+// awaitLoss returns when the operator's last link or ctx has ended, and reports whether its socket was unreachable just
+// before. For a relayed connection, it also returns periodically, so that a direct connection can replace it.
+func (n *Network) awaitLoss(ctx context.Context, t *target, l *link) (unreachable bool) {
+	for l != nil {
+		var again <-chan time.Time
+		if l.circuit {
+			again = time.After(jitter(directRetryInterval))
+		}
+		select {
+		case <-l.live.suspected:
+			unreachable = n.confirmDead(ctx, t, l) != nil && l.ctx.Err() != nil
+		case <-l.ctx.Done():
+			n.mu.Lock()
+			ended := l
+			if l = n.operators[t.operator]; l == ended {
+				l = nil // The network is shutting down.
+			}
+			n.mu.Unlock()
+			unreachable = unreachable && l == nil
+		case <-again:
+			return false
+		case <-ctx.Done():
+			return false
+		}
 	}
-	select {
-	case <-t.lost:
-	case <-again:
-	case <-ctx.Done():
-		return false
-	}
-	return true
+	return unreachable
 }
 
 // unreachableError means that no connection could be made to the operator's socket.
@@ -142,7 +177,9 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 	n.mu.Lock()
 	l, until := n.operators[t.operator], n.bans[t.operator]
 	n.mu.Unlock()
-	if l != nil && !isCircuit(l.conn) {
+	id := cmp.Or(t.socket.ID, t.knownID)
+	t.knownID = ""
+	if l != nil && !l.circuit {
 		return nil
 	}
 	if n.cfg.Now().Before(until) {
@@ -150,10 +187,9 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
-	id := t.socket.ID
 	if id == "" {
 		var err error
-		if id, err = learnID(ctx, &n.cfg, t.socket.Addr); err != nil {
+		if id, err = n.identify(ctx, t.socket); err != nil {
 			return &unreachableError{t.socket, err}
 		}
 	}
@@ -165,6 +201,13 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 		return &unreachableError{t.socket, err}
 	}
 	return n.admitAs(ctx, conn, t, t.socket)
+}
+
+// identify returns the libp2p identity of the node that listens at a socket.
+func (n *Network) identify(ctx context.Context, socket Socket) (peer.ID, error) {
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
+	defer cancel()
+	return learnID(ctx, &n.cfg, socket.Addr)
 }
 
 // admitAs runs the authentication handshake on a dialed connection, and checks that the peer is the intended operator.

@@ -10,6 +10,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
 // These constants let the external tests speak the protocol directly.
@@ -57,4 +58,16 @@ func (n *Network) ServeOnlyReleasedProtocols() {
 	for _, name := range []string{ClassPiece.String(), ClassBatch.String(), "request/" + protoProbe.Name} {
 		n.host.RemoveStreamHandler(protocolID(n.separator, name))
 	}
+}
+
+// SendNoPings keeps a running network from noticing dead connections, like version 0.4.0, by making them look busy.
+func (n *Network) SendNoPings() {
+	<-n.started
+	go func() {
+		for clock.Sleep(n.ctx, 2*checkInterval) == nil {
+			for _, l := range n.activeLinks() {
+				l.live.wire.received.Add(1)
+			}
+		}
+	}()
 }

@@ -92,18 +92,22 @@ func newSwarm(key crypto.PrivKey, bus event.Bus, resources network.ResourceManag
 
 // addTransports adds TCP, and the client side of libp2p's relay protocol. serveCircuits is the server side.
 func addTransports(h host.Host, connections *swarm.Swarm, cfg *Config) error {
-	muxers := []upgrader.StreamMuxer{{ID: yamux.ID, Muxer: newMuxer()}}
+	muxers := []upgrader.StreamMuxer{{ID: yamux.ID, Muxer: wiredMuxer{newMuxer()}}}
 	security, err := newSecurity(cfg, muxers)
 	if err != nil {
 		return err
 	}
-	upgrade, err := upgrader.New([]sec.SecureTransport{security}, muxers, nil, connections.ResourceManager(), nil)
+	secured := []sec.SecureTransport{wiredSecurity{security}}
+	upgrade, err := upgrader.New(secured, muxers, nil, connections.ResourceManager(), nil)
 	if err != nil {
 		return err
 	}
 	var direct transport.Transport = &simulatedTransport{cfg, upgrade, connections.ResourceManager()}
 	if cfg.Simulation == nil {
-		if direct, err = tcp.NewTCPTransport(upgrade, connections.ResourceManager(), nil); err != nil {
+		// By default, libp2p dials from the listening port. A new connection would then have the same addresses and
+		// ports as the dead one that the peer still holds, and the peer would not accept it.
+		anyPort := tcp.WithDialerForAddr(func(ma.Multiaddr) (tcp.ContextDialer, error) { return &net.Dialer{}, nil })
+		if direct, err = tcp.NewTCPTransport(upgrade, connections.ResourceManager(), nil, anyPort); err != nil {
 			return err
 		}
 	}

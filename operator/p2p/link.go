@@ -23,6 +23,8 @@ type link struct {
 	operator      types.Address
 	id            peer.ID
 	conn          network.Conn
+	circuit       bool // Set if the connection is relayed by another operator.
+	live          liveness
 	since         time.Time
 	queues        [allClasses]*queue
 	budgets       [allClasses]*budget
@@ -81,11 +83,15 @@ func (n *Network) admit(l *link) error {
 	if old != nil && n.keepsOld(old, l) {
 		n.mu.Unlock()
 		l.end()
+		old.live.doubted.Store(true) // The peer may have dialed because it found that connection dead.
 		n.closeSpareLater(l.conn)
 		return nil
 	}
 	n.links[l.id] = l
-	old = n.place(old, l)
+	n.outage.ending = n.outage.ending || old == nil && n.isCutOff()
+	if old = n.place(old, l); old != nil {
+		old.end() // Its writers must not take any more frames from the queues.
+	}
 	n.metrics.connected.Set(float64(len(n.operators)))
 	for c := range Class(allClasses) {
 		n.group.Go(func() error { n.writeFrames(l, c); return nil })
@@ -94,12 +100,7 @@ func (n *Network) admit(l *link) error {
 	n.mu.Unlock()
 	n.sendRecent(l)
 	if old != nil {
-		old.end()
-		if old.id != l.id {
-			n.cut(old, ReasonReplaced, "by "+l.id.String(), false)
-		} else if old.conn != l.conn {
-			n.closeSpareLater(old.conn)
-		}
+		n.retire(old, l)
 	}
 	n.cfg.Log.Debug().Stringer("operator", l.operator).Stringer("peer", l.id).Stringer("direction",
 		l.conn.Stat().Direction).Msg("operator connected")
@@ -108,6 +109,21 @@ func (n *Network) admit(l *link) error {
 		return errors.New("the connection closed during admission")
 	}
 	return nil
+}
+
+// retire closes the connection of a link that l has replaced. A peer only dials after it has lost its direct
+// connection, so an old one is dead, unless both sides dialed at about the same time. A dead connection is closed at
+// once, because requests and relayed connections would otherwise keep waiting for it.
+func (n *Network) retire(old, l *link) {
+	switch {
+	case old.id != l.id:
+		n.cut(old, ReasonReplaced, "by "+l.id.String(), false)
+	case old.conn == l.conn:
+	case !old.circuit && (old.live.overdue.Load() || l.since.Sub(old.since) >= n.cfg.Limits.Handshake):
+		abort(old.conn)
+	default:
+		n.closeSpareLater(old.conn)
+	}
 }
 
 // hasOlderIdentity reports whether the same operator is also connected under the earlier libp2p identity id.
@@ -139,17 +155,19 @@ func (n *Network) place(old, l *link) (gone *link) {
 // keepsOld reports whether the existing connection wins against a new one. If both sides dialed at about the same time,
 // the connection that the lower address dialed wins, so that both sides agree. Otherwise the newer one wins, because
 // the older one may be dead. A direct connection always beats a relayed one, or an intermediary could pull operators
-// off their direct connections.
+// off their direct connections. Neither rule protects a connection whose ping is overdue.
 func (n *Network) keepsOld(old, l *link) bool {
-	if isCircuit(old.conn) != isCircuit(l.conn) {
-		return isCircuit(l.conn) && !old.conn.IsClosed()
+	if old.conn.IsClosed() || old.id == l.id && old.live.overdue.Load() {
+		return false
+	}
+	if old.circuit != l.circuit {
+		return l.circuit
 	}
 	dialed := network.DirInbound
 	if bytes.Compare(n.cfg.Operator[:], l.operator[:]) < 0 {
 		dialed = network.DirOutbound
 	}
-	return old.id == l.id && old.conn != l.conn && !old.conn.IsClosed() &&
-		l.since.Sub(old.since) < n.cfg.Limits.Handshake &&
+	return old.id == l.id && old.conn != l.conn && l.since.Sub(old.since) < n.cfg.Limits.Handshake &&
 		old.conn.Stat().Direction == dialed && l.conn.Stat().Direction != dialed
 }
 
@@ -169,6 +187,7 @@ func (n *Network) newLink(conn network.Conn, operator types.Address) *link {
 	l := &link{operator: operator, id: conn.RemotePeer(), conn: conn, since: n.cfg.Now(), requests: newClient(),
 		invalidGossip: rate.NewLimiter(1, maxInvalidGossip), relayLimiter: newRelayLimiter()}
 	l.ctx, l.end = context.WithCancel(n.ctx)
+	l.circuit, l.live.wire, l.live.suspected = isCircuit(conn), wireOf(conn), make(chan struct{}, 1)
 	l.loopback = manet.IsIPLoopback(conn.RemoteMultiaddr())
 	if t := n.targets[operator]; t != nil {
 		l.sameMachine = l.loopback && manet.IsIPLoopback(t.socket.Addr)
@@ -220,9 +239,6 @@ func (n *Network) forget(l *link) {
 		n.operators[l.operator] = l.older.Load()
 	default:
 		delete(n.operators, l.operator)
-		if t := n.targets[l.operator]; t != nil {
-			t.redial()
-		}
 	}
 	n.metrics.connected.Set(float64(len(n.operators)))
 }

@@ -53,6 +53,7 @@ type Network struct {
 	bans      map[types.Address]time.Time
 	clients   map[peer.ID]*client // The connected peers that are not operators.
 	clocks    map[types.Address]clockReading
+	outage    outage
 
 	carrier      *relay.Relay
 	clockWarning rate.Sometimes
@@ -116,6 +117,7 @@ func (n *Network) Run(ctx context.Context) error {
 	n.mu.Unlock()
 	close(n.started)
 	n.group.Go(func() error { n.watchRegistered(n.ctx); return nil })
+	n.group.Go(func() error { n.watchLinks(n.ctx); return nil })
 	if n.cfg.Uplink == 0 {
 		n.group.Go(func() error { n.estimateUplink(n.ctx); return nil })
 	}
@@ -308,7 +310,7 @@ func (n *Network) Peers() []Status {
 		s := all[a]
 		s.Operator, s.ID, s.Connected, s.Since, s.Problem = a, l.id.String(), true, l.since, ""
 		s.Name = n.nameOf(l.id)
-		s.Inbound, s.Circuit = l.conn.Stat().Direction == network.DirInbound, isCircuit(l.conn)
+		s.Inbound, s.Circuit = l.conn.Stat().Direction == network.DirInbound, l.circuit
 		for _, q := range l.queues {
 			s.Queued += q.len()
 		}

@@ -29,11 +29,16 @@ func (q *queue) push(body []byte) (dropped int) {
 	q.frames = append(q.frames, body)
 	q.bytes += len(body)
 	q.mu.Unlock()
+	q.signal()
+	return dropped
+}
+
+// signal wakes the queue's writer.
+func (q *queue) signal() {
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
-	return dropped
 }
 
 // take removes and returns the oldest frames that fit into size bytes, including their headers. It returns at least one

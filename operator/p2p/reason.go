@@ -26,4 +26,6 @@ const (
 	ReasonNotPublic  Reason = "p2p_not_public"  // A non-member sent a request that is for members only.
 	ReasonGossip     Reason = "p2p_gossip"      // A gossip message failed validation.
 	ReasonOtherKey   Reason = "p2p_other_key"   // A different operator was found at this operator's socket.
+
+	reasonSilent Reason = "p2p_silent" // The connection stopped responding, and was replaced.
 )

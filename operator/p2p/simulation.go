@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/network"
@@ -24,11 +25,20 @@ type Simulation interface {
 	Security(crypto.PrivKey) sec.SecureTransport
 }
 
+// connectTimeout limits the wait for a TCP connection, as libp2p's transport does. The kernel repeats its request at
+// growing intervals, so a new attempt notices the end of an outage sooner.
+const connectTimeout = 5 * time.Second
+
 // dialSocket opens a connection without TLS, over TCP or in the simulation.
 func (c *Config) dialSocket(ctx context.Context, addr ma.Multiaddr) (net.Conn, error) {
 	kind, hostPort, err := manet.DialArgs(addr)
 	if err != nil {
 		return nil, fmt.Errorf("socket %s: %w", addr, err)
+	}
+	if _, err := manet.ToIP(addr); err == nil { // The lookup of a name may take longer.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, connectTimeout)
+		defer cancel()
 	}
 	if c.Simulation != nil {
 		return c.Simulation.Dial(ctx, hostPort)
@@ -65,9 +75,9 @@ func (t *simulatedTransport) dialIn(ctx context.Context, scope network.ConnManag
 	if err != nil {
 		return nil, err
 	}
-	conn, err := manet.WrapNetConn(socket)
+	conn, err := newSimulatedConn(socket)
 	if err != nil {
-		return nil, errors.Join(err, socket.Close())
+		return nil, err
 	}
 	return t.upgrader.Upgrade(ctx, t, conn, network.DirOutbound, id, scope)
 }
@@ -86,7 +96,36 @@ func (t *simulatedTransport) Listen(at ma.Multiaddr) (transport.Listener, error)
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
-	return t.upgrader.UpgradeGatedMaListener(t, t.upgrader.GateMaListener(l)), nil
+	return t.upgrader.UpgradeGatedMaListener(t, t.upgrader.GateMaListener(simulatedListener{l, socket})), nil
+}
+
+// simulatedConn gives access to the simulation's own connection, whose additional methods package manet would hide.
+type simulatedConn struct {
+	manet.Conn
+	socket net.Conn
+}
+
+func newSimulatedConn(socket net.Conn) (manet.Conn, error) {
+	conn, err := manet.WrapNetConn(socket)
+	if err != nil {
+		return nil, errors.Join(err, socket.Close())
+	}
+	return simulatedConn{conn, socket}, nil
+}
+
+// simulatedListener accepts connections of type simulatedConn.
+type simulatedListener struct {
+	manet.Listener
+	socket net.Listener
+}
+
+// Accept implements manet.Listener.
+func (l simulatedListener) Accept() (manet.Conn, error) {
+	socket, err := l.socket.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return newSimulatedConn(socket)
 }
 
 // CanDial implements transport.Transport.

@@ -58,7 +58,11 @@ func (l *link) awaitFrame(class Class) bool {
 		case <-l.ctx.Done():
 		}
 	}
-	return l.ctx.Err() == nil
+	if l.ctx.Err() != nil {
+		l.queues[class].signal() // The token may have been meant for the link that inherited the queue.
+		return false
+	}
+	return true
 }
 
 // drain writes queued frames to a stream until the link ends or a write fails.
@@ -109,9 +113,15 @@ func (n *Network) serveFrames(_ context.Context, s network.Stream, class Class) 
 	err := n.readFrames(l, s, class)
 	reset(s)
 	// Handlers fail during shutdown, which is not the peer's fault.
-	if reason := reasonOf(err); reason != "" && n.ctx.Err() == nil {
-		n.cut(l, reason, err.Error(), reason != ReasonStalled) // Congestion or a partition also stalls a frame.
+	reason := reasonOf(err)
+	if reason == "" || n.ctx.Err() != nil {
+		return
 	}
+	if now := n.linkOf(l.id); reason == ReasonStalled && now != nil && now.conn != s.Conn() {
+		abort(s.Conn()) // It has been replaced, and its successor must stay open.
+		return
+	}
+	n.cut(l, reason, err.Error(), reason != ReasonStalled) // Congestion or a partition also stalls a frame.
 }
 
 func (n *Network) readFrames(l *link, s network.Stream, class Class) error {

@@ -187,7 +187,7 @@ func (n *Network) refillProbedPeers(peers []*probedPeer) []*probedPeer {
 	links := n.activeLinks()
 	for _, i := range rand.Perm(len(links)) {
 		l := links[i]
-		if len(peers) < probedPeers && usable(l) && !isCircuit(l.conn) &&
+		if len(peers) < probedPeers && usable(l) && !l.circuit &&
 			!slices.ContainsFunc(peers, func(p *probedPeer) bool { return p.link == l }) {
 			peers = append(peers, &probedPeer{link: l})
 		}
