@@ -375,8 +375,7 @@ func (v *apiView) conditions(e types.Epoch, outdated bool) progress.Conditions {
 	c := progress.Conditions{Signing: !v.observing(), Protocol: !outdated, Member: v.tables.Membership(e).Member,
 		TableLasts: true}
 	if com, ok := v.tables.Table(e); ok {
-		weight, err := com.Weight(epochs.PresentMembers(com, append(v.peers(), v.self)))
-		c.Quorum, c.TableLasts = err == nil && weight >= com.Quorum(), v.progress.Health.TableLasts(com)
+		c.Quorum, c.TableLasts = formQuorum(com, append(v.peers(), v.self)), v.progress.Health.TableLasts(com)
 	}
 	for next := e + 1; !c.Member && c.JoinsIn == 0 && next <= e+tableLookahead; next++ {
 		if first := v.params.First(next); v.tables.Membership(next).Member {

@@ -117,7 +117,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
 		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
-		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes,
+		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes, n.watchQuorum,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}
