@@ -163,6 +163,27 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 type countedConn struct {
 	net.Conn
 	release func()
+	header  *headerLines // nil unless the connection belongs to a Server
+}
+
+// Read implements net.Conn.
+func (c *countedConn) Read(p []byte) (int, error) {
+	if c.header == nil {
+		return c.Conn.Read(p)
+	}
+	if c.header.isExceeded() {
+		return 0, errHeaderLines
+	}
+	n, err := c.Conn.Read(p)
+	return c.header.admit(p[:n]), err
+}
+
+// CloseWrite lets net/http end its response before it closes a connection with unread data.
+func (c *countedConn) CloseWrite() error {
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return nil
 }
 
 // Close implements net.Conn.

@@ -49,7 +49,8 @@ type Server struct {
 	favored func(netip.Prefix) bool
 }
 
-// NewServer returns a server for the handler. It does not use o.Grace.
+// NewServer returns a server for the handler. It does not use o.Grace. The server only speaks HTTP/1, so a connection
+// has one request at a time, and it never decompresses a body.
 func NewServer(handler http.Handler, o ServerOptions) *Server {
 	if o.Deadlines == nil {
 		stall := cmp.Or(o.Stall, 10*time.Second)
@@ -63,6 +64,7 @@ func NewServer(handler http.Handler, o ServerOptions) *Server {
 		IdleTimeout:       cmp.Or(o.Idle, 2*time.Minute),
 		MaxHeaderBytes:    16 << 10,
 	}
+	limitHeaderLines(server)
 	each := cmp.Or(o.ClientConns, 64)
 	return &Server{server, NewCounter(each, cmp.Or(o.Conns, fullClients*each)), o.Proxies, o.Favored}
 }
