@@ -28,6 +28,10 @@ info:
     `Error`, or a `V1Error` for the /v1 routes. The health checks are an exception. With status 503, `/healthcheck`
     returns `Unavailable`, `/healthz` and `/readyz` list reasons, and the `/eigen` health routes have no body.
 
+    A request whose body or transaction is too large gets 413, even if the node is also busy or the client is rate
+    limited. The bodies of all requests share a memory budget. If it is exhausted, a large request gets 503 with the
+    reason `unavailable` and `Retry-After`. Transactions of up to 16 KiB are not affected. Bodies cannot be compressed.
+
     A node that is starting, for example because it waits for Ethereum, responds with 503 and an `Error` on every
     route except `/healthz`, `/readyz`, `/metrics` and `/v0/status/metrics`. Any route can return 500.
 servers:
@@ -86,6 +90,7 @@ paths:
         '402': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '409': {$ref: '#/components/responses/Error'}
+        '413': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/node"
 )
@@ -50,6 +51,27 @@ func TestFullNodeSkipsNoPayloadBecauseOfAClaimedHeight(t *testing.T) {
 		return nil
 	})
 	fetch(t, url+"/v0/availability/payload/1")
+}
+
+func TestFullNodeReportsABodyThatIsTooLargeForTheOperators(t *testing.T) {
+	c, op := operators(t, 5)
+	target, err := httpx.Parse(serve(t, op))
+	if err != nil {
+		t.Fatal(err)
+	}
+	strict := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			httpx.WriteJSON(w, http.StatusRequestEntityTooLarge, map[string]string{"reason": "body_too_large"})
+			return
+		}
+		httputil.NewSingleHostReverseProxy(target).ServeHTTP(w, r)
+	}))
+	t.Cleanup(strict.Close)
+	url, _ := start(t, c, disk(t), node.Keep{}, strict.URL)
+	_, err = await(t, url, c.Tip()).Submit(t.Context(), 42, []byte("new"))
+	if response, ok := errors.AsType[*client.Error](err); !ok || response.Status != http.StatusRequestEntityTooLarge {
+		t.Fatalf("got %v, want status 413", err)
+	}
 }
 
 func TestFullNodeForwardsATransactionThatOneProxyRejects(t *testing.T) {

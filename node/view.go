@@ -122,6 +122,9 @@ func (v *view) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, 
 		if reason := mempool.Reason(apiErr.Answer.Reason); slices.Contains(mempool.Reasons(), reason) {
 			return hash, &mempool.Refusal{Reason: reason, Have: tx.Size()}
 		}
+		if apiErr.Answer.Reason == schema.ReasonBodyLarge {
+			return hash, &mempool.Refusal{Reason: mempool.TooLarge, Have: tx.Size()}
+		}
 		if apiErr.Status == http.StatusBadRequest { // For example, operators reject a ciphertext for a past epoch.
 			return hash, api.BadRequest(apiErr.Answer.Hint, "%s", apiErr.Answer.Error)
 		}

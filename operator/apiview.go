@@ -52,6 +52,7 @@ type apiView struct {
 	readPayload     func(context.Context, *types.Block) (*availability.Data, error)
 	soundness       *soundness.Collector
 	pool            *proposer.Pool
+	txLimit         int
 	batches         *batches.Exchange
 	decryption      *decryption.Service
 	dealing         func(types.Hash) ([]byte, error)
@@ -89,8 +90,8 @@ func (n *Node) newAPIView() *apiView {
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account, signer: n.signer,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
-		admitNamespace: n.newNamespaceLimit(),
-		decryption:     n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
+		admitNamespace: n.newNamespaceLimit(), txLimit: n.txLimit(),
+		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
 		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load,
@@ -110,7 +111,7 @@ func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Has
 	if data, ok := fair.CutSubmission(tx.Data); ok {
 		return h, v.submitFair(ctx, payload.Transaction{Namespace: tx.Namespace, Data: data})
 	}
-	if err := v.rejectDuty(tx.Data); err != nil {
+	if err := v.checkSubmission(tx, false); err != nil {
 		return h, err
 	}
 	if v.batches.HasCertified(h) {
@@ -125,10 +126,26 @@ func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Has
 	return h, nil
 }
 
+// checkSubmission rejects a transaction that no retry can get accepted. It comes before every check of the node's load.
+func (v *apiView) checkSubmission(tx payload.Transaction, fair bool) error {
+	if len(tx.Data) > v.txLimit {
+		return &mempool.Refusal{Reason: mempool.TooLarge, Have: len(tx.Data), Limit: v.txLimit}
+	}
+	if fair {
+		if err := v.fairOrder.Check(tx.Data); err != nil {
+			return err
+		}
+	}
+	if err := v.rejectDuty(tx.Data); err != nil {
+		return err
+	}
+	return ciphertextError(v.decryption.Check(tx.Namespace, tx.Data, fair))
+}
+
 // enqueue adds a transaction to the mempool. If it is within the rate of a reservation, the backlog does not matter.
 func (v *apiView) enqueue(tx payload.Transaction, h types.Hash, claim *reservations.Claim) error {
 	if !claim.Charge(len(tx.Data) + mempool.Overhead + decryption.Cost(tx.Data)) {
-		if claim != nil && v.pool.Waits(h) { // The first attempt may have used up the rate.
+		if v.pool.Waits(h) { // The first attempt may have used up the rate, or caused the backlog.
 			return &mempool.Refusal{Reason: mempool.Duplicate}
 		}
 		if err := v.admission.admit(tx); err != nil {
@@ -137,9 +154,9 @@ func (v *apiView) enqueue(tx payload.Transaction, h types.Hash, claim *reservati
 		if err := v.admitNamespace(tx.Namespace); err != nil {
 			return err
 		}
-	}
-	if err := v.admitCiphertext(tx, false, claim.Lane()); err != nil {
-		return err
+		if err := ciphertextError(v.decryption.Admit(tx.Namespace, tx.Data, false)); err != nil {
+			return err
+		}
 	}
 	return v.pool.AddReserved(tx, h, claim.Lane())
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/mempool"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
@@ -130,15 +129,11 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 	}
 }
 
-// admitCiphertext rejects an encrypted transaction that would not be decrypted, so that its sender learns why. The
-// limits on ciphertexts only apply if the lane is zero.
-func (v *apiView) admitCiphertext(tx payload.Transaction, fair bool, lane mempool.Lane) error {
-	admit := v.decryption.Admit
-	if lane.Rate > 0 {
-		admit = v.decryption.Check
-	}
+// ciphertextError converts the reason why an encrypted transaction would not be decrypted to a response, so that its
+// sender learns why.
+func ciphertextError(err error) error {
 	var refusal *mempool.Refusal
-	switch err := admit(tx.Namespace, tx.Data, fair); {
+	switch {
 	case err == nil || errors.As(err, &refusal):
 		return err
 	case errors.Is(err, decryption.ErrBacklog):

@@ -99,15 +99,14 @@ func (v *apiView) rejectDuty(data []byte) error {
 // submitFair accepts a transaction for fair ordering. If it is within the rate of the request's reservation, the limits
 // on free transactions do not apply. A rejected transaction costs nothing.
 func (v *apiView) submitFair(ctx context.Context, tx payload.Transaction) (err error) {
-	if err := v.rejectDuty(tx.Data); err != nil {
-		return err
+	if err := v.checkSubmission(tx, true); err != nil {
+		return fairError(err)
 	}
 	claim := reservations.ClaimOf(ctx)
 	if !claim.Charge(fairorder.Cost(len(tx.Data)) + decryption.Cost(tx.Data)) {
-		err = v.admission.admit(tx)
-	}
-	if err == nil {
-		err = v.admitCiphertext(tx, true, claim.Lane())
+		if err = v.admission.admit(tx); err == nil {
+			err = ciphertextError(v.decryption.Admit(tx.Namespace, tx.Data, true))
+		}
 	}
 	if err == nil {
 		err = v.fairOrder.Submit(tx.Namespace, tx.Data, claim.Lane())
@@ -115,6 +114,11 @@ func (v *apiView) submitFair(ctx context.Context, tx payload.Transaction) (err e
 	if err != nil {
 		claim.Refund()
 	}
+	return fairError(err)
+}
+
+// fairError converts fairorder.ErrInactive to a response, and returns other errors unchanged.
+func fairError(err error) error {
 	if errors.Is(err, fairorder.ErrInactive) {
 		return api.BadRequest("Wait for the network's upgrade, or submit without fair ordering.", "%v", err)
 	}

@@ -45,3 +45,36 @@ func TestWideAreaFloodDoesNotLockOutOtherNamespaces(t *testing.T) {
 		}
 	})
 }
+
+func TestWideAreaBusyNodeReportsPermanentErrorsFirst(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=4", func(t *testing.T, w *wan) {
+		submit := func(data []byte) mempool.Reason {
+			_, err := w.views[0].Submit(t.Context(), payload.Transaction{Namespace: 7, Data: data})
+			if refusal, ok := errors.AsType[*mempool.Refusal](err); ok {
+				return refusal.Reason
+			}
+			w.must(err)
+			return ""
+		}
+		numbered := func(i uint64) []byte { return binary.BigEndian.AppendUint64(make([]byte, 64<<10), i) }
+		for i := uint64(0); submit(numbered(i)) != mempool.Busy; {
+			i++
+		}
+		limit := w.nodes[0].txLimit()
+		for name, c := range map[string]struct {
+			data []byte
+			want mempool.Reason
+		}{
+			"largest":               {make([]byte, limit), mempool.Busy},
+			"oversized":             {make([]byte, limit+1), mempool.TooLarge},
+			"too large for a list":  {fair.Submission(make([]byte, limit-32)), mempool.TooLarge},
+			"accepted a moment ago": {numbered(0), mempool.Duplicate},
+		} {
+			if got := submit(c.data); got != c.want {
+				t.Errorf("%s: got %q, want %q", name, got, c.want)
+			}
+		}
+	})
+}

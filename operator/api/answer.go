@@ -46,6 +46,7 @@ func httpErrorOf(err error) (*httpError, error) {
 	var full *mempool.Refusal
 	var reservation *reservations.Error
 	var large *http.MaxBytesError
+	var data *httpx.DataSizeError
 	var before *BeforeFirstError
 	switch {
 	case errors.As(err, &r):
@@ -56,8 +57,13 @@ func httpErrorOf(err error) (*httpError, error) {
 		return reservationRefusal(reservation), nil
 	case errors.As(err, &large):
 		return asRefusal(httpErrorf(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge,
-			"Send one transaction per request; see /v0/availability/limits.",
+			"Send less data per request; see /v0/availability/limits.",
 			"body is larger than %d bytes", large.Limit)), nil
+	case errors.As(err, &data):
+		return mempoolRefusal(&mempool.Refusal{Reason: mempool.TooLarge, Have: data.Size, Limit: data.Limit}), nil
+	case errors.Is(err, httpx.ErrBusy):
+		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
+			"Retry shortly, or use another node.", 1, "%v", httpx.ErrBusy)), nil
 	case errors.As(err, &before):
 		return asRefusal(httpErrorf(http.StatusGone, schema.ReasonPruned,
 			"Use a node that has the whole history (docs/operators/syncing.md).", "%s", before)), nil
@@ -98,6 +104,9 @@ func mempoolRefusal(r *mempool.Refusal) *httpError {
 	switch r.Reason {
 	case mempool.TooLarge:
 		out.status, out.body.Hint = http.StatusRequestEntityTooLarge, "Split the transaction."
+		if r.Limit == 0 { // A full node does not know the operators' limit.
+			out.body.Error = "transaction exceeds the operators' size limit"
+		}
 	case mempool.Duplicate:
 		out.status, out.body.Hint = http.StatusConflict, "No action is needed: it is pending."
 	case mempool.Decided:

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 	"errors"
-	"io"
+	"fmt"
 	"math"
 	"net/http"
 	"time"
@@ -34,19 +34,14 @@ var (
 )
 
 const (
-	binaryType = "application/octet-stream"
+	submitBlobPath = "/v0/submit/blob/{namespace}"
+	binaryType     = "application/octet-stream"
 	// blobTimeout limits the time from the end of a blob's upload until its reference is final.
 	blobTimeout = 25 * time.Second
 )
 
-// uploadMemory limits the memory of submitted blobs. Free blobs cannot use up the memory for reserved ones.
-type uploadMemory struct{ free, reserved *httpx.Unread }
-
 // ServeBlobs enables the routes for blobs. Call it before Serve.
-func (s *Server) ServeBlobs(b Blobs) {
-	const each, all = 2 * blob.MaxSize, 8 * blob.MaxSize
-	s.blobs, s.uploads = b, uploadMemory{httpx.NewUnread(each, all), httpx.NewUnread(each, all)}
-}
+func (s *Server) ServeBlobs(b Blobs) { s.blobs = b }
 
 func (s *Server) submitBlob(w http.ResponseWriter, r *http.Request) {
 	ordered, err := s.orderBlob(r)
@@ -63,24 +58,16 @@ func (s *Server) orderBlob(r *http.Request) (none schema.OrderedBlob, err error)
 	if err != nil {
 		return none, err
 	}
-	size, err := s.uploadSize(r)
-	if err != nil {
+	if err := s.checkUpload(r); err != nil {
 		return none, err
 	}
-	client, memory := httpx.ClientOf(r.RemoteAddr), s.uploads.free
 	header, _ := r.Context().Value(checkedHeaderKey{}).(checkedHeader)
 	if header.err != nil {
 		return none, header.err
-	} else if header.ticket != nil {
-		memory = s.uploads.reserved
 	}
-	if !memory.TryAcquire(client, size) {
-		return none, ErrUnavailable
-	}
-	defer memory.Release(client, size)
-	data := make([]byte, size)
-	if _, err := io.ReadFull(r.Body, data); err != nil {
-		return none, badRequest("Send the complete body.", "the body is truncated")
+	data, err := readBody(r.Body)
+	if err != nil {
+		return none, err
 	}
 	if _, err := blob.Count(data); err != nil {
 		return none, badRequest("Put a 32-bit big-endian length before each transaction.", "%v", err)
@@ -96,21 +83,18 @@ func (s *Server) orderBlob(r *http.Request) (none schema.OrderedBlob, err error)
 	return s.blobs.SubmitBlob(ctx, ns, data)
 }
 
-// uploadSize checks a submission before its body is read, and returns the length of that body.
-func (s *Server) uploadSize(r *http.Request) (int64, error) {
+// checkUpload checks a submission before its body is read.
+func (s *Server) checkUpload(r *http.Request) error {
 	switch kind := r.Header.Get("Content-Type"); {
 	case s.blobs == nil:
-		return 0, ErrBlobsOff
+		return ErrBlobsOff
 	case kind != binaryType:
-		return 0, httpErrorf(http.StatusUnsupportedMediaType, schema.ReasonContentType,
+		return httpErrorf(http.StatusUnsupportedMediaType, schema.ReasonContentType,
 			"Send Content-Type: "+binaryType+".", "content type %q is not supported", clip(kind))
-	case r.ContentLength < 0:
-		return 0, badRequest("Send Content-Length.", "the length of the body is unknown")
 	case r.ContentLength > int64(s.blobs.MaxBlob()):
-		return 0, httpErrorf(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge, "Split the blob.",
-			"%v: %d bytes, and this node accepts %d", ErrBlobLarge, r.ContentLength, s.blobs.MaxBlob())
+		return fmt.Errorf("%w: %d bytes, and this node accepts %d", ErrBlobLarge, r.ContentLength, s.blobs.MaxBlob())
 	}
-	return r.ContentLength, nil
+	return nil
 }
 
 // blobError converts the errors of SubmitBlob to responses, and returns other errors unchanged.

@@ -76,6 +76,9 @@ func (s *Server) admitReserved(r *http.Request) (_ *http.Request, exempt bool) {
 	} else {
 		c.ticket, c.err = s.book.Admit(text, httpx.ClientOf(r.RemoteAddr))
 	}
+	if c.ticket != nil {
+		httpx.UseReserve(r)
+	}
 	return r.WithContext(context.WithValue(r.Context(), checkedHeaderKey{}, c)), c.ticket != nil && !c.ticket.Excess
 }
 

@@ -22,7 +22,7 @@ import (
 // Limits holds the server's resource limits. Start from DefaultLimits, because New rejects zero values.
 type Limits struct {
 	BodyBytes     int64         // maximum POST body, which base64 makes a third larger than the transaction
-	TxBytes       int           // the node's maximum transaction size, only reported, or 0 if unknown
+	TxBytes       int           // the node's maximum transaction size, or 0 if unknown
 	Headers       int           // maximum headers per range
 	Blocks        int           // maximum blocks per range
 	RangeBytes    int64         // bytes of one range that are held in memory at a time
@@ -109,7 +109,7 @@ type Server struct {
 	handler  http.Handler
 	dealings *DealingIndex
 	blobs    Blobs // or nil
-	uploads  uploadMemory
+	bodies   *httpx.Bodies
 	book     *reservations.Book // nil if the node offers no reservations
 	sockets  sync.WaitGroup     // WebSockets, which net/http does not wait for
 
@@ -134,6 +134,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 		streams: httpx.NewCounter(limits.Streams, limits.AllStreams),
 		heavy:   httpx.NewSlots(limits.Heavy),
 		fetches: newBlobReads(),
+		bodies:  httpx.NewBodies(),
 		unread:  httpx.NewUnread(limits.unreadBytes()/4, limits.unreadBytes()),
 	}
 	s.recent = explorer.New(explorer.Config{
@@ -151,7 +152,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 }
 
 // Handler returns the API's handler, for callers that run their own HTTP server.
-func (s *Server) Handler() http.Handler { return s.handler }
+func (s *Server) Handler() http.Handler { return s.bodies.Guard(s.handler, s.bodyRule, s.rejectBody) }
 
 // Wrap wraps the API's handler in middleware. Call it before Serve.
 func (s *Server) Wrap(by func(http.Handler) http.Handler) { s.handler = by(s.handler) }
@@ -171,7 +172,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	}
 	defer s.sockets.Wait()
 	defer s.fetches.stop()
-	if err := httpx.Serve(ctx, listener, s.handler, options); err != nil {
+	if err := httpx.Serve(ctx, listener, s.Handler(), options); err != nil {
 		return fmt.Errorf("serve api: %w", err)
 	}
 	return nil

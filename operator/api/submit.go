@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // submit queues a transaction and responds with its hash. The transaction is not final yet.
@@ -38,15 +39,23 @@ func ReadTransaction(w http.ResponseWriter, r *http.Request, limit int64) (paylo
 			"Send Content-Type: application/json.",
 			"content type %q is not supported", clip(r.Header.Get("Content-Type")))
 	}
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+	body, err := readBody(http.MaxBytesReader(w, r.Body, limit))
 	if err != nil {
-		var large *http.MaxBytesError
-		if errors.As(err, &large) {
-			return payload.Transaction{}, err
-		}
-		return payload.Transaction{}, badRequest("Send the complete body.", "the body is truncated")
+		return payload.Transaction{}, err
 	}
 	return parseTransaction(body)
+}
+
+// readBody reads a request's body. Its errors are suitable for writeError.
+func readBody(body io.Reader) ([]byte, error) {
+	data, err := io.ReadAll(body)
+	if err == nil {
+		return data, nil
+	}
+	if _, large := errors.AsType[*http.MaxBytesError](err); large || errors.Is(err, httpx.ErrBusy) {
+		return nil, err
+	}
+	return nil, badRequest("Send the complete body.", "the body is truncated")
 }
 
 // parseTransaction parses {"namespace": n, "payload": "base64"}. Both fields are required, and no others are allowed.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -14,8 +15,8 @@ import (
 // chain, leaders can build their own payloads, so every operator serves the submission routes of a builder. The builder
 // routes that Espresso's consensus uses have no equivalent.
 
-// submitBatch submits a list of transactions in order. If one is rejected, the earlier ones remain queued. It is safe
-// to send the whole list again.
+// submitBatch submits a list of transactions in order. If one is malformed, none is submitted. If the node rejects one,
+// the earlier ones remain queued. It is safe to send the whole list again.
 func (s *server) submitBatch(r *http.Request) (any, error) {
 	body, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, s.limits.BodyBytes))
 	if err != nil {
@@ -26,11 +27,19 @@ func (s *server) submitBatch(r *http.Request) (any, error) {
 		return nil, api.BadRequest(`Send [{"namespace": 42, "payload": "aGVsbG8="}, …].`,
 			"the body is not a JSON array")
 	}
-	hashes := []any{}
+	var txs []payload.Transaction
+	single := r.Clone(r.Context())
 	for _, one := range list {
-		single := r.Clone(r.Context())
 		single.Body = io.NopCloser(bytes.NewReader(one))
-		hash, err := s.submit(single)
+		tx, err := s.readTransaction(single)
+		if err != nil {
+			return nil, err
+		}
+		txs = append(txs, tx)
+	}
+	hashes := []any{}
+	for _, tx := range txs {
+		hash, err := s.queue(r.Context(), tx)
 		if err != nil {
 			return nil, err
 		}

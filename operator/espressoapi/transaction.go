@@ -8,22 +8,32 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// submit queues a transaction. A pending or finalized duplicate is not an error, because Espresso's batchers resend a
-// transaction until they see it in a block.
 func (s *server) submit(r *http.Request) (any, error) {
-	tx, err := api.ReadTransaction(nil, r, s.limits.BodyBytes)
+	tx, err := s.readTransaction(r)
 	if err != nil {
 		return nil, err
 	}
-	if tx.Namespace > math.MaxUint32 {
-		return nil, api.BadRequest("Use a smaller namespace, or submit under /v0.", "namespace %d is above 2^32-1",
+	return s.queue(r.Context(), tx)
+}
+
+func (s *server) readTransaction(r *http.Request) (payload.Transaction, error) {
+	tx, err := api.ReadTransaction(nil, r, s.limits.BodyBytes)
+	if err == nil && tx.Namespace > math.MaxUint32 {
+		err = api.BadRequest("Use a smaller namespace, or submit under /v0.", "namespace %d is above 2^32-1",
 			tx.Namespace)
 	}
-	hash, err := s.node.Submit(r.Context(), tx)
+	return tx, err
+}
+
+// queue submits a transaction. A pending or finalized duplicate is not an error, because Espresso's batchers resend a
+// transaction until they see it in a block.
+func (s *server) queue(ctx context.Context, tx payload.Transaction) (any, error) {
+	hash, err := s.node.Submit(ctx, tx)
 	var refusal *mempool.Refusal
 	if errors.As(err, &refusal) && (refusal.Reason == mempool.Duplicate || refusal.Reason == mempool.Decided) {
 		err = nil

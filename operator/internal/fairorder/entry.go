@@ -29,6 +29,22 @@ func (s *Service) listCapacity(com verify.Committee) int {
 	return s.cfg.MaxBytes - fixedBytes - min(com.N(), fair.MaxGroups)*(groupBytes+com.N()/8)
 }
 
+// Check returns those errors of Submit that do not depend on the load.
+func (s *Service) Check(data []byte) error {
+	com, err := s.committee(s.cfg.Epoch())
+	if err != nil {
+		return err
+	}
+	return s.checkSize(com, &accepted{data: data})
+}
+
+func (s *Service) checkSize(com verify.Committee, tx *accepted) error {
+	if limit := s.listCapacity(com); tx.size() > limit {
+		return &mempool.Refusal{Reason: mempool.TooLarge, Have: tx.size(), Limit: limit}
+	}
+	return nil
+}
+
 // Submit accepts a transaction for fair ordering, and keeps it until a cut-off has delivered it. The error is
 // ErrInactive, or a *mempool.Refusal if the transaction is too large, is already pending, or exceeds the limits. If
 // the lane is not zero, its reservation has paid Cost, and the limits on free transactions do not apply.
@@ -38,8 +54,8 @@ func (s *Service) Submit(id types.NamespaceID, data []byte, lane mempool.Lane) e
 		return err
 	}
 	tx := &accepted{data: data, hash: types.Keccak(data), timeMs: s.nowMs(), lane: lane}
-	if limit := s.listCapacity(com); tx.size() > limit {
-		return &mempool.Refusal{Reason: mempool.TooLarge, Have: tx.size(), Limit: limit}
+	if err := s.checkSize(com, tx); err != nil {
+		return err
 	}
 	uplink, peers := s.cfg.Uplink(), len(s.cfg.Peers())
 	s.mu.Lock()
