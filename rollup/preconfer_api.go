@@ -30,7 +30,7 @@ func (p *Preconfer) Handler() http.Handler {
 	routes.HandleFunc("GET /v0/rounds/{round}", p.serveRound)
 	rates := httpx.NewRates(preconferRate, preconferRate, preconferClients)
 	running := httpx.NewCounter(preconferConcurrent, 16*preconferConcurrent)
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	limited := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		client := httpx.ClientOf(r.RemoteAddr)
 		if !rates.Allow(client, time.Now()) || !running.Acquire(client) {
 			writeFailure(w, http.StatusTooManyRequests, errors.New("too many requests"))
@@ -39,6 +39,14 @@ func (p *Preconfer) Handler() http.Handler {
 		defer running.Release(client)
 		routes.ServeHTTP(w, r)
 	})
+	rule := httpx.BodyRule{Limit: preconf.MaxMessage, Copies: httpx.JSONCopies}
+	return httpx.NewBodies().Guard(limited, func(*http.Request) httpx.BodyRule { return rule },
+		func(w http.ResponseWriter, _ *http.Request, status int, err error) {
+			if status == http.StatusRequestEntityTooLarge {
+				err = fmt.Errorf("the request is larger than %d bytes", rule.Limit)
+			}
+			writeFailure(w, status, err)
+		})
 }
 
 func writeFailure(w http.ResponseWriter, status int, err error) {
@@ -46,12 +54,7 @@ func writeFailure(w http.ResponseWriter, status int, err error) {
 }
 
 func (p *Preconfer) servePreconfirm(w http.ResponseWriter, r *http.Request) {
-	raw, err := io.ReadAll(http.MaxBytesReader(w, r.Body, preconf.MaxMessage))
-	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
-		writeFailure(w, http.StatusRequestEntityTooLarge,
-			fmt.Errorf("the request is larger than %d bytes", preconf.MaxMessage))
-		return
-	}
+	raw, err := io.ReadAll(r.Body)
 	var request preconf.Request
 	if err == nil {
 		err = configfile.StrictJSON(raw, &request)

@@ -27,8 +27,8 @@ func exceedsSizeLimit(err error) bool {
 	return ok && rejection.Status == http.StatusRequestEntityTooLarge
 }
 
-// mayExceedBundleLimit reports whether a smaller bundle could succeed. A builder uses status 400 for every invalid
-// bundle, and a proxy in front of it uses 413.
+// mayExceedBundleLimit reports whether a smaller bundle could succeed. A builder of release 0.4.0 or earlier uses
+// status 400 for every invalid bundle.
 func mayExceedBundleLimit(err error) bool {
 	if rejection, ok := errors.AsType[*bundles.Error](err); ok {
 		return rejection.Status == http.StatusBadRequest || rejection.Status == http.StatusRequestEntityTooLarge

@@ -116,7 +116,7 @@ func (b *Builder) AddBid(ctx context.Context, s *bundles.Submission) (bundles.Re
 
 // checkBid validates a submission before its voucher is accepted.
 func (b *Builder) checkBid(bundle *market.Bundle, s *bundles.Submission) error {
-	if err := cmp.Or(bundle.Check(b.cfg.MaxBytes), rejectDuties(bundle.Transactions...)); err != nil {
+	if err := b.checkBundle(bundle); err != nil {
 		return err
 	}
 	if s.BidGwei == 0 || s.BidGwei > vouchers.MaxGwei {

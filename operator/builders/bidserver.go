@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/client/bundles"
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // These reason codes appear in the error responses of the routes for bids.
@@ -36,8 +37,9 @@ func (s *Server) mountBids(mux *http.ServeMux) {
 // leaderRoute returns the handler for a leader's request. It ignores unknown fields, which a later release may add.
 func leaderRoute[Request, Response any](s *Server, serve func(*Request) (Response, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		httpx.UseReserve(r) // A flood of submissions must not stop sales.
 		var request Request
-		if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxSpaceRequest)).Decode(&request); err != nil {
+		if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
 			s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
 			return
 		}

@@ -115,11 +115,26 @@ func (b *Builder) Add(tx payload.Transaction) (types.Hash, error) {
 	return b.pool.Add(tx)
 }
 
+// oversizedBundle marks the error for a bundle that does not fit into a payload.
+type oversizedBundle struct{ error }
+
+// Unwrap returns the marked error.
+func (o oversizedBundle) Unwrap() error { return o.error }
+
+// checkBundle returns an error that wraps market.ErrBundle if no payload may contain the bundle.
+func (b *Builder) checkBundle(bundle *market.Bundle) error {
+	err := errors.Join(bundle.Check(b.cfg.MaxBytes), rejectDuties(bundle.Transactions...))
+	if err != nil && bundle.Size() > b.cfg.MaxBytes {
+		return oversizedBundle{err}
+	}
+	return err
+}
+
 // AddBundle adds a bundle to the pool and returns its ID. The error wraps market.ErrBundle if the bundle is invalid,
 // is too large, has expired or contains a finalized transaction. It wraps ErrFull if the pool is full.
 func (b *Builder) AddBundle(bundle *market.Bundle) (types.Hash, error) {
 	id := bundle.ID()
-	if err := errors.Join(bundle.Check(b.cfg.MaxBytes), rejectDuties(bundle.Transactions...)); err != nil {
+	if err := b.checkBundle(bundle); err != nil {
 		return id, err
 	}
 	b.mu.Lock()

@@ -67,10 +67,36 @@ func (s *Server) Run(ctx context.Context) error {
 	limits := httpx.RequestLimits{Rate: s.rate, Concurrent: clientRequests, AllConcurrent: allRequests,
 		Reject: s.rejectBusy}
 	options := httpx.ServerOptions{ClientConns: clientConns, Stall: progressTimeout, Grace: shutdownGrace}
-	if err := httpx.Serve(ctx, s.listener, httpx.Limit(mux, limits), options); err != nil {
+	handler := httpx.NewBodies().Guard(httpx.Limit(mux, limits), s.bodyRule, s.rejectBody)
+	if err := httpx.Serve(ctx, s.listener, handler, options); err != nil {
 		return fmt.Errorf("serve builder: %w", err)
 	}
 	return nil
+}
+
+// bodyRule returns the size limits and the memory cost of a request's body. The limit for submissions allows for
+// base64, which adds a third.
+func (s *Server) bodyRule(r *http.Request) httpx.BodyRule {
+	cfg := &s.builder.cfg
+	rule := httpx.BodyRule{Limit: int64(cfg.MaxBytes)*4/3 + 64<<10, DataLimit: cfg.MaxBytes, Copies: httpx.JSONCopies}
+	switch r.URL.Path {
+	case PathOffers, PathClaims:
+		rule.Limit = wire.MaxJSON
+	case PathSpaceOffers, PathSpaceClaims:
+		rule.Limit, rule.DataLimit = maxSpaceRequest, 0
+	case PathTransactions:
+		rule.DataLimit = cfg.Pool.TxBytes
+	}
+	return rule
+}
+
+// rejectBody implements httpx.Rejecter.
+func (s *Server) rejectBody(w http.ResponseWriter, _ *http.Request, status int, err error) {
+	reason := ReasonRequest
+	if status == http.StatusServiceUnavailable {
+		reason = ReasonFull
+	}
+	s.writeError(w, status, reason, err.Error())
 }
 
 func (s *Server) rejectBusy(w http.ResponseWriter, _ *http.Request) {
@@ -129,10 +155,9 @@ func (s *Server) bundle(w http.ResponseWriter, r *http.Request) {
 	s.result(w, Submitted{id}, err)
 }
 
-// read decodes the JSON body of a submission into v, and sends an error response if that fails. The size limit allows
-// for base64, which adds a third.
+// read decodes the JSON body of a submission into v, and sends an error response if that fails.
 func (s *Server) read(w http.ResponseWriter, r *http.Request, v any) bool {
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, int64(s.builder.cfg.MaxBytes)*4/3+64<<10))
+	d := json.NewDecoder(r.Body)
 	d.DisallowUnknownFields()
 	err := d.Decode(v)
 	if err == nil {
@@ -158,8 +183,12 @@ func (s *Server) result(w http.ResponseWriter, v any, err error) {
 		s.writeError(w, http.StatusNotFound, ReasonUnknown, err.Error())
 	case errors.Is(err, ErrFull):
 		s.writeError(w, http.StatusServiceUnavailable, ReasonFull, err.Error())
+	case errors.As(err, new(oversizedBundle)):
+		s.writeError(w, http.StatusRequestEntityTooLarge, ReasonRequest, err.Error())
 	case errors.Is(err, market.ErrBundle):
 		s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
+	case errors.As(err, &pool) && pool.Reason == mempool.TooLarge:
+		s.writeError(w, http.StatusRequestEntityTooLarge, ReasonDuplicate, err.Error())
 	case errors.As(err, &pool):
 		s.writeError(w, http.StatusConflict, ReasonDuplicate, err.Error())
 	default:

@@ -38,3 +38,24 @@ func TestServerRejectsExpiredBundles(t *testing.T) {
 		t.Errorf("%d bundles are pending, want 2", bundles)
 	}
 }
+
+func TestServerRejectsOversizedSubmissionsWith413(t *testing.T) {
+	url, _ := newFixture(t).builder(1, builders.Price{BaseGwei: 10}, 1000)
+	tx := func(size int) string {
+		return fmt.Sprintf(`{"namespace": 1, "payload": "%s"}`, strings.Repeat("AAAA", size/3+1))
+	}
+	for _, c := range []struct{ path, body string }{
+		{builders.PathTransactions, tx(1 << 20)},
+		{builders.PathTransactions, tx(2 << 20)},
+		{builders.PathBundles, `{"transactions": [` + tx(1<<19) + "," + tx(1<<19+3) + "]}"},
+		{builders.PathOffers, tx(8 << 10)},
+	} {
+		response, err := http.Post(url+c.path, "application/json", strings.NewReader(c.body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if response.Body.Close(); response.StatusCode != http.StatusRequestEntityTooLarge {
+			t.Errorf("%s with %d bytes: status %d", c.path, len(c.body), response.StatusCode)
+		}
+	}
+}

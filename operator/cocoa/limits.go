@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
 // maxClients is the number of client addresses that the rate limiter tracks.
@@ -37,6 +39,23 @@ func (s *Server) withLimits(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// bodyRule returns the size limit of a request's body. No body is charged to the budget, because logins are small, and
+// uploadSlots limits the memory of the others.
+func (s *Server) bodyRule(r *http.Request) httpx.BodyRule {
+	switch r.URL.Path {
+	case wire.PathSessions:
+		return httpx.BodyRule{Limit: wire.MaxJSON}
+	case wire.PathProposals:
+		return httpx.BodyRule{Limit: types.MaxMessage}
+	}
+	return httpx.BodyRule{Limit: wire.MaxDocument(s.cfg.MaxPayload)}
+}
+
+// rejectBody implements httpx.Rejecter.
+func (s *Server) rejectBody(w http.ResponseWriter, _ *http.Request, status int, err error) {
+	s.writeError(w, newError(status, Oversize, "%w", err))
 }
 
 // writer returns the account of the request's session, or an error if there is none.

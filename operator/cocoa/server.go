@@ -114,7 +114,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if s.admission, err = newAdmission(s.url, deps.Domain, deps.Tables, deps.Now, &cfg); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
-	s.handler = s.withLimits(s.mux(deps.Metrics, check))
+	s.handler = httpx.NewBodies().Guard(s.withLimits(s.mux(deps.Metrics, check)), s.bodyRule, s.rejectBody)
 	return s, nil
 }
 

@@ -80,7 +80,12 @@ func (s *Server) routes() http.Handler {
 	mux.Handle("GET /get/{commitment}", s.handler("get", s.get))
 	mux.Handle("GET /healthz", check)
 	mux.Handle("GET /metrics", check.Metrics(append(s.metrics.collectors(), s.buyer.Metrics()...)...))
-	return mux
+	// An input is encoded again for each submission, so it costs as much as JSON.
+	rule := httpx.BodyRule{Limit: s.cfg.MaxInputBytes, Copies: httpx.JSONCopies}
+	return httpx.NewBodies().Guard(mux, func(*http.Request) httpx.BodyRule { return rule },
+		func(w http.ResponseWriter, _ *http.Request, status int, err error) {
+			http.Error(w, publicMessage(status, err), status)
+		})
 }
 
 // operation returns the body of a successful response, or an error and its HTTP status.
@@ -96,7 +101,6 @@ func (s *Server) handler(name string, run operation) http.HandlerFunc {
 		status, err := http.StatusTooManyRequests, errors.New("too many concurrent requests; raise max_requests")
 		if from := httpx.ClientOf(r.RemoteAddr); slots.Acquire(from) {
 			defer slots.Release(from)
-			r.Body = http.MaxBytesReader(w, r.Body, s.cfg.MaxInputBytes)
 			body, status, err = run(r)
 		}
 		s.metrics.requests.WithLabelValues(name, strconv.Itoa(status)).Inc()
@@ -114,7 +118,10 @@ func (s *Server) handler(name string, run operation) http.HandlerFunc {
 
 // publicMessage hides the errors of nodes, because they contain the nodes' URLs.
 func publicMessage(status int, err error) string {
-	if status == http.StatusServiceUnavailable {
+	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
+		return fmt.Sprintf("the input is larger than max_input_bytes (%d)", large.Limit)
+	}
+	if status == http.StatusServiceUnavailable && !errors.Is(err, httpx.ErrBusy) {
 		return "no node returned a valid proof in time; retry, and see the server's log for the cause"
 	}
 	return err.Error()
@@ -133,8 +140,9 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		return nil, http.StatusRequestEntityTooLarge,
-			fmt.Errorf("the input is larger than max_input_bytes (%d)", tooLarge.Limit)
+		return nil, http.StatusRequestEntityTooLarge, fmt.Errorf("max_input_bytes is %d: %w", tooLarge.Limit, err)
+	case errors.Is(err, httpx.ErrBusy):
+		return nil, http.StatusServiceUnavailable, err
 	case err != nil:
 		return nil, http.StatusBadRequest, fmt.Errorf("read the input: %w", err)
 	case len(input) == 0:

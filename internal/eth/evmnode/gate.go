@@ -37,6 +37,7 @@ type gate struct {
 	running    *httpx.Counter // requests in progress
 	sockets    *httpx.Counter // WebSocket connections
 	unread     *httpx.Unread
+	bodies     *httpx.Bodies
 	barrier    Barrier // may be nil
 }
 
@@ -55,6 +56,7 @@ func newGate(server *rpc.Server, e Endpoint, anyHost bool, m *metrics) *gate {
 		rates:      httpx.NewRates(e.RatePerSec, e.Burst, trackedClients),
 		running:    httpx.NewCounter(e.Concurrent, fullClients*e.Concurrent),
 		sockets:    httpx.NewCounter(e.Concurrent, fullClients*e.Concurrent),
+		bodies:     httpx.NewBodies(),
 		unread:     httpx.NewUnread(unread, fullClients*unread),
 	}
 }
@@ -77,20 +79,34 @@ func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer g.running.Release(client)
-	raw, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(g.limits.RequestBytes)))
-	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
-		w.WriteHeader(http.StatusRequestEntityTooLarge)
-		g.writeRejection(w, message{}, exceeded("request_bytes", "request too large: the limit is %d bytes",
-			g.limits.RequestBytes))
+	raw, err := io.ReadAll(r.Body)
+	if err != nil { // httpx replaces this response if the body exceeded a limit
+		http.Error(w, "the body is truncated", http.StatusBadRequest)
 		return
 	}
-	m, rejected := g.admit(r.RemoteAddr, raw) // an incomplete body is a parse error
+	m, rejected := g.admit(r.RemoteAddr, raw)
 	if rejected == nil {
 		rejected = g.execute(r.Context(), r.RemoteAddr, m, w)
 	}
 	if rejected != nil {
 		g.writeRejection(w, m, rejected)
 	}
+}
+
+// bodyRule returns the size limit and the memory cost of a request. The gate encodes it again for go-ethereum.
+func (g *gate) bodyRule(*http.Request) httpx.BodyRule {
+	return httpx.BodyRule{Limit: int64(g.limits.RequestBytes), Copies: 2 * httpx.JSONCopies}
+}
+
+// rejectBody implements httpx.Rejecter.
+func (g *gate) rejectBody(w http.ResponseWriter, _ *http.Request, status int, err error) {
+	r := exceeded("request_bytes", "request too large: the limit is %d bytes", g.limits.RequestBytes)
+	if errors.Is(err, httpx.ErrBusy) {
+		r = exceeded("concurrent", "%v", err)
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	g.writeRejection(w, message{}, r)
 }
 
 func (g *gate) writeRejection(w http.ResponseWriter, m message, r *rejection) {

@@ -121,7 +121,8 @@ func (s *Server) handler() http.Handler {
 	var plain http.Handler = s.rpc
 	socket := s.rpc.WebsocketHandler([]string{"*"}) // the origin is checked below
 	if s.gate != nil {
-		plain, socket = httpx.BoundSilence(s.gate, stallTimeout), http.HandlerFunc(s.gate.serveWebSocket)
+		plain = s.gate.bodies.Guard(httpx.BoundSilence(s.gate, stallTimeout), s.gate.bodyRule, s.gate.rejectBody)
+		socket = http.HandlerFunc(s.gate.serveWebSocket)
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r = r.WithContext(r.Context()) // a copy, because a handler must not change its request

@@ -59,10 +59,7 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 	s.conn.SetPongHandler(extend)
 	client, slots := httpx.ClientOf(s.remote), make(chan struct{}, socketRequests)
 	for extend("") == nil {
-		_, raw, err := s.conn.ReadMessage()
-		if errors.Is(err, websocket.ErrReadLimit) {
-			_ = g.metrics.count(exceeded("request_bytes", "request too large"))
-		}
+		raw, release, err := g.readMessage(s)
 		if err != nil {
 			return
 		}
@@ -82,19 +79,45 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 				ok = g.forward(s, forward, m)
 			}
 			if g.running.Release(client); !ok {
+				release()
 				return
 			}
 		default:
 			slots <- struct{}{}
 			tasks.Go(func() {
 				defer func() { <-slots }()
+				defer release()
 				defer g.running.Release(client)
 				if r := g.execute(ctx, s.remote, m, s); r != nil {
 					reject(r)
 				}
 			})
+			continue
 		}
+		release()
 	}
+}
+
+// readMessage reads the next message within the memory budget. After an error, the connection must be closed. Otherwise
+// the caller must call release once it has handled the message.
+func (g *gate) readMessage(s *socket) (raw []byte, release func(), err error) {
+	_, source, err := s.conn.NextReader()
+	if err == nil {
+		body := g.bodies.Open(httpx.ClientOf(s.remote), source, g.bodyRule(nil), func() { _ = s.conn.Close() })
+		if raw, err = io.ReadAll(body); err == nil {
+			return raw, body.Release, nil
+		}
+		body.Release()
+	}
+	switch {
+	case errors.Is(err, websocket.ErrReadLimit):
+		_ = g.metrics.count(exceeded("request_bytes", "request too large"))
+	case errors.Is(err, httpx.ErrBusy):
+		_ = g.metrics.count(exceeded("concurrent", "%v", err))
+		_ = s.conn.WriteControl(websocket.CloseMessage, // the client may have disconnected
+			websocket.FormatCloseMessage(websocket.CloseTryAgainLater, err.Error()), time.Now().Add(stallTimeout))
+	}
+	return nil, nil, err
 }
 
 // isSubscription reports whether a call starts or ends a subscription, and expects a response.
