@@ -47,7 +47,7 @@ func newTransport(o ClientOptions) *http.Transport {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		if o.CheckAddress != nil {
-			return (&net.Dialer{Control: o.CheckAddress}).DialContext(ctx, network, address)
+			return dialWith(ctx, net.Dialer{Control: o.CheckAddress}, network, address)
 		}
 		return DialContext(ctx, network, address)
 	}
@@ -64,6 +64,8 @@ func newTransport(o ClientOptions) *http.Transport {
 		DisableCompression:     o.NoCompression,
 		ReadBufferSize:         o.BufferBytes,
 		WriteBufferSize:        o.BufferBytes,
+		// A request's timeout does not close an HTTP/2 connection, so a dead one would fail all requests for minutes.
+		HTTP2: &http.HTTP2Config{SendPingTimeout: probeAfter, PingTimeout: probeAfter},
 	}
 	if !o.Direct && o.CheckAddress == nil {
 		t.Proxy = http.ProxyFromEnvironment

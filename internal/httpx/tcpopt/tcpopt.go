@@ -3,15 +3,16 @@ package tcpopt
 
 import (
 	"errors"
+	"io"
 	"net"
 	"syscall"
 )
 
-// PreferBBR selects the BBR congestion control for a connection. Unlike Reno and CUBIC, BBR does not slow down when
-// packets are lost at random. The connection keeps the system's default if the kernel lacks BBR, or does not allow this
-// process to select it.
-func PreferBBR(conn net.Conn) {
-	_ = control(conn, selectBBR) // The default works too, and the doctor reports it.
+// PreferBBR selects the BBR congestion control for a connection, or for all connections of a listener. Unlike Reno and
+// CUBIC, BBR does not slow down when packets are lost at random. The socket keeps the system's default if the kernel
+// lacks BBR, or does not allow this process to select it.
+func PreferBBR(socket io.Closer) {
+	_ = control(socket, selectBBR) // The default works too, and the doctor reports it.
 }
 
 // Congestion returns the name of the congestion control that PreferBBR leaves on a new socket of this process, such as
@@ -33,7 +34,7 @@ func Acknowledged(conn net.Conn) (bytes int64, pending bool, err error) {
 }
 
 // control calls use with the connection's file descriptor.
-func control(conn net.Conn, use func(fd int) error) error {
+func control(conn io.Closer, use func(fd int) error) error {
 	socket, ok := conn.(syscall.Conn)
 	if !ok {
 		return errors.ErrUnsupported
