@@ -64,6 +64,9 @@ p2p:
   # do not wait. With 0, the node estimates the speed. Set it to leave bandwidth for other programs
   # (docs/operators/node.md).
   uplink_mbit: 0
+  # Whether the node asks your router to forward the port of its registered socket, with NAT-PMP or UPnP
+  # (docs/operators/node.md).
+  port_mapping: false
   # The public address with which `espresso operator register` joins. `espresso operator socket` changes it later.
   # socket: node.example.org:9470
 

@@ -68,6 +68,8 @@ type P2P struct {
 	Refresh time.Duration `yaml:"refresh"` // How often L1 is polled for operators that joined or changed their socket.
 	// UplinkMbit is the upload speed in Mbit/s that the node may use. If it is 0, the node estimates the speed.
 	UplinkMbit float64 `yaml:"uplink_mbit,omitempty"`
+	// PortMapping makes the node ask the router to forward its port, with NAT-PMP or UPnP.
+	PortMapping bool `yaml:"port_mapping,omitempty"`
 	// Socket is the public address with which `espresso operator register` joins. The node does not use it.
 	Socket string `yaml:"socket,omitempty"`
 }

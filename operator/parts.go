@@ -77,7 +77,7 @@ func (n *Node) openNetwork() error {
 		Signer: n.signer, Members: n.deps.peerCheck(n.admitted), Handler: n.receive,
 		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 5120, Validate: n.receiveEvidence}},
 		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.network,
-		Uplink: int(n.cfg.P2P.UplinkMbit * 1e6 / 8),
+		Uplink: int(n.cfg.P2P.UplinkMbit * 1e6 / 8), PortMapping: n.cfg.P2P.PortMapping,
 		Timing: p2p.Timing{ViewTimeout: n.cfg.Consensus.ViewTimeout, L1Delay: n.cfg.Consensus.L1Delay},
 	})
 	return err

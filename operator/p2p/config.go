@@ -72,8 +72,9 @@ type Config struct {
 	Name     string         // An optional display name that is announced to peers.
 	Public   bool           // Whether to serve public requests to peers outside the committees.
 	// Uplink is the speed of the node's uplink in bytes per second. If it is 0, the node estimates the speed.
-	Uplink int
-	Timing Timing // Published to visitors, unless it is zero.
+	Uplink      int
+	PortMapping bool   // Whether to ask the router to forward the port of the registered socket.
+	Timing      Timing // Published to visitors, unless it is zero.
 
 	Signer  Signer
 	Members Members

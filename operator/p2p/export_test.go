@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"net"
 	"sync"
 	"sync/atomic"
 
@@ -71,3 +72,6 @@ func (n *Network) SendNoPings() {
 		}
 	}()
 }
+
+// FirstSocket returns the socket of one of the network's links.
+func (n *Network) FirstSocket() net.Conn { return n.activeLinks()[0].live.wire.Conn }

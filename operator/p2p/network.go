@@ -118,6 +118,9 @@ func (n *Network) Run(ctx context.Context) error {
 	close(n.started)
 	n.group.Go(func() error { n.watchRegistered(n.ctx); return nil })
 	n.group.Go(func() error { n.watchLinks(n.ctx); return nil })
+	if n.cfg.PortMapping && n.cfg.Simulation == nil {
+		n.group.Go(func() error { n.keepPortMapped(n.ctx); return nil })
+	}
 	if n.cfg.Uplink == 0 {
 		n.group.Go(func() error { n.estimateUplink(n.ctx); return nil })
 	}
