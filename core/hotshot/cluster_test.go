@@ -446,7 +446,7 @@ func (cl *cluster) receive(from, to types.OperatorIndex, m types.Message) {
 	if err != nil {
 		cl.t.Fatalf("%d to %d: %v", from, to, err)
 	}
-	cl.step(to, hotshot.Peer(fmt.Sprint(from)), e)
+	cl.step(to, hotshot.PeerOf(cl.members[from].Operator), e)
 }
 
 // deliver delivers the queued messages. Messages that this causes stay queued for the next call.

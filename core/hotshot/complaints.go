@@ -14,25 +14,40 @@ const (
 	// complaintTaus is how long another operator's timeout counts as a complaint about the leaders, as a multiple of
 	// the view timeout.
 	complaintTaus = 4
-	votedViews    = 256 // number of views for which this node remembers that it voted
+	goodViews     = 256 // number of good views that this node remembers
 )
 
-// complaints holds each operator's latest timeout, and the views in which this node voted. A timeout for such a view is
-// a complaint, because it cannot have been caused by an offline leader.
+// complaints holds each operator's latest timeout, and the recent good views. A view is good if this node voted in it
+// and has seen its QC. A timeout for such a view is a complaint, because a failed view cannot have caused it.
 type complaints struct {
-	byOperator map[types.OperatorIndex]complaint
-	ownVotes   [votedViews]types.View
-	sentMs     uint64 // when this node last sent a timeout to signal censorship
+	byOperator map[types.OperatorIndex]timedView // with the time of arrival
+	good       [goodViews]timedView              // with the time at which the view ended
+	sent       timedView                         // this node's latest complaint
 }
 
-type complaint struct {
+type timedView struct {
 	view types.View
 	ms   uint64
 }
 
-func (c *complaints) votedIn(v types.View) bool { return v > 0 && c.ownVotes[v%votedViews] == v }
+// endOfGood returns when a view ended, or false if it was not good.
+func (c *complaints) endOfGood(v types.View) (uint64, bool) {
+	at := c.good[v%goodViews]
+	return at.ms, v > 0 && at.view == v
+}
 
-func (c *complaints) addVote(v types.View) { c.ownVotes[v%votedViews] = v }
+// noteCertified records a QC of the current era, before the node leaves its view. Only good views count toward the wait
+// of pending transactions. A node that was disconnected cannot tell what the views that it missed have omitted.
+func (m *Machine) noteCertified(v types.View) {
+	if _, known := m.complaints.endOfGood(v); known || v == 0 || v != m.rec.Voted {
+		return
+	}
+	m.complaints.good[v%goodViews] = timedView{v, m.nowMs}
+	m.progress.good.views++
+	if v == m.view && m.nowMs > m.viewSinceMs {
+		m.progress.good.ms += int64(min(m.nowMs-m.viewSinceMs, m.cfg.TauMs))
+	}
+}
 
 // addComplaint records a verified view timeout of the current era. Timeouts of the whole era, which request the
 // leaderless fallback, are stored in Machine.eraTimeouts.
@@ -41,13 +56,13 @@ func (m *Machine) addComplaint(t *types.TimeoutMsg) {
 		return
 	}
 	if m.complaints.byOperator == nil {
-		m.complaints.byOperator = map[types.OperatorIndex]complaint{}
+		m.complaints.byOperator = map[types.OperatorIndex]timedView{}
 	}
-	m.complaints.byOperator[t.Signer] = complaint{t.Body.View, m.nowMs}
+	m.complaints.byOperator[t.Signer] = timedView{t.Body.View, m.nowMs}
 }
 
 // othersComplain reports whether other operators with more than one third of the stake recently timed out a view or the
-// era. Unless anyView is set, only views in which this node voted count. It is also true if this operator has that much
+// era. Unless anyView is set, only good views that ended recently count. It is also true if this operator has that much
 // stake itself, because all others will then join its era timeout.
 func (m *Machine) othersComplain(anyView bool) bool {
 	if !m.canSign {
@@ -55,7 +70,11 @@ func (m *Machine) othersComplain(anyView bool) bool {
 	}
 	who := signersOf(m.eraTimeouts)
 	for i, c := range m.complaints.byOperator {
-		if m.nowMs < c.ms+complaintTaus*m.cfg.TauMs && (anyView || m.complaints.votedIn(c.view)) {
+		ms, counts := c.ms, true
+		if !anyView {
+			ms, counts = m.complaints.endOfGood(c.view)
+		}
+		if counts && m.nowMs < ms+complaintTaus*m.cfg.TauMs {
 			who = who.With(i)
 		}
 	}
@@ -69,16 +88,17 @@ func (m *Machine) othersComplain(anyView bool) bool {
 }
 
 // complain signals that leaders are censoring a transaction, by timing out a view in which this node has already voted
-// (Rule R7(c)).
+// (Rule R7(c)). If the view of its last complaint was not certified, it complains again at once. Leaders could
+// otherwise erase all complaints by withholding the QCs of those views.
 func (m *Machine) complain() error {
+	if !m.epochOpen || !m.rec.Era.Steady() || m.view == 0 || m.rec.Voted != m.view || m.rec.hasTimedOut(m.view) ||
+		m.missesBlocks() || !m.leadersCensor(1) {
+		return nil
+	}
 	c := &m.complaints
-	if !m.epochOpen || !m.rec.Era.Steady() || !c.votedIn(m.view) || m.rec.hasTimedOut(m.view) || m.missesBlocks() ||
-		!m.leadersCensor() {
+	if _, counted := c.endOfGood(c.sent.view); counted && !m.hasPassed(c.sent.ms, m.cfg.TauMs) {
 		return nil
 	}
-	if c.sentMs > 0 && m.nowMs >= c.sentMs && m.nowMs < c.sentMs+m.cfg.TauMs {
-		return nil
-	}
-	c.sentMs = m.nowMs
+	c.sent = timedView{m.view, m.nowMs}
 	return m.timeOutView()
 }

@@ -16,7 +16,7 @@
 //	R4   time out                pacemaker.go, safety.go, relay_timeouts.go
 //	R5   join a timeout          pacemaker.go, timeoutsum.go
 //	R6   commit                  safety.go, forks.go
-//	R7   time out an era         escalate.go, complaints.go
+//	R7   time out an era         escalate.go, complaints.go, follow.go
 //	R8   enter a fallback era    escalate.go, coin.go
 //	R9   propose in lanes        lanes.go
 //	R10  common coin             lanes.go, coin.go, roots.go

@@ -249,8 +249,8 @@ type EnteredView struct {
 }
 
 // GaveUpEra reports that this node has signed an era timeout, which asks to switch to the leaderless fallback (Rule
-// R7). It signs nothing more until the era ends. If the other operators do not time out the era as well, that lasts
-// until the end of the epoch.
+// R7). It signs nothing more until the era ends. If no other operator has a reason to time out the era, they follow
+// this node after a wait, but only once per epoch.
 type GaveUpEra struct {
 	Rank  types.Rank // the view in which the node signed the era timeout
 	Cause Cause
@@ -265,6 +265,7 @@ const (
 	NothingDecided Cause = "nothing_decided" // (b) no block was committed for 20 view timeouts
 	LeftOut        Cause = "left_out"        // (c) leaders keep omitting a certified transaction
 	Joined         Cause = "joined"          // (d) more than one third of the stake timed out the era
+	Followed       Cause = "followed"        // (e) a quorum forwarded the era timeout of an operator that was alone
 )
 
 func (Store) effect()               {}

@@ -33,92 +33,75 @@ const FullPart = 8
 type eraProgress struct {
 	failedViews int
 	idleTicks   int
-	wasAlone    bool // whether idleTicks has passed its limit while too few other operators were timing out
 	hasDecided  bool // whether any block was committed in this era
-	waiting     map[types.Hash]waitStart
+	good        goodTime
+	waiting     map[types.Hash]goodTime // the value of good when each pending transaction began to wait
 }
 
-// waitStart is the view and time since which a transaction has been waiting for leaders to include it.
-type waitStart struct {
-	view types.View
-	ms   uint64
+// goodTime is the number and the total duration of the views in which this node voted, and which were certified.
+type goodTime struct {
+	views int
+	ms    int64
 }
 
 // reset restarts the counters for a new era. The new leaders get at least half a view timeout to include a transaction
 // that was already pending.
-func (e *eraProgress) reset(nowMs, tauMs uint64) {
+func (e *eraProgress) reset(tauMs uint64) {
 	for tx, at := range e.waiting {
-		e.waiting[tx] = waitStart{0, max(at.ms, nowMs+tauMs/2-min(nowMs, minWaitTaus*tauMs))}
+		e.waiting[tx] = goodTime{0, max(at.ms-e.good.ms, int64(tauMs/2)-int64(minWaitTaus*tauMs))}
 	}
 	*e = eraProgress{waiting: e.waiting}
 }
 
-// resetWaiting restarts the counters of all pending transactions.
-func (e *eraProgress) resetWaiting(at waitStart) {
-	for tx := range e.waiting {
-		e.waiting[tx] = at
-	}
-}
-
-// addFailedViews records views that ended without a block. Such views do not censor anything, so neither they nor their
-// duration count toward the wait of a pending transaction.
-func (e *eraProgress) addFailedViews(views types.View, now waitStart, tauMs uint64) {
-	e.failedViews++
-	for tx, at := range e.waiting {
-		e.waiting[tx] = waitStart{min(at.view+views, now.view), min(at.ms+tauMs, max(at.ms, now.ms))}
-	}
-}
-
 // noteDecided records a commit. A full block resets the wait of pending transactions, because it had no space for them.
 func (m *Machine) noteDecided(blocks []Decided) {
-	m.progress.failedViews, m.progress.idleTicks, m.progress.hasDecided = 0, 0, true
-	m.progress.wasAlone = false
+	p := &m.progress
+	p.failedViews, p.idleTicks, p.hasDecided = 0, 0, true
 	for i := range blocks {
 		if FullPart*blocks[i].Block.Header.PayloadSize >= m.cfg.Params.MaxPayload {
-			m.progress.resetWaiting(waitStart{m.view, m.nowMs})
+			for tx := range p.waiting {
+				p.waiting[tx] = p.good
+			}
 		}
 	}
 }
 
-// countIdleTick counts one view timeout without a commit (Rule R7(b)). A node that has waited alone through an outage
-// starts again when the others return, as they do after a restart. Otherwise their first timeouts would make it time
-// out the era alone, and it could not vote for the rest of the epoch.
+// countIdleTick counts one view timeout without a commit (Rule R7(b)). It only counts while other operators time out
+// too, so operators that meet again after an outage reach the limit together.
 func (m *Machine) countIdleTick() {
-	switch p := &m.progress; {
-	case !p.wasAlone && p.idleTicks < maxIdleTaus, m.othersComplain(true):
-		p.idleTicks++
-	case !p.wasAlone:
-		p.idleTicks, p.wasAlone = 0, true
+	if m.othersComplain(true) {
+		m.progress.idleTicks++
 	}
 }
 
 // onWaiting updates the set of transactions that a quorum has stored but that no block has included yet (Rule R7(c)).
 func (m *Machine) onWaiting(list []types.Hash) {
 	before := m.progress.waiting
-	m.progress.waiting = make(map[types.Hash]waitStart, min(len(list), MaxWaiting))
+	m.progress.waiting = make(map[types.Hash]goodTime, min(len(list), MaxWaiting))
 	for _, tx := range list[:min(len(list), MaxWaiting)] {
 		since, known := before[tx]
 		if !known {
-			since = waitStart{m.view, m.nowMs}
+			since = m.progress.good
 		}
 		m.progress.waiting[tx] = since
 	}
 }
 
-// checkEscalation times out the era if one of the conditions (a) to (c) of Rule R7 holds. countEraTimeouts checks (d).
+// checkEscalation times out the era if one of the conditions (a) to (c) of Rule R7 holds. countEraTimeouts checks (d),
+// and follow.go has (e).
 //
 // Conditions (b) and (c) rest on this node's own observations, so they also require complaints from other operators. A
-// node that timed out the era alone would not end it, and would be unable to vote for the rest of it.
+// node that timed out the era alone would not end it, and would be unable to vote until the others follow it.
 func (m *Machine) checkEscalation() error {
 	if !m.epochOpen || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.missesBlocks() {
 		return nil
 	}
-	switch {
-	case m.progress.failedViews >= maxFailedViews:
+	switch factor := m.limitFactor(); {
+	case m.progress.failedViews >= factor*maxFailedViews:
 		return m.timeOutEra(ViewsFailed)
-	case m.progress.idleTicks >= maxIdleTaus && m.othersComplain(true):
+	case m.progress.idleTicks >= factor*maxIdleTaus && m.othersComplain(true):
 		return m.timeOutEra(NothingDecided)
-	case m.leadersCensor() && m.othersComplain(false):
+	case m.leadersCensor(factor) && m.othersComplain(false):
 		return m.timeOutEra(LeftOut)
 	}
 	return nil
@@ -129,15 +112,16 @@ func (m *Machine) checkEscalation() error {
 func (m *Machine) missesBlocks() bool { return m.forks.nodes[m.rec.HighQC.Block] == nil }
 
 // leadersCensor reports whether a transaction that a quorum has stored has been omitted for 3n/2 views, with n
-// operators, or for maxOmittedViews, although blocks are being committed. It is false if the stake table has expired,
-// because all blocks must then be empty.
-func (m *Machine) leadersCensor() bool {
-	if !m.progress.hasDecided || len(m.progress.waiting) == 0 || m.isTableExpired(m.forks.tip.block.Header.L1) {
+// operators, or for maxOmittedViews, although blocks are being committed. factor multiplies the limits. It is false if
+// the stake table has expired, because all blocks must then be empty.
+func (m *Machine) leadersCensor(factor int) bool {
+	p := &m.progress
+	if !p.hasDecided || len(p.waiting) == 0 || m.isTableExpired(m.forks.tip.block.Header.L1) {
 		return false
 	}
-	views := types.View(min((3*m.committee.N()+1)/2, maxOmittedViews))
-	for _, since := range m.progress.waiting {
-		if m.view-since.view >= views && m.nowMs >= since.ms+minWaitTaus*m.cfg.TauMs {
+	views, ms := factor*min((3*m.committee.N()+1)/2, maxOmittedViews), int64(factor*minWaitTaus)*int64(m.cfg.TauMs)
+	for _, since := range p.waiting {
+		if p.good.views-since.views >= views && p.good.ms-since.ms >= ms {
 			return true
 		}
 	}
@@ -219,7 +203,8 @@ func (m *Machine) resetEra() {
 	clear(m.ballots)
 	m.relays = relayState{}
 	m.ownTimeout, m.candidates, m.timeoutsChanged, m.roots.heldPayload = nil, m.candidates[:0], false, nil
-	m.progress.reset(m.nowMs, m.cfg.TauMs)
+	m.progress.reset(m.cfg.TauMs)
+	m.following.timeouts = nil
 	m.out.persist = true
 	m.lanes, m.eraAnsweredMs, m.complaints = newLanes(), map[types.OperatorIndex]uint64{}, complaints{}
 	m.evidence.sweepEras(m.rec.Era)

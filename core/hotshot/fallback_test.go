@@ -19,19 +19,17 @@ func eraTimeouts(r *replica) (out []types.Timeout) {
 	return out
 }
 
-// timeOutEra isolates the nodes for 20 view timeouts and then reconnects them, which makes them ask for the leaderless
-// fallback (Rule R7(b)).
+// timeOutEra lets the nodes ask for the leaderless fallback (Rule R7(b)). They have seen each other time out a view,
+// but receive no certificate for 20 view timeouts.
 func (cl *cluster) timeOutEra(nodes ...types.OperatorIndex) {
 	for _, i := range nodes {
-		for range 19 {
+		for _, other := range nodes {
+			cl.receive(other, i, cl.timeoutOf(other, i, 1))
+		}
+		for range 20 {
 			cl.fire(i, hotshot.TimerView)
 		}
 	}
-	cl.deliveries = nil
-	for _, i := range nodes {
-		cl.fire(i, hotshot.TimerView)
-	}
-	cl.deliver()
 	cl.deliveries = slices.DeleteFunc(cl.deliveries, func(l delivery) bool {
 		t, ok := l.msg.(*types.TimeoutMsg)
 		return !ok || t.Body.View != types.ViewEra
@@ -176,11 +174,11 @@ func afterFourFailedViews(t *testing.T, h *cluster) {
 }
 
 func afterTwentyTau(t *testing.T, h *cluster) {
+	h.deliverTimeout(1, 0, 2)
+	h.deliverTimeout(2, 0, 2)
 	for range 19 {
 		h.fire(0, hotshot.TimerView)
 	}
-	h.deliverTimeout(1, 0, 1)
-	h.deliverTimeout(2, 0, 1)
 	if n := len(eraTimeouts(h.nodes[0])); n != 0 {
 		t.Fatal("too early")
 	}
@@ -259,13 +257,14 @@ func (cl *cluster) leaveOut(laterMs uint64, disturb func()) types.View {
 	return cl.nodes[0].hasTimedOut[0].Rank.View - since
 }
 
-// whenLeadersLeaveOut checks that censorship is detected after 3n/2 views, but not before two view timeouts.
+// whenLeadersLeaveOut checks that operators complain after 3n/2 views, but not before two view timeouts. It takes one
+// more view until the view of their complaints is certified.
 func whenLeadersLeaveOut(t *testing.T, h *cluster) {
-	if got := h.leaveOut(h.cfg.TauMs/2, func() {}); got != 6 {
+	if got := h.leaveOut(h.cfg.TauMs/2, func() {}); got != 6+1 {
 		t.Fatalf("after %d views", got)
 	}
 	busy := newEpochCluster(t, 4, nil)
-	if got := busy.leaveOut(busy.cfg.TauMs/4, func() {}); got != 8 {
+	if got := busy.leaveOut(busy.cfg.TauMs/4, func() {}); got != 8+1 {
 		t.Fatalf("on a busy chain after %d views", got)
 	}
 }
@@ -274,8 +273,8 @@ func TestCensorshipWaitDoesNotGrowWithLargeCommittee(t *testing.T) {
 	h := newClusterOf(t, 19, 1000, nil)
 	h.silent = true
 	h.startEpochs()
-	if got := h.leaveOut(h.cfg.TauMs/2, func() {}); got != 24 {
-		t.Fatalf("censorship was detected after %d views, want 24", got)
+	if got := h.leaveOut(h.cfg.TauMs/2, func() {}); got != 24+1 {
+		t.Fatalf("censorship was detected after %d views, want 24 and the view of the complaints", got)
 	}
 }
 
@@ -291,7 +290,7 @@ func failedViewsLeaveNothingOut(t *testing.T, h *cluster) {
 			h.deliverAll()
 		}
 	})
-	if got != 6+failed {
+	if got != 6+1+failed {
 		t.Fatalf("after %d views, %d of them failed", got, failed)
 	}
 }

@@ -45,6 +45,7 @@ type Machine struct {
 	progress        eraProgress
 
 	complaints    complaints
+	following     following
 	alive         map[types.OperatorIndex]signOfLife // latest vote of each suspended operator
 	eraTimeouts   []*types.TimeoutMsg                // requests for the leaderless fallback, by signer
 	lanes         lanes
@@ -257,6 +258,9 @@ func (m *Machine) applyRules() error {
 	if !m.canSign {
 		return nil
 	}
+	if err := m.checkEraTimeouts(); err != nil {
+		return err
+	}
 	m.propose()
 	m.voteForCandidates()
 	return m.complain()
@@ -283,6 +287,7 @@ func (m *Machine) start() error {
 	if !m.epochOpen {
 		return m.decideLastBlock("")
 	}
+	m.following.restarted = m.rec.Era > 0 // The record does not show why the earlier eras ended.
 	m.restartView()
 	m.dealCoin()
 	return m.resumeRecord()

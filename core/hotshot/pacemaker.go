@@ -35,6 +35,7 @@ func (m *Machine) onQC(from Peer, q *types.QC) error {
 		m.rules.raiseHighQC(&m.rec, q)
 	}
 	if q.Slot.Era == m.rec.Era && q.Slot.Era.Steady() {
+		m.noteCertified(q.Slot.View)
 		m.enterView(q.Slot.View + 1)
 	}
 	n := m.forks.nodes[q.Block]
@@ -73,7 +74,7 @@ func (m *Machine) onTC(from Peer, t *types.TC) error {
 	}
 	if t.View >= m.view {
 		if t.View > 0 { // view 0 starts an era and does not count as failed
-			m.progress.addFailedViews(t.View+1-m.view, waitStart{t.View + 1, m.nowMs}, m.cfg.TauMs)
+			m.progress.failedViews++
 			m.noteFailedL1Block(t.View)
 		}
 		m.relayTC(t)
@@ -184,6 +185,9 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 		m.resendTimeout()
 	}
 	m.addTimeout(m.ownTimeout)
+	if t.View == types.ViewEra {
+		return m.noteEraTimeout("", m.self)
+	}
 	return m.collectTimeout(m.ownTimeout)
 }
 
@@ -241,6 +245,9 @@ func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 	}
 	m.addComplaint(t)
 	m.addTimeout(t)
+	if t.Body.View == types.ViewEra {
+		return m.noteEraTimeout(from, t.Signer)
+	}
 	m.answerLateTimeout(t)
 	return m.collectTimeout(t)
 }

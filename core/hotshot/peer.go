@@ -2,8 +2,9 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Peer identifies the source of a message, so that the caller can respond to it or disconnect it. The machine treats it
-// as opaque. The empty value means no particular peer.
+// Peer identifies the source of a message, so that the caller can respond to it or disconnect it. The empty value means
+// no particular peer. Use PeerOf for an authenticated operator, because Rule R7(e) counts the operators that forward an
+// era timeout.
 type Peer string
 
 // PeerOf returns the Peer for an operator's address.

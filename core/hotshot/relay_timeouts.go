@@ -30,7 +30,7 @@ func (m *Machine) collected() *timeoutRelay {
 // sendsTimeoutUp reports whether a new timeout of this node goes up the tree. An era timeout and a complaint about
 // censorship do not, because all operators must count them even if no certificate forms (Rule R7).
 func (m *Machine) sendsTimeoutUp(t types.Timeout) bool {
-	return m.usesRelays() && t.View != types.ViewEra && !m.leadersCensor()
+	return m.usesRelays() && t.View != types.ViewEra && !m.leadersCensor(1)
 }
 
 // sendTimeoutUp sends this node's timeout to its inner node.

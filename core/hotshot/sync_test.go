@@ -76,7 +76,7 @@ func TestSyncRetriesMissingBlocksAndRejectsUnrequestedOnes(t *testing.T) {
 	b3 := h.child(3, b2, h.tree(b1, b2), nil)
 	r := h.nodes[0]
 	h.propose(0, b3)
-	want := hotshot.FetchBlock{Block: b2.Hash(), Ancestors: 2, From: "3"}
+	want := hotshot.FetchBlock{Block: b2.Hash(), Ancestors: 2, From: hotshot.PeerOf(h.members[3].Operator)}
 	if len(r.fetch) != 1 || r.fetch[0] != want {
 		t.Fatalf("asked %v", r.fetch)
 	}

@@ -61,7 +61,8 @@ func (cl *cluster) show(e hotshot.Effect) string {
 	case hotshot.Certify:
 		return fmt.Sprintf("Certify %d votes for %s", len(e.Parts), cl.nameOf(e.Vote.Block))
 	case hotshot.FetchBlock:
-		return fmt.Sprintf("FetchBlock %s and %d ancestors from %q", cl.nameOf(e.Block), e.Ancestors, e.From)
+		return fmt.Sprintf("FetchBlock %s and %d ancestors from %q", cl.nameOf(e.Block), e.Ancestors,
+			cl.nameOfPeer(e.From))
 	case hotshot.Decide:
 		var names []string
 		for _, d := range e.Blocks {
@@ -74,7 +75,7 @@ func (cl *cluster) show(e hotshot.Effect) string {
 	case hotshot.Accuse:
 		return fmt.Sprintf("Accuse E%d of %d signers", e.Offence, e.Signers.Count())
 	case hotshot.Reject:
-		return fmt.Sprintf("Reject %q: %s", e.From, e.Reason)
+		return fmt.Sprintf("Reject %q: %s", cl.nameOfPeer(e.From), e.Reason)
 	case hotshot.EnteredView:
 		return fmt.Sprintf("Entered %s", e.Rank)
 	case hotshot.ReadTable:
@@ -82,7 +83,7 @@ func (cl *cluster) show(e hotshot.Effect) string {
 	case hotshot.OpenEpoch:
 		return fmt.Sprintf("Open epoch %d", e.Plan.Epoch)
 	case hotshot.FetchHandOver:
-		return fmt.Sprintf("FetchHandOver into epoch %d from %q", e.Into, e.From)
+		return fmt.Sprintf("FetchHandOver into epoch %d from %q", e.Into, cl.nameOfPeer(e.From))
 	case hotshot.EvaluateBeacon:
 		return fmt.Sprintf("Evaluate the beacon of epoch %d", e.Epoch)
 	}
@@ -140,4 +141,14 @@ func (cl *cluster) message(m types.Message) string {
 			cl.nameOf(m.HandOver.Last.Hash()), len(m.HandOver.Closing))
 	}
 	return fmt.Sprintf("%T", m)
+}
+
+// nameOfPeer returns the index of the replica that a peer stands for, or nothing for the empty peer.
+func (cl *cluster) nameOfPeer(p hotshot.Peer) string {
+	for i, m := range cl.members {
+		if p == hotshot.PeerOf(m.Operator) {
+			return fmt.Sprint(i)
+		}
+	}
+	return string(p)
 }

@@ -55,7 +55,6 @@ func (m *Machine) voteForCandidates() {
 		if s.Era.Steady() {
 			m.out.dropSigns(isSteadyVote) // a restart may have requested the previous view's vote again
 			m.sign(m.rec.recordVote(&m.rules, n.block, n.hash))
-			m.complaints.addVote(s.View)
 			m.preparePayload(n)
 		} else {
 			m.sign(m.rec.recordLaneVote(&m.rules, n.block, n.hash))

@@ -11,3 +11,6 @@ func Drawn(c *Operators, seed uint64) (func(types.Era) types.Lane, error) {
 	}
 	return w.epochs[0].com.Drawn, nil
 }
+
+// StartMs is the initial value of the virtual clock.
+const StartMs = startMs

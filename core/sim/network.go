@@ -126,7 +126,7 @@ func (r *replica) receive(from *replica, l *wireMessage) {
 		return
 	}
 	if e := l.msg.Epoch(); !r.knowsEpoch(e) {
-		r.step(from.name, hotshot.Behind{Epoch: e})
+		r.step(from.peer, hotshot.Behind{Epoch: e})
 		return
 	}
 	if r.twin {
@@ -134,7 +134,7 @@ func (r *replica) receive(from *replica, l *wireMessage) {
 	} else {
 		r.w.addToTranscript(l.msg)
 	}
-	r.step(from.name, l.event)
+	r.step(from.peer, l.event)
 }
 
 // addToTranscript records a message that an honest replica could present as evidence after a fork.
@@ -162,7 +162,7 @@ func (si *Simulation) delay() uint64 {
 func (si *Simulation) pickPeer(asker *replica, from hotshot.Peer, has func(*replica) bool) *replica {
 	var out []*replica
 	for _, r := range si.replicas {
-		if r != asker && r.machine != nil && r.part == asker.part && (from == "" || from == r.name) && has(r) {
+		if r != asker && r.machine != nil && r.part == asker.part && (from == "" || from == r.peer) && has(r) {
 			out = append(out, r)
 		}
 	}
@@ -201,7 +201,7 @@ func (si *Simulation) fetch(asker *replica, f hotshot.FetchBlock) {
 	}
 	si.after(2*si.delay(), func() {
 		if asker.machine != nil {
-			asker.step(server.name, hotshot.BlocksFetched{Blocks: chain})
+			asker.step(server.peer, hotshot.BlocksFetched{Blocks: chain})
 		}
 	})
 }
@@ -235,7 +235,7 @@ func (si *Simulation) fetchHandOver(asker *replica, f hotshot.FetchHandOver) {
 	}
 	si.after(2*si.delay(), func() {
 		if asker.machine != nil {
-			asker.step(server.name, in.event)
+			asker.step(server.peer, in.event)
 		}
 	})
 }

@@ -13,7 +13,8 @@ type replica struct {
 	w             *Simulation
 	op            types.OperatorIndex // Index in Config.Operators.
 	twin          bool
-	name          hotshot.Peer
+	name          hotshot.Peer // Name in the trace.
+	peer          hotshot.Peer // Identity on the network, which twins share.
 	id            int
 	part          int
 	aheadMs       uint64           // Clock offset from the true time. Negative offsets wrap around.

@@ -218,7 +218,7 @@ func (si *Simulation) startReplicas() {
 
 func (si *Simulation) addReplica(op types.OperatorIndex, twin bool, name string) {
 	r := &replica{w: si, op: op, twin: twin, name: hotshot.Peer(name), id: len(si.replicas),
-		timers: map[hotshot.TimerKind]uint64{}}
+		peer: hotshot.PeerOf(si.cfg.Operators.members[op].Operator), timers: map[hotshot.TimerKind]uint64{}}
 	r.disk, r.provider = newDisk(si.genesis.Hash()), provider{Provider: si.cfg.Providers[op]}
 	si.replicas = append(si.replicas, r)
 }

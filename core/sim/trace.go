@@ -80,7 +80,7 @@ func (r *replica) traceEffect(e hotshot.Effect) {
 	case hotshot.EnteredView:
 		w.addLineOf(r, "enters", "%s", e.Rank)
 	case hotshot.Reject:
-		w.addLineOf(r, "refuses", "%s from %s", e.Reason, e.From)
+		w.addLineOf(r, "refuses", "%s from %s", e.Reason, w.nameOf(e.From))
 	case hotshot.FetchHandOver:
 		w.addLineOf(r, "asks for the hand-over", "into epoch %d", e.Into)
 	}
@@ -114,4 +114,14 @@ func indexesOf(b types.Bitmap) (out []int) {
 		out = append(out, int(i))
 	}
 	return out
+}
+
+// nameOf returns the name of a peer in the trace. Twins have the name of their first replica.
+func (si *Simulation) nameOf(p hotshot.Peer) hotshot.Peer {
+	for _, r := range si.replicas {
+		if r.peer == p {
+			return r.name
+		}
+	}
+	return p
 }
