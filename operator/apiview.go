@@ -73,6 +73,7 @@ type apiView struct {
 	links           func() []p2p.Status // Returns the state of the connections to other operators.
 	clockOffset     func() time.Duration
 	socket          func() string // Describes any problem with the registered socket.
+	socketConfirmed func() bool
 	names           names
 	stallAfter      time.Duration // The health check fails after this long without a new block.
 	// Reports whether the node cannot sign because its saved voting state is lost or outdated.
@@ -95,7 +96,7 @@ func (n *Node) newAPIView() *apiView {
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
 		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load,
-		socket:     n.network.SocketProblem,
+		socket: n.network.SocketProblem, socketConfirmed: n.network.SocketConfirmed,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
 			transit: n.batches.ExtraDelay, ahead: n.pool.BytesAhead, sendable: n.sendableRate, waiting: func() int {
@@ -366,7 +367,7 @@ func (v *apiView) Status() api.Status {
 	versions := v.upgrade.Status()
 	s.Upgrade = upgradeStatus(versions)
 	s.Services = append(v.progress.Health.Services(v.conditions(epoch, s.Upgrade.Outdated)),
-		reachServices(v.clockOffset(), v.socket())...)
+		reachServices(v.clockOffset(), v.socketConfirmed(), v.socket())...)
 	markSigner(s.Services, v.signer, v.observing())
 	markProtocolAdvisory(s.Services, versions)
 	if v.halted() {

@@ -8,12 +8,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ClockTolerance is how far this node's clock may differ from its peers' clocks before it reports a problem. Peers
-// reject the blocks of a leader that is 12 seconds ahead. They reject the connections of a node that is more than
-// proofLife plus clockSkew behind.
-const ClockTolerance = 10 * time.Second
+// ClockTolerance is how far this node's clock may differ from its peers' clocks before it reports a problem. A node
+// does not vote for a block that is 12 seconds ahead of its clock. Two clocks within the tolerance differ by less, even
+// if both readings are half a second off. Peers reject the connections of a node that is more than proofLife plus
+// clockSkew behind.
+const ClockTolerance = 5 * time.Second
 
-// clockReading is the time on an operator's clock when it signed its proof of identity during the handshake.
+// clockReading is the time on an operator's clock during the handshake, or during a later reachability check.
 type clockReading struct {
 	theirs time.Time
 	at     time.Time // The local time of the reading. It is monotonic, so clock adjustments do not affect it.
@@ -28,7 +29,8 @@ func (r clockReading) ahead(now time.Time) time.Duration {
 // signing. It returns how far this node's clock is ahead.
 func (n *Network) noteClock(operator types.Address, expiry uint64) time.Duration {
 	const farFuture = 1 << 40 // Caps the expiry, which the peer controls.
-	r := clockReading{time.Unix(int64(min(expiry, farFuture)), 0).Add(-proofLife), time.Now()}
+	// The expiry is truncated to whole seconds, so add half a second to center the estimate.
+	r := clockReading{time.Unix(int64(min(expiry, farFuture)), 0).Add(time.Second/2 - proofLife), time.Now()}
 	n.mu.Lock()
 	n.clocks[operator] = r
 	n.mu.Unlock()
@@ -42,7 +44,7 @@ func (n *Network) noteClock(operator types.Address, expiry uint64) time.Duration
 }
 
 // ClockOffset returns how far this node's clock is ahead of its peers' clocks, which is negative if it is behind. It is
-// the median over the peers' admission proofs, so a few wrong clocks do not affect it. It is 0 before the first proof.
+// the median over one reading per peer, so a few wrong clocks do not affect it. It is 0 before the first proof.
 func (n *Network) ClockOffset() time.Duration {
 	now := n.cfg.Now()
 	n.mu.Lock()

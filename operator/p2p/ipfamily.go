@@ -1,7 +1,10 @@
 package p2p
 
 import (
+	"context"
 	"fmt"
+	"net"
+	"net/netip"
 	"slices"
 
 	ma "github.com/multiformats/go-multiaddr"
@@ -34,6 +37,27 @@ func ipFamilyProblem(socket ma.Multiaddr, listen []ma.Multiaddr) string {
 	}
 	return fmt.Sprintf("the socket uses IPv%[1]d, but the node does not listen on IPv%[1]d; add /ip%[1]d/%s/tcp/%s to "+
 		"p2p.listen", version, everywhere, port(socket))
+}
+
+// resolvedIPVersion is like ipVersion, but also returns the version of a name whose addresses all have the same one.
+func resolvedIPVersion(ctx context.Context, address ma.Multiaddr) int {
+	name, err := address.ValueForProtocol(ma.P_DNS)
+	if err != nil {
+		return ipVersion(address)
+	}
+	ctx, cancel := context.WithTimeout(ctx, reachDial)
+	defer cancel()
+	ips, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", name) // A name without addresses has no version.
+	v4 := slices.ContainsFunc(ips, func(ip netip.Addr) bool { return ip.Unmap().Is4() })
+	v6 := slices.ContainsFunc(ips, func(ip netip.Addr) bool { return ip.Unmap().Is6() })
+	switch {
+	case v4 == v6:
+		return 0
+	case v4:
+		return 4
+	default:
+		return 6
+	}
 }
 
 // ipVersion returns 4 or 6, or 0 if the address is a name that may resolve to either.

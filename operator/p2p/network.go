@@ -88,13 +88,15 @@ func New(cfg Config) (*Network, error) {
 	n.uplink.Store(int64(cfg.Uplink))
 	n.background = newBackground()
 	n.pacer.setRate(pacedFraction * float64(cfg.Uplink))
-	err = errors.Join(registerClock(cfg.Metrics, n.ClockOffset), registerUplink(cfg.Metrics, n.Uplink))
+	err = errors.Join(registerClock(cfg.Metrics, n.ClockOffset), registerUplink(cfg.Metrics, n.Uplink),
+		n.registerReachable())
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
 	h.Network().Notify(&network.NotifyBundle{ConnectedF: n.connected, DisconnectedF: n.disconnected})
 	n.handle("hello", n.serveHello)
 	n.handle(reachName, n.serveReach())
+	n.handle(speedName, n.serveSpeed())
 	n.handle(timingName, n.serveTiming)
 	n.Handle(protoProbe, n.serveProbe)
 	for c := range Class(allClasses) {

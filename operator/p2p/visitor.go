@@ -27,18 +27,18 @@ var ErrOlder = errors.New("the operator's release does not support reachability 
 // Visitor tests the connectivity between this machine and running operators, without authenticating or signing
 // anything. It is used to diagnose a machine before its node runs, or while that node is stopped or failing.
 type Visitor struct {
-	host     host.Host
-	identity crypto.PrivKey
-	domain   types.Domain
-	members  *Committees
-	now      func() time.Time
+	host    host.Host
+	cfg     *Config
+	domain  types.Domain
+	members *Committees
+	now     func() time.Time
 }
 
 // Visit holds the results of a connectivity check against one operator.
 type Visit struct {
 	RoundTrip time.Duration
 	Ahead     time.Duration // How far this machine's clock is ahead, accurate to half a second.
-	Up, Down  float64       // The bandwidth in bytes per second, or 0 if it was not measured.
+	Up, Down  float64       // Rough speeds in bytes per second, or 0. Visitor.Bandwidth measures them.
 	Answers   string        // The peer ID that the operator found when it dialed this machine back, if any.
 	Closed    bool          // Set if the operator could not dial this machine back.
 }
@@ -52,17 +52,22 @@ func NewVisitor(listen []string, domain types.Domain, members []committee.Member
 			return nil, err
 		}
 	}
+	return newVisitor(&Config{Listen: listen}, domain, members, now)
+}
+
+func newVisitor(cfg *Config, domain types.Domain, members []committee.Member, now func() time.Time) (*Visitor, error) {
 	identity, _, err := crypto.GenerateEd25519Key(rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("generate network key: %w", err)
 	}
-	h, err := newHost(&Config{Listen: listen, Identity: identity, Name: "doctor", Limits: DefaultLimits()})
+	cfg.Identity, cfg.Name, cfg.Limits = identity, "doctor", DefaultLimits()
+	h, err := newHost(cfg)
 	if err != nil {
 		return nil, err
 	}
 	known := NewCommittees(domain, types.Address{})
 	known.Admit(members)
-	return &Visitor{host: h, identity: identity, domain: domain, members: known, now: now}, nil
+	return &Visitor{host: h, cfg: cfg, domain: domain, members: known, now: now}, nil
 }
 
 // tryListening checks that a port is free, because libp2p would only log the failure.
@@ -94,22 +99,52 @@ func (v *Visitor) Listens() (out []string) {
 // Close closes the visitor's listeners and connections.
 func (v *Visitor) Close() error { return v.host.Close() }
 
-// Visit connects to an operator, reads its clock, measures the bandwidth, and asks it to dial the socket own. That
-// socket is "host:port", a multiaddr, or ":port" for the address that the operator sees. The operator only dials that
-// address or one from the stake table. If the error is ErrOlder, the result still holds what was measured.
+// visitLoad is the test data of a Visit in bytes. It fills several packets, but does not delay a slow link.
+const visitLoad = 16 << 10
+
+// Visit connects to an operator, reads its clock, exchanges test data, and asks it to dial the socket own. That socket
+// is "host:port", a multiaddr, or ":port" for the address that the operator sees. The operator only dials that address
+// or one from the stake table. If the error is ErrOlder, the result still holds what was measured.
 func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error) {
-	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	out, err := v.visit(ctx, to, own, visitLoad)
+	if out.Closed && !mayHaveIPVersion(ctx, to.Socket, own) {
+		out.Closed = false
+	}
+	return out, err
+}
+
+// mayHaveIPVersion reports whether the operator at the socket theirs can be expected to have the IP version of the
+// socket own. Version 0.4.0 reports any socket as closed if it lacks that IP version.
+func mayHaveIPVersion(ctx context.Context, theirs, own string) bool {
+	from, fromErr := ParseSocket(theirs)
+	to, toErr := ParseSocket(own)
+	if fromErr != nil || toErr != nil || to.ip().IsUnspecified() {
+		return true
+	}
+	has, needs := resolvedIPVersion(ctx, from.Addr), resolvedIPVersion(ctx, to.Addr)
+	return has == 0 || needs == 0 || has == needs
+}
+
+func (v *Visitor) visit(ctx context.Context, to Peer, own string, load int) (out Visit, err error) {
+	connecting, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	id, err := v.connect(ctx, to)
+	id, err := v.connect(connecting, to)
 	if err != nil {
-		return Visit{}, err
+		return out, err
 	}
 	defer func() { _ = v.host.Network().ClosePeer(id) }() // The visit is over, so the error does not matter.
-	var out Visit
+	ctx, cancel = context.WithTimeout(ctx, reachTimeout)
+	defer cancel()
 	if err := v.readClock(ctx, id, to.Operator, &out); err != nil {
 		return out, err
 	}
-	return out, v.checkReachability(ctx, id, own, &out)
+	s, err := v.open(ctx, id, reachName)
+	if err != nil {
+		return out, err
+	}
+	defer reset(s)
+	err = requestReach(s, own, load, &out, func([]byte) {})
+	return out, err
 }
 
 // connect dials an operator's socket, and returns the ID of the peer that responds.
@@ -121,11 +156,13 @@ func (v *Visitor) connect(ctx context.Context, to Peer) (peer.ID, error) {
 	if socket.ip().IsLinkLocalUnicast() { // Cloud metadata services use link-local addresses, and operators do not.
 		return "", fmt.Errorf("refusing to dial the link-local socket %s", socket)
 	}
-	id := socket.ID
-	if id == "" {
-		if id, err = learnID(ctx, &Config{Identity: v.identity}, socket.Addr); err != nil {
-			return "", &unreachableError{socket, err}
-		}
+	// Unlike libp2p's dialer, learnID reports which step has timed out, so it also runs if the ID is known.
+	id, err := learnID(ctx, v.cfg, socket.Addr)
+	if err != nil {
+		return "", &unreachableError{socket, err}
+	}
+	if socket.ID != "" && socket.ID != id {
+		return "", fmt.Errorf("the node at %s has a different network identity, %s", socket, id)
 	}
 	if err := v.host.Connect(ctx, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{socket.Addr}}); err != nil {
 		return "", &unreachableError{socket, err}
@@ -166,40 +203,6 @@ func (v *Visitor) readClock(ctx context.Context, id peer.ID, operator types.Addr
 	// A proof's expiry is truncated to whole seconds, so add half a second to center the estimate.
 	const cut = time.Second / 2
 	out.Ahead = v.now().Sub(time.Unix(int64(p.expiry), 0).Add(cut - proofLife))
-	return nil
-}
-
-// checkReachability asks the operator to dial the visitor's socket, and measures the bandwidth in both directions.
-func (v *Visitor) checkReachability(ctx context.Context, id peer.ID, own string, out *Visit) error {
-	s, err := v.open(ctx, id, reachName)
-	if err != nil {
-		return err
-	}
-	defer reset(s)
-	if _, err := s.Write(appendFrame(nil, []byte(own))); err != nil {
-		return fmt.Errorf("send socket: %w", err)
-	}
-	if _, err := readResponse(s, maxText); err != nil {
-		return err
-	}
-	load, began := appendFrame(nil, make([]byte, reachLoad)), time.Now()
-	if _, err := s.Write(load); err != nil {
-		return fmt.Errorf("send test data: %w", err)
-	}
-	back := &timedReader{Reader: s}
-	if _, err := readResponse(back, reachLoad); err != nil {
-		return err
-	}
-	ended := time.Now()
-	out.Up = perSecond(reachLoad, back.first.Sub(began)-out.RoundTrip)
-	out.Down = perSecond(reachLoad, ended.Sub(back.first))
-	answers, err := readResponse(s, maxText)
-	switch out.Answers = string(answers); {
-	case errors.Is(err, ErrRefused):
-		out.Closed = true
-	case err != nil && !errors.Is(err, ErrNotFound):
-		return err
-	}
 	return nil
 }
 
