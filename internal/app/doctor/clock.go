@@ -21,12 +21,12 @@ func (c *checker) checkClock(ctx context.Context) {
 		"node's " +
 		"blocks and connections"
 	offsets := c.ahead
-	if len(offsets) == 0 && c.node != nil {
+	if len(offsets) == 0 && c.node != nil && c.node.ClockOffset != 0 { // It is 0 without any reading.
 		offsets = []time.Duration{time.Duration(c.node.ClockOffset * float64(time.Second))}
 	}
 	if len(offsets) > 0 {
 		slices.Sort(offsets)
-		switch off := offsets[len(offsets)/2]; {
+		switch off := offsets[(len(offsets)-1)/2]/2 + offsets[len(offsets)/2]/2; {
 		case off.Abs() > p2p.ClockTolerance:
 			c.record(check, Fault, "this machine's clock is "+p2p.Ahead(off)+" the other operators'", remedy)
 		case off.Abs() > clockGood:
@@ -46,6 +46,10 @@ func (c *checker) checkClock(ctx context.Context) {
 		return
 	}
 	off := c.Machine.Now().Sub(time.Unix(int64(head.Time), 0))
+	if off > stale && c.peersRemedy == lineRemedy {
+		c.unknown(check, "no operator or recent Ethereum block is available to compare the time with")
+		return
+	}
 	if off < -clockGood || off > stale {
 		c.record(check, Warning, fmt.Sprintf("this machine's clock is %s Ethereum's newest block", p2p.Ahead(off)),
 			remedy)

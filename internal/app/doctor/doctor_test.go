@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -144,8 +145,9 @@ consensus: {view_timeout: 1m}
 	}
 	plenty := func() (uint64, error) { return 1 << 40, nil }
 	m := doctor.Machine{Now: f.now, Memory: plenty, OpenFiles: plenty,
-		FreeDisk: func(string) (uint64, error) { return plenty() },
-		Sync:     func(string) ([]time.Duration, error) { return []time.Duration{time.Millisecond}, nil }}
+		FreeDisk:   func(string) (uint64, error) { return plenty() },
+		Sync:       func(string) ([]time.Duration, error) { return []time.Duration{time.Millisecond}, nil },
+		Congestion: func() (string, []string, error) { return "bbr", []string{"reno", "bbr"}, nil }}
 	if change != nil {
 		change(&m)
 	}
@@ -311,4 +313,22 @@ func TestRunWarnsOfAViewTimeoutThatDiffersFromTheNetwork(t *testing.T) {
 	if r.Grade != doctor.Warning || !strings.Contains(fmt.Sprint(r.Findings), "set consensus.view_timeout to 1m0s") {
 		t.Errorf("%+v", r)
 	}
+}
+
+// The disk of data_dir stalls, while that of the vault works.
+func TestRunFinishesAndNamesADiskWhoseSyncNeverReturns(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	p := newFixture(t)
+	if err := os.Mkdir(p.path("data"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	onlyFault(t, p.runDoctor(t, "", "", func(m *doctor.Machine) {
+		m.Sync = func(dir string) ([]time.Duration, error) {
+			if dir == p.path("data") {
+				<-t.Context().Done()
+			}
+			return []time.Duration{time.Millisecond}, nil
+		}
+	}), "disk speed", "the disk of "+p.path("data")+" has stalled")
 }

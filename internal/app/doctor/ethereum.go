@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"net"
 	"strings"
 	"sync"
 	"time"
@@ -18,6 +19,8 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/ethrpc"
+	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 // These constants describe what a node requires of its Ethereum endpoints.
@@ -42,6 +45,7 @@ type endpoint struct {
 	took    time.Duration // The time that the request for the latest block took.
 	problem string        // The reason why a node cannot use the endpoint, if any.
 	remedy  string
+	silent  bool // The endpoint has failed as it would if the line were down.
 	shallow bool // The endpoint serves the finalized state now, but fewer than stateBlocks blocks.
 }
 
@@ -56,8 +60,9 @@ func (c *checker) checkEthereum(ctx context.Context) {
 	var good []*ethrpc.Endpoint
 	var urls []string
 	for _, p := range all {
+		c.silent = c.silent || p.silent
 		if p.problem == "" {
-			best = max(best, p.head.Number.Uint64())
+			best, c.internet = max(best, p.head.Number.Uint64()), c.internet || isRemote(ctx, p.url)
 			good, urls = append(good, p.Endpoint), append(urls, p.url)
 		}
 	}
@@ -159,7 +164,9 @@ func (c *checker) probe(ctx context.Context, url string) *endpoint {
 	client := ethclient.NewClient(p.RPC())
 	id, err := client.ChainID(ctx)
 	if err != nil {
-		return fail(err, "start the Ethereum node, or replace the endpoint in l1_rpc")
+		why := c.endpointCause(ctx, err)
+		p.silent = why == causeLine || why == causeDNS
+		return fail(err, c.connectRemedy(ctx, url, why))
 	}
 	if id.Cmp(new(big.Int).SetUint64(c.deployment.ChainID)) != 0 {
 		return fail(fmt.Errorf("serves chain %v, but the deployment is on chain %d", id, c.deployment.ChainID),
@@ -187,6 +194,47 @@ func (c *checker) probe(ctx context.Context, url string) *endpoint {
 	p.shallow = err != nil
 	p.learnLimits(ctx, client, c.deployment.EspressoAVS)
 	return p
+}
+
+// endpointCause returns why a request to an endpoint has failed.
+func (c *checker) endpointCause(ctx context.Context, err error) cause {
+	why := causeOf(visit{err: err})
+	if why == causeFrozen || why == causeMTU { // A request's timeout does not show whether TCP has connected.
+		why = causeSilence
+	}
+	return c.lineFacts(ctx, false).narrow(why)
+}
+
+// connectRemedy returns the remedy for an endpoint that does not respond.
+func (c *checker) connectRemedy(ctx context.Context, url string, why cause) string {
+	const otherwise = "start the Ethereum node, or replace the endpoint in l1_rpc"
+	switch {
+	case why == causeDNS:
+		return "the name cannot be resolved: check the URL in l1_rpc, the servers in /etc/resolv.conf, and whether " +
+			"the line is down"
+	case why.lacksIPVersion():
+		return diagnoses[why].found + ": replace the endpoint in l1_rpc"
+	case why == causeLine && (c.node != nil || isRemote(ctx, url)): // The running node has no peers either.
+		return "check whether the line is down; if other sites work, " + otherwise
+	default:
+		return otherwise
+	}
+}
+
+// isRemote reports whether the host of a URL has a public address.
+func isRemote(ctx context.Context, url string) bool {
+	u, err := httpx.Parse(url, "http", "https", "ws", "wss")
+	if err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
+	defer cancel()
+	ips, err := net.DefaultResolver.LookupHost(ctx, u.Hostname())
+	if err != nil || len(ips) == 0 {
+		return false
+	}
+	socket, err := p2p.ParseSocket(net.JoinHostPort(ips[0], "1"))
+	return err == nil && !socket.Private()
 }
 
 // learnLimits sends a large batch and a wide log query, so that the endpoint records the provider's limits. It ignores

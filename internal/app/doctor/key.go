@@ -25,6 +25,9 @@ func (c *checker) checkKey(ctx context.Context) {
 	case c.cfg.Signer.Set():
 		c.checkSigner(ctx)
 		return
+	case c.stalled != "":
+		c.unknown(check, "not opened, because a disk does not respond")
+		return
 	}
 	password, err := keystore.ReadPasswordFile(c.cfg.Key.PasswordFile)
 	if err != nil {

@@ -17,11 +17,14 @@ type Machine struct {
 	Memory    func() (uint64, error)           // The total bytes, or the container's limit.
 	OpenFiles func() (uint64, error)           // The limit on open files per process.
 	Sync      func(dir string) ([]time.Duration, error)
+	// Congestion returns the TCP congestion control that this process gets, and those that any user may select.
+	Congestion func() (name string, allowed []string, err error)
 }
 
 // ThisMachine returns a Machine that measures the real host.
 func ThisMachine() Machine {
-	return Machine{Now: time.Now, FreeDisk: freeDisk, Memory: memory, OpenFiles: openFiles, Sync: timeSyncs}
+	return Machine{Now: time.Now, FreeDisk: freeDisk, Memory: memory, OpenFiles: openFiles, Sync: timeSyncs,
+		Congestion: congestion}
 }
 
 // These are the resource requirements of a node.
@@ -34,11 +37,10 @@ const (
 	syncGood     = 10 * time.Millisecond
 	syncSlowest  = 50 * time.Millisecond
 	syncs        = 32
+	syncsFor     = 2 * time.Second // The measurement of a slow disk ends early.
 )
 
-func (c *checker) checkMachine(context.Context) {
-	c.checkSync()
-	c.checkDisk()
+func (c *checker) checkLimits(context.Context) {
 	c.checkMemory()
 	c.checkOpenFiles()
 }
@@ -53,13 +55,25 @@ func existing(dir string) string {
 	}
 }
 
-// checkSync measures the fsync latency, which delays every vote.
-func (c *checker) checkSync() {
-	dir := c.cfg.Key.Vault
+// voteDir returns the directory to which the node writes before each vote.
+func (c *checker) voteDir() string {
 	if c.cfg.Signer.Set() {
-		dir = c.cfg.DataDir
+		return c.cfg.DataDir
 	}
-	dir = existing(dir)
+	return c.cfg.Key.Vault
+}
+
+// checkDataSync writes to data_dir, which may be on a different disk than the vault. Votes do not depend on its speed,
+// so the only possible finding is a timeout.
+func (c *checker) checkDataSync(context.Context) {
+	if dir := existing(c.cfg.DataDir); dir != existing(c.voteDir()) {
+		_, _ = c.Machine.Sync(dir)
+	}
+}
+
+// checkSync measures the fsync latency, which delays every vote.
+func (c *checker) checkSync(context.Context) {
+	dir := existing(c.voteDir())
 	took, err := c.Machine.Sync(dir)
 	if err != nil {
 		c.record("disk speed", Fault, err.Error(), "give the node's user write access to "+dir)
@@ -86,9 +100,15 @@ func timeSyncs(dir string) (took []time.Duration, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("measure disk latency: %w", err)
 	}
-	defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
+	// Remove the file at once, so that it does not remain if the disk stalls. Some systems only allow that later.
+	early := os.Remove(f.Name())
+	defer func() {
+		if err = errors.Join(err, f.Close()); early != nil {
+			err = errors.Join(err, os.Remove(f.Name()))
+		}
+	}()
 	page := make([]byte, 4096)
-	for range syncs {
+	for first := time.Now(); len(took) < 2 || len(took) < syncs && time.Since(first) < syncsFor; {
 		began := time.Now()
 		if _, err := f.WriteAt(page, 0); err != nil {
 			return nil, fmt.Errorf("measure disk latency: %w", err)
@@ -101,7 +121,7 @@ func timeSyncs(dir string) (took []time.Duration, err error) {
 	return took[1:], nil // The first write also allocated the file.
 }
 
-func (c *checker) checkDisk() {
+func (c *checker) checkDisk(context.Context) {
 	free, err := c.Machine.FreeDisk(existing(c.cfg.DataDir))
 	if err != nil {
 		c.unknown("disk space", err.Error())

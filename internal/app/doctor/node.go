@@ -87,7 +87,7 @@ func (c *checker) checkNode(ctx context.Context) {
 		return
 	}
 	for _, r := range health.Reasons {
-		c.record("node", Fault, "health check failed: "+r.Reason, r.Detail)
+		c.record("node", Fault, "health check failed: "+r.Reason, c.adviceFor(r, health.Reasons))
 	}
 	if len(health.Reasons) == 0 {
 		c.ok("node", fmt.Sprintf("running and healthy: epoch %d, height %d, %d peers", c.node.Epoch,
@@ -98,6 +98,10 @@ func (c *checker) checkNode(ctx context.Context) {
 // checkAPIPort checks that no other process occupies the API port of a stopped node.
 func (c *checker) checkAPIPort() {
 	l, err := net.Listen("tcp", c.cfg.API.Listen) //nolint:noctx // binding a local port does not wait
+	if err != nil && c.stalled != "" {
+		c.record("node", Fault, "a process uses the port of api.listen, but does not respond", c.stallRemedy())
+		return
+	}
 	if err != nil {
 		c.record("node", Fault, "not running, and unable to start: "+err.Error(),
 			"stop the process that uses the port, or change api.listen")

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,24 +13,24 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-const (
-	maxVisits = 8
-	// expansion is the maximum number of bytes that a leader uploads per byte of payload. See
-	// docs/internals/tiramisu.md.
-	expansion = 3.9
-	// homeUplink is the least that a 50 Mbit/s uplink is measured at, in bytes per second. It is enough for a loaded
-	// chain, whose transactions travel in batches instead of in the leader's upload.
-	homeUplink = 40e6 / 8
-)
+const maxVisits = 8
 
 // visit is the result of probing one other operator.
 type visit struct {
 	p2p.Visit
-	err error
+	peer p2p.Peer
+	err  error
+}
+
+// responded reports whether the operator has proved its identity. It may have declined the other tests.
+func (v visit) responded() bool {
+	return v.err == nil || v.RoundTrip > 0 && (errors.Is(v.err, p2p.ErrOlder) || errors.Is(v.err, p2p.ErrBusy))
 }
 
 // checkPeers probes other operators to measure their reachability, latency and bandwidth, and asks them to dial back to
@@ -44,20 +45,51 @@ func (c *checker) checkPeers(ctx context.Context) {
 	defer func() { _ = visitor.Close() }()
 	peers := c.peersToVisit()
 	if len(peers) == 0 {
+		c.reportNoPeers()
+		return
+	}
+	own := c.findOwnSocket(ctx)
+	var visits []visit
+	// A dial fails at once if this machine lacks the IP version, so further operators are tried in that case.
+	for sample := range slices.Chunk(peers, maxVisits) {
+		more := make([]visit, len(sample))
+		var all sync.WaitGroup
+		for i, p := range sample {
+			more[i].peer = p
+			all.Go(func() { more[i].Visit, more[i].err = visitor.Visit(ctx, p, own.targets[i%len(own.targets)]) })
+		}
+		all.Wait()
+		visits = append(visits, more...)
+		if slices.ContainsFunc(more, func(v visit) bool { return !causeOf(v).lacksIPVersion() }) {
+			break
+		}
+	}
+	facts := c.lineFacts(ctx, slices.ContainsFunc(visits, visit.responded))
+	if reached := c.reportVisits(visits, facts, c.hasQuorum(ctx)); len(reached) > 0 {
+		c.reportReachability(reached, own, c.identity(visitor))
+		c.checkBandwidth(ctx, visitor, reached)
+	}
+}
+
+// reportNoPeers reports that there is no operator to visit.
+func (c *checker) reportNoPeers() {
+	if !c.silent || c.ethereum != nil || c.node == nil || c.node.Peers > 0 {
 		c.unknown("peers", "no other operators are known")
 		return
 	}
-	own, visits := c.findOwnSocket(ctx), make([]visit, len(peers))
-	var all sync.WaitGroup
-	for i, p := range peers {
-		all.Go(func() { visits[i].Visit, visits[i].err = visitor.Visit(ctx, p, own.targets[i%len(own.targets)]) })
+	c.peersRemedy = lineRemedy
+	c.record("peers", Fault, "the node has no peers, and no Ethereum endpoint responds", lineRemedy)
+}
+
+// hasQuorum reports whether the node is running, and connected to a quorum of the stake.
+func (c *checker) hasQuorum(ctx context.Context) bool {
+	if c.node == nil {
+		return false
 	}
-	all.Wait()
-	reached := c.reportVisits(visits)
-	if len(reached) > 0 {
-		c.reportReachability(reached, own, c.identity(visitor))
-		c.reportBandwidth(reached)
-	}
+	health, err := NodeHealth(ctx, c.cfg.API.Listen)
+	return err == nil && !slices.ContainsFunc(health.Reasons, func(r schema.CheckReason) bool {
+		return r.Reason == string(progress.Network)
+	})
 }
 
 // newVisitor returns the client that probes peers. Unless the node is running, it listens on the node's p2p port, so
@@ -68,6 +100,9 @@ func (c *checker) newVisitor() (*p2p.Visitor, error) {
 		listen = nil
 	}
 	v, err := p2p.NewVisitor(listen, c.deployment.Domain(), c.members, c.Machine.Now)
+	if errors.Is(err, syscall.EADDRINUSE) && c.stalled != "" { // The disk may have blocked the node's API.
+		return p2p.NewVisitor(nil, c.deployment.Domain(), c.members, c.Machine.Now)
+	}
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return nil, fmt.Errorf("another process is using the port of p2p.listen, and no node responds at api.listen: "+
 			"%w", err)
@@ -77,8 +112,11 @@ func (c *checker) newVisitor() (*p2p.Visitor, error) {
 
 // identity returns the peer ID that should respond at this machine's p2p address, or "" if it is unknown.
 func (c *checker) identity(v *p2p.Visitor) string {
-	if c.node == nil {
+	if len(v.Listens()) > 0 {
 		return v.ID()
+	}
+	if c.stalled != "" {
+		return ""
 	}
 	id, err := p2p.ReadID(filepath.Join(c.cfg.DataDir, "identity"))
 	if err != nil {
@@ -87,7 +125,7 @@ func (c *checker) identity(v *p2p.Visitor) string {
 	return id
 }
 
-// peersToVisit returns a random sample of at most maxVisits other operators.
+// peersToVisit returns the other operators in random order.
 func (c *checker) peersToVisit() []p2p.Peer {
 	var out []p2p.Peer
 	for i, m := range c.members {
@@ -96,68 +134,68 @@ func (c *checker) peersToVisit() []p2p.Peer {
 		}
 	}
 	rand.Shuffle(len(out), func(i, j int) { out[i], out[j] = out[j], out[i] })
-	return out[:min(maxVisits, len(out))]
+	return out
 }
 
 func (c *checker) isSelf(operator types.Address) bool {
 	return c.status != nil && strings.EqualFold(c.status.Operator, operator.String())
 }
 
-func (c *checker) reportVisits(visits []visit) (reached []p2p.Visit) {
-	var trips []time.Duration
-	var last error
+// reportVisits reports how many operators responded, and why the others did not. It returns the visits with a response,
+// the nearest first. quorum is whether the running node has one, possibly over inbound or relayed connections.
+func (c *checker) reportVisits(visits []visit, facts lineFacts, quorum bool) (reached []visit) {
+	var count [causes]int
+	var example [causes]error
 	for _, v := range visits {
-		if v.err != nil && !errors.Is(v.err, p2p.ErrOlder) && !errors.Is(v.err, p2p.ErrBusy) {
-			last = v.err
+		if v.responded() {
+			reached, c.ahead = append(reached, v), append(c.ahead, v.Ahead)
 			continue
 		}
-		reached, trips = append(reached, v.Visit), append(trips, v.RoundTrip)
-		c.ahead = append(c.ahead, v.Ahead)
+		why := facts.narrow(causeOf(v))
+		count[why], example[why] = count[why]+1, v.err
 	}
+	var failures string
+	for why, n := range count {
+		if n > 0 {
+			failures += fmt.Sprintf("; for %d, %s", n, diagnoses[why].found)
+		}
+	}
+	main := mainCause(count)
 	if len(reached) == 0 {
-		c.record("peers", Fault, fmt.Sprintf("none of %d operators responded; last error: %v", len(visits), last),
-			"allow outgoing TCP connections to any port, and check that the deployment file is for your network")
+		grade := Warning
+		if !quorum {
+			grade, c.peersRemedy = Fault, diagnoses[main].remedy
+		}
+		c.record("peers", grade, fmt.Sprintf("none of %d operators responded%s; last error: %v", len(visits), failures,
+			example[main]), diagnoses[main].remedy)
 		return nil
 	}
-	slices.Sort(trips)
-	trip, grade := trips[len(trips)/2], OK
-	if trip > c.cfg.Consensus.ViewTimeout/8 {
-		grade = Warning
+	slices.SortFunc(reached, func(a, b visit) int { return cmp.Compare(a.RoundTrip, b.RoundTrip) })
+	trip, grade, remedy := reached[len(reached)/2].RoundTrip, OK, ""
+	switch {
+	case trip > c.cfg.Consensus.ViewTimeout/8:
+		grade, remedy = Warning, "votes will arrive late: move the node closer to the other operators, or use a "+
+			"connection with lower latency"
+	// The other causes are usually on the side of an operator that is offline, or whose port is closed.
+	case !quorum && 3*count[main] >= len(visits) && (main.lacksIPVersion() || main == causeMTU || main == causeDNS):
+		grade, remedy = Warning, diagnoses[main].remedy
+		c.peersRemedy = remedy
 	}
-	c.record("peers", grade, fmt.Sprintf("%d of %d operators responded, with a median round trip of %s", len(reached),
-		len(visits),
-		trip.Round(time.Millisecond/10)), "votes will arrive late: move the node closer to the other operators, or "+
-		"use a connection with lower latency")
+	c.record("peers", grade, fmt.Sprintf("%d of %d operators responded, with a median round trip of %s%s", len(reached),
+		len(visits), trip.Round(time.Millisecond/10), failures), remedy)
 	return reached
 }
 
-// reportBandwidth checks that the node has the recommended uplink, or could upload a full block within half a view
-// timeout.
-func (c *checker) reportBandwidth(visits []p2p.Visit) {
-	const check = "bandwidth"
-	var up, down float64
-	for _, v := range visits {
-		up, down = up+v.Up, down+v.Down
+// mainCause returns the most common cause. Any lost large packet takes precedence if other connections only time out,
+// because that is normal for operators with closed ports. Likewise, names cannot be resolved if the line is down.
+func mainCause(count [causes]int) cause {
+	main := cause(slices.Index(count[:], slices.Max(count[:])))
+	switch {
+	case count[causeMTU] > 0 && (main == causeLine || main == causeFiltered):
+		return causeMTU
+	case count[causeLine] > 0 && main == causeDNS:
+		return causeLine
+	default:
+		return main
 	}
-	if up == 0 {
-		c.unknown(check, "no reachable operator runs a release that supports the measurement")
-		return
-	}
-	grade, block := OK, float64(c.cfg.Payload.MaxBytes)*expansion
-	if up < homeUplink && block/up > c.cfg.Consensus.ViewTimeout.Seconds()/2 {
-		grade = Warning
-	}
-	c.record(check, grade, fmt.Sprintf("%s up, %s down; uploading a full block takes %.1f s", megabits(up),
-		megabits(down),
-		block/up), "the upload is too slow: lower payload.max_bytes, configure relays, or use a faster connection")
-}
-
-// megabits formats a speed in bytes per second as Mbit/s. It caps the result, because a transfer of one megabyte cannot
-// measure a faster link.
-func megabits(speed float64) string {
-	const most = 1000
-	if m := speed * 8 / 1e6; m < most {
-		return fmt.Sprintf("%.0f Mbit/s", m)
-	}
-	return fmt.Sprintf("over %d Mbit/s", most)
 }

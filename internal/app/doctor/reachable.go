@@ -72,29 +72,39 @@ func resolve(ctx context.Context, text string) (targets []string, err error) {
 
 // reportReachability reports whether other operators can dial this machine. want is the expected peer ID, or "" if it
 // is unknown. The operators dial from outside, so the result does not depend on a router's support for hairpin NAT.
-func (c *checker) reportReachability(visits []p2p.Visit, own ownSocket, want string) {
+func (c *checker) reportReachability(visits []visit, own ownSocket, want string) {
 	const check = "reachable"
 	if own.invalid != nil {
 		c.record(check, Fault, fmt.Sprintf("p2p.socket %s leads nowhere: %v", own.name, own.invalid), own.setting)
 		return
 	}
-	closed := false
+	var open, closed, taken int
 	for _, v := range visits {
 		switch {
 		case v.Answers != "" && want != "" && v.Answers != want:
-			c.record(check, Fault, "a different node responds at "+own.name,
-				"route that address to this machine, or "+own.setting)
-			return
+			taken++
 		case v.Answers != "":
-			c.ok(check, "other operators reach this machine at "+own.name)
-			return
+			open++
+		case v.Closed:
+			closed++
 		}
-		closed = closed || v.Closed
 	}
-	if !closed {
+	// A name can have several addresses, of which each operator tests one. The node is reachable if one of them works.
+	switch tested := open + closed + taken; {
+	case tested == 0:
 		c.unknown(check, "no operator tested "+own.name+", so check that it is this machine's public address. "+
 			"Operators only test an address that this machine connects from or that is in their stake table, and "+
-			"not if they are busy or run an old release")
+			"not if they are busy, lack its IP version or run an old release")
+		return
+	case 2*open > tested, open > 0 && taken == 0 && len(own.targets) > 1:
+		c.ok(check, "other operators reach this machine at "+own.name)
+		return
+	case 2*taken > tested:
+		c.record(check, Fault, "a different node responds at "+own.name,
+			"route that address to this machine, or "+own.setting)
+		return
+	case 2*open == tested:
+		c.unknown(check, fmt.Sprintf("%d of %d operators reach this machine at %s", open, tested, own.name))
 		return
 	}
 	remedy := p2p.IPFamilyProblem(own.text, c.cfg.P2P.Listen)

@@ -68,6 +68,10 @@ func majority(values []time.Duration, weights []types.Weight) time.Duration {
 // checkTiming compares the view timeout with that of the other operators.
 func (c *checker) checkTiming(ctx context.Context) {
 	const check = "view timeout"
+	if c.peersRemedy != "" {
+		c.unknown(check, "no operator is reachable to compare it with")
+		return
+	}
 	self := types.Address(common.HexToAddress(c.report.Operator))
 	network, err := NetworkTiming(ctx, c.deployment.Domain(), c.members, c.sockets, self)
 	switch own := c.cfg.Consensus.ViewTimeout; {
