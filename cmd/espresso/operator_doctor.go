@@ -15,7 +15,8 @@ func doctorCommand() *cli.Command {
 		Name:  "doctor",
 		Usage: "Diagnose setup problems",
 		Description: "Checks the clock, disk, memory, Ethereum endpoints, BLS key, safety record, registration and " +
-			"release, and whether other operators can reach this machine. It changes nothing. You can run it before " +
+			"release, the speed and TCP congestion control of the line, and whether other operators can reach this " +
+			"machine. It changes nothing. You can run it before " +
 			"registering, and whether or not the node is running.\n\nEach check has one of these results:\n\n  ok    " +
 			"   The check passed.\n  warning  The node works for now, or this is your next setup step.\n  fault    " +
 			"The problem must be fixed.\n  unknown  The check could not run, for the reason shown.\n\nExit codes: 0 " +

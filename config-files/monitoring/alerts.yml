@@ -63,14 +63,14 @@ groups:
             Check that its p2p port is reachable from the internet, and that its registered socket is correct. `espresso
             operator doctor` tests both.
       - alert: EspressoClockSkew
-        expr: abs(espresso_p2p_clock_offset_seconds) > 10
+        expr: abs(espresso_p2p_clock_offset_seconds) > 5
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: >-
             The clock of {{ $labels.instance }} differs from the other operators by {{ $value | humanizeDuration }}
           description: >-
-            Other operators reject its blocks and connections. Synchronize the clock with chrony or systemd-timesyncd.
+            It can lose votes, blocks and connections. Synchronize the clock with chrony or systemd-timesyncd.
       - alert: EspressoSlowCommits
         expr: consensus_commit_latency_p99_seconds > 5
         for: 10m

@@ -98,7 +98,7 @@ tests:
   - name: the clock falls behind
     interval: 1m
     input_series:
-      - {series: 'espresso_p2p_clock_offset_seconds{instance="a"}', values: '2x10 -15x10'}
+      - {series: 'espresso_p2p_clock_offset_seconds{instance="a"}', values: '4x10 -6x10'}
     promql_expr_test:
       - expr: count(ALERTS{alertname="EspressoClockSkew", alertstate="firing"})
         eval_time: 10m
