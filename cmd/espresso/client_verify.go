@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/operator"
 )
 
@@ -355,6 +356,7 @@ func clientWatch(c *cli.Context) error {
 			return clientExit(err)
 		}
 	}
+	c.App.Writer, _ = daemon.Results(c.Context, c.App.Writer, daemon.NewLogger(os.Stderr, "info"))
 	seen := uint64(0)
 	count := func(err error) error {
 		if seen++; err == nil && seen == c.Uint64("count") {

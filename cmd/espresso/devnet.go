@@ -37,7 +37,8 @@ func devnetCommand() *cli.Command {
 			if err := cfg.ChoosePorts(); err != nil {
 				return cli.Exit(err, exitRejected)
 			}
-			return devnet.Run(c.Context, cfg, thisProgram(os.Stdout))
+			queueOutput()
+			return devnet.Run(c.Context, cfg, thisProgram(queued(os.Stdout)))
 		},
 	}
 }

@@ -79,17 +79,19 @@ func codeOf(err error, otherwise int) int {
 	}
 }
 
-// finish prints err to standard error and returns its exit code. It returns 0 if err is nil.
+// finish prints err to standard error and returns its exit code. It returns 0 if err is nil. It also writes the
+// log lines that are still queued.
 func finish(err error) int {
+	defer daemon.FlushOutput(context.Background())
 	if err == nil {
 		return 0
 	}
 	switch text := err.Error(); text {
 	case "":
 	case context.Canceled.Error():
-		fmt.Fprintln(os.Stderr, "espresso: interrupted before the command finished")
+		_, _ = fmt.Fprintln(queued(os.Stderr), "espresso: interrupted before the command finished")
 	default:
-		fmt.Fprintln(os.Stderr, "espresso:", text+advice(err))
+		_, _ = fmt.Fprintln(queued(os.Stderr), "espresso:", text+advice(err))
 	}
 	return codeOf(err, exitRuntimeError)
 }
@@ -154,6 +156,8 @@ func withJSONError(action cli.ActionFunc) cli.ActionFunc {
 // SIGUSR1 changes the log level while the action runs.
 func untilStopped(run cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
+		queueOutput()
+		surviveClosedOutput()
 		followLogSignal(c.Context)
 		err := run(c)
 		if errors.Is(err, context.Canceled) && c.Context.Err() != nil {
@@ -173,7 +177,8 @@ func withStay(run cli.ActionFunc) cli.ActionFunc {
 			return err
 		}
 		finish(err)
-		fmt.Fprintln(os.Stderr, "espresso: a restart will not fix this error; waiting for SIGTERM because of --stay")
+		_, _ = fmt.Fprintln(queued(os.Stderr),
+			"espresso: a restart will not fix this error; waiting for SIGTERM because of --stay")
 		<-c.Context.Done()
 		return cli.Exit("", exitRejected)
 	}

@@ -19,7 +19,9 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	handleHangup(ctx, stop)
+	cancelLimit := limitShutdown(ctx)
 	err := newApp().RunContext(ctx, os.Args)
+	cancelLimit()
 	stop()
 	os.Exit(finish(explainCredentials(err)))
 }

@@ -16,9 +16,11 @@ import (
 )
 
 // runService runs a long-running command whose health address is --listen. While service runs, c has its context.
+// Its output no longer blocks.
 func runService(c *cli.Context, kind daemon.Kind, log zerolog.Logger, service func(*daemon.Runner) error) error {
 	outer := c.Context
 	defer func() { c.Context = outer }()
+	c.App.Writer, c.App.ErrWriter = queued(c.App.Writer), queued(c.App.ErrWriter)
 	return daemon.Run(outer, kind, c.String("listen"), log, func(ctx context.Context, r *daemon.Runner) error {
 		c.Context = ctx
 		return service(r)

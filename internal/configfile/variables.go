@@ -3,6 +3,7 @@ package configfile
 import (
 	"errors"
 	"fmt"
+	"log"
 	"maps"
 	"os"
 	"path"
@@ -128,7 +129,7 @@ var warned sync.Map
 // warnOnce prints to stderr, because the logger depends on the configuration that is being read.
 func warnOnce(text string) {
 	if _, repeated := warned.LoadOrStore(text, true); !repeated {
-		fmt.Fprintln(os.Stderr, "warning:", text)
+		_, _ = fmt.Fprintln(log.Writer(), "warning:", text) // In a service, this writer never blocks.
 	}
 }
 

@@ -1,6 +1,7 @@
 package configfile
 
 import (
+	stdlog "log"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -103,15 +104,15 @@ func TestVariablesThatResembleNoSettingAreIgnored(t *testing.T) {
 }
 
 func TestUnknownVariablesOnlyCauseAWarningIfThereIsAFile(t *testing.T) {
-	dir, stderr := t.TempDir(), os.Stderr
+	dir := t.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer log.Close()
 	warned.Clear()
-	os.Stderr = log
-	defer func() { os.Stderr = stderr }()
+	defer stdlog.SetOutput(stdlog.Writer())
+	stdlog.SetOutput(log)
 	t.Setenv("ESPRESSO_OPERATOR_ADDRESS", "secret")
 	var s struct {
 		Account, Signer struct {

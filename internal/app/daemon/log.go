@@ -18,17 +18,18 @@ var textLogs atomic.Bool
 func UseTextLogs() { textLogs.Store(true) }
 
 // NewLogger returns a logger that writes JSON lines, or human-readable lines if out is a terminal or text was
-// requested. It logs at the given level until CycleLogLevel overrides that. An invalid level means info.
+// requested. It logs at the given level until CycleLogLevel overrides that. An invalid level means info. It
+// never waits for a blocked output (see Output).
 func NewLogger(out *os.File, level string) zerolog.Logger {
 	parsed, err := zerolog.ParseLevel(level)
 	if err != nil {
 		parsed = zerolog.InfoLevel
 	}
-	log := zerolog.New(out)
+	log := zerolog.New(Output(out))
 	info, err := out.Stat()
 	terminal := err == nil && info.Mode()&os.ModeCharDevice != 0
 	if terminal || textLogs.Load() || os.Getenv(LogFormatVariable) == "text" {
-		log = zerolog.New(zerolog.ConsoleWriter{Out: out, TimeFormat: time.TimeOnly, NoColor: !terminal})
+		log = zerolog.New(zerolog.ConsoleWriter{Out: Output(out), TimeFormat: time.TimeOnly, NoColor: !terminal})
 	}
 	return log.Level(zerolog.TraceLevel).Sample(levelFilter(parsed)).With().Timestamp().Logger()
 }

@@ -16,6 +16,7 @@ func TestLoggerWritesTextToAFileOnlyOnRequest(t *testing.T) {
 		defer file.Close()
 		log := NewLogger(file, "info")
 		log.Warn().Int("peers", 3).Msg("few peers")
+		FlushOutput(t.Context())
 		raw, _ := os.ReadFile(file.Name())
 		return string(raw)
 	}

@@ -24,6 +24,7 @@ func TestCycleLogLevelAppliesToRunningLoggers(t *testing.T) {
 	for range levelOverrides {
 		say(CycleLogLevel())
 	}
+	FlushOutput(t.Context())
 	text, err := os.ReadFile(file.Name())
 	if err != nil {
 		t.Fatal(err)
