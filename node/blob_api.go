@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/node/archive"
@@ -32,6 +33,9 @@ func (v *view) MaxBlob() int { return blob.MaxSize }
 
 // SubmitBlob implements api.Blobs by forwarding the blob to the operators.
 func (v *view) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []byte) (schema.OrderedBlob, error) {
+	if err := diskwatch.Check(ctx); err != nil {
+		return schema.OrderedBlob{}, err
+	}
 	var failures []error
 	// A source may use all of the remaining time, because a blob whose submission is cut off can be ordered twice.
 	for _, m := range v.blobAuthors() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -100,6 +101,10 @@ func (v *view) awaitFirst(next http.Handler) http.Handler {
 		}
 		var reasons []schema.CheckReason
 		var texts []string
+		if err := diskwatch.Check(r.Context()); err != nil {
+			reasons = append(reasons, schema.CheckReason{Reason: string(progress.Storage), Detail: err.Error()})
+			texts = append(texts, err.Error())
+		}
 		for _, s := range v.services() {
 			if s.Status != api.Up {
 				reasons = append(reasons, schema.CheckReason{Reason: s.ID, Detail: s.Reason})

@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
@@ -114,6 +115,9 @@ func apiError(err error) error {
 
 // Submit implements api.Node by forwarding the transaction to the operators.
 func (v *view) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
+	if err := diskwatch.Check(ctx); err != nil { // This node could not serve the result.
+		return tx.Hash(), err
+	}
 	hash, err := failover.First(ctx, v.sources, func(ctx context.Context, s *source) (types.Hash, error) {
 		return s.submit(ctx, v.identity.Domain, tx)
 	})

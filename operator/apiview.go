@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/eth/renewal"
 	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/internal/health"
@@ -113,6 +114,9 @@ func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Has
 		return h, v.submitFair(ctx, payload.Transaction{Namespace: tx.Namespace, Data: data})
 	}
 	if err := v.checkSubmission(tx, false); err != nil {
+		return h, err
+	}
+	if err := diskwatch.Check(ctx); err != nil {
 		return h, err
 	}
 	if v.batches.HasCertified(h) {

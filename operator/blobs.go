@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
@@ -150,6 +151,9 @@ func (b blobAPI) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []by
 	if len(reference.Data) > b.n.txLimit() {
 		return schema.OrderedBlob{}, fmt.Errorf("%w: a reference has %d bytes, and this node's transactions at most %d",
 			api.ErrBlobsOff, len(reference.Data), b.n.txLimit())
+	}
+	if err := diskwatch.Check(ctx); err != nil {
+		return schema.OrderedBlob{}, err
 	}
 	claim, sent := reservations.ClaimOf(ctx), false
 	reserved := claim.Charge(len(data) + len(reference.Data))

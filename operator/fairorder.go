@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
@@ -101,6 +102,9 @@ func (v *apiView) rejectDuty(data []byte) error {
 func (v *apiView) submitFair(ctx context.Context, tx payload.Transaction) (err error) {
 	if err := v.checkSubmission(tx, true); err != nil {
 		return fairError(err)
+	}
+	if err := diskwatch.Check(ctx); err != nil {
+		return err
 	}
 	claim := reservations.ClaimOf(ctx)
 	if !claim.Charge(fairorder.Cost(len(tx.Data)) + decryption.Cost(tx.Data)) {

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/availability/soundness"
@@ -107,6 +108,8 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 // Run runs the node until ctx ends, and then closes it and returns nil. An error means that the node cannot continue.
 // The operator should then investigate without deleting the data directory.
 func (n *Node) Run(ctx context.Context) error {
+	ctx, stopWatch := diskwatch.Start(ctx, n.deps.Log, n.cfg.directories()...)
+	defer stopWatch()
 	n.pruneIfDiskIsLow(ctx)
 	group, ctx := errgroup.WithContext(ctx)
 	if remote, ok := n.signer.(waitingSigner); ok {

@@ -61,3 +61,12 @@ func (c *Config) withRemovalAdvice(err error) error {
 		"Never remove %s (slashing protection) or %s (evidence)", err, filepath.Join(c.DataDir, "store"), c.Key.Vault,
 		c.evidence())
 }
+
+// directories returns the directories that the node writes to, each of which can be on its own disk.
+func (c *Config) directories() []string {
+	dirs := []string{c.DataDir, filepath.Dir(c.evidence())}
+	if !c.Signer.Set() {
+		dirs = append(dirs, c.Key.Vault)
+	}
+	return dirs
+}

@@ -29,7 +29,8 @@ func markSigner(services []api.Service, signer Signer, observing bool) {
 	}
 	switch s, isRemote := signer.(offlineReporter); {
 	case isRemote && s.Offline():
-		reason = "waiting for the remote signer, which is unreachable; the log has the error"
+		reason = "waiting for the remote signer, which is unreachable or does not respond; the log has the error. " +
+			"If the signer is running, its /healthz shows whether its disk has stalled"
 	case isRemote && observing:
 		reason = "the safety record is lost or outdated; this node can only recover if the remote signer runs with " +
 			"--comeback and a quorum of operators has responded (docs/operators/keys.md)"

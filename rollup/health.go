@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
 )
@@ -189,8 +190,9 @@ func (n *Node) ServeHealth(ctx context.Context, more func() []schema.CheckReason
 	check := health.Check(func() []health.Problem {
 		return append(n.monitor.problems(), health.Check(more).Problems()...)
 	})
-	n.chain.Server.Handle("GET /healthz", check)
-	n.chain.Server.Handle("GET /metrics", check.Metrics(slices.Concat(metrics, n.metrics(), n.seller.metrics())...))
+	n.chain.Server.Handle("GET /healthz", diskwatch.Handler(ctx, check))
+	scrape := check.Metrics(slices.Concat(metrics, n.metrics(), n.seller.metrics())...)
+	n.chain.Server.Handle("GET /metrics", diskwatch.Handler(ctx, scrape))
 	<-ctx.Done()
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/rollup/preconf"
@@ -61,6 +62,11 @@ func (p *Preconfer) servePreconfirm(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		writeFailure(w, http.StatusBadRequest, fmt.Errorf("invalid request: %w", err))
+		return
+	}
+	if err := diskwatch.Check(r.Context()); err != nil {
+		w.Header().Set("Retry-After", "5")
+		writeFailure(w, http.StatusServiceUnavailable, fmt.Errorf("%w: %w", preconf.ErrUnavailable, err))
 		return
 	}
 	var txs []payload.Transaction

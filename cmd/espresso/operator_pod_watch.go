@@ -79,6 +79,11 @@ func runPodWatch(c *cli.Context, r *daemon.Runner, least uint64) error {
 	if s.cfg.Sender, err = newSender(c, s.client, s.cfg.Wallet); err != nil {
 		return err
 	}
+	journal, err := journalDir(c)
+	if err != nil {
+		return err
+	}
+	r.WatchDisk(c.Context, journal)
 	balance := r.MonitorBalance(c.Context, s.client, s.cfg.Wallet.Address)
 	job := r.AddJob("chain", "check of the beacon node's validators", c.Duration("every")+proofTimeout)
 	r.ServeHealth(balance)

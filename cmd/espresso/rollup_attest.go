@@ -81,6 +81,7 @@ func runAttester(c *cli.Context) (err error) {
 		if cfg.Dir, err = journalDir(c); err != nil {
 			return err
 		}
+		r.WatchDisk(c.Context, cfg.Dir)
 		cfg.Signer = poster.Signer{Address: wallet.Address, Sign: wallet.Sign}
 		result := bridge.Result{Sent: true, From: wallet.Address, Value: new(hexutil.Big), Steps: []bridge.Step{}}
 		result.To, err = daemon.Attester(c.Context, r, cfg, c.String("rpc"), c.StringSlice("l1-rpc"))

@@ -36,7 +36,11 @@ func runSlasherWatch(c *cli.Context, accused common.Address) error {
 		return err
 	}
 	log := daemon.NewLogger(os.Stderr, cfg.LogLevel)
+	out, blocked := daemon.Results(c.Context, c.App.Writer, log)
 	return runService(c, daemon.KindSlasherWatch, log, func(r *daemon.Runner) error {
+		c.App.Writer = out
+		r.AddCheck(blocked)
+		r.WatchDisk(c.Context, cfg.DataDir)
 		eth, err := daemon.OpenEthereum(c.Context, &cfg.Config, true, log)
 		if err != nil {
 			return err

@@ -3,15 +3,17 @@
 package health
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -74,17 +76,29 @@ func (c Check) Result() (int, schema.Checks) {
 	return http.StatusOK, schema.Checks{Status: "ok", Reasons: []Problem{}}
 }
 
-// ServeHTTP responds with 200, or with 503 and the problems.
-func (c Check) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
-	status, body := c.Result()
+// WithDisk returns a check that first reports a problem of the disk of ctx's service, because that causes others. A
+// stalled disk cannot block it.
+func (c Check) WithDisk(ctx context.Context) Check {
+	return func() []Problem {
+		problems, err := diskwatch.Await(ctx, c.Problems)
+		if err = cmp.Or(err, diskwatch.Check(ctx)); err != nil {
+			return append([]Problem{{Reason: "storage", Detail: err.Error()}}, problems...)
+		}
+		return problems
+	}
+}
+
+// ServeHTTP responds with 200, or with 503 and the problems, including that of the disk.
+func (c Check) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	status, body := c.WithDisk(r.Context()).Result()
 	w.Header().Set("Cache-Control", "no-store")
 	_ = httpx.WriteJSON(w, status, body) // the body can always be encoded
 }
 
 // serveText is like ServeHTTP, with a body in plain text.
-func (c Check) serveText(w http.ResponseWriter, _ *http.Request) {
+func (c Check) serveText(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
-	if err := c.Err(); err != nil {
+	if err := c.WithDisk(r.Context()).Err(); err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
@@ -102,7 +116,7 @@ func (c Check) metrics(own prometheus.Gatherer, others []prometheus.Collector) h
 	if own != nil {
 		all = append(all, own)
 	}
-	return promhttp.HandlerFor(all, promhttp.HandlerOpts{})
+	return Scrape(all)
 }
 
 // Handler serves /healthz, and /metrics with the given collectors.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
@@ -76,6 +77,9 @@ func httpErrorOf(err error) (*httpError, error) {
 	case errors.Is(err, ErrNoIndex):
 		return asRefusal(httpErrorf(http.StatusNotImplemented, schema.ReasonNoIndex,
 			"Use an `espresso node` with PostgreSQL (docs/rollups/clients.md).", "no index for this query")), nil
+	case errors.Is(err, diskwatch.ErrDisk):
+		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable, "Use another node.", 5,
+			"this node cannot store submissions, because its disk has stalled or fails")), nil
 	case errors.Is(err, ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
 			"Retry shortly, or use another node.", 1,

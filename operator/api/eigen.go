@@ -15,8 +15,8 @@ func (s *Server) eigenNode(*http.Request) (any, error) {
 }
 
 // eigenHealth responds without a body, with status 200 if healthy, 206 if partially healthy, and 503 if unhealthy.
-func (s *Server) eigenHealth(w http.ResponseWriter, _ *http.Request) {
-	switch s.node.Status().Health {
+func (s *Server) eigenHealth(w http.ResponseWriter, r *http.Request) {
+	switch s.healthStatus(r.Context()).Health {
 	case Healthy:
 		w.WriteHeader(http.StatusOK)
 	case PartiallyHealthy:
@@ -32,8 +32,8 @@ func (s *Server) eigenHealth(w http.ResponseWriter, _ *http.Request) {
 // default is the bare array of earlier releases. Call it before Serve.
 func (s *Server) ServeEigenServicesAsObject() { s.servicesAsObject = true }
 
-func (s *Server) eigenServices(*http.Request) (any, error) {
-	services := servicesOf(s.node.Status())
+func (s *Server) eigenServices(r *http.Request) (any, error) {
+	services := servicesOf(s.healthStatus(r.Context()))
 	if s.servicesAsObject {
 		return map[string]any{"services": services}, nil
 	}
@@ -52,7 +52,7 @@ func servicesOf(n Status) []schema.EigenService {
 // eigenServiceHealth responds without a body, with status 200 if the service is up, 206 if it is initializing, and 503
 // if it is down.
 func (s *Server) eigenServiceHealth(w http.ResponseWriter, r *http.Request) {
-	for _, v := range s.node.Status().Services {
+	for _, v := range s.healthStatus(r.Context()).Services {
 		if v.ID != r.PathValue("id") {
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/client/reserved"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
@@ -51,6 +52,9 @@ func (s *Server) purchase(r *http.Request) (any, error) {
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&p); err != nil {
 		return nil, badRequest("Send a ReservationPurchase (docs/openapi.yaml).", "invalid purchase: %v", err)
+	}
+	if err := diskwatch.Check(r.Context()); err != nil {
+		return nil, err
 	}
 	return s.book.Purchase(r.Context(), &p, httpx.ClientOf(r.RemoteAddr))
 }

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/client/reserved"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -103,7 +103,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 // statusRoutes returns the routes for monitoring.
 func (s *Server) statusRoutes(reg *prometheus.Registry) []route {
 	const get = http.MethodGet
-	scrape := promhttp.HandlerFor(reg, promhttp.HandlerOpts{}).ServeHTTP
+	scrape := health.Scrape(reg).ServeHTTP
 	return []route{
 		{method: get, path: "/v0/status", answer: s.status},
 		{method: get, path: "/v0/status/block-height", answer: s.height},

@@ -112,7 +112,7 @@ func (e *Evidence) schema() schema.Evidence {
 // healthcheck responds in Espresso's format. The status is 503 if the node is unhealthy, for load balancers.
 func (s *Server) healthcheck(w http.ResponseWriter, r *http.Request) {
 	status, body := http.StatusOK, schema.Health{Status: "Available"}
-	if s.node.Status().Health == Unhealthy {
+	if s.healthStatus(r.Context()).Health == Unhealthy {
 		status, body.Status = http.StatusServiceUnavailable, "Unavailable"
 	}
 	if err := writeJSON(w, status, body); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
@@ -167,6 +168,9 @@ func (s *Server) read(w http.ResponseWriter, r *http.Request, v any) bool {
 	}
 	if err != nil {
 		s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
+	} else if err = diskwatch.Check(r.Context()); err != nil {
+		w.Header().Set("Retry-After", "5")
+		s.writeError(w, http.StatusServiceUnavailable, ReasonBroken, err.Error())
 	}
 	return err == nil
 }

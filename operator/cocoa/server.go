@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -137,7 +136,7 @@ func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler 
 	mux.HandleFunc("POST "+wire.PathProposals, s.proposal)
 	mux.HandleFunc("GET "+wire.PathStream, s.stream)
 	mux.Handle("GET "+wire.PathHealth, check)
-	mux.Handle("GET "+wire.PathMetrics, promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
+	mux.Handle("GET "+wire.PathMetrics, health.Scrape(reg))
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		s.writeError(w, newError(http.StatusNotFound, NotFound,
 			"no such path; see docs/services/cocoa.md for the routes"))

@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/operator/cocoa/cache"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
@@ -41,6 +42,9 @@ func (s *Server) uploadRequest(r *http.Request) (types.Hash, *committee.Committe
 		return types.Hash{}, nil, nil, newError(http.StatusBadRequest, BadRequest, "read commitment: %w", err)
 	}
 	com, ref := s.member(r, acct)
+	if err := diskwatch.Check(r.Context()); ref == nil && err != nil {
+		ref = retryAfter(http.StatusServiceUnavailable, Busy, 5*time.Second, "%w", err)
+	}
 	return commitment, com, acct, ref
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/buyer"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -108,6 +109,9 @@ func (s *Server) handler(name string, run operation) http.HandlerFunc {
 		if err != nil {
 			// Optimism's client reports only the status, so the log is where users look for the cause.
 			s.log.Warn().Err(err).Str("operation", name).Int("status", status).Msg("alt-DA request failed")
+			if errors.Is(err, diskwatch.ErrDisk) {
+				w.Header().Set("Retry-After", "5")
+			}
 			http.Error(w, publicMessage(status, err), status)
 			return
 		}
@@ -121,7 +125,8 @@ func publicMessage(status int, err error) string {
 	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return fmt.Sprintf("the input is larger than max_input_bytes (%d)", large.Limit)
 	}
-	if status == http.StatusServiceUnavailable && !errors.Is(err, httpx.ErrBusy) {
+	if status == http.StatusServiceUnavailable && !errors.Is(err, httpx.ErrBusy) &&
+		!errors.Is(err, diskwatch.ErrDisk) {
 		return "no node returned a valid proof in time; retry, and see the server's log for the cause"
 	}
 	return err.Error()
@@ -147,6 +152,10 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 		return nil, http.StatusBadRequest, fmt.Errorf("read the input: %w", err)
 	case len(input) == 0:
 		return nil, http.StatusBadRequest, errors.New("the input is empty")
+	}
+	// The server stores no inputs, but it must record the payments for a reservation.
+	if err := diskwatch.Check(r.Context()); err != nil && s.cfg.Reservation.Enabled() {
+		return nil, http.StatusServiceUnavailable, err
 	}
 	put := s.network.put
 	if s.cfg.Blobs {

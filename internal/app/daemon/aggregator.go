@@ -33,6 +33,7 @@ func postCheckpoints(ctx context.Context, cfg *aggregator.Config, log zerolog.Lo
 
 func runAggregator(ctx context.Context, r *Runner, cfg *aggregator.Config) error {
 	log := r.Log
+	r.WatchDisk(ctx, cfg.DataDir)
 	signer, err := r.openAccount(ctx, &cfg.Account, true)
 	if err != nil {
 		return err

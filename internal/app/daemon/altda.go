@@ -28,6 +28,7 @@ func AltDA(ctx context.Context, config string) error {
 
 func runAltDA(ctx context.Context, r *Runner, cfg altda.Config) error {
 	log, listener := r.Log, r.Listener()
+	r.WatchDisk(ctx, cfg.DataDir)
 	if cfg.Table == "" {
 		if err := atomicfile.MkdirAll(cfg.DataDir, 0o700); err != nil {
 			return fmt.Errorf("data_dir: %w", err)

@@ -41,6 +41,7 @@ func Builder(ctx context.Context, config string) error {
 
 func runBuilder(ctx context.Context, r *Runner, cfg *builders.Config, account builders.Account, pay *payments) error {
 	log, listener := r.Log, r.Listener()
+	r.WatchDisk(ctx, cfg.Bids.VoucherDir)
 	tables, closeTables, err := openTables(ctx, tableSettings{cfg.Deployment, cfg.L1RPC, cfg.Operators,
 		10 * time.Second}, log)
 	if err != nil {

@@ -24,6 +24,7 @@ func Relay(ctx context.Context, config string) error {
 
 func runRelay(ctx context.Context, r *Runner, cfg cocoa.Config) error {
 	log := r.Log
+	r.WatchDisk(ctx, cfg.DataDir)
 	tables, closeTables, err := openTables(ctx, tableSettings{cfg.Deployment, cfg.L1RPC, cfg.Operators,
 		cfg.Time.Request}, log)
 	if err != nil {

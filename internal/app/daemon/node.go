@@ -37,6 +37,7 @@ func Node(ctx context.Context, config string, fatal func(error)) error {
 
 func runNode(ctx context.Context, r *Runner, cfg node.Config, fatal func(error)) (err error) {
 	log, listener := r.Log, r.Listener()
+	r.WatchDisk(ctx, cfg.DataDir)
 	if err := atomicfile.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}

@@ -46,6 +46,10 @@ func Operator(ctx context.Context, config string, fatal func(error),
 func runOperator(ctx context.Context, r *Runner, cfg operator.Config, fatal func(error),
 	changes []func(*operator.Dependencies)) (err error) {
 	log := r.Log
+	r.WatchDisk(ctx, cfg.DataDir)
+	if !cfg.Signer.Set() {
+		r.WatchDisk(ctx, cfg.Key.Vault)
+	}
 	defer keepReserve(ctx, cfg.DataDir, fmt.Sprint(cfg.Storage), log)()
 	deployment, err := deploy.Load(cfg.Deployment)
 	if err != nil {

@@ -134,6 +134,7 @@ func (s *preconferService) connect(ctx context.Context, eth *Ethereum) (err erro
 }
 
 func (s *preconferService) run(ctx context.Context, r *Runner, listener net.Listener) error {
+	r.WatchDisk(ctx, s.cfg.DataDir)
 	eth, err := OpenEthereum(ctx, &s.l1, true, s.settings.Log)
 	if err != nil {
 		return err

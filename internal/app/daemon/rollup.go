@@ -53,6 +53,7 @@ func runRollup(ctx context.Context, config string, host rollupHost) error {
 
 func startRollup(ctx context.Context, r *Runner, cfg rollup.Config, genesis *rollup.Genesis, host rollupHost) error {
 	log := r.Log
+	r.WatchDisk(ctx, cfg.DataDir)
 	deployment, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -31,16 +32,53 @@ type Runner struct {
 	started atomic.Bool
 	startup chan struct{} // This is closed when started is set.
 
-	mu     sync.Mutex // mu guards checks.
-	checks []health.Check
+	mu      sync.Mutex // mu guards the fields below.
+	checks  []health.Check
+	watches []func() // Each function stops one call of WatchDisk.
 }
 
 // Run runs a service until it returns or ctx ends, which is not an error. Unless address is empty, Run serves /healthz
 // and /metrics there from the beginning, with what the service is waiting for (see Await). The service has started once
-// it calls Serve or Started. After that, its errors become RuntimeErrors unless the user must fix them.
+// it calls Serve or Started. After that, its errors become RuntimeErrors unless the user must fix them. If a stalled
+// disk blocks the shutdown, Run returns a RuntimeError without waiting for the service, and the process must exit.
 func Run(ctx context.Context, kind Kind, address string, log zerolog.Logger,
 	service func(context.Context, *Runner) error) error {
+	ctx, _ = diskwatch.Start(ctx, log) // WatchDisk adds the directories.
 	r := &Runner{Log: log, kind: kind, startup: make(chan struct{})}
+	defer r.stopWatching()
+	done := make(chan error, 1)
+	go func() { done <- r.run(ctx, address, service) }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+	}
+	err, stalled := diskwatch.Await(ctx, func() error { return <-done })
+	if stalled != nil {
+		return RuntimeError{fmt.Errorf("stopped without closing the files, because %w", stalled)}
+	}
+	return err
+}
+
+// WatchDisk makes the health check fail, and the service reject submissions, while the disk of one of the directories
+// stalls or cannot be written. ctx must be derived from the one that Run has passed to the service.
+func (r *Runner) WatchDisk(ctx context.Context, dirs ...string) {
+	_, stop := diskwatch.Start(ctx, r.Log, dirs...)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.watches = append(r.watches, stop)
+}
+
+func (r *Runner) stopWatching() {
+	r.mu.Lock()
+	watches := r.watches
+	r.mu.Unlock()
+	for _, stop := range watches {
+		stop()
+	}
+}
+
+func (r *Runner) run(ctx context.Context, address string, service func(context.Context, *Runner) error) error {
 	running, stop := context.WithCancel(health.OnWaiting(ctx, func(p health.Problem) { r.waiting.Store(&p) }))
 	defer stop()
 	health.Waiting(running, reasonStarting, errOpening)
@@ -49,7 +87,7 @@ func Run(ctx context.Context, kind Kind, address string, log zerolog.Logger,
 		listener, err := httpx.ListenTCP(address)
 		if err != nil {
 			return fmt.Errorf("%s: %w; change the address or stop the process that uses the port",
-				Services[kind].Setting, err)
+				Services[r.kind].Setting, err)
 		}
 		r.port = newSharedPort(listener)
 		r.tasks.Go(func() error { return r.port.run(running) })

@@ -70,6 +70,7 @@ func Signer(ctx context.Context, cfg *SignerConfig) error {
 
 func runSigner(ctx context.Context, r *Runner, cfg *SignerConfig) (err error) {
 	log := r.Log
+	r.WatchDisk(ctx, cfg.Vault)
 	d, err := deploy.Load(cfg.Deployment)
 	if err != nil {
 		return err
@@ -114,7 +115,7 @@ func runSigner(ctx context.Context, r *Runner, cfg *SignerConfig) (err error) {
 	})
 	r.ServeHealth()
 	return runAll(ctx, func(ctx context.Context) error { return server.Serve(ctx, listener) },
-		func(ctx context.Context) error { return logHealth(ctx, server, r.Health(), log) })
+		func(ctx context.Context) error { return logHealth(ctx, server, r.Health().WithDisk(ctx), log) })
 }
 
 func signerKey(ctx context.Context, cfg *SignerConfig) (*bls.SecretKey, error) {

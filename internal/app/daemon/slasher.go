@@ -31,6 +31,7 @@ func Slasher(ctx context.Context, config string, broadcast bool) error {
 }
 
 func runSlasher(ctx context.Context, r *Runner, cfg *slasher.Config) error {
+	r.WatchDisk(ctx, cfg.DataDir)
 	signer, err := r.openAccount(ctx, &cfg.Account, cfg.Broadcast)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -288,6 +289,10 @@ func (c *Client) roundTripOnce(body []byte) (*reply, error) {
 		return nil, err
 	}
 	b, err := readFrame(c.conn)
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return nil, fmt.Errorf("the signer did not respond within %s; check its disk and its /healthz: %w",
+			c.cfg.Timeout, err)
+	}
 	if err != nil {
 		return nil, err
 	}
