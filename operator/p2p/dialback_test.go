@@ -102,7 +102,8 @@ func TestSocketIsUnknownWithoutAMajorityThatCanTestIt(t *testing.T) {
 				arrange(s, port)
 				s.setPeers(node, s.peers)
 				time.Sleep(time.Minute)
-				if problem := node.SocketProblem(); node.SocketConfirmed() || strings.Contains(problem, "cannot connect") {
+				problem := node.SocketProblem()
+				if node.SocketConfirmed() || strings.Contains(problem, "cannot connect") {
 					t.Errorf("confirmed: %v, problem: %q", node.SocketConfirmed(), problem)
 				}
 			})

@@ -86,7 +86,7 @@ func (n *Network) registerReachable() error {
 		return nil
 	}
 	if err := n.cfg.Metrics.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_p2p_reachable",
-		Help: "1 if other operators can connect to the registered socket, 0 if they cannot, and -1 if it is not known."},
+		Help: "1 if other operators can connect to the registered socket, 0 if they cannot, and -1 if unknown."},
 		func() float64 {
 			switch _, state := n.registered.get(); {
 			case state.confirmed:

@@ -112,11 +112,11 @@ func (f lineFacts) narrow(c cause) cause {
 	switch {
 	case (c == causeSilence || c == causeLine) && f.works:
 		return causeFiltered
-	case c == causeSilence:
+	case c == causeSilence, c == causeNoIPv4 && !f.v6, c == causeNoIPv6 && !f.v4:
 		return causeLine
 	case f.works:
 		return c
-	case c == causeNoIPv4 && (f.v4 || !f.v6), c == causeNoIPv6 && (f.v6 || !f.v4), c == causeDNS && !f.v4 && !f.v6:
+	case c == causeNoIPv4 && f.v4, c == causeNoIPv6 && f.v6, c == causeDNS && !f.v4 && !f.v6:
 		return causeLine
 	default:
 		return c

@@ -46,6 +46,7 @@ func TestReportVisitsGivesOneRemedyPerCause(t *testing.T) {
 		"MTU black hole":    {[]visit{mtu, silent, silent}, offline, false, Fault, "MTU"},
 		"dead line":         {[]visit{silent, silent}, offline, false, Fault, "line is down"},
 		"no default route":  {[]visit{noRoute}, offline, false, Fault, "line is down"},
+		"route just lost":   {[]visit{noRoute}, online, false, Fault, "line is down"},
 		"no address at all": {[]visit{noRoute}, lineFacts{}, false, Fault, "line is down"},
 		"dead router":       {[]visit{failedDial(v4, syscall.EHOSTUNREACH)}, offline, false, Fault, "line is down"},
 		"filtered":          {[]visit{silent}, online, false, Fault, "allow outgoing"},
