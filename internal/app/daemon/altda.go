@@ -22,6 +22,7 @@ func AltDA(ctx context.Context, config string) error {
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
 	return Run(ctx, KindAltDA, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		r.limitBodies(bodyLimits{body: cfg.MaxInputBytes})
 		return runAltDA(ctx, r, cfg)
 	})
 }

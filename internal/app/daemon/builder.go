@@ -35,6 +35,7 @@ func Builder(ctx context.Context, config string) error {
 	}
 	defer pay.close()
 	return Run(ctx, KindBuilder, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		r.limitBodies(bodyLimits{body: 2*int64(cfg.Payload.MaxBytes) + 8<<20, transaction: cfg.Payload.MaxBytes})
 		return runBuilder(ctx, r, &cfg, vouchers.Key(key), pay)
 	})
 }

@@ -5,8 +5,10 @@ import (
 	"os"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/cocoa"
+	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
 // Relay runs a Cocoa relay, an untrusted service that speeds up the distribution of payloads. It uses the configuration
@@ -18,6 +20,7 @@ func Relay(ctx context.Context, config string) error {
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
 	return Run(ctx, KindRelay, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		r.limitBodies(bodyLimits{body: max(wire.MaxDocument(cfg.MaxPayload), types.MaxMessage)})
 		return runRelay(ctx, r, cfg)
 	})
 }

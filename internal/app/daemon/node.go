@@ -14,12 +14,14 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
 	"github.com/espresso-avs/espresso/operator"
+	"github.com/espresso-avs/espresso/operator/api"
 )
 
 // Node runs a full node with the configuration file at path config, until ctx ends or an error occurs. It calls fatal
@@ -31,6 +33,7 @@ func Node(ctx context.Context, config string, fatal func(error)) error {
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel).With().Str("node", cfg.Name).Logger()
 	return Run(ctx, KindNode, cfg.API.Listen, log, func(ctx context.Context, r *Runner) error {
+		r.limitBodies(bodyLimits{body: api.DefaultLimits().BodyBytes, blob: blob.MaxSize})
 		return runNode(ctx, r, cfg, fatal)
 	})
 }

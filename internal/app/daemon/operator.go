@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/market"
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
@@ -39,6 +41,8 @@ func Operator(ctx context.Context, config string, fatal func(error),
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel).With().Str("node", cfg.Name).Logger()
 	return Run(ctx, KindOperator, cfg.API.Listen, log, func(ctx context.Context, r *Runner) error {
+		r.limitBodies(bodyLimits{body: cfg.API.MaxBodyBytes, transaction: cfg.Payload.MaxTransaction,
+			blob: int64(cmp.Or(cfg.Blobs.MaxBytes, blob.MaxSize))})
 		return runOperator(ctx, r, cfg, fatal, changes)
 	})
 }

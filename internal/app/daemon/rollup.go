@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/buyer"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -47,6 +48,7 @@ func runRollup(ctx context.Context, config string, host rollupHost) error {
 	}
 	log := NewLogger(os.Stderr, cfg.LogLevel)
 	return Run(ctx, KindRollup, cfg.Listen, log, func(ctx context.Context, r *Runner) error {
+		r.limitBodies(bodyLimits{body: int64(cmp.Or(cfg.RPC.RequestBytes, evmnode.DefaultEndpoint().RequestBytes))})
 		return startRollup(ctx, r, cfg, genesis, host)
 	})
 }

@@ -29,6 +29,7 @@ type Runner struct {
 	tasks   *errgroup.Group
 	waiting atomic.Pointer[health.Problem] // The reason why the service has not started yet.
 	routes  atomic.Pointer[http.Handler]   // This is nil until Serve is called.
+	bodies  atomic.Pointer[bodyLimits]     // This is nil until limitBodies is called.
 	started atomic.Bool
 	startup chan struct{} // This is closed when started is set.
 
@@ -153,13 +154,14 @@ func (r *Runner) handler() http.Handler {
 		}{schema.Error{Error: "the service is starting", Reason: schema.ReasonUnavailable,
 			Hint: checks.Reasons[0].Detail}, checks})
 	})
+	guarded := r.guardBodies(starting)
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		if routes := r.routes.Load(); routes != nil {
 			(*routes).ServeHTTP(w, request)
 			return
 		}
 		w.Header().Set("Connection", "close") // The next request must be able to reach the service's own server.
-		starting.ServeHTTP(w, request)
+		guarded.ServeHTTP(w, request)
 	})
 }
 
