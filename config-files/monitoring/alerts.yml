@@ -19,6 +19,21 @@ groups:
           summary: "{{ $labels.job }} on {{ $labels.instance }} is down"
           description: >-
             Prometheus cannot reach the service. Check its exit code and the last line of its log (docs/reference/exit-codes.md).
+      - alert: EspressoDiskFailing
+        expr: espresso_disk_failing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.job }} on {{ $labels.instance }} has stalled or cannot be written"
+          description: >-
+            The service rejects submissions. /healthz names the directory. Check its free space and the kernel's log.
+      - alert: EspressoLogLinesDropped
+        expr: increase(espresso_log_dropped_lines_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} on {{ $labels.instance }} cannot write its log"
+          description: >-
+            The service keeps working, but drops log lines. Check the terminal, pipe or file that receives its output.
       - alert: EspressoUnhealthy
         expr: espresso_healthy == 0
         for: 10m

@@ -222,6 +222,28 @@ tests:
       - expr: count(ALERTS{alertname="EspressoDiskFull", alertstate="firing"})
         eval_time: 22m
         exp_samples: [{value: 1}]
+  - name: a disk stalls briefly, and then for minutes
+    interval: 1m
+    input_series:
+      - {series: 'espresso_disk_failing{instance="a"}', values: '0 0 1 0 0 1x5'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoDiskFailing", alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoDiskFailing", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{value: 1}]
+  - name: the reader of the log pauses
+    interval: 1m
+    input_series:
+      - {series: 'espresso_log_dropped_lines_total{instance="a"}', values: '0x5 40x25'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoLogLinesDropped", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoLogLinesDropped", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
   - name: a table is corrupt
     interval: 1m
     input_series:
