@@ -10,6 +10,12 @@
 // Admitted operators are not limited by IP address, because many may share one (limits.go). Operators that cannot dial
 // each other connect through a third one, with end-to-end TLS and admission (circuit.go).
 //
+// # Connections
+//
+// Sockets use BBR if the system allows it (wire.go). A connection that dies silently is replaced within seconds
+// (liveness.go), and so are all connections after an outage (outage.go). The node can ask its router to forward its
+// port (portmapping.go).
+//
 // # Messaging
 //
 // There are three ways to communicate:
