@@ -75,3 +75,10 @@ func (n *Network) SendNoPings() {
 
 // FirstSocket returns the socket of one of the network's links.
 func (n *Network) FirstSocket() net.Conn { return n.activeLinks()[0].live.wire.Conn }
+
+// CloseConnections closes the connections of all links.
+func (n *Network) CloseConnections() {
+	for _, l := range n.activeLinks() {
+		n.closeLink(l)
+	}
+}

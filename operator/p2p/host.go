@@ -12,6 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/peerstore"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/core/sec"
 	"github.com/libp2p/go-libp2p/core/transport"
@@ -86,8 +87,23 @@ func newSwarm(key crypto.PrivKey, bus event.Bus, resources network.ResourceManag
 		return nil, errors.Join(err, peers.Close())
 	}
 	// Black hole detection is off, because failed dials to offline operators must not block dials to the others.
-	return swarm.NewSwarm(id, peers, bus, swarm.WithResourceManager(resources),
+	return swarm.NewSwarm(id, keepingSelf{peers, peers, id}, bus, swarm.WithResourceManager(resources),
 		swarm.WithIPv6BlackHoleSuccessCounter(nil), swarm.WithUDPBlackHoleSuccessCounter(nil))
+}
+
+// keepingSelf is a peer store that never forgets the host's own key. libp2p removes every peer that has disconnected,
+// which can be the host itself if another operator's socket leads to it.
+type keepingSelf struct {
+	peerstore.Peerstore
+	peerstore.CertifiedAddrBook
+	self peer.ID
+}
+
+// RemovePeer implements peerstore.Peerstore.
+func (s keepingSelf) RemovePeer(id peer.ID) {
+	if id != s.self {
+		s.Peerstore.RemovePeer(id)
+	}
 }
 
 // addTransports adds TCP, and the client side of libp2p's relay protocol. serveCircuits is the server side.

@@ -55,7 +55,7 @@ type liveness struct {
 	stalled                time.Duration // The time since the ping made progress.
 	waited                 time.Duration // The time since the ping was sent, rounded up.
 	slack                  time.Duration // See linkWatch.slack.
-	delivered              bool          // Set if the peer's machine has acknowledged the ping.
+	undelivered            time.Duration // The part of stalled in which the peer's machine did not acknowledge pending data.
 	sample                 bool          // Set if a late ping leads to step 2.
 }
 
@@ -107,7 +107,7 @@ func (w *linkWatch) check(links []*link) (sweep bool) {
 			w.answered, w.sinceAnswer = [...]time.Duration{took - checkInterval, w.answered[0], w.answered[1]}, 0
 		}
 		w.allQuiet = min(w.allQuiet, l.live.quiet)
-		if l.live.sample && l.stalledFor(lateAfter) {
+		if l.live.sample && l.live.stalled >= l.allowed(lateAfter) {
 			l.live.sample, sweep = false, true
 		}
 	}
@@ -155,7 +155,7 @@ func (v *liveness) check() (answered time.Duration) {
 		v.quiet = 0
 	}
 	if !v.pinging.Load() {
-		answered, v.waited, v.stalled, v.sample = v.waited, 0, 0, false
+		answered, v.waited, v.stalled, v.undelivered, v.sample = v.waited, 0, 0, 0, false
 		return answered
 	}
 	v.waited += checkInterval
@@ -166,15 +166,19 @@ func (v *liveness) check() (answered time.Duration) {
 	case pending:
 		progress = acknowledged != v.acknowledged
 	}
-	v.acknowledged, v.delivered = acknowledged, err == nil && !pending
+	if v.undelivered += checkInterval; progress || err == nil && !pending {
+		v.undelivered = 0
+	}
+	v.acknowledged = acknowledged
 	if v.stalled += checkInterval; progress {
 		v.stalled = 0
 	}
 	return 0
 }
 
-func (l *link) stalledFor(d time.Duration) bool {
-	return l.live.stalled >= d+l.live.slack+2*time.Duration(l.roundTrip.Load())
+// allowed extends one of the time limits for this link's ping.
+func (l *link) allowed(limit time.Duration) time.Duration {
+	return limit + l.live.slack + 2*time.Duration(l.roundTrip.Load())
 }
 
 // ping pings the peer until it responds or the link ends, unless that is already happening.
@@ -201,7 +205,7 @@ func (n *Network) ping(l *link, slack time.Duration) {
 func (n *Network) judge(l *link, allQuiet time.Duration) {
 	v := &l.live
 	switch {
-	case !l.stalledFor(overdueAfter):
+	case v.stalled < l.allowed(overdueAfter):
 		v.overdue.Store(false)
 		v.confirmed.Store(false)
 	case !v.overdue.Swap(true):
@@ -209,8 +213,8 @@ func (n *Network) judge(l *link, allQuiet time.Duration) {
 		case v.suspected <- struct{}{}:
 		default:
 		}
-	case v.confirmed.Load(),
-		!v.delivered && (l.stalledFor(deadAfter) || allQuiet >= offlineAfter && l.stalledFor(offlineAfter)):
+	case v.confirmed.Load(), v.undelivered >= l.allowed(deadAfter),
+		allQuiet >= offlineAfter && v.undelivered >= l.allowed(offlineAfter):
 		n.metrics.cut(reasonSilent)
 		n.cfg.Log.Info().Stringer("operator", l.operator).Str("reason", string(reasonSilent)).Msg(
 			"replacing a connection that no longer responds")

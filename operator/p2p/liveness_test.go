@@ -3,8 +3,10 @@ package p2p_test
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -227,5 +229,94 @@ func TestNetworkBacksOffFromAPeerThatClosesEveryConnection(t *testing.T) {
 		if dials = c.hosts[0].Traffic().Dials - dials; dials > 30 {
 			t.Errorf("%d dials in a minute", dials)
 		}
+	})
+}
+
+// pausable is a host whose process can be paused. Its machine still accepts connections and acknowledges data.
+type pausable struct {
+	*simnet.Host
+	until atomic.Int64 // The end of the pause, in Unix nanoseconds.
+}
+
+type pausableListener struct {
+	net.Listener
+	host *pausable
+}
+
+type pausableConn struct {
+	net.Conn
+	host *pausable
+}
+
+func (p *pausable) Listen(address string) (net.Listener, error) {
+	l, err := p.Host.Listen(address)
+	return pausableListener{l, p}, err
+}
+
+func (l pausableListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return pausableConn{conn, l.host}, err
+}
+
+func (c pausableConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	time.Sleep(time.Until(time.Unix(0, c.host.until.Load())))
+	return n, err
+}
+
+func TestNetworkKeepsTheConnectionToAPausedPeer(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		var host pausable
+		node := s.add(50, nil)
+		s.add(50, func(c *p2p.Config) {
+			host.Host, c.Simulation, c.Uplink = c.Simulation.(*simnet.Host), &host, 50e6/8
+		}).SendNoPings()
+		s.setPeers(node, s.peers)
+		time.Sleep(5 * time.Second)
+		since, dials := node.Peers()[0].Since, s.hosts[0].Traffic().Dials
+		host.until.Store(time.Now().Add(20 * time.Second).UnixNano())
+		time.Sleep(25 * time.Second)
+		dials = s.hosts[0].Traffic().Dials - dials
+		if now := node.Peers()[0]; s.replaced() > 0 || !now.Since.Equal(since) || dials == 0 || dials > 3 {
+			t.Errorf("%v connections were replaced after %d dials: %+v", s.replaced(), dials, now)
+		}
+	})
+}
+
+// The peer's end of the dead connection holds half a frame, whose timeout must not close the new connection.
+func TestNetworkKeepsTheSuccessorOfAConnectionThatDiedInAFrame(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		c := newChatter(s, 2)
+		c.nodes[1].SendNoPings()
+		c.closePort(0)
+		c.connect()
+		c.hosts[0].SetUplink(2)
+		c.nodes[0].Broadcast(p2p.ClassConsensus, make([]byte, 100<<10))
+		time.Sleep(200 * time.Millisecond)
+		c.hosts[0].DropConnections(simnet.BothWays)
+		c.nodes[0].CloseConnections()
+		c.talk(250 * time.Millisecond)
+		c.await("new connection", 3*time.Second)
+		since := c.nodes[1].Peers()[0].Since
+		time.Sleep(15 * time.Second)
+		if now := c.nodes[1].Peers()[0]; !now.Since.Equal(since) || c.hosts[1].Traffic().Connections != 1 {
+			t.Errorf("%d connections are open, and the link is %+v", c.hosts[1].Traffic().Connections, now)
+		}
+	})
+}
+
+// A minute after a peer has disconnected, libp2p deletes its keys. The node needs its own to relay connections.
+func TestNetworkKeepsItsKeyAfterDialingItself(t *testing.T) {
+	simulate(t, func(_ *testing.T, s *simulated) {
+		c := newChatter(s, 3)
+		c.setPeers(c.nodes[2], []p2p.Peer{{Operator: c.peers[0].Operator, Socket: c.peers[2].Socket}})
+		time.Sleep(time.Second)
+		c.setPeers(c.nodes[2], nil)
+		time.Sleep(100 * time.Second)
+		c.closePort(0)
+		c.closePort(1)
+		c.connect()
+		c.talk(250 * time.Millisecond)
+		c.await("circuit", recoveryTime)
 	})
 }
