@@ -178,9 +178,13 @@ func (c *countedConn) Read(p []byte) (int, error) {
 	return c.header.admit(p[:n]), err
 }
 
+type halfCloser interface{ CloseWrite() error }
+
+var _ halfCloser = (*net.TCPConn)(nil)
+
 // CloseWrite lets net/http end its response before it closes a connection with unread data.
 func (c *countedConn) CloseWrite() error {
-	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
+	if half, ok := c.Conn.(halfCloser); ok {
 		return half.CloseWrite()
 	}
 	return nil
