@@ -2,12 +2,10 @@ package p2p
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"sync"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/crypto"
 	ma "github.com/multiformats/go-multiaddr"
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -207,13 +205,7 @@ func (n *Network) describeVerdict(v verdict, text string, socket Socket) string 
 func (n *Network) dialOwnSocket(ctx context.Context, text string, socket Socket) string {
 	ctx, cancel := context.WithTimeout(ctx, reachDial)
 	defer cancel()
-	// After a connection from the node's own identity, libp2p would forget the node's key like that of any other peer.
-	stranger := n.cfg
-	var err error
-	if stranger.Identity, _, err = crypto.GenerateEd25519Key(rand.Reader); err != nil {
-		return ""
-	}
-	id, err := learnID(ctx, &stranger, socket.Addr)
+	id, err := learnID(ctx, &n.cfg, socket.Addr)
 	family := ipFamilyProblem(socket.Addr, n.host.Network().ListenAddresses())
 	switch {
 	case err != nil && family != "":

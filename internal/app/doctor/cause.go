@@ -7,7 +7,9 @@ import (
 	"net/netip"
 	"strings"
 	"syscall"
+	"time"
 
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -126,9 +128,8 @@ func (f lineFacts) narrow(c cause) cause {
 // lineFacts collects the facts. responded is whether any operator has responded to the doctor.
 func (c *checker) lineFacts(ctx context.Context, responded bool) lineFacts {
 	f := lineFacts{works: responded || c.internet}
-	if !f.works && c.node != nil { // The first status may still have counted dead connections.
-		status := NodeStatus(ctx, c.cfg.API.Listen, c.deployment.Domain())
-		f.works = status != nil && status.Peers > 0
+	if !f.works && c.node != nil {
+		f.works = c.keepsPeers(ctx)
 	}
 	addresses, _ := net.InterfaceAddrs() // Without them, a missing route counts as a line that is down.
 	for _, a := range addresses {
@@ -137,4 +138,18 @@ func (c *checker) lineFacts(ctx context.Context, responded bool) lineFacts {
 		}
 	}
 	return f
+}
+
+// keepsPeers reports whether the running node still has peers after the time that it needs to notice dead connections.
+func (c *checker) keepsPeers(ctx context.Context) bool {
+	const notice, interval = 8 * time.Second, 250 * time.Millisecond
+	for began := time.Now(); ; {
+		status := NodeStatus(ctx, c.cfg.API.Listen, c.deployment.Domain())
+		if status == nil || status.Peers == 0 {
+			return false
+		}
+		if time.Since(began) >= notice || clock.Sleep(ctx, interval) != nil {
+			return true
+		}
+	}
 }

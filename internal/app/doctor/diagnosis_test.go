@@ -2,15 +2,20 @@ package doctor
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -66,6 +71,20 @@ func TestReportVisitsGivesOneRemedyPerCause(t *testing.T) {
 		if text := doctor.report.Findings[0].Cure; strings.Contains(text, "allow out") != (c.want == "allow outgoing") {
 			t.Errorf("%s: %s", name, text)
 		}
+	}
+}
+
+// Just after the line has failed, the node still counts its dead connections.
+func TestLineFactsWaitForTheNodeToNoticeAnOutage(t *testing.T) {
+	var requests atomic.Int64
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(w).Encode(schema.Status{Peers: max(0, 2-int(requests.Add(1)))})
+	}))
+	defer api.Close()
+	c := &checker{node: new(schema.Status), deployment: new(deploy.Deployment)}
+	c.cfg.API.Listen = api.Listener.Addr().String()
+	if c.lineFacts(t.Context(), false).works || requests.Load() != 2 {
+		t.Errorf("want a failed line after 2 requests, got %d requests", requests.Load())
 	}
 }
 

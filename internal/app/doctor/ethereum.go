@@ -199,6 +199,9 @@ func (c *checker) probe(ctx context.Context, url string) *endpoint {
 // endpointCause returns why a request to an endpoint has failed.
 func (c *checker) endpointCause(ctx context.Context, err error) cause {
 	why := causeOf(visit{err: err})
+	if why == causeRefused || why == causeOther { // These do not depend on the line.
+		return why
+	}
 	if why == causeFrozen || why == causeMTU { // A request's timeout does not show whether TCP has connected.
 		why = causeSilence
 	}
