@@ -41,9 +41,9 @@ type tableRenewer struct {
 
 // renewalPoint is what a renewed statement takes from L1.
 type renewalPoint struct {
-	seenAt types.L1Ref  // The node's finalized L1 block when the point was read.
-	l1     types.L1Ref  // The L1 block to name.
-	posted types.Height // The light client's latest block.
+	seenAt types.L1Ref       // The node's finalized L1 block when the point was read.
+	l1     types.L1Ref       // The L1 block to name.
+	posted registry.Finality // The light client's latest block.
 }
 
 func (n *Node) newTableRenewer() *tableRenewer {
@@ -54,7 +54,7 @@ func (n *Node) newTableRenewer() *tableRenewer {
 
 // renew returns s unchanged unless both of its tables need a renewal and have the approval. nextReadAt is the L1 block
 // of the second table. A renewal also raises the height to the light client's, because the contract rejects a lower
-// one. The caller must then set the block's hashes.
+// one. It then names the light client's block, and the caller must set the tree root.
 func (r *tableRenewer) renew(ctx context.Context, s types.Resume, nextReadAt uint64) (types.Resume, error) {
 	finalized := r.finalized.Load()
 	if r.l1 == nil || finalized == nil || !renewal.IsNeeded(r.window, max(s.L1.Number, nextReadAt), finalized.Number) {
@@ -68,7 +68,10 @@ func (r *tableRenewer) renew(ctx context.Context, s types.Resume, nextReadAt uin
 	if err != nil {
 		return s, err
 	}
-	s.L1, s.Height = point.l1, min(max(s.Height, point.posted), r.params.Last(s.Epoch))
+	s.L1, s.Height = point.l1, min(max(s.Height, point.posted.Height), r.params.Last(s.Epoch))
+	if s.Height == point.posted.Height {
+		s.Block = point.posted.Block
+	}
 	return s, nil
 }
 
@@ -89,6 +92,6 @@ func (r *tableRenewer) read(ctx context.Context, finalized types.L1Ref) (renewal
 	if err != nil {
 		return renewalPoint{}, err
 	}
-	r.latest = renewalPoint{seenAt: finalized, l1: named, posted: anchor.Height}
+	r.latest = renewalPoint{seenAt: finalized, l1: named, posted: anchor.Finality}
 	return r.latest, nil
 }

@@ -2,12 +2,14 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/renewal"
+	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // lightClientAt is an L1 whose light client has this height.
@@ -40,5 +42,29 @@ func TestRenewerWaitsUntilBothTablesAreOld(t *testing.T) {
 			t.Errorf("next table from L1 block %d: named block %d (%v), which the services accept: %t", nextReadAt,
 				got.L1.Number, err, accepted)
 		}
+	}
+}
+
+// Operators that have left may have posted a block whose last QC no remaining node has seen.
+func TestRenewalNamesAPostedBlockThatTheNodeHasNotDecided(t *testing.T) {
+	disk, err := store.Open(t.TempDir(), store.SmallOptions())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer disk.Close()
+	genesis := types.Genesis(types.GenesisParams{})
+	posted := *genesis
+	posted.Height, posted.Parent, posted.Header.TreeRoot = 1, genesis.Hash(), types.Hash{7}
+	decided := store.Decided{Block: genesis, Hash: genesis.Hash(), Tree: types.Tree{}.Append(genesis.Hash())}
+	if err := errors.Join(disk.Decide([]store.Decided{decided}, nil, types.QC{}), disk.PutBlocks(&posted)); err != nil {
+		t.Fatal(err)
+	}
+	r := &resumptionSigner{disk: disk}
+	got, err := r.withBlock(types.Resume{Height: 1, Block: posted.Hash()})
+	if err != nil || got.Block != posted.Hash() || got.TreeRoot != posted.Header.TreeRoot {
+		t.Errorf("got %+v (%v), want the posted block", got, err)
+	}
+	if got, err := r.withBlock(types.Resume{Height: 1}); err == nil {
+		t.Errorf("got %+v for a block that is neither decided nor posted", got)
 	}
 }

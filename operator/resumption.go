@@ -57,8 +57,18 @@ func (r *resumptionSigner) statement(ctx context.Context) (types.Resume, error) 
 	if err != nil {
 		return types.Resume{}, fmt.Errorf("renew the stake tables: %w", err)
 	}
+	return r.withBlock(s)
+}
+
+// withBlock sets the hashes of the block at the statement's height. The light client's latest block may be above this
+// node's tip, if operators posted a QC that they sent to no peer. This node has then stored the block without deciding
+// it, and the light client shows that it is final.
+func (r *resumptionSigner) withBlock(s types.Resume) (types.Resume, error) {
 	b, err := r.disk.BlockAt(s.Height)
-	if err != nil { // No block has been decided after genesis yet, or the light client is ahead of this node.
+	if tip := r.disk.Tip(); tip != nil && s.Height > tip.Height && !s.Block.IsZero() {
+		b, err = r.disk.Block(s.Block)
+	}
+	if err != nil { // No block has been decided after genesis yet, or this node never received the block.
 		return types.Resume{}, fmt.Errorf("block %d of epoch %d: %w", s.Height, s.Epoch, err)
 	}
 	s.Block, s.TreeRoot = b.Hash(), b.Header.TreeRoot

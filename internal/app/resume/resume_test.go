@@ -110,9 +110,6 @@ func TestResumeRenewsTheTablesOfAHaltedChain(t *testing.T) {
 	testsize.Slow(t)
 	n := newNetwork(t, 400*time.Millisecond)
 	n.startNodes(0, 1, 2, 3)
-	remaining := *n.aggregator // A renewal needs the light client's latest block, so that must be one of node 0.
-	remaining.Operators = remaining.Operators[:1]
-	n.writeYAML(n.path("aggregator.yaml"), &remaining)
 	stop := n.startAggregator()
 	epoch := n.haltSoon(2)
 	avstest.Until(t, func() bool {
@@ -120,7 +117,6 @@ func TestResumeRenewsTheTablesOfAHaltedChain(t *testing.T) {
 		return err == nil && n.posted() >= latest.Parent.Height
 	})
 	stop()
-	n.writeYAML(n.path("aggregator.yaml"), n.aggregator)
 	for _, stop := range n.stops {
 		stop()
 	}
