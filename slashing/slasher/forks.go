@@ -80,7 +80,7 @@ func (s *Slasher) findForks(ctx context.Context, among []*failover.Member[operat
 	// operator cannot hide a fork between two honest ones.
 	one, others := tips[s.nextComparison%len(tips)], &voters{s.operators.group, among}
 	// Only one fork per round is read from all operators. In a fixed order, an invented one could always win.
-	for _, i := range rand.Perm(len(tips)) { //nolint:gosec // the order only has to be fair
+	for _, i := range rand.Perm(len(tips)) {
 		other := tips[i]
 		if other.from == one.from {
 			continue

@@ -247,7 +247,7 @@ type comparison struct {
 }
 
 func (s *Slasher) compareChains(ctx context.Context, b *postedBlock, tips []finalTip) (c comparison) {
-	for _, i := range rand.Perm(len(tips)) { //nolint:gosec // the order only has to be fair
+	for _, i := range rand.Perm(len(tips)) {
 		tip := &tips[i]
 		if tip.Height < b.height {
 			if b.height-tip.Height <= maxHiddenLead {
