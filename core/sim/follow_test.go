@@ -46,9 +46,9 @@ func TestEachFaultyOperatorCausesOneFallbackEra(t *testing.T) {
 	}
 }
 
-// BenchmarkAbuseOfFollowing measures the latency while faulty operators use up their fallback eras, one after another.
-// The operators have 50 Mbit/s uplinks, delays of 10 to 90 ms and the processing costs of sim.Measured. Payloads are
-// not simulated. The results are in virtual time. See docs/internals/performance.md.
+// BenchmarkAbuseOfFollowing measures the latency while faulty operators start fallback eras as often as they can, for
+// the first three of those eras. The operators have 50 Mbit/s uplinks, delays of 10 to 90 ms and the processing costs
+// of sim.Measured. Payloads are not simulated. The results are in virtual time. See docs/internals/performance.md.
 func BenchmarkAbuseOfFollowing(b *testing.B) {
 	for _, n := range []int{16, 64} {
 		for _, abuse := range []bool{false, true} {
@@ -57,7 +57,8 @@ func BenchmarkAbuseOfFollowing(b *testing.B) {
 				cfg.Protocol, cfg.Busy, cfg.TauMs = types.ProtocolLatest, true, 2000
 				cfg.UplinkKB, cfg.DelayMs, cfg.Costs = 6250, 10, &sim.Measured
 				cfg.SlowOf = func(i types.OperatorIndex) uint64 { return uint64(i) * 17 % 41 }
-				cfg.PlayMs = uint64((n-1)/3*(max(10, n/2)+3)) * cfg.TauMs
+				cfg.PlayMs = uint64(3*(max(10, n/2)+3)) * cfg.TauMs
+				cfg.Blocks = int(cfg.PlayMs / 200) // The limit on events grows with this.
 				if abuse {
 					abuseOfFollowing(&cfg, n)
 				}
