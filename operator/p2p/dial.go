@@ -25,7 +25,7 @@ type target struct {
 	text     string             // The socket as written in the stake table.
 	socket   Socket             // If Addr is nil, the socket is invalid and only the peer can dial.
 	stop     context.CancelFunc // Stops the goroutine.
-	knownID  peer.ID            // The identity that confirmDead has just found. Only the goroutine uses it, for one dial.
+	knownID  peer.ID            // Set by confirmDead for the next dial. Only the goroutine uses it.
 	problem  string             // The error of the last dial. Guarded by Network.mu.
 }
 

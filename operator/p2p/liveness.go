@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"github.com/libp2p/go-yamux/v5"
-
-	"github.com/espresso-avs/espresso/internal/httpx/tcpopt"
 )
 
 // A connection dies without an error if a router restarts or the line fails. A node finds such connections with yamux's
@@ -27,8 +25,8 @@ import (
 const (
 	checkInterval  = 250 * time.Millisecond
 	sampleInterval = time.Second
-	// quietAfter is how long a connection must receive nothing to be sampled. An idle chain has a block every second. If
-	// no connection receives anything, sampleInterval applies instead.
+	// quietAfter is how long a connection must receive nothing to be sampled. An idle chain has a block every second.
+	// If no connection receives anything, sampleInterval applies instead.
 	quietAfter = 2 * time.Second
 	// These are the times without progress, in addition to two round trips, that lead to steps 2, 3 and 4.
 	lateAfter    = 750 * time.Millisecond
@@ -55,7 +53,7 @@ type liveness struct {
 	stalled                time.Duration // The time since the ping made progress.
 	waited                 time.Duration // The time since the ping was sent, rounded up.
 	slack                  time.Duration // See linkWatch.slack.
-	undelivered            time.Duration // The part of stalled in which the peer's machine did not acknowledge pending data.
+	undelivered            time.Duration // The part of stalled in which no pending data was acknowledged.
 	sample                 bool          // Set if a late ping leads to step 2.
 }
 
@@ -159,17 +157,19 @@ func (v *liveness) check() (answered time.Duration) {
 		return answered
 	}
 	v.waited += checkInterval
-	acknowledged, pending, err := tcpopt.Acknowledged(v.wire.Conn)
-	switch {
-	case err != nil:
+	delivered := false
+	if v.wire.sender == nil {
 		progress = progress || v.wire.unanswered.Load() > blindBytes
-	case pending:
-		progress = acknowledged != v.acknowledged
+	} else {
+		acknowledged, pending := v.wire.sender.Acknowledged()
+		if delivered = !pending; pending {
+			progress = acknowledged != v.acknowledged
+		}
+		v.acknowledged = acknowledged
 	}
-	if v.undelivered += checkInterval; progress || err == nil && !pending {
+	if v.undelivered += checkInterval; progress || delivered {
 		v.undelivered = 0
 	}
-	v.acknowledged = acknowledged
 	if v.stalled += checkInterval; progress {
 		v.stalled = 0
 	}
@@ -188,7 +188,9 @@ func (n *Network) ping(l *link, slack time.Duration) {
 		return
 	}
 	l.live.waited, l.live.slack = checkInterval, slack
-	l.live.acknowledged, _, _ = tcpopt.Acknowledged(l.live.wire.Conn) // check handles the error.
+	if sender := l.live.wire.sender; sender != nil {
+		l.live.acknowledged, _ = sender.Acknowledged()
+	}
 	n.group.Go(func() error {
 		defer l.live.pinging.Store(false)
 		for l.ctx.Err() == nil {

@@ -20,6 +20,7 @@ const blindBytes = 64 << 10
 // the connection works long before a TLS record or a frame is complete.
 type wire struct {
 	net.Conn
+	sender     tcpopt.Sender // May be nil.
 	received   atomic.Int64
 	unanswered atomic.Int64 // The bytes written since the last read.
 }
@@ -77,7 +78,7 @@ func newWire(conn net.Conn) *wire {
 		conn = simulated.socket
 	}
 	tcpopt.PreferBBR(conn)
-	return &wire{Conn: conn}
+	return &wire{Conn: conn, sender: tcpopt.SenderOf(conn)}
 }
 
 func (w *wire) attach(conn sec.SecureConn, err error) (sec.SecureConn, error) {

@@ -46,13 +46,15 @@ func TestDialedAndAcceptedSocketsUseBBR(t *testing.T) {
 	accepted, err := listener.Accept()
 	check(t, err)
 	defer accepted.Close()
-	for name, conn := range map[string]net.Conn{"one peer": nodes[0].FirstSocket(), "other peer": nodes[1].FirstSocket(),
-		"HTTP client": dialed, "HTTP server": accepted} {
+	for name, conn := range map[string]net.Conn{
+		"one peer": nodes[0].FirstSocket(), "other peer": nodes[1].FirstSocket(),
+		"HTTP client": dialed, "HTTP server": accepted,
+	} {
 		if got := congestionOf(t, conn); got != want {
 			t.Errorf("%s: the socket uses %s, want %s", name, got, want)
 		}
-		if _, _, err := tcpopt.Acknowledged(conn); err != nil {
-			t.Errorf("%s: %v", name, err)
+		if tcpopt.SenderOf(conn) == nil {
+			t.Errorf("%s: the socket does not report acknowledgments", name)
 		}
 	}
 }

@@ -19,14 +19,36 @@ func PreferBBR(socket io.Closer) {
 // "bbr" or "cubic". It returns errors.ErrUnsupported on other systems than Linux.
 func Congestion() (string, error) { return congestion() }
 
-// Acknowledged returns a counter of the bytes that the other end has acknowledged, and whether written bytes still wait
-// for that. It returns errors.ErrUnsupported if the connection or the system cannot report this.
-func Acknowledged(conn net.Conn) (bytes int64, pending bool, err error) {
-	if simulated, ok := conn.(interface{ Acknowledged() (int64, bool) }); ok {
-		bytes, pending = simulated.Acknowledged()
-		return bytes, pending, nil
+// Sender reports how far a connection's data has been delivered. Simulated connections implement it themselves.
+type Sender interface {
+	// Acknowledged returns a counter of the bytes that the other end has acknowledged, and whether written bytes still
+	// wait for that.
+	Acknowledged() (bytes int64, pending bool)
+}
+
+// SenderOf returns a connection's Sender, or nil if the connection or the system has none.
+func SenderOf(conn net.Conn) Sender {
+	if simulated, ok := conn.(Sender); ok {
+		return simulated
 	}
-	err = control(conn, func(fd int) (err error) {
+	if _, _, err := (kernelSender{conn}).read(); err != nil {
+		return nil
+	}
+	return kernelSender{conn}
+}
+
+type kernelSender struct{ conn net.Conn }
+
+var _ Sender = kernelSender{}
+
+// Acknowledged implements Sender.
+func (s kernelSender) Acknowledged() (bytes int64, pending bool) {
+	bytes, pending, _ = s.read() // It only fails once the connection is closed.
+	return bytes, pending
+}
+
+func (s kernelSender) read() (bytes int64, pending bool, err error) {
+	err = control(s.conn, func(fd int) (err error) {
 		bytes, pending, err = acknowledged(fd)
 		return err
 	})
