@@ -69,6 +69,10 @@ hunt: ## run each randomized test for the duration FOR (default 30m); select tes
 node-sim: ## simulate whole nodes with new seeds for the duration FOR (default 30m)
 	HUNT_FOR=$(FOR) go test -v -count 1 -timeout 0 -run '^TestWholeNodeSimulation$$' ./operator
 
+.PHONY: outage-test
+outage-test: ## check that all operators vote again after simulated outages of every length from 1 to 120 seconds
+	TEST_SIZE=full OUTAGE_STEP=1 go test -v -count 1 -timeout 0 -run AfterEveryOutage ./operator
+
 .PHONY: durability-test
 durability-test: ## check that the simulation of whole nodes finds each removed sync before a signature
 	operator/sync-mutants.sh

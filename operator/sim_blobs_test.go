@@ -63,14 +63,14 @@ func (s *sim) followBlobs() {
 // submitBlob sends a free blob that begins with the given transaction. An idle and undisturbed node must accept it.
 func (s *sim) submitBlob(first *simTx) {
 	o, second := pickOne(s.random, s.operators...), s.newTx(simBlobs, first.Namespace, pickOne(s.random, 16, 60_000))
-	nodes, due, err := s.newClient(o.url()), s.supports(simBlobs), error(nil)
+	nodes, due, sent, err := s.newClient(o.url()), s.supports(simBlobs), time.Now(), error(nil)
 	s.withoutTurn(func() {
 		_, err = nodes.SubmitBlob(s.t.Context(), nil, first.Namespace, [][]byte{first.Data, second.Data})
 	})
 	if err == nil {
 		s.accept(first)
 		s.accept(second)
-	} else if due && o.isUndisturbed() && s.largestRecentLoad() == 0 {
+	} else if due && o.mustAccept(sent) && s.largestRecentLoad() == 0 {
 		s.failf("node %d rejects a blob: %v", o.index, err)
 	}
 }

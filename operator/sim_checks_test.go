@@ -9,6 +9,9 @@ import (
 const (
 	simDeliveryLimit = 30 * time.Second // From acceptance to delivery, if nothing else happens.
 	simRecoveryLimit = 90 * time.Second // From the beginning or the end of any fault to normal service.
+	simVoteLimit     = 2 * time.Minute  // From the end of a member's own faults to its next vote.
+	simNoticeLimit   = 10 * time.Second // Until a node has noticed that its disk or its line does not respond.
+	simLostPeerLimit = 20 * time.Second // Until it has noticed that only some of its peers do not respond.
 	simHealthLimit   = 2*time.Minute + 5*time.Second
 	simStartLimit    = time.Minute
 	simFailoverLimit = 20 * time.Second // The longest wait of a client for a node that sends no blocks.
@@ -35,25 +38,17 @@ func (s *sim) expect(limit time.Duration, check func() error) {
 }
 
 // expectProgress is like expect, for a check that needs the chain to advance.
-func (s *sim) expectProgress(check func() error) {
-	for began := time.Now(); ; s.sleep(time.Second) {
-		err := check()
-		if err == nil {
-			return
-		} else if time.Since(began) > simRecoveryLimit {
-			s.failStalled(err.Error())
-		}
-	}
-}
+func (s *sim) expectProgress(check func() error) { s.expect(simRecoveryLimit, check) }
 
 // checkProgress runs every second.
 func (s *sim) checkProgress() {
 	s.updateExcuses()
-	s.noteLoneEraTimeout()
+	simTicks.Add(1)
 	for _, o := range s.operators {
 		if s.counts[simNodeSeconds]++; o.protected.isSettled() {
 			s.counts[simCheckedSeconds]++
 		}
+		s.checkVotes(o)
 		s.checkOperator(o)
 		o.collectSignatures()
 	}
@@ -64,6 +59,29 @@ func (s *sim) checkProgress() {
 		} else {
 			s.checkPending(tx)
 		}
+	}
+}
+
+// checkVotes fails if a member does not vote. Only the faults that affect it are an excuse, and only while they last.
+// It does not matter whether the node or its peers are still recovering.
+func (s *sim) checkVotes(o *simOperator) {
+	if !o.isMember() {
+		o.voteDue = time.Now()
+		return
+	}
+	if s.counts[simMemberSeconds]++; !o.voting.fault.Before(time.Now()) {
+		o.voteDue, o.recovering = time.Now(), true
+		return
+	}
+	s.counts[simVoteSeconds]++
+	if o.hasVotedSince(o.voteDue.Add(time.Second)) {
+		if o.recovering && s.setup.epochBlocks >= simLongEpoch {
+			s.counts[simLongEpochVotes]++
+		}
+		o.voteDue, o.recovering = time.Unix(o.process.voted.Load(), 0), false
+	}
+	if s.longestMute = max(s.longestMute, time.Since(o.voteDue)); time.Since(o.voteDue) > simVoteLimit {
+		s.failf("node %d does not vote, although no fault has affected it for two minutes", o.index)
 	}
 }
 
@@ -78,6 +96,7 @@ func (s *sim) checkOperator(o *simOperator) {
 		return
 	}
 	o.answered = time.Now()
+	o.checkOutageIsReported(p)
 	if tip := p.view.Tip(); tip != p.tip {
 		p.tip, p.advanced = tip, time.Now()
 	}
@@ -89,10 +108,10 @@ func (s *sim) checkOperator(o *simOperator) {
 	}
 	switch newest := s.blocks[min(p.tip, s.height())].at; {
 	case o.ordinary.isOverdue(newest, simDeliveryLimit):
-		s.failStalled(fmt.Sprintf("the newest block of node %d is %.0f s old, although it can reach a quorum", o.index,
-			time.Since(newest).Seconds()))
+		s.failf("the newest block of node %d is %.0f s old, although it can reach a quorum", o.index,
+			time.Since(newest).Seconds())
 	case o.ordinary.isOverdue(p.expected, simRecoveryLimit):
-		s.failStalled(fmt.Sprintf("node %d does not vote, although it can reach a quorum", o.index))
+		s.failf("node %d does not vote, although it can reach a quorum", o.index)
 	case max(time.Since(p.advanced), time.Since(p.expected)) > simHealthLimit:
 		s.checkUnhealthy(o, "has not voted or has served no new block")
 	}
@@ -133,7 +152,7 @@ func (s *sim) checkPending(tx *simTx) {
 	// A seller that withholds its own batches breaks its promise, so the limit only starts when it has stopped.
 	if tx.reserved && min(waited, time.Since(tx.entry.faultyUntil)) > s.reservedLimit()+failover &&
 		tx.entry.isUndisturbed() {
-		s.failStalled(fmt.Sprintf("%v is late, although it has a reservation", tx))
+		s.failf("%v is late, although it has a reservation", tx)
 	}
 	for _, o := range s.operators {
 		excuse := o.ordinary

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
@@ -17,13 +18,41 @@ import (
 const (
 	simNodeSeconds     = "node-seconds"
 	simCheckedSeconds  = "node-seconds with progress checks"
+	simMemberSeconds   = "member-seconds"
+	simVoteSeconds     = "member-seconds with a vote due"
+	simLongEpochVotes  = "first votes after a fault in a long epoch"
+	simStallChecks     = "checks during a disk stall"
+	simOutageChecks    = "checks without a quorum"
 	simReservedInFlood = "reserved transactions during floods"
 )
 
 const (
 	simMinReservedInFlood = 10
 	simCoverageLimit      = 5 * time.Minute // The time for which the traffic may continue after the last event.
+	simMinChecked         = 60              // The checks must be active for this percentage of the fixed seeds' time.
 )
+
+func percentOf(counts map[string]int, part, whole string) int {
+	return 100 * counts[part] / max(1, counts[whole])
+}
+
+func describeChecks(counts map[string]int) string {
+	return fmt.Sprintf("the progress checks were active for %d%% of the time, and the check of votes for %d%%",
+		percentOf(counts, simCheckedSeconds, simNodeSeconds), percentOf(counts, simVoteSeconds, simMemberSeconds))
+}
+
+// checkTotals fails if the fixed seeds together have not given each check enough to do.
+func checkTotals(t *testing.T, totals map[string]int) {
+	if min(percentOf(totals, simCheckedSeconds, simNodeSeconds),
+		percentOf(totals, simVoteSeconds, simMemberSeconds)) < simMinChecked {
+		t.Errorf("the checks must be active for at least %d%% of the time", simMinChecked)
+	}
+	for _, name := range []string{simLongEpochVotes, simStallChecks, simOutageChecks} {
+		if totals[name] == 0 {
+			t.Errorf("the fixed seeds had no %s", name)
+		}
+	}
+}
 
 // awaitOccasion delays an event until it can have an effect.
 func (s *sim) awaitOccasion(e simEvent) {

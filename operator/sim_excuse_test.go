@@ -52,8 +52,11 @@ type simExcuses struct {
 	protected        simExcuse // It also covers their indexers, which cut-offs, key shares, builders and blobs need.
 }
 
-// isOn reports whether the operator's machine works. The node itself must do everything else.
+// isOn reports whether the operator's node can run.
 func (o *simOperator) isOn() bool { return o.holds == 0 && !o.diskFull.Load() }
+
+// works reports whether the operator's machine, disk and line work. The node itself must do everything else.
+func (o *simOperator) works() bool { return o.isOn() && !o.stalled && o.lineFaults == 0 }
 
 func (o *simOperator) hasRegisteredKey() bool { return o.member.Key.Equal(o.key.Public()) }
 
@@ -62,7 +65,7 @@ func (o *simOperator) hasRegisteredKey() bool { return o.member.Key.Equal(o.key.
 func (s *sim) stakeOf(table *committee.Committee, zone int, counts func(*simOperator) bool) (weight types.Weight) {
 	for _, o := range s.operators {
 		i, in := table.Index(o.member.Operator)
-		if in && o.isOn() && o.zone == zone && table.Member(i).Key.Equal(o.key.Public()) && counts(o) {
+		if in && o.works() && o.zone == zone && table.Member(i).Key.Equal(o.key.Public()) && counts(o) {
 			weight += table.Member(i).Weight
 		}
 	}
@@ -80,7 +83,7 @@ func (o *simOperator) canSync() bool {
 	e.change(func() { table, _ = s.simLedger.Committee(e.blocks[e.finalized].checkpoint.Epoch) })
 	first := s.operators[0]
 	fromGenesis := o.cfg.StartFrom == FromGenesis || o.cfg.Storage.Archive
-	hasHistory := !fromGenesis || !first.cfg.Storage.Archive || first.isOn() && first.zone == o.zone
+	hasHistory := !fromGenesis || !first.cfg.Storage.Archive || first.works() && first.zone == o.zone
 	return !s.isEthereumImpaired() && hasHistory &&
 		s.stakeOf(table, o.zone, func(p *simOperator) bool { return p.synced }) >= table.Blocking()
 }
@@ -106,7 +109,10 @@ func (s *sim) updateExcuses() {
 		s.ethereumImpaired = time.Now()
 	}
 	for _, o := range s.operators {
-		affected := !o.isOn() || !o.hasRegisteredKey() || !o.canSync() || !s.hasQuorum(o.zone, (*simOperator).canSync)
+		if o.lineFaults > 0 {
+			o.cutOff = time.Now()
+		}
+		affected := !o.works() || !o.hasRegisteredKey() || !o.canSync() || !s.hasQuorum(o.zone, (*simOperator).canSync)
 		var voted, served time.Time
 		if p := o.serving(); p != nil {
 			voted, served = time.Unix(p.voted.Load(), 0), s.blocks[min(p.view.Tip(), s.height())].at
@@ -136,7 +142,7 @@ func (s *sim) excuseOfQuorum(zone int, withIndexers bool) (all simExcuse) {
 		return simExcuse{}
 	}
 	for _, o := range s.operators {
-		if o.isOn() && o.zone == zone {
+		if o.works() && o.zone == zone {
 			all = all.merge(excuseOf(o))
 		}
 	}
@@ -149,6 +155,12 @@ func (o *simOperator) isUndisturbed() bool {
 	s := o.s
 	return o.serving() != nil && o.isMember() && time.Since(o.protected.unsettled) > simDeliveryLimit &&
 		time.Since(s.ethereumImpaired) > simDeliveryLimit && s.active["leave"]+s.active["rotate-key"] == 0
+}
+
+// mustAccept reports whether the operator must have accepted a request that began at the given time. A request that was
+// sent during a fault of its line can time out long after that fault.
+func (o *simOperator) mustAccept(sent time.Time) bool {
+	return o.isUndisturbed() && o.cutOff.Before(sent)
 }
 
 func TestSimExcuseEndsWithRecovery(t *testing.T) {

@@ -10,8 +10,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// simShortWindow is the slashable window of the scenarios in which it must end during the run.
-const simShortWindow = 120
+const (
+	// simShortWindow is the slashable window of the scenarios in which it must end during the run.
+	simShortWindow = 120
+	// simLongEpoch is mainnet's. It does not end during a run, so its end cannot make a mute operator vote again.
+	simLongEpoch     = 16_384
+	simLongestOutage = 120 // In seconds.
+)
 
 // simGenerator turns a seed into a scenario. It only lists features that can have an effect in that scenario.
 type simGenerator struct {
@@ -22,6 +27,7 @@ type simGenerator struct {
 	staying   []int          // The operators that are members from the first faults to the end.
 	faultsAt  int            // Faults begin soon after this time, so that they overlap.
 	faultsEnd int
+	outages   int // The time by which addOutages can delay the end of the faults.
 }
 
 func pickOne[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
@@ -46,7 +52,7 @@ func (g *simGenerator) has(events ...string) bool {
 func (g *simGenerator) hasBlobs() bool { return slices.Contains(g.Traffic, simBlobs) }
 
 // hasEpochs reports whether epochs end during the run, so that the stake table and the protocol can change.
-func (g *simGenerator) hasEpochs() bool { return g.epochBlocks < 100 }
+func (g *simGenerator) hasEpochs() bool { return g.epochBlocks < simLongEpoch }
 
 func newSimScenario(seed uint64) *simScenario {
 	g := &simGenerator{Rand: rand.New(rand.NewPCG(seed, 1)), simScenario: simScenario{Seed: seed}}
@@ -54,7 +60,7 @@ func newSimScenario(seed uint64) *simScenario {
 	g.chooseTraffic()
 	g.addMembershipChanges()
 	g.addFaults()
-	g.addOutages()
+	g.addOutages(rand.New(rand.NewPCG(seed, 3)))
 	g.addProcedures()
 	g.addLoad()
 	g.addFaultyAuthors()
@@ -74,7 +80,7 @@ func (g *simGenerator) chooseNetwork() {
 	r := g.Rand
 	g.wanSettings = wanSettings{
 		operators:   pickOne(r, 4, 4, 4, 4, 5, 5, 7),
-		epochBlocks: pickOne(r, 24, 32, 64, 16_384),
+		epochBlocks: pickOne(r, 24, 32, 64, simLongEpoch),
 		mbit:        pickOne(r, 4.0, 10, 50, 1000),
 		stakeSkew:   pickOne(r, 0, 0, 0.3, -0.3, 1),
 	}
@@ -220,16 +226,27 @@ func (g *simGenerator) aggravate(fault simEvent) {
 	}
 }
 
-// addOutages stops all operators but one several times. With the time that they need to start, they return at about the
-// time at which the remaining one may time out the era (Rule R7(b)). Only a long epoch shows the consequences.
-func (g *simGenerator) addOutages() {
-	if g.hasEpochs() || !g.chance(25) {
-		return
+// addOutages adds silent faults and stopped processes, with any length up to simLongestOutage. The first one may
+// overlap with the other faults, and the rest run alone. Every scenario with a long epoch has some. The events have
+// their own source r, so that a change here leaves the rest of each scenario as it is.
+func (g *simGenerator) addOutages(r *rand.Rand) {
+	count, longest := pickOne(r, 0, 0, 1, 2), simLongestOutage
+	if !g.hasEpochs() {
+		count = 1 + g.IntN(4)
+	} else if g.Window > 0 {
+		count, longest = min(count, 1), 20
 	}
-	stopped := slices.Sorted(slices.Values(g.Perm(g.operators)[1:]))
-	for range 8 {
-		g.add(simEvent{At: g.faultsEnd + 20, Do: "restart", For: 30 + g.IntN(3), Nodes: stopped})
-		g.faultsEnd += 50
+	for i := range count {
+		e := simEvent{At: g.faultsAt + r.IntN(20), For: 1 + r.IntN(longest), Alone: i > 0 || r.IntN(2) == 0,
+			Do: pickOne(r, "offline", "offline", "crash", "restart", "stalled-disk", "dead-connections")}
+		for _, j := range r.Perm(len(g.staying))[:pickOne(r, 1, 1+r.IntN(len(g.staying)), max(1, len(g.staying)-1))] {
+			e.Nodes = append(e.Nodes, g.staying[j])
+		}
+		if slices.Sort(e.Nodes); e.Do == "dead-connections" {
+			e.For, e.Direction = 0, pickOne(r, "", "incoming", "outgoing")
+		}
+		g.add(e)
+		g.outages += e.For + 30
 	}
 }
 
@@ -317,7 +334,7 @@ func (g *simGenerator) chooseSettings() {
 			storage = append(storage, fmt.Sprintf("prune_blocks: %t", g.chance(50)))
 			if lowRetention { // No outage lasts as long as a retention period, which is two weeks on a real network.
 				storage = append(storage, fmt.Sprint("retention_l1_blocks: ",
-					(g.faultsEnd-g.faultsAt+60)/int(simL1Block.Seconds())))
+					(g.faultsEnd+g.outages-g.faultsAt+60)/int(simL1Block.Seconds())))
 			}
 		}
 		if i > 0 && sharesOnly && g.chance(70) {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"runtime/pprof"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing/synctest"
 	"time"
@@ -19,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/simdisk"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/batches"
@@ -37,19 +40,26 @@ type simOperator struct {
 	zone     int
 	left     bool // Set once it has left the committee for good.
 	synced   bool // False from the loss of the store until the node has reached the tip.
+	stalled  bool // Set while its disk does not respond.
 	diskFull atomic.Bool
 	slow     atomic.Bool  // If set, the indexer makes no progress.
 	fault    atomic.Int32 // The authorFault for its batches.
+
+	lineFaults int          // The number of events that drop its connections or keep it offline.
+	outages    atomic.Int32 // The number of events that keep it offline.
 
 	disk     *simdisk.Disk
 	signed   simSignatures
 	promises []*simPromise
 
 	simExcuses
-	answered    time.Time                     // When its API last responded.
-	outside     time.Time                     // When it was last running outside the committee.
-	faultyUntil time.Time                     // The end of its last bad-batches event.
-	eraTimeout  atomic.Pointer[simEraTimeout] // Its first era timeout since its last vote, or nil.
+	answered    time.Time // When its API last responded.
+	outside     time.Time // When it was last running outside the committee.
+	faultyUntil time.Time // The end of its last bad-batches event.
+	voteDue     time.Time // When it last voted, or could not be expected to.
+	recovering  bool      // Set from a fault until its next vote.
+	cutOff      time.Time // When its line last had a fault.
+	online      time.Time // When its node last ran without being offline.
 }
 
 // simProcess is one run of a node.
@@ -64,13 +74,15 @@ type simProcess struct {
 	voted    atomic.Int64 // The time of the last vote, in Unix seconds.
 	expected time.Time    // The time since which the node has been running as a member.
 	advanced time.Time    // When the API's tip last rose.
+	quorate  time.Time    // When the network last let it reach a quorum.
 	tip      types.Height
 	history  types.Height // The blocks before this height take very long to index.
 	ended    bool         // Set before the store closes, also if the node has stopped by itself.
 }
 
 func (s *sim) newOperator(i int) *simOperator {
-	o := &simOperator{s: s, index: i, member: s.members[i], key: s.keys[i], cfg: s.config(i), synced: true}
+	o := &simOperator{s: s, index: i, member: s.members[i], key: s.keys[i], cfg: s.config(i), synced: true,
+		voteDue: s.began}
 	if i < s.scenario.Joiners {
 		o.holds, o.synced = 1, false
 	}
@@ -142,7 +154,7 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 	}
 	signer, closeSigner := o.openSigner(p)
 	defer closeSigner()
-	l1 := s.dialEthereum(log)
+	l1 := s.dialEthereum(log, simL1Line{httpx.NewClient(httpx.ClientOptions{}), o})
 	defer l1.Close()
 	s.must(l1.Resume(filepath.Join(o.cfg.DataDir, "l1.position")))
 	genesis, err := SimDaemon.AwaitStart(ctx, l1, s.ethereum.deployment, log,
@@ -181,9 +193,9 @@ func (o *simOperator) batchPeers(honest batches.Peers) batches.Peers {
 	}}
 }
 
-func (s *sim) dialEthereum(log zerolog.Logger) *chain.Chain {
+func (s *sim) dialEthereum(log zerolog.Logger, line http.RoundTripper) *chain.Chain {
 	l1, err := chain.New(chain.Config{URLs: []string{"http://" + simL1Address}, ChainID: s.start.Domain.ChainID,
-		Log: log, Interval: simL1Block})
+		Log: log, Interval: simL1Block, Transport: line})
 	s.must(err)
 	return l1
 }
@@ -266,6 +278,11 @@ func (p *simProcess) problems() (reasons []string) {
 		}
 	}
 	return reasons
+}
+
+// fails reports whether /healthz reports the given reason.
+func (p *simProcess) fails(reason string) bool {
+	return slices.ContainsFunc(p.problems(), func(text string) bool { return strings.HasPrefix(text, reason+": ") })
 }
 
 func (o *simOperator) String() string {

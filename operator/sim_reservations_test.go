@@ -110,7 +110,7 @@ func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
 	if !s.hasTraffic(kind) || !s.supports(kind) {
 		kind = simReserved
 	}
-	tx, err := s.newTx(kind, simNamespaces[kind], size), error(nil)
+	tx, sent, err := s.newTx(kind, simNamespaces[kind], size), time.Now(), error(nil)
 	b.tx, tx.reserved = tx, kind != simBlobs
 	s.withoutTurn(func() {
 		switch kind {
@@ -123,9 +123,8 @@ func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
 		}
 	})
 	switch {
-	case err != nil && slices.ContainsFunc(b.sellers, (*simOperator).isUndisturbed):
-		s.failStalled(fmt.Sprintf("no seller accepts a %s transaction within the reserved rate: %v; %v", kind, b.err,
-			b.Err()))
+	case err != nil && slices.ContainsFunc(b.sellers, func(o *simOperator) bool { return o.mustAccept(sent) }):
+		s.failf("no seller accepts a %s transaction within the reserved rate: %v; %v", kind, b.err, b.Err())
 	case err != nil:
 	case kind == simBlobs:
 		tx.entry = nil // The blob is final.

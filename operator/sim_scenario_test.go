@@ -32,12 +32,14 @@ type simSettings struct {
 type simEvent struct {
 	At         int
 	Do         string
-	For        int   `yaml:",omitempty"`
-	Nodes      []int `yaml:",omitempty"`
-	Rate       int   `yaml:",omitempty"` // Transactions per second.
-	Bytes      int   `yaml:",omitempty"`
-	Namespaces int   `yaml:",omitempty"`
-	Fair       bool  `yaml:",omitempty"` // If set, a flood consists of submissions for fair ordering.
+	For        int    `yaml:",omitempty"`
+	Nodes      []int  `yaml:",omitempty"`
+	Rate       int    `yaml:",omitempty"` // Transactions per second.
+	Bytes      int    `yaml:",omitempty"`
+	Namespaces int    `yaml:",omitempty"`
+	Fair       bool   `yaml:",omitempty"` // If set, a flood consists of submissions for fair ordering.
+	Direction  string `yaml:",omitempty"` // A key of simDirections.
+	Alone      bool   `yaml:",omitempty"` // If set, the event waits for other faults. See runAlone.
 }
 
 // String returns YAML with one line for each operator and event.

@@ -90,9 +90,6 @@ func (k simSigner) Sign(statement types.Statement) (types.Signature, error) {
 	s := k.o.s
 	if _, isVote := statement.(types.Vote); isVote {
 		k.p.voted.Store(time.Now().Unix())
-		k.o.eraTimeout.Store(nil)
-	} else if timeout, ok := statement.(types.Timeout); ok && timeout.View == types.ViewEra {
-		k.o.eraTimeout.CompareAndSwap(nil, &simEraTimeout{timeout, time.Now()})
 	}
 	if vote, isVote := statement.(types.Vote); !isVote || k.o.signed.isNew(vote) { // A restart repeats votes.
 		k.o.noteSignature(k.p, statement)

@@ -26,13 +26,9 @@ import (
 // The files sim_*_test.go are the randomized simulation of whole nodes, which docs/internals/simulation.md describes.
 
 // simFixedSeeds use every event together. The first simQuickSeeds of them run for every change.
-var simFixedSeeds = []uint64{346, 26, 502, 3357, 1462, 205, 3977, 313, 331, 149, 285, 863}
+var simFixedSeeds = []uint64{346, 26, 502, 3357, 2959, 1462, 205, 3977, 313, 331, 149, 285, 863}
 
-const (
-	simQuickSeeds = 4
-	// simMinChecked is the percentage of the fixed seeds' node-seconds in which the progress checks must be active.
-	simMinChecked = 60
-)
+const simQuickSeeds = 5
 
 const (
 	simSeedsVariable    = "NODE_SEEDS"
@@ -43,28 +39,26 @@ const (
 
 // simReport is the result of one run.
 type simReport struct {
-	Counts  map[string]int
-	Failure *simFailure // Nil if the run passed.
+	Counts      map[string]int
+	LongestMute time.Duration // The longest time for which a member did not vote although no fault affected it.
+	Failure     *simFailure   // Nil if the run passed.
 }
 
 func TestWholeNodeSimulation(t *testing.T) {
-	if os.Getenv(wanDirVariable) != "" {
-		runInVirtualTime(t, runSimProcess)
-	}
+	runSimIfRequested(t)
 	testsize.Slow(t)
 	t.Parallel()
 	totals := map[string]int{}
 	seeds, fixed := simSeeds(t)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			r := runSimSeed(t, seed)
+			r := runSim(t, loadSimScenario(t, seed))
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			// The fixed seeds avoid the known failures, but an outage can cause a lone era timeout in one of them.
 			switch f := r.Failure; {
 			case f == nil:
-			case f.Known == "" || fixed && (f.Known != simLoneEraTimeout || totals["known failure "+f.Known] > 0):
+			case f.Known == "" || fixed: // The fixed seeds avoid the known failures.
 				t.Errorf("FAULT %s", f.Text)
 			default:
 				totals["known failure "+f.Known]++
@@ -76,24 +70,20 @@ func TestWholeNodeSimulation(t *testing.T) {
 	if t.Log("totals:", totals); totals["seeds"] == 0 {
 		t.Fatal("no seed ran")
 	}
-	checked := percentChecked(totals)
-	t.Logf("the progress checks were active for %d%% of all node-seconds", checked)
-	if fixed && checked < simMinChecked {
-		t.Errorf("want at least %d%%", simMinChecked)
+	if t.Log(describeChecks(totals)); fixed {
+		checkTotals(t, totals)
 	}
 }
 
 func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
-	if os.Getenv(wanDirVariable) != "" {
-		runInVirtualTime(t, runSimProcess)
-	}
+	runSimIfRequested(t)
 	testsize.Slow(t)
 	t.Parallel()
 	for _, c := range simKnownSeeds {
 		t.Run(c.name, func(t *testing.T) {
 			var err error
 			for _, seed := range c.seeds {
-				if f := runSimSeed(t, seed).Failure; f != nil {
+				if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
 					err = fmt.Errorf("%s: %s", cmp.Or(f.Known, "unknown failure"), f.Text)
 					break
 				}
@@ -103,26 +93,26 @@ func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
 	}
 }
 
-// runSimSeed runs a seed in a new process. If the test fails, it prints the scenario.
-func runSimSeed(t *testing.T, seed uint64) (r simReport) {
+// runSim runs a scenario in a new process, in which the test must call runSimIfRequested. If the test fails, it prints
+// the scenario.
+func runSim(t *testing.T, scenario *simScenario) (r simReport) {
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("seed %d failed. To edit its scenario, save this text and set %s to the file:\n%s", seed,
-				simScenarioVariable, loadSimScenario(t, seed))
+			t.Logf("seed %d failed. To edit its scenario, save this text and set %s to the file:\n%s", scenario.Seed,
+				simScenarioVariable, scenario)
 		}
 	})
-	file := filepath.Join(t.TempDir(), "report")
-	runInNewProcess(t, fmt.Sprint(simSeedsVariable, "=", seed), simReportVariable+"="+file, "GOMAXPROCS=1",
-		"NO_PROXY=*")
+	dir := t.TempDir()
+	input, file := filepath.Join(dir, "scenario"), filepath.Join(dir, "report")
+	if err := os.WriteFile(input, []byte(scenario.String()), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runInNewProcess(t, simScenarioVariable+"="+input, simReportVariable+"="+file, "GOMAXPROCS=1", "NO_PROXY=*")
 	raw, err := os.ReadFile(file)
 	if err = errors.Join(err, json.Unmarshal(raw, &r)); err != nil {
 		t.Fatal(err)
 	}
 	return r
-}
-
-func percentChecked(counts map[string]int) int {
-	return 100 * counts[simCheckedSeconds] / max(1, counts[simNodeSeconds])
 }
 
 // simSeeds returns the seeds to run, and whether they are the fixed ones. With HUNT_FOR, new seeds follow the last one
@@ -173,14 +163,21 @@ func decodeKnownYAML(text string, into any) error {
 	return decoder.Decode(into)
 }
 
+// runSimIfRequested does not return in a process that runSim has started.
+func runSimIfRequested(t *testing.T) {
+	if os.Getenv(wanDirVariable) != "" {
+		go exitIfTimeStops()
+		runInVirtualTime(t, runSimProcess)
+	}
+}
+
 func runSimProcess(t *testing.T) {
-	seed, _ := strconv.ParseUint(os.Getenv(simSeedsVariable), 10, 64) // The parent process wrote the number.
-	s := newSim(t, loadSimScenario(t, seed))
+	s := newSim(t, loadSimScenario(t, 0))
 	s.runScenario()
 	s.counts["blocks"], s.counts["virtual seconds"] = len(s.blocks)-1, int(time.Since(s.began).Seconds())
-	t.Logf("seed %d took %.0f s of CPU time, with the progress checks active for %d%% of its node-seconds: %v", seed,
-		processSeconds(), percentChecked(s.counts), s.counts)
-	raw, err := json.Marshal(simReport{s.counts, s.failure.Load()})
+	t.Logf("seed %d took %.0f s of CPU time; the longest wait for a vote was %.0f s; %s: %v", s.scenario.Seed,
+		processSeconds(), s.longestMute.Seconds(), describeChecks(s.counts), s.counts)
+	raw, err := json.Marshal(simReport{s.counts, s.longestMute, s.failure.Load()})
 	s.must(errors.Join(err, os.WriteFile(os.Getenv(simReportVariable), raw, 0o600)))
 }
 

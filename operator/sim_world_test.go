@@ -58,6 +58,7 @@ type sim struct {
 	active        map[string]int // The number of events of each kind that are in progress.
 	counts        map[string]int
 	restoring     bool                  // If set, an operator has lost its data and is syncing.
+	alone         bool                  // Set while runAlone runs an event.
 	quiet         bool                  // If set, users submit no more transactions.
 	historyDue    atomic.Bool           // If set, history is no longer slow.
 	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
@@ -65,7 +66,7 @@ type sim struct {
 	loads            map[int]time.Time          // When a load last had transactions of each size.
 	overloaded       time.Time                  // When a load last exceeded the capacity.
 	ethereumImpaired time.Time                  // When Ethereum last had a fault.
-	loneEraTimeout   time.Time                  // See noteLoneEraTimeout.
+	longestMute      time.Duration              // See simReport.
 	failure          atomic.Pointer[simFailure] // The first failure, which ends the run.
 	badBatches       atomic.Int64               // The number of messages that faulty authors have handled.
 	slowBlocks       atomic.Int64               // The number of old blocks that were slow to index.
@@ -117,7 +118,11 @@ func (s *sim) dialSocket(ctx context.Context, network, address string) (net.Conn
 		return conn, err
 	}
 	host, _ := ctx.Value(simHostKey{}).(*simnet.Host)
-	return cmp.Or(host, s.users).Dial(ctx, address)
+	conn, err := cmp.Or(host, s.users).Dial(ctx, address)
+	if err == nil {
+		simnet.KeepAlive(conn, 13*time.Second) // As the dialer of package httpx does.
+	}
+	return conn, err
 }
 
 func (s *sim) listenSocket(address string) (net.Listener, error) {
@@ -170,6 +175,13 @@ func (s *sim) failKnown(name, text string) {
 	s.failure.CompareAndSwap(nil, &simFailure{name, text})
 }
 
+func (s *sim) runEvent(e simEvent) {
+	s.counts[e.Do]++
+	s.active[e.Do]++
+	simActions[e.Do](s, e)
+	s.active[e.Do]--
+}
+
 // runScenario plays the timeline, and applies the checks every second until the run ends or one fails.
 func (s *sim) runScenario() {
 	for _, o := range s.operators {
@@ -186,10 +198,11 @@ func (s *sim) runScenario() {
 		s.spawn(func() {
 			s.sleep(time.Duration(e.At)*time.Second + time.Duration(s.random.IntN(1000))*time.Millisecond)
 			s.awaitOccasion(e)
-			s.counts[e.Do]++
-			s.active[e.Do]++
-			simActions[e.Do](s, e)
-			s.active[e.Do]--
+			if e.Alone {
+				s.runAlone(func() { s.runEvent(e) })
+			} else {
+				s.runEvent(e)
+			}
 			remaining--
 		})
 	}

@@ -4,8 +4,6 @@ package knownfailures
 var reasons = map[string]string{
 	"lower-retention-deletes-shares": "The manual's advice for a full disk lowers storage.retention_l1_blocks, and " +
 		"the node then deletes shares of blobs that it has signed for.",
-	"lone-era-timeout": "An operator can time out an era alone, and then does not vote until the epoch ends. If " +
-		"every quorum needs it, the chain stalls for 40 seconds.",
 	"overload-starves-non-member": "While the network is overloaded, a node outside the committee accepts " +
 		"transactions that it cannot get ordered within 30 seconds.",
 	"withheld-pieces": "If an author withholds the pieces of its certified batches from some operators, voters fetch " +
