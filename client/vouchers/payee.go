@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 )
 
 const (
@@ -57,7 +58,7 @@ type Payee struct {
 	ledger  *ledger
 	running sync.WaitGroup // The reads of deposits.
 
-	mu           sync.Mutex // Guards the fields below, and the ledger's files.
+	mu           disklock.Mutex // Guards the fields below, and the ledger's files.
 	records      map[types.Address]Record
 	deposits     map[types.Address]cachedDeposit
 	reads        map[types.Address]*depositRead
