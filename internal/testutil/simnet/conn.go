@@ -125,8 +125,9 @@ type conn struct {
 	closeSent bool
 
 	written, acknowledged int64
-	dropped               bool // If set, nothing that this end sends arrives.
-	backingOff            bool // If set, this end waits for its next retransmission.
+	keepAlive             time.Duration // See KeepAlive.
+	dropped               bool          // If set, nothing that this end sends arrives.
+	backingOff            bool          // If set, this end waits for its next retransmission.
 }
 
 // event is a condition variable with a deadline.

@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"net"
 	"slices"
 	"time"
 )
@@ -47,7 +48,32 @@ func (h *Host) DropConnections(d Direction) {
 	for _, c := range h.conns {
 		c.dropped = c.dropped || d&Outgoing != 0
 		c.peer.dropped = c.peer.dropped || d&Incoming != 0
+		c.probe()
+		c.peer.probe()
 	}
+}
+
+// KeepAlive makes one end of a connection fail once DropConnections or SetOffline has cut it off for the given time.
+// As with TCP's keepalive, that only happens while it has nothing to send.
+func KeepAlive(end net.Conn, limit time.Duration) {
+	c := end.(*conn)
+	c.host.network.mu.Lock()
+	defer c.host.network.mu.Unlock()
+	c.keepAlive = limit
+}
+
+// probe applies KeepAlive to a connection that has just been cut off. The caller must hold the network's mutex.
+func (c *conn) probe() {
+	if c.keepAlive == 0 {
+		return
+	}
+	time.AfterFunc(c.keepAlive, func() {
+		c.host.network.mu.Lock()
+		defer c.host.network.mu.Unlock()
+		if c.written == c.acknowledged && (c.dropped || c.peer.dropped || !c.host.reaches(c.peer.host)) {
+			c.close()
+		}
+	})
 }
 
 // SetOffline takes the host's line down, or brings it back. Unlike a partition, that also cuts the host off from
@@ -58,6 +84,10 @@ func (h *Host) SetOffline(offline bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if h.offline = offline; offline {
+		for _, c := range h.conns {
+			c.probe()
+			c.peer.probe()
+		}
 		return
 	}
 	for _, s := range n.held {

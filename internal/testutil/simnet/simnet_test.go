@@ -143,3 +143,23 @@ func TestConnectionResumesWithARetransmissionAfterAnOutage(t *testing.T) {
 		}
 	})
 }
+
+func TestKeepAliveEndsOnlyAnIdleConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := New(func(int, int) time.Duration { return testDelay })
+		go n.Run(t.Context())
+		host := n.AddHost(8)
+		idle, _ := connect(t, n, host)
+		busy, _ := connect(t, n, host)
+		KeepAlive(idle, time.Second)
+		KeepAlive(busy, time.Second)
+		host.DropConnections(BothWays)
+		_, _ = busy.Write([]byte{1})
+		for c, want := range map[net.Conn]error{idle: net.ErrClosed, busy: os.ErrDeadlineExceeded} {
+			_ = c.SetReadDeadline(time.Now().Add(time.Minute))
+			if _, err := c.Read(make([]byte, 1)); !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
+			}
+		}
+	})
+}
