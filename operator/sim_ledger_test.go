@@ -36,6 +36,11 @@ type simBlock struct {
 	payload []byte
 }
 
+func (b *simBlock) String() string {
+	return fmt.Sprintf("block %d (slot %v, proposer %d, %d bytes, bought: %t)", b.Height, b.Slot,
+		b.Header.Proposer, len(b.payload), b.Builder != nil)
+}
+
 func (b *simBlock) transactions() iter.Seq[payload.Transaction] {
 	return payload.All(b.payload, b.Namespaces)
 }
@@ -156,7 +161,7 @@ func (s *sim) deliver(delivered payload.Transaction, h types.Height) {
 		return
 	}
 	if tx.delivered > 0 && !tx.mayRepeat {
-		s.failf("%v was delivered at the heights %d and %d", tx, tx.delivered, h)
+		s.failf("%v was delivered twice, by %v and by %v", tx, s.blocks[tx.delivered], s.blocks[h])
 	}
 	tx.delivered = h
 	delete(s.pending, delivered.Hash())
