@@ -33,7 +33,7 @@ var errSkipped = errors.New("no peer provides the payload")
 // If it is behind the decided chain, it retrieves the payloads of later blocks in parallel (see prefetchQueue).
 //
 // Batches, proposals, decryption and fair ordering all wait for the indexer. It therefore skips old blocks (see
-// skipahead.go), and records them as gaps for the gapFiller. Neither retrieves payloads past the retention period.
+// skipahead.go), and records them as gaps for the gapFiller. Neither retrieves old payloads that have expired.
 type indexer struct {
 	disk      *store.Store
 	data      *availability.Layer
@@ -148,7 +148,7 @@ func (i *indexer) indexNext(ctx context.Context) error {
 	return nil
 }
 
-// nextPayload returns the payload of the next block, or nil if it is empty or past the retention period.
+// nextPayload returns the payload of the next block, or nil if it is empty or obsolete.
 func (i *indexer) nextPayload(ctx context.Context, b *types.Block) (data *availability.Data, err error) {
 	if b.Header.PayloadSize == 0 {
 		return nil, nil
@@ -178,11 +178,11 @@ func (i *indexer) processPayload(b *types.Block, data *availability.Data) ([]typ
 }
 
 // retrievePayload retries until it has the payload, which is possible because the honest signers of the certificate
-// hold enough shares. It returns nil if the payload passes the retention period first, and errSkipped if
+// hold enough shares. It returns nil if the payload becomes obsolete first, and errSkipped if
 // the block is old and too many attempts have failed.
 func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availability.Data, error) {
 	for tip := i.disk.Tip().Height; ; {
-		if expired, err := i.disk.Expired(b, i.retain); err != nil || expired {
+		if obsolete, err := i.isObsolete(b); err != nil || obsolete {
 			return nil, err
 		}
 		_, open := i.tables.TableOrStored(b.Slot.Epoch) // Reload the stake table if indexing is far behind.

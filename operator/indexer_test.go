@@ -31,9 +31,14 @@ func (c cancellingFetcher) Fetch(ctx context.Context, _ types.Epoch, _ types.Ope
 	return nil, ctx.Err()
 }
 
-// A new node indexes blocks without their payloads if all peers have pruned them. Only an archive keeps trying.
+// A new node indexes blocks without their payloads if all peers have pruned them. An archive keeps trying, and so does
+// a node that could still hold the block's transactions, because it would propose them again.
 func TestIndexerSkipsPrunedPayloads(t *testing.T) {
-	for name, r := range map[string]store.Retention{"node": {L1Blocks: 50}, "archive": {L1Blocks: 50, Archive: true}} {
+	for name, c := range map[string]struct {
+		archive bool
+		stepMs  uint64 // The time between two blocks.
+	}{"node": {false, 600_000}, "archive": {true, 600_000}, "new block after an Ethereum outage": {false, 1000}} {
+		r := store.Retention{L1Blocks: 50, Archive: c.archive}
 		t.Run(name, func(t *testing.T) {
 			disk, members := storetest.New(t), epochstest.Members(t, 4)
 			com, err := committee.New(0, types.Hash{}, members)
@@ -52,7 +57,7 @@ func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 			tree, parent := types.EmptyTree(), types.Hash{}
 			for h, l1 := range []uint64{10, 10, 100} {
 				b := &types.Block{Words: types.Words{Height: types.Height(h), Parent: parent,
-					Header: types.Header{L1: types.L1Ref{Number: l1}}}}
+					Header: types.Header{L1: types.L1Ref{Number: l1}, TimestampMs: uint64(h) * c.stepMs}}}
 				if h == 1 {
 					b.Header.Payload, b.Header.PayloadSize, b.Namespaces = types.Hash{1}, 5,
 						[]types.Namespace{{ID: 1, End: 5, Count: 1}}
@@ -71,9 +76,9 @@ func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 				t.Fatal(err)
 			}
 			err = x.indexNext(ctx)
-			if r.Archive {
+			if name != "node" {
 				if !errors.Is(err, context.Canceled) || s.IndexedHeight() != 0 {
-					t.Errorf("an archive did not ask for height 1: %v", err)
+					t.Errorf("the indexer did not ask for height 1: %v", err)
 				}
 				return
 			}

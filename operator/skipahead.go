@@ -91,18 +91,32 @@ func (i *indexer) skipToWindow() (err error) {
 	return i.skip(at + types.Height(count))
 }
 
-// checkAttempts returns errSkipped if the indexer should stop waiting for the payload of b.
-func (i *indexer) checkAttempts(b *types.Block) error {
+// maySkip reports whether a block is from the node's absence, or is too old for the indexer to wait for its payload.
+func (i *indexer) maySkip(b *types.Block) (bool, error) {
 	tip, err := i.disk.BlockAt(i.disk.Tip().Height)
-	if err != nil || i.failures < maxAttempts {
-		return err
+	if err != nil {
+		return false, err
 	}
 	a := i.absence.Load()
-	if i.stride > 0 || b.Height > a.settled && proposedAt(b).Before(a.until) ||
-		proposedAt(tip).Sub(proposedAt(b)) > duplicateWindow {
-		return errSkipped
+	return i.stride > 0 || b.Height > a.settled && proposedAt(b).Before(a.until) ||
+		proposedAt(tip).Sub(proposedAt(b)) > duplicateWindow, nil
+}
+
+// isObsolete reports whether a block is past the retention period, and may be skipped. Even a new block can be past a
+// short period, because the chain's L1 block jumps ahead after an Ethereum outage.
+func (i *indexer) isObsolete(b *types.Block) (bool, error) {
+	if expired, err := i.disk.Expired(b, i.retain); err != nil || !expired {
+		return false, err
 	}
-	return nil
+	return i.maySkip(b)
+}
+
+// checkAttempts returns errSkipped if the indexer should stop waiting for the payload of b.
+func (i *indexer) checkAttempts(b *types.Block) error {
+	if skip, err := i.maySkip(b); err != nil || !skip || i.failures < maxAttempts {
+		return err
+	}
+	return errSkipped
 }
 
 // skipUnavailable skips the block at height h. If the previous payload was unavailable too, peers have probably pruned
