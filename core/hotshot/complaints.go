@@ -58,7 +58,8 @@ func (m *Machine) addComplaint(t *types.TimeoutMsg) {
 	if m.complaints.byOperator == nil {
 		m.complaints.byOperator = map[types.OperatorIndex]timedView{}
 	}
-	m.complaints.byOperator[t.Signer] = timedView{t.Body.View, m.nowMs}
+	// Anyone can replay an old timeout, which must not replace a later complaint.
+	m.complaints.byOperator[t.Signer] = timedView{max(t.Body.View, m.complaints.byOperator[t.Signer].view), m.nowMs}
 }
 
 // othersComplain reports whether other operators with more than one third of the stake recently timed out a view or the

@@ -115,3 +115,16 @@ func TestComplaintIsRepeatedIfItsViewFails(t *testing.T) {
 		h.timeOutAll()
 	}
 }
+
+// A faulty operator replays an old timeout of operator 1, to hide that operator's complaint.
+func TestReplayedTimeoutDoesNotEraseComplaint(t *testing.T) {
+	h := newRunningCluster(t, 4, 1000)
+	h.waitAlone()
+	good := h.nodes[0].record.HighQC.Slot.View
+	h.deliverTimeout(1, 0, good)
+	h.receive(3, 0, h.timeoutOf(1, 0, 1))
+	h.deliverTimeout(2, 0, good)
+	if got := h.nodes[0].hasTimedOut; len(got) != 1 || got[0].Cause != hotshot.LeftOut {
+		t.Fatalf("node 0 has not timed out the era for censorship: %v", got)
+	}
+}

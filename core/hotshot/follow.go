@@ -70,8 +70,9 @@ func (m *Machine) noteEraTimeout(from Peer, signer types.OperatorIndex) error {
 			m.addSender(seen, i)
 		}
 	}
-	// A signer with that much stake needs no help, because everyone joins it by condition (d).
-	if blocking := m.committee.Blocking(); seen.forwarded == 0 && seen.weight >= blocking && m.weights[signer] < blocking {
+	// The signer does not count here, so an honest operator has waited. Otherwise faulty operators could make everyone
+	// forward each timeout of an ordinary change of era, which costs n³ messages and uses up all turns.
+	if seen.forwarded == 0 && seen.weight-m.weights[signer] >= m.committee.Blocking() {
 		m.forwardEraTimeout(signer)
 	}
 	return m.followQuorum(seen)
@@ -83,13 +84,19 @@ func (m *Machine) addSender(seen *seenTimeout, i types.OperatorIndex) {
 	}
 }
 
-// forwardEraTimeout sends an operator's era timeout to all operators.
+// forwardEraTimeout sends an operator's era timeout to all operators. It omits the unsigned attachments, because a
+// faulty operator could choose some that the receivers cannot verify.
 func (m *Machine) forwardEraTimeout(signer types.OperatorIndex) {
 	f := &m.following
 	f.timeouts[signer].forwarded++
 	f.followed = f.followed.With(signer)
 	m.addSender(f.timeouts[signer], m.self)
-	m.out.add(Broadcast{m.eraTimeouts[signer]})
+	t := m.eraTimeouts[signer]
+	bare := &types.TimeoutMsg{Signed: t.Signed, Cert: t.Cert}
+	if t.Cert.Slot.Lane != 0 {
+		bare.Coin = t.Coin // A lane's certificate is only valid with its coin.
+	}
+	m.out.add(Broadcast{bare})
 }
 
 // followQuorum times out the era if a quorum has sent the given era timeout.
@@ -128,8 +135,8 @@ func (m *Machine) nextToForward() (signer types.OperatorIndex, found bool) {
 		if seen == nil || i == m.self {
 			continue
 		}
-		due := seen.forwarded > 0 ||
-			!m.rec.EraTimedOut && !f.followed.Has(i) && m.hasPassed(seen.sinceMs, m.followWaitMs())
+		wanted := seen.weight >= m.committee.Blocking() || !m.rec.EraTimedOut && !f.followed.Has(i)
+		due := seen.forwarded > 0 || wanted && m.hasPassed(seen.sinceMs, m.followWaitMs())
 		if due && (!found || seen.forwarded < f.timeouts[signer].forwarded) {
 			signer, found = i, true
 		}

@@ -66,7 +66,7 @@ func (cl *cluster) wantEra(era types.Era) {
 	cl.t.Helper()
 	for i, r := range cl.nodes {
 		if r.Rank().Era != era || r.record.EraTimedOut {
-			cl.t.Fatalf("node %d is in %s, and has timed it out: %t; want era %d", i, r.Rank(), r.record.EraTimedOut, era)
+			cl.t.Fatalf("node %d is in %s, timed out: %t; want era %d", i, r.Rank(), r.record.EraTimedOut, era)
 		}
 	}
 }
@@ -172,4 +172,77 @@ func TestForwardedEraTimeoutIsFollowedByAll(t *testing.T) {
 		h.abuse(6, []types.OperatorIndex{0, 1})
 	}
 	h.wantEra(4)
+}
+
+// forwards returns the queued era timeouts that do not come from their signers.
+func (cl *cluster) forwards() (found []*types.TimeoutMsg) {
+	for _, d := range cl.deliveries {
+		if t, ok := d.msg.(*types.TimeoutMsg); ok && t.Body.View == types.ViewEra && t.Signer != d.from {
+			found = append(found, t)
+		}
+	}
+	return found
+}
+
+// In an ordinary change of era, operators 5 and 6 forward an honest timeout. If the others repeated each such timeout,
+// that would cost n³ messages, double everyone's limits, and leave no operator with its turn.
+func TestFaultyForwardersDoNotUseUpAnHonestTurn(t *testing.T) {
+	h := newRunningCluster(t, 7, 1000)
+	h.idleAlone(20)
+	h.fire(0, hotshot.TimerView)
+	honest := h.deliveries[0].msg
+	for to := range types.OperatorIndex(5) {
+		h.receive(5, to, honest)
+		h.receive(6, to, honest)
+	}
+	if n := len(h.forwards()); n > 0 {
+		t.Errorf("honest nodes forwarded %d messages", n)
+	}
+	for to := range types.OperatorIndex(5) {
+		h.receive(5, to, h.timeoutOf(5, to, types.ViewEra))
+		h.receive(6, to, h.timeoutOf(6, to, types.ViewEra))
+	}
+	h.passTaus(4)
+	h.wantEra(2)
+	if h.idleAlone(20); !h.nodes[0].record.EraTimedOut {
+		t.Error("node 0 has doubled its limits")
+		h.idleAlone(20)
+	}
+	h.passTaus(16)
+	h.wantEra(4)
+}
+
+// Nodes 1 and 2 have restarted, and forward the second timeout of node 0. Two faulty forwarders could then make one
+// node sign, so the others must forward it too.
+func TestSignerCountsAsASenderAfterTheWait(t *testing.T) {
+	h := newRunningCluster(t, 7, 1000)
+	h.idleAlone(20)
+	h.passTaus(16)
+	h.wantEra(2)
+	for _, i := range []types.OperatorIndex{1, 2} {
+		h.restart(i)
+		h.step(i, "", hotshot.Start{})
+	}
+	h.idleAlone(40)
+	h.passTaus(18)
+	h.wantEra(4)
+}
+
+// The signature does not cover the attachments. A faulty operator could add one that only some nodes can verify, such
+// as a TC of an old epoch, and the others would then drop the forwarded timeout.
+func TestEraTimeoutIsForwardedWithoutAttachments(t *testing.T) {
+	h := newRunningCluster(t, 4, 1000)
+	for range 3 { // A TC is only persisted with the next signature.
+		h.timeOutAll()
+	}
+	m := h.timeoutOf(3, 0, types.ViewEra)
+	if m.LastTC = h.nodes[0].record.HighTC; m.LastTC == nil {
+		t.Fatal("node 0 has no TC")
+	}
+	h.receive(3, 0, m)
+	h.nowMs += 10 * h.cfg.TauMs
+	h.fire(0, hotshot.TimerView)
+	if sent := h.forwards(); len(sent) != 3 || sent[0].LastTC != nil {
+		t.Fatalf("want 3 forwards without a TC, got %+v", sent)
+	}
 }
