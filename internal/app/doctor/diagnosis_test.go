@@ -40,6 +40,7 @@ func TestReportVisitsGivesOneRemedyPerCause(t *testing.T) {
 	silent, noRoute := failedDial(v4, os.ErrDeadlineExceeded), failedDial(v4, syscall.ENETUNREACH)
 	mtu := visit{err: fmt.Errorf("TLS handshake: %w", context.DeadlineExceeded)}
 	good := visit{Visit: p2p.Visit{RoundTrip: time.Millisecond}}
+	noDNS, noName := failedDial("", &net.DNSError{}), failedDial("", &net.DNSError{IsNotFound: true})
 	offline, online, only6 := lineFacts{v4: true}, lineFacts{v4: true, works: true}, lineFacts{v6: true, works: true}
 	for name, c := range map[string]struct {
 		visits []visit
@@ -57,12 +58,16 @@ func TestReportVisitsGivesOneRemedyPerCause(t *testing.T) {
 		"filtered":          {[]visit{silent}, online, false, Fault, "allow outgoing"},
 		"local firewall":    {[]visit{failedDial(v4, syscall.EPERM)}, offline, false, Fault, "allow outgoing"},
 		"refused":           {[]visit{failedDial(v4, syscall.ECONNREFUSED)}, online, false, Fault, "are stopped"},
-		"DNS":               {[]visit{failedDial("", &net.DNSError{})}, online, false, Fault, "resolv.conf"},
+		"DNS":               {[]visit{noDNS}, online, false, Fault, "resolv.conf"},
 		"other network":     {[]visit{{err: p2p.ErrOlder}}, online, false, Fault, "deployment file"},
 		"no IPv6":           {[]visit{failedDial(v6, syscall.ENETUNREACH)}, offline, false, Fault, "no IPv6"},
 		"IPv6 with quorum":  {[]visit{good, noRoute, noRoute}, only6, true, OK, "no IPv4"},
 		"IPv6, no node":     {[]visit{good, noRoute, noRoute}, only6, false, Warning, "no IPv4"},
 		"IPv6, inbound":     {[]visit{noRoute}, only6, true, Warning, "no IPv4"},
+		"a peer's MTU":      {[]visit{good, good, mtu}, online, false, OK, "2 of 3"},
+		"MTU, a near peer":  {[]visit{good, mtu, mtu}, online, false, Warning, "lower the MTU"},
+		"a peer's old name": {[]visit{good, good, noName}, online, false, OK, "2 of 3"},
+		"DNS, some names":   {[]visit{good, good, noDNS}, online, false, Warning, "resolv.conf"},
 		"offline peers":     {[]visit{good, silent}, online, false, OK, "1 of 2"},
 	} {
 		doctor := defaultChecker()
@@ -72,6 +77,16 @@ func TestReportVisitsGivesOneRemedyPerCause(t *testing.T) {
 			t.Errorf("%s: %s", name, text)
 		}
 	}
+}
+
+func TestViewTimeoutIsComparedIfSomeOperatorsRespond(t *testing.T) {
+	c := defaultChecker()
+	c.deployment = new(deploy.Deployment)
+	noRoute := failedDial("2001:db8::1", syscall.ENETUNREACH)
+	c.reportVisits([]visit{{}, {}, noRoute}, lineFacts{v4: true, works: true}, false)
+	c.report.Findings = nil
+	c.checkTiming(t.Context())
+	expectFinding(t, "no members", c, Unknown, "too few operators report theirs")
 }
 
 // Just after the line has failed, the node still counts its dead connections.

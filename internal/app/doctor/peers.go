@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -176,14 +177,27 @@ func (c *checker) reportVisits(visits []visit, facts lineFacts, quorum bool) (re
 	case trip > c.cfg.Consensus.ViewTimeout/8:
 		grade, remedy = Warning, "votes will arrive late: move the node closer to the other operators, or use a "+
 			"connection with lower latency"
-	// The other causes are usually on the side of an operator that is offline, or whose port is closed.
-	case !quorum && 3*count[main] >= len(visits) && (main.lacksIPVersion() || main == causeMTU || main == causeDNS):
+	case !quorum && isOwnFault(main, example[main], count[main], len(visits)):
 		grade, remedy = Warning, diagnoses[main].remedy
 		c.peersRemedy = remedy
 	}
 	c.record("peers", grade, fmt.Sprintf("%d of %d operators responded, with a median round trip of %s%s", len(reached),
 		len(visits), trip.Round(time.Millisecond/10), failures), remedy)
 	return reached
+}
+
+// isOwnFault reports whether this machine is the likely reason that some of the visits failed, although others
+// succeeded. The remaining failures are usually on the side of the operators that were visited.
+func isOwnFault(why cause, example error, failed, visits int) bool {
+	var lookup *net.DNSError
+	switch {
+	case why == causeMTU: // This machine's own line would lose large packets on most paths.
+		return 2*failed > visits
+	case errors.As(example, &lookup) && lookup.IsNotFound: // DNS works, and the registered name does not exist.
+		return false
+	default:
+		return 3*failed >= visits && (why.lacksIPVersion() || why == causeDNS)
+	}
 }
 
 // mainCause returns the most common cause. Any lost large packet takes precedence if other connections only time out,

@@ -68,7 +68,7 @@ func majority(values []time.Duration, weights []types.Weight) time.Duration {
 // checkTiming compares the view timeout with that of the other operators.
 func (c *checker) checkTiming(ctx context.Context) {
 	const check = "view timeout"
-	if c.peersRemedy != "" {
+	if c.peersRemedy != "" && len(c.ahead) == 0 {
 		c.unknown(check, "no operator is reachable to compare it with")
 		return
 	}
