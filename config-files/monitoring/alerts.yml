@@ -66,7 +66,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} timed out of {{ $value | humanize }} eras in 15 minutes"
           description: >-
-            Leaders are offline or are censoring transactions. The cause is "{{ $labels.reason }}" (docs/reference/reasons.md).
+            The cause is "{{ $labels.reason }}" (docs/running/troubleshooting.md). Leaders may be offline or censoring.
             If only this node is affected, run `espresso operator doctor`.
       - alert: EspressoFewPeers
         expr: espresso_p2p_connected_operators < 2

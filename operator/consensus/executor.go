@@ -305,8 +305,11 @@ func (ex *executor) reject(r hotshot.Reject) {
 func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
 	ex.progress.Health.NoteGaveUp(g.Rank)
 	ex.metrics.GiveUpEra(string(g.Cause))
-	ex.log.Warn().Str("reason", string(g.Cause)).Stringer("view", g.Rank).
-		Msg("consensus made too little progress, so this node stops voting until the next era")
+	message := "consensus made too little progress, so this node stops voting until the next era"
+	if g.Cause == hotshot.Followed {
+		message = "another operator timed out this era alone, so this node ends the era too"
+	}
+	ex.log.Warn().Str("reason", string(g.Cause)).Stringer("view", g.Rank).Msg(message)
 }
 
 func (ex *executor) entered(e hotshot.EnteredView) job {
