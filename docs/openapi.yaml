@@ -994,7 +994,7 @@ paths:
     get:
       tags: [status]
       summary: Check that the node can serve rollups
-      description: 'Use this for load balancers. It checks that the node is connected, can read Ethereum, and supports the chain''s current protocol version.'
+      description: 'Use this for load balancers. It checks that the node is connected, can read Ethereum, can write to its disk, and supports the chain''s current protocol version.'
       operationId: readyz
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}

@@ -76,6 +76,9 @@ func checkReportsStall(t *testing.T, node *Node) {
 			t.Errorf("%s: %d %s", path, response.StatusCode, body)
 		}
 	}
+	if _, page := requestOf(t, node, "/v0/explorer/live", ""); !strings.Contains(page, "has stalled") {
+		t.Errorf("the web page shows %.500s", page)
+	}
 	_, metrics := requestOf(t, node, "/metrics", "")
 	for _, want := range []string{"\nespresso_disk_failing 1\n", "\nespresso_healthy 0\n", "\nconsensus_epoch "} {
 		if strings.Count(metrics, want) != 1 {

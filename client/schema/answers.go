@@ -23,7 +23,7 @@ const (
 	ReasonRange       = "range_too_large"          // The range exceeds the limit. Request smaller ranges.
 	ReasonRate        = "rate_exceeded"            // The client is rate limited. Wait as given by Retry-After.
 	ReasonStreams     = "too_many_streams"         // Too many streams are open.
-	ReasonUnavailable = "unavailable"              // The data exists, but is still being retrieved. Retry later.
+	ReasonUnavailable = "unavailable"              // The data is still being retrieved, or the disk fails. Retry.
 	ReasonPruned      = "pruned"                   // The node no longer stores the data. Use an archive node.
 	ReasonBlobsOff    = "blobs_disabled"           // The network has not upgraded, or the node accepts no blobs.
 	ReasonBlobQuota   = "blob_quota"               // The entry node has used up its storage quota for blobs.

@@ -19,8 +19,13 @@ func (s *Server) currentStatus(ctx context.Context) (_ Status, diskFails bool) {
 	if err == nil {
 		err = diskwatch.Check(ctx)
 	}
+	return withDisk(n, err), err != nil
+}
+
+// withDisk puts a problem of the disk, if err is one, ahead of the other services.
+func withDisk(n Status, err error) Status {
 	if err == nil {
-		return n, false
+		return n
 	}
 	services := []Service{{ID: storageService, Name: "Storage", Description: "the disk completes writes",
 		Status: Down, Reason: err.Error()}}
@@ -33,7 +38,7 @@ func (s *Server) currentStatus(ctx context.Context) (_ Status, diskFails bool) {
 		}
 	}
 	n.Health, n.Services = Unhealthy, services
-	return n, true
+	return n
 }
 
 // healthStatus is like currentStatus, for the routes that do not treat the disk differently from other services.

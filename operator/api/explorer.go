@@ -38,6 +38,9 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 // moment returns the node's current status, as shown on the web page.
 func (s *Server) moment() schema.Moment {
 	n := s.node.Status()
+	if check := s.checkDisk.Load(); check != nil {
+		n = withDisk(n, (*check)())
+	}
 	out := schema.Moment{Now: uint64(max(0, s.now().UnixMilli())), Status: s.statusOf(n), Services: servicesOf(n),
 		Reasons: reasonsOf(n, func(Service) bool { return true })}
 	out.Status.Upgrade.Programs = []schema.Program{}

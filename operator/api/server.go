@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/operator/explorer"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
@@ -113,6 +115,9 @@ type Server struct {
 	book     *reservations.Book // nil if the node offers no reservations
 	sockets  sync.WaitGroup     // WebSockets, which net/http does not wait for
 
+	// checkDisk is for the web page, whose snapshots belong to no request. It is nil until Serve is called.
+	checkDisk atomic.Pointer[func() error]
+
 	servicesAsObject bool // see ServeEigenServicesAsObject
 }
 
@@ -170,6 +175,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	if s.book != nil {
 		options.Favored = s.book.IsHolder
 	}
+	s.checkDisk.Store(new(func() error { return diskwatch.Check(ctx) }))
 	defer s.sockets.Wait()
 	defer s.fetches.stop()
 	if err := httpx.Serve(ctx, listener, s.Handler(), options); err != nil {

@@ -28,7 +28,7 @@ const (
 	Clock           Reason = "clock"            // This node's clock differs from the other operators' clocks.
 	Socket          Reason = "socket"           // This node is not reachable at its socket in the stake table.
 	Chain           Reason = "chain"            // This node has not served a new block for two minutes.
-	Storage         Reason = "storage"          // Stored data is damaged and has not been repaired.
+	Storage         Reason = "storage"          // The disk has stalled or fails, or stored data is damaged.
 	Database        Reason = "database"         // A full node cannot read from or write to PostgreSQL.
 	Late            Reason = "late"             // A block was finalized before this node received it or its shares.
 	DataUnavailable Reason = "data_unavailable" // The payload of a decided block could not be retrieved yet.
