@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/watch"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 func podWatchCommand() *cli.Command {
@@ -80,6 +81,9 @@ func runPodWatch(c *cli.Context, r *daemon.Runner, least uint64) error {
 		return err
 	}
 	journal, err := journalDir(c)
+	if err == nil {
+		err = atomicfile.MkdirAll(journal, 0o700) // Otherwise, a failing disk would only show at the first proof.
+	}
 	if err != nil {
 		return err
 	}

@@ -22,6 +22,11 @@ import (
 // upload handles PUT /v1/payloads/{commitment}?epoch=7 from an operator of that epoch. It responds after it has encoded
 // the payload for the epoch's committee, checked the commitment and queued the shares for the subscribers.
 func (s *Server) upload(w http.ResponseWriter, r *http.Request) {
+	// This comes first, because a relay with a stalled disk also stops learning the stake tables that it checks.
+	if err := diskwatch.Check(r.Context()); err != nil {
+		s.writeError(w, retryAfter(http.StatusServiceUnavailable, Busy, 5*time.Second, "%w", err))
+		return
+	}
 	commitment, com, acct, ref := s.uploadRequest(r)
 	if ref == nil {
 		ref = s.receiveUpload(w, r, commitment, com, acct)
@@ -42,9 +47,6 @@ func (s *Server) uploadRequest(r *http.Request) (types.Hash, *committee.Committe
 		return types.Hash{}, nil, nil, newError(http.StatusBadRequest, BadRequest, "read commitment: %w", err)
 	}
 	com, ref := s.member(r, acct)
-	if err := diskwatch.Check(r.Context()); ref == nil && err != nil {
-		ref = retryAfter(http.StatusServiceUnavailable, Busy, 5*time.Second, "%w", err)
-	}
 	return commitment, com, acct, ref
 }
 

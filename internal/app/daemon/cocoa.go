@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -27,7 +28,7 @@ func Relay(ctx context.Context, config string) error {
 
 func runRelay(ctx context.Context, r *Runner, cfg cocoa.Config) error {
 	log := r.Log
-	r.WatchDisk(ctx, cfg.DataDir)
+	r.WatchDisk(ctx, cfg.DataDir, filepath.Dir(cfg.Deployment)) // The stake tables are saved there.
 	tables, closeTables, err := openTables(ctx, tableSettings{cfg.Deployment, cfg.L1RPC, cfg.Operators,
 		cfg.Time.Request}, log)
 	if err != nil {
