@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 )
 
-// dependency is a kind of server that a service uses.
+// dependency is a kind of server that a service uses, or a part of its own machine.
 type dependency struct {
 	name string
 	// redundant is the smallest number of sources that tolerates a faulty one, or 0 if only one can be configured.
@@ -27,6 +27,9 @@ type dependency struct {
 	connect func(*trial, *front)
 	// skip has the reason for each state that does not apply.
 	skip map[state]string
+	// A part of the machine has no front. Instead, run starts the service and tests it, for each of the faults in only.
+	run  func(r *trial, args []string)
+	only []state
 }
 
 // need states when a service cannot do its job without a good source.

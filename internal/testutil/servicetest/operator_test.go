@@ -47,7 +47,8 @@ func votes(r *trial) []step {
 
 func openOperator(l *lane) program {
 	base := l.joinPair(networkConfig{})
-	return program{job: votes, flags: func(r *trial) []string { return []string{r.operatorConfig(base, nil)} }}
+	flags := func(r *trial) []string { return []string{r.operatorConfig(base, nil)} }
+	return program{job: votes, flags: flags, duringStall: nodeRejectsWork}
 }
 
 // splitSigner moves an operator's key to a remote signer. It returns the signer's configuration, and a function that
@@ -62,8 +63,12 @@ func (l *lane) splitSigner(operator object) (object, func(*trial) object) {
 		"tls":        object{"certificate": signerCert, "key": l.path("signer.key"), "node_certificate": nodeCert},
 	})
 	return signer, func(r *trial) object {
+		address := l.signer
+		if len(r.fronts) > 0 {
+			address = r.fronts[0].url
+		}
 		return object{"key": nil, "signer": object{
-			"address":     r.fronts[0].url,
+			"address":     address,
 			"certificate": nodeCert,
 			"key":         l.path("node.key"),
 			"signer":      signerCert,
@@ -80,9 +85,16 @@ func openOperatorWithSigner(l *lane) program {
 
 func openSigner(l *lane) program {
 	base := l.joinPair(networkConfig{})
-	base["api"] = object{"listen": freeAddress(l.t)}
+	node := freeAddress(l.t)
+	base["api"] = object{"listen": node}
 	signer, changes := l.splitSigner(base)
-	return program{job: votes, flags: func(r *trial) []string {
+	nodeReports := func(*trial) step {
+		return blamesDisk(func(ctx context.Context) error {
+			_, err := fetch(ctx, web, http.MethodGet, "http://"+node+"/healthz", nil)
+			return err
+		})
+	}
+	return program{job: votes, duringStall: nodeReports, flags: func(r *trial) []string {
 		r.start("operator", "run", r.config(with(base, changes(r))))
 		return []string{r.config(signer), "--health-listen", r.listen}
 	}}

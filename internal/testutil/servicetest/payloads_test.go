@@ -23,7 +23,13 @@ func openRelay(l *lane) program {
 	flags := func(r *trial) []string {
 		return []string{r.config(r.settings(object{"data_dir": "data", "listen": r.listen}))}
 	}
-	return program{flags: flags, job: func(r *trial) []step {
+	rejects := func(r *trial) step {
+		return blamesDisk(func(ctx context.Context) error {
+			_, err := r.request(ctx, http.MethodPut, wire.PathPayloads+types.Hash{1}.String(), []byte{0})
+			return err
+		})
+	}
+	return program{flags: flags, duringStall: rejects, job: func(r *trial) []step {
 		epoch, tx := l.net.unknownEpoch(r.workspace), newTransaction()
 		var path string
 		upload := func(ctx context.Context) error {
@@ -95,7 +101,8 @@ func openBuilder(l *lane) program {
 	flags := func(r *trial) []string {
 		return []string{r.config(r.settings(object{"listen": r.listen, "account": l.account.keyFiles()}))}
 	}
-	return program{flags: flags, job: func(r *trial) []step {
+	rejects := func(r *trial) step { return blamesDisk(submitToBuilder(r.web, "http://"+r.listen, newTransaction())) }
+	return program{flags: flags, duringStall: rejects, job: func(r *trial) []step {
 		epoch, url := l.net.unknownEpoch(r.workspace), "http://"+r.listen
 		pending, decided := newTransaction(), newTransaction()
 		rejects := func(ctx context.Context) error {

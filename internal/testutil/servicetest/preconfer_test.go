@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"math/big"
+	"net/http"
 
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -44,7 +45,13 @@ func openPreconfer(l *lane) program {
 			"builder":  object{"url": r.url(paidBuilder.name), "after": "1s", "gwei_per_kib": 100, "limit_gwei": 1e7},
 		}, object{"reservation": r.reservation()}))}
 	}
-	return program{flags: flags, job: func(r *trial) []step {
+	rejects := func(*trial) step {
+		return blamesDisk(func(ctx context.Context) error {
+			_, err := fetch(ctx, web, http.MethodPost, "http://"+api+"/v0/preconfirm", encode(object{}))
+			return err
+		})
+	}
+	return program{flags: flags, duringStall: rejects, job: func(r *trial) []step {
 		before, err := l.net.l1.Client().PendingNonceAt(r.t.Context(), l.account.Address)
 		must(r.t, err)
 		x := &transfer{chain: l.rollup, node: dialRollup(r.t, r.web, "http://"+node)}

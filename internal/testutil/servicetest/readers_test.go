@@ -30,7 +30,7 @@ func openFullNode(l *lane) program {
 		}
 		return []string{r.config(settings)}
 	}
-	return program{flags: flags, job: func(r *trial) []step {
+	return program{flags: flags, duringStall: nodeRejectsWork, job: func(r *trial) []step {
 		node, err := client.New([]string{"http://" + r.listen}, client.WithHTTP(r.web))
 		must(r.t, err)
 		tx := newTransaction()

@@ -113,7 +113,7 @@ func openSlasherWatch(l *lane) program {
 	flags := func(r *trial) []string {
 		return []string{w.slasherConfig(r), "--operator", w.offender.Address.Hex(), "--listen", r.listen}
 	}
-	return program{flags: flags, job: func(r *trial) []step {
+	return program{flags: flags, printsResults: true, job: func(r *trial) []step {
 		return []step{w.signTwice(l.net.unknownEpoch(r.workspace)), func(context.Context) error {
 			warning := fmt.Appendf(nil, "(case %s,", w.latest.Load().ID)
 			return require(bytes.Contains(r.process.output(), warning), "no warning was printed")

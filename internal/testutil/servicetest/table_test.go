@@ -31,26 +31,28 @@ type service struct {
 const lanesPerCore = 28
 
 var table = []service{
-	{"operator run", openOperator, 4, []dependency{ethereum}},
+	{"operator run", openOperator, 4, []dependency{ethereum, disk, logOutput}},
 	{"operator run", openOperatorWithSigner, 1, []dependency{remoteSigner}},
 	{"operator run", openLeader, 2, []dependency{relays, blockBuilders, traceCollector}},
-	{"signer run", openSigner, 1, []dependency{signerClient}},
-	{"node", openFullNode, 3, []dependency{ethereum.needed(atStartup), operators, postgres}},
+	{"signer run", openSigner, 1, []dependency{signerClient, disk, logOutput}},
+	{"node", openFullNode, 3, []dependency{ethereum.needed(atStartup), operators, postgres, disk, logOutput}},
 	{"node", openBlobArchive, 2, []dependency{blobOperators}},
 	{"altda", openAltDAWithBlobs, 2, []dependency{blobOperators}},
-	{"aggregator run", openAggregator, 7, []dependency{ethereum, operators, web3signer, kms, privateRelay}},
+	{"aggregator run", openAggregator, 7, []dependency{ethereum, operators, web3signer, kms, privateRelay,
+		disk, logOutput}},
 	{"aggregator run", openRemoteAggregator, 3, []dependency{secondChain}},
-	{"slasher run", openSlasher, 6, []dependency{ethereum, operators, web3signer, kms, privateRelay}},
-	{"slasher watch", openSlasherWatch, 6, []dependency{ethereum, operators}},
-	{"cocoa", openRelay, 8, []dependency{ethereum, operators}},
-	{"builder run", openBuilder, 8, []dependency{ethereum, operators}},
-	{"altda", openAltDA, 4, []dependency{ethereum.needed(atStartup), operators, sellers}},
-	{"rollup run", openRollup, 5, []dependency{ethereum, operators, sellers}},
+	{"slasher run", openSlasher, 6, []dependency{ethereum, operators, web3signer, kms, privateRelay, disk, logOutput}},
+	{"slasher watch", openSlasherWatch, 6, []dependency{ethereum, operators, disk, logOutput}},
+	{"cocoa", openRelay, 8, []dependency{ethereum, operators, disk, logOutput}},
+	{"builder run", openBuilder, 8, []dependency{ethereum, operators, disk, logOutput}},
+	{"altda", openAltDA, 4, []dependency{ethereum.needed(atStartup), operators, sellers, disk, logOutput}},
+	{"rollup run", openRollup, 5, []dependency{ethereum, operators, sellers, disk, logOutput}},
 	{"rollup run", openSyncingRollup, 1, []dependency{stateSource}},
 	{"rollup run", openRollupWithGateway, 2, []dependency{gateway}},
-	{"rollup attest", openAttester, 4, []dependency{ethereum, rollupNode, web3signer, kms}},
-	{"preconfer run", openPreconfer, 7, []dependency{ethereum, operators, privateRelay, paidBuilder, sellers}},
-	{"operator pod watch", openPodWatch, 4, []dependency{ethereum, beaconNode, web3signer, kms}},
+	{"rollup attest", openAttester, 4, []dependency{ethereum, rollupNode, web3signer, kms, disk, logOutput}},
+	{"preconfer run", openPreconfer, 7, []dependency{ethereum, operators, privateRelay, paidBuilder, sellers,
+		disk, logOutput}},
+	{"operator pod watch", openPodWatch, 4, []dependency{ethereum, beaconNode, web3signer, kms, disk, logOutput}},
 }
 
 // omitted lists the connections that have no row, and single trials that do not apply, with the reason.
@@ -66,9 +68,11 @@ var omitted = map[string]string{
 var inCI = []string{
 	"operator-run/ethereum/stale/1-of-3",
 	"operator-run/signer/closes/alone",
+	"operator-run/disk/hangs/alone",
 	"signer-run/node/refuses/alone",
 	"node/operators/refuses/alone",
 	"node/operators/foreign/1-of-2",
+	"node/log/hangs/alone",
 	"node/blob-operators/404/1-of-2",
 	"aggregator-run/ethereum/stale/3-of-3",
 	"aggregator-run/operators/hangs/1-of-2",
@@ -90,7 +94,7 @@ func (s *service) plans() []plan {
 	var alone, withSpare []plan
 	for _, state := range faults {
 		for _, d := range s.dependencies {
-			if d.skip[state] != "" {
+			if d.skip[state] != "" || d.only != nil && !slices.Contains(d.only, state) {
 				continue
 			}
 			alone = append(alone, plan{s.command, d, state, 0, 1})

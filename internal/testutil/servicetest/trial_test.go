@@ -54,6 +54,10 @@ type program struct {
 	flags func(*trial) []string
 	// job returns the steps that give the service new work, and that check the result.
 	job func(*trial) []step
+	// duringStall, if set, checks what clients see while the disk is stalled.
+	duringStall func(*trial) step
+	// printsResults means that standard output is the job's result, and not a log.
+	printsResults bool
 }
 
 // step is repeated until it succeeds, and never afterward. Accepted work is thus not submitted again.
@@ -77,6 +81,10 @@ func (l *lane) runTrial(t *testing.T, p plan, program program) {
 	r.web = &http.Client{Transport: r}
 	// Services cache the genesis next to the deployment file, so a copy makes them read it from Ethereum.
 	must(t, l.net.deployment.Save(r.path("deployment.json")))
+	if p.dependency.run != nil {
+		p.dependency.run(r, append(strings.Fields(p.command), program.flags(r)...))
+		return
+	}
 	for range p.sources {
 		f := newFront(t)
 		p.dependency.connect(r, f)
@@ -120,13 +128,12 @@ func (r *trial) expect(when string, faulty *front, needed bool) {
 		when += ", after the source recovered"
 	}
 	r.await(when+": the job", done)
-	r.await(when+": a passing health check", func(ctx context.Context) error {
-		_, err := r.request(ctx, http.MethodGet, "/healthz", nil)
-		return err
-	})
+	r.await(when+": a passing health check", r.isHealthy)
 	r.readMetrics()
 	r.t.Logf("%s: done after %.0fs", when, time.Since(began).Seconds())
-	faulty.set(good)
+	if faulty != nil {
+		faulty.set(good)
+	}
 }
 
 func (r *trial) awaitUnhealthy(when string) (reason string) {

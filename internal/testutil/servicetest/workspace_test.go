@@ -94,14 +94,17 @@ type process struct {
 }
 
 // start runs a service until the test ends. If the test fails, it logs the end of the service's output.
-func (w *workspace) start(args ...string) *process {
+func (w *workspace) start(args ...string) *process { return w.startWith(args, (*exec.Cmd).Start) }
+
+// startWith is like start, with a function that replaces exec.Cmd.Start.
+func (w *workspace) startWith(args []string, start func(*exec.Cmd) error) *process {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	p := &process{cmd: w.newCommand(ctx, args), log: w.newPath() + ".log", cancel: cancel, exited: make(chan struct{})}
 	log, err := os.Create(p.log)
 	must(w.t, err)
 	defer log.Close()
 	p.cmd.Stdout, p.cmd.Stderr = log, log
-	must(w.t, p.cmd.Start())
+	must(w.t, start(p.cmd))
 	go func() {
 		_ = p.cmd.Wait() // ProcessState has the result.
 		close(p.exited)
