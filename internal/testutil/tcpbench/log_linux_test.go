@@ -2,7 +2,10 @@ package tcpbench
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
+	"fmt"
+	"io"
 	"os"
 	"slices"
 	"sync"
@@ -21,6 +24,8 @@ type logLine struct {
 type nodeLog struct {
 	mu    sync.Mutex // Guards lines.
 	lines []logLine
+
+	paused sync.Mutex // Nothing is read while this is held.
 }
 
 // pipe returns the file to which a new process writes its log. The caller must close it.
@@ -30,7 +35,10 @@ func (l *nodeLog) pipe(t *testing.T) *os.File {
 	must(t, err)
 	go func() {
 		defer func() { _ = reader.Close() }()
-		for lines := bufio.NewScanner(reader); lines.Scan(); {
+		for lines := bufio.NewScanner(pausableReader{reader, &l.paused}); lines.Scan(); {
+			if len(lines.Bytes()) == 0 {
+				continue
+			}
 			line := logLine{text: lines.Text(), read: time.Now()}
 			_ = json.Unmarshal(lines.Bytes(), &line) // A crash prints plain text.
 			l.mu.Lock()
@@ -39,6 +47,31 @@ func (l *nodeLog) pipe(t *testing.T) *os.File {
 		}
 	}()
 	return writer
+}
+
+type pausableReader struct {
+	io.Reader
+	paused *sync.Mutex
+}
+
+func (r pausableReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	r.paused.Lock()
+	defer r.paused.Unlock()
+	return n, err
+}
+
+// pause stops reading the log of a process, and fills its pipe with empty lines, so that its next write blocks.
+func (l *nodeLog) pause(t *testing.T, pid int) (resume func()) {
+	t.Helper()
+	pipe, err := os.OpenFile(fmt.Sprintf("/proc/%d/fd/2", pid), os.O_WRONLY, 0)
+	must(t, err)
+	l.paused.Lock()
+	go func() {
+		_, _ = pipe.Write(bytes.Repeat([]byte("\n"), 1<<20))
+		_ = pipe.Close()
+	}()
+	return l.paused.Unlock
 }
 
 // since returns the lines that were read after the given time.

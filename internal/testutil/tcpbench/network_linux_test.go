@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -32,6 +33,7 @@ type layout struct {
 	homes     []int    // These are behind a NAT router, which forwards their port.
 	ipv6      []int    // These have an IPv6 address.
 	noIPv4    []int    // These have no IPv4 address, and register their IPv6 address.
+	machines  []int    // These have a disk and a clock that the test controls.
 	// apiOnLine makes the API and Ethereum use the operator's internet connection. Otherwise they use a local link,
 	// which has no faults.
 	apiOnLine bool
@@ -176,6 +178,7 @@ func forward(t *testing.T, ip, service string) string {
 	must(t, err)
 	proxy := &httputil.ReverseProxy{
 		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(target) },
+		ErrorLog:     log.New(io.Discard, "", 0), // Operators may close their connections at any time.
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	}
 	server := &httptest.Server{Listener: listener, Config: &http.Server{ReadHeaderTimeout: time.Minute, Handler: proxy}}

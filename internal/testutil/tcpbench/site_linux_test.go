@@ -22,6 +22,7 @@ type site struct {
 	index   int
 	host    namespace // The operator's machine.
 	edge    namespace // The machine with the public address: the home router, or else host.
+	machine *machine  // Nil unless the test controls the disk and the clock.
 
 	configFile string
 	config     operator.Config
@@ -38,6 +39,9 @@ type site struct {
 func (n *network) newSite(t *testing.T, i int, configFile string) *site {
 	t.Helper()
 	s := &site{network: n, index: i, host: newNamespace(t), configFile: configFile, log: new(nodeLog)}
+	if slices.Contains(n.machines, i) {
+		s.machine = newMachine()
+	}
 	test, own := n.testAddress(), n.ipv4(i)
 	if !n.apiOnLine {
 		test, own = fmt.Sprintf("10.%d.%d.1", n.id, i), fmt.Sprintf("10.%d.%d.2", n.id, i)
@@ -134,16 +138,22 @@ func (s *site) start(t *testing.T) {
 	output := s.log.pipe(t)
 	defer func() { _ = output.Close() }()
 	process.Stderr = output
-	must(t, s.launch(process))
+	wait, err := s.launch(process)
+	must(t, err)
 	s.process, s.ended = process, ended
 	go func() {
 		defer close(ended)
-		_ = process.Wait()
+		wait()
 	}()
 }
 
-// launch starts a process on the operator's machine.
-func (s *site) launch(process *exec.Cmd) error { return s.host.do(process.Start) }
+// launch starts a process on the operator's machine. It returns a function that waits until the process has ended.
+func (s *site) launch(process *exec.Cmd) (wait func(), err error) {
+	if s.machine != nil {
+		return s.machine.launch(s.host, process)
+	}
+	return func() { _ = process.Wait() }, s.host.do(process.Start)
+}
 
 // stop sends a signal to the operator, and waits until it has ended.
 func (s *site) stop(signal syscall.Signal) {
