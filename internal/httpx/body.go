@@ -2,6 +2,7 @@ package httpx
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"net/http"
@@ -24,7 +25,8 @@ type BodyRule struct {
 	// it. It only serves to recognize an oversized request that is rejected for another reason.
 	DataLimit int
 	// Copies is how many times the size of the body its handler holds in memory. Starting with JSONCopies, each value
-	// is charged too. It is 0 if the handler limits that memory itself.
+	// is charged too, at the end of the body. The handler must not decode it before. Copies is 0 if the handler limits
+	// that memory itself.
 	Copies int64
 }
 
@@ -46,6 +48,7 @@ type Body struct {
 	holding holding
 	size    int64 // the bytes read so far
 	cost    int64
+	values  int64        // the JSON values that have not been charged yet
 	data    *base64Sizer // nil if no string can exceed the rule's DataLimit
 	ended   bool
 	broken  bool  // a read has failed
@@ -53,7 +56,7 @@ type Body struct {
 }
 
 // Open returns a reader of source that is charged to the client. Another goroutine calls interrupt to end a blocked
-// read, and interrupt must not block. The caller must call Release once it no longer needs the data.
+// read or Await, and interrupt must not block. The caller must call Release once it no longer needs the data.
 func (b *Bodies) Open(client netip.Prefix, source io.Reader, rule BodyRule, interrupt func()) *Body {
 	return &Body{source: source, rule: rule, budget: &b.common, reserve: &b.reserve,
 		holding: holding{client: client, interrupt: interrupt}}
@@ -70,7 +73,10 @@ func (b *Body) Read(p []byte) (int, error) {
 	n, err := b.measure(p)
 	b.cost += int64(n) * b.rule.Copies
 	if b.rule.Copies >= JSONCopies {
-		b.cost += int64(bytes.Count(p[:n], []byte{','})) * valueBytes
+		b.values += int64(bytes.Count(p[:n], []byte{','}))
+	}
+	if b.ended {
+		b.cost, b.values = b.cost+b.values*valueBytes, 0
 	}
 	if b.cost > unchargedBytes && !b.budget.grow(&b.holding, b.cost-unchargedBytes, n) && b.err == nil {
 		b.err = ErrBusy
@@ -94,6 +100,34 @@ func (b *Body) measure(p []byte) (int, error) {
 		b.err = &http.MaxBytesError{Limit: b.rule.Limit}
 	}
 	return n, err
+}
+
+// Await calls wait, which may block until the client reads a response. If that takes longer than maxLag, the body can
+// lose its memory like that of a late sender. Await then returns ErrBusy.
+func (b *Body) Await(wait func()) error {
+	if b.cost <= unchargedBytes {
+		wait()
+		return nil
+	}
+	b.budget.awaitReader(&b.holding)
+	if wait(); !b.budget.resume(&b.holding) {
+		return ErrBusy
+	}
+	return nil
+}
+
+// Writer returns a writer for the response, which calls Await for each write to w.
+func (b *Body) Writer(w io.Writer) io.Writer { return awaitedWriter{b, w} }
+
+type awaitedWriter struct {
+	body *Body
+	to   io.Writer
+}
+
+// Write implements io.Writer.
+func (w awaitedWriter) Write(p []byte) (n int, err error) {
+	evicted := w.body.Await(func() { n, err = w.to.Write(p) })
+	return n, cmp.Or(evicted, err)
 }
 
 // Release returns the body's memory to the budget.

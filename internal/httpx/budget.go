@@ -39,7 +39,7 @@ type budget struct {
 // holding is the part of a budget that one body holds.
 type holding struct {
 	client    netip.Prefix
-	interrupt func() // ends a blocked read
+	interrupt func() // ends a blocked read or write
 
 	bytes   int64
 	due     time.Time // when the sender becomes late
@@ -52,6 +52,21 @@ func (b *budget) await(h *holding) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	h.blocked = true
+}
+
+// awaitReader is like await, for a client that must read a response. The next call must be to resume.
+func (b *budget) awaitReader(h *holding) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	h.blocked, h.due = true, time.Now().Add(maxLag)
+}
+
+// resume notes that the wait has ended, and reports whether h still has its memory.
+func (b *budget) resume(h *holding) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	h.blocked = false
+	return !h.evicted
 }
 
 // grow raises h to the given size after n more bytes have arrived. It returns false if h must be rejected.

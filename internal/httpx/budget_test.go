@@ -146,3 +146,16 @@ func TestBase64SizerDecodesEscapes(t *testing.T) {
 		}
 	}
 }
+
+// Values take no memory until they are decoded, and charging them earlier would make holding memory 17 times cheaper.
+func TestBudgetChargesValuesOnlyOnceTheBodyIsComplete(t *testing.T) {
+	const size = 1 << 20
+	b := NewBodies()
+	body := b.Open(clientAt(1), strings.NewReader(strings.Repeat(",", size)), BodyRule{Copies: JSONCopies}, nil)
+	if _, err := io.CopyN(io.Discard, body, size-1); err != nil || b.common.total > JSONCopies*size {
+		t.Errorf("an incomplete body holds %d bytes: %v", b.common.total, err)
+	}
+	if _, err := io.Copy(io.Discard, body); err != nil || b.common.total != clientBytes {
+		t.Errorf("the complete body holds %d bytes: %v", b.common.total, err)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"sync/atomic"
 	"time"
 )
 
@@ -39,9 +40,15 @@ func (b *Bodies) Guard(next http.Handler, ruleOf func(*http.Request) BodyRule, r
 			return
 		}
 		rule, control := ruleOf(r), http.NewResponseController(w)
+		out := &heldError{ResponseWriter: w}
 		body := b.Open(ClientOf(r.RemoteAddr), r.Body, rule, func() {
-			_ = control.SetReadDeadline(time.Now()) // This fails if the connection is closed, which also ends a read.
+			interrupt := control.SetReadDeadline
+			if out.responding.Load() {
+				interrupt = control.SetWriteDeadline
+			}
+			_ = interrupt(time.Now()) // This fails if the connection is closed, which has the same effect.
 		})
+		out.body = body
 		if rule.Limit > 0 && r.ContentLength > rule.Limit {
 			body.err = &http.MaxBytesError{Limit: rule.Limit}
 		} else if rule.DataLimit > 0 && (r.ContentLength < 0 || r.ContentLength*3/4 > int64(rule.DataLimit)) {
@@ -49,7 +56,6 @@ func (b *Bodies) Guard(next http.Handler, ruleOf func(*http.Request) BodyRule, r
 		}
 		inner := r.WithContext(context.WithValue(r.Context(), bodyKey{}, body))
 		inner.Body = io.NopCloser(body)
-		out := &heldError{ResponseWriter: w}
 		func() {
 			defer body.Release()
 			next.ServeHTTP(out, inner)
@@ -73,8 +79,10 @@ func UseReserve(r *http.Request) {
 // heldError holds back an error response, and passes on any other.
 type heldError struct {
 	http.ResponseWriter
-	status int // 0 unless a response is held
-	text   bytes.Buffer
+	body       *Body
+	responding atomic.Bool // set by the first write that is passed on
+	status     int         // 0 unless a response is held
+	text       bytes.Buffer
 }
 
 // WriteHeader implements http.ResponseWriter.
@@ -91,7 +99,8 @@ func (h *heldError) Write(p []byte) (int, error) {
 	if h.status != 0 {
 		return h.text.Write(p)
 	}
-	return h.ResponseWriter.Write(p)
+	h.responding.Store(true)
+	return h.body.Writer(h.ResponseWriter).Write(p)
 }
 
 // Unwrap lets http.ResponseController reach the connection.

@@ -167,3 +167,43 @@ func TestGuardServesOthersDuringFlood(t *testing.T) {
 		time.Sleep(time.Minute) // Closing a connection takes half a second.
 	})
 }
+
+func TestGuardEvictsClientsThatDoNotReadTheirResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		echo := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			body, err := io.ReadAll(r.Body)
+			if err != nil {
+				w.WriteHeader(http.StatusBadRequest)
+			}
+			w.Write(body)
+		})
+		listener := make(pipes)
+		server := httpx.NewServer(httpx.NewBodies().Guard(echo,
+			func(*http.Request) httpx.BodyRule { return httpx.BodyRule{Copies: 1 << 10} },
+			func(w http.ResponseWriter, _ *http.Request, status int, _ error) { w.WriteHeader(status) },
+		), httpx.ServerOptions{})
+		go server.Serve(listener)
+		dial := func(client byte) net.Conn {
+			near, far := net.Pipe()
+			listener <- pipeConn{far, client}
+			return near
+		}
+		request := post("/", strings.Repeat("A", 100_000), false) // It takes all the memory of one client.
+		first, second := dial(1), dial(2)
+		io.WriteString(first, request)
+		time.Sleep(time.Millisecond)
+		io.WriteString(second, request)
+		synctest.Wait()
+		exchange(t, dial(3), post("/", strings.Repeat("A", 1000), false), 503)
+		time.Sleep(2 * time.Second)
+		exchange(t, dial(3), post("/", strings.Repeat("A", 1000), false), 200)
+		if response, err := http.ReadResponse(bufio.NewReader(second), nil); err != nil || response.StatusCode != 200 {
+			t.Errorf("the client whose memory was not needed got %v, %v", response, err)
+		}
+		if _, err := http.ReadResponse(bufio.NewReader(first), nil); err == nil {
+			t.Error("the evicted client's response is still in memory")
+		}
+		server.Close()
+		time.Sleep(time.Minute) // Closing a connection takes half a second.
+	})
+}

@@ -3,6 +3,7 @@ package builders
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 
 	"github.com/espresso-avs/espresso/client/bundles"
@@ -39,7 +40,11 @@ func leaderRoute[Request, Response any](s *Server, serve func(*Request) (Respons
 	return func(w http.ResponseWriter, r *http.Request) {
 		httpx.UseReserve(r) // A flood of submissions must not stop sales.
 		var request Request
-		if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+		body, err := io.ReadAll(r.Body) // The memory budget covers decoding only once the body is complete.
+		if err == nil {
+			err = json.Unmarshal(body, &request)
+		}
+		if err != nil {
 			s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
 			return
 		}

@@ -1,6 +1,7 @@
 package builders
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -158,9 +159,12 @@ func (s *Server) bundle(w http.ResponseWriter, r *http.Request) {
 
 // read decodes the JSON body of a submission into v, and sends an error response if that fails.
 func (s *Server) read(w http.ResponseWriter, r *http.Request, v any) bool {
-	d := json.NewDecoder(r.Body)
+	body, err := io.ReadAll(r.Body) // the memory budget covers decoding only once the body is complete
+	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
-	err := d.Decode(v)
+	if err == nil {
+		err = d.Decode(v)
+	}
 	if err == nil {
 		if _, more := d.Token(); !errors.Is(more, io.EOF) {
 			err = errors.New("the body contains more than one JSON value")

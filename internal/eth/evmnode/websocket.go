@@ -38,15 +38,15 @@ func (g *gate) serveWebSocket(w http.ResponseWriter, r *http.Request) {
 	defer g.metrics.sockets.Dec()
 	conn.SetReadLimit(int64(g.limits.RequestBytes))
 	subscriptions, forward := io.Pipe()
-	s := &socket{conn: conn, remote: r.RemoteAddr, subscriptions: subscriptions, answered: make(chan struct{}, 1)}
 	ctx, cancel := context.WithCancel(r.Context())
+	s := &socket{conn: conn, remote: r.RemoteAddr, subscriptions: subscriptions, answered: make(chan struct{}, 1),
+		cancel: cancel}
 	var tasks sync.WaitGroup
 	tasks.Go(func() {
 		g.rpc.ServeCodec(rpc.NewCodec(codecConn{s}), 0) // returns when the socket or the server is closed
 	})
 	tasks.Go(func() { s.ping(ctx) })
 	g.readSocket(ctx, s, forward, &tasks)
-	cancel()
 	_ = s.Close() // it may be closed already
 	tasks.Wait()
 }
@@ -59,13 +59,14 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 	s.conn.SetPongHandler(extend)
 	client, slots := httpx.ClientOf(s.remote), make(chan struct{}, socketRequests)
 	for extend("") == nil {
-		raw, release, err := g.readMessage(s)
+		raw, body, err := g.readMessage(s)
 		if err != nil {
 			return
 		}
 		m, rejected := g.admit(s.remote, raw)
-		// The write error is ignored, because a failed write closes the socket.
-		reject := func(r *rejection) { _, _ = s.Write(m.errorResponse(g.metrics.count(r))) }
+		// Errors of out and of Await are ignored, because the socket is then closed.
+		out := body.Writer(s)
+		reject := func(r *rejection) { _, _ = out.Write(m.errorResponse(g.metrics.count(r))) }
 		switch {
 		case rejected != nil:
 			reject(rejected)
@@ -76,36 +77,36 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 			if r := g.awaitAll(ctx, m); r != nil {
 				reject(r)
 			} else {
-				ok = g.forward(s, forward, m)
+				_ = body.Await(func() { ok = g.forward(ctx, s, forward, m) })
 			}
 			if g.running.Release(client); !ok {
-				release()
+				body.Release()
 				return
 			}
 		default:
-			slots <- struct{}{}
+			_ = body.Await(func() { slots <- struct{}{} })
 			tasks.Go(func() {
 				defer func() { <-slots }()
-				defer release()
+				defer body.Release()
 				defer g.running.Release(client)
-				if r := g.execute(ctx, s.remote, m, s); r != nil {
+				if r := g.execute(ctx, s.remote, m, out); r != nil {
 					reject(r)
 				}
 			})
 			continue
 		}
-		release()
+		body.Release()
 	}
 }
 
 // readMessage reads the next message within the memory budget. After an error, the connection must be closed. Otherwise
-// the caller must call release once it has handled the message.
-func (g *gate) readMessage(s *socket) (raw []byte, release func(), err error) {
+// the caller must release the body once it has handled the message.
+func (g *gate) readMessage(s *socket) (raw []byte, body *httpx.Body, err error) {
 	_, source, err := s.conn.NextReader()
 	if err == nil {
-		body := g.bodies.Open(httpx.ClientOf(s.remote), source, g.bodyRule(nil), func() { _ = s.conn.Close() })
+		body = g.bodies.Open(httpx.ClientOf(s.remote), source, g.bodyRule(nil), func() { _ = s.Close() })
 		if raw, err = io.ReadAll(body); err == nil {
-			return raw, body.Release, nil
+			return raw, body, nil
 		}
 		body.Release()
 	}
@@ -128,7 +129,7 @@ func isSubscription(c call) bool {
 // forward passes a subscription request to go-ethereum's handler for this connection. A batch may also contain other
 // calls, so forward waits for its response. It returns false on a failure or timeout. The caller then closes the
 // connection, which cancels the calls.
-func (g *gate) forward(s *socket, codec io.Writer, m message) bool {
+func (g *gate) forward(ctx context.Context, s *socket, codec io.Writer, m message) bool {
 	if _, err := codec.Write(m.encode()); err != nil || !m.batch {
 		return err == nil
 	}
@@ -137,6 +138,8 @@ func (g *gate) forward(s *socket, codec io.Writer, m message) bool {
 	select {
 	case <-s.answered:
 		return true
+	case <-ctx.Done():
+		return false
 	case <-timeout.C:
 		_ = g.metrics.count(exceeded("timeout", "request timed out"))
 		return false
@@ -163,8 +166,9 @@ type socket struct {
 	conn          *websocket.Conn
 	remote        string
 	subscriptions *io.PipeReader
-	answered      chan struct{} // receives a value when the codec has responded to a batch
-	writing       sync.Mutex    // guards writes of messages to conn
+	answered      chan struct{}      // receives a value when the codec has responded to a batch
+	cancel        context.CancelFunc // cancels the calls in progress
+	writing       sync.Mutex         // guards writes of messages to conn
 }
 
 // Read returns the client's subscription requests.
@@ -190,8 +194,11 @@ func (*socket) SetWriteDeadline(time.Time) error { return nil }
 // RemoteAddr returns the client's address.
 func (s *socket) RemoteAddr() string { return s.remote }
 
-// Close closes the connection, which ends its subscriptions.
-func (s *socket) Close() error { return errors.Join(s.subscriptions.Close(), s.conn.Close()) }
+// Close closes the connection, which ends its calls and subscriptions.
+func (s *socket) Close() error {
+	s.cancel()
+	return errors.Join(s.subscriptions.Close(), s.conn.Close())
+}
 
 // ping sends pings until ctx ends. If the client does not respond, the read deadline closes the connection.
 func (s *socket) ping(ctx context.Context) {
