@@ -15,7 +15,8 @@ import (
 //
 //  1. Once per sampleInterval, it pings the one connection that has been quiet the longest. Connections that carry data
 //     are not pinged, and the cost does not grow with their number.
-//  2. If that ping is late, it pings all quiet connections, because they probably failed together.
+//  2. If that ping is late, it pings all quiet connections, because they probably failed together. While others receive
+//     data, sweepSpacing limits this, because one slow or faulty peer can cause it.
 //  3. If a ping is overdue, it opens a second connection to the peer (confirmDead). If that works while the first still
 //     makes no progress, it replaces the first. A slow link or a busy peer delays both, so neither causes this.
 //  4. If no second connection can be opened, it closes the first once the data sent on it has stalled for long enough.
@@ -34,6 +35,8 @@ const (
 	deadAfter    = 8 * time.Second
 	// offlineAfter replaces deadAfter if no connection has received anything for this long.
 	offlineAfter = 5 * time.Second
+	// sweepSpacing is the time per connection that must pass before step 2 is repeated.
+	sweepSpacing = 100 * time.Millisecond
 	// slackLife is how long slow pings extend these times.
 	slackLife = 30 * time.Second
 )
@@ -60,6 +63,7 @@ type liveness struct {
 // linkWatch is the state of watchLinks.
 type linkWatch struct {
 	sinceSample time.Duration
+	untilSweep  time.Duration
 	allQuiet    time.Duration // The time since any link received anything.
 	// The durations of the last answered pings, and the time since the latest.
 	answered    [3]time.Duration
@@ -93,9 +97,10 @@ func (n *Network) watchLinks(ctx context.Context) {
 	}
 }
 
-// check records what has happened during one checkInterval, and reports whether a sampled ping has become late.
+// check records what has happened during one checkInterval, and reports whether step 2 is due.
 func (w *linkWatch) check(links []*link) (sweep bool) {
 	w.sinceSample += checkInterval
+	w.untilSweep = max(0, w.untilSweep-checkInterval)
 	if w.sinceAnswer += checkInterval; w.sinceAnswer > slackLife {
 		clear(w.answered[:])
 	}
@@ -105,8 +110,13 @@ func (w *linkWatch) check(links []*link) (sweep bool) {
 			w.answered, w.sinceAnswer = [...]time.Duration{took - checkInterval, w.answered[0], w.answered[1]}, 0
 		}
 		w.allQuiet = min(w.allQuiet, l.live.quiet)
+	}
+	if w.untilSweep > 0 && w.allQuiet < quietAfter {
+		return false
+	}
+	for _, l := range links {
 		if l.live.sample && l.live.stalled >= l.allowed(lateAfter) {
-			l.live.sample, sweep = false, true
+			l.live.sample, sweep, w.untilSweep = false, true, time.Duration(len(links))*sweepSpacing
 		}
 	}
 	return sweep

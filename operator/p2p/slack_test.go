@@ -39,3 +39,34 @@ func TestLinkWatchAllowsMoreTimeOnlyWhileAllPingsAreSlow(t *testing.T) {
 	run(slackLife, true)
 	expect("much later", 0)
 }
+
+// A slow or faulty peer can make every sampled ping late.
+func TestLinkWatchPingsAllLinksRarelyWhileOthersReceiveData(t *testing.T) {
+	const peers, seconds = 300, 120
+	var w linkWatch
+	links := make([]*link, peers)
+	for i := range links {
+		links[i] = &link{live: liveness{wire: new(wire)}}
+	}
+	sweeps := func(d time.Duration, receiving bool) (count int) {
+		for slow := &links[0].live; d > 0; d -= checkInterval {
+			if receiving {
+				links[1].live.wire.received.Add(1)
+			}
+			if d%(2*time.Second) == 0 {
+				slow.pinging.Store(true)
+				slow.sample, slow.stalled = true, 0
+			}
+			if w.check(links) {
+				count++
+			}
+		}
+		return count
+	}
+	if count := sweeps(seconds*time.Second, true); count == 0 || count*peers > 10*seconds {
+		t.Errorf("%d pings in %d seconds, want at most 10 per second", count*peers, seconds)
+	}
+	if sweeps(2*time.Second, false) == 0 {
+		t.Error("the links are not pinged although none receives anything")
+	}
+}
