@@ -217,7 +217,7 @@ func (n *Network) ping(l *link, slack time.Duration) {
 func (n *Network) judge(l *link, allQuiet time.Duration) {
 	v := &l.live
 	switch {
-	case v.stalled < l.allowed(overdueAfter):
+	case v.stalled < l.allowed(overdueAfter), n.mayBeInProxy(l):
 		v.overdue.Store(false)
 		v.confirmed.Store(false)
 	case !v.overdue.Swap(true):
@@ -234,6 +234,14 @@ func (n *Network) judge(l *link, allQuiet time.Duration) {
 		pinged := time.Now().Add(-v.waited)
 		n.group.Go(func() error { n.closeDead(l, pinged); return nil })
 	}
+}
+
+// mayBeInProxy reports whether a link's ping may still be waiting behind this node's data in a proxy or load balancer,
+// which acknowledges data before the peer has it. That data gets as much time as a frame of its size.
+func (n *Network) mayBeInProxy(l *link) bool {
+	v, size := &l.live, l.live.wire.unanswered.Load()
+	return size > blindBytes && v.undelivered < l.allowed(lateAfter) &&
+		v.stalled < l.allowed(overdueAfter+n.cfg.Limits.forClass(ClassConsensus).timeLimit(int(size)))
 }
 
 // closeDead closes a link, and the spare connections to its peer that are older than its ping. Those have probably died

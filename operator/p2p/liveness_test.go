@@ -195,6 +195,41 @@ func TestNetworkKeepsASlowConnection(t *testing.T) {
 	})
 }
 
+// proxied is a host whose connections lead through a proxy, which acknowledges all data at once.
+type proxied struct{ *simnet.Host }
+
+type proxiedConn struct{ net.Conn }
+
+func (p proxied) Dial(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := p.Host.Dial(ctx, address)
+	return proxiedConn{conn}, err
+}
+
+func (proxiedConn) Acknowledged() (bytes int64, pending bool) { return 0, false }
+
+func TestNetworkKeepsASlowConnectionThroughAProxyUntilItDies(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		node := s.add(50, func(c *p2p.Config) {
+			c.Simulation, c.Uplink = proxied{c.Simulation.(*simnet.Host)}, 50e6/8
+		})
+		peer := s.add(50, func(c *p2p.Config) { c.Uplink = 50e6 / 8 })
+		peer.SendNoPings()
+		s.setPeers(node, s.peers)
+		time.Sleep(15 * time.Second)
+		s.hosts[0].SetUplink(0.16)
+		node.Broadcast(p2p.ClassBulk, make([]byte, 120<<10))
+		time.Sleep(15 * time.Second)
+		if frames := peer.sum(t, "espresso_p2p_frames_total", "in"); s.replaced() > 0 || frames != 1 {
+			t.Fatalf("%v connections were replaced, and %v frames arrived", s.replaced(), frames)
+		}
+		s.hosts[0].DropConnections(simnet.BothWays)
+		node.Broadcast(p2p.ClassBulk, make([]byte, 120<<10))
+		if time.Sleep(12 * time.Second); s.replaced() != 1 {
+			t.Errorf("%v dead connections were replaced, want 1", s.replaced())
+		}
+	})
+}
+
 func TestNetworkLosesNoFrameInAShortOutage(t *testing.T) {
 	simulate(t, func(t *testing.T, s *simulated) {
 		c := newChatter(s, 3)

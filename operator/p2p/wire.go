@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpx/tcpopt"
 )
 
-// blindBytes is how much may be written without a response before a socket that cannot report its acknowledgments is
-// assumed to be busy sending.
+// blindBytes is how much may be written without a response before a connection is assumed to be busy sending, if its
+// acknowledgments are not known or may come from a proxy.
 const blindBytes = 64 << 10
 
 // wire is the socket below a connection's TLS. It counts the bytes that arrive, because on a slow link they show that
