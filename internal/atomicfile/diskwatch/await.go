@@ -2,6 +2,8 @@ package diskwatch
 
 import (
 	"context"
+	"fmt"
+	"runtime/debug"
 	"time"
 )
 
@@ -14,7 +16,8 @@ const (
 
 // Await returns the result of call. If a disk of ctx's service stalls and call does not return, Await returns the error
 // of Check instead, and leaves call running. It is for work that must finish during a stall, although it may read the
-// disk or need a lock that a blocked write holds. The end of ctx has no effect.
+// disk or need a lock that a blocked write holds. The end of ctx has no effect. A panic of call continues in the
+// caller, where an HTTP server can recover from it.
 func Await[T any](ctx context.Context, call func() T) (result T, err error) {
 	w := watchOf(ctx)
 	if w == nil {
@@ -23,13 +26,25 @@ func Await[T any](ctx context.Context, call func() T) (result T, err error) {
 	if p := w.worst(); p != nil && p.stalled > 0 && w.abandoned.Load() >= maxAbandoned {
 		return result, p
 	}
-	done := make(chan T, 1)
-	go func() { done <- call() }()
+	done, panicked := make(chan T, 1), ""
+	go func() {
+		var returned T
+		defer func() {
+			if v := recover(); v != nil {
+				panicked = fmt.Sprintf("%v\n\n%s", v, debug.Stack())
+			}
+			done <- returned
+		}()
+		returned = call()
+	}()
 	ticker := time.NewTicker(grace)
 	defer ticker.Stop()
 	for {
 		select {
 		case result = <-done:
+			if panicked != "" {
+				panic(panicked) //nolint:forbidigo // It continues the panic of call.
+			}
 			return result, nil
 		case <-ticker.C:
 		}
