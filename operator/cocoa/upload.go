@@ -22,8 +22,9 @@ import (
 // upload handles PUT /v1/payloads/{commitment}?epoch=7 from an operator of that epoch. It responds after it has encoded
 // the payload for the epoch's committee, checked the commitment and queued the shares for the subscribers.
 func (s *Server) upload(w http.ResponseWriter, r *http.Request) {
-	// This comes first, because a relay with a stalled disk also stops learning the stake tables that it checks.
-	if err := diskwatch.Check(r.Context()); err != nil {
+	// This comes first, because a relay with a stalled disk also stops learning the stake tables that it checks. A
+	// write that fails does not block an upload, whose payload is then served from memory.
+	if err := diskwatch.Check(r.Context()); err != nil && diskwatch.Stalled(r.Context()) > 0 {
 		s.writeError(w, retryAfter(http.StatusServiceUnavailable, Busy, 5*time.Second, "%w", err))
 		return
 	}
