@@ -26,8 +26,9 @@ func allowsAnyHost(listen string) (bool, error) {
 	return host != "localhost" && !net.ParseIP(host).IsLoopback(), err
 }
 
-// openChain opens the chain in a subdirectory of the data directory, or creates it.
-func openChain(cfg Config, name string, genesis *Genesis) (*evmnode.Node, error) {
+// openChain opens the chain in a subdirectory of the data directory, or creates it. Its JSON-RPC server rejects
+// transactions while admit returns an error. admit may be nil.
+func openChain(cfg Config, name string, genesis *Genesis, admit func() error) (*evmnode.Node, error) {
 	anyHost, err := allowsAnyHost(cfg.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("listen: %w", err)
@@ -43,6 +44,9 @@ func openChain(cfg Config, name string, genesis *Genesis) (*evmnode.Node, error)
 		CheckTransaction: func(raw []byte) (err error) {
 			if genesis.Terms.Sale != nil { // a tied transaction would stay in the pool, and block its sender's account
 				_, err = decodeUntied(raw)
+			}
+			if err == nil && admit != nil {
+				return admit()
 			}
 			return err
 		},

@@ -38,7 +38,7 @@ func TestNewGenesisContainsAWorkingMulticall(t *testing.T) {
 	g, err := BuildGenesis(GenesisParams{ChainID: 77, Balances: map[common.Address]*big.Int{payer: big.NewInt(9)},
 		Terms: Terms{Namespace: 5, L1Chain: 1, Rules: derive.Rules{FeeRecipient: common.Address{0xfe}}}})
 	ok(t, err)
-	chain, err := openChain(Config{Listen: "127.0.0.1:0"}, "chain", g)
+	chain, err := openChain(Config{Listen: "127.0.0.1:0"}, "chain", g, nil)
 	ok(t, err)
 	defer func() { ok(t, chain.Close()) }()
 	node := ethclient.NewClient(chain.Server.Client())

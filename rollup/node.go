@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/eth/evmnode"
 )
 
@@ -38,6 +39,8 @@ type Node struct {
 	wanted  atomic.Uint64 // the sequencer block that is being downloaded; 0 before the first download
 	sides   []side        // the rollup itself, then its partner rollups
 	seller  *soldNode     // nil unless the rollup sells sequencing rights
+
+	diskFails atomic.Pointer[func() bool] // nil until Run is called
 }
 
 // side is the go-ethereum instance of one chain that the node derives: its own rollup, or a partner rollup that
@@ -63,7 +66,7 @@ func (n *Node) open(cfg Config) (err error) {
 	}
 	var chains []derivedChain
 	for i, g := range n.genesis.withPartners() {
-		chain, err := openChain(cfg, chainName(i, g), g)
+		chain, err := openChain(cfg, chainName(i, g), g, n.admit)
 		if err != nil {
 			return err
 		}
@@ -80,6 +83,17 @@ func (n *Node) open(cfg Config) (err error) {
 	return errors.Join(storeParameters(cfg.DataDir, n.genesis), n.offerAPIs(), n.openSold(&cfg))
 }
 
+var errDisk = errors.New("this node cannot process transactions, because its disk has stalled or fails; use another " +
+	"node")
+
+// admit returns an error if the node must reject new transactions.
+func (n *Node) admit() error {
+	if fails := n.diskFails.Load(); fails != nil && (*fails)() {
+		return errDisk
+	}
+	return nil
+}
+
 func (n *Node) close() error {
 	err := n.seller.close()
 	for _, s := range n.sides {
@@ -92,8 +106,9 @@ func (n *Node) close() error {
 // then closes the chains.
 func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	n.monitor.start()
-	n.chain.Server.Serve(listener)
 	group, ctx := errgroup.WithContext(ctx)
+	n.diskFails.Store(new(func() bool { return diskwatch.Check(ctx) != nil }))
+	n.chain.Server.Serve(listener)
 	group.Go(func() error { return n.follow(ctx) })
 	group.Go(func() error { return n.newSubmitter().run(ctx) })
 	group.Go(func() error { return n.from.Ethereum.Run(ctx) })

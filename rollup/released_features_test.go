@@ -27,7 +27,7 @@ func openReleasedChain(t *testing.T, dir, genesisFile, dataDir string, version u
 	}
 	cfg := Config{DataDir: filepath.Join(dir, dataDir), Listen: "127.0.0.1:0"}
 	ok(t, compareParameters(cfg.DataDir, genesis))
-	n, err := openChain(cfg, "chain", genesis)
+	n, err := openChain(cfg, "chain", genesis, nil)
 	ok(t, err)
 	t.Cleanup(func() { n.Close() })
 	head := n.BlockChain().CurrentBlock()

@@ -46,7 +46,7 @@ func SyncState(ctx context.Context, cfg Config, genesis *Genesis, from Sources) 
 	n := &Node{genesis: genesis, from: from}
 	defer func() { err = errors.Join(err, n.close()) }()
 	for i, g := range append([]*Genesis{genesis}, genesis.Partners...) {
-		chain, err := openChain(cfg, chainName(i, g), g)
+		chain, err := openChain(cfg, chainName(i, g), g, nil)
 		if err != nil {
 			return health.Permanent(fmt.Errorf("rollup in %s: %w", cfg.DataDir, err))
 		}

@@ -71,7 +71,7 @@ func decodeUntied(raw []byte) (*gethtypes.Transaction, error) {
 // reason, it submits the transaction publicly, so a preconfer cannot censor it.
 func (w *walletAPI) SendRawTransaction(ctx context.Context, raw hexutil.Bytes) (hash common.Hash, err error) {
 	tx, err := decodeUntied(raw)
-	if err != nil {
+	if err = cmp.Or(err, w.s.node.admit()); err != nil {
 		return hash, err
 	}
 	isShown := func() bool { return w.barrier.show(ctx, 0, tx.Hash()) != nil }
@@ -185,6 +185,9 @@ func (a promiseAPI) SendTiedTransactions(ctx context.Context, raws []hexutil.Byt
 	}
 	if size := len(market.EncodeBody(txs)); size > market.MaxBody {
 		return nil, fmt.Errorf("the transactions have %d bytes, and the limit for a tie is %d", size, market.MaxBody)
+	}
+	if err := a.s.node.admit(); err != nil {
+		return nil, err
 	}
 	last := hashes[len(hashes)-1]
 	executed := func() bool { return a.s.hasExecuted(side, last) }

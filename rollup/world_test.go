@@ -162,7 +162,9 @@ type running struct {
 	stop func()
 }
 
-func (w *world) run(dir, l1URL string) running {
+func (w *world) run(dir, l1URL string) running { return w.runIn(context.Background(), dir, l1URL) }
+
+func (w *world) runIn(ctx context.Context, dir, l1URL string) running {
 	t := w.t
 	log := zerolog.New(zerolog.NewTestWriter(t)).Level(zerolog.WarnLevel)
 	l1, err := chain.New(chain.Config{URLs: []string{l1URL}, ChainID: w.L1.ChainID(), Interval: 20 * time.Millisecond})
@@ -177,7 +179,7 @@ func (w *world) run(dir, l1URL string) running {
 	ok(t, err)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	ok(t, err)
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
