@@ -346,6 +346,8 @@ func clientWatchCommand() *cli.Command {
 var errDone = errors.New("done")
 
 func clientWatch(c *cli.Context) error {
+	queueOutput()
+	c.App.ErrWriter = queued(c.App.ErrWriter) // A notice about a failed node must not stop the events.
 	node, err := dialNodes(c)
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
@@ -38,6 +39,7 @@ func devnetCommand() *cli.Command {
 				return cli.Exit(err, exitRejected)
 			}
 			queueOutput()
+			defer daemon.AwaitOutput(c.Context, os.Stdout) // The last events are the result of --for.
 			return devnet.Run(c.Context, cfg, thisProgram(queued(os.Stdout)))
 		},
 	}

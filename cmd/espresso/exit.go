@@ -79,19 +79,19 @@ func codeOf(err error, otherwise int) int {
 	}
 }
 
-// finish prints err to standard error and returns its exit code. It returns 0 if err is nil. It also writes the
+// finish prints err to standard error and returns its exit code. It returns 0 if err is nil. It first writes the
 // log lines that are still queued.
 func finish(err error) int {
-	defer daemon.FlushOutput(context.Background())
+	daemon.FlushOutput(context.Background())
 	if err == nil {
 		return 0
 	}
 	switch text := err.Error(); text {
 	case "":
 	case context.Canceled.Error():
-		_, _ = fmt.Fprintln(queued(os.Stderr), "espresso: interrupted before the command finished")
+		printError("interrupted before the command finished")
 	default:
-		_, _ = fmt.Fprintln(queued(os.Stderr), "espresso:", text+advice(err))
+		printError(text + advice(err))
 	}
 	return codeOf(err, exitRuntimeError)
 }

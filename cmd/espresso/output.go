@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/signal"
@@ -38,6 +39,15 @@ func queued(out io.Writer) io.Writer {
 		return daemon.Output(file)
 	}
 	return out
+}
+
+// printError prints the error that ends a command. A service does not wait for a blocked standard error.
+func printError(text string) {
+	if line := "espresso: " + text + "\n"; queuesOutput.Load() {
+		daemon.WriteLast(context.Background(), os.Stderr, line)
+	} else {
+		fmt.Fprint(os.Stderr, line)
+	}
 }
 
 // limitShutdown exits if the process is still running shutdownTimeout after ctx has ended, whatever blocks it. All

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,8 @@ const (
 	outputTimeout = 2 * time.Second
 	// flushTimeout limits the time that an exit waits for a slow output.
 	flushTimeout = 10 * time.Second
+	// lastBytes is how much of a queue WriteLast keeps.
+	lastBytes = 16 << 10
 )
 
 // queues holds the *logqueue.Queue of each *os.File that Output was called for.
@@ -27,7 +30,9 @@ var queues sync.Map
 
 // Output returns the writer through which a service must write to a file such as standard error. It never blocks.
 // Call FlushOutput before the process exits.
-func Output(file *os.File) io.Writer {
+func Output(file *os.File) io.Writer { return queueOf(file) }
+
+func queueOf(file *os.File) *logqueue.Queue {
 	queue, _ := queues.LoadOrStore(file, logqueue.New(file, func(lines uint64) {
 		out := file
 		if out == os.Stdout { // Programs may parse standard output.
@@ -49,6 +54,20 @@ func FlushOutput(ctx context.Context) {
 		return true
 	})
 	flushing.Wait()
+}
+
+// AwaitOutput waits until everything that was passed to Output for file has been written, or ctx ends.
+func AwaitOutput(ctx context.Context, file *os.File) { queueOf(file).Flush(ctx, math.MaxInt64) }
+
+// WriteLast writes the error that ends a service, after FlushOutput. If the queue is still long, WriteLast drops the
+// older lines, so that the error is neither dropped nor left behind them at the exit.
+func WriteLast(ctx context.Context, file *os.File, text string) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*outputTimeout)
+	defer cancel()
+	queue := queueOf(file)
+	queue.Trim(lastBytes)
+	_, _ = io.WriteString(queue, text) // It never fails.
+	queue.Flush(ctx, outputTimeout)
 }
 
 type writerFunc func([]byte) (int, error)

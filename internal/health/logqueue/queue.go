@@ -120,6 +120,16 @@ func (q *Queue) finish(p []byte, err error) (lost uint64) {
 	return lost
 }
 
+// Trim drops the oldest lines until the queue has at most limit bytes, or only the write that is in progress.
+func (q *Queue) Trim(limit int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for ; q.size > limit && len(q.pending) > 0; q.pending = q.pending[1:] {
+		q.size -= len(q.pending[0])
+		q.drop(q.pending[0])
+	}
+}
+
 // Flush waits until the queue is empty, ctx ends, or one write has been blocked for the given time.
 func (q *Queue) Flush(ctx context.Context, blocked time.Duration) {
 	for ctx.Err() == nil {
