@@ -3,7 +3,6 @@ package daemon
 import (
 	"context"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/vouchers"
@@ -43,7 +42,8 @@ func Builder(ctx context.Context, config string) error {
 
 func runBuilder(ctx context.Context, r *Runner, cfg *builders.Config, account builders.Account, pay *payments) error {
 	log, listener := r.Log, r.Listener()
-	r.WatchDisk(ctx, cfg.Bids.VoucherDir, filepath.Dir(cfg.Deployment)) // The stake tables are saved there.
+	r.WatchDisk(ctx, cfg.Bids.VoucherDir)
+	r.watchSavedTables(ctx, cfg.Deployment)
 	tables, closeTables, err := openTables(ctx, tableSettings{cfg.Deployment, cfg.L1RPC, cfg.Operators,
 		10 * time.Second}, log)
 	if err != nil {

@@ -3,7 +3,6 @@ package daemon
 import (
 	"context"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -28,7 +27,8 @@ func Relay(ctx context.Context, config string) error {
 
 func runRelay(ctx context.Context, r *Runner, cfg cocoa.Config) error {
 	log := r.Log
-	r.WatchDisk(ctx, cfg.DataDir, filepath.Dir(cfg.Deployment)) // The stake tables are saved there.
+	r.WatchDisk(ctx, cfg.DataDir)
+	r.watchSavedTables(ctx, cfg.Deployment)
 	tables, closeTables, err := openTables(ctx, tableSettings{cfg.Deployment, cfg.L1RPC, cfg.Operators,
 		cfg.Time.Request}, log)
 	if err != nil {

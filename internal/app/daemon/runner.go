@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 
@@ -65,6 +66,17 @@ func Run(ctx context.Context, kind Kind, address string, log zerolog.Logger,
 // stalls or cannot be written. ctx must be derived from the one that Run has passed to the service.
 func (r *Runner) WatchDisk(ctx context.Context, dirs ...string) {
 	_, stop := diskwatch.Start(ctx, r.Log, dirs...)
+	r.addWatch(stop)
+}
+
+// watchSavedTables is like WatchDisk, for the stake tables that a relay or builder saves next to the deployment file.
+// The service works without them, so only a stall counts. Call it after WatchDisk, which may have the same directory.
+func (r *Runner) watchSavedTables(ctx context.Context, deployment string) {
+	_, stop := diskwatch.StartOptional(ctx, r.Log, filepath.Dir(deployment))
+	r.addWatch(stop)
+}
+
+func (r *Runner) addWatch(stop func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.watches = append(r.watches, stop)

@@ -45,8 +45,9 @@ type watch struct {
 }
 
 type directory struct {
-	path    string
-	problem *problem // This is nil while the disk works.
+	path     string
+	optional bool     // The service works without its files there, so only a stall is a problem.
+	problem  *problem // This is nil while the disk works.
 }
 
 // problem is the reason why a directory cannot be written.
@@ -80,6 +81,15 @@ func watchOf(ctx context.Context) *watch {
 // because a stall also blocks a shutdown. If ctx already has a watch, Start adds the directories to that one. It skips
 // empty paths, and a directory may be created later.
 func Start(ctx context.Context, log zerolog.Logger, dirs ...string) (_ context.Context, stop func()) {
+	return start(ctx, log, dirs, false)
+}
+
+// StartOptional is like Start, for directories in which the service tolerates failed writes. It only reports a stall.
+func StartOptional(ctx context.Context, log zerolog.Logger, dirs ...string) (_ context.Context, stop func()) {
+	return start(ctx, log, dirs, true)
+}
+
+func start(ctx context.Context, log zerolog.Logger, dirs []string, optional bool) (_ context.Context, stop func()) {
 	w := watchOf(ctx)
 	if w == nil {
 		w = &watch{log: log}
@@ -88,7 +98,7 @@ func Start(ctx context.Context, log zerolog.Logger, dirs ...string) (_ context.C
 	stopped := make(chan struct{})
 	var running sync.WaitGroup
 	for _, path := range dirs {
-		if d := w.add(path); d != nil {
+		if d := w.add(path, optional); d != nil {
 			running.Go(func() { w.run(d, newProbe(d.path), stopped) })
 		}
 	}
@@ -124,7 +134,7 @@ func Handler(ctx context.Context, next http.Handler) http.Handler {
 }
 
 // add returns a new directory of the watch, or nil if the path is empty or already watched.
-func (w *watch) add(path string) *directory {
+func (w *watch) add(path string, optional bool) *directory {
 	if path == "" {
 		return nil
 	}
@@ -136,7 +146,7 @@ func (w *watch) add(path string) *directory {
 	if slices.ContainsFunc(w.dirs, func(d *directory) bool { return d.path == path }) {
 		return nil
 	}
-	d := &directory{path: path}
+	d := &directory{path: path, optional: optional}
 	w.dirs = append(w.dirs, d)
 	return d
 }
@@ -211,7 +221,7 @@ func (w *watch) run(d *directory, p *probe, stopped <-chan struct{}) {
 			}
 		case err := <-pending:
 			switch pending = nil; {
-			case err != nil && !errors.Is(err, errUnused):
+			case err != nil && !d.optional && !errors.Is(err, errUnused):
 				w.report(d, &problem{dir: d.path, cause: err})
 			case ticks >= stallTicks:
 				begin() // A stall only ends with a probe that finishes in time.

@@ -141,6 +141,21 @@ func TestWatchReportsAFullOrFailingDisk(t *testing.T) {
 	}
 }
 
+func TestWatchOnlyReportsAStallOfAnOptionalDirectory(t *testing.T) {
+	withWatch(t, func(_ context.Context, t *testing.T, f *fixture) {
+		ctx, stop := StartOptional(t.Context(), zerolog.Nop(), f.dir)
+		defer stop()
+		f.setSync(func() error { return syscall.ENOSPC })
+		if pass(time.Minute); Check(ctx) != nil {
+			t.Errorf("with a full disk: %v", Check(ctx))
+		}
+		defer f.stall()()
+		if pass(time.Minute); Stalled(ctx) == 0 {
+			t.Errorf("with a stalled disk: %v", Check(ctx))
+		}
+	})
+}
+
 func TestProbeStaysSmallAndLeavesNoFile(t *testing.T) {
 	withWatch(t, func(_ context.Context, t *testing.T, f *fixture) {
 		p := newProbe(f.dir)
