@@ -17,6 +17,9 @@ const (
 	// homeUplink is the least that a 50 Mbit/s uplink is measured at, in bytes per second. It is enough for a loaded
 	// chain, whose transactions travel in batches instead of in the leader's upload.
 	homeUplink = 35e6 / 8
+	// slowDownlink is the speed below which a node falls behind a busy chain, in bytes per second. The short download
+	// test measures several times as much on a working line.
+	slowDownlink = 4e6 / 8
 	// fastestUplink is the highest speed that the short measurement can determine, in bytes per second.
 	fastestUplink = 100e6 / 8
 )
@@ -55,6 +58,10 @@ func (c *checker) reportBandwidth(up, down float64, err error) {
 		return
 	case err != nil:
 		c.unknown(check, "no operator completed the measurement: "+err.Error())
+		return
+	case down > 0 && down < slowDownlink: // This also slows the upload, whose acknowledgments wait in the downlink.
+		c.record(check, Warning, found,
+			"the download is too slow: stop other downloads on this line, or use a faster connection")
 		return
 	case up < homeUplink && block > up*c.cfg.Consensus.ViewTimeout.Seconds()/2:
 		grade = Warning

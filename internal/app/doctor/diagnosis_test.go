@@ -130,6 +130,12 @@ func TestReportBandwidthOnlyWarnsOfAMeasuredSlowLine(t *testing.T) {
 	}
 }
 
+func TestReportBandwidthBlamesASlowDownloadFirst(t *testing.T) {
+	doctor := defaultChecker()
+	doctor.reportBandwidth(19e6/8, 2e6/8, nil)
+	expectFinding(t, "2 Mbit/s down", doctor, Warning, "the download is too slow")
+}
+
 func TestCheckCongestionWarnsUnlessEveryUserGetsBBR(t *testing.T) {
 	for algorithms, grade := range map[string]Grade{"bbr reno bbr": OK, "bbr": OK, "bbr reno": Warning,
 		"cubic reno cubic": Warning} {
