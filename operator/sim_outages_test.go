@@ -144,7 +144,8 @@ func (o *simOperator) canReachQuorum(p *simProcess) bool {
 	missing := table.Quorum()
 	for _, peer := range o.s.operators {
 		i, in := table.Index(peer.member.Operator)
-		if in && (peer == o || peer.process != nil && peer.zone == o.zone && peer.outages.Load()+o.outages.Load() == 0) {
+		if in && (peer == o || peer.process != nil && peer.zone == o.zone &&
+			peer.outages.Load()+o.outages.Load() == 0) {
 			missing -= min(missing, table.Member(i).Weight)
 		}
 	}

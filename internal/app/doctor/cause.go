@@ -96,6 +96,7 @@ func causeOfDial(err *net.OpError) cause {
 		return causeNoIPv4
 	case syscall.EHOSTUNREACH, syscall.ENETDOWN:
 		return causeLine
+	default:
 	}
 	if err.Timeout() {
 		return causeSilence
