@@ -26,7 +26,7 @@
 // When an epoch's certificates expire, the transactions that were certified but not ordered return to every holder's
 // mempool, and are batched again for the new committee. Several operators may do that at once, but each transaction is
 // still ordered once. If an author crashes, its batch may be certified without its knowledge, and leaders still order
-// it.
+// it. After a restart, an author announces the certificates of its pending batches again.
 //
 // An Exchange is safe for concurrent use, and Run owns its goroutines. The caller provides the network, the mempool and
 // the chain.

@@ -165,15 +165,15 @@ type Exchange struct {
 	extraReserved    bool // whether the last call of lendExtra preferred reserved data; only the producer uses it
 	lentReserved     bool // whether reserved data was waiting for the last batch; only the producer uses it
 
-	mu          sync.Mutex // guards the fields below
-	pool        *batch.Pool
-	epoch       types.Epoch
-	open        bool
-	seq         uint64
-	early       earlyState
-	nextBatch   time.Time     // when the next batch in two hops is due
-	composed    time.Time     // when this node created its last batch
-	uncertified []storedBatch // batches from the previous run that have no certificate
+	mu        sync.Mutex // guards the fields below
+	pool      *batch.Pool
+	epoch     types.Epoch
+	open      bool
+	seq       uint64
+	early     earlyState
+	nextBatch time.Time     // when the next batch in two hops is due
+	composed  time.Time     // when this node created its last batch
+	restored  []storedBatch // batches from the previous run, until resumeCertifying takes them
 	// awaitingSince is when this node created the first batch after its last certificate. It is zero if there is none.
 	awaitingSince time.Time
 	// nextEpoch holds complete batches of an epoch that this node has not entered yet. If it is full, the oldest is
@@ -235,9 +235,8 @@ func (ex *Exchange) restoreBatch(k storedBatch) error {
 	ex.seq = max(ex.seq, k.batch.Seq)
 	if k.cert != nil {
 		ex.pool.AddUnverified(k.cert)
-	} else {
-		ex.uncertified = append(ex.uncertified, k)
 	}
+	ex.restored = append(ex.restored, k)
 	return nil
 }
 

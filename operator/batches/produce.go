@@ -45,11 +45,12 @@ func (ex *Exchange) produce(ctx context.Context, group *errgroup.Group) error {
 	}
 }
 
-// resumeCertifying resumes collecting signatures for this node's uncertified batches from before a restart.
+// resumeCertifying resumes the work on this node's batches from before a restart. It collects the signatures for those
+// without a certificate, and announces the certificates of the others.
 func (ex *Exchange) resumeCertifying(ctx context.Context, group *errgroup.Group) {
 	ex.mu.Lock()
-	list := ex.uncertified
-	ex.uncertified = nil
+	list := ex.restored
+	ex.restored = nil
 	ex.mu.Unlock()
 	for _, k := range list {
 		com, err := ex.acceptingCommittee(k.batch.Author.Epoch)
@@ -59,7 +60,13 @@ func (ex *Exchange) resumeCertifying(ctx context.Context, group *errgroup.Group)
 		if self, ok := com.Index(ex.cfg.Self); !ok || self != k.batch.Author.Operator {
 			continue // only the author collects signatures
 		}
-		group.Go(func() error { return ex.certify(ctx, com, k.digest, k.batch, k.batch.Encode()) })
+		group.Go(func() error {
+			if k.cert == nil {
+				return ex.certify(ctx, com, k.digest, k.batch, k.batch.Encode())
+			}
+			ex.announceRestored(ctx, com, k.batch.Author.Operator, k.cert)
+			return nil
+		})
 	}
 }
 

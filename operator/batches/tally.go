@@ -3,6 +3,7 @@ package batches
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -11,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
@@ -166,11 +168,25 @@ func (ex *Exchange) disperseTo(ctx context.Context, t *tally, to types.OperatorI
 	}
 }
 
-// announceCertificate sends a certificate to every operator, with a few retries. An operator that misses it learns of
-// the batch from a later proposal.
-func (ex *Exchange) announceCertificate(ctx context.Context, com verify.Committee, self types.OperatorIndex,
+// announceRestored announces a certificate from before a restart, until a quorum has it or its batch is not pending.
+// This node may have stopped before the first announcement. No other leader could then order the batch, while this node
+// rejects its transactions as duplicates, and may not lead for a long time. The first wait lets the node connect, and
+// drop the batches that became final while it was stopped.
+func (ex *Exchange) announceRestored(ctx context.Context, com verify.Committee, self types.OperatorIndex,
 	cert *types.AvailabilityCert) {
-	encoded := batch.EncodeCertificate(cert)
+	for clock.Sleep(ctx, announceAgain) == nil && ex.isPending(cert.Payload) {
+		if ex.announceCertificate(ctx, com, self, cert) >= com.Quorum() {
+			return
+		}
+	}
+}
+
+// announceCertificate sends a certificate to every operator, with a few retries. It returns the weight of those that
+// have it, including this node. An operator that misses it learns of the batch from a later proposal.
+func (ex *Exchange) announceCertificate(ctx context.Context, com verify.Committee, self types.OperatorIndex,
+	cert *types.AvailabilityCert) types.Weight {
+	encoded, weights := batch.EncodeCertificate(cert), com.Weights()
+	var reached atomic.Uint64
 	var announcements errgroup.Group
 	announcements.SetLimit(ex.cfg.Asking)
 	for i := range com.N() {
@@ -178,9 +194,12 @@ func (ex *Exchange) announceCertificate(ctx context.Context, com verify.Committe
 			announcements.Go(func() error {
 				retry := backoff.New(ex.cfg.Pause, 64*ex.cfg.Pause)
 				for range announceAttempts {
-					if _, err := ex.cfg.Network.Ask(ctx, Announce, cert.Epoch, to, encoded); err == nil ||
-						retry.Wait(ctx) != nil {
-						return nil
+					if _, err := ex.cfg.Network.Ask(ctx, Announce, cert.Epoch, to, encoded); err == nil {
+						reached.Add(uint64(weights[to]))
+						break
+					}
+					if retry.Wait(ctx) != nil {
+						break
 					}
 				}
 				return nil
@@ -188,4 +207,5 @@ func (ex *Exchange) announceCertificate(ctx context.Context, com verify.Committe
 		}
 	}
 	_ = announcements.Wait() // announcements are best effort
+	return weights[self] + types.Weight(reached.Load())
 }
