@@ -91,24 +91,29 @@ func (i *indexer) skipToWindow() (err error) {
 	return i.skip(at + types.Height(count))
 }
 
+// isFromAbsence reports whether a block was proposed during the node's absence, and has no transaction that it held.
+func (i *indexer) isFromAbsence(b *types.Block) bool {
+	a := i.absence.Load()
+	return b.Height > a.settled && proposedAt(b).Before(a.until)
+}
+
 // maySkip reports whether a block is from the node's absence, or is too old for the indexer to wait for its payload.
 func (i *indexer) maySkip(b *types.Block) (bool, error) {
 	tip, err := i.disk.BlockAt(i.disk.Tip().Height)
 	if err != nil {
 		return false, err
 	}
-	a := i.absence.Load()
-	return i.stride > 0 || b.Height > a.settled && proposedAt(b).Before(a.until) ||
-		proposedAt(tip).Sub(proposedAt(b)) > duplicateWindow, nil
+	return i.stride > 0 || i.isFromAbsence(b) || proposedAt(tip).Sub(proposedAt(b)) > duplicateWindow, nil
 }
 
-// isObsolete reports whether a block is past the retention period, and may be skipped. Even a new block can be past a
-// short period, because the chain's L1 block jumps ahead after an Ethereum outage.
+// isObsolete reports whether a block is past the retention period, and may be skipped without asking for its payload.
+// Even a new block can be past a short period, because the chain's L1 block jumps ahead after an Ethereum outage. If
+// the node may hold the block's transactions, it therefore asks until an earlier payload has proved unavailable.
 func (i *indexer) isObsolete(b *types.Block) (bool, error) {
-	if expired, err := i.disk.Expired(b, i.retain); err != nil || !expired {
-		return false, err
+	if i.stride == 0 && !i.isFromAbsence(b) {
+		return false, nil
 	}
-	return i.maySkip(b)
+	return i.disk.Expired(b, i.retain)
 }
 
 // checkAttempts returns errSkipped if the indexer should stop waiting for the payload of b.
