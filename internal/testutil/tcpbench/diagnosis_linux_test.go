@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -77,13 +78,47 @@ func (s *site) reasons(ctx context.Context, path string) map[string]string {
 	return reasons
 }
 
+// eraWatch judges the health reason `era`. If the operators end an era together, which a fault or a busy machine can
+// rightly cause, that reason disappears at once. An operator that is alone keeps it until the others follow.
+type eraWatch struct{ since time.Time }
+
+// isMute takes the result of a health check, and reports whether `era` has been failing for longer than voteLimit.
+func (w *eraWatch) isMute(reasons map[string]string, now time.Time) bool {
+	if _, failing := reasons["era"]; !failing {
+		w.since = time.Time{}
+		return false
+	}
+	if w.since.IsZero() {
+		w.since = now
+	}
+	return now.Sub(w.since) > voteLimit
+}
+
+func TestEraWatchOnlyReportsAnEraTimeoutThatLasts(t *testing.T) {
+	var w eraWatch
+	era, start := map[string]string{"era": "timed out"}, time.Now()
+	for _, c := range []struct {
+		second  time.Duration
+		reasons map[string]string
+		want    bool
+	}{{0, era, false}, {1, nil, false}, {20, era, false}, {30, era, false}, {31, era, true}, {32, nil, false}} {
+		if got := w.isMute(c.reasons, start.Add(c.second*time.Second)); got != c.want {
+			t.Errorf("at second %d: got %v, want %v", c.second, got, c.want)
+		}
+	}
+}
+
 // watchHealth polls an operator until ctx ends. It logs each new reason, and fails if the fault does not explain it.
 func (s *trial) watchHealth(ctx context.Context, site *site) {
+	var era eraWatch
 	for seen := map[string]bool{}; ; time.Sleep(500 * time.Millisecond) {
 		restarting, settled := s.restarting.Load(), s.settled.Load()
 		reasons := site.reasons(ctx, "/healthz")
 		if ctx.Err() != nil {
 			return
+		}
+		if !era.isMute(reasons, time.Now()) {
+			delete(reasons, "era")
 		}
 		for reason, detail := range reasons {
 			key := fmt.Sprint(reason, settled)
@@ -173,6 +208,7 @@ func (s *trial) checkDoctor(d *diagnosis) []finding {
 	for _, f := range got {
 		reason, isHealth := strings.CutPrefix(f.Found, "health check failed: ")
 		expected := slices.ContainsFunc(slices.Concat(want, d.may), f.matches) ||
+			isHealth && reason == "era" || // watchHealth judges it.
 			isHealth && d.allows(reason) && strings.Contains(f.Cure, "follows from")
 		blames := (f.Grade == "warning" || f.Grade == "fault") && !slices.Contains(machineChecks, f.Check)
 		if expected || blames || f.Check == "bandwidth" {

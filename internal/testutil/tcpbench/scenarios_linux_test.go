@@ -104,8 +104,9 @@ var (
 		{Check: "peers", Grade: "warning", Cure: "another program"}}}
 	downlinkIsSlow = diagnosis{doctor: []finding{{Check: "bandwidth", Grade: "warning", Cure: "download is too slow"}}}
 	// Loss lowers the speed that TCP reaches to about the least that the doctor accepts.
-	lossy       = diagnosis{may: uplinkIsSlow.doctor}
-	diskStalled = diagnosis{reason: "storage", detail: "has stalled",
+	lossy = diagnosis{may: uplinkIsSlow.doctor}
+	// The stall can last over a minute, because the doctor waits for those of the other groups.
+	diskStalled = diagnosis{reason: "storage", detail: "has stalled", effects: []string{"mempool"},
 		doctor: []finding{{Check: "disk speed", Grade: "fault", Found: "does not respond"}}}
 	// To such a clock, all blocks look old, including those of Ethereum.
 	clockFarAhead = diagnosis{reason: "clock", detail: "ahead", effects: []string{"chain"},
