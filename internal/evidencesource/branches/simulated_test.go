@@ -30,16 +30,16 @@ func TestEverySimulatedForkContradictsOneQC(t *testing.T) {
 	}
 }
 
-// In these schedules, a replica stops at the second commit, and no two chains differ. In the leaderless ones, it sees
-// both commits in one step, so it stores neither as decided.
+// In these schedules, a replica stops at the second commit, and no two chains differ. Only the conflict that it stores
+// shows the fork. A change of the consensus rules changes the schedules, and then needs new seeds of that kind.
 func TestForkThatOnlyStopsAReplicaContradictsOneQC(t *testing.T) {
 	operators, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	scenarios := simfork.Scenarios(operators, 0, 1)
-	for name, seeds := range map[string][]uint64{"leaderless": {276, 302, 397, 428, 776, 1408, 1581},
-		"after two epochs without leaders": {70, 74, 156, 323, 456}} {
+	for name, seeds := range map[string][]uint64{"leaderless": {83, 241, 262, 293, 421, 428, 444},
+		"after two epochs without leaders": {3, 33, 66, 67, 74}} {
 		for _, seed := range seeds {
 			r := simfork.Simulate(t, scenarios[name], seed)
 			for _, f := range r.Evidence(t) {
