@@ -140,7 +140,14 @@ type blockResponse struct {
 }
 
 // finalizedOfEach requests the finalized block from all endpoints that are not in a backoff, and drops those that fail.
+// If those are no quorum, it also asks the endpoints that have failed. Their backoff only protects callers while other
+// endpoints work, and would keep a node from Ethereum for a minute after its own line has returned.
 func (c *Chain) finalizedOfEach(ctx context.Context) ([]blockResponse, error) {
+	if len(c.dueEndpoints()) < c.cfg.Quorum {
+		for _, e := range c.endpoints {
+			e.shortenBackoff(c.cfg.Now())
+		}
+	}
 	got := c.queryEach(ctx, c.dueEndpoints(), func(ctx context.Context, e *endpoint) (types.L1Ref, error) {
 		return e.header(ctx, c.cfg.ChainID, rpc.FinalizedBlockNumber)
 	})
@@ -289,6 +296,7 @@ func (c *Chain) fail(e *endpoint, err error) {
 		pause = min(totalTimeout(c.cfg.Timeout), maxBackoff)
 	}
 	c.dropFor(e, err.Error(), pause)
+	e.noteFailure(c.cfg.Now())
 }
 
 func (c *Chain) dropFor(e *endpoint, reason string, least time.Duration) {

@@ -34,6 +34,7 @@ type endpoint struct {
 	reason      string     // Why it was dropped, or empty if it is live.
 	failures    int        // Number of times that it was dropped since its last valid response.
 	retryAt     time.Time  // A dropped endpoint is not queried before this time.
+	failedAt    time.Time  // When a request last failed. It is zero if the endpoint was dropped for another reason.
 	final       types.L1Ref
 
 	client         string // name and version of the endpoint's Ethereum client
@@ -174,8 +175,24 @@ func (e *endpoint) drop(reason string, now time.Time, least time.Duration) bool 
 	defer e.mu.Unlock()
 	live := e.reason == ""
 	e.reason, e.retryAt, e.chainIDSeen = reason, now.Add(backoff.Delay(least, maxBackoff, e.failures)), false
-	e.failures++
+	e.failures, e.failedAt = e.failures+1, time.Time{}
 	return live
+}
+
+// noteFailure records that the endpoint was dropped for a failed request, and not for a wrong response.
+func (e *endpoint) noteFailure(now time.Time) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.failedAt = now
+}
+
+// shortenBackoff ends the backoff after a failed request, if it has lasted for firstBackoff.
+func (e *endpoint) shortenBackoff(now time.Time) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !e.failedAt.IsZero() && now.Sub(e.failedAt) >= firstBackoff && now.Before(e.retryAt) {
+		e.retryAt = now
+	}
 }
 
 // restore records a valid response, and reports whether the endpoint had been dropped.

@@ -2,6 +2,7 @@ package chain_test
 
 import (
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,5 +43,39 @@ func TestChainDoesNotWaitForHangingEndpoint(t *testing.T) {
 			t.Errorf("a read took %v: %v", time.Since(began), err)
 		}
 		time.Sleep(time.Minute) // This ends the request that still hangs.
+	})
+}
+
+// lineDown passes requests to a transport, except while the line is down.
+type lineDown struct {
+	http.RoundTripper
+	down *atomic.Bool
+}
+
+func (l lineDown) RoundTrip(r *http.Request) (*http.Response, error) {
+	if l.down.Load() {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	}
+	return l.RoundTripper.RoundTrip(r)
+}
+
+// An operator that does not know the finalized block cannot vote for a block that refers to it.
+func TestChainReadsAgainSoonAfterAnOutageOfAllEndpoints(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		line := lineDown{&mainnet{began: time.Now(), asked: map[string]int{}}, new(atomic.Bool)}
+		c, now, _ := newReader(t, chain.Config{ChainID: 1, Transport: line, URLs: []string{"http://a.example"}})
+		line.down.Store(true)
+		for range 5 {
+			now.advance(time.Minute)
+			if _, err := c.Finalized(t.Context()); err == nil {
+				t.Fatal("read a block while the line was down")
+			}
+		}
+		line.down.Store(false)
+		now.advance(chain.DefaultInterval)
+		if _, err := c.Finalized(t.Context()); err != nil {
+			t.Fatalf("the first poll after the outage failed: %v", err)
+		}
 	})
 }
