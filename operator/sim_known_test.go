@@ -3,6 +3,7 @@ package operator
 import (
 	"errors"
 	"fmt"
+	"time"
 )
 
 // This file recognizes the entries of internal/testutil/knownfailures. The checks themselves make no exception for
@@ -22,7 +23,7 @@ var simKnownSeeds = []struct {
 }{
 	{simRetentionDeletesShares, "lacks its share of the blob", []uint64{5743}},
 	{simFormerOperatorExits, "not registered with the AVS", []uint64{25}},
-	{simOverloadStarves, "was not delivered", []uint64{22, 8, 6, 9}},
+	{simOverloadStarves, "(was not delivered|the newest block)", []uint64{22, 8, 6, 9}},
 }
 
 // failUndelivered reports a transaction that is overdue.
@@ -32,6 +33,17 @@ func (s *sim) failUndelivered(tx *simTx) {
 		s.failKnown(simOverloadStarves, text)
 	} else {
 		s.failf("%s", text)
+	}
+}
+
+// failBehind reports a node whose newest block was decided at the given time, which is too long ago.
+func (o *simOperator) failBehind(newest time.Time) {
+	text := fmt.Sprintf("the newest block of node %d is %.0f s old, although it can reach a quorum", o.index,
+		time.Since(newest).Seconds())
+	if o.outside.After(newest) && o.s.overloaded.After(newest) {
+		o.s.failKnown(simOverloadStarves, text)
+	} else {
+		o.s.failf("%s", text)
 	}
 }
 

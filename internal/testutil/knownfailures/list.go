@@ -5,7 +5,7 @@ var reasons = map[string]string{
 	"lower-retention-deletes-shares": "The manual's advice for a full disk lowers storage.retention_l1_blocks, and " +
 		"the node then deletes shares of blobs that it has signed for.",
 	"overload-starves-non-member": "While the network is overloaded, a node outside the committee accepts " +
-		"transactions that it cannot get ordered within 30 seconds.",
+		"transactions that it cannot get ordered within 30 seconds. Its index can also fall 30 seconds behind.",
 	"withheld-pieces": "If an author withholds the pieces of its certified batches from some operators, voters fetch " +
 		"them in every view. The chain falls from 8 to 5 blocks per second.",
 	"lottery-dilution": "A lottery's seller gets its own bid back, so it can take almost all rounds at no cost, and " +
