@@ -189,6 +189,8 @@ func TestNetworkKeepsASlowConnection(t *testing.T) {
 		c.hosts[0].SetUplink(0.16)
 		c.nodes[0].Broadcast(p2p.ClassBulk, make([]byte, 180<<10))
 		time.Sleep(20 * time.Second)
+		c.mu.Lock()
+		defer c.mu.Unlock()
 		if now := c.nodes[0].Peers()[0]; s.replaced() > 0 || !now.Since.Equal(since) || len(c.heard) != 1 {
 			t.Errorf("%v connections were replaced, and %d frames arrived: %+v", s.replaced(), len(c.heard), now)
 		}
