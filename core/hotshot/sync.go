@@ -187,6 +187,20 @@ func (m *Machine) refetchBlocks() {
 	if len(f.missing) > 0 {
 		m.out.add(SetTimer{Timer{TimerFetch, types.Slot{}}, m.cfg.TauMs / 2})
 	}
+	m.fetchBlock("", f.gapBelow(m.rec.HighQC.Block))
+	if !m.epochOpen {
+		m.fetchBlock("", f.gapBelow(m.epochChange.openingBlock))
+	}
+}
+
+// gapBelow returns the first missing ancestor of an orphan, or nothing for any other block. Its request may have been
+// evicted, for example by the old certificates that peers have queued during an outage. Newer blocks would not request
+// it again, because their parents are known.
+func (f *forks) gapBelow(hash types.Hash) (gap missingBlock) {
+	for o := f.orphans[hash]; o != nil; o = f.orphans[o.block.Parent] {
+		gap = missingBlock{o.block.Parent, fetchChain}
+	}
+	return gap
 }
 
 // onFetched handles fetched blocks, newest first. It accepts a block only if it was requested, or is the parent of an

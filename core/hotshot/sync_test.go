@@ -255,3 +255,28 @@ func TestSyncLimitsOrphans(t *testing.T) {
 	}
 	h.fire(0, hotshot.TimerFetch)
 }
+
+// After an outage, peers send many old certificates. Their requests evict the one for the gap in this node's chain.
+func TestSyncRequestsAGapAgainAfterItsRequestWasEvicted(t *testing.T) {
+	h := newCluster(t, 4)
+	h.start()
+	b1 := h.child(1, h.genesis, h.tree(), nil)
+	b2 := h.child(2, b1, h.tree(b1), nil)
+	b3 := h.child(3, b2, h.tree(b1, b2), nil)
+	b4 := h.child(4, b3, h.tree(b1, b2, b3), nil)
+	b5 := h.child(5, b4, h.tree(b1, b2, b3, b4), nil)
+	for _, b := range []*types.Block{b3, b4, b5} {
+		h.propose(0, b)
+	}
+	for i := range 70 {
+		old := b2.Cert
+		old.Block = types.Hash{1, byte(i)}
+		h.receive(1, 0, &types.QCMsg{QC: old})
+	}
+	r := h.nodes[0]
+	r.fetch = nil
+	h.fire(0, hotshot.TimerFetch)
+	if len(r.fetch) != 1 || r.fetch[0].Block != b2.Hash() {
+		t.Fatalf("requested %v, want block 2", r.fetch)
+	}
+}
