@@ -64,7 +64,11 @@ func (c *checker) reportBandwidth(up, down float64, err error) {
 			"the download is too slow: stop other downloads on this line, or use a faster connection")
 		return
 	case up < homeUplink && block > up*c.cfg.Consensus.ViewTimeout.Seconds()/2:
-		grade = Warning
+		if grade = Warning; down == 0 {
+			c.record(check, grade, found+"; the download test did not finish", "either the download is too slow, or "+
+				"the upload is too slow: stop other transfers on this line, or use a faster connection")
+			return
+		}
 	}
 	if up > 0 && up < fastestUplink {
 		found += fmt.Sprintf("; uploading a full block takes %.1f s", block/up)

@@ -134,6 +134,9 @@ func TestReportBandwidthBlamesASlowDownloadFirst(t *testing.T) {
 	doctor := defaultChecker()
 	doctor.reportBandwidth(19e6/8, 2e6/8, nil)
 	expectFinding(t, "2 Mbit/s down", doctor, Warning, "the download is too slow")
+	doctor = defaultChecker()
+	doctor.reportBandwidth(3e6/8, 0, nil)
+	expectFinding(t, "no download finished", doctor, Warning, "the download is too slow")
 }
 
 func TestCheckCongestionWarnsUnlessEveryUserGetsBBR(t *testing.T) {

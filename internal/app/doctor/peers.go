@@ -175,7 +175,7 @@ func (c *checker) reportVisits(visits []visit, facts lineFacts, quorum bool) (re
 	trip, grade, remedy := reached[len(reached)/2].RoundTrip, OK, ""
 	switch {
 	case trip > c.cfg.Consensus.ViewTimeout/8:
-		grade, remedy = Warning, "votes will arrive late: if another program fills the uplink, limit it or enable SQM "+
+		grade, remedy = Warning, "votes will arrive late: if another program fills the line, limit it or enable SQM "+
 			"on the router; otherwise move the node closer to the other operators, or use a connection with lower "+
 			"latency"
 	case !quorum && isOwnFault(main, example[main], count[main], len(visits)):

@@ -249,18 +249,24 @@ func (s *trial) runDoctor(site *site) []finding {
 // checkLog checks that an operator has logged the loss of its quorum if and only if the fault explains that, and that
 // it has logged the return. It also prints the operator's warnings.
 func (s *trial) checkLog(site *site) {
-	losses, lost, warnings := 0, false, map[string]int{}
-	for _, line := range site.log.since(s.began) {
-		switch {
-		case strings.HasPrefix(line.Message, quorumLost):
-			losses, lost = losses+1, true
-		case strings.HasPrefix(line.Message, quorumRegained):
-			lost = false
+	var losses int
+	var warnings map[string]int
+	// A node logs the return only once its quorum has lasted for a moment, which can be after its first vote.
+	lost := !await(voteLimit, func() (regained bool) {
+		losses, regained, warnings = 0, true, map[string]int{}
+		for _, line := range site.log.since(s.began) {
+			switch {
+			case strings.HasPrefix(line.Message, quorumLost):
+				losses, regained = losses+1, false
+			case strings.HasPrefix(line.Message, quorumRegained):
+				regained = true
+			}
+			if line.Level == "warn" || line.Level == "error" {
+				warnings[line.Message]++
+			}
 		}
-		if line.Level == "warn" || line.Level == "error" {
-			warnings[line.Message]++
-		}
-	}
+		return regained
+	})
 	for _, message := range slices.Sorted(maps.Keys(warnings)) {
 		s.Logf("operator %d logged %d times: %s", site.index, warnings[message], message)
 	}

@@ -102,7 +102,9 @@ var (
 	uplinkIsSlow = diagnosis{doctor: []finding{{Check: "bandwidth", Grade: "warning", Cure: "upload is too slow"}}}
 	uplinkIsFull = diagnosis{doctor: []finding{uplinkIsSlow.doctor[0],
 		{Check: "peers", Grade: "warning", Cure: "another program"}}}
-	downlinkIsSlow = diagnosis{doctor: []finding{{Check: "bandwidth", Grade: "warning", Cure: "download is too slow"}}}
+	// A full downlink can also lengthen the round trip.
+	downlinkIsSlow = diagnosis{doctor: []finding{{Check: "bandwidth", Grade: "warning", Cure: "download is too slow"}},
+		may: []finding{{Check: "peers", Grade: "warning", Cure: "fills the line"}}}
 	// Loss lowers the speed that TCP reaches to about the least that the doctor accepts.
 	lossy = diagnosis{may: uplinkIsSlow.doctor}
 	// The stall can last over a minute, because the doctor waits for those of the other groups.
