@@ -3,7 +3,11 @@ package operator
 import (
 	"errors"
 	"fmt"
+	"testing"
 	"time"
+
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // This file recognizes the entries of internal/testutil/knownfailures. The checks themselves make no exception for
@@ -24,6 +28,30 @@ var simKnownSeeds = []struct {
 	{simRetentionDeletesShares, "lacks its share of the blob", []uint64{5743}},
 	{simFormerOperatorExits, "not registered with the AVS", []uint64{25}},
 	{simOverloadStarves, "(was not delivered|the newest block)", []uint64{22, 8, 6, 9}},
+}
+
+// A run with new seeds cannot tell these failures from new ones, so it still reports them as faults. They depend on
+// timing, so each seed is replayed until it fails.
+func TestWholeNodeSimulationFindsRareKnownFailures(t *testing.T) {
+	runSimIfRequested(t)
+	testsize.FullOnly(t)
+	for _, c := range []struct {
+		name, symptom string
+		seed          uint64
+	}{
+		{"overload-delays-reservation", "is late, although it has a reservation", 261859992440},
+		{"signs-after-lower-retention", "signs for the payload .* before that is durable", 261859992442},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var err error
+			for replay := 0; replay < 20 && err == nil; replay++ {
+				if f := runSim(t, newSimScenario(c.seed)).Failure; f != nil && f.Known == "" {
+					err = errors.New(f.Text)
+				}
+			}
+			knownfailures.Expect(t, c.name, c.symptom, err)
+		})
+	}
 }
 
 // failUndelivered reports a transaction that is overdue.

@@ -6,6 +6,10 @@ var reasons = map[string]string{
 		"the node then deletes shares of blobs that it has signed for.",
 	"overload-starves-non-member": "While the network is overloaded, a node outside the committee accepts " +
 		"transactions that it cannot get ordered within 30 seconds. Its index can also fall 30 seconds behind.",
+	"overload-delays-reservation": "If free traffic saturates slow uplinks, a reserved transaction can take more " +
+		"than 10 seconds.",
+	"signs-after-lower-retention": "After a restart with a lower storage.retention_l1_blocks, a node can sign for a " +
+		"payload that a power failure would not leave on its disk. The cause is not known.",
 	"withheld-pieces": "If an author withholds the pieces of its certified batches from some operators, voters fetch " +
 		"them in every view. The chain falls from 8 to 5 blocks per second.",
 	"lottery-dilution": "A lottery's seller gets its own bid back, so it can take almost all rounds at no cost, and " +
