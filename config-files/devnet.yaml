@@ -123,8 +123,8 @@ upgrade_from: ""
 # Blocks per epoch. 0 uses 128, or 600 with load, or about ten seconds of blocks with churn.
 epoch_blocks: 0
 
-# All operators but the archive prune payloads that are older than this many L1 blocks.
-# 0 uses the slashable window.
+# Operators prune blobs, and all but the archive also payloads, after this many L1 blocks. 0 uses the slashable window.
+# Only a devnet can prune sooner than that.
 retention_l1_blocks: 0
 
 # Print one JSON object per line instead of text.

@@ -158,8 +158,8 @@ payload:
 storage:
   # The size of the database cache, in MiB.
   cache_mb: 32
-  # The age in L1 blocks after which shares and payloads are pruned. 0 selects the slashable window, during which your
-  # stake is liable for them.
+  # The age in L1 blocks after which shares and payloads are pruned. 0 selects the slashable window. A value below
+  # that window is ignored, because your node signs that it stores the data for that long.
   retention_l1_blocks: 0
   # Whether to retain all data permanently instead of pruning it.
   archive: false

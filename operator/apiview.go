@@ -89,7 +89,7 @@ func (n *Node) newAPIView() *apiView {
 		name: n.cfg.Name, version: n.deps.Version, self: n.self, domain: n.deps.Start.Domain,
 		params: n.deps.Start.Params, tables: n.tables, disk: n.disk, dir: n.cfg.DataDir, data: n.data,
 		soundness: n.soundness, pool: n.pool, batches: n.batches, evidence: n.evidence, progress: n.progress,
-		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
+		resumptions: n.newResumptionSigner(), retain: n.retain,
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account, signer: n.signer,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
 		admitNamespace: n.newNamespaceLimit(), txLimit: n.txLimit(),

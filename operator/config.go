@@ -136,7 +136,7 @@ type Payload struct {
 // Storage configures the store's cache and retention.
 type Storage struct {
 	CacheMB   int    `yaml:"cache_mb"`
-	Retention uint64 `yaml:"retention_l1_blocks"` // Older data is pruned. 0 means the slashable window.
+	Retention uint64 `yaml:"retention_l1_blocks"` // Extends the retention period beyond the slashable window.
 	Archive   bool   `yaml:"archive"`             // Disables pruning.
 	// PruneBlocks deletes the blocks that are past the retention period, and not only their payloads and shares.
 	PruneBlocks bool `yaml:"prune_blocks,omitempty"`

@@ -42,6 +42,7 @@ type Node struct {
 	signer Signer
 
 	guard    *keyGuard
+	retain   store.Retention
 	disk     *store.Store
 	evidence *cases.Store
 	tip      *types.Block // The newest decided block at startup.
@@ -93,8 +94,8 @@ type Node struct {
 func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache(), guard: newKeyGuard(&cfg)}
 	for _, open := range []func() error{
-		n.deps.wrapKeyCheck(n.checkStop), n.openStores, n.findOperator, n.openTables, n.openNetwork, n.openBatches,
-		n.openData, n.openEpochs, n.deps.wrapKeyCheck(n.checkStoredEvidence), n.openSoundness,
+		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
+		n.openBatches, n.openData, n.openEpochs, n.deps.wrapKeyCheck(n.checkStoredEvidence), n.openSoundness,
 		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openConsensus,
 		n.openReservations, n.openAPI,
 	} {

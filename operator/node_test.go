@@ -195,6 +195,7 @@ func (cl *cluster) tryRun(i int) error {
 	if cl.links != nil {
 		cl.attach(cl.hosts[i], &cfg, &deps)
 	}
+	deps.simulation.promisedPeriod = cfg.Storage.Retention
 	node, err := Open(cl.t.Context(), cfg, deps)
 	if err != nil {
 		return errors.Join(err, key.Close())

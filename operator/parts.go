@@ -196,7 +196,7 @@ func (n *Node) openProposer() error {
 func (n *Node) openIndexer() (err error) {
 	n.blocks = consensus.NewBlockFetcher(n.verifier, n.network, n.connectedPeers, n.metrics)
 	if n.indexer, err = newIndexer(n.disk, n.data, n.soundness, n.tables, n.pool, n.batches.NoteDecided, n.progress,
-		retention(n.cfg.Storage, n.deps.Start.Window), n.deps.Log); err != nil {
+		n.retain, n.deps.Log); err != nil {
 		return err
 	}
 	n.indexer.refetchBlock, n.indexer.isPastRecent = n.blocks.Refetch, n.isPastRecent

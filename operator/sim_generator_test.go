@@ -318,7 +318,7 @@ func (g *simGenerator) addFaultyAuthors() {
 }
 
 func (g *simGenerator) chooseSettings() {
-	// With blobs, only the event lower-retention goes below the default retention period.
+	// A low retention period stands for a short window. All operators would have to share it to retain blobs.
 	lowRetention := g.chance(40) && !g.hasBlobs() && g.Window == 0
 	prunes := lowRetention || g.Window > 0
 	sharesOnly, relay := g.chance(60) && g.hasEpochs(), g.chance(40) && g.hasBlobs()

@@ -151,21 +151,13 @@ func (o *simOperator) move(e simEvent) {
 	o.switchOn()
 }
 
-// lowerRetention follows "A full disk" in docs/operators/storage.md. The new period is the duration of the event, which
-// lasts until the node has pruned everything from before it.
+// lowerRetention sets storage.retention_l1_blocks to the duration of the event, which must not shorten any promise. The
+// event lasts until the node would have pruned everything from before it.
 func (o *simOperator) lowerRetention(e simEvent) {
 	s := o.s
 	o.switchOff(false)
 	s.sleep(time.Second)
 	o.cfg.Storage.Retention = uint64(time.Duration(e.For) * time.Second / simL1Block)
 	o.switchOn()
-	lowered := s.height()
-	s.sleepUntil(func() bool {
-		p := o.serving()
-		if p == nil {
-			return false
-		}
-		first, err := p.view.KeepsFrom(s.t.Context())
-		return err == nil && first > lowered
-	})
+	s.sleep(time.Duration(e.For)*time.Second + pruneInterval)
 }

@@ -35,6 +35,7 @@ type simOperator struct {
 	member   committee.Member
 	key      *bls.SecretKey // The key in the node's configuration.
 	cfg      Config
+	period   uint64      // The retention period in its first configuration, which stands for a shorter window.
 	process  *simProcess // Nil while the node is not running.
 	holds    int         // The number of events that keep the node off.
 	zone     int
@@ -94,7 +95,7 @@ func (s *sim) newOperator(i int) *simOperator {
 	if s.hasTraffic(simReserved) {
 		o.cfg.Reservations = Reservations{KBPerSecond: simReservedKB, PricePerMBGwei: simPricePerMB}
 	}
-	o.cfg.Blobs.KeepFreeGB = 0.01
+	o.cfg.Blobs.KeepFreeGB, o.period = 0.01, o.cfg.Storage.Retention
 	if s.hasTraffic(simPaid) {
 		o.cfg.Builders = Builders{URLs: []string{"http://" + s.userAddress(simBuilderPort)},
 			Patience: 250 * time.Millisecond, PricePerKiBGwei: 9}
@@ -138,7 +139,7 @@ func (o *simOperator) supervise() {
 		})
 		replaced := !o.member.Key.Equal(o.key.Public()) && errors.Is(err, ErrKeyReplaced)
 		if stop(); !p.stopping.Load() && !replaced {
-			o.failExit(fmt.Sprintf("node %d ended by itself: %v", o.index, err), err)
+			s.failf("node %d ended by itself: %v", o.index, err)
 		}
 		if o.process = nil; !p.stopping.Swap(true) || o.diskFull.Load() {
 			s.sleep(10 * time.Second)
@@ -168,7 +169,8 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 	node, err := SimDaemon.AwaitNode(ctx, o.cfg, Dependencies{Start: start, L1: ethereum, Keeper: signer,
 		Now: time.Now, Log: log, Escrow: builderAccount{}, Vouchers: richPayers{}, TreeFrom: s.setup.treeFrom,
 		simulation: simulation{network: s.hosts[o.index], crypto: &s.audit, beforeIndex: o.indexBrake(p),
-			peers: o.batchPeers, beforeClose: func() { s.withTurn(func() { p.ended = true }) }}}, ethereum)
+			promisedPeriod: o.period,
+			peers:          o.batchPeers, beforeClose: func() { s.withTurn(func() { p.ended = true }) }}}, ethereum)
 	if err != nil {
 		return err
 	}

@@ -53,7 +53,7 @@ func (s *sim) isRetained(h types.Height, l1Blocks uint64) bool {
 
 // retention returns the operator's retention period in L1 blocks, as the manual defines it.
 func (o *simOperator) retention() uint64 {
-	return cmp.Or(o.cfg.Storage.Retention, o.s.scenario.window())
+	return max(o.cfg.Storage.Retention, cmp.Or(o.period, o.s.scenario.window()))
 }
 
 // lasts reports whether a promise still binds the operator.
@@ -67,7 +67,7 @@ func (o *simOperator) lasts(p *simPromise) bool {
 		return true
 	case blob.Receipt:
 		if h, ordered := s.references[st.ID()]; ordered {
-			return s.isRetained(h, s.scenario.window()) // No other operator has this share, so no setting shortens it.
+			return s.isRetained(h, o.retention())
 		}
 		return soon < st.Until(&s.start.Params)
 	case types.Availability:
@@ -182,14 +182,7 @@ func (o *simOperator) checkRepairs() {
 }
 
 func (o *simOperator) reportBroken(p *simPromise) {
-	s, text := o.s, fmt.Sprintf("node %d lacks %v, which it has signed for", o.index, p)
-	r, isBlob := p.statement.(blob.Receipt)
-	switch h, ordered := s.references[r.ID()]; {
-	case isBlob && ordered && !s.isRetained(h, o.retention()):
-		s.failKnown(simRetentionDeletesShares, text)
-	default:
-		s.failf("%s", text)
-	}
+	o.s.failf("node %d lacks %v, which it has signed for", o.index, p)
 }
 
 // loseData removes files as a procedure of the manual does. The node must later restore what it has promised to keep,

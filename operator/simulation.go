@@ -22,6 +22,8 @@ type simulation struct {
 	buyer    proposer.Buyer                    // Replaces the client for block builders.
 	builders http.RoundTripper                 // Carries the requests to block builders.
 
+	promisedPeriod uint64 // If it is not 0, it shortens the retention period, as a devnet does.
+
 	decryption func(*Node, *decryption.Config) // Changes the dependencies of the decryption service.
 
 	beforeIndex func(context.Context, *types.Block) // Delays the indexing of a block, at the tip or in a gap.

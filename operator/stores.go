@@ -5,42 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
-	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// ErrNotMember means that the signer's key does not belong to any known operator.
-var ErrNotMember = errors.New("this BLS key is not registered with the AVS: run `espresso operator register` first")
-
 // ErrOtherChain means that the store in the data directory has a different genesis block than the configured chain.
 var ErrOtherChain = errors.New("the data directory holds another chain")
-
-// operatorOfKey returns the operator that owns the signer's key. It searches the genesis table, the current
-// registrations and the stored tables. The stored tables matter because an operator that has deregistered keeps voting
-// for a while, and serves its shares for the retention period.
-func (n *Node) operatorOfKey() (types.Address, error) {
-	hash := n.signer.Public().Hash()
-	stored, err := epochs.StoredMembers(n.disk, n.tip.Slot.Epoch, n.keys)
-	if err != nil {
-		return types.Address{}, err
-	}
-	members := slices.Concat(n.deps.Start.Tables[0].Members(), n.deps.Members, stored)
-	for _, m := range members {
-		if m.Key.Hash() == hash {
-			return m.Operator, nil
-		}
-	}
-	if owner, ok := epochs.StoredOwner(n.disk, n.tip.Slot.Epoch, hash, n.keys); ok {
-		return owner, nil
-	}
-	return types.Address{}, ErrNotMember
-}
 
 // openStores opens the block store and the evidence store. It checks that the stored chain has the expected genesis
 // block.
@@ -88,16 +62,7 @@ func (n *Node) pruneIfDiskIsLow(ctx context.Context) {
 	if store.FreeSpace(n.cfg.DataDir) >= lowDiskBytes {
 		return
 	}
-	pruned, err := n.disk.Retain(ctx, retention(n.cfg.Storage, n.deps.Start.Window))
+	pruned, err := n.disk.Retain(ctx, n.retain)
 	n.deps.Log.Warn().Err(err).Int("payloads", pruned.Payloads).Uint64("free_bytes", store.FreeSpace(n.cfg.DataDir)).
 		Msg("the disk is almost full; pruned the store before starting")
-}
-
-// retention returns the retention policy. By default, data is kept for the slashable window.
-func retention(s Storage, window uint64) store.Retention {
-	r := store.Retention{L1Blocks: s.Retention, Archive: s.Archive}
-	if r.L1Blocks == 0 {
-		r.L1Blocks = window
-	}
-	return r
 }

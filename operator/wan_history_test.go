@@ -153,7 +153,7 @@ func TestOperatorPrunesAtStartup(t *testing.T) {
 			}
 		}
 		w.stop(3)
-		w.setup.config["storage.retention_l1_blocks"] = "1"
+		w.period = 1
 		w.run(3)
 		if time.Sleep(wanStep); isIndexed(oldest) {
 			t.Errorf("height %d was not pruned", oldest)

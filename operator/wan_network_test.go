@@ -44,6 +44,8 @@ type wan struct {
 	load    wanLoad
 	blobs   wanBlobs
 	change  func(w *wan, i int, deps *Dependencies) // Changes a node before it starts. It may be nil.
+	// period replaces the slashable window as the shortest retention period. It is the first value of that setting.
+	period uint64
 }
 
 // runWAN starts a simulated network with the given settings, and calls test once all nodes have indexed a block. A test
@@ -129,6 +131,7 @@ func newWANHosts(t *testing.T, text string) *wan {
 	w := &wan{setup: setup, views: make([]*apiView, n), cluster: &cluster{t: t,
 		nodes: make([]*Node, n), stops: make([]context.CancelFunc, n), done: make([]chan error, n)}}
 	w.start.Domain = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}
+	w.period, _ = strconv.ParseUint(setup.config["storage.retention_l1_blocks"], 10, 64) // It is 0 if unset.
 	w.links = simnet.New(setup.delay)
 	go w.links.Run(t.Context())
 	for i := range n {
@@ -225,7 +228,7 @@ func (w *wan) run(i int) {
 	key, err := vault.Open(cfg.Key.Vault, w.keys[i], w.start.Domain)
 	w.must(err)
 	deps := Dependencies{Start: w.start, L1: w.l1, Members: w.members, Keeper: key, Now: time.Now, Log: zerolog.Nop(),
-		TreeFrom: w.setup.treeFrom, simulation: simulation{network: w.hosts[i]}}
+		TreeFrom: w.setup.treeFrom, simulation: simulation{network: w.hosts[i], promisedPeriod: w.period}}
 	if i < w.setup.logs {
 		deps.Log = zerolog.New(os.Stdout).Level(zerolog.InfoLevel).With().Timestamp().Int("node", i).Logger()
 	}

@@ -133,8 +133,8 @@ func timingFlags(d devnet.Config) []cli.Flag {
 			Usage: "Blocks per epoch, 16 to 16384; 0 uses 128, or 600 with --load, or about ten seconds of blocks " +
 				"with --churn"},
 		&cli.Uint64Flag{Name: "retention-l1-blocks",
-			Usage: "Let all operators but the archive prune payloads older than `N` L1 blocks; 0 uses the slashable " +
-				"window"},
+			Usage: "Let operators prune blobs, and all but the archive also payloads, after `N` L1 blocks; 0 uses " +
+				"the slashable window"},
 		&cli.BoolFlag{Name: "json", Usage: "Print one JSON object per line instead of text"},
 		&cli.StringFlag{Name: "log-level", Value: d.LogLevel,
 			Usage: "Log level of the services: trace, debug, info, warn or error"},

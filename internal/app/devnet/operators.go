@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault"
@@ -177,6 +178,10 @@ func (o *Operator) configure(d *Network, api string) error {
 	c.Storage.CacheMB, c.LogLevel = 8, d.cfg.LogLevel
 	if c.Storage.Archive = o.name == archiveOperator; !c.Storage.Archive {
 		c.Storage.Retention, c.Storage.SharesOnly = d.cfg.Retention, true
+	}
+	// The setting alone cannot go below the slashable window. This file shortens the period for the whole devnet.
+	if err := atomicfile.Write(d.path("retention-l1-blocks"), fmt.Appendln(nil, d.cfg.Retention), 0o644); err != nil {
+		return err
 	}
 	file := filepath.Join(o.dir, "operator.yaml")
 	if was, err := operator.LoadConfig(file); err == nil {

@@ -2,8 +2,6 @@ package knownfailures
 
 // reasons has one entry for each fault of the product that a test reproduces. Remove the entry together with the fault.
 var reasons = map[string]string{
-	"lower-retention-deletes-shares": "The manual's advice for a full disk lowers storage.retention_l1_blocks, and " +
-		"the node then deletes shares of blobs that it has signed for.",
 	"overload-starves-non-member": "While the network is overloaded, a node outside the committee accepts " +
 		"transactions that it cannot get ordered within 30 seconds. Its index can also fall 30 seconds behind.",
 	"overload-delays-reservation": "If free traffic saturates slow uplinks, a reserved transaction can take more " +
@@ -16,6 +14,4 @@ var reasons = map[string]string{
 		"keep the buyers' bids. A ticket would need a maximum price per round.",
 	"fork-in-unserved-table": "In an epoch that the light client lacks, a third can raise an accident to 100% in the " +
 		"table of a root that was certified but not decided. No node serves it, so no slasher slashes that third.",
-	"former-operator-without-store": "A former operator finds its address only in its store. If it removes the " +
-		"store, its node cannot start, and so cannot serve its shares.",
 }
