@@ -230,7 +230,8 @@ func (n *Node) openConsensus() (err error) {
 	checkRecord := n.deps.wrapRecordCheck(n.checkRecord, n.doppelganger)
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
-			Protocol: n.deps.Start.protocol(), Committees: n.tables, Crypto: n.deps.crypto(),
+			Protocol: n.deps.Start.protocol(), Newest: n.deps.Start.Domain.NewestProtocol(),
+			Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
 			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.hasOtherKey},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,

@@ -24,7 +24,7 @@ var protoUpgrade = p2p.Protocol{Name: "upgrade", MaxRequest: upgrade.RequestByte
 func (n *Node) joinUpgrades() {
 	n.electedGate = &electedGate{l1: n.deps.L1, signer: n.signer, log: n.deps.Log}
 	n.upgrade = upgrade.New(upgrade.Config{
-		Self: n.self, Version: n.deps.Version, Latest: types.ProtocolLatest, Signer: n.signer,
+		Self: n.self, Version: n.deps.Version, Latest: n.deps.Start.Domain.NewestProtocol(), Signer: n.signer,
 		CheckElected: n.electedGate.check,
 		Agenda:       func() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(n.disk.Tip().Agenda) },
 		Committees:   n.tables, Verifier: n.verifier, Peers: n.connectedPeers,

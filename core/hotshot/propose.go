@@ -150,6 +150,9 @@ func (m *Machine) signProposal(p Payload) {
 	if m.atEpochEnd(parent) {
 		b.Height, b.Header.Flags = parent.block.Height, types.FlagClosing
 	}
+	if m.committee.Protocol() >= types.ProtocolPadded {
+		b.Header.Flags |= types.FlagPadded
+	}
 	if p.DA != nil {
 		b.Header.DACert = p.DA.Hash()
 	}

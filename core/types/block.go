@@ -10,6 +10,10 @@ type L1Ref struct {
 // block, and is not part of the chain. It only serves to make that last block final.
 const FlagClosing uint64 = 1
 
+// FlagPadded is set in exactly the blocks of ProtocolPadded and later versions. A reader of a namespace takes its rules
+// from this flag, because it verifies single blocks and does not know the protocol of their epoch.
+const FlagPadded uint64 = 2
+
 // Header holds the fields of a block other than its position in the chain. Fields that do not apply are zero.
 type Header struct {
 	Flags       uint64
@@ -73,6 +77,9 @@ func (w *Words) Hash() Hash {
 // Closing reports whether this is a closing block, an empty block that only serves to make an epoch's last block final
 // (Rule R12).
 func (w *Words) Closing() bool { return w.Header.Flags&FlagClosing != 0 }
+
+// Padded reports whether the block has FlagPadded.
+func (w *Words) Padded() bool { return w.Header.Flags&FlagPadded != 0 }
 
 // Namespace is one row of the namespace table. The namespace's bytes run from the previous row's End to this row's End.
 type Namespace struct {

@@ -16,15 +16,30 @@ const (
 	// ProtocolElected makes timeouts name the winners of the epoch's earlier fallback eras, so that a fork of a
 	// fallback block is slashable (Rule R14).
 	ProtocolElected Protocol = 4
-	// ProtocolLatest is the newest version that this release supports.
+	// ProtocolPadded makes readers ignore decryption keys, lists and cut-offs that are too small for the work of
+	// checking them. It is not released, and may still change (see Domain.NewestProtocol).
+	ProtocolPadded Protocol = 5
+	// ProtocolLatest is the newest version that this release supports on every network.
 	ProtocolLatest = ProtocolElected
 )
+
+// devnetChainID is the Ethereum chain id of the devnet and of the tests.
+const devnetChainID = 31337
+
+// NewestProtocol returns the newest version that a node may run on this network. Only the devnet and the tests run a
+// version that is not released, because a later release could give the same number other rules.
+func (d Domain) NewestProtocol() Protocol {
+	if d.ChainID == devnetChainID {
+		return ProtocolPadded
+	}
+	return ProtocolLatest
+}
 
 // Bits of Header.Flags.
 const (
 	protocolShift  = 8
 	reinstateShift = 24
-	flagsKnown     = FlagClosing | 0xffff<<protocolShift | 0xffff<<reinstateShift
+	flagsKnown     = FlagClosing | FlagPadded | 0xffff<<protocolShift | 0xffff<<reinstateShift
 )
 
 // Protocol returns the version that the header proposes for the epoch after next, or zero if it proposes no change.

@@ -49,6 +49,26 @@ func TestReinstatementNeedsAnEarlierVoteOfTheOperator(t *testing.T) {
 	}
 }
 
+// Readers take their rules from the flag, so a leader must be unable to choose it.
+func TestBlockHasThePaddedFlagExactlyUnderItsProtocol(t *testing.T) {
+	w := newTestCommittee(t)
+	for _, c := range []struct {
+		protocol types.Protocol
+		flags    uint64
+		want     verify.Reason
+	}{
+		{types.ProtocolElected, 0, ""},
+		{types.ProtocolElected, types.FlagPadded, verify.HeaderFields},
+		{types.ProtocolPadded, 0, verify.HeaderFields},
+		{types.ProtocolPadded, types.FlagPadded, ""},
+	} {
+		w.com = w.com.WithTerms(committee.Terms{Protocol: c.protocol})
+		b := w.block(1, w.genesis, types.HandOverQC(0, w.genesis.Hash()))
+		b.Header.Flags = c.flags
+		wantReason(t, w.newVerifier(), w.propose(b), c.want)
+	}
+}
+
 func TestLeaderCheckRequiresTheLeaderInProtocol1(t *testing.T) {
 	w := newTestCommittee(t)
 	w.com = w.com.WithTerms(committee.Terms{Protocol: types.ProtocolBase})

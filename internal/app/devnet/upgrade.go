@@ -152,7 +152,7 @@ func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i 
 			return false, nil
 		}
 		last = *s
-		return s.Upgrade.Speaks == types.ProtocolLatest && s.Height+nearTip >= uint64(tip) && s.Health == "healthy", nil
+		return s.Upgrade.Speaks >= types.ProtocolLatest && s.Height+nearTip >= uint64(tip) && s.Health == "healthy", nil
 	}); err != nil {
 		return fmt.Errorf("the node is at height %d, and its health is %q: %w", last.Height, last.Health, err)
 	}
