@@ -55,7 +55,7 @@ func (d *Decrypter) Next(ctx context.Context, b *Namespace) ([]*Decrypted, error
 	}
 	d.pending = append(d.pending, b)
 	var out []*Decrypted
-	for _, done := range d.reader.Next(b.Height, key, txs) {
+	for _, done := range d.reader.NextIn(b.Padded, b.Height, key, txs) {
 		out = append(out, newDecrypted(d.pending[0], done))
 		d.pending[0], d.pending = nil, d.pending[1:]
 	}

@@ -121,7 +121,7 @@ func (r *ProtectedReader) place(ctx context.Context, b *Namespace) (out []payloa
 		if err != nil {
 			return nil, fmt.Errorf("verify the fair order at height %d: %w", b.Height, err)
 		}
-		for _, data := range r.order.Next(b.Height, current, previous, txs).Transactions {
+		for _, data := range r.order.NextIn(b.Padded, b.Height, current, previous, txs).Transactions {
 			out = append(out, payload.Transaction{Namespace: b.ID, Data: data})
 		}
 	}

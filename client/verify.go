@@ -103,6 +103,8 @@ type Namespace struct {
 	Epoch types.Epoch // the epoch of the block
 	// Namespaces is the number of namespaces in the block's payload.
 	Namespaces int
+	// Padded is true if the block has types.FlagPadded, which selects the rules for decryption and fair ordering.
+	Padded bool
 }
 
 // Finality verifies that a block is final, and returns its hashed fields. Use the result only if the error is nil. The
@@ -191,7 +193,7 @@ func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 		return nil, unproven("the block is at height %d, not %d", block.Height, p.Height)
 	}
 	out := &Namespace{Height: block.Height, Block: block.Hash(), TimestampMs: block.Header.TimestampMs,
-		L1: block.Header.L1, ID: types.NamespaceID(p.Namespace), Epoch: block.Slot.Epoch}
+		L1: block.Header.L1, ID: types.NamespaceID(p.Namespace), Epoch: block.Slot.Epoch, Padded: block.Padded()}
 	if p.BadEncoding != nil {
 		if err := v.checkBadEncoding(block, checkpoint, p); err != nil {
 			return nil, err

@@ -24,7 +24,8 @@ const MaxKeys = 16
 //
 //	tag ‖ height u64 ‖ count u32 ‖ (identity ‖ K ‖ M)… ‖ zeros up to MinKeysBytes
 //
-// The height is that of the block that contains the ciphertexts.
+// The height is that of the block that contains the ciphertexts. In a block with types.FlagPadded, the zeros extend to
+// MinBytes instead.
 const keysTag = "espresso/deckey\x01"
 
 // MinKeysBytes is the size of the smallest key transaction. It limits the pairings that invalid keys cost a reader per
@@ -130,17 +131,28 @@ type Keys struct {
 // IsKeys reports whether a transaction starts with the tag of a key transaction. It does not validate the rest.
 func IsKeys(tx []byte) bool { return bytes.HasPrefix(tx, []byte(keysTag)) }
 
-// ParseKeys decodes a key transaction. It accepts only the canonical encoding.
-func ParseKeys(tx []byte) (*Keys, error) {
+// ParseKeys is like ParseKeysIn, for a block without types.FlagPadded.
+func ParseKeys(tx []byte) (*Keys, error) { return ParseKeysIn(false, tx) }
+
+// ParseKeysIn decodes a key transaction. padded states whether its block has types.FlagPadded. It accepts only the
+// canonical encoding for such a block.
+func ParseKeysIn(padded bool, tx []byte) (*Keys, error) {
 	if !IsKeys(tx) {
 		return nil, errors.New("not a key transaction")
+	}
+	if padded != (len(tx) == MinBytes) {
+		return nil, errors.New("the key transaction has the wrong size for its block")
 	}
 	r := types.NewReader(tx[len(keysTag):])
 	k := &Keys{Height: types.Height(r.U64())}
 	for range r.Count(MaxKeys, 32+KeyBytes) {
 		k.keys = append(k.keys, keyCheck{id: Identity(r.Hash()), key: readKey(r)})
 	}
-	if r.Err() == nil && !bytes.Equal(k.encode(), tx) {
+	canonical := k.encode()
+	if padded {
+		canonical = PadKeys(canonical)
+	}
+	if r.Err() == nil && !bytes.Equal(canonical, tx) {
 		r.Fail("wrong padding")
 	}
 	if r.Err() != nil {
@@ -148,6 +160,10 @@ func ParseKeys(tx []byte) (*Keys, error) {
 	}
 	return k, nil
 }
+
+// PadKeys converts a result of Collector.Keys to the encoding for a block with types.FlagPadded. That is as large as a
+// ciphertext, because checking it takes about as long.
+func PadKeys(tx []byte) []byte { return slices.Concat(tx, make([]byte, max(0, MinBytes-len(tx)))) }
 
 func (k *Keys) encode() []byte {
 	w := types.Writer{}

@@ -54,16 +54,22 @@ type position struct {
 // NewReader returns a Reader that starts at the first block that it is given.
 func NewReader(s Scope) *Reader { return &Reader{scope: s} }
 
-// Next processes the namespace's transactions in the next final block, and returns the blocks that no longer wait for a
-// key, in order. It must be called for every height, and it retains txs.
-//
-// public is the key of the block's epoch, or nil if that epoch has none. It is only used if txs contains a ciphertext.
+// Next is like NextIn, for a block without types.FlagPadded.
 func (r *Reader) Next(height types.Height, public *PublicKey, txs [][]byte) (done []Block) {
+	return r.NextIn(false, height, public, txs)
+}
+
+// NextIn processes the namespace's transactions in the next final block, and returns the blocks that no longer wait for
+// a key, in order. It must be called for every height, and it retains txs.
+//
+// padded states whether the block has types.FlagPadded. public is the key of the block's epoch, or nil if that epoch
+// has none. It is only used if txs contains a ciphertext.
+func (r *Reader) NextIn(padded bool, height types.Height, public *PublicKey, txs [][]byte) (done []Block) {
 	b := &pendingBlock{Block: Block{Height: height}, public: public}
 	for i, tx := range txs {
 		switch {
 		case IsKeys(tx):
-			r.applyKeys(height, tx)
+			r.applyKeys(padded, height, tx)
 		case IsCiphertext(tx):
 			dropped := b.await(r.scope, tx)
 			b.Transactions = append(b.Transactions, Transaction{Index: i, Encrypted: true, Dropped: dropped})
@@ -111,8 +117,8 @@ func (b *pendingBlock) await(s Scope, tx []byte) error {
 // applyKeys decrypts with the keys of a key transaction at the given height. Keys that no ciphertext waits for are
 // ignored. If any other key is invalid, the whole transaction is ignored, so that it never costs more than one batch
 // verification.
-func (r *Reader) applyKeys(height types.Height, tx []byte) {
-	keys, err := ParseKeys(tx)
+func (r *Reader) applyKeys(padded bool, height types.Height, tx []byte) {
+	keys, err := ParseKeysIn(padded, tx)
 	if err != nil {
 		return
 	}

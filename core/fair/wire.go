@@ -3,6 +3,7 @@ package fair
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -27,6 +28,9 @@ const (
 
 	// minBytes is the size to which lists and cut-offs are padded, because each costs every reader a signature check.
 	minBytes = 1 << 10
+	// In a block with types.FlagPadded, they need this many bytes for each pairing of that check, and for each key that
+	// it adds up.
+	bytesPerPairing, bytesPerSigner = 2 << 10, 8
 )
 
 var (
@@ -150,6 +154,28 @@ func DecodeCutOff(tx []byte) (*CutOff, error) {
 		return nil, fmt.Errorf("decode a cut-off: %w", err)
 	}
 	return c, nil
+}
+
+// paddedSize returns the least size of a list or a cut-off with these signatures in a block with types.FlagPadded. It
+// is below MaxListBytes for every valid one.
+func paddedSize(groups ...Group) int {
+	size := bytesPerPairing
+	for _, g := range groups {
+		size += bytesPerPairing + bytesPerSigner*g.Signers.Count()
+	}
+	return size
+}
+
+// Pad extends an encoded list or cut-off with zeros, to the size that it needs in a block with types.FlagPadded. The
+// result is valid in every block. Pad returns any other data as it is.
+func Pad(tx []byte) []byte {
+	size := len(tx)
+	if l, err := DecodeList(tx); err == nil {
+		size = paddedSize(l.Groups...)
+	} else if c, err := DecodeCutOff(tx); err == nil {
+		size = paddedSize(c.Group)
+	}
+	return append(slices.Clip(tx), make([]byte, max(0, size-len(tx)))...)
 }
 
 func pad(w *types.Writer, salt uint64) []byte {

@@ -90,7 +90,7 @@ func (k *keySearch) run(ctx context.Context) (*schema.Decryption, error) {
 		if k.candidates += len(keys); k.bytes > maxKeySearchBytes || k.candidates > maxKeyCandidates {
 			return decryptionState(schema.DecryptionUnknown), nil
 		}
-		if done := k.reader.Next(h, nil, keys); len(done) > 0 {
+		if done := k.reader.NextIn(b.Padded(), h, nil, keys); len(done) > 0 {
 			return k.result(done[0].Transactions[0], b), nil
 		}
 	}
@@ -117,7 +117,7 @@ func (k *keySearch) keysIn(ctx context.Context, b *types.Block) (out [][]byte, e
 		if !encrypted.IsKeys(tx) {
 			continue
 		}
-		keys, err := encrypted.ParseKeys(tx)
+		keys, err := encrypted.ParseKeysIn(b.Padded(), tx)
 		if err == nil && keys.Height == k.block.Height && slices.Contains(keys.Identities(), k.id) {
 			out = append(out, tx)
 		}

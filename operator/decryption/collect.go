@@ -158,7 +158,7 @@ func (s *Service) combine(c *collection) {
 	tx, invalid := c.combine(shares)
 	var err error
 	if tx != nil {
-		err = s.cfg.Submit(payload.Transaction{Namespace: c.namespace, Data: tx})
+		err = s.submit(c.namespace, tx)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,6 +176,18 @@ func (s *Service) combine(c *collection) {
 	case len(invalid) > 0 || !maps.EqualFunc(shares, c.shares, slices.Equal):
 		s.queueCombine(c)
 	}
+}
+
+// submit submits a key transaction. Starting with types.ProtocolPadded, only a padded copy counts. The other one is
+// then for readers of version 0.4.0 and earlier, which ignore the padded one.
+func (s *Service) submit(ns types.NamespaceID, tx []byte) error {
+	if com, ok := s.nextCommittee(); ok && com.Protocol() >= types.ProtocolPadded {
+		if err := s.cfg.Submit(payload.Transaction{Namespace: ns, Data: tx}); err != nil {
+			return err
+		}
+		tx = encrypted.PadKeys(tx)
+	}
+	return s.cfg.Submit(payload.Transaction{Namespace: ns, Data: tx})
 }
 
 func (c *collection) combine(shares map[types.OperatorIndex][]byte) (tx []byte, invalid []types.OperatorIndex) {

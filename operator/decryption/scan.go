@@ -144,7 +144,7 @@ func (s *Service) add(r *run) {
 
 // noteKeys has a key transaction verified if it covers exactly one of the runs. Honest collectors submit no others.
 func (s *Service) noteKeys(b *types.Block, ns types.NamespaceID, tx []byte) {
-	keys, err := encrypted.ParseKeys(tx)
+	keys, err := encrypted.ParseKeysIn(b.Padded(), tx)
 	if err != nil {
 		return
 	}

@@ -166,7 +166,7 @@ func (s *Service) advance(ctx context.Context, ns *namespace, h types.Height) er
 		if err != nil {
 			return err
 		}
-		result := reader.Next(at, current, previous, txs)
+		result := reader.NextIn(b.Padded(), at, current, previous, txs)
 		if len(result.Transactions) > 0 && at+releaseBlocks >= h {
 			if complete, err := s.hasHistory(ns, at); err != nil {
 				s.cfg.Log.Warn().Err(err).Msg("failed to read an old block; not decrypting fairly ordered transactions")

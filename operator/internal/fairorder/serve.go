@@ -62,8 +62,9 @@ func (s *Service) serveList(_ context.Context, from p2p.Caller, request []byte) 
 		return nil, err
 	}
 	// Encoding it again adds the salt. A list that then exceeds the limit could never be submitted.
-	size := len(l.Encode(0))
-	if size > s.cfg.MaxBytes {
+	data := l.Encode(0)
+	size := len(data)
+	if len(s.padded(data)) > s.cfg.MaxBytes {
 		return nil, fmt.Errorf("the list is larger than %d bytes", s.cfg.MaxBytes)
 	}
 	com, err := s.committee(l.Epoch)

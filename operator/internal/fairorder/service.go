@@ -141,10 +141,20 @@ func (s *Service) tick(ctx context.Context) bool {
 
 // submit only logs a failure, because both lists and cut-offs are submitted again until they are final.
 func (s *Service) submit(tx payload.Transaction, lane mempool.Lane) {
+	tx.Data = s.padded(tx.Data)
 	if err := s.cfg.Submit(tx, lane); err != nil {
 		s.cfg.Log.Debug().Err(err).Uint64("namespace", uint64(tx.Namespace)).
 			Msg("failed to submit a list or a cut-off for fair ordering; retrying")
 	}
+}
+
+// padded returns an encoded list or cut-off in the size that the current epoch needs. Only the ordered copy is padded.
+// If it is ordered too late for that epoch and readers ignore it, it is submitted again like any other.
+func (s *Service) padded(data []byte) []byte {
+	if com, known := s.cfg.Committee(s.cfg.Epoch()); known && com.Protocol() >= types.ProtocolPadded {
+		return fair.Pad(data)
+	}
+	return data
 }
 
 // committee returns the operators of an epoch that is at most one away from the current one.
