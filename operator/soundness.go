@@ -1,7 +1,9 @@
 package operator
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -37,13 +39,19 @@ func (s soundnessNetwork) Fetch(ctx context.Context, e types.Epoch, to types.Ope
 	return s.links.Request(ctx, e, to, protoSoundness, request, limit)
 }
 
-// durableSigner syncs the store before it signs, so that the node never attests to data that a crash could lose.
+// durableSigner only signs for a payload that would survive a crash. The signature also states that the payload is
+// available, and a payload can expire while it waits for its certificate.
 type durableSigner struct{ n *Node }
 
 // Sign implements soundness.Signer.
 func (s durableSigner) Sign(m types.Statement) (types.Signature, error) {
 	if err := s.n.disk.Sync(); err != nil {
 		return types.Signature{}, err
+	}
+	if a, ok := m.(types.Availability); ok {
+		if stored, err := s.n.disk.HasData(a.Epoch, a.Payload); err != nil || !stored {
+			return types.Signature{}, cmp.Or(err, errors.New("the payload is no longer stored"))
+		}
 	}
 	return s.n.signer.Sign(m)
 }

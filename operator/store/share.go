@@ -25,3 +25,11 @@ func (s *Store) PutPayload(e types.Epoch, commitment types.Hash, record ...[]byt
 func (s *Store) Payload(e types.Epoch, commitment types.Hash) ([]byte, error) {
 	return s.data(kindPayload, e, commitment)
 }
+
+// HasData reports whether a full payload or this node's shares of it are stored, without reading them.
+func (s *Store) HasData(e types.Epoch, commitment types.Hash) (bool, error) {
+	if found, err := s.hasKey(dataKey(kindShare, e, commitment)); found || err != nil {
+		return found, err
+	}
+	return s.hasKey(dataKey(kindPayload, e, commitment))
+}
