@@ -62,6 +62,12 @@ func (f *forwarder) enterView(e hotshot.EnteredView) {
 	notify(f.viewChanged)
 }
 
+func (f *forwarder) currentView() types.Rank {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.view
+}
+
 func (f *forwarder) noteProposal(s types.Slot) {
 	f.mu.Lock()
 	// A leader can sign a proposal for any of its future views, so ignore all but the next view.

@@ -182,14 +182,20 @@ func (p *Pool) setRoute(r route) {
 	}
 }
 
-// takeForCollector lends transactions to a collector, if that is their route. It takes up to limit bytes.
-func (p *Pool) takeForCollector(limit, count int) ([]payload.Transaction, []types.Hash) {
+// takeForCollector lends transactions to a collector, if that is their route. It takes up to limit bytes. Reserved and
+// larger transactions stay for this node's own batch, unless all is set.
+func (p *Pool) takeForCollector(limit, count int, all bool) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.route != routeCollector {
 		return nil, nil
 	}
-	return p.value.LendFree(limit, count)
+	if !all {
+		return p.value.LendFree(limit, count)
+	}
+	txs, hashes := p.value.Lend(maxForwardBytes, 1, p.value.Arrived())
+	more, moreHashes := p.value.Lend(limit-totalSize(txs), count-1, p.value.Arrived())
+	return append(txs, more...), append(hashes, moreHashes...)
 }
 
 // take reserves transactions for this node's own proposal in a view, unless their route is a batch. A fallback era has
@@ -285,6 +291,13 @@ func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	if ready > 0 {
 		p.notifyWatchers()
 	}
+}
+
+// hasSettled reports whether the pool has been told about the blocks up to a view.
+func (p *Pool) hasSettled(view types.Rank) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return !p.settledThrough.Less(view)
 }
 
 // release makes forwarded transactions pending again after a leader did not accept them. Other transactions that are

@@ -78,7 +78,7 @@ func New(cfg Config) *Proposer {
 		readTimeout: cfg.ViewTimeout / 8}
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
 		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now,
-		authors: cfg.Batches.Authors}
+		view: p.forwarder.currentView, authors: cfg.Batches.Authors}
 	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
 		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect, past: &p.past}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
@@ -101,13 +101,12 @@ func New(cfg Config) *Proposer {
 	return p
 }
 
-// twoHopCommittee returns the current committee, or nil unless this node creates batches and sends them in two hops.
-func (p *Proposer) twoHopCommittee() *committee.Committee {
-	if _, member := p.batchState(); !member || !p.cfg.Batches.TwoHops() {
-		return nil
+// twoHopCommittee implements router.committee.
+func (p *Proposer) twoHopCommittee() (com *committee.Committee, author bool) {
+	if _, author = p.batchState(); p.cfg.Batches.TwoHops() {
+		com, _ = p.cfg.Tables.Table(p.cfg.Progress.Epoch())
 	}
-	com, _ := p.cfg.Tables.Table(p.cfg.Progress.Epoch())
-	return com
+	return com, author
 }
 
 // tagRecipients returns the operators that need the transaction tags of a view's payload, or nil for all.

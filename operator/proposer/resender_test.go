@@ -33,7 +33,8 @@ func newResendRun(t *testing.T, count int) *resendRun {
 		r.sent += len(txs)
 		return []byte{1}, err
 	})
-	tables := epochs.NewTables(router.self, types.DefaultParams(), router.committee())
+	com, _ := router.committee()
+	tables := epochs.NewTables(router.self, types.DefaultParams(), com)
 	r.resender = &resender{uncertifiedFor: func() time.Duration { return 0 },
 		links:     func() (bool, int) { return false, 0 },
 		forwarder: newForwarder(router.self, tables, r.pool, leaders, 1<<20, 0, func() time.Time { return r.now })}

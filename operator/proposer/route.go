@@ -38,7 +38,8 @@ const (
 	// collectors is the number of collectors. They are drawn by stake, and replaced after collectorTerm.
 	collectors    = 4
 	collectorTerm = 10 * time.Second
-	// collectedTime is how long a node batches its transactions itself after it has accepted some from a peer.
+	// collectedTime is how long a node batches its transactions itself after it has accepted some from a peer. A node
+	// that cannot create batches forwards to leaders for as long after its collector has failed.
 	collectedTime = time.Second
 	// crowdedTime is how long a node uses collectors after it has seen too many authors.
 	crowdedTime = time.Minute
@@ -55,15 +56,19 @@ type router struct {
 	pool      *Pool
 	peers     batches.Peers
 	requester p2p.Requester
-	// committee returns the current committee, or nil unless this node creates batches and sends them in two hops.
-	committee func() *committee.Committee
+	// committee returns the current committee, or nil unless this node's links are slow enough for batches in two hops.
+	// The result author reports whether this node can create batches.
+	committee func() (com *committee.Committee, author bool)
 	limit     int           // The size of the pending transactions at which this node accepts none from peers.
 	timeout   time.Duration // How long a collector has to get a transaction ordered.
 	now       func() time.Time
-	authors   func(n int) int // Returns how many of n operators are creating batches.
+	view      func() types.Rank // Returns the current view.
+	authors   func(n int) int   // Returns how many of n operators are creating batches.
 
 	mu           sync.Mutex // Guards the fields below, and orders the changes of the pool's route.
-	ownUntil     time.Time  // Until then, this node batches its transactions itself.
+	busyUntil    time.Time  // Until then, this node has too many transactions to forward them to leaders.
+	ownUntil     time.Time  // Until then, this node uses no collector.
+	failures     int        // Counts the collectors that have failed, so that the next one is tried.
 	crowdedUntil time.Time  // Until then, there are too many authors.
 }
 
@@ -79,34 +84,38 @@ func (r *router) run(ctx context.Context) error {
 			return ctx.Err()
 		case <-ticker.C:
 		}
-		com := r.committee()
-		collector := r.update(com)
-		if txs, hashes := r.pool.takeForCollector(busyBytes, maxForwardTxs); len(txs) > 0 {
-			timeout := r.timeout + 2*twohop.Interval(com.N(), 1)
-			requests.Go(func() { r.sendToCollector(ctx, collector, txs, hashes, timeout) })
+		com, author := r.committee()
+		collector := r.update(com, author)
+		if txs, hashes := r.pool.takeForCollector(busyBytes, maxForwardTxs, !author); len(txs) > 0 {
+			requests.Go(func() { r.sendToCollector(ctx, collector, txs, hashes, com.N(), author) })
 		}
 	}
 }
 
-// update sets the pool's route. It returns this node's collector if the route is routeCollector.
-func (r *router) update(com *committee.Committee) (collector types.Address) {
+// update sets the pool's route. It returns this node's collector if the route is routeCollector. A node that cannot
+// create batches uses a collector in place of its own batch.
+func (r *router) update(com *committee.Committee, author bool) (collector types.Address) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now, way := r.now(), routeBatch
 	if _, pending := r.pool.Size(); pending >= busyBytes && com != nil {
-		r.ownUntil = now.Add(ownBatchTime)
+		r.busyUntil = now.Add(ownBatchTime)
 	}
+	busy, own := now.Before(r.busyUntil), now.Before(r.ownUntil)
 	switch {
 	case com == nil:
 		way = routeLeader
-	case now.Before(r.ownUntil):
-	case r.peers.RoundTrip() < longRoundTrip:
+	case own || busy && author:
+	case !busy && r.peers.RoundTrip() < longRoundTrip:
 		way = routeLeader
-	case r.isCrowded(com.N(), now):
+	case !author || r.isCrowded(com.N(), now):
 		var ok bool
 		if collector, ok = r.collector(com, now); ok {
 			way = routeCollector
 		}
+	}
+	if way == routeBatch && !author {
+		way = routeLeader
 	}
 	r.pool.setRoute(way)
 	return collector
@@ -122,13 +131,14 @@ func (r *router) isCrowded(n int, now time.Time) bool {
 }
 
 // collector returns the collector that this node uses at the given time. It returns false if this node is a collector
-// itself, or if none is connected. Nodes need not agree on the time, because any operator accepts transactions.
+// itself, or if none is connected. Nodes need not agree on the time, because any operator accepts transactions. The
+// caller must hold the mutex.
 func (r *router) collector(com *committee.Committee, now time.Time) (types.Address, bool) {
 	self, _ := com.Index(r.self)
 	term := types.Slot{Epoch: com.Epoch(), View: types.View(now.UnixNano() / int64(collectorTerm))}
 	var drawn [collectors]types.Address
 	for i := range drawn {
-		drawn[i] = com.Operator(com.Redraw(term, uint64((int(self)+i)%collectors)))
+		drawn[i] = com.Operator(com.Redraw(term, uint64((int(self)+r.failures+i)%collectors)))
 	}
 	if i := slices.IndexFunc(drawn[:], r.peers.IsConnected); i >= 0 && !slices.Contains(drawn[:], r.self) {
 		return drawn[i], true
@@ -136,28 +146,46 @@ func (r *router) collector(com *committee.Committee, now time.Time) (types.Addre
 	return types.Address{}, false
 }
 
-// sendToCollector asks a collector to batch transactions. If it rejects them, or they are not final within the timeout,
-// this node batches them itself. A collector can therefore only delay a transaction.
+// sendToCollector asks a collector to batch transactions. If it rejects them, or they are not final in time, they take
+// another route. A collector can therefore only delay a transaction. The committee has n operators.
 func (r *router) sendToCollector(ctx context.Context, to types.Address, txs []payload.Transaction, hashes []types.Hash,
-	timeout time.Duration) {
+	n int, author bool) {
+	timeout, pause := r.timeout, ownBatchTime
+	if !author { // Under load, the collector has a backlog, and leaders have little space for forwarded transactions.
+		timeout, pause = overdueAfter, collectedTime
+	}
 	response, err := r.requester.Request(ctx, to, protoCollect, encodeForward(types.Slot{}, txs))
-	if accepted := err == nil && len(response) == 1 && response[0] == 1; accepted && clock.Sleep(ctx, timeout) != nil {
+	accepted := err == nil && len(response) == 1 && response[0] == 1
+	if accepted && clock.Sleep(ctx, timeout+2*twohop.Interval(n, 1)) != nil {
 		return
 	}
+	// A node outside the committee may be far behind. If it kept repeating transactions that are final, a leader that
+	// has skipped their block could order them again.
+	for sent := r.view(); accepted && !author && !r.pool.hasSettled(sent); {
+		if clock.Sleep(ctx, collectedTime) != nil {
+			return
+		}
+	}
 	if slices.ContainsFunc(hashes, r.pool.Waits) {
-		r.batchFor(ownBatchTime)
+		r.avoidCollectors(pause, true)
 		r.pool.Reclaim(hashes)
 	}
 }
 
-// batchFor makes this node batch its transactions itself, for at least the given time.
-func (r *router) batchFor(d time.Duration) {
+// avoidCollectors makes this node use no collector for at least the given time. If one has failed, it then uses the
+// next one.
+func (r *router) avoidCollectors(d time.Duration, failed bool) {
+	com, author := r.committee()
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	if until := r.now().Add(d); until.After(r.ownUntil) {
+	now := r.now()
+	if failed && !now.Before(r.ownUntil) {
+		r.failures++
+	}
+	if until := now.Add(d); until.After(r.ownUntil) {
 		r.ownUntil = until
 	}
-	r.pool.setRoute(routeBatch)
+	r.mu.Unlock()
+	r.update(com, author)
 }
 
 // serveCollect handles a protoCollect request. The response is one byte, which is 1 if the transactions were accepted.
@@ -175,13 +203,13 @@ func (r *router) serveCollect(_ context.Context, _ p2p.Caller, body []byte) ([]b
 // collect adds the transactions of a peer to this node's next batch. It returns false if this node does not send
 // batches in two hops, or has no space for all of them.
 func (r *router) collect(txs []payload.Transaction, hashes []types.Hash) bool {
-	if len(txs) == 0 || r.committee() == nil {
+	if com, author := r.committee(); len(txs) == 0 || com == nil || !author {
 		return false
 	}
 	if _, pending := r.pool.Size(); pending+totalSize(txs) > r.limit {
 		return false
 	}
-	r.batchFor(collectedTime)
+	r.avoidCollectors(collectedTime, false)
 	for i, tx := range txs {
 		var refusal *mempool.Refusal
 		if err := r.pool.Add(tx, hashes[i]); err != nil &&

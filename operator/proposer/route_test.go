@@ -4,6 +4,7 @@ import (
 	"context"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,7 +48,8 @@ func testRouter(t *testing.T, n int, roundTrip time.Duration) *router {
 	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	return &router{self: members[0].Operator, pool: testPool(), peers: fakeLinks{roundTrip: roundTrip},
 		authors:   func(n int) int { return n },
-		committee: func() *committee.Committee { return com }, limit: 1 << 20, timeout: 3 * time.Second, now: time.Now}
+		view:      func() types.Rank { return types.Rank{View: 1} },
+		committee: func() (*committee.Committee, bool) { return com, true }, limit: 1 << 20, timeout: 3 * time.Second, now: time.Now}
 }
 
 func addAll(t *testing.T, p *Pool, txs []payload.Transaction) {
@@ -66,7 +68,7 @@ func TestRouterChoosesRouteFromLinksAndLoad(t *testing.T) {
 		twoHops      bool
 		want         route
 	}{
-		"fast links, an old protocol or no member": {16, 200, time.Second, false, routeLeader},
+		"fast links or an old protocol":   {16, 200, time.Second, false, routeLeader},
 		"short views":                     {16, 1, 20 * time.Millisecond, true, routeLeader},
 		"short views and a high load":     {16, 200, 20 * time.Millisecond, true, routeBatch},
 		"long views in a small committee": {8, 1, 100 * time.Millisecond, true, routeBatch},
@@ -75,11 +77,11 @@ func TestRouterChoosesRouteFromLinksAndLoad(t *testing.T) {
 	} {
 		r := testRouter(t, c.n, c.roundTrip)
 		addAll(t, r.pool, numbered(0, c.pendingKB, 1000, false))
-		com := r.committee()
+		com, _ := r.committee()
 		if !c.twoHops {
 			com = nil
 		}
-		r.update(com)
+		r.update(com, true)
 		lent, _ := r.pool.Lend(2000, 1)
 		if r.pool.route != c.want || (len(lent) > 0) != (c.want == routeBatch) ||
 			r.pool.ready() != (c.want == routeLeader) {
@@ -104,10 +106,11 @@ func TestRouterSkipsCollectorsWhileFewAuthorsAreActive(t *testing.T) {
 
 func TestRouterRotatesCollectors(t *testing.T) {
 	r, used := testRouter(t, 16, time.Second), map[types.Address]bool{}
+	com, _ := r.committee()
 	for term := range time.Duration(100) {
 		start := time.Unix(0, 0).Add(term * collectorTerm)
-		first, _ := r.collector(r.committee(), start)
-		if last, ok := r.collector(r.committee(), start.Add(collectorTerm-1)); !ok || last != first {
+		first, _ := r.collector(com, start)
+		if last, ok := r.collector(com, start.Add(collectorTerm-1)); !ok || last != first {
 			t.Fatalf("the collector changed within term %d", term)
 		}
 		used[first] = true
@@ -162,6 +165,37 @@ func TestRouterBatchesTransactionsThatCollectorDropped(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A node outside the committee cannot create batches, and a leader on a slow link has no time to receive a backlog.
+func TestRouterOutsideCommitteeUsesOneCollectorAfterAnother(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := testRouter(t, 16, 20*time.Millisecond)
+		com, _ := r.committee()
+		r.committee = func() (*committee.Committee, bool) { return com, false }
+		var received atomic.Int32
+		r.requester = collectorFunc(func(body []byte) ([]byte, error) {
+			_, txs, err := decodeForward(body)
+			received.Add(int32(len(txs)))
+			return []byte{1}, err
+		})
+		addAll(t, r.pool, append(numbered(0, 200, 1000, false), numbered(200, 1, 2*busyBytes, false)...))
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { _ = r.run(ctx) })
+		defer running.Wait()
+		defer cancel()
+		if time.Sleep(time.Minute); received.Load() != 201 {
+			t.Fatalf("collectors got %d transactions while the index was behind, want 201", received.Load())
+		}
+		r.pool.SettleSlots(nil, r.view())
+		if time.Sleep(5 * time.Second); received.Load() != 2*201 {
+			t.Errorf("collectors got %d transactions, want the omitted ones again", received.Load())
+		}
+		if r.collect(numbered(300, 1, 10, false), []types.Hash{{1}}) {
+			t.Error("a node without batches acts as a collector")
+		}
+	})
 }
 
 func TestCollectorBatchesTransactionsUpToLimit(t *testing.T) {
