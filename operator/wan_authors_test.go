@@ -10,7 +10,6 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
@@ -113,16 +112,10 @@ func TestWideAreaLatencyMeetsTargets(t *testing.T) {
 // checkFaultyAuthors checks that a fault did not slow the chain. Without faults, it has 8 blocks per second.
 func checkFaultyAuthors(t *testing.T, fault authorFault, r wanResult) {
 	t.Helper()
-	var slowed error
 	// With authorOmitsFew, the latency is close to the target in either direction, but the block rate shows the delay.
 	if r.Latency == 0 || r.Latency > 0.62 || fault == authorOmitsFew && r.BlocksPerSecond < 7 {
-		slowed = fmt.Errorf("the median latency is %.2f s with %.1f blocks/s, want at most 0.62 s and no lower rate",
-			r.Latency, r.BlocksPerSecond)
-	}
-	if fault == authorOmitsFew {
-		knownfailures.Expect(t, "withheld-pieces", `latency is 0\.[1-9]`, slowed)
-	} else if slowed != nil {
-		t.Error(slowed)
+		t.Errorf("the median latency is %.2f s with %.1f blocks/s, want at most 0.62 s and no lower rate", r.Latency,
+			r.BlocksPerSecond)
 	}
 }
 

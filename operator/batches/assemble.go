@@ -73,7 +73,7 @@ func (ex *Exchange) receiveRequest(from types.Address, h *twohop.Header, p twoho
 		return fmt.Errorf("%w: invalid pieces for batch %s", ErrOffence, h.Digest.Short())
 	}
 	self, member := com.Index(ex.cfg.Self)
-	if !member || !ex.hasQuota(h) {
+	if !member || !ex.hasQuota(h) || h.Needed == 1 && len(p.Body) == 0 { // Such a batch has no forwarders to wait for.
 		return nil
 	}
 	a, early, err := ex.buffers.Open(*h, time.Now())

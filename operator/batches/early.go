@@ -43,6 +43,8 @@ type earlyState struct {
 	fresh       deadlines[types.Hash]    // the batches that have just arrived, by digest
 	suspended   deadlines[types.Address] // the authors whose batches need certificates
 	declined    deadlines[types.Hash]    // the batches that a leader has declined to send to this node
+	supplied    deadlines[types.Hash]    // the batches that this node has sent with a proposal
+	supplyUntil time.Time                // until then, this node sends batches with its proposals
 	pausedUntil time.Time                // until then, all batches need certificates
 	view        *view                    // the current view
 	// withheldUntil is in the future if this node has recently waited in vain for the pieces of a certified batch.
@@ -60,7 +62,7 @@ type view struct {
 
 func newEarlyState() earlyState {
 	return earlyState{fresh: deadlines[types.Hash]{}, suspended: deadlines[types.Address]{},
-		declined: deadlines[types.Hash]{}, view: &view{ended: make(chan struct{})}}
+		declined: deadlines[types.Hash]{}, supplied: deadlines[types.Hash]{}, view: &view{ended: make(chan struct{})}}
 }
 
 // outlasts waits until the deadline at most, and reports whether neither the view nor ctx has ended by then.
@@ -100,6 +102,8 @@ func (ex *Exchange) expireEarly() {
 	ex.early.fresh.expire()
 	ex.early.suspended.expire()
 	ex.early.declined.expire()
+	ex.early.supplied.expire()
+	ex.supplied.expire()
 }
 
 // earlyRoundTrip returns the round-trip time, or 0 if batches are not proposed early in an epoch. On short links that

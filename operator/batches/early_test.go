@@ -26,9 +26,8 @@ func (r *replica) deliver(from types.OperatorIndex, data string) types.Hash {
 	}
 	e, err := twohop.Encode(b.Author, b.Digest(), b.Encode(), plan)
 	must(t, err)
-	must(t, r.x.Receive(address(from), (&twohop.Message{Kind: twohop.KindRequest, Header: e.Header}).Encode()))
 	for i := range plan.Needed {
-		m := twohop.Message{Kind: twohop.KindPiece, ID: e.Header.ID(), Piece: e.Piece(i)}
+		m := twohop.Message{Kind: twohop.KindRequest, Header: e.Header, Piece: e.Piece(i)}
 		must(t, r.x.Receive(address(from), m.Encode()))
 	}
 	synctest.Wait()

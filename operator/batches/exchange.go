@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -38,6 +39,8 @@ func (k Kind) Limits() (request, response int) {
 		return batch.MaxEncoded, len(types.Signature{})
 	case Announce:
 		return batch.MaxCertificate, 0
+	case supply:
+		return 4 + supplyBytes, 0
 	default:
 		return len(types.Hash{}), batch.MaxEncoded
 	}
@@ -152,6 +155,8 @@ type Exchange struct {
 	authorBytes int // maximum size of one author's pending batches
 	references  notedReferences
 	fetched     fetchedBatches
+	supplied    suppliedBatches
+	supplies    chan supplyRequest
 	window      *twohop.Window
 	buffers     *twohop.Buffers
 	queueShares twohop.QueueShares
@@ -196,8 +201,8 @@ var (
 // use. Call EnterEpoch before Run.
 func New(cfg Config, operators int) (*Exchange, error) {
 	cfg = cfg.withDefaults()
-	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto), making: make(chan struct{},
-		cfg.Making),
+	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto),
+		making: make(chan struct{}, cfg.Making), supplies: make(chan supplyRequest, committee.ExchangeUpTo),
 		missing: make(chan *types.AvailabilityCert, wanted), freed: make(chan struct{}, 1)}
 	x.authorBytes = max(cfg.Room/max(operators, 1), minAuthorBytes)
 	x.pool = batch.NewPool(batch.Limits{AuthorBytes: x.authorBytes, AuthorCount: authorCount, Decided: cfg.Decided,
@@ -353,6 +358,7 @@ func (ex *Exchange) Run(ctx context.Context) error {
 		group.Go(func() error { return ex.assemble(ctx) })
 	}
 	group.Go(func() error { return ex.watchProposals(ctx) })
+	group.Go(func() error { return ex.sendSupplies(ctx, group) })
 	group.Go(func() error { return ex.expirePieces(ctx) })
 	group.Go(func() error { return ex.disk.rotateRegularly(ctx) })
 	return errors.Join(group.Wait(), ex.disk.close())

@@ -21,6 +21,8 @@ func Protocol(k Kind) p2p.Protocol {
 		p.Name = "batch"
 	case Announce:
 		p.Name = "batch-certificate"
+	case supply:
+		p.Name = "batch-supply"
 	default:
 		p.Name = "batch-fetch"
 	}
@@ -44,7 +46,7 @@ func (l Link) Ask(ctx context.Context, k Kind, e types.Epoch, to types.OperatorI
 
 // Handle registers the handlers for all kinds of request. Call it before the network starts.
 func (ex *Exchange) Handle(h p2p.Registrar) {
-	for _, k := range []Kind{Disperse, Announce, Fetch} {
+	for _, k := range []Kind{Disperse, Announce, Fetch, supply} {
 		h.Handle(Protocol(k), func(ctx context.Context, from p2p.Caller, request []byte) ([]byte, error) {
 			response, err := ex.Serve(ctx, k, from.Operator, request)
 			if errors.Is(err, ErrNotHere) {

@@ -38,6 +38,7 @@ func (ex *Exchange) noteProposed(refs []batch.Ref) {
 	if !known || timeout == 0 {
 		return
 	}
+	ex.supplyVoters(e, com.N(), refs)
 	uncertified, size := map[types.Hash]time.Time{}, 0
 	for _, ref := range refs {
 		if b, cert := ex.get(ref.Digest); b != nil && cert == nil {
@@ -91,6 +92,26 @@ func (ex *Exchange) obtain(ctx context.Context, e types.Epoch, digest types.Hash
 	if b := ex.fetched.get(e, digest); b != nil {
 		return b, nil
 	}
+	ctx, cancel := context.WithCancel(ctx)
+	supplied := make(chan *batch.Batch, 1)
+	go func() {
+		defer cancel()
+		supplied <- ex.supplied.await(ctx, digest)
+	}()
+	b, err := ex.awaitOrFetch(ctx, e, digest, from, began)
+	cancel()
+	com, known := ex.cfg.Committees.Committee(e)
+	if s := <-supplied; err != nil && s != nil && known && s.Author.Epoch <= e && s.Fits(com.Protocol()) {
+		ex.noteFetched() // The author still omits operators.
+		ex.fetched.add(fetchedBatch{e, digest, s, s.Size()})
+		return s, nil
+	}
+	return b, err
+}
+
+// awaitOrFetch is like obtain, for a batch that the leader does not send by itself.
+func (ex *Exchange) awaitOrFetch(ctx context.Context, e types.Epoch, digest types.Hash, from []types.OperatorIndex,
+	began time.Time) (*batch.Batch, error) {
 	ex.mu.Lock()
 	declined := ex.early.declined.has(digest)
 	ex.mu.Unlock()
@@ -100,10 +121,14 @@ func (ex *Exchange) obtain(ctx context.Context, e types.Epoch, digest types.Hash
 	if b := ex.awaitProposed(ctx, e, digest, began); b != nil {
 		return b, nil
 	}
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
 	b, encoded, err := ex.fetch(ctx, e, digest, from, true)
 	if err != nil {
 		return nil, err
 	}
+	ex.noteFetched()
 	ex.fetched.add(fetchedBatch{e, digest, b, len(encoded)})
 	if !ex.isPending(digest) && (!ex.isCertified(digest) || ex.suspectsWithholding(e)) {
 		ex.suspend(b.Author)

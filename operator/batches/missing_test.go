@@ -40,16 +40,16 @@ func TestResolveWaitsOnlyOnceForWithheldPieces(t *testing.T) {
 			if to == 3 && m.Kind == twohop.KindRequest {
 				m.Piece = twohop.Piece{}
 			}
-			return true
+			return to != 3 || m.Kind != twohop.KindPiece
 		})
 		rounds := []struct{ after, want time.Duration }{{0, awaitPieces}, {0, 0}, {suspension, awaitPieces}}
 		for round, c := range rounds {
 			time.Sleep(c.after)
 			for i := range 3 * fetchesPerProposal {
-				must(t, w.nodes[1].submit(tx(1, fmt.Sprint(round, i))))
+				must(t, w.nodes[1].submit(tx(1, fmt.Sprint(round, i, strings.Repeat("a", 11_000)))))
 				time.Sleep(linkDelay)
 			}
-			time.Sleep(4 * linkDelay)
+			time.Sleep(time.Second)
 			got, began := w.nodes[0].nextPayload(), time.Now()
 			_, err := w.nodes[3].x.Resolve(t.Context(), 1, 0, got.Refs, 1<<20)
 			must(t, err)

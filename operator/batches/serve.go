@@ -20,6 +20,8 @@ func (ex *Exchange) Serve(ctx context.Context, k Kind, from types.Address, reque
 		return nil, ex.receiveCertificate(from, request)
 	case Fetch:
 		return ex.serveBatch(ctx, request)
+	case supply:
+		return nil, ex.receiveSupply(from, request)
 	default:
 		return nil, fmt.Errorf("%w: request of kind %d", ErrOffence, k)
 	}
@@ -142,7 +144,7 @@ func (ex *Exchange) serveBatch(ctx context.Context, request []byte) ([]byte, err
 	if b == nil {
 		return nil, ErrNotHere
 	}
-	if ex.declines(ctx, digest) {
+	if ex.noteFetched(); ex.declines(ctx, digest) {
 		return encodeDecline(b.Author), nil
 	}
 	return b.Encode(), nil

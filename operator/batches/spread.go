@@ -36,8 +36,10 @@ const (
 	// fastUplink (500 Mbit/s). Sending a batch whole is better on such links, because it needs less processor time.
 	fastRoundTrip = 10 * time.Millisecond
 	fastUplink    = 500e6 / 8
-	// urgentBytes is the most that an author sends for one small batch without waiting behind other batches.
+	// urgentBytes is the most that an author sends for one small batch without waiting behind other batches. Such data
+	// is not paced, so the limit is lower if the uplink needs more than urgentTime for it.
 	urgentBytes = 48 << 10
+	urgentTime  = 10 * time.Millisecond
 	// announceAgain is the time after which the certificate of a batch that is still pending is announced again.
 	announceAgain = 5 * time.Second
 	// An author uses twohop.ShortInterval after a batch of at most smallBatch bytes, because splitting larger batches
@@ -133,6 +135,7 @@ func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, 
 		stop()
 	}
 	ex.tallies.Delete(t.header) // Signatures for the pieces also count during the last round.
+	ex.window.SetUplink(ex.cfg.Peers.Uplink())
 	ex.window.Done(len(encoded), began, time.Now(), ex.target(com, b), retried)
 	notify(ex.freed)
 	if cert == nil {
@@ -238,7 +241,7 @@ func (ex *Exchange) sendFirstRound(t *tally, plan *twohop.Plan, pieces *twohop.E
 	}
 	class := p2p.ClassBatch
 	if request.Piece = (twohop.Piece{}); plan.Needed == 1 {
-		if request.Piece = pieces.Piece(0); pieces.Header.Size*t.com.N() > urgentBytes {
+		if request.Piece = pieces.Piece(0); pieces.Header.Size*t.com.N() > ex.urgentLimit() {
 			class = p2p.ClassPiece
 		}
 	}
@@ -248,6 +251,13 @@ func (ex *Exchange) sendFirstRound(t *tally, plan *twohop.Plan, pieces *twohop.E
 			ex.cfg.Peers.Send(t.com.Operator(to), class, message)
 		}
 	}
+}
+
+func (ex *Exchange) urgentLimit() int {
+	if uplink := ex.cfg.Peers.Uplink(); uplink > 0 {
+		return min(urgentBytes, int(float64(uplink)*urgentTime.Seconds()))
+	}
+	return urgentBytes
 }
 
 // sendRetryRound distributes the remaining pieces by stake. This node forwards its own part.

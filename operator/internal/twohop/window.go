@@ -9,6 +9,9 @@ const (
 	// minWindow and firstWindow are the smallest and the initial size of a Window, in bytes.
 	minWindow   = 128 << 10
 	firstWindow = 256 << 10
+	// On a slow uplink, the smallest windows of busyAuthors authors together take this long to forward. If that exceeded
+	// MaxQueued, forwarders would skip pieces, and the retries would add to the congestion.
+	minWindowsTime = MaxQueued / 2
 	// windowStep is added for each batch that is certified in time. It makes the windows of several authors converge.
 	windowStep = 2 << 10
 	// windowBatches is the number of full batches in a Window.
@@ -81,6 +84,7 @@ type Window struct {
 
 	mu       sync.Mutex // Guards the fields below.
 	size     int
+	least    int // The size below which the window does not shrink.
 	inFlight int
 	batches  int           // The number of batches in flight.
 	latency  time.Duration // A moving average of the time to certify a batch without a retry.
@@ -89,7 +93,18 @@ type Window struct {
 }
 
 // NewWindow returns a window that never grows beyond limit bytes.
-func NewWindow(limit int) *Window { return &Window{limit: limit, size: min(firstWindow, limit)} }
+func NewWindow(limit int) *Window {
+	return &Window{limit: limit, size: min(firstWindow, limit), least: minWindow}
+}
+
+// SetUplink lets the window shrink as far as an uplink of the given bytes per second needs. Zero means unknown.
+func (w *Window) SetUplink(uplink int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.least = minWindow; uplink > 0 {
+		w.least = min(minWindow, int(float64(uplink)*minWindowsTime.Seconds()/(1.5*busyAuthors)))
+	}
+}
 
 // Scale enlarges a new window for the batch interval of n operators, so that an author starts with the same bytes per
 // second as in a small committee.
@@ -129,7 +144,7 @@ func (w *Window) Done(size int, sent, now time.Time, target time.Duration, retri
 	change := int(float64(size) * max(-0.5, 1-took.Seconds()/target.Seconds()))
 	switch {
 	case change < 0:
-		w.size = max(w.size+change, minWindow)
+		w.size = max(w.size+change, w.least)
 	// A window that is mostly unused has not shown that it is too small, unless it limited the size of the batch. Whole
 	// transactions may fill only half of that limit.
 	case 2*w.inFlight >= w.size || 2*windowBatches*size >= w.size:

@@ -25,3 +25,19 @@ func TestReservedIntervalAtMostDoublesTheBatchRate(t *testing.T) {
 		}
 	}
 }
+
+// Forwarders skip pieces once their queue is longer than MaxQueued, so overloaded authors must be able to stay below.
+func TestSmallestWindowsFitSlowUplink(t *testing.T) {
+	for _, uplink := range []int{250_000, 500_000, 1_250_000, 6_250_000} {
+		w, start := NewWindow(64<<20), time.Unix(1, 0)
+		w.SetUplink(uplink)
+		for range 100 {
+			size := w.BatchBytes()
+			w.Sent(size)
+			w.Done(size, start, start.Add(2*time.Second), time.Second, false)
+		}
+		if queue := UploadTime(busyAuthors*w.size, uplink) / 2; queue >= MaxQueued || w.BatchBytes() == 0 {
+			t.Errorf("at %d bytes per second, windows of %d bytes cause a queue of %v", uplink, w.size, queue)
+		}
+	}
+}
