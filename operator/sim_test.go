@@ -19,7 +19,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -41,7 +40,7 @@ const (
 type simReport struct {
 	Counts      map[string]int
 	LongestMute time.Duration // The longest time for which a member did not vote although no fault affected it.
-	Failure     *simFailure   // Nil if the run passed.
+	Failure     string        // Empty if the run passed.
 }
 
 func TestWholeNodeSimulation(t *testing.T) {
@@ -56,13 +55,8 @@ func TestWholeNodeSimulation(t *testing.T) {
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			switch f := r.Failure; {
-			case f == nil:
-			case f.Known == "" || fixed: // The fixed seeds avoid the known failures.
-				t.Errorf("FAULT %s", f.Text)
-			default:
-				totals["known failure "+f.Known]++
-				knownfailures.Expect(t, f.Known, "", errors.New(f.Text))
+			if r.Failure != "" {
+				t.Errorf("FAULT %s", r.Failure)
 			}
 			totals["seeds"]++
 		})
@@ -75,20 +69,18 @@ func TestWholeNodeSimulation(t *testing.T) {
 	}
 }
 
-func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
+// In these scenarios, free traffic saturates slow uplinks. Nodes outside the committee accept transactions or catch up,
+// and a rollup has a reservation.
+func TestWholeNodeSimulationSurvivesOverloads(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.Slow(t)
 	t.Parallel()
-	for _, c := range simKnownSeeds {
-		t.Run(c.name, func(t *testing.T) {
-			var err error
-			for _, seed := range c.seeds {
-				if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
-					err = fmt.Errorf("%s: %s", cmp.Or(f.Known, "unknown failure"), f.Text)
-					break
-				}
+	seeds := []uint64{8, 22, 6, 9, 261859992440, 661403506182}
+	for _, seed := range seeds[:testsize.Choose(len(seeds), 1)] {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			if r := runSim(t, newSimScenario(seed)); r.Failure != "" {
+				t.Errorf("FAULT %s", r.Failure)
 			}
-			knownfailures.Expect(t, c.name, "^"+c.name+": .*"+c.symptom, err)
 		})
 	}
 }
@@ -177,7 +169,7 @@ func runSimProcess(t *testing.T) {
 	s.counts["blocks"], s.counts["virtual seconds"] = len(s.blocks)-1, int(time.Since(s.began).Seconds())
 	t.Logf("seed %d took %.0f s of CPU time; the longest wait for a vote was %.0f s; %s: %v", s.scenario.Seed,
 		processSeconds(), s.longestMute.Seconds(), describeChecks(s.counts), s.counts)
-	raw, err := json.Marshal(simReport{s.counts, s.longestMute, s.failure.Load()})
+	raw, err := json.Marshal(simReport{s.counts, s.longestMute, *cmp.Or(s.failure.Load(), new(string))})
 	s.must(errors.Join(err, os.WriteFile(os.Getenv(simReportVariable), raw, 0o600)))
 }
 
