@@ -210,10 +210,11 @@ func lookupPath(tx types.Hash) string {
 }
 
 // until calls try until it succeeds or returns an error that a retry cannot fix. If ctx ends first, it returns the last
-// error that was not caused by the cancellation.
+// error that was not caused by the cancellation. The first retries come sooner than the others, because a transaction
+// can become final in a fraction of the retry interval.
 func (c *Client) until(ctx context.Context, try func() error) error {
 	var lastErr error
-	for {
+	for wait := c.retryInterval / 8; ; wait = min(2*wait, c.retryInterval) {
 		err := try()
 		var apiErr *Error
 		if err == nil || errors.Is(err, ErrTable) || errors.As(err, &apiErr) && isPermanent(apiErr) {
@@ -222,7 +223,7 @@ func (c *Client) until(ctx context.Context, try func() error) error {
 		if ctx.Err() == nil || lastErr == nil {
 			lastErr = err
 		}
-		if clock.Sleep(ctx, c.retryInterval) != nil {
+		if clock.Sleep(ctx, wait) != nil {
 			return lastErr
 		}
 	}
