@@ -12,12 +12,13 @@ namespace: 901
 # Reject POST /put. Use this if the server is only for op-node. namespace is then optional.
 read_only: false
 
-# Store each input in a blob, which allows larger inputs and more of them. The server reads both kinds of commitment,
-# whatever this setting is.
+# Store each input of at least 16 KiB in a blob, which does not use the capacity of blocks. Set keep.blobs on your full
+# node first. If the operators reject a blob, the server uses an ordinary transaction. It reads both kinds of
+# commitment, whatever this setting is.
 blobs: false
 
 # The REST APIs of operators or full nodes. None of them is trusted, and the server uses the next one if one fails.
-# Operators prune old data, so include a full node that keeps your namespace.
+# Operators prune old data, so include a full node that keeps your namespace. The server warns if there is none.
 operators:
   - http://127.0.0.1:8770
 
@@ -36,7 +37,7 @@ l1_rpc:
 data_dir: altda-data
 
 # The maximum size of an input, in bytes. Operators have their own limit, which is max_transaction_bytes in
-# /v0/availability/limits. A blob can hold up to 16777212 bytes.
+# /v0/availability/limits. op-node drops frames of more than 1000000 bytes, so op-batcher needs no higher value.
 max_input_bytes: 1048572
 
 # The number of concurrent puts, and separately of concurrent gets, of one client. All clients together may have

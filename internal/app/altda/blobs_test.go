@@ -3,14 +3,21 @@ package altda_test
 import (
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"testing"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
+
+// blobInput returns the smallest input that a server stores in a blob.
+func blobInput() []byte { return apitest.Bytes("frame", 16<<10) }
 
 func TestServerStoresInputsInBlobs(t *testing.T) {
 	o := blobchaintest.New(t, 3)
@@ -20,9 +27,10 @@ func TestServerStoresInputsInBlobs(t *testing.T) {
 	plain := f.start(cfg)
 	cfg.Blobs, cfg.MaxInputBytes = true, 4<<20
 	server := f.start(cfg)
-	path := fmt.Sprintf("/get/%x", f.expect(server+"/put", []byte("hello"), http.StatusOK, "\x01\x45\x01"))
-	f.expect(server+path, nil, http.StatusOK, "hello")
-	f.expect(plain+path, nil, http.StatusOK, "hello")
+	input := blobInput()
+	path := fmt.Sprintf("/get/%x", f.expect(server+"/put", input, http.StatusOK, "\x01\x45\x01"))
+	f.expect(server+path, nil, http.StatusOK, string(input))
+	f.expect(plain+path, nil, http.StatusOK, string(input))
 	f.expect(f.start(config(denies))+path, nil, http.StatusServiceUnavailable, "")
 	f.expect(server+"/put", make([]byte, o.MaxBlob()), http.StatusRequestEntityTooLarge, "")
 
@@ -34,4 +42,38 @@ func TestServerStoresInputsInBlobs(t *testing.T) {
 	f.expect(order(0, reference), nil, http.StatusOK, string(reference)) // Version 0 never names a blob.
 	f.expect(order(1, []byte("no reference")), nil, http.StatusNotFound, "")
 	f.expect(order(1, o.Sign(o.Encode(blobtest.NewBad, 1, []byte("bad")))), nil, http.StatusNotFound, "")
+}
+
+func TestServerUsesATransactionIfABlobIsRejectedOrTheInputIsSmall(t *testing.T) {
+	for reason, status := range map[string]int{
+		schema.ReasonBlobQuota: http.StatusServiceUnavailable,
+		schema.ReasonBlobsOff:  http.StatusNotImplemented,
+		"too_large":            http.StatusRequestEntityTooLarge,
+		"unknown":              http.StatusInternalServerError,
+	} {
+		t.Run(reason, func(t *testing.T) {
+			f := newFixture(t)
+			var uploads atomic.Int32
+			cfg := config(f.operatorWith("/v0/submit/blob/", func(w http.ResponseWriter, _ *http.Request) {
+				uploads.Add(1)
+				httpx.WriteJSON(w, status, schema.Error{Error: "rejected", Reason: reason})
+			}))
+			cfg.Blobs = true
+			url := f.start(cfg)
+			for want, input := range [][]byte{blobInput()[1:], blobInput()} {
+				commitment := f.expect(url+"/put", input, http.StatusOK, "\x01\x45\x00")
+				f.expect(fmt.Sprintf("%s/get/%x", url, commitment), nil, http.StatusOK, string(input))
+				if got := int(uploads.Load()); got != want || f.log.count("using an ordinary transaction") != want {
+					t.Errorf("%d bytes: %d uploads of a blob, want %d and as many warnings", len(input), got, want)
+				}
+			}
+		})
+	}
+}
+
+func TestServerDoesNotBlameTheSizeIfOnlyABlobWouldHoldTheInput(t *testing.T) {
+	f := newFixture(t)
+	cfg := config(f.operator(f.node))
+	cfg.Blobs = true
+	f.expect(f.start(cfg)+"/put", make([]byte, 1<<19), http.StatusServiceUnavailable, "")
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/client/reservation"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
@@ -34,7 +33,7 @@ func DefaultConfig() Config {
 	return Config{
 		Listen:        "127.0.0.1:3100",
 		DataDir:       "altda-data",
-		MaxInputBytes: 1<<20 - payload.PrefixSize, // the operators' default limit
+		MaxInputBytes: transactionBytes,
 		MaxRequests:   16,
 		Timeout:       time.Minute,
 		LogLevel:      "info",

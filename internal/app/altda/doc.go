@@ -5,5 +5,6 @@
 // there and requests the input with GET /get/0x…. op-node does not check the response for a generic commitment, so this
 // server verifies every input against the stake table before it returns the input or its commitment.
 //
-// The server stores no inputs. Run starts the HTTP server and one goroutine that polls the chain for the health check.
+// The server stores no inputs. Run starts the HTTP server, and one goroutine each to poll the chain for the health
+// check, to find nodes that do not respond, and to check that a node keeps the inputs permanently.
 package altda

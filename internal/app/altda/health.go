@@ -2,7 +2,6 @@ package altda
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -11,45 +10,17 @@ import (
 	"github.com/espresso-avs/espresso/internal/health"
 )
 
-// pollInterval is the time between two checks of the chain.
+// pollInterval is the time between two checks of the chain or the nodes.
 const pollInterval = 5 * time.Second
 
-// status is what the health check reports. It is safe for concurrent use.
-type status struct {
-	mu        sync.Mutex // guards the fields below
-	lastBlock time.Time  // the timestamp of the last block that watchChain verified
-	putFailed time.Time  // when the last request to store data failed; zero if it succeeded
-}
-
-func (s *status) recordPut(err error, now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.putFailed = (time.Time{}); err != nil {
-		s.putFailed = now
-	}
-}
-
-func (s *status) recordBlock(created time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.lastBlock = created
-}
-
-// problems is the health check. A failed request to store data (a put) counts only for a while, because a load balancer
-// sends no further puts to an unhealthy server.
-func (s *Server) problems() []health.Problem {
-	s.status.mu.Lock()
-	defer s.status.mu.Unlock()
-	var out []health.Problem
-	recent := s.now().Add(-health.ChainTimeout)
-	if !s.status.lastBlock.After(recent) {
+// problems is the health check.
+func (s *Server) problems() (out []health.Problem) {
+	now := s.now()
+	if now.Sub(time.UnixMilli(s.lastBlockMs.Load())) >= health.ChainTimeout {
 		out = append(out, health.Problem{Reason: "chain", Detail: "no block from the last " +
 			health.ChainTimeout.String() + " has been verified; check the log, the operators and the system clock"})
 	}
-	if s.status.putFailed.After(recent) {
-		out = append(out, health.Problem{Reason: "put", Detail: "the last input could not be stored; check the log"})
-	}
-	return out
+	return append(out, s.puts.problems(now)...)
 }
 
 // watchChain verifies the latest block until ctx ends. This also keeps the verifier's stake tables current, so that
@@ -58,10 +29,11 @@ func (s *Server) watchChain(ctx context.Context) {
 	for {
 		block, err := s.network.recentBlock(ctx, s.cfg.Timeout, s.now().Add(-health.ChainTimeout))
 		if err == nil {
-			s.status.recordBlock(time.UnixMilli(int64(block.Header.TimestampMs)))
+			s.lastBlockMs.Store(int64(block.Header.TimestampMs))
+			s.history.include(commitment{namespace: s.cfg.Namespace, height: block.Height})
 			s.metrics.height.Set(float64(block.Height))
 		} else if ctx.Err() == nil {
-			s.log.Warn().Err(err).Msg("failed to verify a recent block")
+			s.warn.about("chain").Err(err).Msg("failed to verify a recent block")
 		}
 		if clock.Sleep(ctx, pollInterval) != nil {
 			return
@@ -70,13 +42,14 @@ func (s *Server) watchChain(ctx context.Context) {
 }
 
 type metrics struct {
-	requests *prometheus.CounterVec
-	seconds  *prometheus.HistogramVec
-	bytes    *prometheus.CounterVec
-	height   prometheus.Gauge
+	requests   *prometheus.CounterVec
+	seconds    *prometheus.HistogramVec
+	bytes      *prometheus.CounterVec
+	height     prometheus.Gauge
+	unarchived prometheus.GaugeFunc
 }
 
-func newMetrics() *metrics {
+func newMetrics(h *history) *metrics {
 	return &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "espresso_altda_requests_total",
@@ -95,9 +68,13 @@ func newMetrics() *metrics {
 			Name: "espresso_altda_verified_height",
 			Help: "Height of the latest block that the health check verified.",
 		}),
+		unarchived: prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "espresso_altda_unarchived_namespaces",
+			Help: "1 if no reachable node permanently keeps the chain's inputs, and otherwise 0.",
+		}, func() float64 { return float64(len(h.watcher.Shortfall().Namespaces)) }),
 	}
 }
 
 func (m *metrics) collectors() []prometheus.Collector {
-	return []prometheus.Collector{m.requests, m.seconds, m.bytes, m.height}
+	return []prometheus.Collector{m.requests, m.seconds, m.bytes, m.height, m.unarchived}
 }

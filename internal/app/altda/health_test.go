@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"testing"
-	"time"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -25,11 +24,6 @@ func TestHealthAcceptsANodeThatKeepsOneNamespace(t *testing.T) {
 	f := newFixture(t)
 	cfg := config(f.operator(partialNode{f.node}))
 	cfg.Namespace, cfg.ReadOnly = 0, true
-	url := f.start(cfg)
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if status, _ := request(url+"/healthz", nil); status == http.StatusOK {
-			break
-		}
-	}
+	url := f.startHealthy(cfg)
 	f.expect(url+"/metrics", nil, http.StatusOK, "espresso_healthy 1")
 }

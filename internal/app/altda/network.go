@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/failover"
@@ -28,6 +29,7 @@ var (
 type network struct {
 	nodes    *failover.Group[*client.Client]
 	verifier *client.Verifier
+	all      *client.Client // only for requests that go to every node
 	reserved *client.Client // submits through the reservation; nil if there is none
 }
 
@@ -47,6 +49,24 @@ func (n *network) tryEach(ctx context.Context, timeout time.Duration,
 		errs = append(errs, context.DeadlineExceeded) // for the nodes that were not tried
 	}
 	return errs
+}
+
+// watchNodes moves the nodes that do not respond behind all others, until ctx ends. The order of failures is not
+// enough, because good nodes also fail if they have pruned a block, or if the chain has halted.
+func (n *network) watchNodes(ctx context.Context) {
+	latest := func(ctx context.Context, node *client.Client) (*schema.Finality, error) {
+		ctx, cancel := context.WithTimeout(ctx, pollInterval)
+		defer cancel()
+		return node.Latest(ctx)
+	}
+	for {
+		for _, response := range failover.All(ctx, n.nodes, n.nodes.Ordered(), latest) {
+			n.nodes.SetBehind(response.From, response.Err != nil)
+		}
+		if clock.Sleep(ctx, pollInterval) != nil {
+			return
+		}
+	}
 }
 
 // put submits an input and returns its commitment once a proof shows that it is in a final block. Submitting the same

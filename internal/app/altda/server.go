@@ -7,11 +7,13 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/buyer"
@@ -32,15 +34,31 @@ type Server struct {
 	cfg     Config
 	network *network
 	log     zerolog.Logger
+	warn    *warnings
 	now     func() time.Time
 	metrics *metrics
-	status  status
+	history *history
+	puts    puts
 	buyer   *buyer.Buyer // nil without a reservation
+
+	lastBlockMs atomic.Int64 // the timestamp of the last block that watchChain verified
 }
 
 // New creates a server that accepts only what the verifier can verify. It does not contact any node.
 func New(cfg Config, verifier *client.Verifier, log zerolog.Logger, now func() time.Time) (*Server, error) {
-	s := &Server{cfg: cfg, network: &network{verifier: verifier}, log: log, now: now, metrics: newMetrics()}
+	all, err := client.New(cfg.Operators)
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{
+		cfg:     cfg,
+		network: &network{verifier: verifier, all: all},
+		log:     log,
+		warn:    &warnings{log: log, now: now, kinds: map[string]repetition{}},
+		now:     now,
+		history: newHistory(cfg),
+	}
+	s.metrics = newMetrics(s.history)
 	var nodes []*client.Client
 	for _, url := range cfg.Operators {
 		node, err := client.New([]string{url})
@@ -64,13 +82,14 @@ func (s *Server) UseReservation(b *buyer.Buyer) (err error) {
 // Run serves requests until ctx ends, and closes the listener.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	limits := httpx.ServerOptions{ClientConns: clientConnections, Grace: shutdownGrace}
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return httpx.Serve(ctx, listener, s.routes(), limits) })
-	group.Go(func() error {
-		s.watchChain(ctx)
-		return nil
-	})
-	return group.Wait()
+	var watchers sync.WaitGroup
+	defer watchers.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	watchers.Go(func() { s.watchChain(ctx) })
+	watchers.Go(func() { s.network.watchNodes(ctx) })
+	watchers.Go(func() { s.history.watch(ctx, s.network.all, s.log) })
+	return httpx.Serve(ctx, listener, s.routes(), limits)
 }
 
 func (s *Server) routes() http.Handler {
@@ -107,8 +126,7 @@ func (s *Server) handler(name string, run operation) http.HandlerFunc {
 		s.metrics.requests.WithLabelValues(name, strconv.Itoa(status)).Inc()
 		s.metrics.seconds.WithLabelValues(name).Observe(s.now().Sub(began).Seconds())
 		if err != nil {
-			// Optimism's client reports only the status, so the log is where users look for the cause.
-			s.log.Warn().Err(err).Str("operation", name).Int("status", status).Msg("alt-DA request failed")
+			s.logFailure(r, name, status, err)
 			if errors.Is(err, diskwatch.ErrDisk) {
 				w.Header().Set("Retry-After", "5")
 			}
@@ -120,16 +138,31 @@ func (s *Server) handler(name string, run operation) http.HandlerFunc {
 	}
 }
 
+// logFailure logs the cause of an error response, because Optimism's client reports only the status.
+func (s *Server) logFailure(r *http.Request, operation string, status int, err error) {
+	if r.Context().Err() != nil {
+		s.warn.about(operation).Str("operation", operation).Msg("alt-DA client disconnected before the response")
+		return
+	}
+	s.warn.about(operation+strconv.Itoa(status)).Err(err).Str("operation", operation).Int("status", status).
+		Msg("alt-DA request failed")
+}
+
 // publicMessage hides the errors of nodes, because they contain the nodes' URLs.
 func publicMessage(status int, err error) string {
 	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return fmt.Sprintf("the input is larger than max_input_bytes (%d)", large.Limit)
+		return errAboveLimit(large.Limit).Error()
 	}
 	if status == http.StatusServiceUnavailable && !errors.Is(err, httpx.ErrBusy) &&
 		!errors.Is(err, diskwatch.ErrDisk) {
 		return "no node returned a valid proof in time; retry, and see the server's log for the cause"
 	}
 	return err.Error()
+}
+
+func errAboveLimit(limit int64) error {
+	return fmt.Errorf("the input is larger than max_input_bytes (%d); restart op-batcher with "+
+		"--max-l1-tx-size-bytes=%d or less", limit, min(limit, maxFrameData))
 }
 
 func (s *Server) put(r *http.Request) ([]byte, int, error) {
@@ -139,13 +172,13 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 	if r.PathValue("commitment") != "" {
 		// A put that already names its commitment must be using a keccak commitment, because a client cannot compute
 		// any other kind in advance. This server does not support those.
-		return nil, http.StatusBadRequest, errKeccak
+		return s.reject(http.StatusBadRequest, errKeccak)
 	}
 	input, err := io.ReadAll(r.Body)
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		return nil, http.StatusRequestEntityTooLarge, fmt.Errorf("max_input_bytes is %d: %w", tooLarge.Limit, err)
+		return s.reject(http.StatusRequestEntityTooLarge, errAboveLimit(tooLarge.Limit))
 	case errors.Is(err, httpx.ErrBusy):
 		return nil, http.StatusServiceUnavailable, err
 	case err != nil:
@@ -153,22 +186,43 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 	case len(input) == 0:
 		return nil, http.StatusBadRequest, errors.New("the input is empty")
 	}
+	if err := checkFrames(input); err != nil {
+		return s.reject(http.StatusRequestEntityTooLarge, err)
+	}
 	// The server stores no inputs, but it must record the payments for a reservation.
 	if err := diskwatch.Check(r.Context()); err != nil && s.cfg.Reservation.Enabled() {
 		return nil, http.StatusServiceUnavailable, err
 	}
-	put := s.network.put
-	if s.cfg.Blobs {
-		put = s.network.putBlob
+	return s.store(r.Context(), httpx.ClientOf(r.RemoteAddr), input)
+}
+
+// reject responds to a put that no retry can fix.
+func (s *Server) reject(status int, reason error) ([]byte, int, error) {
+	s.puts.recordRejection(reason, s.now())
+	return nil, status, reason
+}
+
+// store responds to a valid put, and records the outcome.
+func (s *Server) store(ctx context.Context, from netip.Prefix, input []byte) ([]byte, int, error) {
+	a, overlaps := s.puts.begin(from, input)
+	defer s.puts.end(a)
+	if overlaps {
+		s.warn.about("overlap").Msg("a client's puts overlap; if it is op-batcher, set " +
+			"--altda.max-concurrent-da-requests=1, because op-node drops frames that are out of order")
 	}
-	c, err := put(r.Context(), s.cfg.Timeout, s.cfg.Namespace, input)
-	if errors.Is(err, errTooLarge) {
-		return nil, http.StatusRequestEntityTooLarge, err
-	}
-	s.status.recordPut(err, s.now())
-	if err != nil {
+	c, err := s.order(ctx, input)
+	switch {
+	case errors.Is(err, errTooLarge):
+		return s.reject(http.StatusRequestEntityTooLarge, err)
+	case err != nil && ctx.Err() != nil:
+		s.puts.recordDisconnect(a, s.now())
+		return nil, http.StatusServiceUnavailable, err
+	case err != nil:
+		s.puts.recordFailure(s.now())
 		return nil, http.StatusServiceUnavailable, err
 	}
+	s.puts.recordSuccess()
+	s.history.include(c)
 	s.metrics.bytes.WithLabelValues("put").Add(float64(len(input)))
 	s.log.Info().Uint64("height", uint64(c.height)).Int("bytes", len(input)).Msg(
 		"stored an alt-DA input on the sequencer")
@@ -189,6 +243,7 @@ func (s *Server) get(r *http.Request) ([]byte, int, error) {
 	if err != nil {
 		return nil, http.StatusServiceUnavailable, err
 	}
+	s.history.include(c)
 	s.metrics.bytes.WithLabelValues("get").Add(float64(len(input)))
 	return input, http.StatusOK, nil
 }

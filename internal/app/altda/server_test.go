@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -48,6 +49,54 @@ type fixture struct {
 	chain *apitest.Chain
 	node  sequencer
 	nowMs atomic.Int64
+	log   logBuffer // of all servers
+}
+
+type logBuffer struct {
+	mu   sync.Mutex // guards text
+	text strings.Builder
+}
+
+func (b *logBuffer) Write(line []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(line)
+}
+
+func (b *logBuffer) count(part string) int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return strings.Count(b.text.String(), part)
+}
+
+// await waits until a condition holds.
+func (f *fixture) await(what string, condition func() bool) {
+	f.t.Helper()
+	for deadline := time.Now().Add(time.Minute); !condition(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			f.t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+// startHealthy is like start, but also waits until the server is healthy.
+func (f *fixture) startHealthy(cfg altda.Config) string {
+	f.t.Helper()
+	url := f.start(cfg)
+	f.await("a healthy server", func() bool {
+		status, _ := request(url+"/healthz", nil)
+		return status == http.StatusOK
+	})
+	return url
+}
+
+// awaitMetric waits until the server's metrics have a line.
+func (f *fixture) awaitMetric(url, line string) {
+	f.t.Helper()
+	f.await(line, func() bool {
+		_, text := request(url+"/metrics", nil)
+		return strings.Contains(text, "\n"+line+"\n")
+	})
 }
 
 func newFixture(t *testing.T) *fixture {
@@ -63,14 +112,24 @@ func newFixture(t *testing.T) *fixture {
 }
 
 // operator serves a node's API and returns its URL.
-func (f *fixture) operator(n api.Node) string {
+func (f *fixture) operator(n api.Node) string { return f.serve(f.handler(n).ServeHTTP) }
+
+// operatorWith serves the API of the fixture's node, except for the routes that match a pattern.
+func (f *fixture) operatorWith(pattern string, h http.HandlerFunc) string {
+	mux := http.NewServeMux()
+	mux.Handle("/", f.handler(f.node))
+	mux.Handle(pattern, h)
+	return f.serve(mux.ServeHTTP)
+}
+
+func (f *fixture) handler(n api.Node) http.Handler {
 	limits := api.DefaultLimits()
 	limits.Rate, limits.Burst = 1e6, 1<<20
 	s, err := api.New(n, prometheus.NewRegistry(), zerolog.Nop(), time.Now, limits)
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return f.serve(s.Handler().ServeHTTP)
+	return s.Handler()
 }
 
 func (f *fixture) serve(h http.HandlerFunc) string {
@@ -88,7 +147,8 @@ func config(operators ...string) altda.Config {
 // start runs an alt-DA server until the test ends, and returns its URL.
 func (f *fixture) start(cfg altda.Config) string {
 	verifier := client.Trust(f.chain.Domain, f.chain.Epochs, f.chain.Table(0))
-	s, err := altda.New(cfg, verifier, zerolog.Nop(), func() time.Time { return time.UnixMilli(f.nowMs.Load()) })
+	now := func() time.Time { return time.UnixMilli(f.nowMs.Load()) }
+	s, err := altda.New(cfg, verifier, zerolog.New(&f.log), now)
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -289,12 +349,7 @@ func TestServerLimitsPutsWithoutBlockingGets(t *testing.T) {
 func TestHealthRequiresARecentVerifiedBlock(t *testing.T) {
 	f := newFixture(t)
 	f.expect(f.start(config(f.serve(http.NotFound)))+"/healthz", nil, http.StatusServiceUnavailable, "no block")
-	url := f.start(config(f.serve(http.NotFound), f.operator(f.node)))
-	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if status, _ := request(url+"/healthz", nil); status == http.StatusOK {
-			break
-		}
-	}
+	url := f.startHealthy(config(f.serve(http.NotFound), f.operator(f.node)))
 	f.expect(url+"/metrics", nil, http.StatusOK, "espresso_healthy 1")
 	f.nowMs.Add(3 * time.Minute.Milliseconds())
 	f.expect(url+"/healthz", nil, http.StatusServiceUnavailable, "no block")

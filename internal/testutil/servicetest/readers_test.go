@@ -45,7 +45,7 @@ func openAltDA(*lane) program {
 			"reservation": r.reservation()}))}
 	}
 	return program{flags: flags, job: func(r *trial) []step {
-		input := []byte(rand.Text())
+		input := bytes.Repeat([]byte(rand.Text()), 1000) // A server does not use blobs for less than 16 KiB.
 		var commitment []byte
 		put := func(ctx context.Context) (err error) {
 			commitment, err = r.request(ctx, http.MethodPost, "/put", input, "Content-Type", "application/octet-stream")
@@ -53,7 +53,7 @@ func openAltDA(*lane) program {
 		}
 		return []step{put, func(ctx context.Context) error {
 			got, err := r.request(ctx, http.MethodGet, "/get/"+hexutil.Encode(commitment), nil)
-			return cmp.Or(err, require(bytes.Equal(got, input), "the server returned %q", got))
+			return cmp.Or(err, require(bytes.Equal(got, input), "the server returned %.100q", got))
 		}}
 	}}
 }
