@@ -197,6 +197,21 @@ launch-test: ## run docs/admin/launch.md on anvil and under the Amsterdam rules 
 rollup-test: ## run docs/rollups/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest
 
+OP_MODULE := internal/testutil/launchtest/testdata/opstack
+
+bin/opstack/op-node: PACKAGE = github.com/ethereum-optimism/optimism/op-node/cmd
+bin/opstack/op-batcher: PACKAGE = github.com/ethereum-optimism/optimism/op-batcher/cmd
+bin/opstack/op-geth: PACKAGE = github.com/ethereum/go-ethereum/cmd/geth
+bin/opstack/%: $(OP_MODULE)/go.mod
+	go build -C $(OP_MODULE) -pgo=off -o "$(CURDIR)/$@" $(PACKAGE)
+	touch $@
+
+.PHONY: op-programs op-test
+op-programs: bin/opstack/op-node bin/opstack/op-batcher bin/opstack/op-geth ## build the OP Stack in bin/opstack
+
+op-test: op-programs ## run docs/rollups/op-stack.md with op-node, op-batcher and op-geth (needs curl and jq)
+	OP_PROGRAMS="$(CURDIR)/bin/opstack" go test -v -count 1 -timeout 30m -run TestOPStackGuide ./internal/testutil/launchtest
+
 # The namespaces hold the test's machines and mounts, and end all of its processes.
 .PHONY: containers-test
 containers-test: ## run docs/operators/containers.md in mount namespaces (needs Linux, root, helm and docker-compose)
