@@ -100,7 +100,9 @@ type Collector struct {
 	cfg       Config
 	certifier *availability.Certifier
 	woken     chan struct{} // holds a token when ready is not empty
-	adding    sync.Mutex    // held during aggregation, so that it is not done twice
+	// awaited holds a payload whose certificate a reader is waiting for. Further ones are dropped while it is full.
+	awaited chan types.Availability
+	adding  sync.Mutex // held during aggregation, so that it is not done twice
 
 	mu            sync.Mutex // guards the fields below
 	open          map[types.Availability]*tally
@@ -110,6 +112,7 @@ type Collector struct {
 	closed        map[types.Availability]bool
 	order         []types.Availability // the keys of closed, oldest first
 	failed        map[target]time.Time // time of each peer's last failure, within skipFailedFor
+	hurried       map[target]bool      // the peers to which hurry has a request in progress
 	loaded        types.Availability   // the last entry read from the store's list of payloads that need a certificate
 	reopenedEpoch types.Epoch          // the past epoch that was last loaded again for payloads on that list
 	reopened      time.Time            // when that happened
@@ -124,7 +127,7 @@ func New(cfg Config) (*Collector, error) {
 	}
 	return &Collector{
 		cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto), woken: make(chan struct{}, 1),
-		more: true,
+		more: true, awaited: make(chan types.Availability, 1), hurried: map[target]bool{},
 		open: map[types.Availability]*tally{}, unwanted: map[types.Address][]types.Availability{},
 		closed: map[types.Availability]bool{}, failed: map[target]time.Time{},
 	}, nil
@@ -147,7 +150,8 @@ func (c *Collector) MarkSound(a types.Availability) error {
 }
 
 // Certificate returns the certificate that a payload is correctly encoded, or nil if there is none yet. If the
-// certificate is only waiting to be aggregated or verified, Certificate does that immediately.
+// certificate is only waiting to be aggregated or verified, Certificate does that immediately. If a new payload has
+// none, a call makes this node request it from a collector in the background.
 func (c *Collector) Certificate(e types.Epoch, payload types.Hash) (*types.AvailabilityCert, error) {
 	a := types.Availability{Epoch: e, Payload: payload}
 	if err := c.aggregateRequested(a); err != nil {
@@ -159,11 +163,19 @@ func (c *Collector) Certificate(e types.Epoch, payload types.Hash) (*types.Avail
 	}
 	c.mu.Lock()
 	var held *unverifiedCert
-	if t := c.open[a]; t != nil {
+	t := c.open[a]
+	if t != nil {
 		held = t.unverified
 	}
 	c.mu.Unlock()
+	if t == nil {
+		return c.cfg.Store.Soundness(e, payload) // It may have been stored since the first read.
+	}
 	if held == nil {
+		select {
+		case c.awaited <- a:
+		default:
+		}
 		return nil, nil
 	}
 	if err := c.prove([]*unverifiedCert{held}); err != nil {
@@ -297,6 +309,7 @@ func (c *Collector) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return c.work(ctx) })
 	group.Go(func() error { return c.pull(ctx) })
+	group.Go(func() error { return c.hurry(ctx) })
 	return group.Wait()
 }
 

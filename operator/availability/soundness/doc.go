@@ -9,7 +9,8 @@
 //
 // All other nodes fetch the certificate from the collectors, and verify it in a batch or when it is needed. If the
 // collectors do not respond, they fetch signatures from one operator after another. A payload therefore costs a few
-// messages per operator, no collector is trusted, and a node that was offline catches up in the same way.
+// messages per operator, no collector is trusted, and a node that was offline catches up in the same way. If a
+// reader is waiting for a certificate, the node requests it from the collectors at once.
 //
 // The list of payloads that need a certificate is stored on disk, so it survives a restart. Memory is bounded by limits
 // on open payloads, and on each operator's signatures for payloads that this node has not verified.
