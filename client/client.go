@@ -36,7 +36,9 @@ type Client struct {
 	verdicts      sync.Map // the last verdict of isStale for each nodeURL
 
 	accepted, failed atomic.Uint64 // the results of submissions
-	freeTarget       freeTarget
+
+	mu       sync.Mutex // guards switched
+	switched time.Time  // when ReportOverdue last changed the order of the nodes
 }
 
 // Option configures a Client.
@@ -110,19 +112,27 @@ const maxResponseBytes = 192 << 20
 // that the node accepted the transaction. Use FinalByProof to wait until it is final.
 //
 // If the client has several nodes, Submit prefers those with a block of the last 30 seconds. See also
-// WithReservation.
+// WithReservation and Resubmit.
 func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data []byte) (types.Hash, error) {
-	tx := payload.Transaction{Namespace: namespace, Data: data}
+	hash, submit, err := c.newSubmission(payload.Transaction{Namespace: namespace, Data: data})
+	if err != nil {
+		return hash, err
+	}
+	return hash, c.tryTransaction(ctx, hash, data, submit)
+}
+
+// newSubmission returns a transaction's hash, and a function that sends it to one node. The function is safe for
+// concurrent use.
+func (c *Client) newSubmission(tx payload.Transaction) (types.Hash, submission, error) {
 	body, err := json.Marshal(schema.NewTransaction(tx))
 	if err != nil {
-		return types.Hash{}, err
+		return types.Hash{}, nil, err
 	}
 	want := tx.Hash()
-	var got schema.TxHash
-	err = c.tryTransaction(ctx, want, data, func(ctx context.Context, base nodeURL, header http.Header) error {
+	return want, func(ctx context.Context, base nodeURL, header http.Header) error {
 		ctx, cancel := context.WithTimeout(ctx, c.timeout)
 		defer cancel()
-		got = schema.TxHash{}
+		var got schema.TxHash
 		request := httpx.Request{Method: http.MethodPost, Path: "/v0/submit/submit", Header: header, JSON: body}
 		err := c.exchange(ctx, base, request, io.Discard, &got)
 		var known *Error
@@ -134,8 +144,7 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 			return fmt.Errorf("%s: node returned transaction hash %s, want %s", base, got, schema.TxHash(want))
 		}
 		return err
-	})
-	return want, err
+	}, nil
 }
 
 // Height returns the height of the latest finalized block, as reported by a node.

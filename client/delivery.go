@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -28,13 +27,19 @@ type DeliveryWatcher interface {
 // of the sellers has accepted it. known is false if no node can tell yet.
 type DeliveryCheck func(ctx context.Context, sellers []string, due time.Time) (missing, known bool)
 
-// ReportOverdue reports that data which was submitted at the given time has not arrived. The client then prefers
-// another node for free data and another seller for reserved data, unless it has already switched since that time.
+// ReportOverdue reports that data which was submitted at the given time has not arrived. The client then prefers its
+// next node and its next seller for new data, unless it has already switched since that time. It does not find out
+// which node was at fault, so send the overdue data itself with Resubmit.
 func (c *Client) ReportOverdue(submitted time.Time) {
 	if w, ok := c.reservation.(DeliveryWatcher); ok {
 		w.ReportOverdue(submitted)
 	}
-	c.tryLast(c.freeTarget.since(submitted))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if submitted.After(c.switched) {
+		c.switched = time.Now()
+		c.tryLast(c.group.Ordered()[0].Endpoint)
+	}
 }
 
 // tryLast moves a node to the end of the client's list. It forgets which nodes were behind, because those would still
@@ -48,33 +53,6 @@ func (c *Client) tryLast(base nodeURL) {
 			c.group.Failed(m)
 		}
 	}
-}
-
-// freeTarget is the node that has accepted the latest free submission. The zero value is ready to use.
-type freeTarget struct {
-	mu            sync.Mutex // guards the fields below
-	base          nodeURL
-	accepted      time.Time
-	otherAccepted time.Time // when a different node last accepted one
-}
-
-func (f *freeTarget) set(base nodeURL) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if base != f.base {
-		f.otherAccepted = f.accepted
-	}
-	f.base, f.accepted = base, time.Now()
-}
-
-// since returns the node if it is the only one that has accepted free submissions since t, and "" otherwise.
-func (f *freeTarget) since(t time.Time) nodeURL {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if t.After(f.otherAccepted) && !t.After(f.accepted) {
-		return f.base
-	}
-	return ""
 }
 
 // deliveryCheck looks a transaction up at the sellers and at the client's nodes. Their responses have no proofs, so the

@@ -30,17 +30,23 @@ type submission func(ctx context.Context, base nodeURL, header http.Header) erro
 // fairListBytes estimates what operators charge for the list around a fair submission.
 const fairListBytes = 2 << 10
 
-// tryTransaction is like tryReserved. It adds the surcharges for encryption and fair ordering, and lets the reservation
-// check that the transaction becomes final.
-func (c *Client) tryTransaction(ctx context.Context, hash types.Hash, data []byte, submit submission) error {
-	size, reserved := len(data), false
-	inner, isFair := fair.CutSubmission(data)
-	if isFair {
+// chargedSize returns the size of a transaction with the surcharges for encryption and fair ordering.
+func chargedSize(data []byte) int {
+	size := len(data)
+	if inner, isFair := fair.CutSubmission(data); isFair {
 		data, size = inner, 2*(len(inner)+fairListBytes)
 	}
 	if encrypted.IsCiphertext(data) {
 		size += 2 * encrypted.MinKeysBytes
 	}
+	return size
+}
+
+// tryTransaction is like tryReserved. It adds the surcharges, and lets the reservation check that the transaction
+// becomes final.
+func (c *Client) tryTransaction(ctx context.Context, hash types.Hash, data []byte, submit submission) error {
+	_, isFair := fair.CutSubmission(data)
+	size, reserved := chargedSize(data), false
 	err := c.tryReserved(ctx, hash, size, func(ctx context.Context, base nodeURL, header http.Header) error {
 		reserved = header != nil
 		return submit(ctx, base, header)
@@ -54,22 +60,21 @@ func (c *Client) tryTransaction(ctx context.Context, hash types.Hash, data []byt
 // tryReserved is like tryCurrent, but first tries the operators of the reservation, if the client has one.
 func (c *Client) tryReserved(ctx context.Context, hash types.Hash, size int, submit submission) error {
 	if c.reservation != nil && c.sendReserved(ctx, hash, size, submit) == nil {
-		c.accepted.Add(1)
-		return nil
+		return c.countSubmission(nil)
 	}
-	err := c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) error {
-		err := submit(ctx, base, nil)
-		if err == nil {
-			c.freeTarget.set(base)
-		}
-		return err
-	})
+	return c.countSubmission(c.tryCurrent(ctx, func(ctx context.Context, base nodeURL) error {
+		return submit(ctx, base, nil)
+	}))
+}
+
+// countSubmission counts the result of a submission, and returns it.
+func (c *Client) countSubmission(err error) error {
 	if err != nil {
 		c.failed.Add(1)
-		return err
+	} else {
+		c.accepted.Add(1)
 	}
-	c.accepted.Add(1)
-	return nil
+	return err
 }
 
 // Submissions returns how many of the client's submissions a node has accepted, and how many have failed at all nodes.

@@ -83,7 +83,7 @@ func (s *submitter) submitBlobs(ctx context.Context, batches [][]pendingTx) [][]
 			break
 		}
 		for _, batch := range batches[:len(encoded)] {
-			s.markNotDropped(batch, time.Now())
+			s.markSubmitted(batch, time.Now())
 		}
 		batches = batches[len(encoded):]
 	}

@@ -75,6 +75,7 @@ type Preconfer struct {
 	rounds    map[uint64]*ownRound
 	announced map[[2]uint64]uint64 // the sequencer's second at the last attempt, by right and round
 	outbox    [][]byte             // messages that have not been submitted yet
+	repeated  [][]byte             // announcements that are late, and have not been submitted again yet
 	signed    chan struct{}        // closed and replaced after each signature
 	failures  map[string]error     // the last error of each background task
 	promised  uint64               // the number of preconfirmations with transactions

@@ -51,7 +51,8 @@ func (p *Preconfer) Run(ctx context.Context) error {
 	repeat("announce a round", 250*time.Millisecond, p.announce)
 	late := overdue{after: resubmitDelay}
 	repeat("resubmit preconfirmations", overdueInterval, func(ctx context.Context) error {
-		return p.submit(ctx, late.due(p.pending(), p.settings.Now()))
+		messages := append(p.takeRepeated(), late.due(p.pending(), p.settings.Now())...)
+		return submitMessages(ctx, p.nodes[0].from.Nodes.Resubmit, p.market, messages)
 	})
 	if p.settings.Pay != nil {
 		unpaid := overdue{after: p.settings.PayAfter}
@@ -99,8 +100,16 @@ func (p *Preconfer) takeOutbox() [][]byte {
 	return out
 }
 
+func (p *Preconfer) takeRepeated() [][]byte {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	out := p.repeated
+	p.repeated = nil
+	return out
+}
+
 func (p *Preconfer) submit(ctx context.Context, messages [][]byte) error {
-	return submitMessages(ctx, p.nodes[0].from.Nodes, p.market, messages)
+	return submitMessages(ctx, p.nodes[0].from.Nodes.Submit, p.market, messages)
 }
 
 func (p *Preconfer) pay(ctx context.Context, messages [][]byte) error {
@@ -166,6 +175,7 @@ func (p *Preconfer) announceRound(ctx context.Context, right, round, now uint64)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	_, again := p.announced[[2]uint64{right, round}]
 	p.announced[[2]uint64{right, round}] = now
 	if a.Preconfer == (types.Address{}) {
 		if round < p.first {
@@ -173,10 +183,15 @@ func (p *Preconfer) announceRound(ctx context.Context, right, round, now uint64)
 		}
 		a.Preconfer, a.URL = p.address, p.settings.URL
 	}
-	if a.Signature, err = signAccount(a.Digest(p.market.Domain), p.settings.Key); err == nil {
+	if a.Signature, err = signAccount(a.Digest(p.market.Domain), p.settings.Key); err != nil {
+		return err
+	}
+	if again {
+		p.repeated = append(p.repeated, a.Encode())
+	} else {
 		p.enqueue(a.Encode())
 	}
-	return err
+	return nil
 }
 
 // unannounced returns the sequencer's second, and the coming rounds that have no preconfer.

@@ -81,14 +81,14 @@ func (j *deliveryJoin) add(ctx context.Context, namespaces []*client.Namespace) 
 }
 
 // protectedSubmit returns the function with which the node submits a batch. It never falls back to sending the batch
-// without the protection that the genesis requires.
-func (n *Node) protectedSubmit() func(context.Context, []byte) error {
+// without the protection that the genesis requires. An overdue batch is encrypted once, so its copies have one hash.
+func (n *Node) protectedSubmit() publishFunc {
 	nodes, terms := n.from.Nodes, &n.genesis.Terms
 	var encrypter *client.Encrypter
 	if terms.Encrypted {
 		encrypter = nodes.NewEncrypter(n.from.Verifier, terms.Namespace, terms.FairOrder)
 	}
-	return func(ctx context.Context, data []byte) (err error) {
+	return func(ctx context.Context, data []byte, overdue bool) (err error) {
 		if encrypter != nil {
 			if data, err = encrypter.Encrypt(ctx, data); err != nil {
 				return fmt.Errorf("encrypt: %w", err)
@@ -97,7 +97,11 @@ func (n *Node) protectedSubmit() func(context.Context, []byte) error {
 		if terms.FairOrder {
 			return nodes.SubmitFair(ctx, terms.Namespace, data)
 		}
-		_, err = nodes.Submit(ctx, terms.Namespace, data)
+		submit := nodes.Submit
+		if overdue {
+			submit = nodes.Resubmit
+		}
+		_, err = submit(ctx, terms.Namespace, data)
 		return err
 	}
 }

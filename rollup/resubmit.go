@@ -26,9 +26,8 @@ type accountNonce struct {
 
 // submittedTx is a transaction that has been submitted and is still in the pool.
 type submittedTx struct {
-	slot       accountNonce
-	due        time.Time // when to resubmit it
-	notDropped bool
+	slot accountNonce
+	due  time.Time // when to resubmit it
 }
 
 // inheritDueTimes gives each replacement the due time of the transaction that it has pushed out of the pool. Otherwise,
@@ -36,7 +35,7 @@ type submittedTx struct {
 func inheritDueTimes(fresh []pendingTx, before, remaining map[common.Hash]submittedTx) {
 	removed := map[accountNonce]time.Time{}
 	for hash, tx := range before {
-		if _, ok := remaining[hash]; !ok && !tx.notDropped {
+		if _, ok := remaining[hash]; !ok {
 			removed[tx.slot] = tx.due
 		}
 	}
@@ -52,7 +51,7 @@ func (n *Node) overdueReporter() func(submitted time.Time) {
 		n.from.Nodes.ReportOverdue(submitted)
 		warning.Do(func() {
 			n.from.Log.Warn().Time("submitted", submitted).
-				Msg("a transaction is overdue; submitting it again, to another operator if possible")
+				Msg("a transaction is overdue; submitting it again, to several operators if possible")
 		})
 	}
 }

@@ -87,7 +87,7 @@ func TestSubmitterReportsATransactionThatKeepsBeingReplaced(t *testing.T) {
 	}
 }
 
-// If the second nonce waited for its own timer, later ones would expire, and the next operator would be blamed.
+// If the second nonce waited for its own timer, later ones would expire.
 func TestSubmitterResubmitsLaterNoncesWithAnOverdueOne(t *testing.T) {
 	w := newWalletWorld(t)
 	s, start := w.node.newSubmitter(), time.Now()

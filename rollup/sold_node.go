@@ -148,7 +148,7 @@ func (s *soldNode) resubmit(ctx context.Context) error {
 		if waiting || s.wallet != nil && s.wallet.barrier.shouldPrompt() {
 			messages = append(messages, nil)
 		}
-		err := submitMessages(ctx, s.node.from.Nodes, s.market, messages)
+		err := submitMessages(ctx, s.node.from.Nodes.Resubmit, s.market, messages)
 		if err == nil {
 			broken = nil
 		} else if !failing && ctx.Err() == nil {

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/market"
+	"github.com/espresso-avs/espresso/core/types"
 )
 
 const (
@@ -52,13 +52,16 @@ func packMessages(m *market.Marketplace, messages [][]byte, now time.Time) (out 
 	return out
 }
 
+// submitFunc is client.Client.Submit, or client.Client.Resubmit for data that is late.
+type submitFunc func(context.Context, types.NamespaceID, []byte) (types.Hash, error)
+
 // submitMessages sends messages to the marketplace's namespace.
-func submitMessages(ctx context.Context, nodes *client.Client, m *market.Marketplace, messages [][]byte) error {
+func submitMessages(ctx context.Context, submit submitFunc, m *market.Marketplace, messages [][]byte) error {
 	ctx, cancel := context.WithTimeout(ctx, submitTimeout)
 	defer cancel()
 	return sendInParts(messages, exceedsSizeLimit, func(part [][]byte) error {
 		for _, data := range packMessages(m, part, time.Now()) {
-			if _, err := nodes.Submit(ctx, m.Namespace, data); err != nil {
+			if _, err := submit(ctx, m.Namespace, data); err != nil {
 				return fmt.Errorf("submit to the marketplace's namespace: %w", err)
 			}
 		}

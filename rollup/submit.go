@@ -38,13 +38,16 @@ const (
 	paddingPause = 100 * time.Millisecond
 )
 
+// publishFunc submits a batch to the sequencer. An overdue batch goes to several operators.
+type publishFunc func(ctx context.Context, batch []byte, overdue bool) error
+
 // submitter sends the pool's executable transactions to the sequencer, in nonce order. It resubmits a transaction for
 // as long as the pool holds it. One goroutine owns the submitter.
 type submitter struct {
 	pool      *txpool.TxPool
 	chain     *core.BlockChain
-	publish   func(context.Context, []byte) error // submits a batch to the sequencer
-	overdue   func(submitted time.Time)           // is called before a resubmission
+	publish   publishFunc
+	overdue   func(submitted time.Time) // is called before a resubmission
 	namespace types.NamespaceID
 	key       *ecdsa.PrivateKey // signs batches; nil if the genesis lets anyone submit them
 	gateway   *ethclient.Client // a node that may submit batches; nil if this node submits directly
@@ -167,8 +170,9 @@ type pendingTx struct {
 	from common.Address
 	raw  []byte
 
-	nonce uint64
-	due   time.Time // the time of resubmission that it inherits from a replaced transaction, or zero
+	nonce   uint64
+	due     time.Time // the time of resubmission that it inherits from a replaced transaction, or zero
+	overdue bool      // it, or an earlier transaction of its account, is being resubmitted
 }
 
 // size includes the label.
@@ -193,7 +197,7 @@ func (s *submitter) batches(now time.Time) [][]pendingTx {
 				kept[lazy.Hash] = earlier
 				continue
 			}
-			if submitted && !overdue && !earlier.notDropped {
+			if submitted && !overdue {
 				s.overdue(earlier.due.Add(-resubmitAfter))
 			}
 			overdue = overdue || submitted
@@ -206,7 +210,7 @@ func (s *submitter) batches(now time.Time) [][]pendingTx {
 			if err != nil || senderErr != nil {
 				continue // cannot happen, because the pool has validated it
 			}
-			list = append(list, pendingTx{hash: lazy.Hash, from: from, raw: raw, nonce: tx.Nonce()})
+			list = append(list, pendingTx{hash: lazy.Hash, from: from, raw: raw, nonce: tx.Nonce(), overdue: overdue})
 		}
 		if overdue {
 			again = append(again, list)
@@ -266,7 +270,7 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 		now := time.Now()
 		if err := s.send(ctx, part, now); exceedsSizeLimit(err) && len(part) == 1 {
 			s.log.Warn().Err(err).Stringer("tx", part[0].hash).Msg("a transaction is too large for the sequencer")
-			s.markNotDropped(part, now)
+			s.markSubmitted(part, now)
 			return nil
 		} else if err != nil {
 			return fmt.Errorf("submit %d transactions: %w", len(part), err)
@@ -279,14 +283,6 @@ func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 func (s *submitter) markSubmitted(list []pendingTx, now time.Time) {
 	for _, tx := range list {
 		s.due[tx.hash] = submittedTx{slot: accountNonce{tx.from, tx.nonce}, due: cmp.Or(tx.due, now.Add(resubmitAfter))}
-	}
-}
-
-// markNotDropped is like markSubmitted, for transactions that were rejected or are known to be ordered. No operator is
-// at fault if they become overdue.
-func (s *submitter) markNotDropped(list []pendingTx, now time.Time) {
-	for _, tx := range list {
-		s.due[tx.hash] = submittedTx{due: now.Add(resubmitAfter), notDropped: true}
 	}
 }
 
@@ -307,7 +303,7 @@ func (s *submitter) send(ctx context.Context, list []pendingTx, now time.Time) e
 	if err != nil {
 		return err
 	}
-	return s.publish(ctx, data)
+	return s.publish(ctx, data, slices.ContainsFunc(list, func(tx pendingTx) bool { return tx.overdue }))
 }
 
 func (s *submitter) encode(list []pendingTx, now time.Time) ([]byte, error) {

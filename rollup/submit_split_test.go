@@ -18,7 +18,7 @@ import (
 
 func TestSubmitterSplitsABatchThatIsTooLarge(t *testing.T) {
 	s, sent := submitter{due: map[common.Hash]submittedTx{}, log: zerolog.Nop()}, 0
-	s.publish = func(_ context.Context, data []byte) error {
+	s.publish = func(_ context.Context, data []byte, _ bool) error {
 		if len(data) > 2500 {
 			return &client.Error{Status: http.StatusRequestEntityTooLarge}
 		}
@@ -31,9 +31,6 @@ func TestSubmitterSplitsABatchThatIsTooLarge(t *testing.T) {
 	}
 	if err := s.submit(t.Context(), list); err != nil || sent != 5 || len(s.due) != len(list) {
 		t.Errorf("sent %d transactions, want all but the first; %d are not due: %v", sent, len(s.due), err)
-	}
-	if !s.due[list[0].hash].notDropped || s.due[list[1].hash].notDropped {
-		t.Error("only the rejected transaction must be marked as not dropped")
 	}
 }
 

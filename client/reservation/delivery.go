@@ -45,6 +45,7 @@ type delivery struct {
 }
 
 type sample struct {
+	hash    types.Hash
 	due     time.Time
 	sellers []string
 	check   client.DeliveryCheck
@@ -89,6 +90,15 @@ func (d *delivery) succeeded(final bool) {
 	}
 }
 
+// forgetSample cancels the lookup of a transaction.
+func (d *delivery) forgetSample(hash types.Hash) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.sample != nil && d.sample.hash == hash {
+		d.sample = nil
+	}
+}
+
 // lookUp checks the sample if it is due. Only one goroutine may call it at a time.
 func (d *delivery) lookUp(ctx context.Context, timeout time.Duration) {
 	d.mu.Lock()
@@ -122,7 +132,7 @@ func (b *Buyer) Watch(hash types.Hash, check client.DeliveryCheck) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.sample == nil {
-		d.sample = &sample{due: sent.due, sellers: []string{sent.seller.url}, check: check}
+		d.sample = &sample{hash: hash, due: sent.due, sellers: []string{sent.seller.url}, check: check}
 		for _, s := range b.sellers {
 			d.sample.sellers = append(d.sample.sellers, s.url)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
@@ -129,6 +130,45 @@ func TestClientCountsTheSurchargeOfFairSubmissions(t *testing.T) {
 		}
 		if !slices.Equal(m.submitted, []string{"a", "a", "a", "b"}) {
 			t.Errorf("the submissions went to %v", m.submitted)
+		}
+	})
+}
+
+// The mock sellers reject a copy without a valid header.
+func TestResubmitSendsACopyToEachSellerAndPaysNothing(t *testing.T) {
+	inMarket(t, func(t *testing.T, m *market) {
+		m.useBoth()
+		b := m.open()
+		b.Refresh(t.Context())
+		paid := m.paid()
+		c, _ := client.New([]string{"http://a", "http://free"}, client.WithHTTP(m.cfg.HTTP), client.WithReservation(b))
+		_, err := c.Resubmit(t.Context(), 42, []byte("late"))
+		synctest.Wait()
+		b.Refresh(t.Context())
+		if slices.Sort(m.submitted); err != nil || !slices.Equal(m.submitted, []string{"a", "b", "free"}) ||
+			m.paid() != paid {
+			t.Errorf("the copies went to %v, and cost %d gwei: %v", m.submitted, m.paid()-paid, err)
+		}
+	})
+}
+
+func TestCopyAtAnotherSellerDoesNotClearASellerThatDropsData(t *testing.T) {
+	inMarket(t, func(t *testing.T, m *market) {
+		m.useBoth()
+		m.a.drops = true
+		b := m.open()
+		c := m.client(b)
+		m.use(b, c, 4*term, nil)
+		for end := time.Now().Add(8 * term); time.Now().Before(end); time.Sleep(5 * time.Second) {
+			b.Refresh(t.Context())
+			data := fmt.Append(nil, time.Now().Unix())
+			hash, _ := c.Submit(t.Context(), 42, data)
+			c.Resubmit(t.Context(), 42, data)
+			synctest.Wait()
+			m.final[schema.TxHash(hash).String()] = true
+			if err := b.Status()[0].Err; !errors.Is(err, reservation.ErrNotDelivering) {
+				t.Fatalf("the seller has the status %v", err)
+			}
 		}
 	})
 }

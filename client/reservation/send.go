@@ -45,6 +45,34 @@ func (b *Buyer) Send(ctx context.Context, hash types.Hash, size int, request cli
 	return nil
 }
 
+var _ client.SellerList = (*Buyer)(nil)
+
+// Sellers implements client.SellerList. The URLs may have credentials.
+func (b *Buyer) Sellers(hash types.Hash, size int) (urls []string) {
+	for _, m := range b.candidates(hash, size) {
+		urls = append(urls, m.Endpoint.url)
+	}
+	return urls
+}
+
+// SendTo implements client.SellerList. A copy uses the rate at its seller, and causes no payment. A transaction with
+// copies does not show which seller delivers data, so it is not looked up.
+func (b *Buyer) SendTo(ctx context.Context, url string, hash types.Hash, size int,
+	request client.ReservedRequest) error {
+	for _, s := range b.sellers {
+		s.delivery.forgetSample(hash)
+	}
+	chosen := slices.DeleteFunc(b.group.Ordered(), func(m *failover.Member[*seller]) bool {
+		return m.Endpoint.url != url
+	})
+	send := func(ctx context.Context, s *seller) (receipt, error) { return s.submit(ctx, hash, size, request) }
+	_, err := failover.FirstOf(ctx, b.group, chosen, send)
+	if err == nil {
+		b.sent.Add(1)
+	}
+	return err
+}
+
 // candidates returns the sellers to try, in order. One that has failed goes first once after each backoff, because it
 // would otherwise be paid indefinitely without being tested.
 func (b *Buyer) candidates(hash types.Hash, size int) []*failover.Member[*seller] {
