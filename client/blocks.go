@@ -23,7 +23,7 @@ type Blocks struct {
 
 // Blocks fetches the blocks of the heights [from, until), at most 500, and verifies them: one proof of finality for the
 // last block, the hashes down to the first, and each block's certificates for its parent and for the correct
-// erasure coding of its payload.
+// erasure coding of its payload. An operator waits briefly for the latter if a block is new.
 //
 // The block hash does not cover a block's other fields, and Blocks returns them unverified: Namespaces, TC, Coin, DA,
 // Builder, Beacon, Ready and Alive. Payloads and Parts replace Namespaces with the verified table.
@@ -58,7 +58,8 @@ func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Heig
 // leaves fetches a range of consensus blocks in one request, or one at a time if the node is too old to serve ranges.
 func (c *Client) leaves(ctx context.Context, base nodeURL, from, until types.Height) ([]schema.Leaf, error) {
 	var out []schema.Leaf
-	err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/leaf/%d/%d", from, until), nil, &out)
+	err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/leaf/%d/%d?wait=true", from, until), nil,
+		&out)
 	if !lacksRoute(err) {
 		return out, err
 	}

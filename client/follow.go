@@ -20,9 +20,13 @@ import (
 // maxBackoffFactor limits the backoff between attempts to this multiple of the retry interval.
 const maxBackoffFactor = 20
 
+// proofQuery makes a node wait briefly for a new block's soundness certificate, and omit the list of transactions,
+// which repeats the bytes of the proof. A node of release 0.4.0 or earlier ignores it.
+const proofQuery = "?wait=true&transactions=false"
+
 // Verified fetches the transactions of namespace ns at height h and verifies them. It tries each node until one returns
-// a valid proof. If that node has no certificate that the payload was erasure-coded correctly, Verified downloads the
-// whole payload and re-encodes it.
+// a valid proof. The node waits briefly for the certificate that a new payload was erasure-coded correctly. Only if it
+// gets none, Verified downloads the whole payload and re-encodes it.
 func (c *Client) Verified(ctx context.Context, v *Verifier, h types.Height, ns types.NamespaceID) (*Namespace, error) {
 	out, _, err := c.Prove(ctx, v, h, ns, false)
 	return out, err
@@ -48,8 +52,8 @@ func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns type
 func (c *Client) proveVia(ctx context.Context, base nodeURL, v *Verifier, h types.Height, ns types.NamespaceID,
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	data := &schema.NamespaceData{}
-	if err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/block/%d/namespace/%d", h, ns), nil,
-		data); err != nil {
+	path := fmt.Sprintf("/v0/availability/block/%d/namespace/%d%s", h, ns, proofQuery)
+	if err := c.do(ctx, http.MethodGet, base, path, nil, data); err != nil {
 		return nil, nil, err
 	}
 	out, err := c.check(ctx, base, v, data.Proof, h, ns)
@@ -127,7 +131,7 @@ func (c *Client) Follow(ctx context.Context, v *Verifier, from types.Height, ns 
 func (c *Client) FollowRaw(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
 	deliver func(*Namespace) error) error {
 	path := func(h types.Height) string {
-		return fmt.Sprintf("/v0/availability/stream/blocks/%d/namespace/%d", h, ns)
+		return fmt.Sprintf("/v0/availability/stream/blocks/%d/namespace/%d%s", h, ns, proofQuery)
 	}
 	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
 		var data schema.StreamedNamespace

@@ -203,6 +203,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: wait, in: query, required: false, schema: {type: boolean, default: false},
+           description: 'If true, an operator waits up to 5 seconds for the soundness certificate of a new block'}
+        - {name: transactions, in: query, required: false, schema: {type: boolean, default: true},
+           description: 'If false, transactions and hashes are empty, because the proof contains the same data'}
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/NamespaceData'}}}}
         '400': {$ref: '#/components/responses/Error'}
@@ -250,6 +254,8 @@ paths:
       parameters:
         - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
         - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
+        - {name: wait, in: query, required: false, schema: {type: boolean, default: false},
+           description: 'If true, an operator waits up to 5 seconds for the soundness certificate of a new block'}
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Leaf'}}}}}
         '400': {$ref: '#/components/responses/Error'}
@@ -371,6 +377,10 @@ paths:
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: wait, in: query, required: false, schema: {type: boolean, default: false},
+           description: 'If true, an operator waits up to 5 seconds for the soundness certificate of a new block'}
+        - {name: transactions, in: query, required: false, schema: {type: boolean, default: true},
+           description: 'If false, transactions and hashes are empty, because the proof contains the same data'}
       responses:
         '200': {description: One object per line, content: {application/x-ndjson: {schema: {oneOf: [{$ref: '#/components/schemas/StreamedNamespace'}, {$ref: '#/components/schemas/Error'}]}}}}
         '400': {$ref: '#/components/responses/Error'}

@@ -75,6 +75,7 @@ func chain(t *testing.T) *apitest.Chain {
 // recorder records the responses of a handler.
 func recorder(into map[string]json.RawMessage, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.URL.RawQuery = "" // The vectors hold complete responses, with their lists of transactions.
 		answer := httptest.NewRecorder()
 		next.ServeHTTP(answer, r)
 		if answer.Code == http.StatusOK {

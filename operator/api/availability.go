@@ -166,6 +166,13 @@ func (s *Server) leaves(r *http.Request) (any, error) {
 		return nil, err
 	}
 	began := s.now()
+	wait, err := queryFlag(r, "wait", false)
+	if wait {
+		err = s.sound.awaitRange(r.Context(), from, until)
+	}
+	if err != nil {
+		return nil, err
+	}
 	return &Range{From: from, Until: until, Element: func(ctx context.Context, b *types.Block) (any, error) {
 		return s.leafOf(ctx, b, s.now().Sub(began) < s.limits.Request/2)
 	}}, nil

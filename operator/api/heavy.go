@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 )
 
@@ -41,8 +42,22 @@ func buildHeavy[T any](ctx context.Context, s *Server, client netip.Prefix,
 	return result, charged, err
 }
 
-// inHeavySlot calls run as soon as the client gets one of the Limits.Heavy slots.
+// inHeavySlot calls run as soon as the client gets one of the Limits.Heavy slots. If run returns soundnessPending, it
+// waits without a slot, so that other clients are not blocked, and then calls run again.
 func (s *Server) inHeavySlot(ctx context.Context, client netip.Prefix, run func() error) error {
+	for {
+		err := s.runInSlot(ctx, client, run)
+		pending, ok := errors.AsType[soundnessPending](err)
+		if !ok {
+			return err
+		}
+		if s.sound.await(ctx, pending.block); ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+}
+
+func (s *Server) runInSlot(ctx context.Context, client netip.Prefix, run func() error) error {
 	if err := s.heavy.Acquire(ctx, client); err != nil {
 		return err
 	}

@@ -94,3 +94,15 @@ func clip(text string) string {
 	}
 	return text
 }
+
+// queryFlag parses a query parameter that is true or false. It returns fallback if the parameter is absent.
+func queryFlag(r *http.Request, name string, fallback bool) (bool, error) {
+	switch text := r.URL.Query().Get(name); text {
+	case "":
+		return fallback, nil
+	case "true", "false":
+		return text == "true", nil
+	default:
+		return false, badRequest("Use true or false.", "invalid value %q for %s", clip(text), name)
+	}
+}

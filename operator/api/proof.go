@@ -107,11 +107,41 @@ func (s *Server) namespace(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	read, err := s.namespaceReader(r)
+	if err != nil {
+		return nil, err
+	}
+	return read(r.Context(), b)
+}
+
+// namespaceReader parses a request for a namespace with its proof, and returns the function that builds the response
+// for a block. That function must run in inHeavySlot.
+func (s *Server) namespaceReader(r *http.Request) (func(context.Context, *types.Block) (*schema.NamespaceData, error),
+	error) {
 	ns, err := namespaceOf(r)
 	if err != nil {
 		return nil, err
 	}
-	return s.namespaceData(r.Context(), b, ns, true)
+	wait, err := queryFlag(r, "wait", false)
+	if err != nil {
+		return nil, err
+	}
+	listed, err := queryFlag(r, "transactions", true)
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, b *types.Block) (*schema.NamespaceData, error) {
+		if wait {
+			if err := s.sound.checkNamespace(ctx, b, ns); err != nil {
+				return nil, err
+			}
+		}
+		data, err := s.namespaceData(ctx, b, ns, true)
+		if err == nil && !listed { // The proof contains the same bytes.
+			data.Transactions, data.Hashes = []schema.Transaction{}, []schema.TxHash{}
+		}
+		return data, err
+	}, nil
 }
 
 // namespaceData returns a namespace's transactions in a block. If prove is true, it includes everything that is needed

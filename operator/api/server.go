@@ -99,6 +99,7 @@ type Server struct {
 	streams *httpx.Counter
 	heavy   *httpx.Slots
 	fetches *blobReads
+	sound   *soundnessWaiter
 	unread  *httpx.Unread // limits the memory of responses being sent
 	recent  *explorer.Explorer
 	scanner *explorer.Scanner
@@ -139,6 +140,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 		streams: httpx.NewCounter(limits.Streams, limits.AllStreams),
 		heavy:   httpx.NewSlots(limits.Heavy),
 		fetches: newBlobReads(),
+		sound:   &soundnessWaiter{node: node, now: now, longest: limits.Request / 2},
 		bodies:  httpx.NewBodies(),
 		unread:  httpx.NewUnread(limits.unreadBytes()/4, limits.unreadBytes()),
 	}

@@ -305,12 +305,12 @@ func (s *Server) streamBlocks(*http.Request) (LineBuilder, error) {
 
 // streamNamespace sends one line per height, even without transactions, so that a rollup can track its position.
 func (s *Server) streamNamespace(r *http.Request) (LineBuilder, error) {
-	ns, err := namespaceOf(r)
+	read, err := s.namespaceReader(r)
 	if err != nil {
 		return nil, err
 	}
 	return func(ctx context.Context, b *types.Block) ([]any, error) {
-		data, err := s.namespaceData(ctx, b, ns, true)
+		data, err := read(ctx, b)
 		if err != nil {
 			return nil, err
 		}

@@ -137,7 +137,9 @@ export class Client {
   /** Fetches and verifies a namespace's transactions at a height. */
   verified(v: Verifier, height: number, namespace: Integer | bigint): Promise<VerifiedNamespace> {
     return this.ask(async (url) => {
-      const { proof } = await this.do<NamespaceData>(url, `/v0/availability/block/${height}/namespace/${namespace}`);
+      // The node waits briefly for the soundness certificate, and omits the transactions, which the proof contains.
+      const path = `/v0/availability/block/${height}/namespace/${namespace}?wait=true&transactions=false`;
+      const { proof } = await this.do<NamespaceData>(url, path);
       if (!proof || Number(proof.height) !== height || BigInt(proof.namespace) !== BigInt(namespace))
         throw new ProofError(
           `${redact(url)}: not proven: the proof is missing, or is for a different block or namespace`,

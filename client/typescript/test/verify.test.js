@@ -28,7 +28,7 @@ before(async () => {
     request.on("data", (part) => (body += part));
     request.on("end", () => {
       if (request.method === "POST") submitted = body;
-      const answer = request.method === "POST" ? "TX~" : vectors.answers[request.url];
+      const answer = request.method === "POST" ? "TX~" : vectors.answers[request.url.split("?")[0]];
       response.statusCode = answer === undefined ? 404 : 200;
       response.end(JSON.stringify(answer ?? { error: "not decided", reason: "not_found", hint: "later" }));
     });
@@ -116,7 +116,7 @@ test("without an availability certificate the payload itself is the proof", asyn
   assert.equal((await whole.verified(verifier, 5, 42)).transactions[0].length, 3_000);
   assert.deepEqual(
     asked.map((to) => to.slice(url.length)),
-    ["/v0/availability/block/5/namespace/42", "/v0/availability/payload/5"],
+    ["/v0/availability/block/5/namespace/42?wait=true&transactions=false", "/v0/availability/payload/5"],
   );
 });
 
