@@ -53,19 +53,21 @@ const slotsPerEpoch = 32
 type finalityTimer struct {
 	number uint64
 	at     time.Time
-	epoch  time.Duration
+	took   time.Duration // The time that the last advance took, or 0 if it was not a whole epoch.
+	epoch  time.Duration // The estimate, or 0 if there is none.
 }
 
-// observe records that finality has advanced. The estimated epoch length is capped, so that a stall does not delay the
-// next poll.
+// observe records that finality has advanced. There is only an estimate if this advance took about as long as the
+// previous one. A late advance may have been delayed by an outage, and the next one can then follow at any time.
 func (f *finalityTimer) observe(number uint64, now time.Time) {
-	blocks := number - min(number, f.number)
-	if first := f.at.IsZero(); first || blocks < slotsPerEpoch/2 {
-		f.epoch = 0
-	} else {
-		f.epoch = min(now.Sub(f.at), now.Sub(f.at)*slotsPerEpoch/time.Duration(blocks), slotsPerEpoch*ethrpc.Slot)
+	took, usual := now.Sub(f.at), min(f.took, slotsPerEpoch*ethrpc.Slot)
+	if f.at.IsZero() || number < f.number+slotsPerEpoch/2 {
+		took = 0
 	}
-	f.number, f.at = number, now
+	if f.epoch = 0; took <= usual+usual/8 {
+		f.epoch = min(took, usual)
+	}
+	f.number, f.at, f.took = number, now, took
 }
 
 // next returns the delay until the next poll. It waits until shortly before the next epoch can be finalized, and then
