@@ -48,9 +48,11 @@ max_loss: "0.1"
 # bundles overlap, list the preferred one first. In an auction, the preconfer does not bid against its own winning bid.
 bids:
   - sellers: [] # The sellers whose rollups are bought together. An empty list means those of all `rollups`.
-    # The most ETH to pay for one period. In a lottery, the preconfer bids exactly this amount, but only after you have
-    # placed the first bid in that group with `espresso marketplace bid`.
+    # The most ETH to pay for one whole period. A part of a period in a lottery costs at most the same part of this.
     max_price: "0.01"
+    # The ETH to bid in a lottery, from 2% to 100% of `max_price`. If it is empty, it is `max_price`. The preconfer only
+    # bids there after you have placed the first bid in that group with `espresso marketplace bid`.
+    lottery_bid: ""
 
 # A builder to pay when preconfirmations are slow to become final. It needs a deposit (`espresso vouchers deposit`).
 builder:

@@ -223,6 +223,42 @@ func TestSlasherTakesOnlyTheShareInAdmittedTableThatIsNotFinal(t *testing.T) {
 	c.wantAllocations(5e17, 5e17, 5e17, 4.5e17)
 }
 
+// An escalation has no deadline, so the third could otherwise publish its rows after its stake has left.
+func TestSlasherEscalatesInAdmittedTableOnlyAfterItsRowsArePublic(t *testing.T) {
+	w, c := startedChain(t, 100, 100, 100, 100)
+	table := c.reweighted(51e9, 50e9, 50e9, 50e9)
+	tx, err := c.admit(rootNaming(0, table.Commitment()), table.Commitment())
+	w.sent("admit a table", tx, err)
+	c = c.with(2, table)
+	verdict := c.votesCase(c.quorumAt(2, 5), 1, 0, 1, 2)
+	tx, err = w.slasher.Escalate(w.owner, verdict)
+	w.wantRevert("TableNotAudited", tx, err)
+	w.audit(auditPassed, calldata.Audit(table)...)
+	w.escalated(verdict)
+}
+
+// Operators 0 and 1 have operator 3 slashed for a fork in the table of a losing root, and then post the winning root.
+func TestSlasherEscalatesWholeThirdAfterItsTableHasLost(t *testing.T) {
+	w, c := startedChain(t, 100, 100, 100, 100)
+	lost := c.admitted(2, c.reweighted(51e9, 50e9, 50e9, 50e9))
+	qc, otherSlot := lost.quorumAt(2, 5), lost.quorumAt(2, 6)
+	third := lost.weighed(lost.votesCase(qc, 1, 0, 1), qc)
+	unrelated := lost.weighed(lost.votesCase(otherSlot, 1, 1, 2, 3), otherSlot)
+	lost.slash(w.escalated(lost.votesCase(qc, 2, 3)))
+	c.finalizeWeights(50e9, 50e9, 50e9, 50e9)
+
+	lost.slash(w.escalated(third))
+	c.wantAllocations(0, 0, 5e17, 0)
+	tx, err := w.slasher.Escalate(w.owner, unrelated)
+	w.wantRevert("TableNotFinal", tx, err)
+
+	// The escalation of a case does not extend the exception to that case's other vote.
+	second := lost.otherVotes(qc, 3, 0, 1, 2, 3)
+	w.escalated(lost.votesCase(qc, 3, 0, 1, 2, 3))
+	tx, err = w.slasher.Escalate(w.owner, lost.votesCase(second, 4, 2))
+	w.wantRevert("TableNotFinal", tx, err)
+}
+
 // A quorum has a table admitted that has the true rows, but an aggregate key of its own choice.
 func TestSlasherSparesHonestOperatorInAdmittedFalseTable(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)

@@ -1,7 +1,6 @@
 package contracts_test
 
 import (
-	"fmt"
 	"math/big"
 	"testing"
 
@@ -9,7 +8,6 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 )
 
 // These tests show the risks that docs/markets describes. If one fails, update the manual.
@@ -49,28 +47,4 @@ func TestEscrowFeesAreUnsecuredUntilSettled(t *testing.T) {
 	w.sent("collect without notice", tx, err)
 	tx, err = escrow.settle(owed, owed.Header.Proposer, owedSig)
 	w.wantRevert("NotCovered", tx, err)
-}
-
-// The seller's own bid is paid back to it, so it must not be able to take the buyer's rounds without a refund.
-func testLotteryGivesRoundsOrRefundDespiteSeller(t *testing.T, w *fixture) {
-	s := w.deployMarketplace(20)
-	seller, buyer := s.sellers[0], s.buyers[0]
-	group, period := s.offer(true, 1000)
-	s.send(buyer)(s.Bid(group, period, 1, big.NewInt(1000)))
-	s.send(seller)(s.AddBond(gwei(bondGwei)))
-	s.send(seller)(s.Bid(group, period, 1, big.NewInt(99_000)))
-	s.endBidding()
-	s.send(seller)(s.Settle(group, period))
-	rounds := 0
-	for round := s.FirstRound(period); round < s.FirstRound(period+1); round++ {
-		h, err := s.Holding(t.Context(), nil, seller.From, round)
-		if must(t, err); h.Holder == buyer.From {
-			rounds++
-		}
-	}
-	var err error
-	if rounds <= 1 && s.owed(buyer.From) == 0 && s.owed(seller.From) > 99_000 {
-		err = fmt.Errorf("the buyer paid the reserve price for %d of 20 rounds, and the seller keeps it", rounds)
-	}
-	knownfailures.Expect(t, "lottery-dilution", "the seller keeps it", err)
 }

@@ -62,7 +62,7 @@ mutant "only the light client's tables are evidence" EquivocationSlasher slashin
   '/admitted.* = true;/d' "C16: the evidence"
 mutant "an escalation needs no third" EquivocationSlasher slashing/CaseVerifier.sol \
   's/slasher.contradicted(c.table, c.digestA)/true/' "C18: an accident cost more" "C19"
-mutant "an escalation accepts any admitted table" EquivocationSlasher slashing/CaseVerifier.sol '/\.stands(/d' \
+mutant "an escalation accepts any admitted table" EquivocationSlasher slashing/CaseVerifier.sol '/require(auditor\.stands(/d' \
   "C18: an accident cost more"
 mutant "a proven fork expires" EquivocationSlasher slashing/Cases.sol \
   's/if (c.kind != Offences.FORK) checkAge/checkAge/' "C18: an accident cost everything"

@@ -18,7 +18,8 @@ func (c *Contract) Sell(group uint32, reserve *big.Int) (poster.Call, error) {
 	return c.call(nil, "offer", group, reserve)
 }
 
-// Bid encodes a bid for a bundle.
+// Bid encodes a bid for a bundle. In a lottery, its limit is twice its amount or twice the reserve price, whichever is
+// higher.
 func (c *Contract) Bid(group, period uint32, bundle uint8, wei *big.Int) (poster.Call, error) {
 	return c.call(wei, "bid", group, period, bundle)
 }

@@ -93,8 +93,8 @@ func field[T any](fields map[string]any, names ...string) (value T) {
 	return value
 }
 
-// TicketsOf returns the bids that a buyer placed in the L1 blocks from to to, without duplicates. In an auction, a
-// ticket may since belong to a higher bidder.
+// TicketsOf returns the bids that a buyer placed in the L1 blocks from to to, without duplicates. A ticket that
+// was outbid may since belong to another buyer.
 func (c *Contract) TicketsOf(ctx context.Context, src ethlogs.Source, buyer common.Address,
 	from, to uint64) (tickets []Ticket, err error) {
 	contract, err := bindings.MarketplaceMetaData.GetAbi()

@@ -124,7 +124,7 @@ func (c *Contract) Sale(ctx context.Context, at *big.Int, group, period uint32) 
 // Bids summarizes the bids for one bundle.
 type Bids struct {
 	Total   *big.Int       // The highest bid in an auction, or the sum of all bids in a lottery, in wei.
-	Tickets uint64         // The number of stored bids, which is at most 1 in an auction.
+	Tickets uint64         // The number of stored bids, including those that were paid back. At most 1 in an auction.
 	Buyer   common.Address // The buyer of ticket 0, which in an auction is the highest bidder. Zero after a refund.
 }
 

@@ -12,8 +12,10 @@ var marketplaceMessages = map[string]string{
 	"BondTooLow(uint256)": "the group requires a bond of {0:eth} on which no notice was given: add to it with " +
 		"`espresso marketplace bond`",
 	"BidTooLow(uint256)": "the bid is too low: bid at least {0:eth}",
-	"AlreadySettled()":   "this sale has already been settled",
-	"NotRefundable()":    "the bid cannot be refunded: it won, it was already refunded, or its sale is not settled yet",
+	"PriceAboveLimit(uint256)": "the lottery's price is already {0:eth} for the period: the bid's maximum price " +
+		"must be higher",
+	"AlreadySettled()": "this sale has already been settled",
+	"NotRefundable()":  "the bid cannot be refunded: it won, it was already refunded, or its sale is not settled yet",
 	"NotForSale()": "a proposer cannot take this round: the bundle was not sold, the sale is not settled yet, or the " +
 		"group's premium is zero",
 	"TakeTooLate(uint256)": "it is too late to take this round: that was possible until {0} (Unix time)",

@@ -17,13 +17,16 @@ func buyerCommands() []*cli.Command {
 				"marketplace withdraw` after the notice period.", tradeFlags.unbond),
 		marketplaceAction("bid", "Bid for one period of a bundle of rollups",
 			"The bid is paid now, and wins all of the bundle or none of it. A losing bid can be withdrawn after the "+
-				"settlement, and a bid that was outbid can be withdrawn at once.", tradeFlags.bid,
+				"settlement, and a bid that was outbid can be withdrawn at once. In a lottery, the price is the sum "+
+				"of all bids, and a bid is outbid as far as that would exceed its --max-price.", tradeFlags.bid,
 			groupFlag(),
 			&cli.StringSliceFlag{Name: "seller",
 				Usage: "`ADDRESS` of a seller in the bundle; can be repeated (default: all that offer their rollups)"},
 			&cli.Uint64Flag{Name: "period", DefaultText: "the period for which bidding is open",
 				Usage: "`NUMBER` of the period"},
-			&cli.StringFlag{Name: "amount", Required: true, Usage: "The bid, in `ETH`"}),
+			&cli.StringFlag{Name: "amount", Required: true, Usage: "The bid, in `ETH`"},
+			&cli.StringFlag{Name: "max-price", DefaultText: "twice the bid or the reserve price, whichever is higher",
+				Usage: "Highest price of the whole period that a bid in a lottery accepts, in `ETH`"}),
 		marketplaceAction("settle", "Select the winners of a period and credit the sellers; anyone can run this",
 			"A buyer only holds its rounds after Ethereum has finalized the settlement.",
 			tradeFlags.settle, groupFlag(),
@@ -42,12 +45,16 @@ func (f tradeFlags) bond() trade.Action { return trade.Bond{Amount: f.price("amo
 func (f tradeFlags) unbond() trade.Action { return trade.Unbond{} }
 
 func (f tradeFlags) bid() trade.Action {
-	return trade.Bid{
+	bid := trade.Bid{
 		Group:   f.uint32("group"),
 		Sellers: f.sellers(),
 		Period:  optional(f.c, "period", f.uint32),
 		Amount:  f.price("amount"),
 	}
+	if f.c.IsSet("max-price") {
+		bid.MaxPrice = f.price("max-price")
+	}
+	return bid
 }
 
 func (f tradeFlags) settle() trade.Action {

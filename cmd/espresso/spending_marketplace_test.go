@@ -307,7 +307,10 @@ func (m *trader) sellByLottery(w *spendingWorld) {
 	m.endBidding(w)
 	seller, period := w.address(), run("bid --amount 3"+group).Period
 	w.use(w.newAccount())
-	run("bid --amount 1" + group)
+	w.fails("marketplace bid --amount 1 --max-price 3.4 $ON"+group, "the bid cannot win")
+	if summary := run("bid --amount 1" + group).Summary; !strings.Contains(summary, "at most 7 ETH for all 40 rounds") {
+		w.t.Errorf("the bid is reported as %q", summary)
+	}
 	m.endBidding(w)
 	if summary := run("settle" + group).Summary; !strings.Contains(summary, "4 ETH for "+seller.Hex()+": won") {
 		w.t.Errorf("the settlement is reported as %q", summary)

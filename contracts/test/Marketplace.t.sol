@@ -26,6 +26,7 @@ contract MarketplaceHandler is Check {
     }
 
     Marketplace private market;
+    mapping(bytes32 place => uint256) private limits; // Of the latest bid with each ticket number.
     uint64 private time = 100;
     Place[] private bids;
     Claim[] private claims;
@@ -34,6 +35,7 @@ contract MarketplaceHandler is Check {
     uint256 public sold;
     bool public paidBelowFloor;
     bool public holderChanged;
+    bool public aboveLimit;
 
     constructor() {
         vm.warp(time);
@@ -79,13 +81,28 @@ contract MarketplaceHandler is Check {
         market.offer(group % 3, reserve);
     }
 
-    function bid(uint8 who, bool lottery, uint8 bundle, uint16 amount) external action {
+    function bid(uint8 who, bool lottery, uint8 bundle, uint16 amount, uint16 limit) external action {
         Place memory p = Place(lottery ? 2 : 1, market.openPeriod(), bundle % 7 + 1, 0);
-        (, p.ticket) = market.bidsOf(p.group, p.period, p.bundle);
+        while (lottery && ownerOf(p) != address(0)) ++p.ticket;
+        (uint256 before,) = market.bidsOf(p.group, p.period, p.bundle);
         vm.prank(buyer(who));
-        try market.bid{value: amount % 1000}(p.group, p.period, p.bundle) {
-            if (lottery || p.ticket == 0) bids.push(p);
+        try market.bidWithLimit{value: amount % 1000}(p.group, p.period, p.bundle, 1 + limit % 3000) {
+            if (limits[keccak256(abi.encode(p))] == 0) bids.push(p);
+            limits[keccak256(abi.encode(p))] = 1 + limit % 3000;
+            if (lottery) checkLimits(p, before);
         } catch {}
+    }
+
+    function checkLimits(Place memory p, uint256 before) private {
+        (uint256 price, uint256 tickets) = market.bidsOf(p.group, p.period, p.bundle);
+        if (price < before) aboveLimit = true;
+        for (p.ticket = 0; p.ticket < tickets; ++p.ticket) {
+            if (ownerOf(p) != address(0) && price > limits[keccak256(abi.encode(p))]) aboveLimit = true;
+        }
+    }
+
+    function ownerOf(Place memory p) private view returns (address owner) {
+        (owner,) = market.ticketOf(p.group, p.period, p.bundle, p.ticket);
     }
 
     /// @dev Ends the bidding, and settles both sales unless `skip` is 0, so that some bids stay open.
@@ -216,7 +233,7 @@ contract MarketplaceHandler is Check {
     }
 }
 
-/// @notice Checks the invariants M1 to M3 (docs/internals/verification.md).
+/// @notice Checks the invariants M1 to M4 (docs/internals/verification.md).
 contract MarketplaceInvariantsTest is Check {
     MarketplaceHandler private handler;
 
@@ -235,13 +252,25 @@ contract MarketplaceInvariantsTest is Check {
         eq(held, sum, "M1: the balance is not the sum of its parts");
         yes(!handler.paidBelowFloor(), "M2: a lot was paid less than its floor");
         yes(!handler.holderChanged(), "M3: the holder of a round changed");
+        yes(!handler.aboveLimit(), "M4: the price of a lottery fell, or is above a ticket's limit");
+    }
+
+    /// @dev Checks that a bid pays back one ticket entirely and another in part, and that its number is used again.
+    function testTheHandlerReachesTheLimitsOfALottery() public {
+        handler.bid(0, true, 0, 100, 299);
+        handler.bid(1, true, 0, 200, 799);
+        handler.bid(2, true, 0, 700, 1999);
+        handler.bid(0, true, 0, 50, 899);
+        (uint256 held,,) = handler.balances();
+        eq(held, 1050, "the balance");
+        invariantMarketplace();
     }
 
     /// @dev Checks that sales and disputes succeed, so that the invariants do not hold vacuously.
     function testTheHandlerReachesTheMarketplace() public {
         handler.changeBond(0, 2, 4e9);
-        handler.bid(0, false, 6, 500);
-        handler.bid(1, false, 0, 100);
+        handler.bid(0, false, 6, 500, 0);
+        handler.bid(1, false, 0, 100, 0);
         handler.challenge(0, 77);
         handler.contradict(0);
         handler.settle(1);

@@ -7,10 +7,12 @@ import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 /// @notice Computes the result of one sale of the Marketplace: the winning bundles, each seller's share and the holder
 /// of each round. A bundle is a bit mask, in which bit i is the lot of the group's seller i.
 library Allocation {
-    /// @dev A bid. An auction stores only the highest bid for a bundle, and a lottery stores all of them.
+    /// @dev A bid. An auction stores only the highest bid for a bundle, and a lottery those that are within their
+    /// limits.
     struct Ticket {
         address buyer; // Zero after a refund.
         uint96 upTo; // The sum in wei of this ticket and all earlier ones.
+        uint256 limit; // In a lottery, the highest sum of all tickets that the buyer accepts.
     }
 
     struct Sale {
@@ -24,6 +26,56 @@ library Allocation {
     /// @dev 2^64 divided by the golden ratio. Its multiples are spread evenly, so a buyer's number of rounds is
     /// proportional to its tickets for every seed.
     uint256 private constant GOLDEN_STEP = 0x9E3779B97F4A7C15;
+
+    /// @notice Adds the caller's payment to a lottery, and returns the index of its ticket. While the sum of all
+    /// tickets exceeds the lowest limit, it pays back as much of that ticket as necessary. Of equal limits, the new one
+    /// counts as the lowest. The index of a ticket that was paid back entirely is used again.
+    /// @dev The sum never falls, so nothing that was paid back could have stayed in the lottery.
+    /// @param sum The sum of all tickets. Together with the payment, it must fit into a uint96.
+    /// @param limit It must exceed `sum`, so that a part of the new ticket remains.
+    function enter(Ticket[] storage tickets, uint256 sum, uint256 limit, mapping(address => uint256) storage owed)
+        internal
+        returns (uint256 own)
+    {
+        unchecked {
+            while (own < tickets.length && tickets[own].buyer != address(0)) ++own;
+            if (own == tickets.length) tickets.push().upTo = uint96(sum);
+            Ticket storage t = tickets[own];
+            (t.buyer, t.limit) = (msg.sender, limit);
+            resize(tickets, own, msg.value);
+            sum += msg.value;
+            while (true) {
+                (uint256 lowest, uint256 cap) = (own, limit);
+                for (uint256 i = 0; i < tickets.length; ++i) {
+                    uint256 other = tickets[i].limit;
+                    if (other < cap) (lowest, cap) = (i, other);
+                }
+                if (sum <= cap) break;
+                t = tickets[lowest];
+                uint256 amount = amountOf(tickets, lowest);
+                uint256 excess = Math.min(amount, sum - cap);
+                owed[t.buyer] += excess;
+                sum -= excess;
+                resize(tickets, lowest, 0 - excess);
+                if (excess == amount) (t.buyer, t.limit) = (address(0), type(uint256).max);
+            }
+        }
+    }
+
+    /// @dev Adds `change` to the amount of a ticket, modulo 2^96.
+    function resize(Ticket[] storage tickets, uint256 index, uint256 change) private {
+        unchecked {
+            for (; index < tickets.length; ++index) {
+                Ticket storage t = tickets[index];
+                t.upTo = uint96(t.upTo + change);
+            }
+        }
+    }
+
+    /// @notice Returns the amount of a ticket, in wei.
+    function amountOf(Ticket[] storage tickets, uint256 index) internal view returns (uint256) {
+        return tickets[index].upTo - (index == 0 ? 0 : tickets[index - 1].upTo);
+    }
 
     /// @notice Returns the disjoint bundles whose bids exceed their reserve prices by the largest total, in the format
     /// of Sale.winners. Of two allocations with the same total, it prefers the one that sells more lots.

@@ -23,6 +23,7 @@ contract Marketplace is Preconfirmations {
     error WrongPeriod(uint32 open);
     error BondTooLow(uint256 minimum);
     error BidTooLow(uint256 minimum);
+    error PriceAboveLimit(uint256 price);
     error AlreadySettled();
     error NotRefundable();
     error NotForSale();
@@ -82,11 +83,16 @@ contract Marketplace is Preconfirmations {
     uint256 private constant MAX_LOTS = 8;
     uint256 private constant MAX_URL = 255;
     uint256 private constant RAISE_DIVISOR = 20; // In an auction, a bid must exceed the previous one by more than 5%.
+    uint256 private constant DEFAULT_DILUTION = 2; // See `bid`.
     uint256 private constant NOT_OFFERED = 1 << 96; // A reserve price that no bid can reach.
     uint256 private constant OVERRIDE_FINE = 5; // As a multiple of the price that the proposer paid.
 
     /// @notice A proposer must take a round this many rounds in advance, so that the holder sees it before announcing.
     uint256 public constant TAKE_AHEAD = 8;
+
+    /// @notice The limit of a bid in a lottery is at most this multiple of its amount. That bounds the number of
+    /// tickets, and with it the gas of a bid.
+    uint256 public constant MAX_DILUTION = 50;
 
     bytes32 private constant ANNOUNCEMENT_TYPE =
         keccak256("Announcement(uint64 right,uint64 round,address preconfer,bytes32 endpoint)");
@@ -141,8 +147,18 @@ contract Marketplace is Preconfirmations {
         emit Offered(msg.sender, group, reserve, from);
     }
 
-    /// @notice Bids for all lots of a bundle. In an auction, the previous bidder can then withdraw its bid.
+    /// @notice Bids for all lots of a bundle. In an auction, the previous bidder can then withdraw its bid. In a
+    /// lottery, the bid's limit is twice its amount or twice the bundle's reserve price, whichever is higher.
     function bid(uint32 group, uint32 period, uint8 bundle) external payable {
+        bidWithLimit(group, period, bundle, 0);
+    }
+
+    /// @notice Is like `bid`, with another limit. The price of a period in a lottery is the sum of the bids. If that
+    /// would exceed a bid's limit, the bid is paid back as far as necessary, and its buyer can withdraw it at once.
+    /// @dev A seller's own bid returns to it, so without limits it could take the other buyers' rounds for free.
+    /// @param limit The highest price of the whole period, in wei, or zero for the limit of `bid`. An auction ignores
+    /// it.
+    function bidWithLimit(uint32 group, uint32 period, uint8 bundle, uint256 limit) public payable {
         Group storage g = groups[group];
         requirePeriod(period == openPeriod());
         require(bundle != 0 && uint256(bundle) >> g.sellers.length == 0, InvalidBundle());
@@ -150,16 +166,22 @@ contract Marketplace is Preconfirmations {
         Allocation.Sale storage s = sales[group][period];
         Allocation.Ticket[] storage tickets = s.tickets[bundle];
         uint256 before = s.total(bundle);
-        uint256 minimum = g.lottery ? 1 : before + before / RAISE_DIVISOR + 1;
+        uint256 minimum = (g.lottery ? before / MAX_DILUTION : before + before / RAISE_DIVISOR) + 1;
         require(msg.value >= minimum && before + msg.value < NOT_OFFERED, BidTooLow(minimum));
-        if (g.lottery || before == 0) {
-            tickets.push(Allocation.Ticket(msg.sender, uint96(before + msg.value)));
-            s.bundles |= 1 << bundle;
+        s.bundles |= 1 << bundle;
+        uint256 ticket = 0;
+        if (g.lottery) {
+            unchecked {
+                if (limit == 0) limit = DEFAULT_DILUTION * Math.max(msg.value, reserveOf(group, period, bundle));
+                require(limit > before, PriceAboveLimit(before));
+                ticket = Allocation.enter(tickets, before, Math.min(limit, MAX_DILUTION * msg.value), owed);
+            }
         } else {
-            owed[tickets[0].buyer] += before;
-            tickets[0] = Allocation.Ticket(msg.sender, uint96(msg.value));
+            Allocation.Ticket storage t = before == 0 ? tickets.push() : tickets[0];
+            owed[t.buyer] += before;
+            (t.buyer, t.upTo) = (msg.sender, uint96(msg.value));
         }
-        emit Bid(group, period, msg.sender, bundle, tickets.length - 1, msg.value);
+        emit Bid(group, period, msg.sender, bundle, ticket, msg.value);
     }
 
     /// @notice Selects the winning bundles and credits the sellers. Anyone can call it after bidding has ended.
@@ -171,8 +193,7 @@ contract Marketplace is Preconfirmations {
         address[] memory sellers = groups[group].sellers;
         uint256[] memory floors = new uint256[](sellers.length);
         for (uint256 i = 0; i < sellers.length; ++i) {
-            Offer memory o = offerOf(sellers[i], period);
-            floors[i] = o.group == group ? o.reserve : NOT_OFFERED;
+            floors[i] = reserveOf(group, period, 1 << i);
         }
         uint64 winners = s.choose(floors);
         (s.winners, s.settledAt, s.seed) = (winners, uint64(block.number), uint64(block.prevrandao));
@@ -261,7 +282,7 @@ contract Marketplace is Preconfirmations {
     {
         Allocation.Ticket[] storage tickets = sales[group][period].tickets[bundle];
         if (ticket >= tickets.length) return (address(0), 0);
-        return (tickets[ticket].buyer, tickets[ticket].upTo - (ticket == 0 ? 0 : tickets[ticket - 1].upTo));
+        return (tickets[ticket].buyer, Allocation.amountOf(tickets, ticket));
     }
 
     /// @notice Returns the period for which bids are currently accepted.
@@ -289,6 +310,16 @@ contract Marketplace is Preconfirmations {
             else low = middle + 1;
         }
         if (low != 0) o = list[low - 1];
+    }
+
+    /// @dev Returns the sum of a bundle's reserve prices. It does not change once bidding for the period has opened.
+    function reserveOf(uint32 group, uint32 period, uint256 bundle) private view returns (uint256 sum) {
+        address[] storage sellers = groups[group].sellers;
+        for (uint256 i = 0; i < sellers.length; ++i) {
+            if (bundle >> i & 1 == 0) continue;
+            Offer memory o = offerOf(sellers[i], period);
+            sum += o.group == group ? o.reserve : NOT_OFFERED;
+        }
     }
 
     /// @dev Returns the seller's position in a group, or MAX_LOTS if it is not listed there.

@@ -205,7 +205,7 @@ abstract contract Cases is Records, Bounties, Contradictions, FinalityErrors {
     }
 
     /// @notice Escalates a proven case to a fork. It reverts unless more than one third of the weight has contradicted
-    /// the case's vote, or if the light client has finalized a different stake table for the epoch.
+    /// the case's vote. CaseVerifier.escalate has the conditions for the stake table.
     /// @dev A case that was proven in time can be escalated and executed as a fork after the deadline. Otherwise, a
     /// third could prove its own offense in the last block, have another operator slashed for the fork, and escape.
     function escalate(Case calldata c) external {
@@ -233,6 +233,7 @@ abstract contract Cases is Records, Bounties, Contradictions, FinalityErrors {
     function proveEscalation(Case calldata c) private {
         requireProven(c);
         prove();
+        CaseVerifier(CASE_VERIFIER()).noteFork(c.slot.epoch, c.table, c.digestA, c.digestB);
     }
 
     /// @dev Forwards the current call to CaseVerifier, and stores the case that it returns.

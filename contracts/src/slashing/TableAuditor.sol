@@ -40,6 +40,9 @@ contract TableAuditor {
 
     /// @notice Emitted when the last segment of a table has been audited.
     event Audited(bytes32 indexed table, bool passed);
+    /// @notice Emitted with the rows of each audited segment, because slashing an offender needs them. No node may have
+    /// the table, and a contract can hide the rows from the transaction's input.
+    event SegmentAudited(bytes32 indexed table, StakeTable.Row[] rows);
     event TableRecovered(uint64 indexed epoch, bytes32 table);
     event TableAdmitted(uint64 indexed epoch, bytes32 table);
 
@@ -99,6 +102,7 @@ contract TableAuditor {
             emit Audited(commitment, passed);
         }
         audits[commitment] = p;
+        emit SegmentAudited(commitment, rows);
     }
 
     /// @dev Returns the segment that consists of these rows, which must be in strictly ascending order.
@@ -127,7 +131,7 @@ contract TableAuditor {
     /// audit, because the light client has added up its rows from EigenLayer's registry.
     function trusted(bytes32 table) external view returns (bool) {
         if (audits[table].verdict == Verdict.Passed) return true;
-        (,, StakeTable.Table memory built) = ISnapshots(address(AVS.LIGHT_CLIENT())).sealedSnapshot();
+        (,, StakeTable.Table memory built) = ISnapshots(address(lightClient())).sealedSnapshot();
         return built.n != 0 && StakeTable.commitment(built) == table;
     }
 
@@ -136,21 +140,21 @@ contract TableAuditor {
     /// @notice Returns the commitment to an epoch's stake table, or zero if the network's current light client does not
     /// have it and it has not been recovered.
     function tableOf(uint64 epoch) public view returns (bytes32 table) {
-        ILightClient light = AVS.LIGHT_CLIENT();
+        ILightClient light = lightClient();
         table = light.tableOf(epoch);
         if (table == 0) table = recovered[light][epoch];
     }
 
     /// @notice Returns `wanted` if it has been admitted for the epoch, and `tableOf(epoch)` otherwise.
     function tableFor(uint64 epoch, bytes32 wanted) external view returns (bytes32) {
-        return admitted[AVS.LIGHT_CLIENT()][epoch][wanted] ? wanted : tableOf(epoch);
+        return admitted[lightClient()][epoch][wanted] ? wanted : tableOf(epoch);
     }
 
     /// @notice Returns whether a table's weights count for an epoch. Those of the final table do. Until one is known,
     /// so do those of every admitted table.
     function stands(uint64 epoch, bytes32 table) public view returns (bool) {
         bytes32 known = tableOf(epoch);
-        return known != 0 ? table == known : admitted[AVS.LIGHT_CLIENT()][epoch][table];
+        return known != 0 ? table == known : admitted[lightClient()][epoch][table];
     }
 
     /// @notice Admits the stake table that an epoch root names, as evidence for the epoch after the next one. The root
@@ -159,7 +163,7 @@ contract TableAuditor {
     /// of that table must not be free.
     /// @param table The root's table. If the root names none, it is the table of the next epoch.
     function admitTable(BlockWords calldata root, Quorum.Certificate calldata certificate, bytes32 table) external {
-        (ILightClient light, uint64 epoch) = (AVS.LIGHT_CLIENT(), root.slot.epoch);
+        (ILightClient light, uint64 epoch) = (lightClient(), root.slot.epoch);
         require(root.height == Epochs.rootOf(epoch, light.parameters().epochBlocks), NotARoot(root.height));
         require(root.nextTable != 0 ? table == root.nextTable : stands(epoch + 1, table), TableNotNamed(table));
         bytes32 signers = StakeTable.commitmentOf(certificate.table);
@@ -179,7 +183,7 @@ contract TableAuditor {
     /// and the proof that this root is final. If the root names no table, the table of the epoch before must be known.
     /// The call has no effect if the table is already known.
     function recoverTable(BlockWords calldata root, ILightClient.BlockProof calldata proof) external {
-        ILightClient light = AVS.LIGHT_CLIENT();
+        ILightClient light = lightClient();
         require(
             root.height == Epochs.rootOf(root.slot.epoch, light.parameters().epochBlocks)
                 && light.verifyBlock(root.height, Words.hash(root), proof),
@@ -191,5 +195,9 @@ contract TableAuditor {
         require(table != 0, UnknownTable(epoch - 1));
         recovered[light][epoch] = table;
         emit TableRecovered(epoch, table);
+    }
+
+    function lightClient() private view returns (ILightClient) {
+        return AVS.LIGHT_CLIENT();
     }
 }

@@ -9,6 +9,7 @@ import (
 	"math/big"
 	"slices"
 
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -18,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/marketplace"
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/lottery"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
@@ -28,15 +30,23 @@ const (
 	reorgDepth = 64
 
 	notOffered = "not bidding, because a seller does not offer its rollups in this period"
-	notJoined  = "not bidding, because the sellers can take a lottery's bids without giving rounds; if you trust " +
-		"them, bid once with `espresso marketplace bid`"
+	notJoined  = "not bidding, because this account has not entered the lottery; read about its risks in " +
+		"docs/markets/market.md, and bid once with `espresso marketplace bid`"
+	belowReserve = "not bidding, because max_price is below the reserve price"
+	belowOthers  = "not bidding, because max_price is too low to beat the other bids"
 )
+
+// BidderL1 is the part of an Ethereum client that a Bidder uses.
+type BidderL1 interface {
+	ethlogs.Source
+	bind.ContractCaller
+}
 
 // Bidder buys sequencing rights: it bids, settles the sales in which it has bid, and withdraws what it is owed. It
 // keeps no state on disk, because each step starts from the contract. One goroutine owns it.
 type Bidder struct {
 	Contract *marketplace.Contract
-	L1       ethlogs.Source
+	L1       BidderL1
 	Poster   *poster.Poster
 	Wishes   []Wish
 	Log      zerolog.Logger
@@ -154,8 +164,8 @@ func (b *Bidder) bid(ctx context.Context, head *gethtypes.Header, w Wish) error 
 		return fmt.Errorf("the sellers %s are not all in group %d, so they need separate bids", w.Sellers, offer.Group)
 	}
 	t := marketplace.Ticket{Group: offer.Group, Period: period, Bundle: bundle}
-	// A seller can move its lot to a lottery at any time, and its own bid there costs it nothing. The account's owner
-	// must therefore place the first bid. A group's terms never change.
+	// A seller can move its lot to a lottery at any time. There, a bid is paid in full even without competition, and
+	// an old marketplace lets the seller dilute it. The account's owner must therefore place the first bid.
 	if group.Lottery && !b.joined[t.Group] {
 		b.warn(w, period).Uint32("group", t.Group).Msg(notJoined)
 		return nil
@@ -183,18 +193,26 @@ func (b *Bidder) bid(ctx context.Context, head *gethtypes.Header, w Wish) error 
 	} else if owed.Cmp(w.MaxPrice) >= 0 {
 		return b.withdraw(ctx, head, owed)
 	}
-	call, err := c.Bid(t.Group, period, bundle, amount)
+	return b.place(ctx, t, amount, state, w)
+}
+
+// place sends a bid. In a lottery with limits, the bid's limit is max_price.
+func (b *Bidder) place(ctx context.Context, t marketplace.Ticket, amount *big.Int, state *competition, w Wish) error {
+	call, err := b.Contract.Bid(t.Group, t.Period, t.Bundle, amount)
+	if state.limited {
+		call, err = lottery.Bid(b.Contract, t, amount, w.MaxPrice)
+	}
 	if err != nil {
 		return err
 	}
 	// The job's ID does not depend on the block, so a provider that lags cannot cause a second bid.
 	return b.send(ctx, fmt.Sprintf("bid %s ETH for bundle %d of group %d in period %d",
-		enroll.FormatUnits(amount, 18), bundle, t.Group, period), call, amount.Bytes())
+		enroll.FormatUnits(amount, 18), t.Bundle, t.Group, t.Period), call, amount.Bytes())
 }
 
-// amount returns what to bid for the bundle of t, or nil. In a lottery, that is the entire budget, once. In an auction,
+// amount returns what to bid for the bundle of t, or nil. In a lottery, that is a fixed amount, once. In an auction,
 // it is the lowest bid that currently wins, unless the account would have to outbid itself for one of the lots.
-func (b *Bidder) amount(state *competition, lottery bool, t marketplace.Ticket, w Wish) *big.Int {
+func (b *Bidder) amount(state *competition, isLottery bool, t marketplace.Ticket, w Wish) *big.Int {
 	reserve := state.reserve(t.Bundle)
 	if reserve == nil {
 		b.warn(w, t.Period).Msg(notOffered)
@@ -204,18 +222,22 @@ func (b *Bidder) amount(state *competition, lottery bool, t marketplace.Ticket, 
 		b.warn(w, t.Period).Str("max_price", enroll.FormatUnits(w.MaxPrice, 18)).
 			Str("needed", enroll.FormatUnits(price, 18)).Msg(message)
 	}
-	if lottery {
-		if w.MaxPrice.Cmp(reserve) < 0 {
+	bids := marketplace.Bids{Total: cmp.Or(state.totals[t.Bundle], common.Big0)}
+	if isLottery {
+		switch {
+		case b.hasBid(t):
+			return nil
+		case state.limited && w.MaxPrice.Cmp(reserve) < 0:
+			warn(reserve, belowReserve)
+			return nil
+		case state.limited && w.MaxPrice.Cmp(bids.Total) <= 0:
+			warn(new(big.Int).Add(bids.Total, common.Big1), belowOthers)
+			return nil
+		case w.MaxPrice.Cmp(reserve) < 0:
 			warn(reserve, "max_price is below the reserve price, so the lottery needs other bids to take place")
 		}
-		for own := range b.tickets {
-			if own.Index = 0; own == t {
-				return nil
-			}
-		}
-		return w.MaxPrice
+		return cmp.Or(w.LotteryBid, w.MaxPrice)
 	}
-	bids := marketplace.Bids{Total: cmp.Or(state.totals[t.Bundle], common.Big0)}
 	price := state.winningPrice(t.Bundle)
 	if raise := bids.MinimumRaise(); raise.Cmp(price) > 0 {
 		price = raise
@@ -223,13 +245,23 @@ func (b *Bidder) amount(state *competition, lottery bool, t marketplace.Ticket, 
 	switch {
 	case state.winsPartOf(t.Bundle):
 	case w.MaxPrice.Cmp(reserve) < 0:
-		warn(reserve, "not bidding, because max_price is below the reserve price")
+		warn(reserve, belowReserve)
 	case w.MaxPrice.Cmp(price) < 0:
-		warn(price, "not bidding, because max_price is too low to beat the other bids")
+		warn(price, belowOthers)
 	default:
 		return price
 	}
 	return nil
+}
+
+// hasBid reports whether the account has bid for the bundle of t in its period.
+func (b *Bidder) hasBid(t marketplace.Ticket) bool {
+	for own := range b.tickets {
+		if own.Index = t.Index; own == t {
+			return true
+		}
+	}
+	return false
 }
 
 // warn starts a warning about a bid. After the first one in a period, it returns nil, which logs nothing.
@@ -270,7 +302,10 @@ func (b *Bidder) readCompetition(ctx context.Context, group *marketplace.Group,
 			state.own = append(state.own, bundle)
 		}
 	}
-	return state, nil
+	if group.Lottery {
+		state.limited, err = lottery.HasLimits(ctx, b.L1, b.Contract)
+	}
+	return state, err
 }
 
 // send executes a call at most once for each salt, and waits for the result. A revert is not an error, because it

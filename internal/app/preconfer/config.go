@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/client/reservation"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/lottery"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/rollup/preconf"
 )
@@ -43,6 +44,8 @@ type APIConfig struct {
 type BidConfig struct {
 	Sellers  []string `yaml:"sellers"`   // if it is empty, the sellers of all configured rollups
 	MaxPrice string   `yaml:"max_price"` // in ETH per period
+	// LotteryBid is the ETH to bid in a lottery, for a part of the period. If it is empty, it is MaxPrice.
+	LotteryBid string `yaml:"lottery_bid"`
 }
 
 // BuilderConfig names a builder that the preconfer pays if its messages are included slowly.
@@ -90,6 +93,11 @@ func (c *Config) Validate() error {
 	for i, b := range c.Bids {
 		wei, err := enroll.ParseUnits(b.MaxPrice, 18)
 		errs.Check(err == nil && wei.Sign() > 0, "bids[%d].max_price: write a positive amount in ETH, such as 0.05", i)
+		if b.LotteryBid != "" && err == nil {
+			part, err := enroll.ParseUnits(b.LotteryBid, 18)
+			errs.Check(err == nil && part.Sign() > 0 && lottery.Limit(wei, part, wei).Cmp(wei) == 0 &&
+				part.Cmp(wei) <= 0, "bids[%d].lottery_bid: write an amount in ETH from 2%% to 100%% of max_price", i)
+		}
 		for _, seller := range b.Sellers {
 			errs.Check(common.IsHexAddress(seller), "bids[%d].sellers: %q is not a valid address", i, seller)
 		}
@@ -120,6 +128,8 @@ func gwei(ether string) (uint64, bool) {
 type Wish struct {
 	Sellers  []common.Address
 	MaxPrice *big.Int // in wei
+	// LotteryBid is the wei to bid in a lottery. If it is nil, it is MaxPrice.
+	LotteryBid *big.Int
 }
 
 // Wishes returns the bids of a valid configuration. served lists the sellers of the configured rollups.
@@ -127,6 +137,9 @@ func (c *Config) Wishes(served []common.Address) (out []Wish) {
 	for _, b := range c.Bids {
 		w := Wish{Sellers: served}
 		w.MaxPrice, _ = enroll.ParseUnits(b.MaxPrice, 18) // Validate has checked it
+		if b.LotteryBid != "" {
+			w.LotteryBid, _ = enroll.ParseUnits(b.LotteryBid, 18)
+		}
 		if len(b.Sellers) > 0 {
 			w.Sellers = nil
 		}

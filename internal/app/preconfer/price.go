@@ -12,6 +12,7 @@ type competition struct {
 	reserves []*big.Int         // of each lot in the group; nil if the lot is not offered
 	totals   map[uint8]*big.Int // the bids for each bundle
 	own      []uint8            // in an auction, the bundles for which the account has the highest bid
+	limited  bool               // whether it is a lottery in which bids have limits
 }
 
 // reserve returns the sum of a bundle's reserve prices, or nil if one of its lots is not offered.

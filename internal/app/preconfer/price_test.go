@@ -34,6 +34,11 @@ func TestConfigAcceptsTheSampleAndReportsEveryError(t *testing.T) {
 	if cover, limit := c.CoverGwei(); err != nil || cover != 100_000 || limit != 100_000_000 {
 		t.Fatalf("got the cover %d and the limit %d: %v", cover, limit, err)
 	}
+	for bid, valid := range map[string]bool{"0.0002": true, "0.01": true, "0.00019": false, "0.011": false} {
+		if c.Bids[0].LotteryBid = bid; (c.Validate() == nil) != valid {
+			t.Errorf("a lottery_bid of %s ETH: %v", bid, c.Validate())
+		}
+	}
 	c.Rollups, c.API.URL, c.MaxLoss, c.Bids[0].MaxPrice = nil, "example.org", c.Cover, "-1"
 	for _, key := range []string{"rollups:", "api.url:", "max_loss:", "bids[0].max_price:"} {
 		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), key) {

@@ -57,8 +57,8 @@ type MarketRight struct {
 type MarketBid struct {
 	Sellers []common.Address `json:"sellers"`
 	Total   string           `json:"total_wei"` // The highest bid, or in a lottery the sum of all bids.
-	Tickets uint64           `json:"tickets"`   // The number of bids in a lottery.
-	Buyer   common.Address   `json:"buyer"`     // The highest bidder, or in a lottery the first one.
+	Tickets uint64           `json:"tickets"`   // The number of stored bids in a lottery.
+	Buyer   common.Address   `json:"buyer"`     // The highest bidder, or in a lottery the buyer of ticket 0.
 }
 
 // MarketDispute is one step of a dispute about a preconfirmation.

@@ -11,6 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/marketplace"
+	"github.com/espresso-avs/espresso/internal/app/marketplace/lottery"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
@@ -86,6 +87,8 @@ type Bid struct {
 	Sellers []common.Address // If it is empty, the bundle has every seller that offers its rollups.
 	Period  *uint32          // If it is nil, the bid is for the period that is open.
 	Amount  *big.Int
+	// MaxPrice is the highest price of the whole period that a bid in a lottery accepts, or nil for the default.
+	MaxPrice *big.Int
 }
 
 func (p Bid) plan(ctx context.Context, s *Session, plan *Plan) error {
@@ -107,8 +110,9 @@ func (p Bid) plan(ctx context.Context, s *Session, plan *Plan) error {
 		joinAddresses(marketplace.SellersOf(&g, bundle)), inUTC(s.Contract.BiddingEnds(period)))
 	switch {
 	case g.Lottery:
-		plan.Summary += " This is a lottery, so only bid if you trust its sellers. They can dilute your bid at no " +
-			"cost, and keep it. A preconfer with this account then also bids in this group."
+		return p.planTicket(ctx, s, plan, bundle, reserve)
+	case p.MaxPrice != nil:
+		return fmt.Errorf("--max-price is for lotteries, but group %d is an auction, whose price is your bid", id)
 	case bids.Buyer == s.on.Address && bids.Total.Cmp(amount) >= 0:
 		plan.Summary = fmt.Sprintf("Nothing to do: this account has the highest bid, %s ETH.", txplan.Ether(bids.Total))
 		return nil
@@ -117,6 +121,31 @@ func (p Bid) plan(ctx context.Context, s *Session, plan *Plan) error {
 			txplan.Ether(reserve))
 	}
 	return plan.add("bid")(s.Contract.Bid(id, period, bundle, amount))
+}
+
+// planTicket completes the plan for a bid in a lottery.
+func (p Bid) planTicket(ctx context.Context, s *Session, plan *Plan, bundle uint8, reserve *big.Int) error {
+	const followed = " A preconfer with this account then also bids in this group."
+	hasLimits, err := lottery.HasLimits(ctx, s.Chain, s.Contract)
+	limit := lottery.Limit(p.MaxPrice, p.Amount, reserve)
+	switch {
+	case err != nil:
+		return err
+	case !hasLimits && p.MaxPrice != nil:
+		return errors.New("this marketplace cannot enforce --max-price, because it is of version 0.4.0 or earlier")
+	case !hasLimits:
+		plan.Summary += " This is a lottery without limits, so only bid if you trust its sellers. They can dilute " +
+			"your bid at no cost, and keep it." + followed
+		return plan.add("bid")(s.Contract.Bid(plan.Group, plan.Period, bundle, p.Amount))
+	case limit.Sign() == 0 || limit.Cmp(reserve) < 0:
+		return fmt.Errorf("the bid cannot win: it accepts a price of at most %s ETH, and the reserve prices add up to "+
+			"%s ETH; raise --amount or --max-price", txplan.Ether(limit), txplan.Ether(reserve))
+	}
+	plan.Summary += fmt.Sprintf(" This is a lottery, in which the bid accepts a price of at most %s ETH for all %d "+
+		"rounds (--max-price). If other bids raise the price further, it is paid back.%s", txplan.Ether(limit),
+		s.Contract.Period, followed)
+	ticket := marketplace.Ticket{Group: plan.Group, Period: plan.Period, Bundle: bundle}
+	return plan.add("bid")(lottery.Bid(s.Contract, ticket, p.Amount, limit))
 }
 
 // bundle returns the bundle of the wanted sellers, and the sum of its reserve prices. It returns an error if one of
