@@ -47,8 +47,8 @@ type provenCases struct {
 	changed map[contradictedVote]bool // The certificates whose offenders have not been weighed since their last case.
 
 	mu sync.Mutex // Guards the fields below.
-	// unserved is set while a fork is proven in a stake table that no operator serves. Its offenders cannot be slashed,
-	// because that needs their rows.
+	// unserved is set while a fork is proven in a stake table that no operator serves and that cannot be rebuilt. Its
+	// offenders cannot be slashed, because that needs their rows.
 	unserved error
 	forks    map[types.Hash]*jointCase // The forks that may have offenders left, by the contract's case ID.
 }
@@ -151,8 +151,14 @@ func (c *slasherContract) proofLogs(ctx context.Context, from, to uint64) ([]get
 	return ethlogs.Filter(ctx, c.l1, q)
 }
 
-// add lists an ordinary case under each vote that its offenders have contradicted.
+// add lists an ordinary case under each vote that its offenders have contradicted. After an escalation, the cases
+// against its votes are weighed again, because their table may not have counted when they were proven.
 func (p *provenCases) add(c bindings.CasesCase) {
+	for _, key := range []contradictedVote{{c.Table, c.DigestA}, {c.Table, c.DigestB}} {
+		if c.Kind == calldata.KindFork && p.against[key] != nil {
+			p.changed[key] = true
+		}
+	}
 	votes := map[evidence.Kind][]types.Hash{
 		evidence.TwoVotes:     {c.DigestA, c.DigestB},
 		evidence.LyingTimeout: {c.DigestA},
@@ -166,20 +172,14 @@ func (p *provenCases) add(c bindings.CasesCase) {
 // findProvenFork hands the cases against a certificate to completeForks, if their offenders have more than one third.
 func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) error {
 	list := s.proven.against[key]
-	tables, err := s.tables.standing(ctx, types.Epoch(list[0].Slot.Epoch))
-	if err != nil {
+	table, err := s.tableOfFork(ctx, key, types.Epoch(list[0].Slot.Epoch))
+	if err != nil || table == nil {
 		return err
-	}
-	i := slices.IndexFunc(tables, func(c *namedTable) bool { return c.Commitment() == key.table })
-	if i < 0 && tables[0].root == nil {
-		return nil // Only the weights of the final table count.
-	} else if i < 0 {
-		return s.explainUnserved(ctx, key, tables[0].Epoch())
 	}
 	var offenders types.Bitmap
 	forks := map[types.Hash]*jointCase{}
 	for _, c := range list {
-		t, err := provenFork(c, key.vote, tables[i])
+		t, err := provenFork(c, key.vote, table)
 		if err != nil {
 			return err
 		}
@@ -188,7 +188,7 @@ func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) erro
 	for _, t := range forks {
 		t.allies = offenders
 	}
-	if w, err := tables[i].Weight(offenders); err != nil || w < tables[i].Blocking() {
+	if w, err := table.Weight(offenders); err != nil || w < table.Blocking() {
 		return err
 	}
 	s.proven.mu.Lock()
@@ -198,16 +198,28 @@ func (s *Slasher) findProvenFork(ctx context.Context, key contradictedVote) erro
 	return nil
 }
 
-// explainUnserved returns the error for a case in an unknown table, which is errUnservedFork once it is a fork.
-func (s *Slasher) explainUnserved(ctx context.Context, key contradictedVote, epoch types.Epoch) error {
-	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
-	defer cancel()
-	third, err := s.contract.call.Contradicted(&bind.CallOpts{Context: ctx}, key.table, key.vote)
-	if err != nil || !third {
-		return errors.Join(err, fmt.Errorf("no operator serves stake table %s", key.table))
+// tableOfFork returns the stake table of the cases against a certificate, or nil if they cannot be escalated. A table
+// that no operator serves is only rebuilt once the contract has counted a third, because no case is a fork before that.
+func (s *Slasher) tableOfFork(ctx context.Context, key contradictedVote, epoch types.Epoch) (*namedTable, error) {
+	served, unavailable := s.tables.standing(ctx, epoch)
+	if i := slices.IndexFunc(served, func(c *namedTable) bool { return c.Commitment() == key.table }); i >= 0 {
+		return served[i], nil
 	}
-	return fmt.Errorf("%w (%s, epoch %d); notify the AVS admin, and see docs/services/evidence.md", errUnservedFork,
-		key.table, epoch)
+	state, err := s.readForkState(ctx, key, epoch)
+	switch {
+	case err != nil:
+		return nil, err
+	case !state.third && (unavailable != nil || served[0].root != nil):
+		return nil, errors.Join(unavailable, fmt.Errorf("no operator serves stake table %s", key.table))
+	case !state.stands && !state.escalated:
+		return nil, nil // Only the weights of the final table count.
+	}
+	table, err := s.publishedTable(ctx, key.table, epoch, state, served)
+	if err != nil {
+		return nil, fmt.Errorf("%w (%s, epoch %d), and it cannot be rebuilt from Ethereum: %w; notify the AVS admin, "+
+			"and see docs/services/evidence.md", errUnservedFork, key.table, epoch, err)
+	}
+	return &namedTable{Committee: table}, nil
 }
 
 // provenFork returns the fork of a case that is already proven, which therefore needs no evidence.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/big"
 	"sync/atomic"
 	"time"
 
@@ -239,11 +238,7 @@ func (t *StakeTables) checkKey(ctx context.Context, m committee.Member) error {
 		return fmt.Errorf("%w: read the key of operator %s: %w", evidencesource.ErrUnverified, m.Operator, err)
 	}
 	k := calldata.Key(m.Key)
-	var encoded []byte
-	for _, word := range []*big.Int{k.G1.X, k.G1.Y, k.G2.X[0], k.G2.X[1], k.G2.Y[0], k.G2.Y[1]} {
-		encoded = append(encoded, common.BigToHash(word).Bytes()...)
-	}
-	if types.Keccak(encoded) != registered {
+	if types.Keccak(encodeWords(k.G1.X, k.G1.Y, k.G2.X[0], k.G2.X[1], k.G2.Y[0], k.G2.Y[1])) != registered {
 		return fmt.Errorf("%w %s", errOtherKey, m.Operator)
 	}
 	return nil
