@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -85,26 +83,15 @@ func (f *partsFetch) wants(i int) bool {
 
 // fetchAll requests all missing namespaces. A response may cover only the first of the requested blocks.
 func (f *partsFetch) fetchAll(ctx context.Context) error {
-	var list []string
-	for _, id := range f.ids {
-		list = append(list, strconv.FormatUint(uint64(id), 10))
-	}
 	for i := 0; i < len(f.got); {
 		if !f.wants(i) {
 			i++
 			continue
 		}
 		first := f.Blocks.Blocks[i].Height
-		var responses []schema.BlockParts
-		err := retryRateLimited(ctx, func() error {
-			return f.client.download(ctx, f.base, fmt.Sprintf("/v0/availability/block/%d/%d/namespaces/%s",
-				first, first+types.Height(len(f.got)-i), strings.Join(list, ",")), f.Blocks.Blocks[i:], &responses)
-		})
+		responses, err := f.client.requestParts(ctx, f.base, f.Blocks.Blocks[i:], f.ids)
 		if lacksRoute(err) {
 			return f.fetchEach(ctx)
-		}
-		if err == nil && (len(responses) == 0 || len(responses) > len(f.got)-i) {
-			err = unproven("got namespaces for %d blocks, want 1 to %d", len(responses), len(f.got)-i)
 		}
 		for n := 0; err == nil && n < len(responses); n++ {
 			err = f.accept(ctx, i+n, &responses[n])
@@ -178,8 +165,7 @@ func (f *partsFetch) fetchOne(ctx context.Context, i int) error {
 			part, proof, err = f.client.proveVia(ctx, f.base, f.verifier, b.Height, id, false)
 			return err
 		})
-		var apiErr *Error
-		if errors.As(err, &apiErr) && apiErr.Answer.Reason == schema.ReasonPruned {
+		if isPrunedResponse(err) {
 			f.got[i] = Parts{Pruned: true}
 			return nil
 		}

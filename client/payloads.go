@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -58,8 +57,8 @@ func (f *payloadFetch) wants(i int) bool {
 	return f.blocks[i].Header.PayloadSize > 0 && !f.got[i].known()
 }
 
-// fetchAll requests the missing payloads, newest first. It stops at the first pruned one, because all older payloads
-// are then pruned too.
+// fetchAll requests the missing payloads, newest first. A pruned payload proves nothing about older ones, because a
+// full node can have gaps.
 func (f *payloadFetch) fetchAll(ctx context.Context) error {
 	for until := len(f.blocks); until > 0; {
 		if !f.wants(until - 1) {
@@ -71,30 +70,27 @@ func (f *payloadFetch) fetchAll(ctx context.Context) error {
 			from--
 			size += f.blocks[from].Header.PayloadSize
 		}
-		if err := f.fetch(ctx, from, until); err != nil {
-			return err
+		err := f.fetch(ctx, from, until)
+		if isPrunedResponse(err) {
+			err = f.fetchUnpruned(ctx, from, until)
 		}
-		if f.got[from].Pruned {
-			for i := range from {
-				f.got[i].Pruned = f.wants(i)
-			}
-			return nil
+		if err != nil {
+			return err
 		}
 		until = from
 	}
 	return nil
 }
 
-// fetch requests the payloads of f.blocks[from:until]. It splits the range if part of it is pruned.
+// fetch requests the payloads of f.blocks[from:until]. A node rejects the range if any of it is pruned.
 func (f *payloadFetch) fetch(ctx context.Context, from, until int) error {
 	var responses []schema.Block
 	first := f.blocks[from].Height
-	err := f.client.download(ctx, f.base, fmt.Sprintf("/v0/availability/block/%d/%d", first,
-		first+types.Height(until-from)), f.blocks[from:until], &responses)
-	var apiErr *Error
+	err := retryRateLimited(ctx, func() error {
+		return f.client.download(ctx, f.base, fmt.Sprintf("/v0/availability/block/%d/%d", first,
+			first+types.Height(until-from)), f.blocks[from:until], &responses)
+	})
 	switch {
-	case errors.As(err, &apiErr) && apiErr.Answer.Reason == schema.ReasonPruned:
-		return f.halve(ctx, from, until)
 	case err != nil:
 		return err
 	case len(responses) != until-from:
@@ -108,23 +104,35 @@ func (f *payloadFetch) fetch(ctx context.Context, from, until int) error {
 	return nil
 }
 
-// halve fetches the newer half of a partly pruned range, and then the older half unless it is known to be pruned.
+// fetchUnpruned fetches the payloads of a partly pruned range that the node has, and marks the others.
+func (f *payloadFetch) fetchUnpruned(ctx context.Context, from, until int) error {
+	pruned, err := f.client.findPruned(ctx, f.base, f.blocks[from:until])
+	for i := from; i < until && err == nil; {
+		count := slices.Index(append(pruned[i-from:], true), true)
+		if count == 0 || !f.wants(i) {
+			f.got[i].Pruned, count = f.wants(i), 1
+		} else {
+			err = f.halve(ctx, i, i+count)
+		}
+		i += count
+	}
+	return err
+}
+
+// halve fetches a range, and divides it for as long as the node reports a part of it as pruned.
 func (f *payloadFetch) halve(ctx context.Context, from, until int) error {
+	if err := f.fetch(ctx, from, until); !isPrunedResponse(err) {
+		return err
+	}
 	if until-from == 1 {
 		f.got[from].Pruned = f.wants(from)
 		return nil
 	}
 	middle := from + (until-from)/2
-	if err := f.fetch(ctx, middle, until); err != nil {
+	if err := f.halve(ctx, middle, until); err != nil {
 		return err
 	}
-	if f.got[middle].Pruned {
-		for i := from; i < middle; i++ {
-			f.got[i].Pruned = f.wants(i)
-		}
-		return nil
-	}
-	return f.fetch(ctx, from, middle)
+	return f.halve(ctx, from, middle)
 }
 
 // check verifies payload i by erasure-coding it again. If the node sent no data, check requests a proof that the
