@@ -3476,12 +3476,16 @@ components:
         timestamp: {type: integer, description: 'The L1 block''s timestamp, in Unix seconds'}
     Archive:
       type: object
-      description: The data that a node is configured never to prune. A node that prunes omits it.
+      description: The data that a node has without any gap, and is configured never to prune. A node that prunes omits it.
       required: [from, namespaces]
       properties:
-        from: {type: integer, description: The height of the first block}
+        from: {type: integer, description: The height of the first block after the last gap}
         namespaces: {type: array, items: {type: integer}, description: Empty for all namespaces}
         blobs: {type: boolean, description: Whether the node also retains the blobs of these namespaces}
+        older:
+          type: array
+          items: {$ref: '#/components/schemas/Archive'}
+          description: The parts of this data that the node has from an earlier height, such as payloads without blobs
     Status:
       type: object
       required: [name, version, chain_id, avs, operator, index, member, epoch, era, view, height, transactions, bytes, pending_transactions, pending_bytes, seconds_since_last_decide, commit_latency_p50_ms, commit_latency_p99_ms, peers, clock_offset_seconds, health, faults, upgrade]

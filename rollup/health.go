@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/internal/health/retention"
 )
 
 const (
@@ -42,10 +43,11 @@ type monitor struct {
 	outage     atomic.Bool      // the sequencer has an outage, so blocks come from L1 alone
 	pruned     atomic.Uint64    // the sequencer block that derivation needs and that is pruned, or 0
 	prunedIn   atomic.Uint64    // the namespace that no source serves for that block
-	unarchived atomic.Uint64    // the number of namespaces that the node reads and that no source archives
 	startBlock atomic.Uint64    // the head when the node started
 	underived  atomic.Bool      // the node has derived no sequencer block since it started
 	unreadL1   atomic.Bool      // the node has not read Ethereum since it started
+
+	archives retention.Watcher
 }
 
 func newMonitor(now func() time.Time) *monitor {
@@ -211,7 +213,7 @@ func (n *Node) metrics() []prometheus.Collector {
 		gauge("espresso_rollup_pruned_height", "Sequencer block that the node needs but cannot get, or 0.",
 			m.pruned.Load),
 		gauge("espresso_rollup_unarchived_namespaces", "Namespaces that the node reads and that no source archives.",
-			m.unarchived.Load),
+			func() uint64 { return uint64(len(m.archives.Shortfall().Namespaces)) }),
 		gauge("espresso_rollup_outage", "1 while blocks are derived from the inbox alone.", func() uint64 {
 			if m.outage.Load() {
 				return 1

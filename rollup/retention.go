@@ -2,18 +2,12 @@ package rollup
 
 import (
 	"context"
-	"slices"
-	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
-
-// archiveInterval is the time between two checks of what the node's sources retain.
-const archiveInterval = time.Minute
 
 // Namespaces returns the namespaces that a node reads: the rollup's, its partners', and then the marketplace's if the
 // rollup sells sequencing rights.
@@ -59,25 +53,8 @@ func (g *Genesis) firstRead(h types.Height) types.Height {
 // would only notice after the operators have pruned that data. The node itself still works, so it stays healthy.
 func (n *Node) watchArchives(ctx context.Context) error {
 	need, err := n.genesis.Archive(n.from.Verifier.EpochBlocks())
-	for ; err == nil; err = clock.Sleep(ctx, archiveInterval) {
-		n.checkArchives(ctx, need)
+	if err != nil {
+		return err
 	}
-	return err
-}
-
-func (n *Node) checkArchives(ctx context.Context, need schema.Archive) {
-	archives, err := n.from.Nodes.Archives(ctx)
-	if err != nil || ctx.Err() != nil {
-		return // The health check reports that no source responds.
-	}
-	missing := slices.DeleteFunc(slices.Clone(need.Namespaces), func(ns types.NamespaceID) bool {
-		return slices.ContainsFunc(archives, func(a schema.Archive) bool {
-			return a.Covers(ns, need.From) && (a.Blobs || !need.Blobs)
-		})
-	})
-	if count := uint64(len(missing)); n.monitor.unarchived.Swap(count) != count && count > 0 {
-		n.from.Log.Warn().Interface("namespaces", missing).Uint64("from_height", uint64(need.From)).
-			Msg("no reachable source archives this rollup's data, so new nodes cannot derive it once it is pruned; " +
-				"add an archive to operators (docs/rollups/rollup-node.md)")
-	}
+	return n.monitor.archives.Run(ctx, n.from.Nodes, func() schema.Archive { return need }, n.from.Log)
 }

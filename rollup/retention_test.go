@@ -60,7 +60,8 @@ func TestRetentionWarnsOnceAboutNamespacesWithoutAnArchive(t *testing.T) {
 	} {
 		n, log := nodeWithSources(t, c.sources...)
 		for range 2 {
-			n.checkArchives(t.Context(), schema.Archive{From: 100, Namespaces: n.namespaces()})
+			n.monitor.archives.Check(t.Context(), n.from.Nodes, schema.Archive{From: 100, Namespaces: n.namespaces()},
+				n.from.Log)
 		}
 		if got := log.String(); strings.Count(got, "\n") != min(len(c.want), 1) || !strings.Contains(got, c.want) {
 			t.Errorf("%s: want the namespaces %q, and the log is %q", name, c.want, got)
@@ -79,8 +80,9 @@ func TestRetentionErrorNamesThePrunedNamespace(t *testing.T) {
 func TestRetentionWarnsAboutAnArchiveWithoutBlobs(t *testing.T) {
 	for _, blobs := range []bool{false, true} {
 		n, log := nodeWithSources(t, &schema.Archive{Blobs: blobs})
-		n.checkArchives(t.Context(), schema.Archive{From: 100, Namespaces: n.namespaces(), Blobs: true})
-		if warned := log.Len() > 0; warned == blobs {
+		need := schema.Archive{From: 100, Namespaces: n.namespaces(), Blobs: true}
+		n.monitor.archives.Check(t.Context(), n.from.Nodes, need, n.from.Log)
+		if warned := strings.Contains(log.String(), "keep.blobs"); warned == blobs {
 			t.Errorf("the archive has blobs: %t, and the log is %q", blobs, log)
 		}
 	}

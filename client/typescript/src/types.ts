@@ -655,6 +655,7 @@ export type Archive = {
   from: Integer;
   namespaces: Array<Integer>;
   blobs?: boolean;
+  older?: Array<Archive>;
 };
 
 export type Status = {

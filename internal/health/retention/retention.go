@@ -21,6 +21,9 @@ type Shortfall struct {
 // Find compares the archives that nodes report with the needed one. Each of need.Namespaces must be in one archive,
 // starting with need.From, and with its blobs if need.Blobs is set.
 func Find(archives []schema.Archive, need schema.Archive) (s Shortfall) {
+	for _, a := range archives {
+		archives = append(slices.Clip(archives), a.Older...)
+	}
 	var settings []string
 	for _, ns := range need.Namespaces {
 		missing := missingSettings(archives, need, ns)

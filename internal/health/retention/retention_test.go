@@ -26,6 +26,7 @@ func TestFindNamesTheMissingSettings(t *testing.T) {
 		"everything":           {[]schema.Archive{{}}, false, ""},
 		"exactly enough":       {[]schema.Archive{{From: 100, Namespaces: own, Blobs: true}}, true, ""},
 		"late":                 {[]schema.Archive{{From: 101, Namespaces: own, Blobs: true}}, true, "keep.from"},
+		"older payloads":       {[]schema.Archive{{From: 101, Blobs: true, Older: []schema.Archive{{}}}}, false, ""},
 		"other namespace":      {[]schema.Archive{{Namespaces: other, Blobs: true}}, true, "keep.namespaces"},
 		"no blobs":             {[]schema.Archive{{From: 101, Namespaces: other}, {}}, true, "keep.blobs"},
 	} {
