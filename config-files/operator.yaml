@@ -163,6 +163,9 @@ storage:
   retention_l1_blocks: 0
   # Whether to retain all data permanently instead of pruning it.
   archive: false
+  # The first height that an archive must have. Raise it to accept the loss of older payloads, which the health check
+  # reports otherwise. The node still requests them from its peers.
+  archive_from: 0
   # Whether to also delete the blocks that are past the retention period, and not only their shares and payloads.
   prune_blocks: false
   # Whether to delete whole payloads after recent_payloads, and keep only this node's erasure-coded shares of them. The

@@ -80,6 +80,8 @@ type apiView struct {
 	// Reports whether the node cannot sign because its saved voting state is lost or outdated.
 	signer    Signer
 	observing func() bool
+
+	archive *archiveState
 }
 
 var _ api.Node = (*apiView)(nil)
@@ -96,7 +98,7 @@ func (n *Node) newAPIView() *apiView {
 		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
-		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load,
+		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load, archive: n.archive,
 		socket: n.network.SocketProblem, socketConfirmed: n.network.SocketConfirmed,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
@@ -379,6 +381,7 @@ func (v *apiView) Status() api.Status {
 	}
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
 	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2))
+	s.Services = append(s.Services, v.archive.services()...)
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)

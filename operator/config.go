@@ -138,6 +138,8 @@ type Storage struct {
 	CacheMB   int    `yaml:"cache_mb"`
 	Retention uint64 `yaml:"retention_l1_blocks"` // Extends the retention period beyond the slashable window.
 	Archive   bool   `yaml:"archive"`             // Disables pruning.
+	// ArchiveFrom is the first height whose absence an archive reports as a problem.
+	ArchiveFrom uint64 `yaml:"archive_from,omitempty"`
 	// PruneBlocks deletes the blocks that are past the retention period, and not only their payloads and shares.
 	PruneBlocks bool `yaml:"prune_blocks,omitempty"`
 	// SharesOnly deletes whole payloads after RecentPayloads, and keeps only this node's shares of them. It does not

@@ -3,7 +3,6 @@ package operator
 import (
 	"context"
 
-	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -23,16 +22,6 @@ func (v *apiView) HeightOfPayload(_ context.Context, commitment types.Hash) (typ
 func (v *apiView) KeepsFrom(context.Context) (types.Height, error) {
 	h, err := v.disk.Horizon(v.retain)
 	return max(h, v.FirstHeight()), apiError(err)
-}
-
-var _ api.Archiver = (*apiView)(nil)
-
-// Archived implements api.Archiver.
-func (v *apiView) Archived() *schema.Archive {
-	if !v.retain.Archive {
-		return nil
-	}
-	return &schema.Archive{From: v.FirstHeight(), Namespaces: []types.NamespaceID{}}
 }
 
 // Search implements api.Finder. It always returns api.ErrNoIndex, because an operator only indexes transactions by

@@ -217,9 +217,15 @@ func (f *gapFiller) retrieve(ctx context.Context, ranges [][]*types.Block) []*av
 
 // index indexes the payload of a skipped block.
 func (f *gapFiller) index(b *types.Block, data *availability.Data) error {
+	counted, err := f.disk.HasIndexed(b.Height)
+	if err != nil {
+		return err
+	}
 	hashes, err := f.processPayload(b, data)
 	if err != nil {
 		return err
+	} else if counted { // Only the whole payload was missing.
+		return f.savePosition(func(*indexPosition) { f.gaps.remove(b.Height, b.Height) })
 	}
 	f.pool.SettleSlots(hashes, types.Rank{}) // The node may have accepted one of these transactions again.
 	f.progress.NoteBackfilled(uint64(len(hashes)), b.Header.PayloadSize)

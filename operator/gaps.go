@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -29,6 +30,35 @@ func (s *gapSet) add(g gap) {
 		return
 	}
 	s.list = limitGaps(append(s.list, g))
+}
+
+// cover adds the heights of a gap that can overlap or precede the others.
+func (s *gapSet) cover(g gap) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.list = slices.DeleteFunc(s.list, func(old gap) bool {
+		touches := old.from <= g.to+1 && g.from <= old.to+1
+		if touches {
+			g = gap{min(g.from, old.from), max(g.to, old.to)}
+		}
+		return touches
+	})
+	s.list = append(s.list, g)
+	slices.SortFunc(s.list, func(a, b gap) int { return cmp.Compare(a.from, b.from) })
+	s.list = limitGaps(s.list)
+}
+
+// since returns the lowest height in a gap that is at least h, and the number of such heights.
+func (s *gapSet) since(h types.Height) (lowest types.Height, heights uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, g := range slices.Backward(s.list) {
+		if g.to >= h {
+			lowest = max(g.from, h)
+			heights += uint64(g.to-lowest) + 1
+		}
+	}
+	return lowest, heights
 }
 
 // remove removes a range of heights, including both ends.
@@ -75,12 +105,8 @@ func (s *gapSet) last(h types.Height) types.Height {
 }
 
 // size returns the number of heights in the gaps.
-func (s *gapSet) size() (heights uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, g := range s.list {
-		heights += uint64(g.to-g.from) + 1
-	}
+func (s *gapSet) size() uint64 {
+	_, heights := s.since(0)
 	return heights
 }
 

@@ -44,7 +44,8 @@ func (n *Node) runIndexer(ctx context.Context) error {
 	}
 	filler := &gapFiller{indexer: n.indexer, headers: headers}
 	group, ctx := errgroup.WithContext(ctx)
-	for _, run := range []func(context.Context) error{n.indexer.run, filler.run, n.watchAbsence, n.pruneData} {
+	for _, run := range []func(context.Context) error{n.indexer.run, filler.run, n.watchAbsence, n.pruneData,
+		n.archive.run} {
 		group.Go(func() error { return run(ctx) })
 	}
 	return group.Wait()

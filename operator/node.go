@@ -72,6 +72,7 @@ type Node struct {
 	decryption      *decryption.Service
 	blocks          *consensus.BlockFetcher
 	indexer         *indexer
+	archive         *archiveState
 	fairOrder       *fairorder.Service
 	upgrade         *upgrade.Coordinator
 	releases        *releaseWatcher

@@ -206,6 +206,9 @@ func (n *Node) openIndexer() (err error) {
 		n.indexer.beforeIndex = delay
 	}
 	n.noteAbsent()
+	if err := n.openArchiveState(); err != nil {
+		return err
+	}
 	return n.registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "espresso_store_unindexed_blocks",
 		Help: "Upper bound on the older blocks that this node still has to download and index in the background.",

@@ -3,10 +3,14 @@ package operator
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"time"
 
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -49,6 +53,7 @@ func (s *sim) checkEndState() {
 			return s.readPayloads(r.fullNode, r.first, 16)
 		})
 	}
+	s.checkArchives(running, end)
 	if s.hasTraffic(simBlobs) {
 		s.checkBlobs(running, end)
 	}
@@ -57,6 +62,69 @@ func (s *sim) checkEndState() {
 		count, limit := runtime.NumGoroutine(), 100+n*(150+20*len(s.operators))+len(s.readers)*(60+10*n)
 		return errorIf(count > limit, "%d goroutines are running, want at most %d", count, limit)
 	})
+}
+
+// checkArchives checks that each archive serves a sample of what it advertises. No scenario loses payloads, so each
+// archive must also advertise all of them since its start.
+func (s *sim) checkArchives(running []*simOperator, end types.Height) {
+	for _, o := range running {
+		if o.cfg.Storage.Archive {
+			s.checkArchive(o.url(), 1, end)
+		}
+	}
+	for _, r := range s.readers {
+		if r.fullNode != "" {
+			s.checkArchive(r.fullNode, r.first, end)
+		}
+	}
+}
+
+func (s *sim) checkArchive(url string, first, end types.Height) {
+	nodes := s.newClient(url)
+	s.expect(simRecoveryLimit, func() (err error) {
+		var archives []schema.Archive
+		if s.withoutTurn(func() { archives, err = nodes.Archives(s.t.Context()) }); len(archives) == 0 {
+			return errors.Join(err, fmt.Errorf("%s advertises no archive", url))
+		}
+		from := archives[0].From
+		if archives[0].Blobs {
+			err = s.readBlobSample(nodes, from, end)
+		}
+		for _, older := range archives[0].Older {
+			from = min(from, older.From)
+		}
+		if err := errors.Join(err, s.readPayloads(url, min(from, end), 16)); err != nil {
+			return fmt.Errorf("%s advertises %+v, but %w", url, archives[0], err)
+		}
+		return errorIf(from > first, "%s advertises height %d, want at most %d", url, from, first)
+	})
+}
+
+// readBlobSample reads the first blob and a few others from first to end, without the earlier blocks that a rollup
+// reads. A node that started at a checkpoint cannot prove old stake tables, so the verifier gets them from operators.
+func (s *sim) readBlobSample(nodes *client.Client, first, end types.Height) error {
+	heights := slices.DeleteFunc(slices.Sorted(maps.Values(s.references)), func(h types.Height) bool {
+		return h < first || h > end
+	})
+	v, operators := s.newVerifier(), s.newClient(s.operatorURLs()...)
+	for i := 0; i < len(heights); i += 1 + len(heights)/4 {
+		h, count, err := heights[i], map[types.NamespaceID]int{}, errors.New("the block has no reference")
+		for _, tx := range slices.Collect(s.blocks[h].transactions()) {
+			index := count[tx.Namespace]
+			count[tx.Namespace]++
+			// An invalid reference can name the same blob, so one success is enough.
+			if ref, invalid := blob.Decode(tx.Data); err != nil && invalid == nil && s.references[ref.ID()] == h {
+				s.withoutTurn(func() {
+					_, _ = operators.FetchBlob(s.t.Context(), v, h, index, ref.Receipt)
+					_, err = nodes.FetchBlob(s.t.Context(), v, h, index, ref.Receipt)
+				})
+			}
+		}
+		if err != nil {
+			return fmt.Errorf("a blob of height %d cannot be read: %w", h, err)
+		}
+	}
+	return nil
 }
 
 func (o *simOperator) hasVotedSince(t time.Time) bool {

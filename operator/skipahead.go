@@ -142,18 +142,27 @@ func (i *indexer) skip(to types.Height) error {
 	}
 	i.onSkipped(to)
 	i.progress.NoteIndexed(to, 0, 0)
+	i.wakeFiller()
+	return nil
+}
+
+func (i *indexer) wakeFiller() {
 	select {
 	case i.skipped <- struct{}{}:
 	default:
 	}
-	return nil
 }
 
-// isMissing reports whether a block has a payload that was skipped, and has not been indexed since.
+// isMissing reports whether a block has a payload that was skipped, and has not been indexed since. For an archive,
+// a payload that an earlier setting has deleted is missing too.
 func (i *indexer) isMissing(b *types.Block) (bool, error) {
 	if b.Header.PayloadSize == 0 || i.gaps.last(b.Height) != b.Height {
 		return false, nil
 	}
 	indexed, err := i.disk.HasIndexed(b.Height)
-	return !indexed, err
+	if err != nil || !indexed || !i.retain.Archive {
+		return !indexed, err
+	}
+	stored, err := i.disk.HasPayload(b.Slot.Epoch, b.Header.Payload)
+	return !stored, err
 }

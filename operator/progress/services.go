@@ -30,6 +30,7 @@ const (
 	Chain           Reason = "chain"            // This node has not served a new block for two minutes.
 	Storage         Reason = "storage"          // The disk has stalled or fails, or stored data is damaged.
 	Database        Reason = "database"         // A full node cannot read from or write to PostgreSQL.
+	Archive         Reason = "archive"          // An archive lacks a part of the history that it should keep.
 	Late            Reason = "late"             // A block was finalized before this node received it or its shares.
 	DataUnavailable Reason = "data_unavailable" // The payload of a decided block could not be retrieved yet.
 )

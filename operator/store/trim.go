@@ -224,3 +224,29 @@ func (s *Store) commitTrim(work *trimWork) error {
 	s.trimmed.Store(uint64(heightOf(work.last)))
 	return nil
 }
+
+// TrimmedHeight returns the last height whose whole payload Trim may have deleted, or 0.
+func (s *Store) TrimmedHeight() (types.Height, error) {
+	key, err := s.get(metaTrimmed)
+	if errors.Is(err, ErrNotFound) || err == nil && len(key) == 0 {
+		return 0, nil
+	} else if err != nil {
+		return 0, err
+	}
+	return types.Height(types.NewReader(key[1:]).U64()), nil
+}
+
+// ResetTrim records that the payloads that Trim has deleted are stored again. The next Trim starts with the oldest one.
+func (s *Store) ResetTrim() error {
+	s.trimMu.Lock()
+	defer s.trimMu.Unlock()
+	if err := s.Sync(); err != nil {
+		return err
+	}
+	return s.db.Delete(metaTrimmed, pebble.Sync)
+}
+
+// HasPayload reports whether a whole payload is stored, without reading it.
+func (s *Store) HasPayload(e types.Epoch, commitment types.Hash) (bool, error) {
+	return s.hasKey(dataKey(kindPayload, e, commitment))
+}
