@@ -30,8 +30,8 @@ operators:
 # downloads the whole history. If this key is omitted, it is checkpoint, unless the file has the key keep.from.
 start_from: checkpoint
 
-# These keys select the payloads that the node stores. If you widen the selection later, the change applies to new
-# blocks.
+# These keys select the payloads that the node stores. If you widen the selection later, the node also requests the
+# missing data of the blocks that it has, unless `blocks` is set.
 keep:
   # The namespaces to store, with their proofs. An empty list selects all namespaces.
   namespaces: []

@@ -127,7 +127,8 @@ func (a *blobArchiver) read(ctx context.Context, b archive.QueuedBlob) ([]byte, 
 	}
 	queued, err := a.store.IsBlobQueued(ctx, b.ID())
 	if err == nil && !queued {
-		err = a.store.QueueBlob(ctx, b)
+		err = errors.Join(a.view.inventory.noteLost(ctx, gap{From: b.Height, Until: b.Height + 1, Blobs: true}),
+			a.store.QueueBlob(ctx, b))
 	}
 	return nil, errors.Join(fmt.Errorf("%w: the blob has not been fetched yet", archive.ErrUnavailable), err)
 }

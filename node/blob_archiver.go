@@ -50,9 +50,7 @@ type blobArchiver struct {
 
 // run archives blobs until ctx ends.
 func (a *blobArchiver) run(ctx context.Context) {
-	verifier := client.NewVerifier(a.view.identity.Domain, func(e types.Epoch) (*committee.Committee, error) {
-		return a.view.blobTable(ctx, e)
-	})
+	verifier := a.newVerifier(ctx)
 	var tasks errgroup.Group
 	tasks.SetLimit(1 + parallelBlobs)
 	defer func() { _ = tasks.Wait() }() // A blob whose download failed stays queued.
@@ -76,6 +74,12 @@ func (a *blobArchiver) run(ctx context.Context) {
 		startRetries()
 		_ = a.view.Await(ctx, until)
 	}
+}
+
+func (a *blobArchiver) newVerifier(ctx context.Context) *client.Verifier {
+	return client.NewVerifier(a.view.identity.Domain, func(e types.Epoch) (*committee.Committee, error) {
+		return a.view.blobTable(ctx, e)
+	})
 }
 
 // search prunes old blobs, and queues those of the next blocks. It returns them with the first height that is left.
@@ -156,6 +160,7 @@ func (a *blobArchiver) fetchAgain(ctx context.Context, v *client.Verifier, b arc
 		began := a.now()
 		err := a.fetch(ctx, v, b)
 		if err == nil {
+			a.view.inventory.changes.Add(1)
 			return
 		}
 		onFailure(err)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/node/archive"
 )
@@ -28,32 +29,31 @@ func (f *follower) fetchData(ctx context.Context, first *source, entries []archi
 	newest := f.provenTip(ctx, first, entries)
 	f.fetchInParallel(ctx, first, f.keep.missing(entries, newest))
 	missing := f.keep.missing(entries, newest)
-	pruned, mayRecover := 0, false
+	responded, mayRecover := false, false
 	for _, s := range f.sourcesFrom(first) {
-		if len(missing) == 0 {
-			break
-		}
-		if !s.reaches(missing[len(missing)-1].Block.Height) || f.now().Before(s.until) {
+		wanted := f.keep.missing(s.stored(missing), newest)
+		if len(wanted) == 0 {
 			continue
 		}
-		err := f.fetchFrom(ctx, s, missing)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if err != nil {
+		if !f.now().Before(s.until) {
+			err := f.fetchFrom(ctx, s, wanted)
+			if missing = f.keep.missing(missing, newest); ctx.Err() != nil {
+				return ctx.Err()
+			}
+			if err == nil {
+				if responded = true; s != first {
+					s.served()
+				}
+				continue
+			}
 			s.failed(err, f.now())
-			mayRecover = mayRecover || !s.failing.Load()
-			continue
 		}
-		if pruned++; s != first {
-			s.served()
-		}
-		missing = f.keep.missing(missing, newest)
+		mayRecover = mayRecover || !s.failing.Load()
 	}
-	if len(missing) > 0 && (pruned == 0 || mayRecover) {
+	if len(missing) > 0 && (!responded || mayRecover) {
 		return errBackingOff
 	}
-	return f.noteMissing(missing, entries)
+	return f.noteMissing(ctx, missing, entries)
 }
 
 // provenTip returns the height from which keep.blocks counts. A payload that is skipped is never fetched, so the height
@@ -98,6 +98,7 @@ func (f *follower) sourcesFrom(first *source) []*source {
 }
 
 // fetchFrom fetches the data of entries from one source. Entries that the source has pruned are left unchanged.
+// After an error, the data that was verified until then remains in the entries.
 func (f *follower) fetchFrom(ctx context.Context, s *source, entries []archive.Entry) error {
 	if len(f.keep.Namespaces) > 0 {
 		return f.fetchParts(ctx, s, entries)
@@ -107,15 +108,12 @@ func (f *follower) fetchFrom(ctx context.Context, s *source, entries []archive.E
 		blocks[i] = entries[i].Block
 	}
 	payloads, err := s.nodes.Payloads(ctx, f.verifier, blocks)
-	if err != nil {
-		return err
-	}
 	for i, p := range payloads {
 		if entries[i].Data == nil && (p.Raw != nil || p.BadEncoding != nil) {
 			entries[i].Data = &archive.Data{Raw: p.Raw, BadEncoding: p.BadEncoding}
 		}
 	}
-	return nil
+	return err
 }
 
 // fetchParts fetches the retained namespaces with their proofs.
@@ -126,9 +124,6 @@ func (f *follower) fetchParts(ctx context.Context, s *source, entries []archive.
 		blocks.Soundness = append(blocks.Soundness, entries[i].Soundness)
 	}
 	parts, err := s.nodes.Parts(ctx, f.verifier, &blocks, f.keep.Namespaces)
-	if err != nil {
-		return err
-	}
 	for i, p := range parts {
 		if entries[i].Data != nil || p.Proofs == nil && p.BadEncoding == nil {
 			continue
@@ -138,7 +133,7 @@ func (f *follower) fetchParts(ctx context.Context, s *source, entries []archive.
 			entries[i].Soundness = p.Soundness
 		}
 	}
-	return nil
+	return err
 }
 
 // prunedError means that all responding sources have pruned the payloads starting at height from. Its text includes the
@@ -152,9 +147,9 @@ func (e *prunedError) Error() string { return e.text }
 
 // noteMissing handles payloads that all responding upstream nodes have pruned. They may be skipped if the archive has
 // no transactions yet. After that, skipping them requires the setting keep.gaps.
-func (f *follower) noteMissing(missing, entries []archive.Entry) error {
+func (f *follower) noteMissing(ctx context.Context, missing, entries []archive.Entry) error {
 	if len(missing) > 0 {
-		if err := f.skipPruned(missing); err != nil {
+		if err := f.skipPruned(ctx, missing, entries); err != nil {
 			return err
 		}
 		entries = entries[missing[len(missing)-1].Block.Height-entries[0].Block.Height+1:]
@@ -167,9 +162,10 @@ func (f *follower) noteMissing(missing, entries []archive.Entry) error {
 	return nil
 }
 
-func (f *follower) skipPruned(missing []archive.Entry) error {
+func (f *follower) skipPruned(ctx context.Context, missing, entries []archive.Entry) error {
 	first, last := missing[0].Block.Height, missing[len(missing)-1].Block.Height
-	what := fmt.Sprintf("the payloads starting at height %d are pruned by all reachable operators", first)
+	what := fmt.Sprintf("the payloads starting at height %d are pruned by all reachable operators%s", first,
+		f.requestFirstHeights(ctx, first))
 	var offline []string
 	for _, s := range f.sources {
 		if f.shouldWaitFor(s, last) {
@@ -181,17 +177,37 @@ func (f *follower) skipPruned(missing []archive.Entry) error {
 			"%s, and %s is offline or behind: restart it, remove it from operators, "+
 				"or add an operator that keeps everything", what, strings.Join(offline, ", "))}
 	}
-	tip, _, _ := f.view.state()
-	if begun := tip != nil && tip.Transactions > 0; begun && !f.keep.Gaps {
-		return &prunedError{first, what +
-			": add an operator that keeps everything, or set keep.gaps to continue without them"}
+	if tip, _, _ := f.view.state(); !f.keep.Gaps && (tip == nil || tip.Transactions == 0) {
+		// Only the payloads before the first available one may be skipped.
+		if i := slices.IndexFunc(entries, func(e archive.Entry) bool { return e.Data != nil }); i >= 0 {
+			if later := f.keep.missing(entries[i:], f.proven); len(later) > 0 {
+				return needsGaps(later[0].Block.Height, what)
+			}
+		}
+	} else if !f.keep.Gaps {
+		return needsGaps(first, what)
 	}
 	if !f.gap {
 		f.gap = true
-		f.log.Warn().Msg(what + " and are skipped: to get them, add an operator that keeps everything and restart " +
-			"with an empty data_dir or database")
+		f.log.Warn().Msg(what + " and are skipped: to get them, add an operator that keeps everything")
 	}
 	return nil
+}
+
+func needsGaps(from types.Height, what string) error {
+	return &prunedError{from, what +
+		": add an operator that keeps everything, or set keep.gaps to continue without them"}
+}
+
+// requestFirstHeights finds and describes the working sources whose blocks start after height h.
+func (f *follower) requestFirstHeights(ctx context.Context, h types.Height) string {
+	for _, s := range f.sources {
+		if s.confirmed.Load() && !s.failing.Load() && !s.startsAfter(h, f.now()) {
+			err := s.nodes.Get(ctx, fmt.Sprintf("/v0/availability/header/%d", h), &schema.Header{})
+			s.noteFirst(err, h, f.now())
+		}
+	}
+	return f.describeFirstHeights(h)
 }
 
 // shouldWaitFor reports whether the upstream node s may have a payload that the others have pruned. If the setting
@@ -201,33 +217,4 @@ func (f *follower) shouldWaitFor(s *source, h types.Height) bool {
 		return !f.keep.Gaps
 	}
 	return (s.failing.Load() || s.count.Load() == 0) && (!f.keep.Gaps || s.delay < maxBackoff)
-}
-
-// noteKeep logs a warning if the configuration now retains namespaces that the archive lacks, because the node does not
-// backfill old blocks.
-func (f *follower) noteKeep(ctx context.Context) error {
-	for h := f.view.next(); h > 0 && h+batchBlocks > f.view.next(); h-- {
-		b, err := f.view.Block(ctx, h-1)
-		if err != nil {
-			return err
-		}
-		if b.Header.PayloadSize == 0 {
-			continue
-		}
-		data, err := f.archive.Data(ctx, b)
-		if errors.Is(err, archive.ErrNotKept) || err == nil && data.BadEncoding != nil {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		next := f.view.next()
-		if data.Raw == nil && (len(f.keep.Namespaces) == 0 || slices.ContainsFunc(f.keep.Namespaces,
-			func(ns types.NamespaceID) bool { return data.Parts[ns] == nil })) {
-			f.log.Warn().Msgf("keep selects namespaces that this archive lacks below height %d: to get their full "+
-				"history, restart with an empty data_dir or database", next)
-		}
-		return nil
-	}
-	return nil
 }

@@ -11,11 +11,9 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/node/archive"
-	"github.com/espresso-avs/espresso/operator/api"
 )
 
 const (
@@ -79,7 +77,7 @@ func (f *follower) run(ctx context.Context) error {
 		next := f.next()
 		s := f.choose(next)
 		if s == nil {
-			if !repairing {
+			if f.checkFirstHeights(next); !repairing {
 				f.await(ctx)
 			}
 			continue
@@ -89,6 +87,9 @@ func (f *follower) run(ctx context.Context) error {
 		blocks, err := f.fetchBlocks(ctx, s, next, until)
 		if err == nil {
 			err = f.storeBlocks(ctx, s, blocks)
+		} else if s.noteFirst(err, next, f.now()) {
+			s.served()
+			continue
 		}
 		var broken *archiveError
 		var pruneStall *prunedError
@@ -97,7 +98,8 @@ func (f *follower) run(ctx context.Context) error {
 		case errors.Is(err, errBackingOff):
 			f.await(ctx)
 		case errors.As(err, &pruneStall):
-			f.awaitMissing(ctx, pruneStall)
+			f.reportStall(pruneStall.text)
+			_ = f.prunedRetry.Wait(ctx) // the loop ends if ctx has ended
 		case errors.As(err, &broken):
 			if err := f.recover(ctx, broken.error); err != nil {
 				return err
@@ -120,9 +122,6 @@ func (f *follower) run(ctx context.Context) error {
 
 // prepare loads the archive's state, and logs where syncing starts.
 func (f *follower) prepare(ctx context.Context) error {
-	f.verifier = client.NewVerifier(f.domain, func(e types.Epoch) (*committee.Committee, error) {
-		return f.view.tables.get(ctx, e)
-	})
 	if err := f.recover(ctx, archive.ErrMoved); err != nil {
 		return err
 	}
@@ -133,20 +132,14 @@ func (f *follower) prepare(ctx context.Context) error {
 			return f.recover(ctx, err)
 		}
 	}
-	// noteKeep only warns about a changed retention setting, so it may be skipped if the database is unreachable or
-	// lacks older blocks.
-	if err := f.noteKeep(ctx); !errors.Is(err, archive.ErrUnavailable) && !errors.Is(err, api.ErrPruned) {
-		return err
-	}
 	return nil
 }
 
-// awaitMissing reports pruned payloads in the log and the health check, and backs off before they are requested again.
-func (f *follower) awaitMissing(ctx context.Context, stall *prunedError) {
-	if previous := f.pruneStall.Swap(&stall.text); previous == nil || *previous != stall.text {
-		f.log.Warn().Msg(stall.text)
+// reportStall reports in the log and the health check that syncing waits for pruned data.
+func (f *follower) reportStall(text string) {
+	if previous := f.pruneStall.Swap(&text); previous == nil || *previous != text {
+		f.log.Warn().Msg(text)
 	}
-	_ = f.prunedRetry.Wait(ctx) // run notices if ctx has ended
 }
 
 // ranked returns the sources, the best first. A source that failed or trails this node comes last, and claiming a
@@ -170,7 +163,7 @@ func (f *follower) choose(next types.Height) *source {
 	for _, s := range f.ranked() {
 		count, failing := s.count.Load(), s.failing.Load()
 		doubtful := supplied && failing && count > uint64(next)+rollbackThreshold
-		if count > uint64(next) && !f.now().Before(s.until) && !doubtful {
+		if count > uint64(next) && !f.now().Before(s.until) && !doubtful && !s.startsAfter(next, f.now()) {
 			return s
 		}
 		supplied = supplied || !failing && next > 0 && count == uint64(next) && f.view.progress.Idle() < quietLimit/3

@@ -63,6 +63,9 @@ func (v *view) services() []api.Service {
 		chain.Status, chain.Reason = api.Down, *problem
 	}
 	all := []api.Service{network, chain, v.archiveService()}
+	if v.keep.Blocks == 0 {
+		all = append(all, v.historyService())
+	}
 	if v.blobs != nil {
 		all = append(all, v.blobs.service())
 	}

@@ -2,6 +2,9 @@ package node
 
 import (
 	"context"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
@@ -47,10 +50,14 @@ func startHeight(cfg *Config, deps *Dependencies) (start types.Height, reason st
 	return latest, "the next block is the latest finalized checkpoint on Ethereum"
 }
 
-// logStart logs where a node with an empty archive starts.
+// logStart logs where a node with an empty archive starts, or that its archive starts too late.
 func (f *follower) logStart() {
 	switch {
 	case f.view.next() > 0:
+		if first, from := f.view.FirstHeight(), f.view.keep.From; from > 0 && from < first && f.keep.Blocks == 0 {
+			f.log.Warn().Uint64("first_height", uint64(first)).Msg("the stored blocks start after keep.from; to get " +
+				"older ones, start with an empty data_dir or database before the operators prune them")
+		}
 	case f.start == 0:
 		f.log.Info().Str("reason", f.startReason).Msg("syncing from the genesis block")
 	default:
@@ -78,6 +85,34 @@ func (f *follower) fetchBlocks(ctx context.Context, s *source, from, until types
 		f.startTree, err = s.nodes.TreeBefore(ctx, &got.Blocks[0].Words)
 	}
 	return got, err
+}
+
+// checkFirstHeights reports a stall if the blocks of all working sources start after height next.
+func (f *follower) checkFirstHeights(next types.Height) {
+	mayHave := func(s *source) bool {
+		count := types.Height(s.count.Load())
+		atTip := next > 0 && count == next && f.view.progress.Idle() < quietLimit
+		return s.first <= next && !s.failing.Load() && (count > next || atTip)
+	}
+	if firsts := f.describeFirstHeights(next); firsts != "" && !slices.ContainsFunc(f.sources, mayHave) {
+		f.reportStall(fmt.Sprintf("no reachable operator has the block at height %d%s: add one that keeps "+
+			"everything, or start with an empty data_dir or database, start_from: checkpoint and a later keep.from",
+			next, firsts))
+	}
+}
+
+// describeFirstHeights lists the sources whose blocks start after height h, in parentheses. It is empty if none does.
+func (f *follower) describeFirstHeights(h types.Height) string {
+	var texts []string
+	for _, s := range f.sources {
+		if h < s.first {
+			texts = append(texts, fmt.Sprintf("%s starts at height %d", s.name, s.first))
+		}
+	}
+	if len(texts) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(texts, ", ") + ")"
 }
 
 // write adds entries to the archive.

@@ -183,27 +183,3 @@ func TestFullNodeHandlesSourceRollback(t *testing.T) {
 	})
 	await(t, url, 58)
 }
-
-func TestFullNodeDoesNotBackfillAddedNamespaces(t *testing.T) {
-	c, op := operators(t, 20)
-	kept, from := disk(t), serve(t, op)
-	url, stop := start(t, c, kept, node.Keep{Namespaces: []types.NamespaceID{42}}, from)
-	await(t, url, c.Tip())
-	stop()
-	op.Do(func(c *apitest.Chain) {
-		for i := 21; i <= 45; i++ {
-			grow(c, i)
-		}
-	})
-	url, _ = start(t, c, kept, node.Keep{Namespaces: []types.NamespaceID{7}}, from)
-	v, nodes := client.NewFollower(client.NewChain(c.Domain, c.Epochs, c.Table(0))), await(t, url, c.Tip())
-	for _, at := range []struct {
-		height types.Height
-		ns     types.NamespaceID
-		kept   bool
-	}{{10, 42, true}, {10, 7, false}, {40, 42, false}, {40, 7, true}} {
-		if _, err := nodes.Verified(t.Context(), v, at.height, at.ns); (err == nil) != at.kept {
-			t.Errorf("%+v: %v", at, err)
-		}
-	}
-}

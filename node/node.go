@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/internal/health/retention"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
@@ -93,29 +94,38 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		f.view.blobs = &blobArchiver{view: f.view, store: store, log: deps.Log, now: deps.Now}
 	}
 	f.view.dealings = newDealings(f.view)
+	f.view.inventory = newInventory(f.view, deps.Log, deps.Now)
 	f.view.progress = health.NewProgress(deps.Now)
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(health.Gauge(f.view.healthy))
+	registry.MustRegister(health.Gauge(f.view.healthy), retention.MissingBlocks(f.view.missingBlocks))
 	if disk, ok := deps.Archive.(*archive.Disk); ok {
 		f.view.disk, f.repairs.disk = disk, disk
 		registry.MustRegister(disk.Metrics()...)
 	}
-	limits := cfg.API.limits()
-	server, err := api.New(f.view, registry, deps.Log, deps.Now, limits)
+	f.view.events = deps.Events
+	server, err := f.view.newServer(&cfg.API, &deps, registry)
 	if err != nil {
 		return nil, err
 	}
-	f.view.events = deps.Events
-	server.ServeBlobs(f.view)
-	server.NameNamespaces(cfg.API.NamespaceNames)
-	if cfg.API.EigenServices == "object" {
+	return &Node{follower: f, view: f.view, server: server}, nil
+}
+
+func (v *view) newServer(cfg *API, deps *Dependencies, registry *prometheus.Registry) (*api.Server, error) {
+	limits := cfg.limits()
+	server, err := api.New(v, registry, deps.Log, deps.Now, limits)
+	if err != nil {
+		return nil, err
+	}
+	server.ServeBlobs(v)
+	server.NameNamespaces(cfg.NamespaceNames)
+	if cfg.EigenServices == "object" {
 		server.ServeEigenServicesAsObject()
 	}
-	server.Mount(espressoapi.Routes(f.view, limits))
+	server.Mount(espressoapi.Routes(v, limits))
 	server.Mount(deps.Routes)
-	server.Wrap(f.view.relay.announce)
-	server.Wrap(f.view.awaitFirst)
-	return &Node{follower: f, view: f.view, server: server}, nil
+	server.Wrap(v.relay.announce)
+	server.Wrap(v.awaitFirst)
+	return server, nil
 }
 
 // Run syncs the chain and serves the API until ctx ends, and then closes the listener. Until the first block is stored,
@@ -124,12 +134,21 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	if err := n.follower.reload(ctx); errors.Is(err, archive.ErrUnavailable) {
 		n.view.unwritable.Store(true) // syncing retries the database, and the health check fails meanwhile
-	} else if err != nil {
+	} else if err != nil && ctx.Err() == nil {
 		return n.follower.startError(err)
+	} else if err != nil {
+		return nil // The node was stopped while it started.
 	}
 	var background sync.WaitGroup
 	defer background.Wait()
 	all, ctx := errgroup.WithContext(ctx)
+	n.follower.verifier = client.NewVerifier(n.follower.domain, func(e types.Epoch) (*committee.Committee, error) {
+		return n.view.tables.get(ctx, e)
+	})
+	if n.view.keep.Blocks == 0 {
+		background.Go(func() { n.view.inventory.run(ctx) })
+		background.Go(func() { n.follower.fillGaps(ctx) })
+	}
 	if n.view.disk != nil {
 		all.Go(func() error { return n.view.disk.RunVerifier(ctx) })
 	} else {

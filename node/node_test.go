@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -246,7 +247,7 @@ func verifyAll(t *testing.T, c *apitest.Chain, nodes *client.Client) {
 	}
 }
 
-func compareAnswers(t *testing.T, c *apitest.Chain, want, got string) {
+func compareAnswers(t *testing.T, c *apitest.Chain, want, got string, except ...string) {
 	t.Helper()
 	paths := []string{"/v0/node/transactions/count", "/v0/node/stake-table/2", "/v0/checkpoint/3/below/40",
 		"/v0/availability/header/hash/" +
@@ -258,7 +259,7 @@ func compareAnswers(t *testing.T, c *apitest.Chain, want, got string) {
 			paths = append(paths, "/v0/availability/"+fmt.Sprintf(form, h))
 		}
 	}
-	for _, path := range paths {
+	for _, path := range slices.DeleteFunc(paths, func(path string) bool { return slices.Contains(except, path) }) {
 		if a, b := fetch(t, want+path), fetch(t, got+path); !reflect.DeepEqual(a, b) {
 			t.Errorf("%s:\n got %.600v\nwant %.600v", path, b, a)
 		}

@@ -70,12 +70,16 @@ func (f *follower) repair(ctx context.Context, r *store.Repair) error {
 		return entry, err
 	})
 	if err == nil {
+		defer f.view.inventory.changes.Add(1)
 		return f.repairs.disk.Repair(r, entry)
 	}
 	if ctx.Err() != nil { // Some sources may not have been tried.
 		return ctx.Err()
 	}
 	height := r.Block.Height
+	if err := f.view.inventory.noteLost(ctx, gap{From: height, Until: height + 1, Payloads: true}); err != nil {
+		return err
+	}
 	switch {
 	case len(failures) > 0:
 		return fmt.Errorf("fetch the payload at height %d: %w", height, errors.Join(failures...))

@@ -196,6 +196,7 @@ func TestFullNodeReportsALostPayloadUntilASourceHasIt(t *testing.T) {
 	r.awaitStatus(t, "/healthz", http.StatusServiceUnavailable, "stored payloads are damaged")
 	r.awaitStatus(t, "/v0/status/metrics", http.StatusOK, "espresso_store_pending_repairs 1")
 	r.awaitStatus(t, "/v0/availability/payload/7", http.StatusServiceUnavailable, "")
+	awaitClaim(t, r.url, schema.Archive{From: 8, Namespaces: namespaces()})
 	if err := r.wait(); err != nil {
 		t.Fatal(err)
 	}

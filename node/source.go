@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/evidencesource"
 	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/node/archive"
 )
 
 // The backoff after a source fails starts at firstBackoff and doubles up to maxBackoff.
@@ -32,6 +35,8 @@ const (
 	quietLimit = 15 * time.Second
 	// maxSourceLag is the number of blocks by which a source may trail this node before it is tried last.
 	maxSourceLag = 2
+	// firstLifetime is how long a source's first height is remembered. An operator can download older blocks later.
+	firstLifetime = 10 * time.Second
 )
 
 // source is a node that this node syncs from. The height that it reports is unverified, and only used to choose a
@@ -51,6 +56,37 @@ type source struct {
 	delay    time.Duration // the current backoff, or 0 after a success
 	until    time.Time
 	failures int
+	// unavailableSince is the time of the first "unavailable" response since the last success, or zero.
+	unavailableSince time.Time
+	first            types.Height // the lowest block that the source may have, or 0 if it has rejected none as pruned
+	firstAt          time.Time
+}
+
+// noteFirst reports whether err rejects a request for the block at height h as pruned, and then records the source's
+// first height. All releases use the same text for that height.
+func (s *source) noteFirst(err error, h types.Height, now time.Time) bool {
+	response, ok := errors.AsType[*client.Error](err)
+	if !ok || response.Answer.Reason != schema.ReasonPruned {
+		return false
+	}
+	var first types.Height
+	_, text, _ := strings.Cut(response.Answer.Error, "has the blocks from height ")
+	_, _ = fmt.Sscan(text, &first) // Without a number, only height h is known to be missing.
+	s.first, s.firstAt = max(first, h+1), now
+	return true
+}
+
+// startsAfter reports whether the source has recently rejected a request because its blocks start after height h.
+func (s *source) startsAfter(h types.Height, now time.Time) bool {
+	return h < s.first && now.Before(s.firstAt.Add(firstLifetime))
+}
+
+// stored returns the first of the entries, up to the source's height.
+func (s *source) stored(entries []archive.Entry) []archive.Entry {
+	if i := slices.IndexFunc(entries, func(e archive.Entry) bool { return !s.reaches(e.Block.Height) }); i >= 0 {
+		return entries[:i]
+	}
+	return entries
 }
 
 // reaches reports whether this upstream node has the block at height h. It also returns true if the node has not
@@ -157,6 +193,12 @@ func statusOf(err error) int {
 	return 0
 }
 
+// isUnavailable reports whether a source has responded that it does not have some data yet.
+func isUnavailable(err error) bool {
+	response, ok := errors.AsType[*client.Error](err)
+	return ok && response.Status == http.StatusServiceUnavailable && response.Answer.Reason == schema.ReasonUnavailable
+}
+
 func (s *source) setError(err error) {
 	text := err.Error()
 	s.lastErr.Store(&text)
@@ -180,14 +222,18 @@ func (s *source) checkRollback(ctx context.Context, err error) bool {
 }
 
 // failed records an error and starts the source's backoff. If the data is only temporarily unavailable, such as a
-// pending certificate, the source is retried shortly without a penalty.
+// pending certificate, the source is retried shortly without a penalty. That ends after maxBackoff, because an operator
+// gives the same response for a gap that it may never fill.
 func (s *source) failed(err error, now time.Time) {
 	s.failures++
-	var apiErr *client.Error
-	if errors.As(err, &apiErr) && apiErr.Status == http.StatusServiceUnavailable &&
-		apiErr.Answer.Reason == schema.ReasonUnavailable {
-		s.until = now.Add(firstBackoff / 10)
-		return
+	if isUnavailable(err) {
+		if s.unavailableSince.IsZero() {
+			s.unavailableSince = now
+		}
+		if now.Sub(s.unavailableSince) < maxBackoff {
+			s.until = now.Add(firstBackoff / 10)
+			return
+		}
 	}
 	s.setError(err)
 	s.failing.Store(true)
@@ -201,5 +247,5 @@ func (s *source) served() {
 	s.failing.Store(false)
 	s.lastErr.Store(nil)
 	s.retry.Reset()
-	s.delay, s.until = 0, time.Time{}
+	s.delay, s.until, s.unavailableSince = 0, time.Time{}, time.Time{}
 }

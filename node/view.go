@@ -52,7 +52,8 @@ type view struct {
 	unreachable atomic.Bool             // the last poll of the database failed
 	unwritable  atomic.Bool             // the follower's last use of the database failed
 	first       atomic.Uint64           // the height from which the archive has all blocks
-	blobs       *blobArchiver           // nil without keep.blobs
+	inventory   *inventory
+	blobs       *blobArchiver // nil without keep.blobs
 	// blobSources ranks the upstream nodes separately, because one that lacks blobs can be the best for blocks.
 	blobSources *failover.Group[*source]
 

@@ -74,6 +74,13 @@ func (r *rows) entry(e *archive.Entry, before types.Tree, tip *archive.Tip) erro
 			r.tree = append(r.tree, []any{int16(level), height >> level, node[:]})
 		}
 	}
+	return r.data(e)
+}
+
+// data adds the rows for one block's payload.
+func (r *rows) data(e *archive.Entry) error {
+	b := e.Block
+	height, at := int64(b.Height), time.UnixMilli(int64(b.Header.TimestampMs))
 	if e.Soundness != nil {
 		r.certificate(e.Soundness)
 	}

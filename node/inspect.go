@@ -1,0 +1,121 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/node/archive"
+	"github.com/espresso-avs/espresso/node/postgres"
+	"github.com/espresso-avs/espresso/operator/api"
+)
+
+// newBlobAge is the age of a block up to which another node on the same database may be downloading its blobs.
+const newBlobAge = time.Minute
+
+// inspection describes what one stored block lacks.
+type inspection struct {
+	gap
+	block       *types.Block
+	skipped     []archive.QueuedBlob // the blobs that the node has given up
+	downloading bool                 // a missing blob is probably about to arrive
+}
+
+func (n *inspection) incomplete() bool { return n.Payloads || n.Blobs }
+
+// inspect compares a stored block's data with the setting keep. It queues the blobs that are missing or damaged.
+func (i *inventory) inspect(ctx context.Context, h types.Height) (*inspection, error) {
+	b, err := i.view.archive.Block(ctx, h)
+	got := &inspection{gap: gap{From: h, Until: h + 1}, block: b}
+	if err != nil || b.Header.PayloadSize == 0 {
+		return got, err
+	}
+	whole, namespaces, err := i.view.storedParts(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	if g := (gap{Payloads: true, Except: namespaces}); !whole && g.lacksAny(i.view.keep.Namespaces) {
+		got.Payloads, got.Except = true, namespaces
+	}
+	if !whole && len(namespaces) == 0 {
+		return got, nil
+	}
+	i.update(func(held *holdings) {
+		if held.Oldest == 0 || h < held.Oldest {
+			held.Oldest = h
+		}
+	})
+	if i.view.blobs == nil || h < i.view.TablesFrom() {
+		return got, nil
+	}
+	return got, i.inspectBlobs(ctx, got)
+}
+
+func (i *inventory) inspectBlobs(ctx context.Context, got *inspection) error {
+	a := i.view.blobs
+	// Only the references to missing blobs need the expensive verification.
+	missing, err := i.view.blobsAt(ctx, got.From, func(tx archive.Transaction) bool {
+		ref, err := blob.Decode(tx.Data)
+		if err == nil {
+			_, err = a.store.Blob(ctx, ref.ID())
+		}
+		return err != nil
+	})
+	if errors.Is(err, api.ErrPruned) { // The stored data does not match the block's namespace table.
+		got.Payloads, got.Except = true, nil
+		return nil
+	} else if err != nil {
+		return err
+	}
+	isNew := i.now().Sub(time.UnixMilli(int64(got.block.Header.TimestampMs))).Abs() < newBlobAge
+	for _, b := range missing {
+		_, busy := a.fetching.Load(b.ID())
+		_, err := a.store.Blob(ctx, b.ID())
+		switch {
+		case err == nil:
+			continue
+		case errors.Is(err, archive.ErrNotKept):
+			got.skipped, err = append(got.skipped, b), nil
+		case errors.Is(err, archive.ErrNotFound):
+			got.downloading = got.downloading || busy || isNew
+			err = a.ensureQueued(ctx, b)
+		}
+		if got.Blobs = true; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// ensureQueued queues a blob, unless it is queued already.
+func (a *blobArchiver) ensureQueued(ctx context.Context, b archive.QueuedBlob) error {
+	if queued, err := a.store.IsBlobQueued(ctx, b.ID()); err != nil || queued {
+		return err
+	}
+	return a.store.QueueBlob(ctx, b)
+}
+
+// partLister is an archive that can list a block's data without reading it. The PostgreSQL archive implements it.
+type partLister interface {
+	StoredParts(ctx context.Context, b *types.Block) (whole bool, namespaces []types.NamespaceID, err error)
+}
+
+var _ partLister = (*postgres.Archive)(nil)
+
+// storedParts reports whether the archive has a block's whole payload, or else which of its namespaces.
+func (v *view) storedParts(ctx context.Context, b *types.Block) (whole bool, _ []types.NamespaceID, _ error) {
+	if lister, ok := v.archive.(partLister); ok {
+		return lister.StoredParts(ctx, b)
+	}
+	data, err := v.archive.Data(ctx, b)
+	if errors.Is(err, archive.ErrNotKept) || v.disk != nil && errors.Is(err, archive.ErrUnavailable) {
+		return false, nil, nil // A disk reports a damaged payload as unavailable.
+	} else if err != nil {
+		return false, nil, err
+	}
+	return len(data.Parts) == 0, slices.Sorted(maps.Keys(data.Parts)), nil
+}
