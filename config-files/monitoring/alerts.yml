@@ -34,6 +34,24 @@ groups:
           summary: "{{ $labels.job }} on {{ $labels.instance }} cannot write its log"
           description: >-
             The service keeps working, but drops log lines. Check the terminal, pipe or file that receives its output.
+      - alert: EspressoArchiveIncomplete
+        expr: espresso_archive_missing_blocks > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The archive {{ $labels.instance }} lacks the data of up to {{ $value }} blocks"
+          description: >-
+            It requests the data in the background. Make sure that it succeeds before the operators prune that data
+            (docs/running/troubleshooting.md).
+      - alert: EspressoHistoryNotArchived
+        expr: '{__name__=~"espresso_.+_unarchived_namespaces"} > 0'
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "No node of {{ $labels.job }} on {{ $labels.instance }} permanently keeps its history"
+          description: >-
+            The service's log names the missing settings. Add an archive before the operators prune the data
+            (docs/rollups/rollup-node.md).
       - alert: EspressoUnhealthy
         expr: espresso_healthy == 0
         for: 10m

@@ -36,6 +36,28 @@ tests:
       - expr: count(ALERTS{alertname="EspressoServiceDown", alertstate="firing"})
         eval_time: 135m
         exp_samples: [{value: 7}]
+  - name: an archive does not fill its gaps
+    interval: 1m
+    input_series:
+      - {series: 'espresso_archive_missing_blocks{instance="a"}', values: '0 1x70'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoArchiveIncomplete", alertstate="firing"})
+        eval_time: 55m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoArchiveIncomplete", alertstate="firing"})
+        eval_time: 65m
+        exp_samples: [{value: 1}]
+  - name: no node keeps the history of a rollup
+    interval: 1m
+    input_series:
+      - {series: 'espresso_rollup_unarchived_namespaces{instance="a"}', values: '0 1x70'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoHistoryNotArchived", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoHistoryNotArchived", alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{value: 1}]
   - name: a restart is ignored, and a lasting failure is not
     interval: 1m
     input_series:
