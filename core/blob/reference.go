@@ -78,6 +78,20 @@ func (v *Verifier) Verify(h types.Height, ns types.NamespaceID, tx []byte) (*Ref
 	if err != nil {
 		return nil, err
 	}
+	com, err := v.checkPosition(h, ns, ref, len(tx))
+	if err != nil {
+		return nil, err
+	}
+	if err := v.checkSignature(com, ref); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
+	return ref, nil
+}
+
+// checkPosition makes all checks of Verify except that of the signature, for a reference that was ordered in size
+// bytes. It returns the committee that must have signed.
+func (v *Verifier) checkPosition(h types.Height, ns types.NamespaceID, ref *Reference,
+	size int) (verify.Committee, error) {
 	if ref.Namespace != ns || !ref.Covers(&v.Params, h) {
 		return nil, fmt.Errorf("%w: it does not cover namespace %d at height %d", ErrInvalid, ns, h)
 	}
@@ -85,16 +99,13 @@ func (v *Verifier) Verify(h types.Height, ns types.NamespaceID, tx []byte) (*Ref
 	if err != nil {
 		return nil, fmt.Errorf("get the stake table of epoch %d: %w", ref.Epoch, err)
 	}
-	if want := ReferenceSize(com.N()); len(tx) != want {
-		return nil, fmt.Errorf("%w: %d bytes, want %d", ErrInvalid, len(tx), want)
+	if want := ReferenceSize(com.N()); size != want {
+		return nil, fmt.Errorf("%w: %d bytes, want %d", ErrInvalid, size, want)
 	}
 	if weight, err := com.Weight(ref.Signers); err != nil || weight < com.Quorum() {
 		return nil, fmt.Errorf("%w: the signers are not a quorum", ErrInvalid)
 	}
-	if err := v.checkSignature(com, ref); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
-	}
-	return ref, nil
+	return com, nil
 }
 
 // checkSignature avoids preparing and caching the aggregate key if it can, because a set of signers rarely recurs.
