@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/committee"
@@ -12,7 +11,6 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/failover"
-	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // errNoEpochLength means that a verifier cannot tell at which heights a reference is valid.
@@ -57,18 +55,10 @@ func (c *Client) fetchBlobVia(ctx context.Context, base nodeURL, v *Verifier, h 
 		return nil, err
 	}
 	defer v.blobEncoders.Put(encoder)
-	limit := r.MaxOpening(encoder.Params())
-	ctx, progress, stop := c.whileProgressing(ctx, uint64(limit))
-	defer stop()
 	path := fmt.Sprintf("/v0/availability/blob/%d/%d/%d", h, r.Namespace, index)
-	response, err := c.open(ctx, base, httpx.Request{Path: path, Stream: true})
+	opening, err := c.downloadBlob(ctx, base, path, r.MaxOpening(encoder.Params()))
 	if err != nil {
 		return nil, err
-	}
-	defer func() { _ = response.Body.Close() }()
-	opening, err := httpx.ReadAll(io.TeeReader(response.Body, progress), int64(limit))
-	if err != nil {
-		return nil, fmt.Errorf("%s%s: read response: %w", base, path, err)
 	}
 	txs, err := blob.Open(encoder.Encoder, r, opening)
 	if err != nil {

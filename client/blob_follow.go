@@ -18,7 +18,7 @@ import (
 // These constants limit how far a reader of blobs runs ahead of its callback.
 const (
 	parallelBlobs  = 32
-	readAheadParts = 256
+	readAheadParts = 1024
 	readAheadBytes = 64 << 20
 	bytesPerEntry  = 64 // the memory that a transaction needs in addition to its data
 )
@@ -49,8 +49,10 @@ func (c *Client) FollowBlobs(ctx context.Context, v *Verifier, from types.Height
 type BlobRules struct {
 	// First is the height at which the rollup starts. Earlier blocks are not searched for repeated references.
 	First types.Height
-	// Select, if set, returns the entries of a block that are downloaded and delivered. It is called once for each
-	// block, in order, and concurrently with the delivery of earlier blocks.
+	// Limit bounds the size and the number of the blobs in each block. References beyond it cost no signature check.
+	Limit blob.Limit
+	// Select, if set, returns which of the remaining entries of a block are downloaded and delivered. It is called once
+	// for each block, in order, and concurrently with the delivery of earlier blocks.
 	Select func(b *Namespace, entries []blob.Entry) []blob.Entry
 }
 
@@ -62,15 +64,18 @@ type BlockPart struct {
 	Last         bool            // Every block ends with such a part, which may be empty.
 }
 
-// StreamBlobs is like FollowBlobs, but delivers each block in parts. It downloads blobs in parallel, and reads at most
-// 64 MiB ahead however many blobs a block has. It can call the function of WithNotice concurrently.
+// StreamBlobs is like FollowBlobs, but delivers each block in parts. It downloads blobs in parallel, and small
+// ones in bulk. It reads about 64 MiB ahead at most, however many blobs a block has. It can call the function of
+// WithNotice concurrently.
 func (c *Client) StreamBlobs(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
 	rules BlobRules, deliver func(*BlockPart) error) error {
 	if c.decrypt {
 		return ErrBlobCombination
 	}
 	s := &blobStream{nodes: c, verifier: v, rules: rules, queue: make(chan *queuedPart, readAheadParts),
-		memory: semaphore.NewWeighted(readAheadBytes)}
+		memory: semaphore.NewWeighted(readAheadBytes), singles: semaphore.NewWeighted(parallelBlobs)}
+	s.reader.Limit = rules.Limit
+	defer s.small.Wait()
 	s.tasks.SetLimit(1 + parallelBlobs)
 	defer func() { _ = s.tasks.Wait() }() // The queue carries the errors.
 	ctx, cancel := context.WithCancel(ctx)
@@ -108,6 +113,8 @@ type blobStream struct {
 	queue    chan *queuedPart    // Reading pauses while it is full.
 	memory   *semaphore.Weighted // the bytes of the queued parts
 	load     nodeLoad
+	small    sync.WaitGroup      // the goroutines of the queued blobs that wait for a bulk request
+	singles  *semaphore.Weighted // their own requests, if that did not provide them
 }
 
 type queuedPart struct {
@@ -132,7 +139,8 @@ func (s *blobStream) addBlock(ctx context.Context, references *blob.Verifier, b 
 		entries = s.rules.Select(b, entries)
 	}
 	ordinary := BlockPart{Block: b}
-	for _, e := range entries {
+	var request *bulk
+	for i, e := range entries {
 		if e.Reference == nil {
 			ordinary.Transactions = append(ordinary.Transactions, payload.Transaction{Namespace: b.ID, Data: e.Data})
 			continue
@@ -143,7 +151,10 @@ func (s *blobStream) addBlock(ctx context.Context, references *blob.Verifier, b 
 			}
 			ordinary.Transactions = nil
 		}
-		if err := s.addBlob(ctx, b, e); err != nil {
+		if isSmallBlob(e) && !request.covers(e) {
+			request = s.startBulk(ctx, b, entries[i:])
+		}
+		if err := s.addBlob(ctx, b, e, request); err != nil {
 			return err
 		}
 	}
@@ -151,39 +162,69 @@ func (s *blobStream) addBlock(ctx context.Context, references *blob.Verifier, b 
 	return s.push(ctx, &queuedPart{BlockPart: ordinary}, len(b.Bytes), len(b.Transactions))
 }
 
-// addBlob queues a blob, and starts its download.
-func (s *blobStream) addBlob(ctx context.Context, b *Namespace, e blob.Entry) error {
+// addBlob queues a blob. It starts the download, unless that is part of request.
+func (s *blobStream) addBlob(ctx context.Context, b *Namespace, e blob.Entry, request *bulk) error {
 	p := &queuedPart{BlockPart: BlockPart{Block: b, Reference: e.Reference}}
 	p.fetched.Add(1)
 	if err := s.push(ctx, p, int(e.Reference.Size), int(e.Reference.Count)); err != nil {
 		return err
 	}
-	fetch := func(ctx context.Context, base nodeURL) error {
-		got, err := s.nodes.fetchBlobVia(ctx, base, s.verifier, b.Height, e.Index, e.Reference.Receipt)
-		if err != nil {
-			return err
-		}
-		p.Transactions = make([]payload.Transaction, len(got.Transactions))
-		for i, tx := range got.Transactions {
-			p.Transactions[i] = payload.Transaction{Namespace: b.ID, Data: tx}
-		}
-		return nil
-	}
-	s.tasks.Go(func() error {
-		defer p.fetched.Done()
-		if s.load.spread(ctx, s.nodes, fetch) == nil {
+	if !request.covers(e) {
+		s.tasks.Go(func() error {
+			s.finish(ctx, p, e, s.fetch(ctx, p, e))
 			return nil
-		}
-		select { // Retry one blob at a time, because parallel downloads can all time out on a slow link.
-		case <-p.due:
-		case <-ctx.Done():
-		}
-		p.err = s.retry(ctx, fmt.Sprint("fetch a blob at height ", b.Height), func() error {
-			return s.load.spread(ctx, s.nodes, fetch)
 		})
 		return nil
-	})
+	}
+	s.small.Go(func() { s.finish(ctx, p, e, s.fetchSmall(ctx, p, e, request)) })
 	return nil
+}
+
+// fetchSmall takes a blob from a bulk request, or else downloads it.
+func (s *blobStream) fetchSmall(ctx context.Context, p *queuedPart, e blob.Entry, request *bulk) error {
+	<-request.done
+	if txs, received := request.blobs[e.Index]; received {
+		p.setTransactions(txs)
+		return nil
+	}
+	if err := s.singles.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer s.singles.Release(1)
+	return s.fetch(ctx, p, e)
+}
+
+// fetch downloads one blob. It tries each node once.
+func (s *blobStream) fetch(ctx context.Context, p *queuedPart, e blob.Entry) error {
+	return s.load.spread(ctx, s.nodes, func(ctx context.Context, base nodeURL) error {
+		got, err := s.nodes.fetchBlobVia(ctx, base, s.verifier, p.Block.Height, e.Index, e.Reference.Receipt)
+		if err == nil {
+			p.setTransactions(got.Transactions)
+		}
+		return err
+	})
+}
+
+// finish lets a blob be delivered. If the first attempt has failed, it retries until it has the blob.
+func (s *blobStream) finish(ctx context.Context, p *queuedPart, e blob.Entry, firstAttempt error) {
+	defer p.fetched.Done()
+	if firstAttempt == nil {
+		return
+	}
+	select { // Retry one blob at a time, because parallel downloads can all time out on a slow link.
+	case <-p.due:
+	case <-ctx.Done():
+	}
+	p.err = s.retry(ctx, fmt.Sprint("fetch a blob at height ", p.Block.Height), func() error {
+		return s.fetch(ctx, p, e)
+	})
+}
+
+func (p *queuedPart) setTransactions(txs [][]byte) {
+	p.Transactions = make([]payload.Transaction, len(txs))
+	for i, tx := range txs {
+		p.Transactions[i] = payload.Transaction{Namespace: p.Block.ID, Data: tx}
+	}
 }
 
 // push queues a part once there is enough memory for size bytes in count transactions.

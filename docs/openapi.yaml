@@ -597,6 +597,28 @@ paths:
         '501': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}
+  /v0/availability/blobs/{height}/{namespace}/{indexes}:
+    get:
+      tags: [availability]
+      summary: Get several small blobs of one block
+      operationId: availability_blobs
+      parameters:
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: A namespace}
+        - {name: indexes, in: path, required: true, schema: {type: string}, description: 'The positions of 1 to 32 references in the namespace, separated by commas'}
+      responses:
+        '200':
+          description: >-
+            For each position, a 32-bit big-endian length and the response of the route for one blob. The length is 0 if
+            the blob is larger than 128 KiB, or if that route would return an error.
+          content: {application/octet-stream: {schema: {type: string, format: binary}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '410': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '501': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+        default: {$ref: '#/components/responses/Unexpected'}
   /v0/node/dealing/{epoch}:
     get:
       tags: [node]
@@ -2763,7 +2785,7 @@ components:
         slot: {$ref: '#/components/schemas/Slot'}
         parent: {$ref: '#/components/schemas/BlockHash'}
         justify: {$ref: '#/components/schemas/Slot', description: The slot of the quorum certificate that the block carries}
-        flags: {type: integer, description: Bit flags. The lowest bit marks a closing block.}
+        flags: {type: integer, description: Bit flags. The lowest bit marks a closing block. The next bit marks a block of protocol 5 or later.}
         da_certificate: {$ref: '#/components/schemas/Hash', description: 'The hash of the DA certificate, or zero if there is none'}
         proposer: {type: integer, description: The proposer's index in the stake table}
         coin_seed: {$ref: '#/components/schemas/Hash', description: 'In at most one header per epoch, identifies the common coin for the next epoch''s fallback eras. In the genesis block, the seed. Otherwise zero.'}

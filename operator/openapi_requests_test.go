@@ -88,7 +88,7 @@ func (s apiServer) valuesAt(h types.Height, tx types.Hash) apiValues {
 	return apiValues{"": h, "until": h + 1, "anchor": status.Height, "root": status.Height, "epoch": 0, "limit": 2,
 		"namespace": apiNamespace, "namespaces": apiNamespace, "index": 0, "offset": 0, "start": 0, "end": 1 << 40,
 		"TxHash": tx, "BlockHash": leaf.Hash, "PayloadHash": leaf.Header.Fields.Payload, "id": "network",
-		"commit": tip.Fields["block_merkle_tree_root"], "Address": status.Operator, "?limit": 3}
+		"commit": tip.Fields["block_merkle_tree_root"], "Address": status.Operator, "?limit": 3, "indexes": 0}
 }
 
 // sweep requests every route once with each set of values. It also requests the /v1 routes without their prefix.

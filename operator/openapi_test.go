@@ -102,7 +102,7 @@ func (c apiCluster) exercise() {
 	valid, tip := first.valuesAt(h, tx), c.nodes[0].progress.IndexedHeight()
 	first.sweep(valid, unknownValues, malformedValues, first.valuesAt(0, types.Hash(creation.Hash())),
 		first.valuesAt(tip, tx).with("epoch", 2, "namespace", 1),
-		valid.with("height", blob.Height, "index", blob.Index))
+		valid.with("height", blob.Height, "index", blob.Index, "indexes", blob.Index))
 
 	l1.post(c.t, c.nodes[0], tip)
 	c.run(4)

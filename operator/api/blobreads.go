@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -18,12 +17,8 @@ const (
 	blobReadTimeout = 5 * time.Minute
 )
 
-// blobPosition is the position of a reference in the chain.
-type blobPosition struct {
-	height    types.Height
-	namespace types.NamespaceID
-	index     int
-}
+// blobSource retrieves the body of a response.
+type blobSource func(context.Context) ([]byte, error)
 
 // blobRead is one retrieval. Its opening and err may be read once done is closed.
 type blobRead struct {
@@ -33,15 +28,18 @@ type blobRead struct {
 	err     error
 }
 
-// run sets the result. As in any other request, a panic must not end the node.
-func (r *blobRead) run(ctx context.Context, from Blobs, at blobPosition) {
-	defer func() {
-		if v := recover(); v != nil {
-			r.err = fmt.Errorf("read a blob at height %d: panic: %v", at.height, v)
-		}
-	}()
-	if r.opening, r.err = from.Blob(ctx, at.height, at.namespace, at.index); r.err != nil && ctx.Err() != nil {
+// run sets the result.
+func (r *blobRead) run(ctx context.Context, from blobSource) {
+	defer recoverBlobRead(&r.err)
+	if r.opening, r.err = from(ctx); r.err != nil && ctx.Err() != nil {
 		r.err = ErrUnavailable
+	}
+}
+
+// recoverBlobRead turns a panic into an error. As in any other request, a panic must not end the node.
+func recoverBlobRead(err *error) {
+	if v := recover(); v != nil {
+		*err = fmt.Errorf("read a blob: panic: %v", v)
 	}
 }
 
@@ -51,21 +49,21 @@ type blobReads struct {
 	slots *httpx.Slots // A retrieval holds a slot of the client that started it.
 	tasks sync.WaitGroup
 
-	mu      sync.Mutex                 // Guards running.
-	running map[blobPosition]*blobRead // It is nil after stop.
+	mu      sync.Mutex           // Guards running.
+	running map[string]*blobRead // The key is the request's path. It is nil after stop.
 }
 
 func newBlobReads() *blobReads {
-	return &blobReads{slots: httpx.NewSlots(concurrentBlobReads), running: map[blobPosition]*blobRead{}}
+	return &blobReads{slots: httpx.NewSlots(concurrentBlobReads), running: map[string]*blobRead{}}
 }
 
-// read returns a blob's opening, or ErrUnavailable if ctx ends first.
-func (b *blobReads) read(ctx context.Context, from Blobs, client netip.Prefix, at blobPosition) ([]byte, error) {
+// read returns the result of from for the path at, or ErrUnavailable if ctx ends first.
+func (b *blobReads) read(ctx context.Context, client netip.Prefix, at string, from blobSource) ([]byte, error) {
 	b.mu.Lock()
 	r := b.running[at]
 	b.mu.Unlock()
 	if r == nil && b.slots.Acquire(ctx, client) == nil {
-		r = b.start(ctx, from, client, at)
+		r = b.start(ctx, client, at, from)
 	}
 	if r == nil {
 		return nil, ErrUnavailable
@@ -79,7 +77,7 @@ func (b *blobReads) read(ctx context.Context, from Blobs, client netip.Prefix, a
 }
 
 // start takes over the client's slot, and returns a new or running retrieval. It returns nil after stop.
-func (b *blobReads) start(ctx context.Context, from Blobs, client netip.Prefix, at blobPosition) *blobRead {
+func (b *blobReads) start(ctx context.Context, client netip.Prefix, at string, from blobSource) *blobRead {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if r := b.running[at]; r != nil || b.running == nil {
@@ -91,7 +89,7 @@ func (b *blobReads) start(ctx context.Context, from Blobs, client netip.Prefix, 
 	b.running[at] = r
 	b.tasks.Go(func() {
 		defer cancel()
-		r.run(ctx, from, at)
+		r.run(ctx, from)
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		delete(b.running, at)

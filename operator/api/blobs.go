@@ -115,8 +115,10 @@ func blobError(err error) error {
 	return err
 }
 
-func (s *Server) serveBlob(w http.ResponseWriter, r *http.Request) {
-	v, release, err := s.prepare(r, route{method: http.MethodGet, answer: s.opening})
+func (s *Server) serveBlob(w http.ResponseWriter, r *http.Request) { s.serveBinary(w, r, s.opening) }
+
+func (s *Server) serveBinary(w http.ResponseWriter, r *http.Request, answer func(*http.Request) (any, error)) {
+	v, release, err := s.prepare(r, route{method: http.MethodGet, answer: answer})
 	defer release()
 	if err != nil {
 		s.writeError(w, r, err)
@@ -131,15 +133,25 @@ func (s *Server) opening(r *http.Request) (any, error) {
 	h, badHeight := heightOf(r)
 	ns, badNamespace := namespaceOf(r)
 	index, badIndex := number(r, "index")
-	switch err := errors.Join(badHeight, badNamespace, badIndex); {
-	case err != nil:
+	if err := s.checkBlobRead(h, errors.Join(badHeight, badNamespace, badIndex)); err != nil {
 		return nil, err
-	case s.blobs == nil:
-		return nil, blobError(ErrBlobsOff)
-	case h > s.node.Tip():
-		return nil, s.notDecided(h)
 	}
-	at := blobPosition{h, ns, int(min(index, math.MaxInt32))}
-	opening, err := s.fetches.read(r.Context(), s.blobs, httpx.ClientOf(r.RemoteAddr), at)
+	opening, err := s.fetches.read(r.Context(), httpx.ClientOf(r.RemoteAddr), r.URL.Path,
+		func(ctx context.Context) ([]byte, error) {
+			return s.blobs.Blob(ctx, h, ns, int(min(index, math.MaxInt32)))
+		})
 	return encoded(opening), err
+}
+
+// checkBlobRead returns the error of a request's parameters, or the reason why no blob at height h can be read.
+func (s *Server) checkBlobRead(h types.Height, parameters error) error {
+	switch {
+	case parameters != nil:
+		return parameters
+	case s.blobs == nil:
+		return blobError(ErrBlobsOff)
+	case h > s.node.Tip():
+		return s.notDecided(h)
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -51,6 +52,9 @@ func TestBlobRoutesExplainRejections(t *testing.T) {
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/0", "", "", 503, schema.ReasonUnavailable)
 	f.refused(http.MethodGet, "/v0/availability/blob/1/3/0", "", "", 500, schema.ReasonInternal) // This panics.
 	f.refused(http.MethodGet, "/v0/availability/blob/99/2/0", "", "", 404, schema.ReasonNotFound)
+	for _, list := range []string{"0,", "0,-1", strings.Repeat("0,", 32) + "0"} {
+		f.refused(http.MethodGet, "/v0/availability/blobs/1/2/"+list, "", "", 400, schema.ReasonBadRequest)
+	}
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/-1", "", "", 400, schema.ReasonBadRequest)
 }
 

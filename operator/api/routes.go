@@ -72,6 +72,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: av + "/transaction/hash/{hash}", answer: s.transaction, heavy: true},
 		{method: get, path: av + "/transaction/hash/{hash}/noproof", answer: s.transactionNoProof, heavy: true},
 		{method: get, path: av + "/blob/{height}/{namespace}/{index}", raw: s.serveBlob},
+		{method: get, path: av + "/blobs/{height}/{namespace}/{indexes}", raw: s.serveBlobs},
 		{method: http.MethodPost, path: submitBlobPath, raw: s.submitBlob},
 		{method: get, path: av + "/limits", answer: s.limitsResponse},
 		{method: get, path: av + "/stream/headers/{height}", stream: s.streamHeaders},

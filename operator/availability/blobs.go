@@ -13,6 +13,13 @@ import (
 // blobRequests is the value of Config.Requests for blobs, which are usually decoded from shares.
 const blobRequests = 128
 
+// Fetching a blob of at most smallBlobBytes mostly waits for round trips, so concurrentSmallBlobs of them are fetched
+// at once.
+const (
+	smallBlobBytes       = 128 << 10
+	concurrentSmallBlobs = 32
+)
+
 // blobSpeed is the most bytes per second that a retrieval expects, because shares of blobs only get a part of each
 // peer's uplink. Requesting more shares any sooner would waste that part.
 const blobSpeed = 2 << 20
@@ -41,7 +48,7 @@ func NewBlobs(parent *Layer, shares BlobShares, fetcher Fetcher, bytesPerSecond 
 	defer parent.mu.Unlock()
 	l.parent, parent.blobs = parent, l
 	reader := NewReader(l, bytesPerSecond, func(types.Height) *types.Block { return nil })
-	reader.why = readBlob
+	reader.why, reader.smallSlots = readBlob, make(chan struct{}, concurrentSmallBlobs)
 	return &Blobs{l, reader}, nil
 }
 

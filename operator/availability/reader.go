@@ -44,6 +44,8 @@ type Reader struct {
 	blockAt func(types.Height) *types.Block
 	slots   chan struct{}
 	limiter *rate.Limiter
+	// smallSlots replaces slots for small blobs. It is nil in a Reader of blocks.
+	smallSlots chan struct{}
 
 	mu      sync.Mutex // guards the fields below
 	cache   map[key]*list.Element
@@ -73,13 +75,11 @@ func (r *Reader) Read(ctx context.Context, b *types.Block) (*Data, error) {
 	if d, err := r.layer.stored(keyOf(b)); err != nil || d != nil {
 		return d, err
 	}
-	select {
-	case r.slots <- struct{}{}:
-		defer func() { <-r.slots }()
-	default:
-		return nil, fmt.Errorf("%w: this node is already fetching %d old payloads from its peers", ErrUnavailable,
-			concurrentReads)
+	slots, err := r.takeSlot(ctx, b)
+	if err != nil {
+		return nil, err
 	}
+	defer func() { <-slots }()
 	if err := r.limiter.WaitN(ctx, readCost(b)); err != nil {
 		return nil, fmt.Errorf("%w: this node has reached its limit for fetching old payloads from its peers",
 			ErrUnavailable)
@@ -94,6 +94,25 @@ func (r *Reader) Read(ctx context.Context, b *types.Block) (*Data, error) {
 		r.add(keyOf(b), d)
 	}
 	return d, err
+}
+
+// takeSlot takes a slot for fetching a payload, and returns the channel that holds it. Only a small blob waits for one.
+func (r *Reader) takeSlot(ctx context.Context, b *types.Block) (chan struct{}, error) {
+	if r.smallSlots != nil && b.Header.PayloadSize <= smallBlobBytes {
+		select {
+		case r.smallSlots <- struct{}{}:
+			return r.smallSlots, nil
+		case <-ctx.Done():
+			return nil, fmt.Errorf("%w: this node is busy fetching other small blobs", ErrUnavailable)
+		}
+	}
+	select {
+	case r.slots <- struct{}{}:
+		return r.slots, nil
+	default:
+		return nil, fmt.Errorf("%w: this node is already fetching %d old payloads from its peers", ErrUnavailable,
+			concurrentReads)
+	}
 }
 
 // Fetched returns the number of payload bytes that were fetched from peers.

@@ -175,7 +175,7 @@ func (b *behindSequencer) has(path string) (found bool) {
 		limit = uint64(b.status.Epoch)
 	}
 	path, _, _ = strings.Cut(path, "/namespace")
-	if _, place, isBlob := strings.Cut(path, "/blob/"); isBlob {
+	if _, place, isBlob := strings.Cut(strings.Replace(path, "/blobs/", "/blob/", 1), "/blob/"); isBlob {
 		path, _, _ = strings.Cut(place, "/")
 	}
 	for part := range strings.SplitSeq(path, "/") {
