@@ -25,7 +25,7 @@ const (
 
 var errBlobCrowdedOut = errors.New("other blobs in the same block may have used up the rollup's limit")
 
-// followBlobs is like client.Client.FollowRaw, and applies rule 14. It waits for a blob that no operator provides.
+// followBlobs is like client.Client.FollowRaw, and applies rules 14 and 15. It waits for an unavailable blob.
 func (n *Node) followBlobs(ctx context.Context, v *client.Verifier, first types.Height, id types.NamespaceID,
 	deliver func(*client.Namespace) error) error {
 	start, err := n.genesis.start()
@@ -33,7 +33,8 @@ func (n *Node) followBlobs(ctx context.Context, v *client.Verifier, first types.
 		return err
 	}
 	var txs []payload.Transaction
-	return n.from.Nodes.StreamBlobs(ctx, v, first, id, derive.BlobRules(start), func(p *client.BlockPart) error {
+	rules := client.BlobRules{First: start.Height + 1, Limit: n.genesis.Terms.BlobLimit()}
+	return n.from.Nodes.StreamBlobs(ctx, v, first, id, rules, func(p *client.BlockPart) error {
 		if txs = append(txs, p.Transactions...); !p.Last {
 			return nil
 		}
@@ -54,17 +55,28 @@ func (n *Node) publishBlob(ctx context.Context, batches [][]byte) error {
 	if err != nil {
 		return err
 	}
-	// Invalid references are counted too. At worst, that makes the node submit the batches a second time.
-	var size uint64
-	for _, tx := range b.Transactions[:at.Index+1] {
-		if reference, err := blob.Decode(tx.Data); err == nil {
-			size += uint64(reference.Size)
-		}
-	}
-	if size > derive.MaxBlobBytes {
+	if !isWithinLimit(n.genesis.Terms.BlobLimit(), b.Transactions, int(at.Index)) {
 		return errBlobCrowdedOut
 	}
 	return nil
+}
+
+// isWithinLimit reports whether the reference txs[index] fits, even if all those that go before it count. Some may be
+// invalid. At worst, that makes the node submit the batches a second time.
+func isWithinLimit(limit blob.Limit, txs []payload.Transaction, index int) bool {
+	own, err := blob.Decode(txs[index].Data)
+	if err != nil {
+		return false
+	}
+	size, ownIsSmall := uint64(0), own.Size < limit.MinBytes
+	for i, tx := range txs {
+		if other, err := blob.Decode(tx.Data); err == nil {
+			if small := other.Size < limit.MinBytes; small == ownIsSmall && i <= index || ownIsSmall && !small {
+				size += uint64(max(other.Size, limit.MinBytes))
+			}
+		}
+	}
+	return size <= uint64(limit.Bytes)
 }
 
 // submitBlobs submits batches in blobs, and returns those that must be submitted as ordinary transactions.

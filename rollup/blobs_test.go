@@ -2,6 +2,7 @@ package rollup
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobchaintest"
@@ -23,7 +25,7 @@ import (
 
 func blobParams() GenesisParams {
 	p := testParams()
-	p.StartHeight, p.Terms.Namespace, p.Terms.Version, p.Terms.Blobs = 0, blobchaintest.Namespace, derive.Version3, true
+	p.StartHeight, p.Terms.Namespace, p.Terms.Version, p.Terms.Blobs = 0, blobchaintest.Namespace, derive.Version4, true
 	return p
 }
 
@@ -83,6 +85,56 @@ func TestBlobsBeyondTheLimitAreNotDownloaded(t *testing.T) {
 	}))
 	if got := downloaded(t, n, h); !slices.Equal(got, []string{large, "small", "ordinary"}) || requests.Load() != 2 {
 		t.Errorf("got %.10q with %d requests", got, requests.Load())
+	}
+}
+
+// Version 3 reads every tiny blob, and they can displace a large one. Version 4 only gives them what that leaves.
+func TestTinyBlobsCountAsTheRollupsVersionSays(t *testing.T) {
+	o, large := blobchaintest.New(t, 1), strings.Repeat("a", derive.MaxBlobBytes-100)
+	var references [][]byte
+	var tiny []string
+	for i := range 40 {
+		tiny = append(tiny, fmt.Sprint("tiny ", i))
+		references = append(references, o.Reference(1, tiny[i]))
+	}
+	alone := o.Order(references[:20]...)
+	mixed := o.Order(append(references[20:], o.Reference(1, large))...)
+	n := blobNode(t, o, o.Serve(o))
+	for version, want := range map[uint64]map[types.Height][]string{
+		derive.Version3: {alone: tiny[:20], mixed: tiny[20:]},
+		derive.Version4: {alone: tiny[:8], mixed: {large}},
+	} {
+		n.genesis.Terms.Version = version
+		for h, texts := range want {
+			if got := downloaded(t, n, h); !slices.Equal(got, texts) {
+				t.Errorf("version %d, height %d: got %.10q, want %.10q", version, h, got, texts)
+			}
+		}
+	}
+}
+
+func TestSubmitterKnowsWhetherItsBlobIsWithinTheLimit(t *testing.T) {
+	const tiny, half = 12, derive.MaxBlobBytes / 2
+	for name, c := range map[string]struct {
+		sizes  []uint32
+		own    int
+		v3, v4 bool
+	}{
+		"after 7 tiny ones":         {append(slices.Repeat([]uint32{tiny}, 7), minBlobBytes), 7, true, true},
+		"after 8 tiny ones":         {append(slices.Repeat([]uint32{tiny}, 8), minBlobBytes), 8, true, false},
+		"large, after a tiny one":   {[]uint32{tiny, derive.MaxBlobBytes}, 1, false, true},
+		"small, before larger ones": {[]uint32{minBlobBytes, half, half}, 0, true, false},
+	} {
+		var txs []payload.Transaction
+		for _, size := range c.sizes {
+			r := blob.Reference{Receipt: blob.Receipt{Size: size, Count: 1}}
+			txs = append(txs, payload.Transaction{Data: r.Encode(1)})
+		}
+		for version, want := range map[uint64]bool{derive.Version3: c.v3, derive.Version4: c.v4} {
+			if got := isWithinLimit(derive.Rules{Version: version}.BlobLimit(), txs, c.own); got != want {
+				t.Errorf("%s, version %d: got %t", name, version, got)
+			}
+		}
 	}
 }
 

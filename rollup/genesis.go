@@ -53,7 +53,7 @@ type Genesis struct {
 type GenesisParams struct {
 	ChainID uint64
 	// Terms connect the rollup to the sequencer and to Ethereum. They must include a FeeRecipient. Set the Version
-	// to derive.Version3 for a new rollup. BuildGenesis selects version 2 by default.
+	// to derive.Version4 for a new rollup. BuildGenesis selects version 2 by default.
 	Terms Terms
 	// StartHeight and StartL1Block are the sequencer block and the L1 block after which the rollup starts.
 	StartHeight  types.Height

@@ -90,7 +90,7 @@ func (g *Genesis) checkBlobs(errs *configfile.Faults) {
 
 func (g *Genesis) checkVersion2(errs *configfile.Faults, start derive.Cursor) {
 	t, e := &g.Terms, g.Ethereum
-	errs.Check(t.Version <= derive.Version3, "version: must be at most %d", derive.Version3)
+	errs.Check(t.Version <= derive.Version4, "version: must be at most %d", derive.Version4)
 	errs.Check(g.chainID() != 0, "chainId: must not be 0")
 	errs.Check(t.L1Chain != 0, "l1_chain: must not be 0")
 	errs.Check(t.FeeRecipient != common.Address{} && t.FeeRecipient != OutboxAddress,

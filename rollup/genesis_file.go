@@ -181,9 +181,9 @@ func parseTermsV2(file, object configfile.JSONValue) (Terms, error) {
 		if err := member.Decode(&version); err != nil {
 			return Terms{}, err
 		}
-		if version != derive.Version2 && version != derive.Version3 {
-			return Terms{}, member.Errorf("this release only supports versions %d and %d in this object; a higher "+
-				"version needs a newer release", derive.Version2, derive.Version3)
+		if version < derive.Version2 || version > derive.Version4 {
+			return Terms{}, member.Errorf("this release only supports versions %d to %d in this object; a higher "+
+				"version needs a newer release", derive.Version2, derive.Version4)
 		}
 	}
 	var f fileV2

@@ -106,7 +106,7 @@ func TestParseGenesisRejectsInvalidFiles(t *testing.T) {
 			{`"espresso":{`, `"espresso":{},"x":{`, `"silence" is missing`},
 		},
 		genesisText(t, newTestGenesisV2(t)): {
-			{`"version":2`, `"version":4,"new":1`, "newer release"},
+			{`"version":2`, `"version":5,"new":1`, "newer release"},
 			{`"version":2`, `"version":3`, "mixHash"},
 			{`"namespace":5`, `"namespace":6`, "mixHash"},
 			{`"submitters":[],`, ``, `"submitters" is missing`},

@@ -18,6 +18,7 @@ type simBlobs struct {
 	table   verify.Committee
 	content map[types.Hash][]byte
 	large   []*blob.Reference
+	limit   blob.Limit
 }
 
 // Verify only accepts the zero signature.
@@ -73,11 +74,12 @@ func (n *simNode) readBlobs(namespaces []*client.Namespace) {
 		if s.chance(4) { // the download has restarted
 			n.blobReaders[i] = blob.Reader{}
 		}
+		n.blobReaders[i].Limit = s.blobs.limit
 		entries, err := n.blobReaders[i].Read(v, b.Height, b.ID, ordered(b.Height),
 			func(h types.Height) ([][]byte, error) { return ordered(h), nil })
 		ok(s.t, err)
 		b.Transactions = nil
-		for _, e := range derive.BlobRules(derive.Cursor{}).Select(b, entries) {
+		for _, e := range entries {
 			if e.Reference != nil {
 				e.Data = s.blobs.content[e.Reference.Commitment]
 			}

@@ -75,6 +75,10 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 	if seed%2 == 1 && seed%3 != 1 {
 		rules.Version, rules.Blobs = derive.Version3, !rules.Encrypted && seed/8%2 == 1
 	}
+	if rules.Blobs && seed/16%2 == 0 {
+		rules.Version = derive.Version4
+	}
+	s.blobs.limit = rules.BlobLimit()
 	members, small := testPartners[:1+seed/2%2], s.chance(2)
 	for i, own := range members {
 		g, err := NewGenesis(own.ChainID, Terms{Namespace: types.NamespaceID(own.ChainID), Contract: own.Contract,

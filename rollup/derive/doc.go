@@ -1,8 +1,8 @@
 // Package derive computes the blocks of an EVM rollup from a namespace of the sequencer and from Ethereum (L1). Nodes
 // that read the same two chains derive the same blocks, without talking to each other.
 //
-// The genesis selects one of three versions of the rules, whose results must never change. New rollups use version 3,
-// which docs/internals/derivation.md explains. It extends these rules of version 2:
+// The genesis selects one of four versions of the rules, whose results must never change. New rollups use version 3,
+// or version 4 if they have blobs. docs/internals/derivation.md explains both. They extend these rules of version 2:
 //
 //  1. A boundary is a sequencer block whose timestamp is in a later second than that of the previous boundary. The
 //     rollup's starting height counts as a boundary at second 0. A group consists of the sequencer blocks after one
@@ -78,6 +78,11 @@
 //  14. Before rule 5, each reference that counts (see blob.Reader) is replaced by the transactions of its blob, unless
 //     the blobs of its sequencer block would then exceed MaxBlobBytes. All other references are removed. A reference
 //     does not count as repeated because of a block before the rollup's start.
+//
+// Version 4 only adds this rule:
+//
+//  15. In rule 14, a blob of less than 128 KiB counts as that large, and is considered after all larger blobs of its
+//     sequencer block. Its transactions still take the position of its reference.
 //
 // Version 1 differs as follows:
 //

@@ -3,10 +3,12 @@ package derive
 import "github.com/ethereum/go-ethereum/common"
 
 // These are the versions of the derivation rules. A lower Rules.Version selects the first. Version 3 only changes how
-// sequenced transactions are selected, so it shares the Cursor and everything else with version 2.
+// sequenced transactions are selected, so it shares the Cursor and everything else with version 2. Version 4 only
+// changes which blobs count.
 const (
 	Version2 = 2
 	Version3 = 3
+	Version4 = 4
 )
 
 // Rules are the derivation parameters of a rollup. Its genesis sets them, and they never change.
@@ -21,7 +23,7 @@ type Rules struct {
 	// always open to everyone.
 	Submitters []common.Address `json:"submitters,omitempty"`
 
-	// Version is Version2, Version3, or zero for version 1, whose genesis format lacks this and all later fields.
+	// Version is Version2 to Version4, or zero for version 1, whose genesis format lacks this and all later fields.
 	Version uint64 `json:"-"`
 	// FeeRecipient receives the priority fees and the base fee in version 2.
 	FeeRecipient common.Address `json:"-"`
@@ -29,7 +31,7 @@ type Rules struct {
 	// are experimental. The caller of a Pipeline applies them with a client.ProtectedReader.
 	Encrypted bool `json:"-"`
 	FairOrder bool `json:"-"`
-	// Blobs makes the transactions in the namespace's blobs count. It needs version 3. See BlobRules.
+	// Blobs makes the transactions in the namespace's blobs count. It needs at least version 3. See BlobLimit.
 	Blobs bool `json:"-"`
 	// Sale is set if the rollup sells the right to order its transactions. Its blocks must then be built with Open.
 	Sale *Sale `json:"-"`

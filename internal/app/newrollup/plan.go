@@ -89,6 +89,9 @@ func NewPlan(p Params, n Network) (*Plan, error) {
 	p.Submitters = append([]common.Address{}, p.Submitters...)
 	plan := &Plan{Params: p, Network: n, Delays: chooseDelays(p.Delays, &n, &errs), Warnings: []string{}}
 	plan.Version = derive.Version3
+	if p.Blobs { // Version 4 changes nothing else, and nodes of version 0.4.0 cannot run it.
+		plan.Version = derive.Version4
+	}
 	plan.addBalances()
 	plan.checkChains(&errs)
 	plan.checkAccounts(&errs)
