@@ -34,7 +34,10 @@ func TestDecryptionVectors(t *testing.T) {
 	c.AppendDealing(committee.Dealing.Encode())
 	ciphertext := payload.Transaction{Namespace: 42, Data: committee.Encrypt(scope, []byte("secret"))}
 	c.Append(ciphertext, payload.Transaction{Namespace: 42, Data: []byte("plain")})
-	c.Append(payload.Transaction{Namespace: 42, Data: committee.Keys(scope, 49, [][]byte{ciphertext.Data})[0]})
+	keys := committee.Keys(scope, 49, [][]byte{ciphertext.Data})[0]
+	c.Amend = func(b *types.Block) { b.Header.Flags |= types.FlagPadded } // Only the second key counts.
+	c.Append(payload.Transaction{Namespace: 42, Data: keys})
+	c.Append(payload.Transaction{Namespace: 42, Data: encrypted.PadKeys(keys)})
 	c.Append()
 	s, err := api.New(apitest.NewNode(c, mempool.DefaultLimits()), prometheus.NewRegistry(), zerolog.Nop(), time.Now,
 		api.DefaultLimits())
@@ -54,7 +57,8 @@ func TestDecryptionVectors(t *testing.T) {
 	_, errEncrypt := encrypter.Encrypt(t.Context(), []byte("hello"))
 	_, errFirst := nodes.Verified(t.Context(), v, 49, 42)
 	_, errSecond := nodes.Verified(t.Context(), v, 50, 42)
-	if err := errors.Join(errEncrypt, errFirst, errSecond); err != nil {
+	_, errThird := nodes.Verified(t.Context(), v, 51, 42)
+	if err := errors.Join(errEncrypt, errFirst, errSecond, errThird); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := nodes.EncryptionKey(t.Context(), v, 2); !errors.Is(err, client.ErrNoEncryptionKey) {

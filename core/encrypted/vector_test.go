@@ -42,6 +42,7 @@ type encryptionVector struct {
 type blockVector struct {
 	Height   types.Height `json:"height"`
 	Epoch    types.Epoch  `json:"epoch"`
+	Padded   bool         `json:"padded,omitempty"`
 	Txs      []txVector   `json:"txs"`
 	Outcomes []string     `json:"outcomes"` // for each ciphertext, "hash of the plaintext@key height" or a reason
 }
@@ -131,11 +132,28 @@ func TestVectorsMatchTheTypeScriptClient(t *testing.T) {
 	v.add(5, 6, next.Keys(scope, 4, [][]byte{both})...)
 	v.add(6, 7, both)
 	v.add(4+encrypted.Deadline, 7)
+	v.addPadded(t, next, late)
+	v.compare(t, map[types.Epoch]*encrypted.PublicKey{5: &old.Public, 6: &next.Public})
+}
 
+// addPadded adds a ciphertext whose key only counts in the last of the following blocks.
+func (v *vectors) addPadded(t *testing.T, c committee, ciphertext []byte) {
+	const h = 2000
+	short := c.Keys(scope, h, [][]byte{ciphertext})[0]
+	padded := encrypted.PadKeys(short)
+	v.add(h, 6, ciphertext)
+	v.add(h+1, 6, padded)
+	v.add(h+2, 6, short, padded[:len(padded)-1], append(bytes.Clone(padded), 0), patched(padded, 9000, 1))
+	invalid := encrypted.PadKeys(parseKeys(t, short).Spoil(0).Encode())
+	v.add(h+3, 6, invalid, invalid, padded)
+	v.Blocks[len(v.Blocks)-2].Padded, v.Blocks[len(v.Blocks)-1].Padded = true, true
+}
+
+// compare adds the reader's results, and compares the vectors with their file.
+func (v *vectors) compare(t *testing.T, public map[types.Epoch]*encrypted.PublicKey) {
 	reader := encrypted.NewReader(scope)
-	public := map[types.Epoch]*encrypted.PublicKey{5: &old.Public, 6: &next.Public}
 	for i, b := range v.Blocks {
-		for _, done := range reader.Next(b.Height, public[b.Epoch], v.txs[i]) {
+		for _, done := range reader.NextIn(b.Padded, b.Height, public[b.Epoch], v.txs[i]) {
 			out := &v.Blocks[slices.IndexFunc(v.Blocks, func(b blockVector) bool { return b.Height == done.Height })]
 			for _, tx := range done.Transactions {
 				if tx.Encrypted {

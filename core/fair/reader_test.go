@@ -129,6 +129,42 @@ func TestReaderLimitsSignatureChecksPerBlock(t *testing.T) {
 	}
 }
 
+func TestPaddedBlockOnlyChecksWhatIsLargeEnough(t *testing.T) {
+	o, v, checks := newOperators(5, 4), testVerifier, 0
+	v.Crypto = countingCrypto{checks: &checks}
+	list, cut := o.list(40, "a"), o.cutOff(100, WindowMs, 0, 1, 2)
+	if got := [2]int{len(Pad(list)), len(Pad(cut))}; got != [2]int{6<<10 + 24, 4<<10 + 24} {
+		t.Errorf("a list with two times and a cut-off have %v bytes", got)
+	}
+	short := [][]byte{list, cut, Pad(list)[:len(Pad(list))-1], Pad(cut)[:len(Pad(cut))-1]}
+	if got := NewReader(v).NextIn(true, 1, o, nil, short); checks > 0 || len(got.Accepted) > 0 {
+		t.Errorf("made %d checks, and accepted %v", checks, got.Accepted)
+	}
+	// Readers of earlier releases must accept what operators submit under protocol 5.
+	if got := NewReader(testVerifier).Next(1, o, nil, [][]byte{Pad(list), Pad(cut)}); len(got.Transactions) != 1 {
+		t.Errorf("a block without the flag delivers %q", got.Transactions)
+	}
+}
+
+func TestJunkHidesNothingInAPaddedBlock(t *testing.T) {
+	o, v := newOperators(5, 4), testVerifier
+	v.Crypto = countingCrypto{checks: new(int)}
+	noQuorum, future := o.cutOff(100, WindowMs, 0), o.list(1<<50, "future")
+	for name, junk := range map[string][]byte{"short": future, "invalid": Pad(noQuorum), "replayed": Pad(future)} {
+		block := append(slices.Repeat([][]byte{junk}, MaxPerBlock+1), Pad(o.list(80, "b")), Pad(o.list(40, "a")),
+			Pad(o.cutOff(100, WindowMs, 0, 1, 2)))
+		if got := NewReader(v).NextIn(true, 1, o, nil, block); string(bytes.Join(got.Transactions, nil)) != "ab" {
+			t.Errorf("%s: delivered %q", name, got.Transactions)
+		}
+	}
+}
+
+func TestPaddedSizeFitsEveryCommittee(t *testing.T) {
+	if size := paddedSize(make([]Group, MaxGroups)...) + bytesPerSigner*types.MaxOperators; size > MaxListBytes {
+		t.Errorf("a list can need %d bytes", size)
+	}
+}
+
 // Lists and cut-offs with random times are rare enough that they expire, and are replayed after they have.
 func TestReadersAgreeWhenTheyStartAtFirst(t *testing.T) {
 	o, v := newOperators(5, 4), testVerifier

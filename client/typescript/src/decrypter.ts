@@ -39,7 +39,7 @@ export class Decrypter {
   next(block: VerifiedNamespace, publicKey?: EncryptionKey): DecryptedNamespace[] {
     const added: PendingBlock = { block, publicKey, entries: [], waiting: new Map() };
     for (const tx of block.transactions) {
-      if (format.isKeys(tx)) this.applyKeys(block.height, tx);
+      if (format.isKeys(tx)) this.applyKeys(block, tx);
       else added.entries.push(format.isCiphertext(tx) ? this.await(added, tx) : tx);
     }
     this.pending.push(added);
@@ -62,8 +62,8 @@ export class Decrypter {
   }
 
   // Keys that no ciphertext waits for are ignored. If any other key is invalid, the whole transaction is ignored.
-  private applyKeys(height: number, tx: Uint8Array): void {
-    const parsed = format.parseKeys(tx);
+  private applyKeys({ height, padded }: VerifiedNamespace, tx: Uint8Array): void {
+    const parsed = format.parseKeys(tx, padded);
     const p = this.pending.find((p) => BigInt(p.block.height) === parsed?.height);
     if (!parsed || !p) return;
     const keys = parsed.keys.filter((k) => p.waiting.has(k.id));

@@ -152,8 +152,9 @@ function isSigned(s: Scope, signer: Point1, message: Uint8Array, signature: Uint
   return g1.multiplyUnsafe(z).equals(signer.multiplyUnsafe(challenge).add(nonce));
 }
 
-/** Decodes a transaction with the tag of a key transaction. Returns undefined unless it is canonical. */
-export function parseKeys(tx: Uint8Array): { height: bigint; keys: Key[] } | undefined {
+/** Decodes a transaction with the tag of a key transaction. Returns undefined unless it is canonical in its block. */
+export function parseKeys(tx: Uint8Array, padded = false): { height: bigint; keys: Key[] } | undefined {
+  if (padded !== (tx.length === minBytes)) return undefined;
   return attempt(() => {
     const r = new Reader(tx.subarray(keysTag.length));
     const [height, count] = [toBigInt(r.take(8)), r.u32()];
@@ -161,7 +162,7 @@ export function parseKeys(tx: Uint8Array): { height: bigint; keys: Key[] } | und
     const keys = Array.from({ length: count }, () => ({
       id: toHex(r.take(32)), masked: r.take(128), mask: parseG1(r.take(64)),
     }));
-    const padding = r.take(Math.max(0, minKeysBytes - (keysTag.length + 12 + 224 * count)));
+    const padding = r.take(Math.max(0, (padded ? minBytes : minKeysBytes) - (keysTag.length + 12 + 224 * count)));
     r.finish();
     return padding.every((b) => b === 0) && keys.every((k) => isOnTwist(k.masked)) ? { height, keys } : undefined;
   });

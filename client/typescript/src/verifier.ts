@@ -22,6 +22,7 @@ export interface VerifiedNamespace {
   l1: { number: number; hash: string }; // an Ethereum block that was finalized before this block was built
   namespace: bigint;
   transactions: Uint8Array[]; // in order
+  padded?: boolean; // true in the blocks of protocol 5 and later, in which only padded decryption keys count
 }
 
 const sameSlot = (a: Slot, b: Slot) =>
@@ -202,6 +203,7 @@ export class Verifier {
         l1: { number: Number(f.l1_finalized.number), hash: f.l1_finalized.hash },
         namespace: BigInt(proof.namespace),
         transactions: this.transactions(proof, claim, table),
+        ...((BigInt(f.flags) & 2n) === 2n && { padded: true }),
       };
     });
   }

@@ -29,8 +29,8 @@ test("Decrypter delivers and drops the same transactions as Go", () => {
     return tx;
   };
   const decrypter = new Decrypter(scope);
-  const delivered = vectors.blocks.flatMap(({ height, epoch, txs }) =>
-    decrypter.next({ height, transactions: txs.map(build) }, keyOf(epoch)));
+  const delivered = vectors.blocks.flatMap(({ height, epoch, padded, txs }) =>
+    decrypter.next({ height, padded, transactions: txs.map(build) }, keyOf(epoch)));
   const outcome = (c) => c.dropped ?? `${toHex(keccak(c.plaintext))}@${c.keyHeight}`;
   assert.deepEqual(delivered.map((b) => b.ciphertexts.map(outcome)), vectors.blocks.map((b) => b.outcomes));
 });
@@ -51,7 +51,7 @@ test("the client encrypts, and follows a namespace with plaintexts in place", as
   await assert.rejects(clientFor(chain.answers).encrypt(v, 42, bytes("hello")), /use a node that is in sync/);
   const { value } = await nodes.followDecrypted(v, 49, 42, AbortSignal.timeout(120_000)).next();
   assert.deepEqual(value.transactions, [bytes("secret"), bytes("plain")]);
-  assert.equal(value.ciphertexts[0].keyHeight, 50);
+  assert.equal(value.ciphertexts[0].keyHeight, 51);
 });
 
 test("follow only decrypts with the decrypt option", async () => {
