@@ -3,6 +3,7 @@ package rollup
 import (
 	"bytes"
 	"crypto/ecdsa"
+	"fmt"
 	"encoding/binary"
 	"math/big"
 	"runtime"
@@ -33,8 +34,8 @@ const junkSeconds = 4
 type junkKinds map[string]func(i int) []byte
 
 // BenchmarkJunk measures the CPU time that one MiB of each kind of junk costs a node, under the earlier and the current
-// rules. It fails unless the most expensive kind has become at least ten times cheaper. Encryption and fair
-// ordering have the same rules in all versions, so it only reports their cost.
+// rules. It fails unless the most expensive kind has become at least ten times cheaper, or five times with
+// encryption and fair ordering.
 func BenchmarkJunk(b *testing.B) {
 	b.Run("marketplace", func(b *testing.B) {
 		j := newJunkBench(b)
@@ -49,8 +50,16 @@ func BenchmarkJunk(b *testing.B) {
 		j.submitters = []common.Address{j.address}
 		j.compare(j.signedJunk, j.readRollup)
 	})
-	b.Run("encrypted", func(b *testing.B) { newJunkBench(b).measureDecryption() })
-	b.Run("fair", func(b *testing.B) { newJunkBench(b).measureFairOrder() })
+	b.Run("encrypted", func(b *testing.B) {
+		j := newJunkBench(b)
+		j.comparePadded(j.encryptedJunk())
+	})
+	for _, operators := range []int{4, 16, 100, 1000} {
+		b.Run(fmt.Sprint("fair/operators=", operators), func(b *testing.B) {
+			j := newJunkBench(b)
+			j.comparePadded(j.fairJunk(operators))
+		})
+	}
 }
 
 // junkBench has one honest account, which has ETH, submits batches and holds all rounds.

@@ -59,7 +59,8 @@ func NewChain(t testing.TB, seed uint64, weights ...types.Weight) *Chain {
 			t.Fatal(err)
 		}
 		keys = append(keys, sk)
-		members = append(members, committee.Member{Operator: types.Address{1, byte(i)}, Key: sk.Public(), Weight: w})
+		address := types.Address{1 + byte(i>>8), byte(i)}
+		members = append(members, committee.Member{Operator: address, Key: sk.Public(), Weight: w})
 	}
 	table, err := committee.New(0, types.Hash{}, members)
 	if err != nil {
