@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -105,9 +106,9 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 			Weight: 1000})
 	}
 	w.members = members
-	// All clusters have the same keys. A different chain id keeps them apart if a node dials another cluster's port.
-	w.start.Domain = types.Domain{ChainID: 31337 + rand.Uint64N(1<<31), AVS: types.Address{0xe5}}
-	w.start.Protocol = types.ProtocolLatest
+	// All clusters have the same keys. A different AVS keeps them apart if a node dials another cluster's port.
+	w.start.Domain, w.start.Protocol = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}, newestProtocol
+	binary.BigEndian.PutUint64(w.start.Domain.AVS[1:], rand.Uint64())
 	w.setGenesis(types.DefaultParams(), n)
 	for i := range n {
 		if err := vault.Init(filepath.Join(w.dirs[i], "vault"), w.keys[i], w.start.Domain); err != nil {

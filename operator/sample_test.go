@@ -115,13 +115,17 @@ func TestHarnessesUseTheSampleDeployment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The harnesses are ahead of the sample while a protocol is not released.
+	if got := sample.protocol(t); got != fmt.Sprint(types.ProtocolLatest) {
+		t.Errorf("the sample starts with protocol %s, want %d", got, types.ProtocolLatest)
+	}
 	t.Setenv(wanDirVariable, t.TempDir())
 	wide := newWANHosts(t, "n=1,entry=1")
 	wide.createGenesis()
 	for name, start := range map[string]Start{"cluster": newCluster(t, 1, nil).start, "wan": wide.start} {
 		for _, got := range []types.Protocol{start.Protocol, start.Tables[0].Protocol(), start.Tables[1].Protocol()} {
-			if want := sample.protocol(t); fmt.Sprint(got) != want {
-				t.Errorf("the %s starts with protocol %d, and the sample with %s", name, got, want)
+			if got != newestProtocol {
+				t.Errorf("the %s starts with protocol %d, want %d", name, got, newestProtocol)
 			}
 		}
 		p := start.Params

@@ -53,6 +53,7 @@ func (s *sim) checkProgress() {
 		o.collectSignatures()
 	}
 	clear(s.healthChecked)
+	s.checkReadersAtTip()
 	for hash, tx := range s.pending {
 		if tx.process != nil && tx.process.stopping.Load() {
 			delete(s.pending, hash) // The mempool is only in memory.

@@ -61,7 +61,7 @@ func (s *sim) awaitOccasion(e simEvent) {
 	}
 	s.sleepUntil(func() bool {
 		switch e.Do {
-		case "leave", "rotate-key", "bad-batches":
+		case "leave", "rotate-key", "bad-batches", "junk":
 			return all((*simOperator).isMember)
 		case "bad-blobs":
 			return all((*simOperator).isMember) && s.supports(simBlobs)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/core/types"
 )
 
 // simActions holds the events of a scenario. An action returns when its event is over.
@@ -38,6 +37,7 @@ var simActions = map[string]func(*sim, simEvent){
 	"flood":            (*sim).flood,
 	"bad-batches":      onEachNode((*simOperator).sendBadBatches),
 	"bad-blobs":        onEachNode((*simOperator).sendBadBlobs),
+	"junk":             onEachNode((*simOperator).sendJunk),
 	"client":           (*sim).startClient,
 	"full-node":        (*sim).startFullNode,
 	"archive":          (*sim).startFullNode,
@@ -75,9 +75,9 @@ func (s *sim) isEthereumImpaired() bool {
 func (s *sim) upgrade(simEvent) {
 	s.ethereum.change(func() {
 		s.ethereum.emit(s.ethereum.deployment.EspressoAVS, bindings.EspressoAVSMetaData, "ReleaseNotice",
-			[]common.Hash{{1}}, registry.VersionWith("v1.0.0", types.ProtocolLatest), uint64(time.Now().Unix()), "")
+			[]common.Hash{{1}}, registry.VersionWith("v1.0.0", newestProtocol), uint64(time.Now().Unix()), "")
 	})
-	s.sleepUntil(func() bool { return s.currentTable().Protocol() == types.ProtocolLatest })
+	s.sleepUntil(func() bool { return s.currentTable().Protocol() == newestProtocol })
 }
 
 func (o *simOperator) restart(e simEvent) {

@@ -71,6 +71,7 @@ func newSimScenario(seed uint64) *simScenario {
 	}
 	g.chooseSettings()
 	g.chooseDataCenter()
+	g.addJunk(rand.New(rand.NewPCG(seed, 57)))
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
 }
@@ -88,13 +89,16 @@ func (g *simGenerator) chooseNetwork() {
 	if g.chance(15) { // A stake table expires after half the window, so the epochs and the faults must be short.
 		g.Window, g.epochBlocks, g.faultsAt = simShortWindow, 24, 20+r.IntN(40)
 	}
-	first := types.ProtocolLatest
+	first := newestProtocol
 	if g.chance(25) {
 		first = pickOne[types.Protocol](r, 2, 3)
 	}
-	if g.final = first; first < types.ProtocolLatest && g.hasEpochs() && g.chance(80) {
-		g.final = types.ProtocolLatest
+	if g.final = first; first < newestProtocol && g.hasEpochs() && g.chance(80) {
+		g.final = newestProtocol
 		g.add(simEvent{At: g.IntN(g.faultsAt + 30), Do: "upgrade"})
+	}
+	if first == newestProtocol && rand.New(rand.NewPCG(g.Seed, 58)).IntN(5) == 0 {
+		first, g.final = types.ProtocolLatest, types.ProtocolLatest // Real networks run the released protocol.
 	}
 	g.Checkpoint = pickOne(r, 5, 20, 60)
 	g.PrunedL1 = g.chance(70) && first >= 3 // Protocol 2 can need an archive endpoint at an epoch root.

@@ -26,6 +26,7 @@ type simLedger struct {
 	ordered     map[types.Hash]types.Height         // Every transaction of the chain.
 	payloads    map[types.Availability]types.Height // The last height of each payload.
 	references  map[blob.ID]types.Height            // The first valid height of each blob.
+	junk        map[types.Hash]bool                 // The transactions of the event junk.
 	orderedSize int
 	onBlock     func(*simBlock) // It may be nil.
 }
@@ -62,7 +63,7 @@ func (l *simLedger) begin(start *Start) {
 	l.blocks = []*simBlock{{Block: start.Genesis, at: time.Now()}}
 	l.submitted, l.pending = map[types.Hash]*simTx{}, map[types.Hash]*simTx{}
 	l.ordered, l.payloads = map[types.Hash]types.Height{}, map[types.Availability]types.Height{}
-	l.references = map[blob.ID]types.Height{}
+	l.references, l.junk = map[blob.ID]types.Height{}, map[types.Hash]bool{}
 	l.tables.Store(types.Epoch(0), start.Tables[0])
 }
 
@@ -133,7 +134,7 @@ func (s *sim) addBlock(b *simBlock) {
 		}
 		if _, ok := s.submitted[tx.Hash()]; ok {
 			s.deliver(tx, b.Height)
-		} else if fair.IsList(tx.Data) {
+		} else if fair.IsList(tx.Data) && !s.junk[tx.Hash()] {
 			s.checkFairList(tx.Data, b)
 		}
 	}

@@ -30,6 +30,7 @@ type simReader struct {
 	fullNode string       // The URL of the full node, or "".
 	first    types.Height // The first height that it must be able to read.
 	height   types.Height // The last height that it has read.
+	due      time.Time    // Since when the next block could have been read.
 }
 
 func (s *sim) userAddress(port int) string { return fmt.Sprint(s.users.Addr(), ":", port) }

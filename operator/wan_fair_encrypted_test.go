@@ -56,7 +56,7 @@ func TestWideAreaFairOrderDecryptsOnlyDeliveredCiphertexts(t *testing.T) {
 			txs, _ := w.namespaceAt(h)
 			for _, data := range txs {
 				ordered = ordered || slices.Equal(data, outside)
-				if parsed, err := encrypted.ParseKeys(data); err == nil {
+				if parsed, err := encrypted.ParseKeysIn(true, data); err == nil {
 					for _, id := range parsed.Identities() {
 						keys[id] = true
 					}

@@ -98,7 +98,7 @@ func (w *wan) measureFairDeliveries(rollup *wanTenant, r *tenantResults) {
 				own = append(own, tx.Data)
 			}
 		}
-		for _, data := range reader.Next(h, w.start.Tables[0], nil, own).Transactions {
+		for _, data := range reader.NextIn(true, h, w.start.Tables[0], nil, own).Transactions {
 			if len(data) == rollup.size {
 				r.addWait(time.Since(time.Unix(0, int64(binary.BigEndian.Uint64(data)))).Seconds())
 			}

@@ -236,7 +236,7 @@ func (d *dishonestLeader) cutOff(ctx context.Context, epoch types.Epoch) []paylo
 		return nil
 	}
 	c.Sig, _ = bls.Aggregate(sigs)
-	return []payload.Transaction{{Namespace: fairNamespace, Data: c.Encode(0)}}
+	return []payload.Transaction{{Namespace: fairNamespace, Data: fair.Pad(c.Encode(0))}}
 }
 
 // raceResult describes the order in which transactions were delivered.
@@ -282,7 +282,7 @@ func (w *wan) race(count, entryNodes int, fairly bool, done func() bool) (r race
 		if fairly {
 			current, _ := w.nodes[0].tables.Committee(epoch)
 			previous, _ := w.nodes[0].tables.Committee(epoch - 1)
-			txs = reader.Next(h, current, previous, txs).Transactions
+			txs = reader.NextIn(current.Protocol() >= types.ProtocolPadded, h, current, previous, txs).Transactions
 		}
 		for _, tx := range txs {
 			sent := time.Unix(0, int64(binary.BigEndian.Uint64(tx)))

@@ -52,7 +52,7 @@ type wanSettings struct {
 }
 
 func defaultWANSettings() wanSettings {
-	return wanSettings{operators: 16, epochBlocks: 16_384, protocol: int(types.ProtocolLatest), seconds: 5,
+	return wanSettings{operators: 16, epochBlocks: 16_384, protocol: int(newestProtocol), seconds: 5,
 		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, cheatBytes: 200, config: map[string]string{},
 		blobBytes: 1e6, blobReaders: 1}
 }

@@ -145,7 +145,7 @@ func TestLaggingOperatorDoesNotRepeatFairLists(t *testing.T) {
 					lists++
 				}
 			}
-			delivered += len(reader.Next(h, w.start.Tables[0], nil, txs).Transactions)
+			delivered += len(reader.NextIn(true, h, w.start.Tables[0], nil, txs).Transactions)
 		}
 		if lists > 2*count || delivered != count {
 			t.Errorf("%d transactions caused %d lists and %d deliveries", count, lists, delivered)
