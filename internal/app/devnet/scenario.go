@@ -44,6 +44,7 @@ var scenarios = []*scenario{
 	&upgradeScenario,
 	&builderScenario,
 	&marketplaceScenario,
+	&newestProtocolScenario,
 	&encryptionScenario,
 	&rollupScenario,
 	&partnerScenario,

@@ -179,6 +179,14 @@ func (d *Network) newestProtocol(ctx context.Context) (types.Protocol, error) {
 
 // changeProtocol announces this release as the AVS admin, and waits until the announcement has had its effect.
 func (d *Network) changeProtocol(ctx context.Context) error {
+	if err := d.announceProtocol(ctx, types.ProtocolLatest); err != nil {
+		return err
+	}
+	return d.awaitProtocol(ctx)
+}
+
+// announceProtocol announces this release with a protocol version that may activate immediately.
+func (d *Network) announceProtocol(ctx context.Context, p types.Protocol) error {
 	avs, err := bindings.NewEspressoAVS(d.deployment.EspressoAVS, d.l1.Client())
 	if err != nil {
 		return err
@@ -188,7 +196,7 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 		return err
 	}
 	signer.Context = ctx
-	announced := registry.VersionWith(daemon.Version(), types.ProtocolLatest)
+	announced := registry.VersionWith(daemon.Version(), p)
 	tx, err := avs.AnnounceRelease(signer, announced, types.Keccak([]byte(announced)), uint64(time.Now().Unix()), "")
 	if err != nil {
 		return fmt.Errorf("announce the release: %w", err)
@@ -198,7 +206,7 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 	}
 	d.events.emit("announced", map[string]any{"release": announced, "tx": tx.Hash()},
 		"the AVS admin announced release %s", announced)
-	return d.awaitProtocol(ctx)
+	return nil
 }
 
 // awaitProtocol waits until every operator runs the newest protocol that the contracts allow. The chain may already run
