@@ -96,12 +96,12 @@ func TestWideAreaFairOrderContinuesAfterARestart(t *testing.T) {
 	})
 }
 
-// A leader puts so many invalid lists in front of the real ones that readers ignore the rest of its blocks. Operators
-// must submit the ignored lists again.
+// A leader puts so many invalid lists in front of the real ones that readers of protocol 4 ignore the rest of its
+// blocks. Operators must submit the ignored lists again.
 func TestWideAreaFairOrderSurvivesJunkInBlocks(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
-	runWANWith(t, "n=4", func(_ *wan, i int, deps *Dependencies) {
+	runWANWith(t, "n=4,protocol=4", func(_ *wan, i int, deps *Dependencies) {
 		if i == 3 {
 			deps.Composer = func(honest proposer.Composer) proposer.Composer { return junkLeader{honest} }
 		}
