@@ -3,8 +3,8 @@ package rollup
 import (
 	"bytes"
 	"crypto/ecdsa"
-	"fmt"
 	"encoding/binary"
+	"fmt"
 	"math/big"
 	"runtime"
 	"slices"

@@ -136,17 +136,17 @@ func (j *junkBench) fairJunk(operators int) junkCosts {
 	}
 	kinds, quorum := junkCosts{}, int(c.Committee.Quorum())
 	for _, signers := range []int{quorum, max(quorum, operators-2)} {
-		kinds[fmt.Sprint("cut-offs of ", signers)] = j.readLists(c.Committee, 12, true, func() []byte {
+		kinds[fmt.Sprint("cut-offs of ", signers)] = j.readLists(c.Committee, 32, true, func() []byte {
 			return (&fair.CutOff{WindowMs: fair.WindowMs, Group: groups(1, signers)[0]}).Encode(0)
 		})
 	}
 	for _, count := range []int{1, 2, 4, 12, fair.MaxGroups} {
 		if count <= operators {
-			kinds[fmt.Sprintf("lists with %d times", count)] = j.readLists(c.Committee, 8, true, list(count, quorum))
+			kinds[fmt.Sprintf("lists with %d times", count)] = j.readLists(c.Committee, 32, true, list(count, quorum))
 		}
 	}
-	kinds["lists that are not padded"] = j.readLists(c.Committee, 8, false, list(4, quorum))
-	kinds["lists of empty transactions"] = j.readLists(c.Committee, 8, true, list(1, quorum, make([][]byte, 960)...))
+	kinds["lists that are not padded"] = j.readLists(c.Committee, 32, false, list(4, quorum))
+	kinds["lists of empty transactions"] = j.readLists(c.Committee, 32, true, list(1, quorum, make([][]byte, 960)...))
 	tag := list(1, quorum)()[:16]
 	kinds["tags of lists"] = j.readLists(c.Committee, 4096, false, func() []byte { return bytes.Clone(tag) })
 	return kinds
