@@ -1,6 +1,7 @@
 package availability
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -58,16 +59,29 @@ type blobStore struct {
 	shares BlobShares
 }
 
+// proofPrefix starts a stored value that is the proof of a bad encoding. A share starts with savoiardi.Version.
+const proofPrefix = "\xff"
+
 // Share implements Store.
 func (s blobStore) Share(e types.Epoch, commitment types.Hash) ([]byte, error) {
-	return s.shares(blob.ID{Epoch: e, Commitment: commitment})
+	share, err := s.shares(blob.ID{Epoch: e, Commitment: commitment})
+	if bytes.HasPrefix(share, []byte(proofPrefix)) {
+		return nil, err
+	}
+	return share, err
 }
 
 // Payload implements Store.
 func (blobStore) Payload(types.Epoch, types.Hash) ([]byte, error) { return nil, nil }
 
 // BadEncoding implements Store.
-func (blobStore) BadEncoding(types.Epoch, types.Hash) ([]byte, error) { return nil, nil }
+func (s blobStore) BadEncoding(e types.Epoch, commitment types.Hash) ([]byte, error) {
+	stored, err := s.shares(blob.ID{Epoch: e, Commitment: commitment})
+	if proof, ok := bytes.CutPrefix(stored, []byte(proofPrefix)); ok {
+		return proof, err
+	}
+	return nil, err
+}
 
 // Encode erasure-codes the blob that r describes. It ignores r.Commitment.
 func (b *Blobs) Encode(ctx context.Context, r blob.Receipt, data []byte) (*Dispersal, error) {
@@ -123,9 +137,7 @@ func (b *Blobs) Requested(request []byte) blob.ID {
 // Opening retrieves a blob from a relay or from shares, and returns the input of blob.Open. If the error wraps
 // ErrUnavailable, the caller can retry later.
 func (b *Blobs) Opening(ctx context.Context, r blob.Receipt) ([]byte, error) {
-	block := &types.Block{Namespaces: r.Table()}
-	block.Slot.Epoch, block.Header.Payload, block.Header.PayloadSize = r.Epoch, r.Commitment, uint64(r.Size)
-	d, err := b.reader.Read(ctx, block)
+	d, err := b.reader.Read(ctx, blobAsBlock(r))
 	if err != nil {
 		return nil, fmt.Errorf("read blob: %w", err)
 	}
@@ -133,6 +145,42 @@ func (b *Blobs) Opening(ctx context.Context, r blob.Receipt) ([]byte, error) {
 		return slices.Concat([]byte{blob.OpeningBadEncoding}, d.proof), nil
 	}
 	return slices.Concat([]byte{blob.OpeningData}, d.Payload), nil
+}
+
+// Restore retrieves a blob and returns this node's share of it, for BlobShares to return later. If the blob is not
+// sound, no share can be computed, and the result instead holds the proof of that. Restore waits for the rate limit of
+// Opening, but uses neither its cache nor its slots. If the error wraps ErrUnavailable, the caller can retry later.
+func (b *Blobs) Restore(ctx context.Context, r blob.Receipt) (share []byte, sound bool, _ error) {
+	e, err := b.layer.epoch(r.Epoch)
+	if err != nil {
+		return nil, false, err
+	}
+	if !e.self.Member {
+		return nil, false, ErrNotMember
+	}
+	block := blobAsBlock(r)
+	if err := b.reader.limiter.WaitN(ctx, readCost(block)); err != nil {
+		return nil, false, err
+	}
+	retrieval, err := b.layer.newRetrieval(ctx, e, block, readBlob)
+	if err != nil {
+		return nil, false, err
+	}
+	got, err := retrieval.run(ctx)
+	if err != nil {
+		return nil, false, err
+	}
+	if got.proof != nil {
+		return slices.Concat([]byte(proofPrefix), got.proof), false, nil
+	}
+	return got.share, true, nil
+}
+
+// blobAsBlock returns a block whose payload is the blob, with the fields that a retrieval needs.
+func blobAsBlock(r blob.Receipt) *types.Block {
+	b := &types.Block{Namespaces: r.Table()}
+	b.Slot.Epoch, b.Header.Payload, b.Header.PayloadSize = r.Epoch, r.Commitment, uint64(r.Size)
+	return b
 }
 
 // Fetched returns the number of bytes of blobs that were retrieved.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
@@ -84,6 +85,26 @@ func (r *retrieval) fetchShare(ctx context.Context, from types.OperatorIndex) (s
 	r.l.sample(fromShares, time.Since(began))
 	piece, err := r.l.verifyShare(ctx, r.e, r.claim, from, raw)
 	return piece, raw, reject(err)
+}
+
+// fetchProof fetches and verifies the proof that the payload was encoded incorrectly.
+func (r *retrieval) fetchProof(ctx context.Context, from types.OperatorIndex) (*retrievalResult, error) {
+	limit := blob.Receipt{Size: uint32(r.claim.Size)}.MaxOpening(r.e.params)
+	proof, err := r.l.send(ctx, from, request{Kind: kindBadEncoding, key: r.key}, limit)
+	if err != nil {
+		return nil, err
+	}
+	return r.checkProof(ctx, proof)
+}
+
+func (r *retrieval) checkProof(ctx context.Context, proof []byte) (*retrievalResult, error) {
+	err := withEncoder(ctx, r.l.checking, r.e, func(enc *savoiardi.Encoder) error {
+		return reject(r.e.params.VerifyBadEncoding(enc, r.claim, proof))
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &retrievalResult{data: &Data{Namespaces: r.table}, proof: proof}, nil
 }
 
 // decode decodes the collected shards, re-encodes the result and compares the commitment. The shards are verified, so a

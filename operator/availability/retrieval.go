@@ -29,6 +29,7 @@ const (
 //   - whole payloads from the DA committee, or from the proposer if the payload is new, small and has no DA certificate
 //   - the missing shards from the operators that follow this one, hedged with requests for the whole payload
 //   - whole payloads from all other operators, also outside the committee, because any of them may be an archive node
+//   - the proof of a bad encoding from the operators without a share, because a lost share of that cannot be restored
 //
 // The next tier starts when the previous one fails or exceeds its recent p95 latency, and the first valid result wins.
 // One goroutine owns the retrieval. Each request runs in its own goroutine, which also verifies the response.
@@ -45,6 +46,7 @@ type retrieval struct {
 	wholeFirst     bool                  // request whole payloads before shares
 	wholes, shares []types.OperatorIndex // the operators not yet asked for the whole payload, and for their share
 	rest           []types.OperatorIndex // the operators to ask for the whole payload if all else fails
+	withoutShare   []types.OperatorIndex // the operators to ask for the proof of a bad encoding after that
 	pending        map[source]tier
 	sharesInFlight int
 	shardsInFlight int
@@ -175,12 +177,19 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 	if r.recovery.Ready() {
 		return r.decode(ctx)
 	}
+	// A damaged or unreadable proof is fetched again.
+	if proof, _ := r.l.store.BadEncoding(r.key.Epoch, r.key.Commitment); proof != nil {
+		if got, err := r.checkProof(ctx, proof); err == nil {
+			return got, nil
+		}
+	}
 	r.openTier(ctx)
 	timer := time.NewTimer(r.hedge())
 	defer timer.Stop()
 	for {
 		r.requestShares(ctx)
 		r.requestRest(ctx)
+		r.requestProofs(ctx)
 		if len(r.pending) == 0 {
 			return nil, fmt.Errorf("%w: all peers were tried", ErrUnavailable)
 		}
@@ -268,6 +277,20 @@ func (r *retrieval) requestRest(ctx context.Context) {
 	}
 }
 
+// requestProofs requests the proof of a bad encoding from a few operators, once no other request is in flight.
+func (r *retrieval) requestProofs(ctx context.Context) {
+	if len(r.pending) > 0 {
+		return
+	}
+	count := min(len(r.withoutShare), maxPayloadRequests)
+	for _, from := range r.withoutShare[:count] {
+		r.request(source{r.key.Epoch, from}, fromWhole, func() (*retrievalResult, error) {
+			return r.fetchProof(ctx, from)
+		})
+	}
+	r.withoutShare = r.withoutShare[count:]
+}
+
 // requestShares starts share requests until they cover the missing shards plus the surplus, or reach the concurrency
 // limit.
 func (r *retrieval) requestShares(ctx context.Context) {
@@ -299,6 +322,9 @@ func (r *retrieval) handleResponse(ctx context.Context, a response) (*retrievalR
 		_, count := r.e.params.Range(a.from.index)
 		r.sharesInFlight--
 		r.shardsInFlight -= count
+		if errors.Is(a.err, ErrUnavailable) {
+			r.withoutShare = append(r.withoutShare, a.from.index)
+		}
 	}
 	switch {
 	case a.err != nil:
