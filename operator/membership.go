@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
@@ -97,7 +98,14 @@ func (n *Node) watchMembership(ctx context.Context) error {
 // leavingAdvice describes how long the node of an operator that has left is still needed. last is its last epoch.
 func (n *Node) leavingAdvice(last types.Epoch) string {
 	left := fmt.Sprintf("the operator left the stake table after epoch %d", last)
-	b, err := n.disk.BlockAt(n.deps.Start.Params.Last(last))
+	params := &n.deps.Start.Params
+	// A blob of the last epoch can be ordered in the next one, and its retention period only starts then.
+	end := blob.Receipt{Epoch: last, From: params.Last(last)}.Until(params)
+	if end > n.disk.Tip().Height {
+		return fmt.Sprintf("%s; keep this node running, because it serves shares for the slashable window after "+
+			"height %d", left, end)
+	}
+	b, err := n.disk.BlockAt(end)
 	if err != nil {
 		return left + "; this node does not store the end of that epoch, and `espresso operator status` shows when " +
 			"the slashable window ends"
