@@ -9,7 +9,7 @@ BENCH ?= .
 ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
-.PHONY: bench-blobs
+.PHONY: bench-blobs bench-repair
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
@@ -147,6 +147,9 @@ bench-reservations: ## measure reserved rates during floods; select scenarios wi
 
 bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario measures CPU time and memory
 	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=8;for=10)'
+
+bench-repair: ## measure the time and traffic with which an operator restores its shares of blobs
+	WAN_REPAIR=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaRepairBenchmark$$' ./operator
 
 BLOBS ?= n=16,entry=16,readers=16,blobkB=13000 n=32,entry=32,readers=32,blobkB=26000 n=64,entry=64,blobkB=52000 \
   n=16,entry=16,readers=16,skew=1,blobkB=13000 n=16,entry=1,blobkB=1500 n=16,entry=1,relay=1000,blobkB=4000 \

@@ -185,7 +185,7 @@ blobs:
   keep_free_gb: 4
   # The largest blob that the API accepts, in bytes. The maximum is 16777216.
   max_bytes: 4194304
-  # The most that requests for blobs can make the node fetch from its peers, in MiB per second.
+  # The most that the node fetches from its peers for readers of blobs and to restore shares, in MiB per second.
   fetch_mb_per_second: 16
   # Whether the API rejects blobs that no reservation pays for. The node still stores the blobs of other operators.
   reserved_only: false

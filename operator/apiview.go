@@ -75,6 +75,7 @@ type apiView struct {
 	clockOffset     func() time.Duration
 	socket          func() string // Describes any problem with the registered socket.
 	socketConfirmed func() bool
+	blobService     func() api.Service
 	names           names
 	stallAfter      time.Duration // The health check fails after this long without a new block.
 	// Reports whether the node cannot sign because its saved voting state is lost or outdated.
@@ -98,7 +99,7 @@ func (n *Node) newAPIView() *apiView {
 		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
-		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load, archive: n.archive,
+		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load, archive: n.archive, blobService: n.blobService,
 		socket: n.network.SocketProblem, socketConfirmed: n.network.SocketConfirmed,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
@@ -380,7 +381,7 @@ func (v *apiView) Status() api.Status {
 		markHalted(s.Services)
 	}
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
-	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2))
+	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2), v.blobService())
 	s.Services = append(s.Services, v.archive.services()...)
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)

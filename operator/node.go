@@ -88,6 +88,7 @@ type Node struct {
 	listener net.Listener
 	server   *api.Server
 	blobs    *blobs.Service
+	blobScan *blobScan
 }
 
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
@@ -122,7 +123,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
 		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
-		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes, n.watchQuorum,
+		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes, n.watchQuorum, n.blobScan.run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

@@ -85,7 +85,9 @@ func TestBlobsSurviveAuthorRelayAndAThirdOfTheStake(t *testing.T) {
 		if share, err := w.nodes[2].blobs.Store.Share(unreferenced); share != nil || err != nil {
 			t.Errorf("the share of a blob that was never ordered is still stored (%v)", err)
 		}
-		w.stop(2)
+		for _, i := range []int{2, 3, 5, 6} { // Operators 5 and 6 may have restored their shares by now.
+			w.stop(i)
+		}
 		for at := range want {
 			if _, err := w.readBlob(4, at); !errors.Is(err, api.ErrUnavailable) {
 				t.Errorf("with too few shares, height %d: got %v, want a temporary error", at.Height, err)

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -19,7 +20,8 @@ func (w *wan) restartFromCheckpoint(i int) {
 	w.stop(i)
 	w.must(os.RemoveAll(filepath.Join(w.dirs[i], "store")))
 	l1, change := &checkpointL1{changingL1: w.l1.(*changingL1)}, w.change
-	l1.post(w.t, w.nodes[0], w.nodes[0].disk.Tip().Height)
+	other := w.nodes[map[bool]int{true: 1}[i == 0]]
+	l1.post(w.t, other, other.disk.Tip().Height)
 	w.change = func(w *wan, i int, deps *Dependencies) {
 		cfg := DefaultConfig()
 		cfg.DataDir, cfg.Key.Vault, cfg.Key.Doppelganger = w.dirs[i], filepath.Join(w.dirs[i], "vault"), 0
@@ -27,7 +29,9 @@ func (w *wan) restartFromCheckpoint(i int) {
 		if deps.L1 = l1; change != nil {
 			change(w, i, deps)
 		}
-		n, err := Open(w.t.Context(), cfg, *deps)
+		ctx, cancel := context.WithTimeout(w.t.Context(), 3*time.Minute)
+		defer cancel()
+		n, err := Open(ctx, cfg, *deps)
 		w.must(err)
 		w.must(n.close())
 	}

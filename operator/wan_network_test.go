@@ -165,6 +165,9 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *Dependen
 func (w *wan) createGenesis() {
 	p := types.DefaultParams()
 	p.EpochBlocks, p.BeaconSteps = uint64(w.setup.epochBlocks), 1_000
+	if w.setup.daDraws > 0 {
+		p.DADraws = uint32(w.setup.daDraws)
+	}
 	w.start.Protocol = types.Protocol(w.setup.protocol)
 	w.setGenesis(p, w.setup.operators)
 }
@@ -192,7 +195,11 @@ func (w *wan) addOperator(i int, host *simnet.Host) {
 	w.keys, w.dirs, w.hosts = append(w.keys, key), append(w.dirs, dir), append(w.hosts, host)
 	w.members = append(w.members, committee.Member{Operator: types.Address{0xa0, byte(i >> 8), byte(i)},
 		Key: key.Public(), Weight: w.setup.stake(i)})
-	w.start.Sockets = append(w.start.Sockets, fmt.Sprintf("/ip4/%s/tcp/9470/p2p/%s", host.Addr(), id))
+	socket := fmt.Sprintf("/ip4/%s/tcp/9470", host.Addr())
+	if w.setup.bareSockets == 0 {
+		socket += "/p2p/" + id
+	}
+	w.start.Sockets = append(w.start.Sockets, socket)
 }
 
 // apply changes the uplinks and the faults, and starts or stops nodes.
@@ -225,7 +232,7 @@ func (w *wan) config(i int) Config {
 // run starts node i with the default configuration.
 func (w *wan) run(i int) {
 	cfg := w.config(i)
-	key, err := vault.Open(cfg.Key.Vault, w.keys[i], w.start.Domain)
+	key, err := openOrObserve(cfg.Key.Vault, w.keys[i], w.start.Domain)
 	w.must(err)
 	deps := Dependencies{Start: w.start, L1: w.l1, Members: w.members, Keeper: key, Now: time.Now, Log: zerolog.Nop(),
 		TreeFrom: w.setup.treeFrom, simulation: simulation{network: w.hosts[i], promisedPeriod: w.period}}
@@ -257,6 +264,15 @@ func (w *wan) run(i int) {
 		}
 		done <- err
 	}()
+}
+
+// openOrObserve opens a vault as `espresso operator run` does, which only observes if the safety record is lost.
+func openOrObserve(dir string, key *bls.SecretKey, domain types.Domain) (*vault.Vault, error) {
+	v, err := vault.Open(dir, key, domain)
+	if errors.Is(err, vault.ErrNoRecord) {
+		return vault.Observe(dir, key, domain)
+	}
+	return v, err
 }
 
 // withoutPairings accepts every signature, because pairings would take most of a simulation's CPU time.

@@ -21,6 +21,8 @@ type wanSettings struct {
 	operators   int
 	stakeSkew   float64 // Operator i has a stake that is proportional to (i+1)^-stakeSkew.
 	epochBlocks int
+	daDraws     int     // If it is not 0, it replaces the default size of the DA committee.
+	bareSockets int     // If it is 1, the registered sockets have no peer ID, so a node may change its identity.
 	protocol    int     // The protocol version at genesis.
 	treeFrom    int     // See Dependencies.TreeFrom.
 	tls         int     // If it is 0, the bytes of TLS are counted but nothing is encrypted.
@@ -67,6 +69,7 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
 		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
 		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes, "near": &s.near,
+		"draws": &s.daDraws, "bare": &s.bareSockets,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")

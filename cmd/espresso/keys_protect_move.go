@@ -138,5 +138,5 @@ func incompleteCopy(missing []string) error {
 		names += fmt.Sprintf(" and %d more", len(missing)-shown)
 	}
 	return fmt.Errorf("the node's data has not been copied completely (missing or too short: %s). Peers cannot "+
-		"restore its shares of blobs, its vouchers, its reservations or its evidence, so copy them first", names)
+		"restore its vouchers, its reservations or its evidence, so copy them first", names)
 }

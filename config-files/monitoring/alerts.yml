@@ -188,7 +188,26 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of free disk space"
-          description: "The node exits when its disk is full. Free some space, or lower storage.retention_l1_blocks."
+          description: >-
+            The node exits when its disk is full. Enlarge the disk, or set storage.shares_only. Never remove the
+            directory blobs (docs/operators/storage.md).
+      - alert: EspressoBlobReceiptsFailing
+        expr: espresso_blob_receipts_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} signs no receipts for blobs"
+          description: >-
+            The network accepts no blobs if a third of the stake has this problem. /healthz has the cause, which is
+            usually a lack of disk space (docs/operators/blobs.md).
+      - alert: EspressoBlobSharesMissing
+        expr: espresso_blob_missing_shares + espresso_blob_unchecked_blocks > 0
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not finished restoring its shares of blobs for a day"
+          description: >-
+            Check its free disk space, its peers and blobs.fetch_mb_per_second (docs/operators/blobs.md).
       - alert: EspressoStoreDamaged
         expr: espresso_store_damaged == 1
         labels: {severity: critical}

@@ -16,6 +16,18 @@ tests:
       - expr: count(ALERTS{alertname="EspressoSlashed", alertstate="firing"})
         eval_time: 60h
         exp_samples: []
+  - name: an operator checks its blocks, and then cannot restore some shares
+    interval: 1h
+    input_series:
+      - {series: 'espresso_blob_unchecked_blocks{instance="a"}', values: '9000x10 0x20'}
+      - {series: 'espresso_blob_missing_shares{instance="a"}', values: '0x5 7x25'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoBlobSharesMissing", alertstate="firing"})
+        eval_time: 20h
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBlobSharesMissing", alertstate="firing"})
+        eval_time: 26h
+        exp_samples: [{value: 1}]
   - name: an operator is slashed while its node is down for two days
     interval: 1h
     input_series:

@@ -291,6 +291,17 @@ tests:
       - expr: count(ALERTS{alertname="EspressoStoreRepairStalled", alertstate="firing"})
         eval_time: 60m
         exp_samples: [{value: 1}]
+  - name: an operator stops signing receipts for blobs
+    interval: 1m
+    input_series:
+      - {series: 'espresso_blob_receipts_failing{instance="a"}', values: '0 1x5 0 1x15'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoBlobReceiptsFailing", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBlobReceiptsFailing", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{value: 1}]
   - name: damage is found at the start
     interval: 1m
     input_series:

@@ -29,6 +29,7 @@ const (
 	Socket          Reason = "socket"           // This node is not reachable at its socket in the stake table.
 	Chain           Reason = "chain"            // This node has not served a new block for two minutes.
 	Storage         Reason = "storage"          // The disk has stalled or fails, or stored data is damaged.
+	Blobs           Reason = "blobs"            // This node signs no receipts for blobs, or lacks shares of them.
 	Database        Reason = "database"         // A full node cannot read from or write to PostgreSQL.
 	Archive         Reason = "archive"          // An archive lacks a part of the history that it should keep.
 	Late            Reason = "late"             // A block was finalized before this node received it or its shares.

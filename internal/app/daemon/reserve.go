@@ -26,7 +26,7 @@ const (
 
 // diskReserve is a file that holds the space which a node needs to open its store and prune it on a full disk. It
 // starts with the hash of the storage settings, and is only released when they change. Otherwise, a supervisor's
-// automatic restart would use up the space before the user has lowered the retention.
+// automatic restart would use up the space before the user has changed a setting.
 type diskReserve struct {
 	path     string
 	settings types.Hash

@@ -34,8 +34,9 @@ func (s *Store) load() error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.total, s.authors, s.open, s.sealed = found.total, found.authors, found.open, found.sealed
-	s.pending, s.loaded = found.pending, true
+	s.authors, s.open, s.sealed, s.pending = found.authors, found.open, found.sealed, found.pending
+	s.total.Store(found.total.Load())
+	s.loaded.Store(true)
 	return nil
 }
 
@@ -77,7 +78,7 @@ func (s *Store) loadShare(id blob.ID, path string, pending bool) error {
 		return os.Rename(path, s.path(id))
 	}
 	if pending {
-		s.pending[id] = &pendingShare{header: h, charged: usage{h.author: costOf(size)}}
+		s.pending[id] = &pendingShare{header: h, receipts: []receiptCharge{{h, costOf(size)}}}
 		s.pending[id].next.Store(uint64(h.from))
 	}
 	return nil

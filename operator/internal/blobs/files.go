@@ -8,10 +8,12 @@ import (
 )
 
 // A share's file is named after the commitment, with pendingSuffix until a reference is found. It holds a header and
-// the share. The header and the usage file are records: version u8 ‖ body ‖ CRC-32 u32.
+// the share. The header and all other files are records: version u8 ‖ body ‖ CRC-32 u32.
 const (
 	pendingSuffix = ".pending"
 	usageFile     = "usage"
+	positionFile  = "checked"
+	missingDir    = "missing"
 	fileVersion   = 1
 	headerSize    = 1 + 20 + 8 + 8 + crc32.Size
 )

@@ -57,11 +57,14 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	}
 	err = s.Store.put(r.ID(), header{author, r.From, until}, float64(percent)/wholeQuota*stakeOf(com, index), share)
 	if err == nil {
-		if sig, err = s.signInTurn(ctx, r); err == nil {
-			return sig, nil
-		}
+		sig, err = s.signInTurn(ctx, r)
 	}
-	if errors.Is(err, api.ErrBlobQuota) || errors.Is(err, api.ErrBlobBusy) {
+	weight := 1.0
+	if errors.Is(err, api.ErrBlobQuota) && author != s.Self {
+		weight = stakeOf(com, index) // A faulty author can use up its own quota, which must not raise an alarm.
+	}
+	s.health.noteReceipt(author, weight, err)
+	if err == nil || errors.Is(err, api.ErrBlobQuota) || errors.Is(err, api.ErrBlobBusy) {
 		return sig, err
 	}
 	s.warn(err, "failed to store a blob's share or to sign its receipt; check the disk and the signer")

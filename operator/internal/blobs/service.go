@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -64,6 +66,12 @@ type Service struct {
 	uploads   *semaphore.Weighted
 	signing   *semaphore.Weighted
 	warning   rate.Sometimes
+	health    health
+
+	missing     *missingList
+	restored    atomic.Uint64 // The number of shares that were restored.
+	arrivalTime time.Duration
+	arrived     atomic.Uint64 // The shares for the blocks up to this height are no longer in transit.
 
 	mu sync.Mutex // Guards references.
 	// references holds the index of a reference to each blob, for the recent heights that have been read.
@@ -73,14 +81,16 @@ type Service struct {
 // New returns a service. It signs no receipt before Run is called.
 func New(cfg Config) *Service {
 	return &Service{
-		Config:     cfg,
-		metrics:    newMetrics(),
-		freeRate:   rate.NewLimiter(freePerSecond, 2*freePerSecond),
-		freeBytes:  semaphore.NewWeighted(dispersalBytes),
-		uploads:    semaphore.NewWeighted(relayUploads),
-		signing:    semaphore.NewWeighted(1),
-		warning:    rate.Sometimes{Interval: time.Minute},
-		references: map[types.Height]map[blob.ID]int{},
+		Config:      cfg,
+		metrics:     newMetrics(),
+		freeRate:    rate.NewLimiter(freePerSecond, 2*freePerSecond),
+		freeBytes:   semaphore.NewWeighted(dispersalBytes),
+		uploads:     semaphore.NewWeighted(relayUploads),
+		signing:     semaphore.NewWeighted(1),
+		warning:     rate.Sometimes{Interval: time.Minute},
+		missing:     newMissingList(filepath.Join(cfg.Store.dir, missingDir)),
+		arrivalTime: arrivalTime,
+		references:  map[types.Height]map[blob.ID]int{},
 	}
 }
 
@@ -107,20 +117,23 @@ func (s *Service) referenceAt(ctx context.Context, h types.Height, ns types.Name
 	if err != nil {
 		return nil, nil, err
 	}
-	v := blob.Verifier{Separator: s.Separator, Params: s.Params, Crypto: s.Crypto,
-		Committee: func(e types.Epoch) (verify.Committee, error) { return s.Chain.Committee(ctx, e) }}
 	start, end, _ := payload.Find(table, ns)
 	for tx := range payload.Of(table, ns, data[start:end]) {
 		if index--; index >= 0 {
 			continue
 		}
-		ref, err := v.Verify(h, ns, tx)
+		ref, err := s.verifier(ctx).Verify(h, ns, tx)
 		if errors.Is(err, blob.ErrInvalid) {
 			err = fmt.Errorf("%w: %w", api.ErrNotFound, err)
 		}
 		return ref, tx, err
 	}
 	return nil, nil, api.ErrNotFound
+}
+
+func (s *Service) verifier(ctx context.Context) *blob.Verifier {
+	return &blob.Verifier{Separator: s.Separator, Params: s.Params, Crypto: s.Crypto,
+		Committee: func(e types.Epoch) (verify.Committee, error) { return s.Chain.Committee(ctx, e) }}
 }
 
 // warn logs a local failure, at most once a minute.

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/blob"
@@ -30,8 +31,10 @@ type fixture struct {
 	tip, horizon, missing types.Height
 	blocks                map[types.Height]payload.Transaction
 	free                  uint64
-	padding               int             // the additional bytes of a submitted blob
-	replies               map[byte][]byte // replace the signatures of other operators
+	padding               int                        // the additional bytes of a submitted blob
+	replies               map[byte][]byte            // replace the signatures of other operators
+	served                map[blob.ID]*blobtest.Blob // the blobs whose shares the other operators have
+	fetches               atomic.Int32
 }
 
 func newFixture(t testing.TB) *fixture {
@@ -58,7 +61,7 @@ func (f *fixture) start(dir string) {
 	}
 	store := NewStore(dir, Limits{Bytes: 10 * minCost, KeepFree: 1 << 20, Free: func() uint64 { return f.free }})
 	data, err := availability.NewBlobs(layer, store.Share, f, 1<<20)
-	f.want(errors.Join(err, store.load()), nil)
+	f.want(err, nil)
 	f.Service = New(Config{Params: types.Params{EpochBlocks: 16}, Crypto: verify.BLS{}, Chain: f, Store: store,
 		Data: data, Network: f, Sign: func(s types.Statement) (types.Signature, error) {
 			if share, _ := store.Share(s.(blob.Receipt).ID()); share == nil {
@@ -66,6 +69,8 @@ func (f *fixture) start(dir string) {
 			}
 			return f.keys[0].Sign(types.Digest(types.Hash{}, s)), nil
 		}})
+	f.arrivalTime = 0
+	f.want(f.load(), nil)
 }
 
 func (f *fixture) Tip() types.Height              { return f.tip }
@@ -102,7 +107,12 @@ func (f *fixture) Request(_ context.Context, to types.Address, _ p2p.Protocol, b
 	return sig[:], nil
 }
 
-func (f *fixture) Fetch(context.Context, types.Epoch, types.OperatorIndex, []byte, int) ([]byte, error) {
+func (f *fixture) Fetch(_ context.Context, _ types.Epoch, from types.OperatorIndex, request []byte,
+	_ int) ([]byte, error) {
+	f.fetches.Add(1)
+	if b := f.served[f.Data.Requested(request)]; b != nil {
+		return append([]byte{1}, b.Shares[from]...), nil
+	}
 	return nil, p2p.ErrNotFound
 }
 

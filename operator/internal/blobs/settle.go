@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"sync"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
@@ -19,15 +20,18 @@ const (
 	readTimeout   = 10 * time.Second // for a payload that has to be fetched from peers
 )
 
-// Run loads the store, and then retains and deletes shares until ctx ends. It retries every failure, because consensus
-// does not depend on blobs.
+// Run loads the store, and then retains, restores and deletes shares until ctx ends. It retries every failure, because
+// consensus does not depend on blobs.
 func (s *Service) Run(ctx context.Context) error {
-	for err := s.Store.load(); err != nil; err = s.Store.load() {
+	for err := s.load(); err != nil; err = s.load() {
 		s.warn(err, "failed to read the shares of blobs, so this node signs no receipts; retrying")
 		if err := clock.Sleep(ctx, pruneInterval); err != nil {
 			return err
 		}
 	}
+	var repairs sync.WaitGroup
+	defer repairs.Wait()
+	repairs.Go(func() { s.repairShares(ctx) })
 	for pruned := (time.Time{}); ctx.Err() == nil; {
 		tip := s.Chain.Tip()
 		err := s.settle(ctx, tip)
@@ -40,6 +44,15 @@ func (s *Service) Run(ctx context.Context) error {
 		_ = s.Chain.Await(ctx, tip+1) // It only fails if ctx has ended.
 	}
 	return ctx.Err()
+}
+
+func (s *Service) load() error {
+	err := s.missing.load()
+	if err == nil {
+		err = s.Store.load()
+	}
+	s.health.noteLoad(err)
+	return err
 }
 
 // settle retains the pending shares that a block up to tip refers to. It deletes a share only if it has read every
@@ -63,11 +76,9 @@ func (s *Service) settle(ctx context.Context, tip types.Height) (failure error) 
 			}
 		}
 		p.next.Store(uint64(h))
-		if found || h > p.until {
-			err := s.Store.resolve(id, p, found)
-			if failure = cmp.Or(err, failure); err == nil && !found {
-				s.metrics.unreferenced.Inc()
-			}
+		deleted, err := s.Store.resolve(id, p, h, found)
+		if failure = cmp.Or(err, failure); deleted {
+			s.metrics.unreferenced.Inc()
 		}
 	}
 	s.mu.Lock()
@@ -85,13 +96,37 @@ func (s *Service) referencesAt(ctx context.Context, h types.Height) (map[blob.ID
 	if found != nil {
 		return found, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	data, table, err := s.Chain.Payload(ctx, h)
+	references, _, err := s.readReferences(ctx, h)
 	if err != nil {
 		return nil, err
 	}
 	found = map[blob.ID]int{}
+	for _, r := range references {
+		if _, repeated := found[r.ID()]; !repeated { // Readers omit a repetition.
+			found[r.ID()] = r.index
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.references[h] = found
+	return found, nil
+}
+
+// orderedReference is a transaction of a final block that is a valid reference if its signature is.
+type orderedReference struct {
+	blob.Receipt
+	index int // Its position in the namespace.
+	tx    []byte
+}
+
+// readReferences returns a block's references and the size of its payload.
+func (s *Service) readReferences(ctx context.Context, h types.Height) (found []orderedReference, size int, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	data, table, err := s.Chain.Payload(ctx, h)
+	if err != nil {
+		return nil, 0, err
+	}
 	start := uint32(0)
 	for _, row := range table {
 		index := -1
@@ -100,17 +135,12 @@ func (s *Service) referencesAt(ctx context.Context, h types.Height) (map[blob.ID
 				continue
 			}
 			if ref, err := blob.Decode(tx); err == nil && ref.Namespace == row.ID && ref.Covers(&s.Params, h) {
-				if _, repeated := found[ref.ID()]; !repeated { // Readers omit a repetition.
-					found[ref.ID()] = index
-				}
+				found = append(found, orderedReference{ref.Receipt, index, tx})
 			}
 		}
 		start = row.End
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.references[h] = found
-	return found, nil
+	return found, len(data), nil
 }
 
 // prune deletes an epoch's shares once the last block that can refer to one of them is past the retention period.
@@ -124,7 +154,7 @@ func (s *Service) prune(tip types.Height) error {
 		return err
 	}
 	for _, e := range epochs {
-		switch last := (blob.Receipt{Epoch: e, From: s.Params.Last(e)}).Until(&s.Params); {
+		switch last := s.lastReference(e); {
 		case last < min(horizon, tip):
 			err = cmp.Or(s.Store.remove(e), err)
 		case last < tip:

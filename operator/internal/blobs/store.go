@@ -36,11 +36,17 @@ type Limits struct {
 // usage holds the bytes that were charged to each author.
 type usage map[types.Address]int64
 
-// pendingShare is a share for which no reference has been found yet. A further receipt replaces the whole value.
-type pendingShare struct {
+// receiptCharge is what one receipt costs its author.
+type receiptCharge struct {
 	header
-	charged usage
-	next    atomic.Uint64 // The heights from header.from to next-1 have no reference.
+	cost int64
+}
+
+// pendingShare is a share with receipts whose references may still be found. A change replaces the whole value.
+type pendingShare struct {
+	header                   // The heights of all its receipts.
+	receipts []receiptCharge // Is not empty.
+	next     atomic.Uint64   // The heights from header.from to next-1 have no reference for these receipts.
 }
 
 // Store holds this node's shares of blobs, in one directory per epoch. It is safe for concurrent use.
@@ -49,9 +55,11 @@ type Store struct {
 	limits Limits
 	files  [256]disklock.Mutex // Serializes the changes to a blob's files, by the first byte of its commitment.
 
+	// The health check reads these two without mu, which a stalled disk can hold. They only change under mu.
+	loaded atomic.Bool
+	total  atomic.Int64
+
 	mu      disklock.Mutex // Guards the fields below.
-	loaded  bool
-	total   int64
 	authors usage
 	open    map[types.Epoch]usage // The epochs whose shares can still change.
 	sealed  map[types.Epoch]bool  // The other epochs, whose usage is in a file.
@@ -102,12 +110,12 @@ func (s *Store) shareSize(id blob.ID) int {
 func (s *Store) space(author types.Address) (own, total, capacity int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.authors[author], s.total, s.capacity()
+	return s.authors[author], s.total.Load(), s.capacity()
 }
 
-// capacity returns the space for all shares. It shrinks if other data fills the disk. The caller must hold mu.
+// capacity returns the space for all shares. It shrinks if other data fills the disk.
 func (s *Store) capacity() int64 {
-	available := max(0, s.total+int64(s.limits.Free())-s.limits.KeepFree)
+	available := max(0, s.total.Load()+int64(s.limits.Free())-s.limits.KeepFree)
 	if s.limits.Bytes == 0 {
 		return available / defaultPart
 	}
@@ -115,7 +123,7 @@ func (s *Store) capacity() int64 {
 }
 
 // put returns nil once a share is durable. The author may use the given fraction of the capacity. It is charged even if
-// the share was already stored, because each receipt can make readers download the blob.
+// the share was already stored, because each receipt can make readers download the blob. See resolve for refunds.
 func (s *Store) put(id blob.ID, h header, fraction float64, share []byte) error {
 	s.files[id.Commitment[0]].Lock()
 	defer s.files[id.Commitment[0]].Unlock()
@@ -131,26 +139,26 @@ func (s *Store) put(id blob.ID, h header, fraction float64, share []byte) error 
 func (s *Store) reserve(id blob.ID, h header, fraction float64, cost int64) (*pendingShare, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.loaded || s.sealed[id.Epoch] {
+	if !s.loaded.Load() || s.sealed[id.Epoch] {
 		return nil, fmt.Errorf("%w: the store is not open for epoch %d", api.ErrBlobBusy, id.Epoch)
 	}
-	capacity := s.capacity()
-	if quota := int64(fraction * float64(capacity)); s.authors[h.author]+cost > quota || s.total+cost > capacity {
+	total, capacity := s.total.Load(), s.capacity()
+	if quota := int64(fraction * float64(capacity)); s.authors[h.author]+cost > quota || total+cost > capacity {
 		return nil, fmt.Errorf("%w: the share needs %d bytes, its author uses %d of %d, and all authors use %d of %d",
-			api.ErrBlobQuota, cost, s.authors[h.author], quota, s.total, capacity)
+			api.ErrBlobQuota, cost, s.authors[h.author], quota, total, capacity)
 	}
 	if err := s.openEpoch(id.Epoch); err != nil {
 		return nil, err
 	}
-	p := &pendingShare{header: h, charged: usage{}}
+	p := &pendingShare{header: h}
 	p.next.Store(uint64(h.from))
 	if old := s.pending[id]; old != nil {
-		p.from, p.until, p.charged = min(h.from, old.from), max(h.until, old.until), maps.Clone(old.charged)
+		p.from, p.until, p.receipts = min(h.from, old.from), max(h.until, old.until), old.receipts
 		if h.from >= old.from {
 			p.next.Store(old.next.Load())
 		}
 	}
-	p.charged[h.author] += cost
+	p.receipts = append(p.receipts, receiptCharge{h, cost})
 	s.pending[id] = p
 	s.charge(id.Epoch, h.author, cost)
 	return p, nil
@@ -171,7 +179,7 @@ func (s *Store) openEpoch(e types.Epoch) error {
 
 // charge adds bytes, which may be negative, to an author's usage. The caller must hold mu.
 func (s *Store) charge(e types.Epoch, author types.Address, bytes int64) {
-	s.total += bytes
+	s.total.Add(bytes)
 	if s.authors[author] += bytes; s.authors[author] == 0 {
 		delete(s.authors, author)
 	}
@@ -187,32 +195,63 @@ func (s *Store) pendingShares() map[blob.ID]*pendingShare {
 	return maps.Clone(s.pending)
 }
 
-// resolve retains or deletes a pending share, unless a further receipt has replaced p. It needs no sync, because a
-// share that is pending again after a crash gets the same result.
-func (s *Store) resolve(id blob.ID, p *pendingShare, retain bool) (err error) {
+// split divides the receipts into those that have ended at height h, and the others. If block h refers to the blob, the
+// receipts that cover it end too. Readers download the blob once for all of those, so one pays for it.
+func (p *pendingShare) split(h types.Height, found bool) (ended, rest []receiptCharge, paying receiptCharge) {
+	payer := -1
+	if found {
+		payer = max(0, slices.IndexFunc(p.receipts, func(r receiptCharge) bool { return r.from <= h && h <= r.until }))
+		paying = p.receipts[payer]
+	}
+	for i, r := range p.receipts {
+		if i == payer || r.until < h || found && r.from <= h {
+			ended = append(ended, r)
+		} else {
+			rest = append(rest, r)
+		}
+	}
+	return ended, rest, paying
+}
+
+// resolve refunds the receipts of a pending share that have ended at height h. If block h refers to the blob, it
+// retains the share. Otherwise it deletes the share with its last receipt, and reports that.
+//
+// It does nothing if a further receipt has replaced p. It needs no sync, because a share that is pending again after a
+// crash gets the same result.
+func (s *Store) resolve(id blob.ID, p *pendingShare, h types.Height, found bool) (deleted bool, err error) {
+	if !found && !slices.ContainsFunc(p.receipts, func(r receiptCharge) bool { return r.until < h }) {
+		return false, nil
+	}
 	s.files[id.Commitment[0]].Lock()
 	defer s.files[id.Commitment[0]].Unlock()
 	s.mu.Lock()
 	replaced := s.pending[id] != p
 	s.mu.Unlock()
+	ended, rest, paying := p.split(h, found)
 	switch {
 	case replaced:
-		return nil
-	case retain:
-		err = os.Rename(s.path(id)+pendingSuffix, s.path(id))
-	default:
+		return false, nil
+	case found:
+		h, err = h+1, os.Rename(s.path(id)+pendingSuffix, s.path(id))
+	case len(rest) == 0:
 		err = os.Remove(s.path(id) + pendingSuffix)
+		deleted = err == nil
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return false, err
 	}
+	retained := found && s.isRetained(id) // The write of the share may have failed.
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.pending, id)
-	if !retain || err != nil {
-		for author, bytes := range p.charged {
-			s.charge(id.Epoch, author, -bytes)
-		}
+	if delete(s.pending, id); len(rest) > 0 {
+		s.pending[id] = &pendingShare{header: p.header, receipts: rest}
+		s.pending[id].next.Store(uint64(h))
 	}
-	return nil
+	for _, r := range ended {
+		s.charge(id.Epoch, r.author, -r.cost)
+	}
+	if retained {
+		s.charge(id.Epoch, paying.author, paying.cost)
+	}
+	return deleted, nil
 }

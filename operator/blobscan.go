@@ -1,0 +1,162 @@
+package operator
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/internal/blobs"
+)
+
+const (
+	scanSaveInterval = 30 * time.Second
+	// These are the bounds of the backoff between two passes over the unchecked blocks.
+	firstScanRetry = time.Second
+	maxScanRetry   = 30 * time.Second
+)
+
+var errScanRemoved = errors.New("the position of the scan was removed")
+
+// blobScan checks each retained block once for blobs whose shares this node lacks. It follows the tip, where payloads
+// are still in memory, and leaves older and unreadable blocks to a second goroutine.
+type blobScan struct {
+	chain          blobs.Chain
+	store          *blobs.Store
+	check          func(context.Context, types.Height) (size int, _ error)
+	bytesPerSecond int // The limit for reading older payloads.
+	log            zerolog.Logger
+
+	mu        sync.Mutex // Is held to change next, so that it is saved together with the matching gaps.
+	next      types.Height
+	unchecked gapSet // The heights below next that are not checked yet.
+}
+
+// run scans until ctx ends. It starts over if its saved position is removed, because shares may be gone too.
+func (s *blobScan) run(ctx context.Context) error {
+	for {
+		s.load()
+		group, scan := errgroup.WithContext(ctx)
+		skipped := make(chan struct{}, 1)
+		group.Go(func() error { return s.followTip(scan, skipped) })
+		group.Go(func() error { return s.checkOlder(scan, skipped) })
+		group.Go(func() error { return s.saveRegularly(scan) })
+		if err := group.Wait(); !errors.Is(err, errScanRemoved) {
+			return err
+		}
+	}
+}
+
+func (s *blobScan) load() {
+	const all = ^types.Height(0)
+	s.unchecked.remove(0, all)
+	r := s.store.Position()
+	s.next = types.Height(r.U64())
+	if s.unchecked.decode(r); r.Finish() != nil {
+		s.next = 1
+		s.unchecked.remove(0, all)
+	}
+}
+
+// saveRegularly saves the position until ctx ends. After a restart, the blocks since the last save are checked again.
+func (s *blobScan) saveRegularly(ctx context.Context) error {
+	for saved := false; ; {
+		if saved && !s.store.HasPosition() {
+			return errScanRemoved
+		}
+		w := types.Writer{}
+		s.mu.Lock()
+		w.U64(uint64(s.next))
+		s.unchecked.encode(&w)
+		s.mu.Unlock()
+		if err := s.store.SavePosition(w.Bytes()); err == nil {
+			saved = true
+		} else {
+			s.log.Warn().Err(err).Msg("failed to save which blocks were checked for missing shares of blobs; retrying")
+		}
+		if err := clock.Sleep(ctx, scanSaveInterval); err != nil {
+			return err
+		}
+	}
+}
+
+// followTip checks new blocks. If it is far behind or cannot read one, it adds all up to the tip to the unchecked ones.
+func (s *blobScan) followTip(ctx context.Context, skipped chan<- struct{}) error {
+	for {
+		if err := errors.Join(s.chain.Await(ctx, s.next), ctx.Err()); err != nil {
+			return err
+		}
+		tip, checked := s.chain.Tip(), false
+		if tip < s.next+blob.Window {
+			_, err := s.check(ctx, s.next)
+			checked = err == nil
+		}
+		s.mu.Lock()
+		if checked {
+			s.next++
+		} else {
+			s.unchecked.add(gap{s.next, tip})
+			s.next = tip + 1
+			select {
+			case skipped <- struct{}{}:
+			default:
+			}
+		}
+		s.mu.Unlock()
+	}
+}
+
+// checkOlder passes over the unchecked blocks until ctx ends.
+func (s *blobScan) checkOlder(ctx context.Context, skipped <-chan struct{}) error {
+	for delays := backoff.New(firstScanRetry, maxScanRetry); ctx.Err() == nil; {
+		if s.unchecked.size() == 0 {
+			delays.Reset()
+			select {
+			case <-ctx.Done():
+			case <-skipped:
+			}
+			continue
+		}
+		if s.pass(ctx) > 0 {
+			delays.Reset()
+		}
+		_ = delays.Wait(ctx) // It only fails if ctx has ended.
+	}
+	return ctx.Err()
+}
+
+// pass checks each gap from the top, as the indexer fills its own, and returns the bytes that it has read. After an
+// unreadable block, it tries only one random height below it. A pass therefore costs little while the indexer is still
+// downloading, and a payload that no peer has does not hide the older ones.
+func (s *blobScan) pass(ctx context.Context) (bytes int) {
+	if horizon, err := s.chain.Horizon(); err == nil && horizon > 0 {
+		s.unchecked.remove(0, horizon-1)
+	}
+	s.unchecked.mu.Lock()
+	gaps := slices.Clone(s.unchecked.list)
+	s.unchecked.mu.Unlock()
+	for _, g := range slices.Backward(gaps) {
+		for h, failures := g.to, 0; h >= g.from && failures < 2 && ctx.Err() == nil; h-- {
+			size, err := s.check(ctx, h)
+			if err != nil {
+				if failures++; h > g.from {
+					h -= rand.N(h - g.from)
+				}
+				continue
+			}
+			s.unchecked.remove(h, h)
+			bytes += size
+			_ = clock.Sleep(ctx, time.Duration(size)*time.Second/time.Duration(s.bytesPerSecond))
+		}
+	}
+	return bytes
+}

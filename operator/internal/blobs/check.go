@@ -1,0 +1,87 @@
+package blobs
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/clock"
+)
+
+// This file finds the shares that this node lacks.
+
+// arrivalTime is how long a share may still be in transit after its reference has become final.
+const arrivalTime = 10 * time.Second
+
+// CheckBlock durably lists the shares that this node lacks for the valid references of a block, so that Run restores
+// them. It returns the size of the payload that it has read. It only verifies a reference if the share is missing.
+func (s *Service) CheckBlock(ctx context.Context, h types.Height) (int, error) {
+	if !s.Store.loaded.Load() {
+		return 0, errNotLoaded
+	}
+	if e := s.Params.EpochOf(h); s.hasNoShares(ctx, e) && (e == 0 || s.hasNoShares(ctx, e-1)) {
+		return 0, nil
+	}
+	references, size, err := s.readReferences(ctx, h)
+	if err != nil {
+		return 0, err
+	}
+	needsNoRepair := func(r orderedReference) bool { return s.Store.retains(r.ID(), h) || s.hasNoShares(ctx, r.Epoch) }
+	references = slices.DeleteFunc(references, needsNoRepair)
+	if len(references) > 0 && uint64(h) > s.arrived.Load() {
+		tip := s.Chain.Tip()
+		if err := clock.Sleep(ctx, s.arrivalTime); err != nil {
+			return 0, err
+		}
+		s.arrived.Store(uint64(tip))
+		references = slices.DeleteFunc(references, needsNoRepair)
+	}
+	for _, r := range references {
+		if _, err = s.verifier(ctx).Verify(h, r.Namespace, r.tx); err == nil {
+			err = s.missing.add(r.Receipt)
+		}
+		if err != nil && !errors.Is(err, blob.ErrInvalid) {
+			return 0, err
+		}
+	}
+	return size, nil
+}
+
+// hasNoShares reports whether an epoch is known to have no blobs, or none of which this node holds a share.
+func (s *Service) hasNoShares(ctx context.Context, e types.Epoch) bool {
+	com, err := s.Chain.Committee(ctx, e)
+	return err == nil && !s.holdsShares(com)
+}
+
+func (s *Service) holdsShares(com *committee.Committee) bool {
+	_, member := com.Index(s.Self)
+	return member && com.Protocol() >= blob.Protocol
+}
+
+// Position returns a reader of what SavePosition has saved. The reader has failed if the file is missing or damaged.
+func (s *Store) Position() *types.Reader {
+	raw, _ := os.ReadFile(filepath.Join(s.dir, positionFile))
+	return openRecord(raw)
+}
+
+// HasPosition reports false if the file of SavePosition does not exist.
+func (s *Store) HasPosition() bool {
+	_, err := os.Stat(filepath.Join(s.dir, positionFile))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// SavePosition records which blocks have been checked. The file is next to the shares, so that it is lost with them.
+func (s *Store) SavePosition(position []byte) error {
+	if err := atomicfile.MkdirAll(s.dir, 0o700); err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(s.dir, positionFile), encodeRecord(position), 0o600)
+}
