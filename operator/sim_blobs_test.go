@@ -31,6 +31,7 @@ const (
 type simBlobLog struct {
 	read         map[types.Height][]types.Hash // The transactions that the first reader got.
 	unreferenced []blob.Receipt
+	forged       []blob.ID // The blobs that only have invalid references.
 }
 
 // supports reports whether the chain's protocol has this kind of traffic.
@@ -119,6 +120,7 @@ func (s *sim) sendBadBlob(p *simProcess, fault string) {
 			s.blobLog.unreferenced = append(s.blobLog.unreferenced, b.Receipt)
 			return
 		case simBadReference:
+			s.blobLog.forged = append(s.blobLog.forged, b.ID())
 			signature := s.keys[0].Sign(types.Hash{})
 			copy(tx.Data[len(blob.Magic)+blob.ReceiptSize:], signature[:])
 		}

@@ -67,7 +67,7 @@ func (s *sim) awaitOccasion(e simEvent) {
 			return all((*simOperator).isMember) && s.supports(simBlobs)
 		case "flood":
 			return s.buyer == nil || s.buyer.ready && slices.ContainsFunc(s.buyer.sellers, (*simOperator).isUndisturbed)
-		case "lose-store", "move", "lower-retention":
+		case "lose-store", "lose-disk", "move", "lower-retention":
 			return all((*simOperator).hasDataToLose) && (!s.scenario.SlowHistory || s.historyHeight() > 0)
 		}
 		return true

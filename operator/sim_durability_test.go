@@ -180,7 +180,11 @@ func (o *simOperator) checkImage(signed *simSignature) {
 	s, dir := o.s, o.s.path("image")
 	s.counts["power failures at signatures"]++
 	s.must(signed.image.Save(dir))
-	v, err := vault.Open(filepath.Join(dir, signed.vault), signed.key, s.start.Domain)
+	open := vault.Open
+	if _, forData := signed.statement.(types.Availability); forData { // That needs no safety record.
+		open = openOrObserve
+	}
+	v, err := open(filepath.Join(dir, signed.vault), signed.key, s.start.Domain)
 	if err != nil || v.Protection().Foreign(signed.statement) {
 		s.failf("node %d signs %+v before its vault has that on disk (error: %v)", o.index, signed.statement, err)
 	}

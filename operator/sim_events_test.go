@@ -20,6 +20,7 @@ var simActions = map[string]func(*sim, simEvent){
 	"crash":            onEachNode((*simOperator).restart),
 	"restart":          onEachNode((*simOperator).restart),
 	"lose-store":       oneAfterAnother((*simOperator).loseStore),
+	"lose-disk":        oneAfterAnother((*simOperator).loseDisk),
 	"move":             oneAfterAnother((*simOperator).move),
 	"lower-retention":  onEachNode((*simOperator).lowerRetention),
 	"partition":        onEachNode((*simOperator).separate),

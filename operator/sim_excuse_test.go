@@ -65,7 +65,8 @@ func (o *simOperator) hasRegisteredKey() bool { return o.member.Key.Equal(o.key.
 func (s *sim) stakeOf(table *committee.Committee, zone int, counts func(*simOperator) bool) (weight types.Weight) {
 	for _, o := range s.operators {
 		i, in := table.Index(o.member.Operator)
-		if in && o.works() && o.zone == zone && table.Member(i).Key.Equal(o.key.Public()) && counts(o) {
+		if in && o.works() && !o.recordLost && o.zone == zone && table.Member(i).Key.Equal(o.key.Public()) &&
+			counts(o) {
 			weight += table.Member(i).Weight
 		}
 	}
@@ -120,7 +121,8 @@ func (s *sim) updateExcuses() {
 				voted = served
 			}
 		}
-		o.voting.update(affected, voted)
+		o.checkRecovery()
+		o.voting.update(affected || o.recordLost, voted)
 		o.indexing.update(affected || o.slow.Load(), served)
 	}
 	for _, o := range s.operators {

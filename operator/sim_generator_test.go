@@ -72,6 +72,7 @@ func newSimScenario(seed uint64) *simScenario {
 	g.chooseSettings()
 	g.chooseDataCenter()
 	g.addJunk(rand.New(rand.NewPCG(seed, 57)))
+	g.addDiskLosses(rand.New(rand.NewPCG(seed, 11)))
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
 }
@@ -257,11 +258,7 @@ func (g *simGenerator) addOutages(r *rand.Rand) {
 // addProcedures adds the procedures of the manual that delete data. They spare operator 0, which may be the archive,
 // and the operators with a third of the stake.
 func (g *simGenerator) addProcedures() {
-	var total types.Weight
-	for _, i := range g.staying {
-		total += g.stake(i)
-	}
-	light := slices.DeleteFunc(slices.Clone(g.staying), func(i int) bool { return i == 0 || 3*g.stake(i) > total })
+	light := g.lightOperators()
 	if len(light) == 0 {
 		return
 	}
@@ -279,6 +276,27 @@ func (g *simGenerator) addProcedures() {
 	if g.chance(15) && g.Window == 0 {
 		g.add(simEvent{At: g.faultsEnd + g.IntN(20), Do: "lower-retention", For: 60, Nodes: g.someOf(light, 3)})
 	}
+}
+
+// addDiskLosses lets operators lose their data directories in turn. Each then cannot vote for two epochs, so no other
+// operator may leave. It spares the same operators as addProcedures.
+func (g *simGenerator) addDiskLosses(r *rand.Rand) {
+	light, percent := g.lightOperators(), map[bool]int{true: 50, false: 15}[g.hasBlobs()]
+	if r.IntN(100) >= percent || len(light) == 0 || !g.hasEpochs() || g.Window > 0 || g.has("leave", "rotate-key") {
+		return
+	}
+	r.Shuffle(len(light), func(i, j int) { light[i], light[j] = light[j], light[i] })
+	g.add(simEvent{At: g.faultsEnd, Do: "lose-disk", For: 1 + r.IntN(10), Alone: true,
+		Nodes: slices.Sorted(slices.Values(light[:1+r.IntN(min(3, len(light)))]))})
+}
+
+// lightOperators returns the staying operators with at most a third of the stake, except for operator 0.
+func (g *simGenerator) lightOperators() []int {
+	var total types.Weight
+	for _, i := range g.staying {
+		total += g.stake(i)
+	}
+	return slices.DeleteFunc(slices.Clone(g.staying), func(i int) bool { return i == 0 || 3*g.stake(i) > total })
 }
 
 // addLoad adds bursts to the few transactions that users always send. A busy chain costs ten times the CPU time.

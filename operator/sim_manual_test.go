@@ -4,6 +4,8 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -121,6 +123,41 @@ func (o *simOperator) loseStore(e simEvent) {
 	o.s.sleepSeconds(e.For)
 	o.loseData(e.Do, "store")
 	o.switchOn()
+}
+
+// loseDisk follows "If your disk dies" in docs/operators/keys.md. The operator only restores its keystore, and creates
+// no new vault. A remote signer keeps its own. The event lasts until the node has its shares again and votes.
+func (o *simOperator) loseDisk(e simEvent) {
+	s := o.s
+	o.switchOff(false)
+	s.sleepSeconds(e.For)
+	files, err := os.ReadDir(o.cfg.DataDir)
+	s.must(err)
+	var names []string
+	for _, file := range files {
+		if !s.scenario.Operators[o.index].Signer || file.Name() != filepath.Base(o.cfg.Key.Vault) {
+			names = append(names, file.Name())
+		}
+	}
+	o.loseData(e.Do, names...)
+	o.recordLost = !s.scenario.Operators[o.index].Signer
+	o.switchOn()
+	s.sleepUntil(func() bool { return o.synced && !o.recordLost })
+	s.sleepUntil(func() bool {
+		return o.serving() != nil && len(o.brokenPromises(func(p *simPromise) bool { return p.lostBy != "" })) == 0
+	})
+}
+
+// checkRecovery runs every second. A node without its safety record may wait for the second epoch after the one in
+// which a quorum has responded to it, as the manual states. The checks of votes apply again after that.
+func (o *simOperator) checkRecovery() {
+	p := o.serving()
+	if !o.recordLost || p == nil {
+		return
+	}
+	lost, recovering := p.node.signer.Protection().Comeback()
+	due := recovering && o.s.currentTable().Epoch() >= lost.Epoch+2
+	o.recordLost = p.voted.Load() == 0 && !due && o.isMember()
 }
 
 // move follows "Move to a different machine" in docs/operators/keys.md. The new machine gets a copy of every file, so

@@ -30,21 +30,22 @@ import (
 
 // simOperator is an operator's machine, whose supervisor runs the node unless an event holds it off.
 type simOperator struct {
-	s        *sim
-	index    int
-	member   committee.Member
-	key      *bls.SecretKey // The key in the node's configuration.
-	cfg      Config
-	period   uint64      // The retention period in its first configuration, which stands for a shorter window.
-	process  *simProcess // Nil while the node is not running.
-	holds    int         // The number of events that keep the node off.
-	zone     int
-	left     bool // Set once it has left the committee for good.
-	synced   bool // False from the loss of the store until the node has reached the tip.
-	stalled  bool // Set while its disk does not respond.
-	diskFull atomic.Bool
-	slow     atomic.Bool  // If set, the indexer makes no progress.
-	fault    atomic.Int32 // The authorFault for its batches.
+	s          *sim
+	index      int
+	member     committee.Member
+	key        *bls.SecretKey // The key in the node's configuration.
+	cfg        Config
+	period     uint64      // The retention period in its first configuration, which stands for a shorter window.
+	process    *simProcess // Nil while the node is not running.
+	holds      int         // The number of events that keep the node off.
+	zone       int
+	left       bool // Set once it has left the committee for good.
+	synced     bool // False from the loss of the store until the node has reached the tip.
+	recordLost bool // Set from the loss of its safety record until it must vote again.
+	stalled    bool // Set while its disk does not respond.
+	diskFull   atomic.Bool
+	slow       atomic.Bool  // If set, the indexer makes no progress.
+	fault      atomic.Int32 // The authorFault for its batches.
 
 	lineFaults int          // The number of events that drop its connections or keep it offline.
 	outages    atomic.Int32 // The number of events that keep it offline.

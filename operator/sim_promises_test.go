@@ -67,9 +67,9 @@ func (o *simOperator) lasts(p *simPromise) bool {
 		return true
 	case blob.Receipt:
 		if h, ordered := s.references[st.ID()]; ordered {
-			return s.isRetained(h, o.retention())
+			return s.isRetained(h, o.retention()) && (p.lostBy == "" || !slices.Contains(s.blobLog.forged, st.ID()))
 		}
-		return soon < st.Until(&s.start.Params)
+		return soon < st.Until(&s.start.Params) && p.lostBy == ""
 	case types.Availability:
 		if p.isBatch {
 			return s.start.Params.EpochOf(soon) <= st.Epoch+1 && s.hasPendingTransaction(st.Payload)
@@ -195,7 +195,7 @@ func (o *simOperator) loseData(event string, names ...string) {
 	o.collectSignatures()
 	o.synced, o.promises = false, slices.DeleteFunc(o.promises, func(p *simPromise) bool { return p.isBatch })
 	for _, p := range o.promises {
-		if _, isBlob := p.statement.(blob.Receipt); !isBlob {
+		if _, isBlob := p.statement.(blob.Receipt); !isBlob || slices.Contains(names, "blobs") {
 			p.lostBy = event
 		}
 	}

@@ -26,7 +26,11 @@ type simKeeper interface {
 // openSigner opens the operator's vault, behind a remote signer if the scenario has one.
 func (o *simOperator) openSigner(p *simProcess) (_ Signer, closeAll func()) {
 	s := o.s
-	v, err := vault.Open(o.cfg.Key.Vault, o.key, s.start.Domain)
+	open := vault.Open
+	if o.recordLost { // No other event may lose the record.
+		open = openOrObserve
+	}
+	v, err := open(o.cfg.Key.Vault, o.key, s.start.Domain)
 	s.must(err)
 	if !s.scenario.Operators[o.index].Signer {
 		return simSigner{v, o, p}, func() { s.must(v.Close()) }
