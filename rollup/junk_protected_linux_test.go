@@ -8,6 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consensys/gnark-crypto/ecc/bn254/fp"
+
+	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/fair"
@@ -118,26 +121,47 @@ func (j *junkBench) invalidKeys(c *encryptedtest.Committee, ciphertexts [][]byte
 	}
 }
 
+// slowTimes returns the first count times whose statements take at least 12 attempts to hash to the curve.
+func slowTimes(count int, statement func(timeMs uint64) types.Statement) (times []uint64) {
+	for timeMs := uint64(0); len(times) < count; timeMs++ {
+		digest := types.Digest(types.Hash{}, statement(timeMs))
+		x := bls.MapToG1(digest).X
+		if x.Sub(&x, new(fp.Element).SetBytes(digest[:])).Uint64() >= 11 {
+			times = append(times, timeMs)
+		}
+	}
+	return times
+}
+
 // fairJunk forges signatures, which takes as long to check as replaying valid ones. Each forgery names new sets of
 // signers, so that no cache helps, and has a block of its own, so that fair.MaxInvalid does not either.
 func (j *junkBench) fairJunk(operators int) junkCosts {
 	c := apitest.NewChain(j.B, 1, slices.Repeat([]types.Weight{1}, operators)...)
 	signature, random := c.Keys[0].Sign(types.Hash{}), rand.New(rand.NewPCG(1, 2))
-	groups := func(count, signers int) []fair.Group {
+	listTimes := slowTimes(min(operators, fair.MaxGroups), func(timeMs uint64) types.Statement {
+		return fair.Received{Transactions: new(fair.List).Hash(), TimeMs: timeMs}
+	})
+	cutOffTimes := slowTimes(1, func(timeMs uint64) types.Statement {
+		return fair.Complete{TimeMs: timeMs, WindowMs: fair.WindowMs}
+	})
+	groups := func(times []uint64, signers int) []fair.Group {
+		count := len(times)
 		out := make([]fair.Group, count)
 		for k, i := range random.Perm(operators)[:max(count, signers)] {
 			g := &out[k%count]
-			g.TimeMs, g.Signers, g.Sig = uint64(k%count), g.Signers.With(types.OperatorIndex(i)), signature
+			g.TimeMs, g.Signers, g.Sig = times[k%count], g.Signers.With(types.OperatorIndex(i)), signature
 		}
 		return out
 	}
 	list := func(count, signers int, txs ...[]byte) func() []byte {
-		return func() []byte { return (&fair.List{Groups: groups(count, signers), Transactions: txs}).Encode(0) }
+		return func() []byte {
+			return (&fair.List{Groups: groups(listTimes[:count], signers), Transactions: txs}).Encode(0)
+		}
 	}
 	kinds, quorum := junkCosts{}, int(c.Committee.Quorum())
 	for _, signers := range []int{quorum, max(quorum, operators-2)} {
 		kinds[fmt.Sprint("cut-offs of ", signers)] = j.readLists(c.Committee, 32, true, func() []byte {
-			return (&fair.CutOff{WindowMs: fair.WindowMs, Group: groups(1, signers)[0]}).Encode(0)
+			return (&fair.CutOff{WindowMs: fair.WindowMs, Group: groups(cutOffTimes, signers)[0]}).Encode(0)
 		})
 	}
 	for _, count := range []int{1, 2, 4, 12, fair.MaxGroups} {
@@ -146,7 +170,7 @@ func (j *junkBench) fairJunk(operators int) junkCosts {
 		}
 	}
 	kinds["lists that are not padded"] = j.readLists(c.Committee, 32, false, list(4, quorum))
-	kinds["lists of empty transactions"] = j.readLists(c.Committee, 32, true, list(1, quorum, make([][]byte, 960)...))
+	kinds["lists of empty transactions"] = j.readLists(c.Committee, 32, true, list(1, quorum, make([][]byte, 1200)...))
 	tag := list(1, quorum)()[:16]
 	kinds["tags of lists"] = j.readLists(c.Committee, 4096, false, func() []byte { return bytes.Clone(tag) })
 	return kinds

@@ -133,7 +133,7 @@ func TestPaddedBlockOnlyChecksWhatIsLargeEnough(t *testing.T) {
 	o, v, checks := newOperators(5, 4), testVerifier, 0
 	v.Crypto = countingCrypto{checks: &checks}
 	list, cut := o.list(40, "a"), o.cutOff(100, WindowMs, 0, 1, 2)
-	if got := [2]int{len(Pad(list)), len(Pad(cut))}; got != [2]int{6<<10 + 24, 4<<10 + 24} {
+	if got := [2]int{len(Pad(list)), len(Pad(cut))}; got != [2]int{7<<10 + 24, 5<<10 + 24} {
 		t.Errorf("a list with two times and a cut-off have %v bytes", got)
 	}
 	short := [][]byte{list, cut, Pad(list)[:len(Pad(list))-1], Pad(cut)[:len(Pad(cut))-1]}

@@ -28,9 +28,9 @@ const (
 
 	// minBytes is the size to which lists and cut-offs are padded, because each costs every reader a signature check.
 	minBytes = 1 << 10
-	// In a block with types.FlagPadded, they need this many bytes for each pairing of that check, and for each key that
-	// it adds up.
-	bytesPerPairing, bytesPerSigner = 2 << 10, 8
+	// In a block with types.FlagPadded, they need this many bytes for that check, for the pairing of each group, and
+	// for each key that is added up.
+	bytesPerCheck, bytesPerGroup, bytesPerSigner = 3 << 10, 2 << 10, 8
 )
 
 var (
@@ -159,9 +159,9 @@ func DecodeCutOff(tx []byte) (*CutOff, error) {
 // paddedSize returns the least size of a list or a cut-off with these signatures in a block with types.FlagPadded. It
 // is below MaxListBytes for every valid one.
 func paddedSize(groups ...Group) int {
-	size := bytesPerPairing
+	size := bytesPerCheck
 	for _, g := range groups {
-		size += bytesPerPairing + bytesPerSigner*g.Signers.Count()
+		size += bytesPerGroup + bytesPerSigner*g.Signers.Count()
 	}
 	return size
 }
