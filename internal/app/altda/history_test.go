@@ -3,6 +3,7 @@ package altda_test
 import (
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"testing"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -48,12 +49,12 @@ func TestServerWarnsOnceItReturnsAnInputFromBeforeTheArchive(t *testing.T) {
 	height := f.node.Tip() + 2
 	commitment := f.put(f.start(config(f.operatorWith("/v0/status", statusWith(&schema.Archive{})))), "early")
 	f.put(f.start(config(f.operatorWith("/v0/status", statusWith(&schema.Archive{})))), "late")
-	checked := make(chan struct{}, 16)
+	var checked atomic.Bool
 	url := f.start(config(f.operatorWith("/v0/status", func(w http.ResponseWriter, r *http.Request) {
 		statusWith(&schema.Archive{From: height + 1})(w, r)
-		checked <- struct{}{}
+		checked.Store(true)
 	})))
-	<-checked
+	f.await("the first check", checked.Load)
 	f.expect(url+"/get/"+commitment, nil, http.StatusOK, "early")
 	f.expectShortfall(url, fmt.Sprint("keep.from at most ", height))
 	if got := f.log.count("permanently keeps"); got != 1 {

@@ -111,6 +111,7 @@ func (h *heldPuts) begin(input string) (disconnect func()) {
 		h.t.Fatal(err)
 	}
 	go http.DefaultClient.Do(r)
+	h.await("the submission", func() bool { return len(h.submitted) > 0 })
 	<-h.submitted
 	return cancel
 }
