@@ -158,5 +158,12 @@ func (b *Backfill) storeRecord(ctx context.Context, epoch types.Epoch) error {
 		return ErrNotServed
 	}
 	delete(b.records, epoch)
-	return e.adoptRecord(ctx, epoch, record)
+	if err := e.adoptRecord(ctx, epoch, record); err != nil {
+		return err
+	}
+	stored, rows, err := readEpochRecord(e.disk, epoch, e.keys)
+	if err == nil && e.recallMembers(storedEpoch{rows, epoch, stored.l1.Number}) {
+		e.peerManager.applyPeers() // The shares of this epoch may only be on the nodes of its members.
+	}
+	return err
 }

@@ -151,7 +151,8 @@ func (p *peerManager) applyPeers() {
 	}
 	p.mu.Unlock()
 	p.admitted.Set(tables...)
-	p.admitted.Admit(outside)
+	// A former operator that has synced from a checkpoint is in none of these lists, but its peers still admit it.
+	p.admitted.Admit(append([]committee.Member{{Operator: p.tables.self}}, outside...))
 	var peers []p2p.Peer
 	for operator, socket := range maps.All(all) {
 		peers = append(peers, p2p.Peer{Operator: operator, Socket: socket})

@@ -62,15 +62,22 @@ func (e *Epochs) LastMembership(tip types.Epoch) (types.Epoch, bool) {
 // restorePeers recalls the peers that are in no open stake table: the saved operator set, and the former members that
 // still store shares.
 func (e *Epochs) restorePeers(tip types.Epoch) {
-	now := e.tables.Newest().ReadAt().Number
 	for table := range storedEpochs(e.disk, tip, e.keys) {
-		until := sharesKeptUntil(table.readAt+e.window/2, e.window)
-		if until < now {
+		if !e.recallMembers(table) {
 			break
 		}
-		e.peerManager.learnSockets(table.members, table.sockets)
-		e.peerManager.keepMembers(table.members, until)
 	}
 	_, saved := loadRegistrations(e.disk, e.keys)
 	e.peerManager.setSaved(saved)
+}
+
+// recallMembers makes the members of an old epoch peers, and reports whether they still store its shares.
+func (e *Epochs) recallMembers(table storedEpoch) bool {
+	until := sharesKeptUntil(table.readAt+e.window/2, e.window)
+	if until < e.tables.Newest().ReadAt().Number {
+		return false
+	}
+	e.peerManager.learnSockets(table.members, table.sockets)
+	e.peerManager.keepMembers(table.members, until)
+	return true
 }
