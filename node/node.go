@@ -15,6 +15,8 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/failover"
@@ -112,6 +114,8 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 
 func (v *view) newServer(cfg *API, deps *Dependencies, registry *prometheus.Registry) (*api.Server, error) {
 	limits := cfg.limits()
+	// No operator accepts more, so even a busy node can tell a client not to retry.
+	limits.TxBytes = batch.MaxBytes - payload.PrefixSize
 	server, err := api.New(v, registry, deps.Log, deps.Now, limits)
 	if err != nil {
 		return nil, err

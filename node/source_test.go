@@ -94,3 +94,21 @@ func TestFullNodeForwardsATransactionThatOneProxyRejects(t *testing.T) {
 		t.Fatalf("the transaction did not reach the operator (%v)", err)
 	}
 }
+
+func TestFullNodeRejectsOversizedTransactionWithoutOperators(t *testing.T) {
+	c, _ := operators(t, 1)
+	down := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	t.Cleanup(down.Close)
+	url, _ := start(t, c, disk(t), node.Keep{}, down.URL)
+	body := fmt.Sprintf(`{"namespace": 42, "payload": %q}`, strings.Repeat("AAAA", 400_000))
+	response, err := http.Post(url+"/v0/submit/submit", "application/json", strings.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusRequestEntityTooLarge {
+		t.Errorf("got status %d, want 413", response.StatusCode)
+	}
+}
