@@ -84,12 +84,18 @@ func TestFormerOperatorServesSharesAfterRemovingItsStore(t *testing.T) {
 		_, readFrom := w.orderBlob(0, 5000)
 		w.leaveFor(3)
 		w.change = func(w *wan, _ int, deps *Dependencies) { deps.Members = w.members[:3] }
-		w.restartFromCheckpoint(3)
-		w.until("the end of the sync", func() bool {
-			return w.nodes[3].network.Connected() == 3 && w.nodes[3].indexer.gaps.size() == 0
-		})
-		w.stop(1)
+		left := w.nodes[0].progress.Epoch()
+		w.until("a table without it", func() bool { return w.nodes[0].progress.Epoch() > left+4 })
+		for _, i := range []int{3, 1} { // Node 1 must then learn of the former operator from the old tables.
+			w.restartFromCheckpoint(i)
+			w.until("the end of the sync", func() bool {
+				n := w.nodes[i]
+				return n.network.Connected() == 3 && n.indexer.gaps.size() == 0 &&
+					n.progress.IndexedHeight() >= w.nodes[0].progress.IndexedHeight()
+			})
+		}
+		w.stop(0)
 		w.stop(2)
-		readFrom(0)
+		readFrom(1)
 	})
 }
