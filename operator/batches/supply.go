@@ -113,7 +113,16 @@ func (ex *Exchange) sendSupplies(ctx context.Context, group *errgroup.Group) err
 }
 
 // receiveSupply keeps the batches of a request. They are not signed for, and only help to resolve a proposal.
+// Requests from outside the committee are ignored, which limits the number of senders.
 func (ex *Exchange) receiveSupply(from types.Address, request []byte) error {
+	e, _ := ex.current()
+	com, known := ex.cfg.Committees.Committee(e)
+	if !known || ex.earlyRoundTrip(e) == 0 {
+		return nil
+	}
+	if _, member := com.Index(from); !member {
+		return nil
+	}
 	r := types.NewReader(request)
 	var list []suppliedBatch
 	for range r.Count(supplyBatches, 4) {
@@ -127,7 +136,7 @@ func (ex *Exchange) receiveSupply(from types.Address, request []byte) error {
 	if err := r.Finish(); err != nil {
 		return fmt.Errorf("%w: %w", ErrOffence, err)
 	}
-	if e, _ := ex.current(); len(list) > 0 && ex.earlyRoundTrip(e) > 0 {
+	if len(list) > 0 {
 		ex.supplied.add(from, list)
 	}
 	return nil
@@ -157,7 +166,7 @@ func (s *suppliedBatches) add(from types.Address, list []suppliedBatch) {
 	list = append(list, s.from[from]...)
 	size := 0
 	for i, entry := range list {
-		if size += entry.size; size > 2*supplyBytes {
+		if size += entry.size; size > 2*supplyBytes || i == 2*supplyBatches {
 			list = slices.Delete(list, i, len(list))
 			break
 		}
@@ -168,7 +177,8 @@ func (s *suppliedBatches) add(from types.Address, list []suppliedBatch) {
 	}
 }
 
-// get returns a batch, or nil and a channel that is closed when further batches arrive.
+// get returns a batch, or nil and a channel that is closed when further batches arrive. Any sender counts, because
+// using only the proposer's batches lowers the block rate while authors omit operators.
 func (s *suppliedBatches) get(digest types.Hash) (*batch.Batch, <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

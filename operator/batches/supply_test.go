@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
@@ -59,4 +61,29 @@ func TestSuppliedBatchesAreLimitedPerSender(t *testing.T) {
 	if s.expire(); len(s.from) != 0 {
 		t.Error("expired batches are kept")
 	}
+}
+
+// Any registered operator can connect, but only members can lead a view.
+func TestVoterKeepsFewSuppliedBatchesAndOnlyFromMembers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		voter := newSlowCluster(t, 1, equalStakes(4), nil).nodes[3].x
+		b, err := makeBatch(batch.Author{Epoch: 1, Operator: 1}, 1, []payload.Transaction{tx(1, "a")})
+		must(t, err)
+		request := types.Writer{}
+		request.U32(supplyBatches)
+		for range supplyBatches {
+			request.Var(b.Encode())
+		}
+		for from, want := range map[types.Address]int{address(0): 2 * supplyBatches, address(4): 0} {
+			for range 5 {
+				_, err := voter.Serve(t.Context(), supply, from, request.Bytes())
+				must(t, err)
+			}
+			voter.supplied.mu.Lock()
+			if got := len(voter.supplied.from[from]); got != want {
+				t.Errorf("kept %d batches from %s, want %d", got, from, want)
+			}
+			voter.supplied.mu.Unlock()
+		}
+	})
 }
