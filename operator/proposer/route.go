@@ -86,6 +86,9 @@ func (r *router) run(ctx context.Context) error {
 		}
 		com, author := r.committee()
 		collector := r.update(com, author)
+		if collector == (types.Address{}) {
+			continue // The pool's route does not show that, because another goroutine may have updated it since.
+		}
 		if txs, hashes := r.pool.takeForCollector(busyBytes, maxForwardTxs, !author); len(txs) > 0 {
 			requests.Go(func() { r.sendToCollector(ctx, collector, txs, hashes, com.N(), author) })
 		}

@@ -47,9 +47,10 @@ func testRouter(t *testing.T, n int, roundTrip time.Duration) *router {
 	}
 	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	return &router{self: members[0].Operator, pool: testPool(), peers: fakeLinks{roundTrip: roundTrip},
+		limit: 1 << 20, timeout: 3 * time.Second, now: time.Now,
 		authors:   func(n int) int { return n },
 		view:      func() types.Rank { return types.Rank{View: 1} },
-		committee: func() (*committee.Committee, bool) { return com, true }, limit: 1 << 20, timeout: 3 * time.Second, now: time.Now}
+		committee: func() (*committee.Committee, bool) { return com, true }}
 }
 
 func addAll(t *testing.T, p *Pool, txs []payload.Transaction) {
@@ -194,6 +195,35 @@ func TestRouterOutsideCommitteeUsesOneCollectorAfterAnother(t *testing.T) {
 		}
 		if r.collect(numbered(300, 1, 10, false), []types.Hash{{1}}) {
 			t.Error("a node without batches acts as a collector")
+		}
+	})
+}
+
+// rejectingCollectors rejects every request, and records its recipient.
+type rejectingCollectors chan types.Address
+
+func (c rejectingCollectors) Request(_ context.Context, to types.Address, _ p2p.Protocol, _ []byte) ([]byte, error) {
+	c <- to
+	return []byte{0}, nil
+}
+
+func TestRouterOutsideCommitteeTriesLeadersAndThenNextCollector(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, asked := testRouter(t, 64, time.Second), make(rejectingCollectors, 1000)
+		com, _ := r.committee()
+		r.committee, r.requester = func() (*committee.Committee, bool) { return com, false }, asked
+		addAll(t, r.pool, numbered(0, 1, 100, false))
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { _ = r.run(ctx) })
+		defer running.Wait()
+		defer cancel()
+		first := <-asked
+		if time.Sleep(collectedTime / 2); !r.pool.ready() || len(asked) > 0 {
+			t.Error("the rejected transaction does not wait for a leader")
+		}
+		if second := <-asked; second == first {
+			t.Errorf("collector %s was tried twice in a row", first)
 		}
 	})
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // batchState returns the number of views that this node has entered, and whether it may have a quorum store its pending
-// transactions in batches. Only a signing member of the current committee may. Any other node forwards all of its
-// transactions to leaders.
+// transactions in batches. Only a signing member of the current committee may. Any other node sends its
+// transactions to leaders or to collectors.
 func (p *Proposer) batchState() (views uint64, member bool) {
 	epoch, views := p.cfg.Progress.EpochAndViews()
 	return views, p.cfg.Tables.Membership(epoch).Member && !p.cfg.Silent()
