@@ -45,13 +45,13 @@ type durableSigner struct{ n *Node }
 
 // Sign implements soundness.Signer.
 func (s durableSigner) Sign(m types.Statement) (types.Signature, error) {
-	if err := s.n.disk.Sync(); err != nil {
-		return types.Signature{}, err
-	}
-	if a, ok := m.(types.Availability); ok {
+	if a, ok := m.(types.Availability); ok { // This comes first, so that the sync covers the data that it finds.
 		if stored, err := s.n.disk.HasData(a.Epoch, a.Payload); err != nil || !stored {
 			return types.Signature{}, cmp.Or(err, errors.New("the payload is no longer stored"))
 		}
+	}
+	if err := s.n.disk.Sync(); err != nil {
+		return types.Signature{}, err
 	}
 	return s.n.signer.Sign(m)
 }
