@@ -26,6 +26,10 @@ import (
 // A third of the stake can prove its own offense to the contract, and so raise another operator's accident to a fork.
 // No node has that evidence, so the slasher also completes the forks that other accounts have proven. It reads them
 // from the contract's events, again after a restart, and earns no bounty for them.
+//
+// The search normally covers one slashable window. A fork's cases can be older, because they have no deadline, and a
+// successor contract accepts them long before any slasher reads it. After a slash for a fork, the search therefore
+// continues back to the deployment.
 
 const (
 	// pollsPerProofScan is the number of polling intervals between two searches for proven cases.
@@ -41,6 +45,8 @@ type contradictedVote struct{ table, vote types.Hash }
 type provenCases struct {
 	// Only scanProofs uses these fields.
 	next    uint64              // The first L1 block that has not been read, or 0.
+	oldest  uint64              // The oldest L1 block that the search has reached.
+	deep    bool                // Whether the search has to continue before oldest.
 	retryIn int                 // The number of searches until all blocks are read again, or 0 if none is missing.
 	seen    map[types.Hash]bool // The IDs of the cases in against.
 	against map[contradictedVote][]bindings.CasesCase
@@ -58,7 +64,7 @@ func (s *Slasher) scanProofs(ctx context.Context) error {
 	if byWeight, err := s.slashesByWeight(ctx); err != nil || !byWeight || !s.set.Broadcast {
 		return nil
 	}
-	if err := s.readProofs(ctx); err != nil && ctx.Err() == nil {
+	if err := errors.Join(s.readProofs(ctx), s.readOlderProofs(ctx)); err != nil && ctx.Err() == nil {
 		s.d.Log.Warn().Err(err).Msg("cannot read all cases that other accounts have proven")
 	}
 	var unserved error
@@ -109,6 +115,7 @@ func (s *Slasher) readProofs(ctx context.Context) error {
 			return fmt.Errorf("read the slashable window: %w", err)
 		}
 		p.next = max(1, s.d.Contracts.Since, to-min(to, window.Uint64()))
+		p.oldest, p.deep = p.next, false
 	}
 	if p.against == nil {
 		p.against, p.changed = map[contradictedVote][]bindings.CasesCase{}, map[contradictedVote]bool{}
@@ -127,15 +134,43 @@ func (s *Slasher) readProofs(ctx context.Context) error {
 		p.retryIn = scansPerRetry
 	}
 	p.next = to + 1
-	for _, l := range logs {
-		if ev, err := s.contract.logs.ParseCaseProven(l); err == nil && !p.seen[ev.CaseId] {
-			p.seen[ev.CaseId] = true
-			p.add(ev.Verdict)
-		}
+	s.recordProofs(logs)
+	return err
+}
+
+// readOlderProofs reads one more range of blocks before the slashable window, if an operator was slashed for a fork.
+func (s *Slasher) readOlderProofs(ctx context.Context) error {
+	p, deployed := &s.proven, max(1, s.d.Contracts.Since)
+	if !p.deep || p.oldest <= deployed {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 10*s.set.Timeout)
+	defer cancel()
+	from := max(deployed, p.oldest-min(p.oldest, searchedBlocks))
+	logs, first, err := ethlogs.Newest(ctx, from, p.oldest-1, func(from, to uint64) ([]gethtypes.Log, error) {
+		return s.contract.proofLogs(ctx, from, to)
+	})
+	s.recordProofs(logs)
+	if p.oldest, p.deep = first, err == nil; err != nil && p.retryIn == 0 {
+		p.retryIn = scansPerRetry
 	}
 	return err
 }
 
+// recordProofs adds the new cases among the results of proofLogs, and notes whether they include a slash for a fork.
+func (s *Slasher) recordProofs(logs []gethtypes.Log) {
+	p := &s.proven
+	for _, l := range logs {
+		if ev, err := s.contract.logs.ParseCaseProven(l); err == nil && !p.seen[ev.CaseId] {
+			p.seen[ev.CaseId] = true
+			p.add(ev.Verdict)
+		} else if ev, err := s.contract.logs.ParseConvicted(l); err == nil && ev.Kind == calldata.KindFork {
+			p.deep = true
+		}
+	}
+}
+
+// proofLogs returns the CaseProven and Convicted events of a range of L1 blocks.
 func (c *slasherContract) proofLogs(ctx context.Context, from, to uint64) ([]gethtypes.Log, error) {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
@@ -143,7 +178,8 @@ func (c *slasherContract) proofLogs(ctx context.Context, from, to uint64) ([]get
 	}
 	q := ethereum.FilterQuery{
 		FromBlock: new(big.Int).SetUint64(from), ToBlock: new(big.Int).SetUint64(to),
-		Addresses: []common.Address{c.at.Slasher}, Topics: [][]common.Hash{{contract.Events["CaseProven"].ID}},
+		Addresses: []common.Address{c.at.Slasher},
+		Topics:    [][]common.Hash{{contract.Events["CaseProven"].ID, contract.Events["Convicted"].ID}},
 	}
 	if to-from < ethlogs.Recent {
 		return c.l1.FilterLogs(ctx, q)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -100,6 +101,48 @@ func TestSlasherCompletesForkThatItsOffendersProved(t *testing.T) {
 	if sent := w.Nonce(t, w.payer); sent != 9 {
 		t.Errorf("%d transactions, want the weight, the escalation and the slash of each case", sent)
 	}
+}
+
+// A successor contract accepts proofs for weeks before it is in charge, and before any slasher reads its events. The
+// offenders of a fork can therefore execute one of its cases more than a slashable window after they have proven all.
+func TestSlasherCompletesForkThatWasProvenLongBeforeItsFirstSlash(t *testing.T) {
+	testsize.Slow(t)
+	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 60}))
+	full, qc := w.magnitude(0), w.qcAt(0, 9, 0, 1, 2)
+	offender, err := w.L1.Signer(w.Payer())
+	w.must(err)
+	table, err := w.Start.Committee(0)
+	w.must(err)
+	contract, err := bindings.NewEquivocationSlasher(w.Deployment.Slasher, w.L1.Client())
+	w.must(err)
+	mined := func(tx *gethtypes.Transaction, err error) *gethtypes.Receipt {
+		t.Helper()
+		w.must(err)
+		return devl1test.Mined(t, w.L1, tx)
+	}
+	raw := bind.NewBoundContract(w.Deployment.Slasher, abi.ABI{}, nil, w.L1.Client(), nil)
+	w.must(w.L1.Fast(true))
+	var proven []bindings.CasesCase
+	for _, j := range []*evidence.Joint{w.hiding(qc, 3, 1, 2), w.against(qc, 0)} {
+		calls, err := slasher.JointCalldata(w.Start.Domain, w.Start.Committee, j)
+		w.must(err)
+		event, err := contract.ParseCaseProven(*mined(raw.RawTransact(offender, calls[0])).Logs[0])
+		w.must(err)
+		proven = append(proven, event.Verdict)
+	}
+	weigh := calldata.Weigh(proven[0], w.Start.Domain.Digest(qc.Vote()), table, group{1, 2})
+	mined(contract.Weigh(offender, weigh.Case, weigh.Vote, weigh.Table, weigh.Rows, weigh.Proof))
+	mined(contract.Escalate(offender, proven[1]))
+	w.Mine(t, 70)
+	proven[1].Kind, proven[1].Slot = calldata.KindFork, bindings.Slot{}
+	x := calldata.Execute(proven[1], table, group{0})
+	mined(contract.Execute(offender, x.Case, x.Table, x.Rows, x.Proof, x.Keys))
+	w.must(w.L1.Fast(false))
+
+	w.open(withoutReward)
+	defer w.kill()
+	w.until(16, func() bool { return w.magnitude(1)+w.magnitude(2) == 0 })
+	w.wantLeft(full, 0, 0, 0, 100)
 }
 
 // Until its contract is replaced, a network of version 0.4.0 needs proofs of finality for the full penalty.
