@@ -48,9 +48,25 @@ func TestHealthReportsABatcherWhoseInputsAreRejected(t *testing.T) {
 			}
 			f.expect(url+"/healthz", nil, http.StatusServiceUnavailable, c.advice)
 			f.put(url, "valid")
-			f.expect(url+c.path, c.input, c.status, c.advice)
+			f.expect(url+"/put/0x01", []byte("another frame"), http.StatusBadRequest, "")
 			f.expect(url+"/healthz", nil, http.StatusOK, "")
 		})
+	}
+}
+
+// Both clients have the same IP address, as they do with the default listen address.
+func TestHealthReportsAStuckBatcherAlthoughAnotherClientSucceeds(t *testing.T) {
+	f := newFixture(t)
+	url := f.startHealthy(config(f.operator(f.node)))
+	for i := range 3 {
+		f.expect(url+"/healthz", nil, http.StatusOK, "")
+		f.expect(url+"/put", make([]byte, 1_100_000), http.StatusRequestEntityTooLarge, "")
+		f.put(url, fmt.Sprint("valid ", i))
+	}
+	f.expect(url+"/healthz", nil, http.StatusServiceUnavailable, "--max-l1-tx-size-bytes")
+	f.nowMs.Add(3 * time.Minute.Milliseconds())
+	if _, text := request(url+"/healthz", nil); strings.Contains(text, "--max-l1-tx-size-bytes") {
+		t.Errorf("after the batcher has stopped retrying, the health check reports %s", text)
 	}
 }
 

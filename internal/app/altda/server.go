@@ -172,13 +172,13 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 	if r.PathValue("commitment") != "" {
 		// A put that already names its commitment must be using a keccak commitment, because a client cannot compute
 		// any other kind in advance. This server does not support those.
-		return s.reject(http.StatusBadRequest, errKeccak)
+		return s.reject([]byte(r.URL.Path), http.StatusBadRequest, errKeccak)
 	}
 	input, err := io.ReadAll(r.Body)
 	var tooLarge *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLarge):
-		return s.reject(http.StatusRequestEntityTooLarge, errAboveLimit(tooLarge.Limit))
+		return s.reject(input, http.StatusRequestEntityTooLarge, errAboveLimit(tooLarge.Limit))
 	case errors.Is(err, httpx.ErrBusy):
 		return nil, http.StatusServiceUnavailable, err
 	case err != nil:
@@ -187,7 +187,7 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 		return nil, http.StatusBadRequest, errors.New("the input is empty")
 	}
 	if err := checkFrames(input); err != nil {
-		return s.reject(http.StatusRequestEntityTooLarge, err)
+		return s.reject(input, http.StatusRequestEntityTooLarge, err)
 	}
 	// The server stores no inputs, but it must record the payments for a reservation.
 	if err := diskwatch.Check(r.Context()); err != nil && s.cfg.Reservation.Enabled() {
@@ -196,9 +196,9 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 	return s.store(r.Context(), httpx.ClientOf(r.RemoteAddr), input)
 }
 
-// reject responds to a put that no retry can fix.
-func (s *Server) reject(status int, reason error) ([]byte, int, error) {
-	s.puts.recordRejection(reason, s.now())
+// reject responds to a put that no retry can fix. input is whatever identifies the put's retries.
+func (s *Server) reject(input []byte, status int, reason error) ([]byte, int, error) {
+	s.puts.recordRejection(hashOf(input), reason, s.now())
 	return nil, status, reason
 }
 
@@ -213,15 +213,15 @@ func (s *Server) store(ctx context.Context, from netip.Prefix, input []byte) ([]
 	c, err := s.order(ctx, input)
 	switch {
 	case errors.Is(err, errTooLarge):
-		return s.reject(http.StatusRequestEntityTooLarge, err)
+		return s.reject(input, http.StatusRequestEntityTooLarge, err)
 	case err != nil && ctx.Err() != nil:
-		s.puts.recordDisconnect(a, s.now())
+		s.puts.recordDisconnect(a.input, s.now())
 		return nil, http.StatusServiceUnavailable, err
 	case err != nil:
-		s.puts.recordFailure(s.now())
+		s.puts.recordFailure(a.input, s.now())
 		return nil, http.StatusServiceUnavailable, err
 	}
-	s.puts.recordSuccess()
+	s.puts.recordSuccess(a.input)
 	s.history.include(c)
 	s.metrics.bytes.WithLabelValues("put").Add(float64(len(input)))
 	s.log.Info().Uint64("height", uint64(c.height)).Int("bytes", len(input)).Msg(
