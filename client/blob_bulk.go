@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/failover"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -23,34 +26,38 @@ const (
 // bulk is one request for several small blobs of a block. Without it, a flood of tiny blobs would cost a reader a round
 // trip for each, and stall it.
 type bulk struct {
-	entries []blob.Entry
-	done    chan struct{}    // closed when blobs is set
-	blobs   map[int][][]byte // the transactions of the blobs that were received and verified, by Entry.Index
+	receipts map[int]blob.Receipt // by Entry.Index
+	done     chan struct{}        // closed when blobs is set
+	blobs    map[int]*Blob        // those that were received and verified
 }
 
 func isSmallBlob(e blob.Entry) bool { return e.Reference != nil && e.Reference.Size <= smallBlobBytes }
 
-// covers reports whether the request, which may be nil, includes an entry at or after its first one.
+// covers reports whether the request, which may be nil, includes an entry.
 func (r *bulk) covers(e blob.Entry) bool {
-	return r != nil && isSmallBlob(e) && e.Index <= r.entries[len(r.entries)-1].Index
+	if r == nil {
+		return false
+	}
+	_, found := r.receipts[e.Index]
+	return found
 }
 
 // startBulk requests the first small blobs among entries. It returns nil if there are fewer than two.
 func (s *blobStream) startBulk(ctx context.Context, b *Namespace, entries []blob.Entry) *bulk {
-	r := &bulk{done: make(chan struct{})}
-	for i := 0; i < len(entries) && len(r.entries) < maxBulkBlobs; i++ {
+	r := &bulk{receipts: map[int]blob.Receipt{}, done: make(chan struct{})}
+	for i := 0; i < len(entries) && len(r.receipts) < maxBulkBlobs; i++ {
 		if isSmallBlob(entries[i]) {
-			r.entries = append(r.entries, entries[i])
+			r.receipts[entries[i].Index] = entries[i].Reference.Receipt
 		}
 	}
-	if len(r.entries) < 2 {
+	if len(r.receipts) < 2 {
 		return nil
 	}
 	s.tasks.Go(func() error {
 		defer close(r.done)
 		// The missing blobs are then requested one by one, which also reports the errors.
 		_ = s.load.spread(ctx, s.nodes, func(ctx context.Context, base nodeURL) (err error) {
-			r.blobs, err = s.nodes.fetchBulkVia(ctx, base, s.verifier, b, r.entries)
+			r.blobs, err = s.nodes.fetchBulkVia(ctx, base, s.verifier, b.Height, b.ID, r.receipts)
 			return err
 		})
 		return nil
@@ -58,40 +65,54 @@ func (s *blobStream) startBulk(ctx context.Context, b *Namespace, entries []blob
 	return r
 }
 
-// fetchBulkVia returns the verified transactions of those blobs that the node provides, by Entry.Index. A node of
-// version 0.4.0 provides none.
-func (c *Client) fetchBulkVia(ctx context.Context, base nodeURL, v *Verifier, b *Namespace,
-	entries []blob.Entry) (map[int][][]byte, error) {
-	indexes, limit := make([]string, len(entries)), 0
-	for i, e := range entries {
-		encoder, err := c.borrowEncoder(ctx, v, e.Reference.Epoch)
+// FetchBlobs is like FetchBlob, for up to 32 blobs of one namespace in one request. The keys of both maps are the
+// indexes of the references. The result lacks the blobs that are larger than 128 KiB, or that the node does not
+// provide. A node of version 0.4.0 provides none. Use FetchBlob for those.
+func (c *Client) FetchBlobs(ctx context.Context, v *Verifier, h types.Height, ns types.NamespaceID,
+	receipts map[int]blob.Receipt) (map[int]*Blob, error) {
+	if len(receipts) == 0 || len(receipts) > maxBulkBlobs {
+		return nil, fmt.Errorf("cannot request %d blobs at once; request 1 to %d", len(receipts), maxBulkBlobs)
+	}
+	return failover.First(ctx, c.group, func(ctx context.Context, base nodeURL) (map[int]*Blob, error) {
+		return c.fetchBulkVia(ctx, base, v, h, ns, receipts)
+	})
+}
+
+func (c *Client) fetchBulkVia(ctx context.Context, base nodeURL, v *Verifier, h types.Height, ns types.NamespaceID,
+	receipts map[int]blob.Receipt) (map[int]*Blob, error) {
+	indexes := slices.Sorted(maps.Keys(receipts))
+	list, limit := make([]string, len(indexes)), 0
+	for i, index := range indexes {
+		receipt := receipts[index]
+		encoder, err := c.borrowEncoder(ctx, v, receipt.Epoch)
 		if err != nil {
 			return nil, err
 		}
-		indexes[i], limit = strconv.Itoa(e.Index), limit+4+e.Reference.MaxOpening(encoder.Params())
+		list[i], limit = strconv.Itoa(index), limit+4+receipt.MaxOpening(encoder.Params())
 		v.blobEncoders.Put(encoder)
 	}
-	path := fmt.Sprintf("/v0/availability/blobs/%d/%d/%s", b.Height, b.ID, strings.Join(indexes, ","))
+	path := fmt.Sprintf("/v0/availability/blobs/%d/%d/%s", h, ns, strings.Join(list, ","))
 	body, err := c.downloadBlob(ctx, base, path, limit)
 	if refusal := (*Error)(nil); errors.As(err, &refusal) && refusal.Status == http.StatusNotFound {
-		return map[int][][]byte{}, nil
+		return map[int]*Blob{}, nil
 	} else if err != nil {
 		return nil, err
 	}
-	r, out := types.NewReader(body), map[int][][]byte{}
-	for _, e := range entries {
+	r, out := types.NewReader(body), map[int]*Blob{}
+	for _, index := range indexes {
 		opening := r.Var(limit)
 		if len(opening) == 0 {
 			continue
 		}
-		encoder, err := c.borrowEncoder(ctx, v, e.Reference.Epoch)
+		encoder, err := c.borrowEncoder(ctx, v, receipts[index].Epoch)
 		if err != nil {
 			return nil, err
 		}
-		out[e.Index], err = blob.Open(encoder.Encoder, e.Reference.Receipt, opening)
+		txs, err := blob.Open(encoder.Encoder, receipts[index], opening)
 		if v.blobEncoders.Put(encoder); err != nil {
 			return nil, unproven("%s%s: %w", base, path, err)
 		}
+		out[index] = &Blob{Transactions: txs, Opening: opening}
 	}
 	if err := r.Finish(); err != nil {
 		return nil, unproven("%s%s: %w", base, path, err)

@@ -183,8 +183,8 @@ func (s *blobStream) addBlob(ctx context.Context, b *Namespace, e blob.Entry, re
 // fetchSmall takes a blob from a bulk request, or else downloads it.
 func (s *blobStream) fetchSmall(ctx context.Context, p *queuedPart, e blob.Entry, request *bulk) error {
 	<-request.done
-	if txs, received := request.blobs[e.Index]; received {
-		p.setTransactions(txs)
+	if got := request.blobs[e.Index]; got != nil {
+		p.setTransactions(got.Transactions)
 		return nil
 	}
 	if err := s.singles.Acquire(ctx, 1); err != nil {

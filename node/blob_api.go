@@ -100,7 +100,12 @@ func (v *view) Blob(ctx context.Context, h types.Height, ns types.NamespaceID, i
 		return nil, api.NotKept("Use an operator, or a full node with keep.blobs.",
 			"this full node does not keep the blobs of this namespace")
 	}
-	found, err := v.blobsAt(ctx, h, func(tx archive.Transaction) bool {
+	shared, err, _ := v.blobs.reads.Do(fmt.Sprint(h), func() (any, error) { return v.searchedTransactions(ctx, h) })
+	if err != nil {
+		return nil, err
+	}
+	txs, _ := shared.([]archive.Transaction)
+	found, err := v.blobsAmong(ctx, h, txs, func(tx archive.Transaction) bool {
 		return tx.Namespace == ns && int(tx.Index) == index
 	})
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/committee"
@@ -40,6 +42,8 @@ type blobArchiver struct {
 	now      func() time.Time
 	fetching sync.Map      // has the blob.ID of each download in progress
 	next     atomic.Uint64 // the first height that has not been searched for references
+	// reads lets the blobs of a bulk request share one copy of their block's payload.
+	reads singleflight.Group
 	// searchProblem and fetchProblem are nil until the first attempt has ended, and empty after a success.
 	searchProblem, fetchProblem atomic.Pointer[string]
 
@@ -50,7 +54,7 @@ type blobArchiver struct {
 
 // run archives blobs until ctx ends.
 func (a *blobArchiver) run(ctx context.Context) {
-	verifier := a.newVerifier(ctx)
+	verifier, singles := a.newVerifier(ctx), semaphore.NewWeighted(parallelBlobs)
 	var tasks errgroup.Group
 	tasks.SetLimit(1 + parallelBlobs)
 	defer func() { _ = tasks.Wait() }() // A blob whose download failed stays queued.
@@ -63,10 +67,8 @@ func (a *blobArchiver) run(ctx context.Context) {
 			_ = retry.Wait(ctx) // the loop ends if ctx has ended
 			continue
 		}
-		for _, b := range found {
-			if a.claim(b) {
-				tasks.Go(func() error { return a.fetch(ctx, verifier, b) })
-			}
+		for _, group := range a.claimGroups(found) {
+			tasks.Go(func() error { return a.fetchGroup(ctx, verifier, group, singles) })
 		}
 		a.next.Store(uint64(until))
 		a.searchProblem.Store(new(""))
@@ -170,7 +172,8 @@ func (a *blobArchiver) fetchAgain(ctx context.Context, v *client.Verifier, b arc
 	}
 }
 
-// claim reports whether a blob has no download in progress. If so, the caller must call fetch.
+// claim reports whether a blob has no download in progress. If so, the caller must call fetch or
+// fetchGroup.
 func (a *blobArchiver) claim(b archive.QueuedBlob) bool {
 	_, busy := a.fetching.LoadOrStore(b.ID(), nil)
 	return !busy

@@ -36,7 +36,16 @@ func (k Keep) withBlobHistory() Keep {
 // blobsAt returns the valid references among the selected transactions of a stored block. The error wraps api.ErrPruned
 // if the node does not have the block's data.
 func (v *view) blobsAt(ctx context.Context, h types.Height,
-	selected func(archive.Transaction) bool) (found []archive.QueuedBlob, err error) {
+	selected func(archive.Transaction) bool) ([]archive.QueuedBlob, error) {
+	txs, err := v.searchedTransactions(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	return v.blobsAmong(ctx, h, txs, selected)
+}
+
+// searchedTransactions returns the transactions of a stored block, or none if it cannot have a reference.
+func (v *view) searchedTransactions(ctx context.Context, h types.Height) ([]archive.Transaction, error) {
 	b, err := v.Block(ctx, h)
 	if err != nil || b.Header.PayloadSize == 0 {
 		return nil, err
@@ -48,10 +57,12 @@ func (v *view) blobsAt(ctx context.Context, h types.Height,
 	if b, err = v.WithTable(ctx, b); err != nil {
 		return nil, err
 	}
-	txs, err := (&archive.Entry{Block: b, Data: data}).Transactions()
-	if err != nil {
-		return nil, err
-	}
+	return (&archive.Entry{Block: b, Data: data}).Transactions()
+}
+
+// blobsAmong returns the valid references among the selected transactions of the block at height h.
+func (v *view) blobsAmong(ctx context.Context, h types.Height, txs []archive.Transaction,
+	selected func(archive.Transaction) bool) (found []archive.QueuedBlob, err error) {
 	references := blob.Verifier{
 		Separator: v.identity.Domain.Separator(),
 		Params:    v.identity.Params,
