@@ -36,6 +36,7 @@ type Client struct {
 	verdicts      sync.Map // the last verdict of isStale for each nodeURL
 
 	accepted, failed atomic.Uint64 // the results of submissions
+	padded           atomic.Bool   // whether the client has verified a block with types.FlagPadded
 
 	mu       sync.Mutex // guards switched
 	switched time.Time  // when ReportOverdue last changed the order of the nodes

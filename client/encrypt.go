@@ -64,6 +64,7 @@ func (e *Encrypter) currentEpoch(ctx context.Context) (epoch types.Epoch, err er
 			return fmt.Errorf("%s: the node's latest block is %v old; use a node that is in sync, and check this "+
 				"machine's clock", base, age.Round(time.Second))
 		}
+		e.nodes.noteBlock(block.Padded())
 		if epoch = block.Slot.Epoch; e.verifier.chain != nil {
 			epoch = e.verifier.chain.params.EpochOf(block.Height + 1)
 		}

@@ -92,6 +92,7 @@ func (c *Client) check(ctx context.Context, base nodeURL, v *Verifier, p *schema
 	if err != nil {
 		return nil, fmt.Errorf("%s: height %d: %w", base, h, err)
 	}
+	c.noteBlock(out.Padded)
 	return out, nil
 }
 

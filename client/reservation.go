@@ -27,17 +27,32 @@ func WithReservation(r Reservation) Option { return func(c *Client) { c.reservat
 // submission sends data to one node. The header is nil for free data.
 type submission func(ctx context.Context, base nodeURL, header http.Header) error
 
-// fairListBytes estimates what operators charge for the list around a fair submission.
-const fairListBytes = 2 << 10
+// These estimate what operators charge for the list around a fair submission, and for its padding in
+// types.ProtocolPadded.
+const (
+	fairListBytes    = 2 << 10
+	fairPaddingBytes = 8 << 10
+)
 
-// chargedSize returns the size of a transaction with the surcharges for encryption and fair ordering.
-func chargedSize(data []byte) int {
-	size := len(data)
+// noteBlock records whether a verified block has types.FlagPadded. No later block is without that flag.
+func (c *Client) noteBlock(padded bool) {
+	if padded {
+		c.padded.Store(true)
+	}
+}
+
+// chargedSize returns the size of a transaction with the surcharges for encryption and fair ordering. They
+// include padding once the client has verified a block that needs it.
+func (c *Client) chargedSize(data []byte) int {
+	size, padding := len(data), 0
 	if inner, isFair := fair.CutSubmission(data); isFair {
-		data, size = inner, 2*(len(inner)+fairListBytes)
+		data, size, padding = inner, 2*(len(inner)+fairListBytes), fairPaddingBytes
 	}
 	if encrypted.IsCiphertext(data) {
-		size += 2 * encrypted.MinKeysBytes
+		size, padding = size+2*encrypted.MinKeysBytes, padding+encrypted.MinBytes
+	}
+	if c.padded.Load() {
+		size += padding
 	}
 	return size
 }
@@ -46,7 +61,7 @@ func chargedSize(data []byte) int {
 // becomes final.
 func (c *Client) tryTransaction(ctx context.Context, hash types.Hash, data []byte, submit submission) error {
 	_, isFair := fair.CutSubmission(data)
-	size, reserved := chargedSize(data), false
+	size, reserved := c.chargedSize(data), false
 	err := c.tryReserved(ctx, hash, size, func(ctx context.Context, base nodeURL, header http.Header) error {
 		reserved = header != nil
 		return submit(ctx, base, header)

@@ -39,7 +39,7 @@ func (c *Client) Resubmit(ctx context.Context, namespace types.NamespaceID, data
 	if err != nil {
 		return hash, err
 	}
-	sends, hasSellers := c.copies(hash, chargedSize(data), submit)
+	sends, hasSellers := c.copies(hash, c.chargedSize(data), submit)
 	if err = c.sendCopies(ctx, sends); err != nil && hasSellers && ctx.Err() == nil {
 		// A seller that rejects the reservation may still accept free data.
 		err = c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error { return submit(ctx, base, nil) })

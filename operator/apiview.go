@@ -152,7 +152,7 @@ func (v *apiView) checkSubmission(tx payload.Transaction, fair bool) error {
 
 // enqueue adds a transaction to the mempool. If it is within the rate of a reservation, the backlog does not matter.
 func (v *apiView) enqueue(tx payload.Transaction, h types.Hash, claim *reservations.Claim) error {
-	if !claim.Charge(len(tx.Data) + mempool.Overhead + decryption.Cost(tx.Data)) {
+	if !claim.Charge(len(tx.Data) + mempool.Overhead + v.keyCost(tx.Data)) {
 		if v.pool.Waits(h) { // The first attempt may have used up the rate, or caused the backlog.
 			return &mempool.Refusal{Reason: mempool.Duplicate}
 		}

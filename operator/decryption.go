@@ -155,3 +155,11 @@ func (v *apiView) Dealing(_ context.Context, _ types.Epoch, hash types.Hash) ([]
 	}
 	return raw, err
 }
+
+// keyCost returns decryption.Cost, plus the padded key transaction that a ciphertext may need in types.ProtocolPadded.
+func (v *apiView) keyCost(tx []byte) int {
+	if encrypted.IsCiphertext(tx) && v.tables.Newest().Protocol() >= types.ProtocolPadded {
+		return decryption.Cost(tx) + encrypted.MinBytes
+	}
+	return decryption.Cost(tx)
+}

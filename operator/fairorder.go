@@ -12,7 +12,6 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/operator/api"
-	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/store"
@@ -107,7 +106,7 @@ func (v *apiView) submitFair(ctx context.Context, tx payload.Transaction) (err e
 		return err
 	}
 	claim := reservations.ClaimOf(ctx)
-	if !claim.Charge(fairorder.Cost(len(tx.Data)) + decryption.Cost(tx.Data)) {
+	if !claim.Charge(fairorder.Cost(v.tables.Newest().Protocol(), len(tx.Data)) + v.keyCost(tx.Data)) {
 		if err = v.admission.admit(tx); err == nil {
 			err = ciphertextError(v.decryption.Admit(tx.Namespace, tx.Data, true))
 		}

@@ -50,6 +50,9 @@ func (s *sim) startReservedTraffic() {
 		}
 		for b.start(); !s.quiet; b.pause(nodes) {
 			b.submit(nodes, pickOne(s.random, simReserved, simFair, simBlobs), 16+s.random.IntN(2000))
+			if b.tx.kind == simFair {
+				s.sleep(time.Second) // The padding of its list uses the rate for this long.
+			}
 			if s.random.IntN(10) == 0 && s.active["flood"] == 0 {
 				s.counts["buyer restarts"]++
 				b.ready = false

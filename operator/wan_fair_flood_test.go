@@ -25,7 +25,7 @@ func TestWideAreaFairOrderServesARollupDuringAFlood(t *testing.T) {
 	t.Parallel()
 	for name, f := range map[string]fairFlood{
 		"Tiny":     {kB: 2, txBytes: 8, namespaces: 4096},
-		"Reserved": {kB: 1600, txBytes: 16_000, namespaces: 4, rate: 42},
+		"Reserved": {kB: 1600, txBytes: 16_000, namespaces: 4, rate: 84},
 	} {
 		t.Run(name, func(t *testing.T) { f.run(t, 2*time.Second, 20, 5) })
 	}
@@ -40,8 +40,8 @@ func TestWideAreaFairFloodBenchmark(t *testing.T) {
 		"Tiny":          {kB: 2, txBytes: 8, namespaces: 4096},
 		"Repeated":      {kB: 2, txBytes: 8, namespaces: 64, established: true},
 		"Large":         {kB: 1600, txBytes: 16_000, namespaces: 64, established: true},
-		"ReservedFair":  {kB: 1600, txBytes: 16_000, namespaces: 64, rate: 42},
-		"ReservedPlain": {kB: 1600, txBytes: 4000, namespaces: 4096, plain: true, rate: 42},
+		"ReservedFair":  {kB: 1600, txBytes: 16_000, namespaces: 64, rate: 84},
+		"ReservedPlain": {kB: 1600, txBytes: 4000, namespaces: 4096, plain: true, rate: 84},
 	} {
 		t.Run(name, func(t *testing.T) { f.run(t, 10*time.Second, 100, 4) })
 	}

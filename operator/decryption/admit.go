@@ -26,7 +26,8 @@ const maxJobsAhead = 64
 var ErrBacklog = errors.New("the node is behind with decrypting transactions")
 
 // Cost returns the bytes of a reservation that a transaction uses in addition to its size. A ciphertext may need a key
-// transaction of its own, and its key shares count as much again.
+// transaction of its own, and its key shares count as much again. The result does not include the padded
+// copy of that transaction in types.ProtocolPadded.
 func Cost(tx []byte) int {
 	if !encrypted.IsCiphertext(tx) {
 		return 0

@@ -64,7 +64,7 @@ func (s *Service) Submit(id types.NamespaceID, data []byte, lane mempool.Lane) e
 		return &mempool.Refusal{Reason: mempool.Duplicate}
 	}
 	if tx.isFree() {
-		s.freeLists.SetLimitAt(s.cfg.Now(), freeListRate(uplink, peers))
+		s.freeLists.SetLimitAt(s.cfg.Now(), freeListRate(com.Protocol(), uplink, peers))
 		err = s.countFree(id, tx, com.N(), s.ownLimit(uplink, peers))
 	} else {
 		err = s.countReserved(tx)

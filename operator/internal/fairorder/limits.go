@@ -27,12 +27,25 @@ const (
 	minCountedBytes = 256
 )
 
-// listOverhead is the size of the smallest list and its cut-off.
-const listOverhead = 2 << 10
+const (
+	// listOverhead is the size of the smallest list and its cut-off.
+	listOverhead = 2 << 10
+	// listPadding is about what types.ProtocolPadded adds to that. Only the ordered copies have it.
+	listPadding = 8 << 10
+)
+
+// paddingIn returns listPadding if a protocol version needs it, and otherwise zero.
+func paddingIn(p types.Protocol) int {
+	if p >= types.ProtocolPadded {
+		return listPadding
+	}
+	return 0
+}
 
 // Cost returns the bytes of a reservation that a transaction of the given size uses. It may need a list and a cut-off
 // of its own. All of that counts twice, because a copy for each peer takes about as much bandwidth as ordering it.
-func Cost(size int) int { return 2 * (size + listOverhead) }
+// The padding counts once.
+func Cost(p types.Protocol, size int) int { return 2*(size+listOverhead) + paddingIn(p) }
 
 // recentBytes is a sum in which older additions count less.
 type recentBytes struct {

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -81,4 +82,18 @@ func TestLimitFollowsRecentDeliveriesIfTheUplinkIsUnknown(t *testing.T) {
 			t.Errorf("accepted %d bytes after an idle time, want %d", got, first)
 		}
 	})
+}
+
+func TestReservationsAndFreeListsAccountForPadding(t *testing.T) {
+	list, cutOff := (&fair.List{Groups: make([]fair.Group, 1)}).Encode(0), new(fair.CutOff).Encode(0)
+	padding := len(fair.Pad(list)) - len(list) + len(fair.Pad(cutOff)) - len(cutOff)
+	if before, after := Cost(types.ProtocolElected, 100), Cost(types.ProtocolPadded, 100); before != 4296 ||
+		after != before+padding {
+		t.Errorf("100 bytes cost %d, and %d with %d bytes of padding", before, after, padding)
+	}
+	const uplink, peers = 6_250_000, 15
+	if before, after := freeListRate(types.ProtocolElected, uplink, peers),
+		freeListRate(types.ProtocolPadded, uplink, peers); before != 19 || after != 9 {
+		t.Errorf("%v free lists per second, and %v with padding", before, after)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/types"
 )
 
 const (
@@ -32,11 +33,12 @@ type reservation struct {
 }
 
 // freeListRate returns the number of free lists per second. Transactions that arrive more often share a list.
-func freeListRate(uplink, peers int) rate.Limit {
+func freeListRate(p types.Protocol, uplink, peers int) rate.Limit {
 	if uplink == 0 {
 		return maxListRate
 	}
-	return rate.Limit(min(maxListRate, max(minListRate, uplink/listPart/listOverhead/(peers+extraCopies))))
+	uploaded := listOverhead*(peers+extraCopies) + paddingIn(p)*extraCopies
+	return rate.Limit(min(maxListRate, max(minListRate, uplink/listPart/uploaded)))
 }
 
 // candidate is a transaction that could start the next list.
