@@ -129,7 +129,11 @@ func TestWideAreaFaultyAuthorsDoNotSlowOthers(t *testing.T) {
 			runWAN(t, "n=7,entry=2,kB=4,tx=200,cheat=2", func(t *testing.T, w *wan) {
 				w.play("for=2")
 				accepted := w.load.accepted
-				checkFaultyAuthors(t, fault, w.play(fmt.Sprint("for=8,fault=", fault)))
+				seconds := 8
+				if fault == authorOmitsFew { // The omissions are random, so a short run's block rate varies too much.
+					seconds = 24
+				}
+				checkFaultyAuthors(t, fault, w.play(fmt.Sprintf("for=%d,fault=%d", seconds, fault)))
 				want := uint64((accepted+w.load.accepted)/w.setup.txBytes + w.load.cheats)
 				if w.play("for=8,kB=0,cheat=0"); w.status(0).Transactions != want {
 					t.Errorf("%d transactions were ordered, but %d were accepted", w.status(0).Transactions, want)
