@@ -69,12 +69,7 @@ func (v *view) losses() gaps {
 }
 
 // missingBlocks returns the number of heights in the losses.
-func (v *view) missingBlocks() (count uint64) {
-	for _, g := range v.losses() {
-		count += uint64(g.Until - g.From)
-	}
-	return count
-}
+func (v *view) missingBlocks() uint64 { return v.losses().size() }
 
 // historyService reports missing payloads, unless keep.gaps accepts them. The blob archiver reports missing blobs.
 func (v *view) historyService() api.Service {

@@ -25,7 +25,12 @@ func (g gap) lacksAny(namespaces []types.NamespaceID) bool {
 	}))
 }
 
-// gaps is sorted by From. Its methods do not modify the receiver, so a copy can be read without a lock.
+func (g gap) lacksTheSame(other gap) bool {
+	return g.Payloads == other.Payloads && g.Blobs == other.Blobs && slices.Equal(g.Except, other.Except)
+}
+
+// gaps is sorted by From, and gaps of different kinds can overlap. Its methods do not modify the receiver, so a copy
+// can be read without a lock.
 type gaps []gap
 
 // with adds gaps. To keep the list short, it joins those of one kind that are less than batchBlocks apart.
@@ -34,8 +39,10 @@ func (list gaps) with(more ...gap) (joined gaps) {
 	slices.SortStableFunc(all, func(a, b gap) int { return cmp.Compare(a.From, b.From) })
 	for _, g := range all {
 		i := len(joined) - 1
-		if i >= 0 && g.From < joined[i].Until+batchBlocks && g.Payloads == joined[i].Payloads &&
-			g.Blobs == joined[i].Blobs && slices.Equal(g.Except, joined[i].Except) {
+		for i >= 0 && !g.lacksTheSame(joined[i]) {
+			i--
+		}
+		if i >= 0 && g.From < joined[i].Until+batchBlocks {
 			joined[i].Until = max(joined[i].Until, g.Until)
 		} else {
 			joined = append(joined, g)
@@ -57,6 +64,17 @@ func (list gaps) without(from, until types.Height) (left gaps) {
 	}
 	slices.SortStableFunc(left, func(a, b gap) int { return cmp.Compare(a.From, b.From) })
 	return left
+}
+
+// size returns the number of heights that are in any gap.
+func (list gaps) size() (heights uint64) {
+	end := types.Height(0)
+	for _, g := range list {
+		if g.Until > end {
+			heights, end = heights+uint64(g.Until-max(g.From, end)), g.Until
+		}
+	}
+	return heights
 }
 
 // end returns the height after the last gap that matches, or 0 if none does.

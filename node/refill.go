@@ -16,7 +16,8 @@ import (
 const (
 	// maxRefillBackoff is the longest time between two passes over the gaps with one source.
 	maxRefillBackoff = time.Hour
-	// After a pass that fills nothing, the node waits at least idleFactor times as long as that pass took.
+	// After a pass that fills nothing, a source is left alone for idleFactor times as long as passes over all sources
+	// would take. Data that no source has therefore costs a fixed part of the time, whatever their number.
 	idleFactor = 10
 )
 
@@ -50,7 +51,7 @@ func (f *follower) fillGaps(ctx context.Context) {
 			if filled {
 				at.attempts = 0
 			} else {
-				at.notBefore = f.now().Add(idleFactor * f.now().Sub(began))
+				at.notBefore = f.now().Add(idleFactor * time.Duration(len(f.sources)) * f.now().Sub(began))
 			}
 			at.due = f.now().Add(backoff.Delay(firstBackoff, maxRefillBackoff, at.attempts))
 			at.attempts++
