@@ -36,15 +36,11 @@ type archiveState struct {
 }
 
 func (n *Node) openArchiveState() error {
-	promised, err := n.promisedPeriod()
-	if err != nil {
-		return err
-	}
 	n.archive = &archiveState{
 		indexer:       n.indexer,
 		log:           n.deps.Log,
 		from:          types.Height(n.cfg.Storage.ArchiveFrom),
-		peerRetention: promised,
+		peerRetention: n.promised,
 	}
 	return n.registry.Register(n.archive.metric())
 }

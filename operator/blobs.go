@@ -130,9 +130,14 @@ func (c blobChain) Payload(ctx context.Context, h types.Height) ([]byte, []types
 }
 
 // Horizon implements blobs.Chain. It also applies to an archive, whose quotas would otherwise never be released.
-func (c blobChain) Horizon() (types.Height, error) {
+func (c blobChain) Horizon() (types.Height, error) { return c.horizonOf(c.retain.L1Blocks) }
+
+// RepairHorizon implements blobs.Chain.
+func (c blobChain) RepairHorizon() (types.Height, error) { return c.horizonOf(c.n.promised) }
+
+func (c blobChain) horizonOf(l1Blocks uint64) (types.Height, error) {
 	first, firstErr := c.disk.First()
-	horizon, err := c.disk.Horizon(store.Retention{L1Blocks: c.retain.L1Blocks})
+	horizon, err := c.disk.Horizon(store.Retention{L1Blocks: l1Blocks})
 	if horizon <= first {
 		horizon = 0 // The node started at a checkpoint, and does not know the age of earlier blocks.
 	}

@@ -27,8 +27,8 @@ const (
 
 var errScanRemoved = errors.New("the position of the scan was removed")
 
-// blobScan checks each retained block once for blobs whose shares this node lacks. It follows the tip, where payloads
-// are still in memory, and leaves older and unreadable blocks to a second goroutine.
+// blobScan checks each block of the slashable window once for blobs whose shares this node lacks. It follows the tip,
+// where payloads are still in memory, and leaves older and unreadable blocks to a second goroutine.
 type blobScan struct {
 	chain          blobs.Chain
 	store          *blobs.Store
@@ -138,7 +138,7 @@ func (s *blobScan) checkOlder(ctx context.Context, skipped <-chan struct{}) erro
 // unreadable block, it tries only one random height below it. A pass therefore costs little while the indexer is still
 // downloading, and a payload that no peer has does not hide the older ones.
 func (s *blobScan) pass(ctx context.Context) (bytes int) {
-	if horizon, err := s.chain.Horizon(); err == nil && horizon > 0 {
+	if horizon, err := s.chain.RepairHorizon(); err == nil && horizon > 0 {
 		s.unchecked.remove(0, horizon-1)
 	}
 	s.unchecked.mu.Lock()

@@ -23,8 +23,8 @@ type scannedChain struct {
 	failures   int
 }
 
-func (*scannedChain) Tip() types.Height              { return 3000 }
-func (*scannedChain) Horizon() (types.Height, error) { return 100, nil }
+func (*scannedChain) Tip() types.Height                    { return 3000 }
+func (*scannedChain) RepairHorizon() (types.Height, error) { return 100, nil }
 
 func (c *scannedChain) Await(ctx context.Context, h types.Height) error {
 	if h > c.Tip() {

@@ -43,6 +43,7 @@ type Node struct {
 
 	guard    *keyGuard
 	retain   store.Retention
+	promised uint64 // The number of L1 blocks for which every operator retains data.
 	disk     *store.Store
 	evidence *cases.Store
 	tip      *types.Block // The newest decided block at startup.

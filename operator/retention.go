@@ -32,6 +32,7 @@ func (n *Node) chooseRetention() error {
 			Msg("storage.retention_l1_blocks is below the slashable window and is ignored, because this node signs " +
 				"that it stores data for that long; to save disk space, set storage.shares_only")
 	}
+	n.promised = promised
 	n.retain = store.Retention{L1Blocks: max(configured, promised), Archive: n.cfg.Storage.Archive}
 	return nil
 }

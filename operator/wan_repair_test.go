@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -110,6 +111,33 @@ func TestOperatorReportsMissingReceiptsAndShares(t *testing.T) {
 		w.stop(2)
 		readFrom(3)
 	})
+}
+
+// Operator 3 retains data for longer than its peers, which can therefore no longer restore its oldest share.
+func TestOperatorDoesNotMissSharesThatItsPeersHaveDeleted(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=4,entry=1,epoch=16,consensus.min_block_interval=900ms,storage.retention_l1_blocks=2"+smallDisk,
+		func(t *testing.T, w *wan) {
+			w.restartWith(3, map[string]string{"storage.retention_l1_blocks": "1000"})
+			w.awaitAtTip(3, 60)
+			w.orderBlob(0, 5000)
+			hasShares := func(i int) bool {
+				files, _ := filepath.Glob(filepath.Join(w.dirs[i], "blobs", "[0-9]*", "0x*"))
+				return len(files) > 0
+			}
+			w.until("the peers prune", func() bool { return !slices.ContainsFunc([]int{0, 1, 2}, hasShares) })
+			if !hasShares(3) {
+				t.Fatal("operator 3 has deleted its share before the end of its own period")
+			}
+			w.stop(3)
+			w.must(os.RemoveAll(filepath.Join(w.dirs[3], "blobs")))
+			w.run(3)
+			time.Sleep(80 * time.Second) // Missing shares are reported after a minute.
+			if s := w.service(3, progress.Blobs); s.Status != api.Up {
+				t.Errorf("got %+v, want no problem", s)
+			}
+		})
 }
 
 // TestWideAreaRepairBenchmark is run by `make bench-repair`. One of 16 operators loses its data directory

@@ -62,13 +62,14 @@ type blobStore struct {
 // proofPrefix starts a stored value that is the proof of a bad encoding. A share starts with savoiardi.Version.
 const proofPrefix = "\xff"
 
-// Share implements Store.
+// Share implements Store. An unreadable share counts as missing, because the blob could otherwise be neither read nor
+// restored on this node.
 func (s blobStore) Share(e types.Epoch, commitment types.Hash) ([]byte, error) {
-	share, err := s.shares(blob.ID{Epoch: e, Commitment: commitment})
+	share, _ := s.shares(blob.ID{Epoch: e, Commitment: commitment})
 	if bytes.HasPrefix(share, []byte(proofPrefix)) {
-		return nil, err
+		return nil, nil
 	}
-	return share, err
+	return share, nil
 }
 
 // Payload implements Store.

@@ -54,7 +54,7 @@ func (s *Service) repairShares(ctx context.Context) {
 // repairAll tries to restore each missing share once, and returns one of the errors.
 func (s *Service) repairAll(ctx context.Context) (failure error) {
 	for _, e := range s.missing.epochs() {
-		horizon, err := s.Chain.Horizon()
+		horizon, err := s.Chain.RepairHorizon()
 		if err != nil {
 			return err
 		}
@@ -109,21 +109,25 @@ func (s *Service) repairEach(ctx context.Context, ids []blob.ID) error {
 
 // repair restores one share, unless it has arrived in the meantime, and removes it from the list.
 func (s *Service) repair(ctx context.Context, r blob.Receipt) error {
-	if !s.Store.isRetained(r.ID()) {
-		if err := s.restore(ctx, r); err != nil {
-			return fmt.Errorf("blob %s of epoch %d: %w", r.Commitment.Short(), r.Epoch, err)
+	com, self, err := s.committeeOf(ctx, r.Epoch, s.Self) // This also opens an old epoch.
+	intact := false
+	if err == nil {
+		intact, err = s.isIntact(ctx, r)
+	}
+	if err == nil && !intact {
+		if err = s.restore(ctx, r, stakeOf(com, self)); err == nil {
+			s.restored.Add(1)
 		}
-		s.restored.Add(1)
+	}
+	if err != nil {
+		return fmt.Errorf("blob %s of epoch %d: %w", r.Commitment.Short(), r.Epoch, err)
 	}
 	return s.missing.remove(r.ID())
 }
 
-func (s *Service) restore(ctx context.Context, r blob.Receipt) error {
-	com, self, err := s.committeeOf(ctx, r.Epoch, s.Self) // This also opens an old epoch.
-	if err != nil {
-		return err
-	}
-	if err := s.Store.checkSpace(int64(redundancy * stakeOf(com, self) * float64(r.Size))); err != nil {
+// restore downloads a blob, and stores the share for the given fraction of the stake.
+func (s *Service) restore(ctx context.Context, r blob.Receipt, stake float64) error {
+	if err := s.Store.checkSpace(int64(redundancy * stake * float64(r.Size))); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTimeout)

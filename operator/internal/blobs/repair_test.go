@@ -1,6 +1,7 @@
 package blobs
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"strings"
@@ -93,6 +94,61 @@ func TestRepairDownloadsNothingWithoutSpaceAndForgetsExpiredBlobs(t *testing.T) 
 	f.wantMissing(0)
 }
 
+// Peers have deleted such shares, so the health check would fail until this node's longer period ends.
+func TestRepairForgetsBlobsThatOnlyThisNodeRetains(t *testing.T) {
+	f := newFixture(t)
+	b := f.newBlob(3, 1)
+	f.orderAt(5, b)
+	f.tip = 40
+	f.check(1)
+	f.extension = 33
+	f.want(f.repairAll(t.Context()), nil)
+	f.want(f.read(5), availability.ErrUnavailable)
+	f.wantMissing(0)
+}
+
+// read requests the blob of a block as a client does, and runs the check that this has queued.
+func (f *fixture) read(h types.Height) error {
+	_, err := f.Blob(f.t.Context(), h, 0, 0)
+	for len(f.reads) > 0 {
+		f.want(f.checkRead(f.t.Context(), <-f.reads), nil)
+	}
+	return err
+}
+
+func TestRepairRestoresAShareThatAReadFindsDamaged(t *testing.T) {
+	for name, damage := range map[string]func(path string, file []byte) error{
+		"deleted":   func(path string, _ []byte) error { return os.Remove(path) },
+		"truncated": func(path string, _ []byte) error { return os.Truncate(path, headerSize) },
+		"zeroed":    func(path string, file []byte) error { return os.WriteFile(path, make([]byte, len(file)), 0o600) },
+		"changed": func(path string, file []byte) error {
+			file[len(file)-1] ^= 1
+			return os.WriteFile(path, file, 0o600)
+		},
+		"unreadable": func(path string, _ []byte) error { return errors.Join(os.Remove(path), os.Symlink(path, path)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			b, intact := f.newBlob(3, 1), f.newBlob(3, 2)
+			f.want(errors.Join(f.send(1, b), f.send(1, intact)), nil)
+			f.orderAt(5, b)
+			f.orderAt(6, intact)
+			f.advance(40, b, intact)
+			f.check(0)
+			file, err := os.ReadFile(f.Store.path(b.ID()))
+			f.want(errors.Join(err, damage(f.Store.path(b.ID()), file)), nil)
+			f.serve(b, intact)
+			f.want(errors.Join(f.read(5), f.read(6)), nil)
+			f.wantMissing(1)
+			f.want(f.repairAll(t.Context()), nil)
+			f.wantMissing(0)
+			if share, err := f.Store.Share(b.ID()); !bytes.Equal(share, b.Shares[0]) {
+				t.Errorf("the share was not restored: %v", err)
+			}
+		})
+	}
+}
+
 func TestRepairKeepsProofsOfBadEncodingsInAPartOfTheStore(t *testing.T) {
 	for capacity, want := range map[int64]error{100 * minCost: nil, 2 * minCost: availability.ErrUnavailable} {
 		f := newFixture(t)
@@ -104,6 +160,8 @@ func TestRepairKeepsProofsOfBadEncodingsInAPartOfTheStore(t *testing.T) {
 		f.want(f.repairAll(t.Context()), nil)
 		f.check(0)
 		f.serve()
+		f.want(f.read(5), want)
+		f.wantMissing(0)
 		opening, err := f.Blob(t.Context(), 5, 0, 0)
 		if f.want(err, want); err == nil {
 			_, err = blob.Open(blobtest.Encoder(t, f.table.Weights()), b.Receipt, opening)

@@ -38,15 +38,19 @@ func (s *Store) isRetained(id blob.ID) bool {
 
 // retains reports whether the store has a share, and will retain it because of a reference at height h.
 func (s *Store) retains(id blob.ID, h types.Height) bool {
+	return s.isPending(id, h) || s.isRetained(id)
+}
+
+// isPending reports whether the store has a pending share with a receipt that covers height h.
+func (s *Store) isPending(id blob.ID, h types.Height) bool {
 	s.mu.Lock()
 	p := s.pending[id]
 	s.mu.Unlock()
-	if p != nil && p.from <= h && h <= p.until {
-		if _, err := os.Stat(s.path(id) + pendingSuffix); err == nil {
-			return true
-		}
+	if p == nil || h < p.from || p.until < h {
+		return false
 	}
-	return s.isRetained(id)
+	_, err := os.Stat(s.path(id) + pendingSuffix)
+	return err == nil
 }
 
 // checkSpace returns errNoSpace unless a further file of the given size fits.
@@ -58,7 +62,7 @@ func (s *Store) checkSpace(size int64) error {
 }
 
 // restore durably stores the share of a blob that has been ordered. Concurrent calls can exceed the capacity by their
-// shares.
+// shares. A file that it replaces stays charged until its epoch is removed.
 func (s *Store) restore(id blob.ID, h header, share []byte) error {
 	size := int64(headerSize + len(share))
 	if used, _, capacity := s.space(h.author); h.author == badAuthors && used+costOf(size) > capacity/proofPart {

@@ -37,6 +37,8 @@ type Chain interface {
 	Committee(ctx context.Context, e types.Epoch) (*committee.Committee, error)
 	// Horizon returns a height below which all blocks are known to be past the retention period.
 	Horizon() (types.Height, error)
+	// RepairHorizon is like Horizon, for the period that all operators promise. Older shares cannot be restored.
+	RepairHorizon() (types.Height, error)
 }
 
 // Config holds the dependencies of a Service.
@@ -69,6 +71,7 @@ type Service struct {
 	health    health
 
 	missing     *missingList
+	reads       chan blobRead
 	restored    atomic.Uint64 // The number of shares that were restored.
 	arrivalTime time.Duration
 	arrived     atomic.Uint64 // The shares for the blocks up to this height are no longer in transit.
@@ -89,6 +92,7 @@ func New(cfg Config) *Service {
 		signing:     semaphore.NewWeighted(1),
 		warning:     rate.Sometimes{Interval: time.Minute},
 		missing:     newMissingList(filepath.Join(cfg.Store.dir, missingDir)),
+		reads:       make(chan blobRead, maxQueuedReads),
 		arrivalTime: arrivalTime,
 		references:  map[types.Height]map[blob.ID]int{},
 	}
@@ -100,6 +104,7 @@ func (s *Service) Blob(ctx context.Context, h types.Height, ns types.NamespaceID
 	if err != nil {
 		return nil, err
 	}
+	s.noteRead(blobRead{ref.Receipt, h})
 	opening, err := s.Data.Opening(ctx, ref.Receipt)
 	if errors.Is(err, availability.ErrUnavailable) {
 		// An archive still has the reference after all operators have deleted their shares.

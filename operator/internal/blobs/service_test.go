@@ -29,6 +29,7 @@ type fixture struct {
 	keys                  []*bls.SecretKey
 	table                 *committee.Committee
 	tip, horizon, missing types.Height
+	extension             types.Height // the blocks that this node retains beyond the promised period
 	blocks                map[types.Height]payload.Transaction
 	free                  uint64
 	padding               int                        // the additional bytes of a submitted blob
@@ -76,6 +77,8 @@ func (f *fixture) start(dir string) {
 func (f *fixture) Tip() types.Height              { return f.tip }
 func (f *fixture) IsCurrent(types.Height) bool    { return true }
 func (f *fixture) Horizon() (types.Height, error) { return f.horizon, nil }
+
+func (f *fixture) RepairHorizon() (types.Height, error) { return f.horizon + f.extension, nil }
 
 func (f *fixture) Await(_ context.Context, h types.Height) error { f.tip = h; return nil }
 

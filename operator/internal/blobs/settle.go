@@ -32,6 +32,7 @@ func (s *Service) Run(ctx context.Context) error {
 	var repairs sync.WaitGroup
 	defer repairs.Wait()
 	repairs.Go(func() { s.repairShares(ctx) })
+	repairs.Go(func() { s.checkReads(ctx) })
 	for pruned := (time.Time{}); ctx.Err() == nil; {
 		tip := s.Chain.Tip()
 		err := s.settle(ctx, tip)
