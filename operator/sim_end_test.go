@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 )
 
 // checkEndState runs once all events are over.
@@ -107,21 +108,28 @@ func (s *sim) readBlobSample(nodes *client.Client, first, end types.Height) erro
 		return h < first || h > end
 	})
 	v, operators := s.newVerifier(), s.newClient(s.operatorURLs()...)
+	references := blob.Verifier{Separator: s.start.Domain.Separator(), Params: s.start.Params, Crypto: verify.BLS{},
+		Committee: func(e types.Epoch) (verify.Committee, error) {
+			table, known := s.simLedger.Committee(e)
+			return table, errorIf(!known, "epoch %d is not known", e)
+		}}
 	for i := 0; i < len(heights); i += 1 + len(heights)/4 {
-		h, count, err := heights[i], map[types.NamespaceID]int{}, errors.New("the block has no reference")
+		h, count := heights[i], map[types.NamespaceID]int{}
 		for _, tx := range slices.Collect(s.blocks[h].transactions()) {
 			index := count[tx.Namespace]
 			count[tx.Namespace]++
-			// An invalid reference can name the same blob, so one success is enough.
-			if ref, invalid := blob.Decode(tx.Data); err != nil && invalid == nil && s.references[ref.ID()] == h {
-				s.withoutTurn(func() {
-					_, _ = operators.FetchBlob(s.t.Context(), v, h, index, ref.Receipt)
-					_, err = nodes.FetchBlob(s.t.Context(), v, h, index, ref.Receipt)
-				})
+			ref, err := references.Verify(h, tx.Namespace, tx.Data)
+			if err != nil || s.references[ref.ID()] != h { // The ledger also records forged references.
+				continue
 			}
-		}
-		if err != nil {
-			return fmt.Errorf("a blob of height %d cannot be read: %w", h, err)
+			s.withoutTurn(func() {
+				_, _ = operators.FetchBlob(s.t.Context(), v, h, index, ref.Receipt)
+				_, err = nodes.FetchBlob(s.t.Context(), v, h, index, ref.Receipt)
+			})
+			if s.counts["blobs read from archives"]++; err != nil {
+				return fmt.Errorf("a blob of height %d cannot be read: %w", h, err)
+			}
+			break
 		}
 	}
 	return nil
