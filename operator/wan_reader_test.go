@@ -59,7 +59,7 @@ type readFunc func(*client.Client, context.Context, *client.Verifier, types.Heig
 	func(*client.Namespace) error) error
 
 // pollBlocks reads like the TypeScript client, with one request for each block.
-func pollBlocks(c *client.Client, ctx context.Context, v *client.Verifier, h types.Height, //nolint:revive // readFunc
+func pollBlocks(c *client.Client, ctx context.Context, v *client.Verifier, h types.Height,
 	ns types.NamespaceID, deliver func(*client.Namespace) error) error {
 	for {
 		b, err := c.Verified(ctx, v, h, ns)

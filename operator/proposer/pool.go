@@ -70,8 +70,8 @@ func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
 	return p.AddReserved(tx, h, mempool.Lane{})
 }
 
-// AddReserved is like Add, but puts the transaction into the lane of a reservation, unless the lane is zero. A collector
-// treats a reserved transaction as free data, so it only gets one from a node that cannot create batches.
+// AddReserved is like Add, but puts the transaction into the lane of a reservation, unless the lane is zero. A
+// collector treats a reserved transaction as free data, so it only gets one from a node that cannot create batches.
 func (p *Pool) AddReserved(tx payload.Transaction, h types.Hash, lane mempool.Lane) error {
 	settles := p.settles.Load()
 	err := p.rejectIfDecided(h) // This may read the disk, so it runs outside the lock.

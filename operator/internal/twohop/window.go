@@ -9,8 +9,8 @@ const (
 	// minWindow and firstWindow are the smallest and the initial size of a Window, in bytes.
 	minWindow   = 128 << 10
 	firstWindow = 256 << 10
-	// On a slow uplink, the smallest windows of busyAuthors authors together take this long to forward. If that exceeded
-	// MaxQueued, forwarders would skip pieces, and the retries would add to the congestion.
+	// On a slow uplink, the smallest windows of busyAuthors authors together take this long to forward. If that
+	// exceeded MaxQueued, forwarders would skip pieces, and the retries would add to the congestion.
 	minWindowsTime = MaxQueued / 2
 	// windowStep is added for each batch that is certified in time. It makes the windows of several authors converge.
 	windowStep = 2 << 10
