@@ -56,6 +56,7 @@ type simOperator struct {
 
 	simExcuses
 	answered    time.Time // When its API last responded.
+	outside     time.Time // When it was last running outside the committee.
 	faultyUntil time.Time // The end of its last bad-batches event.
 	voteDue     time.Time // When it last voted, or could not be expected to.
 	recovering  bool      // Set from a fault until its next vote.

@@ -32,8 +32,8 @@ func TestOperatorsVoteAgainAfterEveryOutage(t *testing.T) {
 					r := runSim(t, &simScenario{Seed: uint64(seconds), Network: "n=4,epoch=16384", Checkpoint: 60,
 						Traffic: []string{simOrdinary}, Events: []simEvent{e},
 						Operators: slices.Repeat([]simSettings{{Config: "{}"}}, 4)})
-					if longest = max(longest, r.LongestMute); r.Failure != "" {
-						t.Errorf("FAULT %s", r.Failure)
+					if longest = max(longest, r.LongestMute); r.Failure != nil {
+						t.Errorf("FAULT %s", r.Failure.Text)
 					}
 				})
 			}

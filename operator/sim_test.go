@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,6 +18,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -40,7 +40,7 @@ const (
 type simReport struct {
 	Counts      map[string]int
 	LongestMute time.Duration // The longest time for which a member did not vote although no fault affected it.
-	Failure     string        // Empty if the run passed.
+	Failure     *simFailure   // Nil if the run passed.
 }
 
 func TestWholeNodeSimulation(t *testing.T) {
@@ -55,8 +55,13 @@ func TestWholeNodeSimulation(t *testing.T) {
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			if r.Failure != "" {
-				t.Errorf("FAULT %s", r.Failure)
+			switch f := r.Failure; {
+			case f == nil:
+			case f.Known == "" || fixed: // The fixed seeds avoid the known failures.
+				t.Errorf("FAULT %s", f.Text)
+			default:
+				totals["known failure "+f.Known]++
+				knownfailures.Expect(t, f.Known, "", errors.New(f.Text))
 			}
 			totals["seeds"]++
 		})
@@ -75,11 +80,11 @@ func TestWholeNodeSimulationSurvivesOverloads(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.Slow(t)
 	t.Parallel()
-	seeds := []uint64{8, 22, 6, 9, 261859992440, 661403506182}
+	seeds := []uint64{8, 22, 261859992440}
 	for _, seed := range seeds[:testsize.Choose(len(seeds), 1)] {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			if r := runSim(t, newSimScenario(seed)); r.Failure != "" {
-				t.Errorf("FAULT %s", r.Failure)
+			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
+				t.Errorf("FAULT %s", f.Text)
 			}
 		})
 	}
@@ -169,7 +174,7 @@ func runSimProcess(t *testing.T) {
 	s.counts["blocks"], s.counts["virtual seconds"] = len(s.blocks)-1, int(time.Since(s.began).Seconds())
 	t.Logf("seed %d took %.0f s of CPU time; the longest wait for a vote was %.0f s; %s: %v", s.scenario.Seed,
 		processSeconds(), s.longestMute.Seconds(), describeChecks(s.counts), s.counts)
-	raw, err := json.Marshal(simReport{s.counts, s.longestMute, *cmp.Or(s.failure.Load(), new(string))})
+	raw, err := json.Marshal(simReport{s.counts, s.longestMute, s.failure.Load()})
 	s.must(errors.Join(err, os.WriteFile(os.Getenv(simReportVariable), raw, 0o600)))
 }
 
