@@ -282,6 +282,7 @@ func (g *simGenerator) addProcedures() {
 // operator may leave. It spares the same operators as addProcedures.
 func (g *simGenerator) addDiskLosses(r *rand.Rand) {
 	light, percent := g.lightOperators(), map[bool]int{true: 50, false: 15}[g.hasBlobs()]
+	light = slices.DeleteFunc(light, func(i int) bool { return 3*g.stake(i) == g.stayingStake() })
 	if r.IntN(100) >= percent || len(light) == 0 || !g.hasEpochs() || g.Window > 0 || g.has("leave", "rotate-key") {
 		return
 	}
@@ -292,11 +293,15 @@ func (g *simGenerator) addDiskLosses(r *rand.Rand) {
 
 // lightOperators returns the staying operators with at most a third of the stake, except for operator 0.
 func (g *simGenerator) lightOperators() []int {
-	var total types.Weight
+	total := g.stayingStake()
+	return slices.DeleteFunc(slices.Clone(g.staying), func(i int) bool { return i == 0 || 3*g.stake(i) > total })
+}
+
+func (g *simGenerator) stayingStake() (total types.Weight) {
 	for _, i := range g.staying {
 		total += g.stake(i)
 	}
-	return slices.DeleteFunc(slices.Clone(g.staying), func(i int) bool { return i == 0 || 3*g.stake(i) > total })
+	return total
 }
 
 // addLoad adds bursts to the few transactions that users always send. A busy chain costs ten times the CPU time.

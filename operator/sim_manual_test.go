@@ -107,7 +107,11 @@ func oneAfterAnother(action func(*simOperator, simEvent)) func(*sim, simEvent) {
 			s.sleepUntil(func() bool {
 				table := s.currentTable()
 				i, in := table.Index(o.member.Operator)
-				return !s.restoring && o.synced && (!in || table.Member(i).Weight < table.Blocking())
+				limit := table.Blocking() - 1
+				if e.Do == "lose-disk" { // The others must finish two epochs without this operator.
+					limit = table.Total() - table.Quorum()
+				}
+				return !s.restoring && o.synced && (!in || table.Member(i).Weight <= limit)
 			})
 			s.restoring = true
 			action(o, e)
