@@ -15,6 +15,7 @@ import (
 
 const (
 	simFollowerFallsBehind = "overload-outruns-non-member"
+	simReservationIsLate   = "overload-delays-reservation"
 	simRestartDuringSync   = "restart-during-first-sync"
 )
 
@@ -22,7 +23,8 @@ const (
 func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
-	seeds := map[string]uint64{simFollowerFallsBehind: 454339436066, simRestartDuringSync: 454339436072}
+	seeds := map[string]uint64{simFollowerFallsBehind: 454339436066, simRestartDuringSync: 454339436072,
+		simReservationIsLate: 578949111863}
 	for name, seed := range seeds {
 		t.Run(name, func(t *testing.T) {
 			var err error
@@ -49,6 +51,16 @@ func (s *sim) failUndelivered(tx *simTx) {
 	text := fmt.Sprintf("%v was not delivered", tx)
 	if tx.entry != nil && tx.entry.isOutrun(tx.accepted) {
 		s.failKnown(simFollowerFallsBehind, text)
+	} else {
+		s.failf("%s", text)
+	}
+}
+
+// failLate reports a reserved transaction that is overdue.
+func (s *sim) failLate(tx *simTx) {
+	text := fmt.Sprintf("%v is late, although it has a reservation", tx)
+	if s.overloaded.After(tx.accepted) && s.setup.mbit <= 4 {
+		s.failKnown(simReservationIsLate, text)
 	} else {
 		s.failf("%s", text)
 	}
