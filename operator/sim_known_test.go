@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
@@ -16,6 +17,7 @@ import (
 const (
 	simFollowerFallsBehind = "overload-outruns-non-member"
 	simReservationIsLate   = "overload-delays-reservation"
+	simPaddingFloods       = "padded-lists-flood-slow-links"
 	simRestartDuringSync   = "restart-during-first-sync"
 )
 
@@ -24,7 +26,7 @@ func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	seeds := map[string]uint64{simFollowerFallsBehind: 454339436066, simRestartDuringSync: 454339436072,
-		simReservationIsLate: 578949111863}
+		simReservationIsLate: 578949111863, simPaddingFloods: 726258764961}
 	for name, seed := range seeds {
 		t.Run(name, func(t *testing.T) {
 			var err error
@@ -59,9 +61,12 @@ func (s *sim) failUndelivered(tx *simTx) {
 // failLate reports a reserved transaction that is overdue.
 func (s *sim) failLate(tx *simTx) {
 	text := fmt.Sprintf("%v is late, although it has a reservation", tx)
-	if s.overloaded.After(tx.accepted) && s.setup.mbit <= 4 {
+	switch slow := s.setup.mbit <= 4; {
+	case slow && s.overloaded.After(tx.accepted):
 		s.failKnown(simReservationIsLate, text)
-	} else {
+	case slow && s.fairFlood.After(tx.accepted) && s.currentTable().Protocol() >= types.ProtocolPadded:
+		s.failKnown(simPaddingFloods, text)
+	default:
 		s.failf("%s", text)
 	}
 }
