@@ -78,10 +78,9 @@ func TestWholeNodeSimulation(t *testing.T) {
 // and a rollup has a reservation.
 func TestWholeNodeSimulationSurvivesOverloads(t *testing.T) {
 	runSimIfRequested(t)
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
-	seeds := []uint64{8, 22, 261859992440}
-	for _, seed := range seeds[:testsize.Choose(len(seeds), 1)] {
+	for _, seed := range []uint64{8, 22, 261859992440} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
 				t.Errorf("FAULT %s", f.Text)

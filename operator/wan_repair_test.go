@@ -39,7 +39,7 @@ func (w *wan) loseDataDirectory(i int) {
 
 // Operator 0 has 32% of the stake. At most two operators keep the whole payloads of an epoch.
 func TestDataSurvivesIfEveryOperatorLosesItsDirectoryInTurn(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=5,skew=0.55,draws=2,bare=1,epoch=16,relay=1000,kB=2,tx=200,consensus.min_block_interval=500ms,"+
 		"storage.recent_payloads=1s"+smallDisk, func(t *testing.T, w *wan) {

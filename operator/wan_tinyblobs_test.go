@@ -19,10 +19,10 @@ import (
 // A user without a reservation submits 18 blobs of 12 bytes per second to each operator, which is within the limits. A
 // reader that lists three operators must read them faster than they were ordered, under both versions of the rules.
 func TestRollupKeepsUpWithTinyBlobs(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	runWAN(t, "n=7,entry=1"+smallDisk, func(t *testing.T, w *wan) {
 		const perSecond = 18
-		seconds := testsize.Choose(8, 3)
+		seconds := 8
 		var ordered atomic.Int32
 		from := w.views[0].Tip()
 		for range seconds * perSecond {
