@@ -118,7 +118,7 @@ func TestHealthFailsIfTheIndexerFallsBehind(t *testing.T) {
 
 // Each transaction is submitted once, while the indexer of another operator is more than fair.Memory blocks behind.
 func TestLaggingOperatorDoesNotRepeatFairLists(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	delay := &indexDelay{}
 	runWANWith(t, "n=4,entry=1,kB=1,tx=200", delay.install, func(t *testing.T, w *wan) {
