@@ -31,5 +31,5 @@ func (s *Store) HasData(e types.Epoch, commitment types.Hash) (bool, error) {
 	if found, err := s.hasKey(dataKey(kindShare, e, commitment)); found || err != nil {
 		return found, err
 	}
-	return s.hasKey(dataKey(kindPayload, e, commitment))
+	return s.HasPayload(e, commitment)
 }
