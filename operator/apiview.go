@@ -10,11 +10,8 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/fair"
-	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/eth/renewal"
 	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/internal/health"
@@ -24,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -53,18 +51,17 @@ type apiView struct {
 	readPayload     func(context.Context, *types.Block) (*availability.Data, error)
 	soundness       *soundness.Collector
 	pool            *proposer.Pool
-	txLimit         int
 	batches         *batches.Exchange
 	decryption      *decryption.Service
+	fairOrder       *fairorder.Service
 	dealing         func(types.Hash) ([]byte, error)
 	admitNamespace  func(types.NamespaceID) error
-	fairOrder       *fairorder.Service
 	evidence        *cases.Store
 	fallbackFile    string
 	conflictFile    string
 	halted          func() bool
 	progress        *progress.Progress
-	admission       *admission
+	admission       *admission.Gate
 	resumptions     *resumptionSigner
 	peers           func() []types.Address // Returns the connected operators.
 	upgrade         *upgrade.Coordinator
@@ -95,78 +92,23 @@ func (n *Node) newAPIView() *apiView {
 		resumptions: n.newResumptionSigner(), retain: n.retain,
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account, signer: n.signer,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
-		admitNamespace: n.newNamespaceLimit(), txLimit: n.txLimit(),
+		admitNamespace: n.admission.AdmitNamespace, admission: n.admission,
 		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
 		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load, archive: n.archive, blobService: n.blobService,
 		socket: n.network.SocketProblem, socketConfirmed: n.network.SocketConfirmed,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
-		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
-			transit: n.batches.ExtraDelay, ahead: n.pool.BytesAhead, sendable: n.sendableRate, waiting: func() int {
-				_, bytes := n.pool.Size()
-				return bytes
-			}},
 	}
 }
 
 // Submit implements api.Node.
 func (v *apiView) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
-	h := tx.Hash()
-	if data, ok := fair.CutSubmission(tx.Data); ok {
-		return h, v.submitFair(ctx, payload.Transaction{Namespace: tx.Namespace, Data: data})
-	}
-	if err := v.checkSubmission(tx, false); err != nil {
-		return h, err
-	}
-	if err := diskwatch.Check(ctx); err != nil {
-		return h, err
-	}
-	if v.batches.HasCertified(h) {
-		return h, &mempool.Refusal{Reason: mempool.Duplicate}
-	}
-	claim := reservations.ClaimOf(ctx)
-	if err := v.enqueue(tx, h, claim); err != nil {
-		claim.Refund()
-		return h, err
-	}
-	v.progress.Traces.Submitted(h)
-	return h, nil
+	return v.admission.Submit(ctx, tx)
 }
 
-// checkSubmission rejects a transaction that no retry can get accepted. It comes before every check of the node's load.
-func (v *apiView) checkSubmission(tx payload.Transaction, fair bool) error {
-	if len(tx.Data) > v.txLimit {
-		return &mempool.Refusal{Reason: mempool.TooLarge, Have: len(tx.Data), Limit: v.txLimit}
-	}
-	if fair {
-		if err := v.fairOrder.Check(tx.Data); err != nil {
-			return err
-		}
-	}
-	if err := v.rejectDuty(tx.Data); err != nil {
-		return err
-	}
-	return ciphertextError(v.decryption.Check(tx.Namespace, tx.Data, fair))
-}
-
-// enqueue adds a transaction to the mempool. If it is within the rate of a reservation, the backlog does not matter.
 func (v *apiView) enqueue(tx payload.Transaction, h types.Hash, claim *reservations.Claim) error {
-	if !claim.Charge(len(tx.Data) + mempool.Overhead + v.keyCost(tx.Data)) {
-		if v.pool.Waits(h) { // The first attempt may have used up the rate, or caused the backlog.
-			return &mempool.Refusal{Reason: mempool.Duplicate}
-		}
-		if err := v.admission.admit(tx); err != nil {
-			return err
-		}
-		if err := v.admitNamespace(tx.Namespace); err != nil {
-			return err
-		}
-		if err := ciphertextError(v.decryption.Admit(tx.Namespace, tx.Data, false)); err != nil {
-			return err
-		}
-	}
-	return v.pool.AddReserved(tx, h, claim.Lane())
+	return v.admission.Enqueue(tx, h, claim)
 }
 
 // Tip implements api.Node.

@@ -4,21 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/blob"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/configfile"
-	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
-	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -153,50 +148,9 @@ type blobAPI struct {
 // MaxBlob implements api.Blobs.
 func (b blobAPI) MaxBlob() int { return b.n.cfg.Blobs.withDefaults().MaxBytes }
 
-// SubmitBlob implements api.Blobs. A reservation pays for the blob and its reference, unless nothing is sent.
+// SubmitBlob implements api.Blobs.
 func (b blobAPI) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []byte) (schema.OrderedBlob, error) {
-	reference := payload.Transaction{Namespace: ns, Data: make([]byte, blob.ReferenceSize(b.n.tables.Newest().N()))}
-	if len(reference.Data) > b.n.txLimit() {
-		return schema.OrderedBlob{}, fmt.Errorf("%w: a reference has %d bytes, and this node's transactions at most %d",
-			api.ErrBlobsOff, len(reference.Data), b.n.txLimit())
-	}
-	if err := diskwatch.Check(ctx); err != nil {
-		return schema.OrderedBlob{}, err
-	}
-	claim, sent := reservations.ClaimOf(ctx), false
-	reserved := claim.Charge(len(data) + len(reference.Data))
-	if !reserved {
-		if err := b.admitFree(reference, claim != nil); err != nil {
-			return schema.OrderedBlob{}, err
-		}
-	}
-	ordered, err := b.n.blobs.Submit(ctx, blobs.Submission{
-		Namespace: ns,
-		Data:      data,
-		Reserved:  reserved,
-		OnSend:    func() { sent = true },
-		Queue: func(tx payload.Transaction, h types.Hash) error {
-			return b.n.pool.AddReserved(tx, h, claim.Lane())
-		},
-	})
-	if !sent {
-		claim.Refund()
-	}
-	return ordered, err
-}
-
-// admitFree decides on a blob that no reservation pays for, before any work is done for it.
-func (b blobAPI) admitFree(reference payload.Transaction, exceedsReservation bool) error {
-	switch {
-	case !b.n.cfg.Blobs.ReservedOnly:
-		if err := b.view.admission.admit(reference); err != nil {
-			return err
-		}
-		return b.view.admitNamespace(reference.Namespace)
-	case exceedsReservation:
-		return fmt.Errorf("%w: it exceeds the reserved rate", api.ErrBlobBusy)
-	}
-	return fmt.Errorf("%w: this node only accepts them with a reservation", api.ErrBlobsOff)
+	return b.view.admission.SubmitBlob(ctx, b.n.blobs, ns, data)
 }
 
 // Blob implements api.Blobs.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/encrypted"
-	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
@@ -129,22 +128,6 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 	}
 }
 
-// ciphertextError converts the reason why an encrypted transaction would not be decrypted to a response, so that its
-// sender learns why.
-func ciphertextError(err error) error {
-	var refusal *mempool.Refusal
-	switch {
-	case err == nil || errors.As(err, &refusal):
-		return err
-	case errors.Is(err, decryption.ErrBacklog):
-		return api.Overloaded("Slow down and retry, or use another node.", "%v", err)
-	default:
-		return api.BadRequest(
-			"Encrypt the transaction again for this network and namespace (docs/rollups/encryption.md).",
-			"%v", err)
-	}
-}
-
 var _ api.DealingStore = (*apiView)(nil)
 
 // Dealing implements api.DealingStore.
@@ -154,12 +137,4 @@ func (v *apiView) Dealing(_ context.Context, _ types.Epoch, hash types.Hash) ([]
 		err = api.ErrUnavailable
 	}
 	return raw, err
-}
-
-// keyCost returns decryption.Cost, plus the padded key transaction that a ciphertext may need in types.ProtocolPadded.
-func (v *apiView) keyCost(tx []byte) int {
-	if encrypted.IsCiphertext(tx) && v.tables.Newest().Protocol() >= types.ProtocolPadded {
-		return decryption.Cost(tx) + encrypted.MinBytes
-	}
-	return decryption.Cost(tx)
 }

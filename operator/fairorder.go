@@ -4,16 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/espresso-avs/espresso/core/blob"
-	"github.com/espresso-avs/espresso/core/encrypted"
-	"github.com/espresso-avs/espresso/core/fair"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
-	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
-	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
-	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -82,48 +75,4 @@ func (c indexedBlocks) Payload(ctx context.Context, b *types.Block) ([]byte, []t
 		return nil, nil, err
 	}
 	return data.Payload, data.Namespaces, nil
-}
-
-// rejectDuty rejects a user's transaction that looks like a decryption key, a list, a cut-off or a blob's reference.
-// Only operators produce those. Invalid ones would cost every reader pairings, and can make it ignore the lists that
-// follow them in a block.
-func (v *apiView) rejectDuty(data []byte) error {
-	if (encrypted.IsKeys(data) || fair.IsTagged(data)) && v.tables.Newest().Protocol() >= fair.Protocol ||
-		blob.IsReference(data) && v.tables.Newest().Protocol() >= blob.Protocol {
-		return api.BadRequest("Change the first 16 bytes of the transaction.",
-			"the transaction starts with %q, which is reserved for operators", data[:16])
-	}
-	return nil
-}
-
-// submitFair accepts a transaction for fair ordering. If it is within the rate of the request's reservation, the limits
-// on free transactions do not apply. A rejected transaction costs nothing.
-func (v *apiView) submitFair(ctx context.Context, tx payload.Transaction) (err error) {
-	if err := v.checkSubmission(tx, true); err != nil {
-		return fairError(err)
-	}
-	if err := diskwatch.Check(ctx); err != nil {
-		return err
-	}
-	claim := reservations.ClaimOf(ctx)
-	if !claim.Charge(fairorder.Cost(v.tables.Newest().Protocol(), len(tx.Data)) + v.keyCost(tx.Data)) {
-		if err = v.admission.admit(tx); err == nil {
-			err = ciphertextError(v.decryption.Admit(tx.Namespace, tx.Data, true))
-		}
-	}
-	if err == nil {
-		err = v.fairOrder.Submit(tx.Namespace, tx.Data, claim.Lane())
-	}
-	if err != nil {
-		claim.Refund()
-	}
-	return fairError(err)
-}
-
-// fairError converts fairorder.ErrInactive to a response, and returns other errors unchanged.
-func fairError(err error) error {
-	if errors.Is(err, fairorder.ErrInactive) {
-		return api.BadRequest("Wait for the network's upgrade, or submit without fair ordering.", "%v", err)
-	}
-	return err
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
@@ -86,10 +87,11 @@ type Node struct {
 
 	reservations *reservations.Book // Nil if the node offers no reservations.
 
-	listener net.Listener
-	server   *api.Server
-	blobs    *blobs.Service
-	blobScan *blobScan
+	listener  net.Listener
+	server    *api.Server
+	admission *admission.Gate
+	blobs     *blobs.Service
+	blobScan  *blobScan
 }
 
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
@@ -100,7 +102,7 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
 		n.openBatches, n.openData, n.openEpochs, n.deps.wrapKeyCheck(n.checkStoredEvidence), n.openSoundness,
 		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openConsensus,
-		n.openReservations, n.openAPI,
+		n.openReservations, n.openAdmission, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())

@@ -1,4 +1,4 @@
-package operator
+package admission
 
 import (
 	"testing"
@@ -15,7 +15,7 @@ func TestAdmissionAllowsForTransitTimeOfLargeCommittee(t *testing.T) {
 	const steps, size = 4000, 1000 // One transaction every 10 ms.
 	acceptedWith := func(transit time.Duration) int {
 		step, accepted, decided, finalAt := 0, 0, 0, map[int]int{}
-		a := &admission{block: 4 << 20,
+		a := &backlog{block: 4 << 20,
 			waiting: func() int { return accepted - decided },
 			ahead:   func(types.NamespaceID, int) int { return accepted - decided },
 			decided: func() uint64 { return uint64(decided) },

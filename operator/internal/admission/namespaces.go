@@ -1,8 +1,7 @@
-package operator
+package admission
 
 import (
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/internal/places"
 )
 
 const (
@@ -23,11 +22,8 @@ func newNamespaceRate(uplink, operators int) float64 {
 	return float64(uplink) / rowPart / float64(rowBytes*operators) / float64(operators)
 }
 
-// newNamespaceLimit returns a function that rejects a free transaction if its namespace exceeds newNamespaceRate.
-func (n *Node) newNamespaceLimit() func(types.NamespaceID) error {
-	table := places.New()
-	return func(ns types.NamespaceID) error {
-		_, err := table.Admit(ns, n.deps.Now(), newNamespaceRate(n.network.Uplink(), n.tables.Newest().N()))
-		return err
-	}
+// AdmitNamespace rejects a free transaction if its namespace exceeds newNamespaceRate.
+func (g *Gate) AdmitNamespace(ns types.NamespaceID) error {
+	_, err := g.namespaces.Admit(ns, g.Now(), newNamespaceRate(g.Uplink(), g.Tables.Newest().N()))
+	return err
 }

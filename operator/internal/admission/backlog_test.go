@@ -1,4 +1,4 @@
-package operator
+package admission
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 
 // admissionTest simulates a node that accepts transactions, and a chain that orders them.
 type admissionTest struct {
-	admission
+	backlog
 	at       time.Time
 	held     int
 	finished uint64
