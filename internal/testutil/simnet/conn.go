@@ -1,7 +1,6 @@
 package simnet
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -12,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	pool "github.com/libp2p/go-buffer-pool"
 
 	"github.com/espresso-avs/espresso/internal/clock"
 )
@@ -115,11 +116,12 @@ type conn struct {
 	delay              time.Duration
 	readable, writable event
 
-	incoming  bytes.Buffer // The data that the peer has written and this end has not read.
-	arrived   int          // How much of incoming may be read.
-	ended     bool         // Set once the peer's close has arrived.
-	unsent    int          // The written bytes that wait for the uplink.
-	overhead  int          // The bytes that TLS would have added to them.
+	incoming  [][]byte // The writes of the peer that this end has not read. Their buffers are from a pool.
+	consumed  int      // How much of the first one has been read.
+	arrived   int      // How much of incoming may be read.
+	ended     bool     // Set once the peer's close has arrived.
+	unsent    int      // The written bytes that wait for the uplink.
+	overhead  int      // The bytes that TLS would have added to them.
 	queued    bool
 	closed    bool
 	closeSent bool
@@ -175,16 +177,29 @@ func (c *conn) Read(b []byte) (int, error) {
 			return 0, net.ErrClosed
 		case c.readable.expired():
 			return 0, os.ErrDeadlineExceeded
-		case c.arrived > 0 || len(b) == 0:
-			n := copy(b, c.incoming.Next(min(len(b), c.arrived)))
-			if c.arrived -= n; c.incoming.Len() == 0 && c.incoming.Cap() > 4*sendBuffer {
-				c.incoming = bytes.Buffer{} // Thousands of connections must not each keep their largest buffer.
-			}
-			return n, nil
+		case len(b) == 0:
+			return 0, nil
+		case c.arrived > 0:
+			return c.take(b[:min(len(b), c.arrived)]), nil
 		case c.ended:
 			return 0, io.EOF
 		}
 	}
+}
+
+// take fills b with data that has arrived.
+func (c *conn) take(b []byte) (n int) {
+	for n < len(b) {
+		first := c.incoming[0]
+		copied := copy(b[n:], first[c.consumed:])
+		n += copied
+		if c.consumed += copied; c.consumed == len(first) {
+			pool.Put(first)
+			c.incoming, c.consumed = slices.Delete(c.incoming, 0, 1), 0
+		}
+	}
+	c.arrived -= n
+	return n
 }
 
 // Write implements net.Conn.
@@ -199,7 +214,7 @@ func (c *conn) Write(b []byte) (int, error) {
 			return 0, os.ErrDeadlineExceeded
 		case c.unsent < sendBuffer:
 			if !c.peer.closed {
-				c.peer.incoming.Write(b)
+				c.peer.incoming = append(c.peer.incoming, append(pool.Get(len(b))[:0], b...))
 			}
 			c.written += int64(len(b))
 			if c.unsent += len(b); c.host.plaintext {
@@ -230,7 +245,7 @@ func (c *conn) Close() error {
 func (c *conn) close() {
 	if !c.closed {
 		c.host.conns = slices.DeleteFunc(c.host.conns, func(open *conn) bool { return open == c })
-		c.closed, c.incoming = true, bytes.Buffer{}
+		c.closed, c.incoming = true, nil
 		c.host.traffic.Connections--
 		c.host.enqueue(c)
 		c.readable.Broadcast()

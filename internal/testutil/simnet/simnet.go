@@ -1,15 +1,17 @@
 // Package simnet simulates a wide-area network in memory, for tests that run in the virtual time of testing/synctest.
 // Every host has an uplink of a given speed, and every pair of hosts has a fixed one-way delay.
 //
-// The model is more favorable than a real network. It has no packet loss, no slow start and no download limit. An
-// uplink serves its connections in turn, and a connection that was idle goes first, as on a router with fair queueing.
-// Within one connection, bytes leave in the order in which they were written.
+// The model is more favorable than a real network. It has no packet loss and no slow start. An uplink serves its
+// connections in turn, and a connection that was idle goes first, as on a router with fair queueing. Within one
+// connection, bytes leave in the order in which they were written. A downlink is unlimited unless SetDownlink is
+// called.
 package simnet
 
 import (
 	"context"
 	"math"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 )
@@ -33,6 +35,7 @@ type Network struct {
 	hosts     map[netip.Addr]*Host
 	listeners map[netip.AddrPort]*listener
 	sending   []*Host             // The hosts that have unsent data.
+	receiving []*Host             // The hosts whose downlinks have a queue.
 	steps     int64               // The number of steps so far.
 	arrivals  map[int64][]segment // The data in transit, by the step in which it arrives.
 	held      []segment           // The data that waits for the end of a partition, in order.
@@ -42,6 +45,7 @@ type Network struct {
 type segment struct {
 	to    *conn
 	bytes int
+	size  int       // The bytes on the wire, including headers.
 	last  bool      // Set if the sender has closed the connection.
 	held  time.Time // When it should have arrived, if it has to wait.
 }
@@ -89,12 +93,18 @@ func (n *Network) advance() {
 	}
 	n.sending = busy
 	for _, s := range n.arrivals[n.steps] {
-		if !s.deliver() {
-			s.held = time.Now()
-			n.held = append(n.held, s)
-		}
+		s.to.host.receive(s)
 	}
 	delete(n.arrivals, n.steps)
+	n.receiving = slices.DeleteFunc(n.receiving, (*Host).drainDownlink)
+}
+
+// arrive delivers a segment, or holds it until its partition ends. The caller must hold the mutex.
+func (n *Network) arrive(s segment) {
+	if !s.deliver() {
+		s.held = time.Now()
+		n.held = append(n.held, s)
+	}
 }
 
 // Host is a machine with one uplink.
@@ -106,6 +116,7 @@ type Host struct {
 	bytesPerStep float64
 	freeAt       float64 // The time at which the uplink has sent its current data, in steps.
 	fresh, busy  []*conn // The connections that wait for their first turn, and for a later one.
+	downlink     downlink
 	port         uint16
 	plaintext    bool
 	traffic      Traffic
@@ -184,7 +195,7 @@ func (h *Host) sendTurn() {
 	c.closeSent = s.last
 	size := s.bytes + c.overhead
 	size += packetHeaders * max(1, (size+packetPayload-1)/packetPayload)
-	c.overhead = 0
+	s.size, c.overhead = size, 0
 	h.traffic.Sent += int64(size)
 	c.peer.host.traffic.Received += int64(size)
 	h.freeAt += float64(size) / h.bytesPerStep

@@ -57,6 +57,34 @@ func TestConnectionsShareTheUplink(t *testing.T) {
 	})
 }
 
+func TestSendersShareTheDownlink(t *testing.T) {
+	// The two transfers and their packet headers take 1.05 s at 1 MB/s, and 0.05 s on the uplinks.
+	for mbit, want := range map[float64]time.Duration{8: 1050 * time.Millisecond, 0: 53 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			n := New(func(int, int) time.Duration { return testDelay })
+			go n.Run(t.Context())
+			receiver, data := n.AddHost(8), bytes.Repeat([]byte("0123456789"), 50_000)
+			receiver.SetDownlink(mbit)
+			fromA, a := connect(t, n, receiver)
+			fromB, b := connect(t, n, receiver)
+			began := time.Now()
+			for _, c := range []net.Conn{a, b} {
+				c.(*conn).host.SetUplink(80)
+				if _, err := c.Write(data); err != nil || c.Close() != nil {
+					t.Fatal(err)
+				}
+			}
+			for _, c := range []net.Conn{fromA, fromB} {
+				got, err := io.ReadAll(c)
+				took := time.Since(began) - testDelay
+				if err != nil || !bytes.Equal(got, data) || (took-want).Abs() > 15*time.Millisecond {
+					t.Errorf("%v Mbit/s: read %d bytes in %v, want %v: %v", mbit, len(got), took, want, err)
+				}
+			}
+		})
+	}
+}
+
 func TestReadEndsAtItsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := New(func(int, int) time.Duration { return testDelay })
