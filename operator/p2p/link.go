@@ -22,6 +22,7 @@ import (
 type link struct {
 	operator      types.Address
 	id            peer.ID
+	idText        string // The result of id.String, which is slow.
 	conn          network.Conn
 	circuit       bool // Set if the connection is relayed by another operator.
 	live          liveness
@@ -187,6 +188,7 @@ func (n *Network) newLink(conn network.Conn, operator types.Address) *link {
 	l := &link{operator: operator, id: conn.RemotePeer(), conn: conn, since: n.cfg.Now(), requests: newClient(),
 		invalidGossip: rate.NewLimiter(1, maxInvalidGossip), relayLimiter: newRelayLimiter()}
 	l.ctx, l.end = context.WithCancel(n.ctx)
+	l.idText = l.id.String()
 	l.circuit, l.live.wire, l.live.suspected = isCircuit(conn), wireOf(conn), make(chan struct{}, 1)
 	l.loopback = manet.IsIPLoopback(conn.RemoteMultiaddr())
 	if t := n.targets[operator]; t != nil {

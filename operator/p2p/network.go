@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -307,22 +308,28 @@ type Status struct {
 func (n *Network) Peers() []Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	all := map[types.Address]Status{}
-	for a, t := range n.targets {
-		all[a] = Status{Operator: a, Socket: t.text, Problem: t.problem}
-	}
-	for a, l := range n.operators {
-		s := all[a]
-		s.Operator, s.ID, s.Connected, s.Since, s.Problem = a, l.id.String(), true, l.since, ""
-		s.Name = n.nameOf(l.id)
-		s.Inbound, s.Circuit = l.conn.Stat().Direction == network.DirInbound, l.circuit
-		for _, q := range l.queues {
-			s.Queued += q.len()
+	operators := slices.AppendSeq(make([]types.Address, 0, len(n.operators)+len(n.targets)), maps.Keys(n.operators))
+	for a := range n.targets {
+		if n.operators[a] == nil {
+			operators = append(operators, a)
 		}
-		all[a] = s
 	}
-	out := slices.Collect(maps.Values(all))
-	slices.SortFunc(out, func(a, b Status) int { return slices.Compare(a.Operator[:], b.Operator[:]) })
+	slices.SortFunc(operators, func(a, b types.Address) int { return bytes.Compare(a[:], b[:]) })
+	out := slices.Grow([]Status(nil), len(operators))
+	for _, a := range operators {
+		s := Status{Operator: a}
+		if t := n.targets[a]; t != nil {
+			s.Socket, s.Problem = t.text, t.problem
+		}
+		if l := n.operators[a]; l != nil {
+			s.ID, s.Name, s.Connected, s.Since, s.Problem = l.idText, n.nameOf(l.id), true, l.since, ""
+			s.Inbound, s.Circuit = l.conn.Stat().Direction == network.DirInbound, l.circuit
+			for _, q := range l.queues {
+				s.Queued += q.len()
+			}
+		}
+		out = append(out, s)
+	}
 	return out
 }
 

@@ -181,7 +181,7 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, size
 // caller returns a peer's identity and request accounting, or the reason for not serving it.
 func (n *Network) caller(id peer.ID, p *Protocol) (Caller, *client, Reason) {
 	if l := n.linkOf(id); l != nil {
-		return Caller{l.operator, id.String()}, l.requests, ""
+		return Caller{l.operator, l.idText}, l.requests, ""
 	}
 	if !n.cfg.Public || !p.Public {
 		return Caller{}, nil, ReasonNotPublic
