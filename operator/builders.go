@@ -15,8 +15,8 @@ import (
 // builders. The seller is also nil if the network has no Vouchers contract.
 func (n *Node) newBuyer() (proposer.Buyer, proposer.Seller, error) {
 	cfg := &n.cfg.Builders
-	if n.deps.simulation.buyer != nil || len(cfg.URLs) == 0 {
-		return n.deps.simulation.buyer, nil, nil
+	if n.deps.simulation.Buyer != nil || len(cfg.URLs) == 0 {
+		return n.deps.simulation.Buyer, nil, nil
 	}
 	if n.deps.Escrow == nil {
 		return nil, nil, errors.New("builders: the deployment file has no builder_escrow, so builders could not pay " +
@@ -27,7 +27,7 @@ func (n *Node) newBuyer() (proposer.Buyer, proposer.Seller, error) {
 	}
 	buyer, err := builders.NewBuyer(builders.BuyerConfig{Builders: cfg.URLs, Domain: n.deps.Start.Domain,
 		Self: n.self, Signer: n.signer, Escrow: n.deps.Escrow, Patience: cfg.Patience, Now: n.deps.Now,
-		Log: n.deps.Log, GweiPerKiB: cfg.PricePerKiBGwei, Vouchers: n.vouchers, HTTP: n.deps.simulation.builders})
+		Log: n.deps.Log, GweiPerKiB: cfg.PricePerKiBGwei, Vouchers: n.vouchers, HTTP: n.deps.simulation.Builders})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -15,33 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/builders"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
-
-// builderAccount is a builder account with unlimited funds.
-type builderAccount struct{}
-
-func (builderAccount) Address() types.Address {
-	key, err := crypto.ToECDSA(append(make([]byte, 31), 5))
-	if err != nil {
-		return types.Address{}
-	}
-	return types.Address(crypto.PubkeyToAddress(key.PublicKey))
-}
-
-func (builderAccount) Sign(digest types.Hash) (s types.AccountSignature, err error) {
-	key, err := crypto.ToECDSA(append(make([]byte, 31), 5))
-	if err != nil {
-		return s, err
-	}
-	raw, err := crypto.Sign(digest[:], key)
-	copy(s[:], raw)
-	s[64] += 27
-	return s, err
-}
-
-func (builderAccount) Available(context.Context, types.Address) (uint64, error) { return 1e9, nil }
-
-func (builderAccount) Settled(context.Context, types.Hash) (bool, error) { return false, nil }
 
 func (cl *cluster) Committee(e types.Epoch) (*committee.Committee, bool) {
 	if int(e) < len(cl.start.Tables) {
@@ -60,9 +34,9 @@ func TestLeaderProposesBuilderPayload(t *testing.T) {
 	configure := func(c *Config) { c.Builders.URLs = []string{url} }
 	runCluster(t, 4, configure, func(t *testing.T, w *cluster) {
 		listener := w.listenForNodes()
-		w.escrow = builderAccount{}
+		w.escrow = operatortest.BuilderAccount{}
 		b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: w.start.Domain, Tables: w,
-			Account: builderAccount{}, Price: builders.Price{BaseGwei: 77},
+			Account: operatortest.BuilderAccount{}, Price: builders.Price{BaseGwei: 77},
 			MaxBytes: 1 << 20, Pool: mempool.DefaultLimits(), Bundles: 8, Now: time.Now})
 		swap := &market.Bundle{Transactions: []payload.Transaction{{Namespace: 1, Data: []byte("sell here")},
 			{Namespace: 2, Data: []byte("buy there")}}}
@@ -98,7 +72,7 @@ func TestLeaderProposesBuilderPayload(t *testing.T) {
 		if len(txs) != 2 || txs[0] != swap.Transactions[0].Hash() || txs[1] != swap.Transactions[1].Hash() {
 			t.Fatalf("block %d has %d transactions", at, len(txs))
 		}
-		if block.Header.FeeGwei != 77 || block.Header.FeeAccount != (builderAccount{}).Address() ||
+		if block.Header.FeeGwei != 77 || block.Header.FeeAccount != (operatortest.BuilderAccount{}).Address() ||
 			block.Builder == nil {
 			t.Fatalf("fee %d of %s, signature %v", block.Header.FeeGwei, block.Header.FeeAccount, block.Builder)
 		}

@@ -94,10 +94,10 @@ func TestOperatorSyncCostDoesNotGrowWithTheChain(t *testing.T) {
 		short, long := types.Epoch(4), testsize.Choose[types.Epoch](40, 8)
 		w.run(0)
 		w.haltIn(short)
-		l1.post(t, w.nodes[0], w.start.Params.First(short-1)+8)
+		l1.Post(t, w.nodes[0].disk, w.start.Params.First(short-1)+8)
 		requests, bytes := w.syncCost()
 		w.haltIn(long)
-		l1.post(t, w.nodes[0], w.start.Params.First(long-1)+8)
+		l1.Post(t, w.nodes[0].disk, w.start.Params.First(long-1)+8)
 		longRequests, longBytes := w.syncCost()
 		t.Logf("%d epochs: %.0f requests, %.0f bytes; %d epochs: %.0f requests, %.0f bytes", short, requests, bytes,
 			long, longRequests, longBytes)

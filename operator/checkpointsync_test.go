@@ -16,79 +16,25 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/registry"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// checkpointL1 is an L1 whose light client has the checkpoint that the test sets.
-type checkpointL1 struct {
-	*changingL1
-	anchor      atomic.Pointer[registry.Anchor]
-	stale       atomic.Bool // If set, the next checkpoint is read at prunedL1Block.
-	prunedReads atomic.Int32
-}
-
-// prunedL1Block is a block whose state the endpoint no longer has.
-var prunedL1Block = types.L1Ref{Number: 1, Hash: types.Hash{0xde, 0xad}}
-
-// Table implements L1.
-func (c *checkpointL1) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
-	if at == prunedL1Block {
-		c.prunedReads.Add(1)
-		return nil, nil, errors.New("historical state is not available")
-	}
-	return c.changingL1.Table(ctx, at)
-}
-
-// LatestAnchor implements checkpointSource.
-func (c *checkpointL1) LatestAnchor(context.Context) (*registry.Anchor, error) {
-	a := *c.anchor.Load()
-	if a.At = c.ref(c.head()); c.stale.Swap(false) {
-		a.At = prunedL1Block
-	}
-	return &a, nil
-}
-
 // withCheckpoints gives the cluster short epochs, a different stake table in each of them, and a light client. The
 // first n operators are in the genesis table.
-func (cl *cluster) withCheckpoints(n int) *checkpointL1 {
+func (cl *cluster) withCheckpoints(n int) *operatortest.CheckpointL1 {
 	cl.setGenesis(shortEpochs(), n)
-	l1 := &checkpointL1{changingL1: newChangingL1(cl, cl.members)}
-	l1.drifts = true
-	l1.anchor.Store(&registry.Anchor{Finality: registry.Finality{Block: cl.start.Genesis.Hash()}})
+	l1 := &operatortest.CheckpointL1{ChangingL1: newChangingL1(cl, cl.members)}
+	l1.Drifts = true
+	l1.Anchor.Store(&registry.Anchor{Finality: registry.Finality{Block: cl.start.Genesis.Hash()}})
 	cl.l1 = l1
 	return l1
-}
-
-// post makes the block that node n has at height h the latest checkpoint.
-func (c *checkpointL1) post(t testing.TB, n *Node, h types.Height) {
-	t.Helper()
-	b, err := n.disk.BlockAt(h)
-	if err != nil {
-		t.Fatal(err)
-	}
-	schedule := scheduleOf(t, n, b.Slot.Epoch)
-	c.anchor.Store(&registry.Anchor{Finality: registry.Finality{Height: h, Block: b.Hash(), Epoch: b.Slot.Epoch},
-		Table: schedule.Now.Table, NextTable: schedule.Next.Table})
-}
-
-func scheduleOf(t testing.TB, n *Node, e types.Epoch) hotshot.Agenda {
-	t.Helper()
-	raw, err := n.disk.Schedule(e)
-	if err != nil {
-		t.Fatalf("schedule of epoch %d: %v", e, err)
-	}
-	a, err := hotshot.DecodeAgenda(raw)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return a
 }
 
 // driveTo submits transactions to node i until it has indexed height h, because empty blocks are slow.
@@ -107,7 +53,7 @@ func (cl *cluster) checkSameState(i int) {
 	h := cl.start.Params.First(e)
 	cl.driveTo(0, h)
 	cl.await(i, h)
-	got, want := scheduleOf(cl.t, cl.nodes[i], e), scheduleOf(cl.t, cl.nodes[0], e)
+	got, want := operatortest.ScheduleOf(cl.t, cl.nodes[i].disk, e), operatortest.ScheduleOf(cl.t, cl.nodes[0].disk, e)
 	if !bytes.Equal(hotshot.EncodeAgenda(got), hotshot.EncodeAgenda(want)) {
 		cl.t.Errorf("node %d has the schedule %+v, want %+v", i, got, want)
 	}
@@ -140,14 +86,15 @@ func TestOperatorStartsFromCheckpoint(t *testing.T) {
 		old := payload.Transaction{Namespace: 7, Data: []byte("before the checkpoint")}
 		at := w.awaitTransaction(0, w.submit(0, old.Namespace, string(old.Data)))
 		w.driveTo(0, w.start.Params.First(3)+2)
-		l1.post(t, w.nodes[0], w.start.Params.First(3)+2)
-		if leaders := scheduleOf(t, w.nodes[0], 3).Leaders; leaders == nil || len(leaders.Suspended) == 0 {
+		l1.Post(t, w.nodes[0].disk, w.start.Params.First(3)+2)
+		leaders := operatortest.ScheduleOf(t, w.nodes[0].disk, 3).Leaders
+		if leaders == nil || len(leaders.Suspended) == 0 {
 			t.Fatal("the test needs a suspended leader at the checkpoint")
 		}
 		w.checkFalseHistoryIsRejected(l1, 4)
-		l1.stale.Store(true)
+		l1.Stale.Store(true)
 		w.run(4)
-		if got := l1.prunedReads.Load(); got != 1 {
+		if got := l1.PrunedReads.Load(); got != 1 {
 			t.Errorf("the pruned L1 block was read %d times, want once", got)
 		}
 		if got := w.nodes[4].tip.Height; got != w.start.Params.First(3) {
@@ -169,9 +116,9 @@ func TestOperatorStartsFromCheckpoint(t *testing.T) {
 
 // checkRestartAfterLostStore restarts node i, which prunes blocks, first with its store and then without it. It waits
 // until the node signs again.
-func (cl *cluster) checkRestartAfterLostStore(l1 *checkpointL1, i int) {
+func (cl *cluster) checkRestartAfterLostStore(l1 *operatortest.CheckpointL1, i int) {
 	cl.t.Helper()
-	l1.post(cl.t, cl.nodes[0], cl.nodes[0].disk.Tip().Height)
+	l1.Post(cl.t, cl.nodes[0].disk, cl.nodes[0].disk.Tip().Height)
 	cl.eventually("pruned blocks", func() bool { return cl.nodes[i].newAPIView().FirstHeight() > 0 })
 	cl.stop(i)
 	cl.run(i) // A store with pruned blocks must open again.
@@ -194,12 +141,12 @@ func (cl *cluster) checkRestartAfterLostStore(l1 *checkpointL1, i int) {
 }
 
 // checkFalseHistoryIsRejected starts node i while Ethereum has a different block than all of its peers.
-func (cl *cluster) checkFalseHistoryIsRejected(l1 *checkpointL1, i int) {
+func (cl *cluster) checkFalseHistoryIsRejected(l1 *operatortest.CheckpointL1, i int) {
 	cl.t.Helper()
-	other := &checkpointL1{changingL1: l1.changingL1}
-	anchor := *l1.anchor.Load()
+	other := &operatortest.CheckpointL1{ChangingL1: l1.ChangingL1}
+	anchor := *l1.Anchor.Load()
 	anchor.Block[0]++
-	other.anchor.Store(&anchor)
+	other.Anchor.Store(&anchor)
 	cfg := DefaultConfig()
 	cfg.DataDir = cl.t.TempDir()
 	key, err := vault.Observe(filepath.Join(cfg.DataDir, "vault"), cl.keys[i], cl.start.Domain)

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 // cryptoProbe measures the cryptography that every view requires. It is sampled while the chain runs, because the speed
@@ -29,7 +30,7 @@ type cryptoProbe struct {
 func newCryptoProbe(b *testing.B, w *cluster) *cryptoProbe {
 	p := &cryptoProbe{b: b, w: w, random: rand.New(rand.NewPCG(1, 1))}
 	for range w.keys {
-		p.tables = append(p.tables, ownTable(w.start.Tables[0]))
+		p.tables = append(p.tables, operatortest.OwnTable(w.start.Tables[0]))
 	}
 	p.view() // The first view has no parent certificate, so it is not measured.
 	return p

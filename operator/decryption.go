@@ -27,8 +27,8 @@ func (n *Node) openDecryption() error {
 		Network: shareNetwork{n.network}, Committee: n.tables.TableOrStored, DecryptShare: n.decryptShare,
 		Submit: n.proposer.SubmitDuty, Workers: runtime.GOMAXPROCS(0) / 2, Now: n.deps.Now, Log: n.deps.Log,
 	}
-	if change := n.deps.simulation.decryption; change != nil {
-		change(n, &cfg)
+	if change := n.deps.simulation.Decryption; change != nil {
+		change(n.parts(), &cfg)
 	}
 	n.decryption = decryption.New(cfg)
 	n.network.Handle(protoKeyShares, func(_ context.Context, from p2p.Caller, b []byte) ([]byte, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/builders"
+	"github.com/espresso-avs/espresso/operator/internal/inspect"
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
@@ -52,5 +53,5 @@ type Dependencies struct {
 	// for all operators. Zero means committee.TreeFrom, and tests lower it.
 	TreeFrom int
 
-	simulation simulation
+	simulation inspect.Hooks
 }

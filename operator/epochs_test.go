@@ -1,112 +1,20 @@
 package operator
 
 import (
-	"context"
-	"encoding/binary"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/ethereum/go-ethereum/common"
-	gethtypes "github.com/ethereum/go-ethereum/core/types"
-
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
-// changingL1 is an L1 that finalizes ten blocks per second, and whose operator set can change.
-type changingL1 struct {
-	startedAt time.Time
-	every     time.Duration
-	sockets   map[types.Address]string
-	drifts    bool // If set, the first operator's stake changes at each block, so every epoch has a different table.
-
-	mu        sync.Mutex                    // Guards operators.
-	operators map[uint64][]committee.Member // The operator sets, keyed by their first block.
-}
-
-func newChangingL1(w *cluster, members []committee.Member) *changingL1 {
-	m := &changingL1{startedAt: time.Now(), every: 100 * time.Millisecond, sockets: map[types.Address]string{},
-		operators: map[uint64][]committee.Member{0: members}}
-	for i, o := range w.members {
-		m.sockets[o.Operator] = w.start.Sockets[i]
-	}
-	return m
-}
-
-func (c *changingL1) ref(n uint64) types.L1Ref {
-	h := types.Hash{1}
-	if n > 1 {
-		binary.BigEndian.PutUint64(h[1:], n)
-	}
-	return types.L1Ref{Number: n, Hash: h}
-}
-
-func (c *changingL1) head() uint64 { return 1 + uint64(time.Since(c.startedAt)/c.every) }
-
-// setOperators changes the operator set, starting with the next block.
-func (c *changingL1) setOperators(members ...committee.Member) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.operators[c.head()+1] = members
-}
-
-// Watch implements finalizedChain.
-func (c *changingL1) Watch(ctx context.Context) <-chan types.L1Ref {
-	out := make(chan types.L1Ref)
-	go func() {
-		defer close(out)
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case out <- c.ref(c.head()):
-			}
-			if clock.Sleep(ctx, c.every) != nil {
-				return
-			}
-		}
-	}()
-	return out
-}
-
-// Header implements finalizedChain. It only fills in the parent hash.
-func (c *changingL1) Header(_ context.Context, hash types.Hash) (*gethtypes.Header, error) {
-	n := binary.BigEndian.Uint64(hash[1:9])
-	if n < 2 {
-		return nil, fmt.Errorf("no block before %d", n)
-	}
-	return &gethtypes.Header{ParentHash: common.Hash(c.ref(n - 1).Hash)}, nil
-}
-
-// Table implements finalizedChain.
-func (c *changingL1) Table(_ context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
-	if c.ref(at.Number) != at {
-		return nil, nil, fmt.Errorf("there is no such block")
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var best uint64
-	for n := range c.operators {
-		if n <= at.Number {
-			best = max(best, n)
-		}
-	}
-	members := slices.Clone(c.operators[best])
-	if c.drifts {
-		members[0].Weight += types.Weight(at.Number % 97)
-	}
-	sockets := make([]string, len(members))
-	for i, o := range members {
-		sockets[i] = c.sockets[o.Operator]
-	}
-	return members, sockets, nil
+func newChangingL1(w *cluster, members []committee.Member) *operatortest.ChangingL1 {
+	return operatortest.NewChangingL1(w.members, w.start.Sockets, members)
 }
 
 // shortEpochs returns parameters with which a test passes several epochs.
@@ -133,7 +41,7 @@ func TestNodesJoinAndLeaveAcrossEpochs(t *testing.T) {
 	runCluster(t, 5, configure, func(t *testing.T, w *cluster) {
 		w.setGenesis(shortEpochs(), 4)
 		l1 := newChangingL1(w, w.members[:4])
-		l1.drifts = true // The stake table changes every epoch, so a node that missed one must fetch it from peers.
+		l1.Drifts = true // The stake table changes every epoch, so a node that missed one must fetch it from peers.
 		w.l1 = l1
 		for i := range 4 {
 			w.run(i)
@@ -143,7 +51,7 @@ func TestNodesJoinAndLeaveAcrossEpochs(t *testing.T) {
 		// Operator 4 joins with so much stake that every certificate needs it. Operator 0 leaves.
 		heavy := w.members[4]
 		heavy.Weight = 5000
-		l1.setOperators(w.members[1], w.members[2], w.members[3], heavy)
+		l1.SetOperators(w.members[1], w.members[2], w.members[3], heavy)
 		w.run(4)
 		w.eventually("the newcomer's table", func() bool {
 			c := w.nodes[1].tables.Newest()
@@ -253,7 +161,7 @@ func TestNodeKeepsStakeTableIfStakeIsTooLow(t *testing.T) {
 		w.l1 = l1
 		w.runAll()
 		w.awaitEpoch(0, 2)
-		l1.setOperators() // All operators leave.
+		l1.SetOperators() // All operators leave.
 		known := w.nodes[0].tables
 		w.eventually("two epochs with one reading", func() bool {
 			newest := known.Newest()

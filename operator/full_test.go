@@ -42,7 +42,7 @@ func BenchmarkFullBlocks(b *testing.B) {
 // passEpochs gives the chain an L1 that advances. Without one, the chain would stop after the two genesis epochs.
 func (cl *cluster) passEpochs() {
 	l1 := newChangingL1(cl, cl.members)
-	l1.every = time.Second
+	l1.Every = time.Second
 	cl.l1 = l1
 }
 

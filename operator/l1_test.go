@@ -15,11 +15,12 @@ import (
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 // distantL1 is an L1 that has advanced far while the node was offline. It counts the requests.
 type distantL1 struct {
-	staticL1
+	operatortest.StaticL1
 	requested int
 }
 
@@ -33,7 +34,7 @@ func (d *distantL1) Header(_ context.Context, hash types.Hash) (*gethtypes.Heade
 // ones.
 func TestWatchL1LimitsHeadersAfterLongOutage(t *testing.T) {
 	const head, days = 3_000_000, 30_000
-	l1 := &distantL1{staticL1: staticL1{types.L1Ref{Number: head,
+	l1 := &distantL1{StaticL1: operatortest.StaticL1{Ref: types.L1Ref{Number: head,
 		Hash: types.Hash(common.BigToHash(big.NewInt(head)))}}}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -43,7 +44,7 @@ func TestWatchL1LimitsHeadersAfterLongOutage(t *testing.T) {
 		cancel()
 		return nil
 	}, zerolog.Nop())
-	if !errors.Is(err, context.Canceled) || len(onIndexed) == 0 || onIndexed[len(onIndexed)-1] != l1.ref {
+	if !errors.Is(err, context.Canceled) || len(onIndexed) == 0 || onIndexed[len(onIndexed)-1] != l1.Ref {
 		t.Fatalf("%d blocks told, %v", len(onIndexed), err)
 	}
 	if l1.requested > 600 {
@@ -58,14 +59,14 @@ func TestWatchL1LimitsHeadersAfterLongOutage(t *testing.T) {
 // operator set can have the registration or the sockets that it needs to connect.
 func TestWatchL1NotesBlocksWhileTheStateMachineWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l1 := &changingL1{startedAt: time.Now(), every: time.Second}
+		l1 := &operatortest.ChangingL1{StartedAt: time.Now(), Every: time.Second}
 		var noted, delivered atomic.Uint64
 		started := make(chan struct{})
 		go watchL1(t.Context(), l1, 1, func(ref types.L1Ref) { noted.Store(ref.Number) },
 			func(_ context.Context, e hotshot.Event) error {
 				<-started
 				for _, ref := range e.(hotshot.L1Finalized).L1 {
-					if want := delivered.Add(1); ref != l1.ref(want) {
+					if want := delivered.Add(1); ref != l1.Ref(want) {
 						t.Errorf("delivered block %d, want %d", ref.Number, want)
 					}
 				}

@@ -15,7 +15,7 @@ func TestNodeResyncsAfterLosingStore(t *testing.T) {
 	runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
 		w.setGenesis(shortEpochs(), 4)
 		l1 := newChangingL1(w, w.members)
-		l1.drifts = true // Each epoch has a different table.
+		l1.Drifts = true // Each epoch has a different table.
 		w.l1 = l1
 		w.runAll()
 		first := w.submit(0, 7, "before the loss")

@@ -139,7 +139,7 @@ func (n *Node) Run(ctx context.Context) error {
 	if errors.Is(err, context.Canceled) {
 		err = nil
 	}
-	if hook := n.deps.simulation.beforeClose; hook != nil {
+	if hook := n.deps.simulation.BeforeClose; hook != nil {
 		hook()
 	}
 	return errors.Join(err, n.close())

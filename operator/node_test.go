@@ -13,41 +13,19 @@ import (
 	"testing"
 	"time"
 
-	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
-	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 	"github.com/espresso-avs/espresso/operator/builders"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
-
-// staticL1 is an L1 whose finalized block is always block 1.
-type staticL1 struct{ ref types.L1Ref }
-
-func (s staticL1) Watch(ctx context.Context) <-chan types.L1Ref {
-	out := make(chan types.L1Ref, 1)
-	out <- s.ref
-	go func() {
-		<-ctx.Done()
-		close(out)
-	}()
-	return out
-}
-
-func (s staticL1) Table(context.Context, types.L1Ref) ([]committee.Member, []string, error) {
-	return nil, nil, fmt.Errorf("nothing is read here")
-}
-
-func (s staticL1) Header(context.Context, types.Hash) (*gethtypes.Header, error) {
-	return nil, fmt.Errorf("there is no other block")
-}
 
 // cluster is a committee of running nodes. runCluster and newLoopbackCluster create one.
 type cluster struct {
@@ -61,7 +39,7 @@ type cluster struct {
 	cfg      func(*Config)
 	quiet    bool
 	empty    func(types.Slot) bool // See Dependencies.Empty.
-	l1       finalizedChain        // If nil, a staticL1 is used.
+	l1       finalizedChain        // If nil, a StaticL1 is used.
 	escrow   builders.Escrow
 	vouchers vouchers.Deposits
 	treeFrom int // See Dependencies.TreeFrom.
@@ -107,7 +85,8 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 	}
 	w.members = members
 	// All clusters have the same keys. A different AVS keeps them apart if a node dials another cluster's port.
-	w.start.Domain, w.start.Protocol = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}, newestProtocol
+	w.start.Domain = types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}
+	w.start.Protocol = operatortest.NewestProtocol
 	binary.BigEndian.PutUint64(w.start.Domain.AVS[1:], rand.Uint64())
 	w.setGenesis(types.DefaultParams(), n)
 	for i := range n {
@@ -121,19 +100,8 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 // setGenesis puts the first n operators into the genesis stake table, which runs the protocol in cl.start.
 func (cl *cluster) setGenesis(p types.Params, n int) {
 	cl.t.Helper()
-	cl.start.Params, cl.start.Window, cl.start.Tables = p, 1<<40, nil
-	for e := range types.Epoch(2) {
-		c, err := committee.New(e, types.Hash{5}, cl.members[:n])
-		if err != nil {
-			cl.t.Fatal(err)
-		}
-		terms := committee.Terms{Expires: c.Expires(), Protocol: cl.start.Protocol}
-		cl.start.Tables = append(cl.start.Tables, c.WithTerms(terms))
-	}
-	cl.start.Genesis = types.Genesis(types.GenesisParams{L1: types.L1Ref{Number: 1, Hash: types.Hash{1}},
-		TimestampMs: 1,
-		Table:       cl.start.Tables[0].Commitment(),
-		Seed:        types.Hash{5}, EmptyPayload: savoiardi.EmptyCommitment})
+	cl.start.Params, cl.start.Window = p, operatortest.Window
+	cl.start.Genesis, cl.start.Tables = operatortest.Genesis(cl.t, cl.start.Protocol, cl.members[:n])
 }
 
 func (cl *cluster) run(i int) {
@@ -177,7 +145,7 @@ func (cl *cluster) tryRun(i int) error {
 	}
 	l1 := cl.l1
 	if l1 == nil {
-		l1 = staticL1{cl.start.Genesis.Header.L1}
+		l1 = operatortest.StaticL1{Ref: cl.start.Genesis.Header.L1}
 	}
 	signer := Signer(key)
 	if cl.signed != nil {
@@ -189,14 +157,14 @@ func (cl *cluster) tryRun(i int) error {
 	start := cl.start
 	start.Tables = nil
 	for _, c := range cl.start.Tables {
-		start.Tables = append(start.Tables, ownTable(c))
+		start.Tables = append(start.Tables, operatortest.OwnTable(c))
 	}
 	deps := Dependencies{Start: start, L1: l1, Members: cl.members, Keeper: signer, Version: "test", Now: time.Now,
 		Log: log, Empty: cl.empty, Escrow: cl.escrow, Vouchers: cl.vouchers, TreeFrom: cl.treeFrom}
 	if cl.links != nil {
 		cl.attach(cl.hosts[i], &cfg, &deps)
 	}
-	deps.simulation.promisedPeriod = cfg.Storage.Retention
+	deps.simulation.PromisedPeriod = cfg.Storage.Retention
 	node, err := Open(cl.t.Context(), cfg, deps)
 	if err != nil {
 		return errors.Join(err, key.Close())
@@ -207,10 +175,6 @@ func (cl *cluster) tryRun(i int) error {
 	go func() { done <- errors.Join(node.Run(ctx), key.Close()) }()
 	return nil
 }
-
-// ownTable returns a private copy of a stake table, as a separate process would have. With a shared table, one node's
-// cached keys would speed up all the others.
-func ownTable(c *committee.Committee) *committee.Committee { return c.WithEpoch(c.Epoch(), c.Seed()) }
 
 func (cl *cluster) stop(i int) {
 	cl.t.Helper()

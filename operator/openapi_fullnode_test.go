@@ -162,13 +162,16 @@ func (d *openAPI) startWithoutEthereum() apiServer {
 	file := filepath.Join(d.t.TempDir(), "node.yaml")
 	d.must(os.WriteFile(file, fmt.Appendf(nil, "{deployment: %q, l1_rpc: [%q], operators: [%[2]q], api: {listen: %q}, "+
 		"log_level: error}", deployment, down.URL, address), 0o600))
-	d.inBackground(func(ctx context.Context) error { return SimDaemon.FullNode(ctx, file, nil) })
+	d.inBackground(func(ctx context.Context) error { return RunFullNode(ctx, file, nil) })
 	avstest.Until(d.t, func() bool {
 		connection, err := net.Dial("tcp", address)
 		return err == nil && connection.Close() == nil
 	})
 	return apiServer{openAPI: d, url: "http://" + address, starting: true}
 }
+
+// RunFullNode runs a full node as its command does. See daemon_test.go.
+var RunFullNode func(ctx context.Context, file string, fatal func(error)) error
 
 // inBackground runs a service until the test ends.
 func (d *openAPI) inBackground(run func(context.Context) error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/client/vouchers"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -41,7 +42,7 @@ func TestResponsesMatchOpenAPI(t *testing.T) {
 		return
 	}
 	d, file := loadOpenAPI(t), filepath.Join(t.TempDir(), "coverage.json")
-	runInNewProcess(t, "GOMAXPROCS=1", "NO_PROXY=*", coverageVariable+"="+file)
+	operatortest.RunInNewProcess(t, "GOMAXPROCS=1", "NO_PROXY=*", coverageVariable+"="+file)
 	seen, err := os.ReadFile(file)
 	d.must(err)
 	d.must(json.Unmarshal(seen, &d.seen))
@@ -73,7 +74,7 @@ func (c apiCluster) server(i int) apiServer {
 func (c apiCluster) exercise() {
 	l1, bribed := c.withCheckpoints(5), true
 	c.quiet, c.empty = true, func(s types.Slot) bool { return s.Era.Steady() && bribed }
-	c.vouchers = richPayers{}
+	c.vouchers = operatortest.RichPayers{}
 	c.run(0)
 	first := c.server(0)
 	first.sweep(first.valuesAt(0, types.Hash{1}).with("id", "signing")) // This node has no peer and no block.
@@ -104,7 +105,7 @@ func (c apiCluster) exercise() {
 		first.valuesAt(tip, tx).with("epoch", 2, "namespace", 1),
 		valid.with("height", blob.Height, "index", blob.Index, "indexes", blob.Index))
 
-	l1.post(c.t, c.nodes[0], tip)
+	l1.Post(c.t, c.nodes[0].disk, tip)
 	c.run(4)
 	c.eventually("a node without the first blocks", func() bool { return c.nodes[4].newAPIView().FirstHeight() > h })
 	c.server(4).sweep(valid)

@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 var errEndpointOffline = errors.New("the endpoint is offline")
@@ -23,7 +24,7 @@ var errEndpointOffline = errors.New("the endpoint is offline")
 // unreliableL1 is an Ethereum endpoint that can go offline. Unless it is an archive, it retains the state of 128
 // blocks, of which 64 are not final yet.
 type unreliableL1 struct {
-	*changingL1
+	*operatortest.ChangingL1
 	archive   bool
 	finalized atomic.Uint64
 	offline   atomic.Bool
@@ -33,13 +34,13 @@ func (l *unreliableL1) Watch(ctx context.Context) <-chan types.L1Ref {
 	out := make(chan types.L1Ref)
 	go func() {
 		defer close(out)
-		for wait := time.Duration(0); clock.Sleep(ctx, wait) == nil; wait = l.every {
+		for wait := time.Duration(0); clock.Sleep(ctx, wait) == nil; wait = l.Every {
 			if l.offline.Load() {
 				continue
 			}
 			select {
 			case <-ctx.Done():
-			case out <- l.ref(l.finalized.Load()):
+			case out <- l.Ref(l.finalized.Load()):
 			}
 		}
 	}()
@@ -50,7 +51,7 @@ func (l *unreliableL1) Header(ctx context.Context, hash types.Hash) (*gethtypes.
 	if l.offline.Load() {
 		return nil, errEndpointOffline
 	}
-	return l.changingL1.Header(ctx, hash)
+	return l.ChangingL1.Header(ctx, hash)
 }
 
 func (l *unreliableL1) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
@@ -60,7 +61,7 @@ func (l *unreliableL1) Table(ctx context.Context, at types.L1Ref) ([]committee.M
 	case !l.archive && at.Number+64 < l.finalized.Load():
 		return nil, nil, errors.New("historical state is not available")
 	}
-	return l.changingL1.Table(ctx, at)
+	return l.ChangingL1.Table(ctx, at)
 }
 
 // outage is a failure of all Ethereum endpoints.
@@ -168,7 +169,7 @@ func (o outage) prepare(w *cluster) *unreliableL1 {
 	params.EpochBlocks, params.BeaconSteps = types.MinEpochBlocks, 2_000
 	w.start.Protocol = o.protocol
 	w.setGenesis(params, 4)
-	l1 := &unreliableL1{changingL1: newChangingL1(w, w.members), archive: o.archive}
+	l1 := &unreliableL1{ChangingL1: newChangingL1(w, w.members), archive: o.archive}
 	l1.finalized.Store(100)
 	w.l1, w.quiet = l1, true
 

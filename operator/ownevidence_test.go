@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/consensus"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
@@ -254,7 +255,7 @@ func TestOldAcknowledgementCoversNoLaterOffenseAfterACheckpoint(t *testing.T) {
 				later := w.doubleVote(accused, w.keys[accused], w.currentSlot(), 0)
 				checkpoint := w.start.Params.First(later.Epoch()+2) + 1
 				w.driveTo(0, checkpoint)
-				l1.post(t, w.nodes[0], checkpoint)
+				l1.Post(t, w.nodes[0].disk, checkpoint)
 				if err := os.RemoveAll(filepath.Join(w.dirs[accused], "store")); err != nil {
 					t.Fatal(err)
 				}
@@ -277,7 +278,7 @@ func TestOldAcknowledgementCoversNoLaterOffenseAfterACheckpoint(t *testing.T) {
 
 // slashingL1 finalizes a block every second, and has the slashes of one operator.
 type slashingL1 struct {
-	staticL1
+	operatortest.StaticL1
 	began time.Time
 
 	mu     sync.Mutex // Guards the fields below.
@@ -342,7 +343,7 @@ func (l *slashingL1) run(w *cluster) {
 func TestNodeStopsForANewSlashOfItsKeyOnEthereum(t *testing.T) {
 	t.Parallel()
 	runCluster(t, 1, slowBlocks, func(t *testing.T, w *cluster) {
-		l1 := &slashingL1{staticL1: staticL1{w.start.Genesis.Header.L1}, began: time.Now()}
+		l1 := &slashingL1{StaticL1: operatortest.StaticL1{Ref: w.start.Genesis.Header.L1}, began: time.Now()}
 		awaitCleared := func(block uint64) {
 			w.eventually("the slash is cleared", func() bool {
 				stop, err := w.incident(0).Stop()

@@ -76,7 +76,7 @@ func (n *Node) openNetwork() error {
 		Listen: n.cfg.P2P.Listen, Identity: identity, Domain: n.deps.Start.Domain, Operator: n.self, Name: n.cfg.Name,
 		Signer: n.signer, Members: n.deps.peerCheck(n.admitted), Handler: n.receive,
 		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 5120, Validate: n.receiveEvidence}},
-		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.network,
+		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.Network,
 		Uplink: int(n.cfg.P2P.UplinkMbit * 1e6 / 8), PortMapping: n.cfg.P2P.PortMapping,
 		Timing: p2p.Timing{ViewTimeout: n.cfg.Consensus.ViewTimeout, L1Delay: n.cfg.Consensus.L1Delay},
 	})
@@ -202,7 +202,7 @@ func (n *Node) openIndexer() (err error) {
 	n.indexer.refetchBlock, n.indexer.isPastRecent = n.blocks.Refetch, n.isPastRecent
 	at := n.indexer.position
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, at.height, at.transactions, at.bytes)
-	if delay := n.deps.simulation.beforeIndex; delay != nil {
+	if delay := n.deps.simulation.BeforeIndex; delay != nil {
 		n.indexer.beforeIndex = delay
 	}
 	n.noteAbsent()

@@ -6,17 +6,15 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
-
-// newestProtocol is the version that the tests of whole nodes run. It may be one that is not released.
-var newestProtocol = types.Domain{ChainID: 31337}.NewestProtocol()
 
 // Running networks still use the earlier protocols, and the other tests run the latest one. With each earlier protocol,
 // the nodes order a transaction, restart, pass an epoch root, and order a censored transaction in a fallback era.
 func TestNodesRunEveryEarlierProtocol(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
-	for protocol := types.ProtocolBase; protocol < newestProtocol; protocol++ {
+	for protocol := types.ProtocolBase; protocol < operatortest.NewestProtocol; protocol++ {
 		t.Run(fmt.Sprint(protocol), func(t *testing.T) {
 			runCluster(t, 4, nil, func(t *testing.T, w *cluster) {
 				w.start.Protocol = protocol

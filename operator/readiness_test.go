@@ -9,13 +9,14 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 func TestNodeStaysReadyUntilTheChainRunsAnUnsupportedProtocol(t *testing.T) {
 	t.Parallel()
 	runCluster(t, 1, nil, func(t *testing.T, w *cluster) {
 		w.runAll()
-		node, next := w.nodes[0], newestProtocol+1
+		node, next := w.nodes[0], operatortest.NewestProtocol+1
 		get := func(path string) (int, string) {
 			response, err := http.Get("http://" + node.API() + path)
 			if err != nil {

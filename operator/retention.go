@@ -40,7 +40,7 @@ func (n *Node) chooseRetention() error {
 // promisedPeriod returns the number of L1 blocks for which every operator stores the data that it has signed for.
 func (n *Node) promisedPeriod() (uint64, error) {
 	window := n.deps.Start.Window
-	if period := n.deps.simulation.promisedPeriod; period != 0 {
+	if period := n.deps.simulation.PromisedPeriod; period != 0 {
 		return min(period, window), nil
 	}
 	if n.deps.Start.Domain.ChainID != devnetChainID {

@@ -2,54 +2,82 @@ package operator
 
 import (
 	"context"
-	"net/http"
 
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/batches"
-	"github.com/espresso-avs/espresso/operator/decryption"
+	"github.com/espresso-avs/espresso/operator/internal/inspect"
 	"github.com/espresso-avs/espresso/operator/p2p"
-	"github.com/espresso-avs/espresso/operator/proposer"
+	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// simulation holds the parts that the wide-area benchmark replaces, so that it can run many nodes in one process. It
-// is zero in a real node, and cannot be set outside this package.
-type simulation struct {
-	network  p2p.Simulation
-	crypto   verify.Crypto
-	members  func(p2p.Members) p2p.Members     // Wraps the check of the peers' keys.
-	peers    func(batches.Peers) batches.Peers // Wraps the transport of the pieces of batches.
-	buyer    proposer.Buyer                    // Replaces the client for block builders.
-	builders http.RoundTripper                 // Carries the requests to block builders.
+// This file connects a node to package inspect, through which the simulations replace and observe its parts.
 
-	promisedPeriod uint64 // If it is not 0, it shortens the retention period, as a devnet does.
+func init() {
+	inspect.HooksOf = func(deps any) *inspect.Hooks { return &deps.(*Dependencies).simulation }
+	inspect.PartsOf = func(node any) *inspect.Node { return node.(*Node).parts() }
+	inspect.Limits.SettleBlocks, inspect.Limits.MinSkip = settleBlocks, minSkip
+	inspect.Limits.WindowBlocks, inspect.Limits.DuplicateWindow = windowBlocks, duplicateWindow
+	inspect.Limits.PruneInterval = pruneInterval
+}
 
-	decryption func(*Node, *decryption.Config) // Changes the dependencies of the decryption service.
+// parts returns the components that New has created so far.
+func (n *Node) parts() *inspect.Node {
+	return &inspect.Node{
+		Self: n.self, Signer: n.signer, Retain: n.retain, MaxPayload: n.cfg.Payload.MaxBytes, Disk: n.disk,
+		Evidence: n.evidence, Tables: n.tables, Registry: n.registry, Progress: n.progress, Network: n.network,
+		Pool: n.pool, Batches: n.batches, Data: n.data, Epochs: n.epochs, Doppelganger: n.doppelganger,
+		Vouchers: n.vouchers, Proposer: n.proposer, Upgrade: n.upgrade, Consensus: n.consensus,
+		Reservations: n.reservations, Server: n.server, Blobs: n.blobs,
 
-	beforeIndex func(context.Context, *types.Block) // Delays the indexing of a block, at the tip or in a gap.
-	beforeClose func()                              // Runs when the node has stopped, while its store is still open.
+		NewView: n.inspectView, Close: n.close, TxLimit: n.txLimit, ReopenEpoch: n.reopenEpoch,
+		DACommittee: n.daCommittee, PrecedesKey: n.precedesKey, IsKeyRetired: n.isKeyRetired,
+		WatchMembership: func(ctx context.Context, key *vault.Vault) error {
+			other := &Node{signer: key, self: n.self, tip: n.tip, tables: n.tables, epochs: n.epochs,
+				progress: n.progress}
+			return other.watchMembership(ctx)
+		},
+
+		Unindexed:      func() uint64 { return n.indexer.gaps.size() },
+		LastUnindexed:  func(h types.Height) types.Height { return n.indexer.gaps.last(h) },
+		Settled:        func() types.Height { return n.indexer.absence.Load().settled },
+		SetOnIndexed:   func(f func(types.Hash, []types.Hash) error) { n.indexer.onIndexed = f },
+		ArchiveChecked: func() bool { return n.archive.checked.Load() },
+		BlobsScanned: func(h types.Height) bool {
+			n.blobScan.mu.Lock()
+			defer n.blobScan.mu.Unlock()
+			return n.blobScan.next > h && n.blobScan.unchecked.size() == 0
+		},
+	}
+}
+
+func (n *Node) inspectView() *inspect.View {
+	v := n.newAPIView()
+	return &inspect.View{Node: v, Archiver: v, Blobs: blobAPI{n, v}, AdmitNamespace: v.admitNamespace,
+		Enqueue: func(tx payload.Transaction) error { return v.enqueue(tx, tx.Hash(), nil) }}
 }
 
 // crypto returns the signature scheme.
 func (d *Dependencies) crypto() verify.Crypto {
-	if d.simulation.crypto == nil {
+	if d.simulation.Crypto == nil {
 		return verify.BLS{}
 	}
-	return d.simulation.crypto
+	return d.simulation.Crypto
 }
 
 // peerCheck returns the component that decides which operators may connect.
 func (d *Dependencies) peerCheck(admitted p2p.Members) p2p.Members {
-	if d.simulation.members == nil {
+	if d.simulation.Members == nil {
 		return admitted
 	}
-	return d.simulation.members(admitted)
+	return d.simulation.Members(admitted)
 }
 
 // batchPeers returns the component that sends the pieces of batches and measures the links.
 func (d *Dependencies) batchPeers(network *p2p.Network) batches.Peers {
-	if d.simulation.peers == nil {
+	if d.simulation.Peers == nil {
 		return network
 	}
-	return d.simulation.peers(network)
+	return d.simulation.Peers(network)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/simnet"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
 // The links of a cluster in virtual time are those of a data center.
@@ -20,15 +21,15 @@ const (
 )
 
 // runCluster calls test with n nodes that have not started yet. They run in virtual time, on a simulated local network,
-// so no timeout depends on the speed of the machine. If change is not nil, it changes each node's configuration. Like
-// runWAN, runCluster runs the test again in a new process, and a test can only call it once.
+// so no timeout depends on the speed of the machine. If change is not nil, it changes each node's configuration.
+// runCluster runs the test again in a new process, and a test can only call it once.
 func runCluster(t *testing.T, n int, change func(*Config), test func(t *testing.T, w *cluster)) {
 	t.Helper()
-	if os.Getenv(wanDirVariable) == "" {
-		runInNewProcess(t, "GOMAXPROCS=1", "NO_PROXY=*")
+	if os.Getenv(operatortest.DirVariable) == "" {
+		operatortest.RunInNewProcess(t, "GOMAXPROCS=1", "NO_PROXY=*")
 		return
 	}
-	runInVirtualTime(t, func(t *testing.T) {
+	operatortest.RunInVirtualTime(t, func(t *testing.T) {
 		w := newCluster(t, n, change)
 		w.useSimulatedLinks(t.Context())
 		test(t, w)
@@ -76,7 +77,7 @@ func (cl *cluster) listenForNodes() net.Listener {
 
 // attach makes a node use a simulated host instead of real sockets.
 func (cl *cluster) attach(host *simnet.Host, cfg *Config, deps *Dependencies) {
-	cfg.P2P.Listen, deps.simulation.network = []string{hostPort(host, 9470)}, host
+	cfg.P2P.Listen, deps.simulation.Network = []string{hostPort(host, 9470)}, host
 	deps.Listen = func() net.Listener {
 		listener, err := host.Listen(hostPort(host, 8770))
 		if err != nil {

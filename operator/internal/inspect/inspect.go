@@ -1,0 +1,116 @@
+// Package inspect lets the simulations replace and observe parts of a node that package operator does not export.
+package inspect
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/espresso-avs/espresso/client/vouchers"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/consensus"
+	"github.com/espresso-avs/espresso/operator/decryption"
+	"github.com/espresso-avs/espresso/operator/doppelganger"
+	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/blobs"
+	"github.com/espresso-avs/espresso/operator/internal/reservations"
+	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/progress"
+	"github.com/espresso-avs/espresso/operator/proposer"
+	"github.com/espresso-avs/espresso/operator/store"
+	"github.com/espresso-avs/espresso/operator/upgrade"
+	"github.com/espresso-avs/espresso/operator/vault"
+	"github.com/espresso-avs/espresso/slashing/cases"
+)
+
+// Package operator sets these variables when it is initialized. This package cannot name its types, because it is
+// imported there.
+var (
+	// HooksOf returns the hooks of an *operator.Dependencies, which the caller may change.
+	HooksOf func(deps any) *Hooks
+	// PartsOf returns the parts of an *operator.Node.
+	PartsOf func(node any) *Node
+	// Limits holds the constants of a node on which the timing of scenarios depends.
+	Limits struct {
+		SettleBlocks, MinSkip, WindowBlocks types.Height
+		DuplicateWindow, PruneInterval      time.Duration
+	}
+)
+
+// Hooks holds the parts that a simulation replaces, so that it can run many nodes in one process. It is zero in a real
+// node.
+type Hooks struct {
+	Network  p2p.Simulation
+	Crypto   verify.Crypto
+	Members  func(p2p.Members) p2p.Members     // Wraps the check of the peers' keys.
+	Peers    func(batches.Peers) batches.Peers // Wraps the transport of the pieces of batches.
+	Buyer    proposer.Buyer                    // Replaces the client for block builders.
+	Builders http.RoundTripper                 // Carries the requests to block builders.
+
+	PromisedPeriod uint64 // If it is not 0, it shortens the retention period, as a devnet does.
+
+	// Decryption changes the dependencies of the decryption service. The node only has the parts that precede it.
+	Decryption func(*Node, *decryption.Config)
+
+	BeforeIndex func(context.Context, *types.Block) // Delays the indexing of a block, at the tip or in a gap.
+	BeforeClose func()                              // Runs when the node has stopped, while its store is still open.
+}
+
+// Node holds the parts of a node. Those whose types are private to package operator are reached through functions.
+type Node struct {
+	Self         types.Address
+	Signer       interface{ Protection() vault.Protection }
+	Retain       store.Retention
+	MaxPayload   int // The setting payload.max_bytes.
+	Disk         *store.Store
+	Evidence     *cases.Store
+	Tables       *epochs.Tables
+	Registry     *prometheus.Registry
+	Progress     *progress.Progress
+	Network      *p2p.Network
+	Pool         *proposer.Pool
+	Batches      *batches.Exchange
+	Data         *availability.Layer
+	Epochs       *epochs.Epochs
+	Doppelganger *doppelganger.Detector
+	Vouchers     *vouchers.Payee
+	Proposer     *proposer.Proposer
+	Upgrade      *upgrade.Coordinator
+	Consensus    *consensus.Consensus
+	Reservations *reservations.Book
+	Server       *api.Server
+	Blobs        *blobs.Service
+
+	NewView      func() *View
+	Close        func() error // Closes a node that has not run.
+	TxLimit      func() int
+	ReopenEpoch  func(types.Epoch) bool
+	DACommittee  func(types.Epoch) []types.OperatorIndex
+	PrecedesKey  func(types.Epoch) bool
+	IsKeyRetired func(types.Address, types.Epoch) bool
+	// WatchMembership runs the node's check of its membership as if it had another key.
+	WatchMembership func(context.Context, *vault.Vault) error
+
+	Unindexed      func() uint64                              // The number of heights in the gaps of the index.
+	LastUnindexed  func(types.Height) types.Height            // The last such height up to the given one, or 0.
+	Settled        func() types.Height                        // The last height that a restarted node may not skip.
+	SetOnIndexed   func(func(types.Hash, []types.Hash) error) // Replaces what the indexer calls after a block.
+	ArchiveChecked func() bool                                // Whether an archive has listed its missing payloads.
+	BlobsScanned   func(types.Height) bool                    // Whether the scan for lost shares has passed a height.
+}
+
+// View is the backend of a node's API, without HTTP.
+type View struct {
+	api.Node
+	api.Archiver
+	api.Blobs
+	Enqueue        func(payload.Transaction) error // Like Submit, but skips the checks of the transaction's content.
+	AdmitNamespace func(types.NamespaceID) error   // Applies the limit on new namespaces.
+}

@@ -1,0 +1,220 @@
+package simulation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"runtime/pprof"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/internal/httpx"
+	"github.com/espresso-avs/espresso/internal/testutil/simnet"
+	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
+)
+
+// sim is a running scenario. Its own goroutines take turns: only the holder of turn may use its fields, and it passes
+// the turn on while it waits. A mutex would not do, because virtual time stops while a goroutine waits for one.
+type sim struct {
+	*wan
+	simLedger
+	turn          chan struct{}
+	scenario      *simScenario
+	random        *rand.Rand
+	began         time.Time
+	ethereum      *simEthereum
+	audit         simAudit
+	blobLog       simBlobLog
+	buyer         *simBuyer // Nil without reserved traffic.
+	operators     []*simOperator
+	readers       []*simReader
+	users         *simnet.Host   // Runs the clients, the full nodes, the relay and the builder.
+	local         sync.Map       // The *pipetest.Listener of each server that is reached without delay, by address.
+	active        map[string]int // The number of events of each kind that are in progress.
+	counts        map[string]int
+	restoring     bool                  // If set, an operator has lost its data and is syncing.
+	alone         bool                  // Set while runAlone runs an event.
+	quiet         bool                  // If set, users submit no more transactions.
+	historyDue    atomic.Bool           // If set, history is no longer slow.
+	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
+
+	loads            map[int]time.Time          // When a load last had transactions of each size.
+	overloaded       time.Time                  // When a load last exceeded the capacity.
+	fairFlood        time.Time                  // When a flood last used fair ordering.
+	ethereumImpaired time.Time                  // When Ethereum last had a fault.
+	longestMute      time.Duration              // See simReport.
+	failure          atomic.Pointer[simFailure] // The first failure, which ends the run.
+	badBatches       atomic.Int64               // The number of messages that faulty authors have handled.
+	slowBlocks       atomic.Int64               // The number of old blocks that were slow to index.
+}
+
+// simHostKey is the key of the context value that holds the host from which a service connects.
+type simHostKey struct{}
+
+func newSim(t *testing.T, scenario *simScenario) *sim {
+	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
+		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
+		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}, loads: map[int]time.Time{}}
+	s.turn <- struct{}{}
+	if len(scenario.Operators) != len(s.hosts) {
+		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
+	}
+	s.users = s.links.AddHost(1000)
+	s.users.SetZone(simnet.AnyZone)
+	httpx.DialContext, httpx.ListenTCP = s.dialSocket, s.listenSocket
+	httpx.SharedTransport = httpx.NewClient(httpx.ClientOptions{}).Transport
+	for i, host := range s.hosts { // A socket does not have to name the network key, which changes with the machine.
+		s.start.Sockets[i] = host.Addr().String() + ":9470"
+	}
+	s.ethereum = newSimEthereum(s.wan, scenario)
+	go func() { _ = http.Serve(s.listenLocally(simL1Address), s.ethereum) }()
+	raw, err := s.ethereum.deployment.Encode()
+	s.must(errors.Join(err, os.WriteFile(s.path("deployment.json"), raw, 0o600)))
+	s.simLedger.begin(&s.start)
+	for i := range s.hosts {
+		s.operators = append(s.operators, s.newOperator(i))
+	}
+	return s
+}
+
+func (s *sim) path(name string) string {
+	return filepath.Join(os.Getenv(operatortest.DirVariable), name)
+}
+
+func (s *sim) listenLocally(address string) net.Listener {
+	l := pipetest.New()
+	s.local.Store(address, l)
+	return l
+}
+
+func (s *sim) dialSocket(ctx context.Context, network, address string) (net.Conn, error) {
+	if l, ok := s.local.Load(address); ok {
+		conn, err := l.(*pipetest.Listener).Client().Transport.(*http.Transport).DialContext(ctx, network, address)
+		if err == nil && address != simL1Address {
+			conn = signerPipe{conn}
+		}
+		return conn, err
+	}
+	host, _ := ctx.Value(simHostKey{}).(*simnet.Host)
+	conn, err := cmp.Or(host, s.users).Dial(ctx, address)
+	if err == nil {
+		simnet.KeepAlive(conn, 13*time.Second) // As the dialer of package httpx does.
+	}
+	return conn, err
+}
+
+func (s *sim) listenSocket(address string) (net.Listener, error) {
+	for _, host := range s.hosts {
+		if strings.HasPrefix(address, host.Addr().String()+":") {
+			return host.Listen(address)
+		}
+	}
+	return s.users.Listen(address)
+}
+
+// withTurn calls f from a goroutine that does not have the turn.
+func (s *sim) withTurn(f func()) {
+	s.turn <- struct{}{}
+	defer func() { <-s.turn }()
+	f()
+}
+
+// withoutTurn lets the other goroutines run while f waits.
+func (s *sim) withoutTurn(f func()) {
+	<-s.turn
+	defer func() { s.turn <- struct{}{} }()
+	f()
+}
+
+func (s *sim) spawn(f func()) { go s.withTurn(f) }
+
+func (s *sim) sleep(d time.Duration) { s.withoutTurn(func() { time.Sleep(d) }) }
+
+func (s *sim) sleepSeconds(seconds int) { s.sleep(time.Duration(seconds) * time.Second) }
+
+// sleepUntil has no time limit, because the checks end a run that makes no progress.
+func (s *sim) sleepUntil(holds func() bool) {
+	for !holds() {
+		s.sleep(200 * time.Millisecond)
+	}
+}
+
+// simFailure describes why a run failed.
+type simFailure struct {
+	Known string // The name of the known failure, or "".
+	Text  string
+}
+
+// failf records the first failure of the run. It does not need the turn.
+func (s *sim) failf(format string, args ...any) { s.failKnown("", fmt.Sprintf(format, args...)) }
+
+func (s *sim) failKnown(name, text string) {
+	text = fmt.Sprintf("after %.1f s: %s", time.Since(s.began).Seconds(), text)
+	s.failure.CompareAndSwap(nil, &simFailure{name, text})
+}
+
+func (s *sim) runEvent(e simEvent) {
+	s.counts[e.Do]++
+	s.active[e.Do]++
+	simActions[e.Do](s, e)
+	s.active[e.Do]--
+}
+
+// runScenario plays the timeline, and applies the checks every second until the run ends or one fails.
+func (s *sim) runScenario() {
+	for _, o := range s.operators {
+		s.spawn(o.supervise)
+	}
+	s.spawn(s.postCheckpoints)
+	s.startRelay()
+	s.startTraffic()
+	remaining, done := len(s.scenario.Events), false
+	for _, e := range s.scenario.Events {
+		if simActions[e.Do] == nil {
+			s.t.Fatalf("unknown event %q; the events are %v", e.Do, slices.Sorted(maps.Keys(simActions)))
+		}
+		s.spawn(func() {
+			s.sleep(time.Duration(e.At)*time.Second + time.Duration(s.random.IntN(1000))*time.Millisecond)
+			s.awaitOccasion(e)
+			if e.Alone {
+				s.runAlone(func() { s.runEvent(e) })
+			} else {
+				s.runEvent(e)
+			}
+			remaining--
+		})
+	}
+	s.spawn(func() {
+		s.sleepUntil(func() bool { return remaining == 0 })
+		s.checkEndState()
+		done = true
+	})
+	for ; !done && s.failure.Load() == nil && !s.t.Failed(); s.sleep(time.Second) {
+		if s.checkProgress(); time.Since(s.began) > simRunLimit {
+			s.failf("the run did not end; the events in progress are %v", s.active)
+		}
+	}
+	if s.failure.Load() != nil {
+		for _, o := range s.operators {
+			s.t.Log(o)
+		}
+		for _, r := range s.readers {
+			s.t.Logf("%s: at height %d", r.name, r.height)
+		}
+		if slices.ContainsFunc(s.operators, (*simOperator).isStopping) {
+			s.must(pprof.Lookup("goroutine").WriteTo(s.t.Output(), 1))
+		}
+	}
+}
