@@ -5,18 +5,18 @@ import (
 	"context"
 	"io"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
-// Turn is a class of background data. All writers of one class share a single turn at the pacer, so each class delays
-// other bulk data by at most one chunk.
+// Turn is a class of background data. Each class has its own share of the uplink, however many writers it has.
 type Turn uint8
 
 // The classes of background data.
 const (
-	TurnBlobs Turn = iota + 1
-	TurnReservedBlobs
-	TurnBlobReads
-	turns
+	TurnBlobs         = Turn(capacity.FreeBlobs)
+	TurnReservedBlobs = Turn(capacity.ReservedBlobs)
+	TurnBlobReads     = Turn(capacity.BlobReads)
 )
 
 const (
@@ -37,10 +37,9 @@ const (
 	backgroundPart = 0.5
 )
 
-// background holds the turns, and limits background data unless the speed of the uplink is configured. The estimate of
-// that speed is not enough, because it only reacts to queues that are long enough to slow the chain.
+// background limits background data unless the speed of the uplink is configured. The estimate of that speed is
+// not enough, because it only reacts to queues that are long enough to slow the chain.
 type background struct {
-	turns [turns]chan struct{} // Each holds a token while a writer waits for the pacer.
 	limit pacer
 	// Only the goroutine that estimates the uplink uses these fields.
 	rate     float64
@@ -50,11 +49,7 @@ type background struct {
 }
 
 func newBackground() *background {
-	b := &background{limit: pacer{rate: firstBackgroundRate}, rate: firstBackgroundRate}
-	for i := range b.turns {
-		b.turns[i] = make(chan struct{}, 1)
-	}
-	return b
+	return &background{limit: pacer{rate: firstBackgroundRate}, rate: firstBackgroundRate}
 }
 
 // adapt updates the limit after a round of probes that measured the given queueing delay. The estimated speed of the
@@ -73,25 +68,19 @@ func (b *background) adapt(delay time.Duration, uplink float64) {
 	case delay < congestedDelay/4 && min(used, b.used) > 0.9:
 		b.rate *= backgroundGrowth
 	}
-	b.rate = min(max(b.rate, backgroundPart*max(uplink, minUplink)), cmp.Or(uplink, maxUplink))
+	b.rate = min(max(b.rate, backgroundPart*max(uplink, minUplink)), cmp.Or(uplink, capacity.MaxSpeed))
 	b.limit.setRate(b.rate)
 	b.previous, b.used = now, used
 }
 
 // awaitBackground is like pacer.await, for background data.
 func (n *Network) awaitBackground(ctx context.Context, turn Turn, want int) (size int, err error) {
-	select {
-	case n.background.turns[turn] <- struct{}{}:
-		defer func() { <-n.background.turns[turn] }()
-	case <-ctx.Done():
-		return 0, ctx.Err()
-	}
 	if n.cfg.Uplink == 0 {
-		if want, _, err = n.background.limit.await(ctx, want); err != nil {
+		if want, _, err = n.background.limit.await(ctx, capacity.Class(turn), want); err != nil {
 			return 0, err
 		}
 	}
-	size, _, err = n.pacer.await(ctx, want)
+	size, _, err = n.pacer.await(ctx, capacity.Class(turn), want)
 	return size, err
 }
 

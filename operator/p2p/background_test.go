@@ -3,36 +3,54 @@ package p2p
 import (
 	"context"
 	"io"
+	"math"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
-// floodBackground starts 50 writers of blobs, which run until the test ends.
-func floodBackground(ctx context.Context, n *Network) {
+// flood starts writers of one class, which run until ctx ends.
+func flood(ctx context.Context, n *Network, turn Turn, writers int, w io.Writer) {
 	data := make([]byte, 1<<20)
-	for range 50 {
+	for range writers {
 		go func() {
 			for ctx.Err() == nil {
-				n.requestWriter(ctx, nil, &Protocol{Turn: TurnBlobs}, io.Discard, len(data)).Write(data)
+				n.requestWriter(ctx, nil, &Protocol{Turn: turn}, w, len(data)).Write(data)
 			}
 		}()
 	}
 }
 
-func TestBackgroundWritersShareOneTurn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n := &Network{background: newBackground(), pacer: pacer{rate: 1e6}}
-		n.cfg.Uplink = 1e6
-		floodBackground(t.Context(), n)
-		for _, turn := range []Turn{0, TurnReservedBlobs} {
-			began := time.Now()
-			n.requestWriter(t.Context(), nil, &Protocol{Turn: turn}, io.Discard, 1e5).Write(make([]byte, 1e5))
-			if took := time.Since(began); took > 250*time.Millisecond {
-				t.Errorf("turn %d took %v, want about half of the uplink", turn, took)
+func TestPacerGivesEachClassItsShare(t *testing.T) {
+	for _, writers := range [][capacity.Classes]int{{1, 50, 50, 50}, {200, 1, 1, 1}, {3, 50, 0, 0}, {0, 0, 0, 1}} {
+		synctest.Test(t, func(t *testing.T) {
+			n := &Network{background: newBackground(), pacer: pacer{rate: 1e6}}
+			n.cfg.Uplink = 1e6
+			var sent [capacity.Classes]atomic.Int64
+			var busy float64
+			for class := range capacity.Classes {
+				busy += class.Share() * float64(min(1, writers[class]))
+				flood(t.Context(), n, Turn(class), writers[class], writerFunc(func(b []byte) (int, error) {
+					sent[class].Add(int64(wireBytes(len(b))))
+					return len(b), nil
+				}))
+				time.Sleep(time.Second) // A class must not save up the time in which it was idle.
 			}
-		}
-	})
+			for class := range capacity.Classes {
+				sent[class].Store(0)
+			}
+			time.Sleep(time.Second)
+			for class := range capacity.Classes {
+				got, want := float64(sent[class].Load())/1e6, class.Share()*float64(min(1, writers[class]))/busy
+				if math.Abs(got-want) > 0.02 {
+					t.Errorf("with %v writers, class %d got %.2f of the uplink, want %.2f", writers, class, got, want)
+				}
+			}
+		})
+	}
 }
 
 func TestBackgroundRateFollowsQueueingDelay(t *testing.T) {
@@ -49,7 +67,7 @@ func TestBackgroundRateFollowsQueueingDelay(t *testing.T) {
 		if idle := after(10, congestedDelay); idle != 4 {
 			t.Errorf("the rate is %.1f Mbit/s while idle, want 4", idle)
 		}
-		floodBackground(t.Context(), n)
+		flood(t.Context(), n, TurnBlobs, 50, io.Discard)
 		// The fast start must end below what the chain's own traffic leaves of a 50 Mbit/s uplink.
 		if start := after(5, 0); start != 28 {
 			t.Errorf("the rate is %.1f Mbit/s after the fast start, want 28", start)

@@ -3,6 +3,8 @@ package p2p
 import (
 	"slices"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 const (
@@ -19,12 +21,10 @@ const (
 	minEvidence = 48 << 10
 	// minProbeDistance is the shortest time between two probes from which a speed is calculated.
 	minProbeDistance = 500 * time.Millisecond
-	// The estimate is at least minUplink. Above maxUplink, the node does not pace its data. Both are in bytes per
-	// second.
+	// minUplink is the lowest estimate, in bytes per second. Above capacity.MaxSpeed, the node does not pace its data.
 	minUplink = 2e6 / 8
-	maxUplink = 1e9 / 8
-	// drainFraction replaces pacedFraction during congestion, so that the queue empties. For a long queue, the fraction
-	// is lowered to empty it within drainTime, but not below minDrainFraction.
+	// drainFraction replaces capacity.Paced during congestion, so that the queue empties. For a long queue, the
+	// fraction is lowered to empty it within drainTime, but not below minDrainFraction.
 	drainFraction    = 0.85
 	drainTime        = 2 * time.Second
 	minDrainFraction = 0.3
@@ -59,6 +59,7 @@ type uplinkEstimate struct {
 	droppedAt    time.Time  // When the uplink last became much slower. Earlier data is not used.
 	earlierPace  float64    // The pace before the previous round. It applied while that round's probes were under way.
 	carried      int64      // The most bytes between two rounds that caused no long delay.
+	carriedRate  float64    // The highest recent rate that caused no queue.
 	slowWindow   float64    // The speed that the latest full window showed, or 0 if it caused no long delay.
 }
 
@@ -74,8 +75,10 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 	} else if e.followDrop(history, delay) {
 		return
 	}
-	if delay >= congestedDelay {
+	if e.carriedRate -= e.carriedRate / windowDecay; delay >= congestedDelay {
 		measured = drainSpeed(historySince(history, e.droppedAt), delay)
+	} else {
+		e.carriedRate = max(e.carriedRate, float64(now.bytes-e.previous.bytes)/now.at.Sub(e.previous.at).Seconds())
 	}
 	// If the queue is older than the history, drainSpeed is too low. The times at which two probes left are then exact.
 	left := now.at.Add(delay)
@@ -102,7 +105,7 @@ func (e *uplinkEstimate) update(history []sentBefore, delay time.Duration) {
 		e.gain /= gainGrowth
 		e.speed *= 1 + firstGain/10
 	}
-	if e.speed > maxUplink {
+	if e.speed > capacity.MaxSpeed {
 		e.speed, e.gain, e.slowWindow = 0, 0, 0
 	}
 }
@@ -148,7 +151,7 @@ func (e *uplinkEstimate) pace() float64 {
 	if e.congested {
 		return max(minDrainFraction, min(drainFraction, 1-e.delay.Seconds()/drainTime.Seconds())) * e.speed
 	}
-	return pacedFraction * e.speed
+	return capacity.Paced * e.speed
 }
 
 func (e *uplinkEstimate) window() int64 { return max(firstWindow, windowRounds*e.carried) }
@@ -169,7 +172,7 @@ func (e *uplinkEstimate) noteCarried(now sentBefore) {
 // limits returns the arguments for pacer.setLimits.
 func (e *uplinkEstimate) limits() (bytesPerSecond float64, windowEnd int64) {
 	spread := float64(e.window()) / windowSpread.Seconds()
-	if e.speed > 0 || spread > maxUplink {
+	if e.speed > 0 || spread > capacity.MaxSpeed {
 		return e.pace(), 0
 	}
 	return spread, e.previous.bytes + e.window()

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // Peer is an operator to connect to, with its socket from the chain.
@@ -41,6 +42,8 @@ type Network struct {
 	pacer      pacer
 	background *background
 	uplink     atomic.Int64 // See Uplink.
+	carried    atomic.Int64 // See Carried.
+	probed     atomic.Int64 // The queueing delay that the latest probes show, in nanoseconds.
 
 	started chan struct{}   // Closed once ctx and group are set.
 	ctx     context.Context //nolint:containedctx // Run's context. libp2p calls stream handlers without one.
@@ -88,7 +91,7 @@ func New(cfg Config) (*Network, error) {
 	}
 	n.uplink.Store(int64(cfg.Uplink))
 	n.background = newBackground()
-	n.pacer.setRate(pacedFraction * float64(cfg.Uplink))
+	n.pacer.setRate(capacity.Paced * float64(cfg.Uplink))
 	err = errors.Join(registerClock(cfg.Metrics, n.ClockOffset), registerUplink(cfg.Metrics, n.Uplink),
 		n.registerReachable())
 	if err != nil {

@@ -2,19 +2,17 @@ package p2p
 
 import (
 	"context"
-	"io"
+	"slices"
 	"sync"
 	"time"
 
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // Data that has been written to a socket cannot be overtaken, so a vote would wait behind all bulk data in the buffers
 // of the kernel and the router. The pacer keeps those buffers nearly empty. It releases bulk data slightly slower than
 // the uplink carries it, so that bulk data waits in the node's own queues instead.
 const (
-	// pacedFraction is the fraction of the uplink that the node uses.
-	pacedFraction = 0.95
 	// paceChunk is the uplink time that one write of bulk data takes. minChunk and maxChunk limit its size.
 	paceChunk = 3 * time.Millisecond
 	minChunk  = 4 << 10
@@ -25,27 +23,36 @@ const (
 	paceBurst = 5 * time.Millisecond
 	// maxUrgentDebt is the longest time for which a burst of urgent data delays bulk data.
 	maxUrgentDebt = 250 * time.Millisecond
-	// urgentRequest is the size up to which requests and responses do not wait for the pacer.
-	urgentRequest = 4 << 10
 
 	historyStep   = 10 * time.Millisecond // The resolution of the history of sent bytes.
 	historyLength = 4 * time.Second
 )
 
-// pacer limits the node's total upload. Urgent data counts toward the limit, but never waits. Writers of bulk data are
-// served in turn, one chunk at a time. The zero value does not limit anything.
+// pacer limits the node's total upload. Urgent data counts toward the limit, but never waits. Bulk data is sent one
+// chunk at a time. The classes get their capacity.Class.Share of the chunks, and the writers of a class take turns. The
+// zero value does not limit anything.
 type pacer struct {
 	mu        sync.Mutex // Guards the fields below.
 	rate      float64    // The limit in bytes per second, or 0.
 	next      time.Time  // When the uplink is free for the next chunk.
 	bulkUntil time.Time  // The end of the last chunk's turn.
 	sent      int64
-	history   []sentBefore    // Oldest first.
-	held      <-chan struct{} // No bulk data is sent until this channel is closed. It may be nil.
-	// Unless windowEnd is 0, bulk data stops when sent+booked reaches it. windowMoved is closed when it changes.
-	windowEnd   int64
-	windowMoved chan struct{}
-	booked      int64 // The bytes of the chunks that are waiting for their turn.
+	history   []sentBefore // Oldest first.
+	held      bool         // Whether all bulk data is stopped.
+	windowEnd int64        // Unless it is 0, bulk data stops when sent reaches it.
+
+	waiting [capacity.Classes][]*chunk // Oldest first.
+	// served is the bytes that each class has sent, divided by its share. The waiting class with the lowest value goes
+	// next. A class that was idle resumes at current, which is the value of the last class that went.
+	served  [capacity.Classes]float64
+	current float64
+	timer   *time.Timer // Calls release.
+}
+
+// chunk is bulk data that waits for its turn.
+type chunk struct {
+	size     int
+	released chan struct{}
 }
 
 // sentBefore is the total number of bytes that the node had sent before a point in time.
@@ -57,63 +64,27 @@ type sentBefore struct {
 // wireBytes estimates the size of a write after yamux, TLS, TCP, IP and Ethernet have added their headers.
 func wireBytes(size int) int { return size + size/22 + 100 }
 
-func (p *pacer) setRate(bytesPerSecond float64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.rate = bytesPerSecond
-}
-
-// holdUntil stops bulk data until the channel is closed.
-func (p *pacer) holdUntil(released <-chan struct{}) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.held = released
-}
+func (p *pacer) setRate(bytesPerSecond float64) { p.setLimits(bytesPerSecond, 0) }
 
 // setLimits sets the rate, and stops bulk data once the node has sent windowEnd bytes in total. Zero means no limit.
 func (p *pacer) setLimits(bytesPerSecond float64, windowEnd int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.windowMoved != nil {
-		close(p.windowMoved)
-	}
-	p.rate, p.windowEnd, p.windowMoved = bytesPerSecond, windowEnd, make(chan struct{})
+	p.rate, p.windowEnd = bytesPerSecond, windowEnd
+	p.release()
 }
 
-// stoppedUntil returns the channel for which bulk data must wait, or nil.
-func (p *pacer) stoppedUntil() <-chan struct{} {
+// hold stops or resumes all bulk data.
+func (p *pacer) hold(held bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.windowEnd > 0 && p.sent+p.booked >= p.windowEnd {
-		return p.windowMoved
-	}
-	select {
-	case <-p.held:
-		return nil
-	default:
-		return p.held
-	}
+	p.held = held
+	p.release()
 }
 
-// awaitRelease waits while bulk data is stopped, and returns how long that took.
-func (p *pacer) awaitRelease(ctx context.Context) (waited time.Duration, err error) {
-	for released := p.stoppedUntil(); released != nil; released = p.stoppedUntil() {
-		began := time.Now()
-		select {
-		case <-released:
-			waited += time.Since(began)
-		case <-ctx.Done():
-			return 0, ctx.Err()
-		}
-	}
-	return waited, nil
-}
-
-// book moves next by the time that a write takes, and returns when that time begins. The caller must hold mu.
-func (p *pacer) book(now time.Time, size int) (start time.Time) {
-	start = later(p.next, now.Add(-paceBurst))
-	p.next = start.Add(time.Duration(float64(wireBytes(size)) / p.rate * float64(time.Second)))
-	return start
+// book moves next by the time that a write takes. The caller must hold mu.
+func (p *pacer) book(now time.Time, size int) {
+	p.next = later(p.next, now.Add(-paceBurst)).Add(time.Duration(float64(wireBytes(size)) / p.rate * 1e9))
 }
 
 // record adds a write to the history. The caller must hold mu.
@@ -141,45 +112,87 @@ func (p *pacer) countUrgent(size int) {
 	}
 }
 
-// await waits until the next chunk of bulk data may be sent, and returns its size, which is at most want.
-func (p *pacer) await(ctx context.Context, want int) (size int, waited time.Duration, err error) {
-	held, err := p.awaitRelease(ctx)
-	if err != nil {
-		return 0, 0, err
-	}
+// await waits until the next chunk of a class may be sent, and returns its size, which is at most want.
+func (p *pacer) await(ctx context.Context, class capacity.Class, want int) (size int, waited time.Duration, err error) {
+	began, c := time.Now(), &chunk{size: min(want, maxChunk), released: make(chan struct{})}
 	p.mu.Lock()
-	now := time.Now()
-	if size = min(want, maxChunk); p.rate > 0 {
-		turn := paceChunk
-		if p.windowEnd > 0 {
-			turn = windowChunk
-		}
-		size = min(size, max(minChunk, int(p.rate*turn.Seconds())))
-		waited = max(0, p.book(now, size).Sub(now))
-		p.bulkUntil = p.next
+	if p.windowEnd > 0 {
+		c.size = min(c.size, max(minChunk, int(p.rate*windowChunk.Seconds())))
+	} else if p.rate > 0 {
+		c.size = min(c.size, max(minChunk, int(p.rate*paceChunk.Seconds())))
 	}
-	if waited > 0 {
-		p.booked += int64(size)
-		p.mu.Unlock()
-		err := clock.Sleep(ctx, waited)
-		p.mu.Lock()
-		if p.booked -= int64(size); err != nil {
-			p.mu.Unlock()
-			return 0, 0, err
-		}
-		now = time.Now()
-	}
-	p.record(now, size)
+	p.served[class] = max(p.served[class], p.current)
+	p.waiting[class] = append(p.waiting[class], c)
+	p.release()
+	immediate := len(p.waiting[class]) == 0
 	p.mu.Unlock()
-	return size, held + waited, nil
+	if immediate {
+		return c.size, 0, nil
+	}
+	select {
+	case <-c.released:
+		return c.size, time.Since(began), nil
+	case <-ctx.Done():
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.waiting[class] = slices.DeleteFunc(p.waiting[class], func(other *chunk) bool { return other == c })
+		return 0, 0, ctx.Err()
+	}
 }
 
-// backlog returns how long it would take to send the chunks that are waiting, followed by this many bytes.
+// release lets the chunks go whose turn has come, and sets the timer for the next one. The caller must hold mu.
+func (p *pacer) release() {
+	for !p.held && (p.windowEnd == 0 || p.sent < p.windowEnd) {
+		class, found := p.nextClass()
+		if !found {
+			return
+		}
+		now, c := time.Now(), p.waiting[class][0]
+		if p.rate > 0 {
+			if p.next.After(now) {
+				p.releaseAfter(p.next.Sub(now))
+				return
+			}
+			p.book(now, c.size)
+			p.bulkUntil = p.next
+		}
+		p.record(now, c.size)
+		p.waiting[class], p.current = p.waiting[class][1:], p.served[class]
+		p.served[class] += float64(wireBytes(c.size)) / class.Share()
+		close(c.released)
+	}
+}
+
+func (p *pacer) nextClass() (next capacity.Class, found bool) {
+	for class := range capacity.Classes {
+		if len(p.waiting[class]) > 0 && (!found || p.served[class] < p.served[next]) {
+			next, found = class, true
+		}
+	}
+	return next, found
+}
+
+func (p *pacer) releaseAfter(d time.Duration) {
+	if p.timer != nil {
+		p.timer.Reset(d)
+		return
+	}
+	p.timer = time.AfterFunc(d, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.release()
+	})
+}
+
+// backlog returns how long it would take to send the waiting chunks of class Chain, followed by this many bytes.
 func (p *pacer) backlog(bytes int) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.rate == 0 || p.windowEnd > 0 { // The speed of the uplink is unknown.
 		return 0
+	}
+	for _, c := range p.waiting[capacity.Chain] {
+		bytes += wireBytes(c.size)
 	}
 	return max(0, time.Until(p.next)) + time.Duration(float64(bytes)/p.rate*float64(time.Second))
 }
@@ -197,59 +210,3 @@ func later(a, b time.Time) time.Time {
 	}
 	return b
 }
-
-// writerFunc adapts a function to io.Writer.
-type writerFunc func([]byte) (int, error)
-
-// Write implements io.Writer.
-func (f writerFunc) Write(b []byte) (int, error) { return f(b) }
-
-// urgentWriter returns a writer to l's operator whose data never waits for the pacer.
-func (n *Network) urgentWriter(l *link, w io.Writer) io.Writer {
-	return writerFunc(func(b []byte) (int, error) {
-		if n.usesUplink(l) {
-			n.pacer.countUrgent(len(b))
-		}
-		return w.Write(b)
-	})
-}
-
-// bulkWriter returns a writer to l's operator that waits for the pacer until ctx ends. If delayed is not nil, it is
-// called with the duration of every wait.
-func (n *Network) bulkWriter(ctx context.Context, l *link, w io.Writer, delayed func(time.Duration) error) io.Writer {
-	return writerFunc(func(b []byte) (done int, err error) {
-		if !n.usesUplink(l) {
-			return w.Write(b)
-		}
-		for done < len(b) {
-			size, waited, err := n.pacer.await(ctx, len(b)-done)
-			if err == nil && waited > 0 && delayed != nil {
-				err = delayed(waited)
-			}
-			if err != nil {
-				return done, err
-			}
-			size, err = w.Write(b[done : done+size])
-			if done += size; err != nil {
-				return done, err
-			}
-		}
-		return done, nil
-	})
-}
-
-// requestWriter returns the writer for a request or a response of the given size. The link is nil for a peer that is
-// not an operator.
-func (n *Network) requestWriter(ctx context.Context, l *link, p *Protocol, w io.Writer, size int) io.Writer {
-	if p.Turn != 0 && size > urgentBackground && n.usesUplink(l) {
-		return n.backgroundWriter(ctx, p.Turn, w)
-	}
-	if size <= urgentRequest {
-		return n.urgentWriter(l, w)
-	}
-	return n.bulkWriter(ctx, l, w, nil)
-}
-
-// usesUplink reports whether data for a peer counts toward the upload limit. Data for a peer on the same machine only
-// counts if the limit was configured.
-func (n *Network) usesUplink(l *link) bool { return n.cfg.Uplink > 0 || l == nil || !l.isLocal() }

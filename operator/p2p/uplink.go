@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // A node measures the queue in front of its uplink with probes, to which a peer responds with the time of their
@@ -41,6 +43,11 @@ var protoProbe = Protocol{Name: "probe", MaxResponse: 8, Timeout: 3 * time.Secon
 // is unknown, which means that the uplink has been fast enough for the node's data.
 func (n *Network) Uplink() int { return int(n.uplink.Load()) }
 
+var _ capacity.Carrier = (*Network)(nil)
+
+// Carried returns the highest rate, in bytes per second, that the uplink has recently carried without a queue.
+func (n *Network) Carried() int { return int(n.carried.Load()) }
+
 // RoundTrip returns the median, over the connected operators, of the shortest round-trip time that each connection has
 // had. It returns 0 if there is no measurement yet.
 func (n *Network) RoundTrip() time.Duration {
@@ -54,8 +61,12 @@ func (n *Network) RoundTrip() time.Duration {
 }
 
 // Queued returns how long the pacer needs for the queued frames of ClassPiece. It extrapolates from the operator with
-// the median queue, so that a few slow peers do not affect it. It returns 0 if the uplink's speed is unknown.
+// the median queue, so that a few slow peers do not affect it. While the uplink's speed is unknown, the queue is in
+// the router instead, and the result is the delay of the probes.
 func (n *Network) Queued() time.Duration {
+	if n.Uplink() == 0 {
+		return time.Duration(n.probed.Load())
+	}
 	var sizes []int
 	for _, l := range n.activeLinks() {
 		sizes = append(sizes, l.queues[ClassPiece].size())
@@ -152,13 +163,10 @@ func (n *Network) estimateUplink(ctx context.Context) {
 // uplink has probably become much slower. Bulk data then stops until the new speed is known, because every further byte
 // would delay votes. Background data also stops if the speed was unknown.
 func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history []sentBefore, peers []*probedPeer) {
-	released := make(chan struct{})
-	defer close(released)
-	delay := n.probeAll(ctx, peers, func() {
-		n.background.limit.holdUntil(released)
-		if e.speed > 0 {
-			n.pacer.holdUntil(released)
-		}
+	delay := n.probeAll(ctx, peers, func(delay time.Duration) {
+		n.probed.Store(int64(delay))
+		n.background.limit.hold(true)
+		n.pacer.hold(e.speed > 0)
 	}, func() {
 		if early := *e; e.speed == 0 { // The window does not wait for the slowest peers.
 			early.update(history, 0)
@@ -168,8 +176,11 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 	e.update(history, delay)
 	n.background.adapt(delay, e.speed)
 	n.uplink.Store(int64(e.speed))
+	n.carried.Store(int64(e.carriedRate))
+	n.probed.Store(int64(delay))
 	n.pacer.setLimits(e.limits())
-	n.pacer.holdUntil(nil)
+	n.pacer.hold(false)
+	n.background.limit.hold(false)
 }
 
 // refillProbedPeers replaces the peers that can no longer be probed with random ones. In a large committee, it also
@@ -197,9 +208,10 @@ func (n *Network) refillProbedPeers(peers []*probedPeer) []*probedPeer {
 
 // probeAll returns the queueing delay of the uplink, or 0 if it is unknown. A congested uplink delays the probes to all
 // peers. The result is therefore the second lowest delay of five, which up to three slow or lying peers cannot raise.
-// It calls overdue while too few peers have responded within their round-trip time plus longDelay. It calls inTime as
-// soon as the result is sure to be below longDelay.
-func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue, inTime func()) time.Duration {
+// It calls overdue with the delay so far while too few peers have responded within their round-trip time plus
+// longDelay. It calls inTime as soon as the result is sure to be below longDelay.
+func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue func(time.Duration),
+	inTime func()) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, protoProbe.Timeout)
 	defer cancel()
 	round, ticker := newProbeRound(time.Now()), time.NewTicker(pauseCheckInterval)
@@ -216,7 +228,7 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue, in
 		case <-ticker.C:
 			round.noteRunning(time.Now())
 			if ended <= (len(peers)-1)/3 && round.elapsed() > roundTrip+longDelay {
-				overdue()
+				overdue(round.elapsed() - roundTrip)
 			}
 		case delay := <-results:
 			round.noteRunning(time.Now())
