@@ -28,7 +28,7 @@ func (n *Node) openFairOrder() error {
 		},
 		Sign:    n.signer.Sign,
 		Peers:   n.connectedPeers,
-		Uplink:  n.network.Uplink,
+		Link:    n.network,
 		Request: n.network.Request,
 		Submit:  n.proposer.SubmitReservedDuty,
 		Release: n.decryption.Release,

@@ -126,7 +126,7 @@ func (n *Node) openData() (err error) {
 	}
 	n.data, err = availability.New(availability.Config{Relay: relay, MaxPayload: n.deps.Start.Params.MaxPayload,
 		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: n.reopenEpoch, DACommittee: n.daCommittee,
-		SharesOnly: n.cfg.Storage.sharesOnly(), Uplink: n.network.Uplink,
+		SharesOnly: n.cfg.Storage.sharesOnly(), Link: n.network,
 		Rebuild: func(ctx context.Context, b *types.Block) { n.proposer.RebuildPayload(ctx, b) }},
 		store.Unsynced{Store: n.disk}, dataFetcher{n.links(), n.connectedPeers})
 	if err != nil {

@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -13,11 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
-
-// defaultNetworkMbit is the uplink speed of a home operator.
-const defaultNetworkMbit = 50
 
 // Reservations configures the rates that this operator sells or grants (docs/operators/reservations.md).
 type Reservations struct {
@@ -72,7 +69,7 @@ func (n *Node) openReservations() (err error) {
 		Limit:          settings.KBPerSecond,
 		PricePerMBGwei: settings.PricePerMBGwei,
 		Grants:         settings.validate(&errs),
-		Deliverable:    func() uint64 { return n.deliverableRate(n.cfg.P2P.UplinkMbit) },
+		Deliverable:    func() uint64 { return n.deliverableRate(capacity.HomeLink(n.cfg.P2P.UplinkMbit)) },
 		Sellable:       func(renewal bool) uint64 { return n.sellableRate(planned, renewal) },
 		Now:            n.deps.Now,
 	}
@@ -91,21 +88,21 @@ func (n *Node) openReservations() (err error) {
 	return nil
 }
 
-// deliverableRate returns the rate in kB/s that this operator can deliver now. An uplink of 0 is unknown.
-func (n *Node) deliverableRate(uplinkMbit float64) uint64 {
+// deliverableRate returns the rate in kB/s that this operator can deliver now.
+func (n *Node) deliverableRate(own capacity.Meter) uint64 {
 	if table, known := n.tables.Table(n.progress.Epoch()); known {
-		return n.rateIn(table, uplinkMbit)
+		return n.rateIn(table, own)
 	}
 	return 0
 }
 
-func (n *Node) rateIn(table *committee.Committee, uplinkMbit float64) uint64 {
+func (n *Node) rateIn(table *committee.Committee, own capacity.Meter) uint64 {
 	if _, member := table.Index(n.self); !member {
 		return 0
 	}
-	network := cmp.Or(n.cfg.Reservations.NetworkMbit, defaultNetworkMbit)
-	return reservations.Share(table.N(), min(network, cmp.Or(uplinkMbit, network)),
-		min(n.cfg.Payload.MaxBytes, int(n.deps.Start.Params.MaxPayload)))
+	link := capacity.Slower(own, capacity.HomeLink(n.cfg.Reservations.NetworkMbit))
+	block := min(n.cfg.Payload.MaxBytes, int(n.deps.Start.Params.MaxPayload))
+	return uint64(capacity.For(link, table.N()).Reservable(block) / 1000)
 }
 
 // sellableRate returns the rate in kB/s that this operator can deliver in all epochs whose stake table is known. The
@@ -114,12 +111,12 @@ func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee
 	if n.mustObserve() || !n.isCurrent(n.progress.IndexedHeight()) {
 		return 0
 	}
-	epoch, uplink := n.progress.Epoch(), n.cfg.P2P.UplinkMbit
+	epoch, uplink := n.progress.Epoch(), capacity.Meter(n.network)
 	if table, known := n.tables.Table(epoch); known && table.Protocol() < types.ProtocolKeptTable {
 		return 0 // The model of the capacity assumes that batches travel in two hops.
 	}
-	if !renewal && uplink == 0 {
-		uplink = float64(n.network.Uplink()) * 8 / 1e6
+	if renewal {
+		uplink = capacity.HomeLink(n.cfg.P2P.UplinkMbit)
 	}
 	rate := n.deliverableRate(uplink)
 	for e := epoch + 1; e <= epoch+tableLookahead; e++ {

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // newOperatorConfig returns the settings of an operator that starts from config-files/operator.yaml.
@@ -32,7 +34,7 @@ func TestHarnessesUseTheSampleConfiguration(t *testing.T) {
 func effective(cfg Config) Config {
 	cfg.Blobs = cfg.Blobs.withDefaults()
 	if cfg.Reservations.NetworkMbit == 0 {
-		cfg.Reservations.NetworkMbit = defaultNetworkMbit
+		cfg.Reservations.NetworkMbit = capacity.AssumedSpeed * 8 / 1e6
 	}
 	return cfg
 }

@@ -21,10 +21,6 @@ const (
 	concurrentSmallBlobs = 32
 )
 
-// blobSpeed is the most bytes per second that a retrieval expects, because shares of blobs only get a part of each
-// peer's uplink. Requesting more shares any sooner would waste that part.
-const blobSpeed = 2 << 20
-
 // Blobs encodes, verifies, serves and retrieves blobs (docs/internals/blobs.md). It uses the epochs and the relay of a
 // Layer, but has its own limits, so that votes never wait for blobs. It stores nothing, and is safe for concurrent use.
 type Blobs struct {
@@ -40,7 +36,6 @@ type BlobShares func(blob.ID) ([]byte, error)
 func NewBlobs(parent *Layer, shares BlobShares, fetcher Fetcher, bytesPerSecond int) (*Blobs, error) {
 	cfg := parent.cfg
 	cfg.MaxPayload, cfg.Cores, cfg.Encodings, cfg.Requests = blob.MaxSize, 1, max(1, cfg.Cores/2), blobRequests
-	cfg.Uplink = func() int { return int(parent.uploadBudget(blobSpeed)) }
 	l, err := New(cfg, blobStore{shares: shares}, fetcher)
 	if err != nil {
 		return nil, err

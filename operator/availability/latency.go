@@ -3,6 +3,8 @@ package availability
 import (
 	"slices"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // tier is a kind of data source, ordered from fastest to slowest (docs/internals/tiramisu.md, "Retrieval").
@@ -57,12 +59,14 @@ func (l *Layer) hedge(from tier) time.Duration {
 // payload, because a second copy would only delay the first. Peers are assumed to be about as fast as this node.
 func (r *retrieval) hedge() time.Duration {
 	delay := r.l.hedge(r.tier)
-	if r.l.cfg.Uplink != nil && r.tier != fromRelay {
-		if speed := r.l.cfg.Uplink(); speed > 0 {
-			return max(delay, 2*time.Duration(r.claim.Size)*time.Second/time.Duration(speed))
-		}
+	if r.tier == fromRelay {
+		return delay
 	}
-	return delay
+	class := capacity.Chain
+	if r.l.parent != nil { // Shares of blobs get a smaller part of each peer's uplink.
+		class = capacity.BlobReads
+	}
+	return max(delay, r.l.budget().FetchTime(class, int(r.claim.Size)))
 }
 
 // patienceBytes is the size of a response for which an operator gets another Config.Patience.

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // Store stores shares and payloads by epoch and payload commitment. Writes must reach the disk in order, and must be
@@ -64,7 +65,11 @@ type Config struct {
 	// not call Retrieve, and may be nil.
 	Rebuild func(context.Context, *types.Block)
 	// Uplink returns this node's upload speed in bytes per second, or 0 if that is unknown. It may be nil.
+	//
+	// Deprecated: Set Link, which replaces it.
 	Uplink func() int
+	// Link measures this node's links. It is implemented by *p2p.Network, and may be nil.
+	Link capacity.Meter
 }
 
 func (c Config) withDefaults() Config {
@@ -93,15 +98,16 @@ func setDefault[T comparable](field *T, value T) {
 	}
 }
 
-// uploadBudget returns the bytes that the uplink sends in a quarter of a second, but not more than most.
-func (l *Layer) uploadBudget(most uint64) uint64 {
-	if l.cfg.Uplink != nil {
-		if speed := l.cfg.Uplink(); speed > 0 {
-			return min(most, uint64(speed)/4)
-		}
+// budget returns the node's budget. Votes are left out, because a Layer serves committees of several epochs.
+func (l *Layer) budget() capacity.Budget {
+	if l.cfg.Link == nil {
+		return capacity.For(capacity.SpeedFunc(l.cfg.Uplink), 1)
 	}
-	return most
+	return capacity.For(l.cfg.Link, 1)
 }
+
+// uploadBudget returns the size limit for the whole copies of one payload, but not more than most.
+func (l *Layer) uploadBudget(most uint64) uint64 { return min(most, uint64(l.budget().CopyBytes())) }
 
 // key identifies a payload on disk and in requests. It includes the epoch, because the shares of a commitment depend on
 // the committee.

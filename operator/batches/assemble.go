@@ -113,10 +113,7 @@ func (ex *Exchange) forwardIfAllowed(com verify.Committee, self types.OperatorIn
 		!a.MayForward(p.Index, 1+stakesOf(com).RetryPieces(self, a.Header.Needed)) {
 		return
 	}
-	if uplink := ex.cfg.Peers.Uplink(); uplink > 0 {
-		cost := time.Duration(len(p.Body)*(com.N()-2)) * time.Second / time.Duration(uplink)
-		ex.queueShares.Add(author, cost, queued, now)
-	}
+	ex.queueShares.Add(author, ex.budget(com).SendTime(len(p.Body)*(com.N()-2)), queued, now)
 	ex.forward(com, self, &a.Header, p)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // This file decides which batches a leader proposes early, which means before they have a certificate. That is safe,
@@ -15,10 +16,6 @@ import (
 // to everyone, so each node also watches for that (docs/internals/data-path.md#early-proposals).
 
 const (
-	// earlyBytes limits a payload with uncertified batches, because the leader may have to upload its shares. A slow
-	// leader uses what its uplink sends in 1/earlyUplinkPart seconds instead.
-	earlyBytes      = 768 << 10
-	earlyUplinkPart = 8
 	// freshRoundTrips is the age, in round trips, after which a batch is only proposed with its certificate.
 	freshRoundTrips = 3
 	// suspension is how long an author's batches need certificates after one of them was late or missing.
@@ -113,7 +110,7 @@ func (ex *Exchange) earlyRoundTrip(e types.Epoch) time.Duration {
 	if !ok || com.N() > committee.ExchangeUpTo || !ex.usesTwoHops(com) {
 		return 0
 	}
-	if roundTrip := ex.cfg.Peers.RoundTrip(); roundTrip >= fastRoundTrip {
+	if roundTrip := ex.cfg.Peers.RoundTrip(); roundTrip >= capacity.NearRoundTrip {
 		return roundTrip
 	}
 	return 0
@@ -136,10 +133,7 @@ func (ex *Exchange) allowEarly() func(types.Hash, *batch.Batch) bool {
 	if !known || ex.cfg.Peers == nil {
 		return func(types.Hash, *batch.Batch) bool { return false }
 	}
-	space := earlyBytes
-	if uplink := ex.cfg.Peers.Uplink(); uplink > 0 {
-		space = min(space, uplink/earlyUplinkPart)
-	}
+	space := ex.budget(com).EarlyBytes()
 	return func(digest types.Hash, b *batch.Batch) bool {
 		if b.Author.Epoch != e || !ex.early.fresh.has(digest) || time.Now().Before(ex.early.pausedUntil) ||
 			ex.early.suspended.has(com.Operator(b.Author.Operator)) || ex.pool.CertifiedBytes()+b.Size() > space {

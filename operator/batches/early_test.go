@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
@@ -57,8 +58,9 @@ func TestProposeTakesUncertifiedBatchesOnlyWhileFreshAndFew(t *testing.T) {
 		for i := range 20 {
 			leader.deliver(1, strings.Repeat("a", 60_000+i))
 		}
-		if got := leader.nextPayload(); got == nil || len(got.Refs) != earlyBytes/60_000 {
-			t.Fatal("want as many batches as fit into earlyBytes")
+		want := capacity.For(capacity.HomeLink(0), 4).EarlyBytes() / 60_000
+		if got := leader.nextPayload(); got == nil || len(got.Refs) != want {
+			t.Fatal("want as many batches as fit into the budget")
 		}
 		leader.x.EnterView()
 		if time.Sleep(freshRoundTrips * 2 * linkDelay); leader.nextPayload() != nil {

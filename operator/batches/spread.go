@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -32,14 +33,6 @@ const (
 	// minTwoHopOperators is the smallest committee with links. Fewer than four operators have no forwarders and send
 	// their batches whole, but they still need the window and the other upload limits of slow links.
 	minTwoHopOperators = 2
-	// Links are fast if their round-trip time is below fastRoundTrip, and the uplink is not known to be below
-	// fastUplink (500 Mbit/s). Sending a batch whole is better on such links, because it needs less processor time.
-	fastRoundTrip = 10 * time.Millisecond
-	fastUplink    = 500e6 / 8
-	// urgentBytes is the most that an author sends for one small batch without waiting behind other batches. Such data
-	// is not paced, so the limit is lower if the uplink needs more than urgentTime for it.
-	urgentBytes = 48 << 10
-	urgentTime  = 10 * time.Millisecond
 	// announceAgain is the time after which the certificate of a batch that is still pending is announced again.
 	announceAgain = 5 * time.Second
 	// An author uses twohop.ShortInterval after a batch of at most smallBatch bytes, because splitting larger batches
@@ -66,8 +59,12 @@ func (ex *Exchange) usesTwoHops(com verify.Committee) bool {
 	if ex.cfg.Peers == nil || com.Protocol() < protocolTwoHop || com.N() < minTwoHopOperators {
 		return false
 	}
-	uplink := ex.cfg.Peers.Uplink()
-	return uplink > 0 && uplink < fastUplink || ex.cfg.Peers.RoundTrip() >= fastRoundTrip
+	return !ex.budget(com).IsFast() // On fast links, sending a batch whole saves processor time.
+}
+
+// budget returns this node's budget in a committee. Config.Peers must not be nil.
+func (ex *Exchange) budget(com verify.Committee) capacity.Budget {
+	return capacity.For(ex.cfg.Peers, com.N())
 }
 
 // makeTwoHopBatch creates and sends a batch if there are transactions, and if the window and the batch interval allow
@@ -135,7 +132,7 @@ func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, 
 		stop()
 	}
 	ex.tallies.Delete(t.header) // Signatures for the pieces also count during the last round.
-	ex.window.SetUplink(ex.cfg.Peers.Uplink())
+	ex.window.Fit(ex.budget(com))
 	ex.window.Done(len(encoded), began, time.Now(), ex.target(com, b), retried)
 	notify(ex.freed)
 	if cert == nil {
@@ -162,7 +159,7 @@ func (ex *Exchange) target(com verify.Committee, b *batch.Batch) time.Duration {
 	for _, tx := range b.Transactions() {
 		largest = max(largest, tx.Size())
 	}
-	return twohop.Target(com.N(), ex.cfg.Peers.RoundTrip()) + twohop.UploadTime(largest, ex.cfg.Peers.Uplink())
+	return twohop.Target(com.N(), ex.cfg.Peers.RoundTrip()) + ex.budget(com).TwoHopTime(largest)
 }
 
 // sendPieces runs the first round and, if signatures are missing, the retry round. The certificate is nil if neither
@@ -185,7 +182,7 @@ func (ex *Exchange) sendPieces(ctx context.Context, t *tally, author batch.Autho
 		ex.markFresh(author.Epoch, t.digest)
 	}
 	estimate := func() time.Duration {
-		return ex.window.Patience(t.com.N(), len(encoded), ex.cfg.Peers.Uplink(), ex.cfg.Peers.RoundTrip())
+		return ex.window.Patience(t.com.N(), ex.cfg.Peers.RoundTrip()) + ex.budget(t.com).TwoHopTime(len(encoded))
 	}
 	first := estimate()
 	patience := func() time.Duration { return max(first, estimate()) } // This batch may reveal a slow uplink.
@@ -241,7 +238,7 @@ func (ex *Exchange) sendFirstRound(t *tally, plan *twohop.Plan, pieces *twohop.E
 	}
 	class := p2p.ClassBatch
 	if request.Piece = (twohop.Piece{}); plan.Needed == 1 {
-		if request.Piece = pieces.Piece(0); pieces.Header.Size*t.com.N() > ex.urgentLimit() {
+		if request.Piece = pieces.Piece(0); pieces.Header.Size*t.com.N() > ex.budget(t.com).UrgentBytes() {
 			class = p2p.ClassPiece
 		}
 	}
@@ -251,13 +248,6 @@ func (ex *Exchange) sendFirstRound(t *tally, plan *twohop.Plan, pieces *twohop.E
 			ex.cfg.Peers.Send(t.com.Operator(to), class, message)
 		}
 	}
-}
-
-func (ex *Exchange) urgentLimit() int {
-	if uplink := ex.cfg.Peers.Uplink(); uplink > 0 {
-		return min(urgentBytes, int(float64(uplink)*urgentTime.Seconds()))
-	}
-	return urgentBytes
 }
 
 // sendRetryRound distributes the remaining pieces by stake. This node forwards its own part.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // A certificate only shows that a quorum has a batch. If authors omit different operators from each batch, voters would
@@ -25,8 +26,6 @@ const (
 	// One request has at most supplyBatches batches, and supplyBytes bytes including their length prefixes.
 	supplyBatches = 64
 	supplyBytes   = 32 << 10
-	// supplyTotal limits the requests for one proposal. So does what the uplink sends in half a round trip.
-	supplyTotal = 256 << 10
 	// suppliedFor is how long a leader does not repeat a batch, and how long a voter keeps it.
 	suppliedFor = 2 * time.Second
 )
@@ -54,10 +53,7 @@ func (ex *Exchange) supplyVoters(e types.Epoch, operators int, refs []batch.Ref)
 	if !needed || ex.isCongested(e) {
 		return
 	}
-	budget := supplyTotal
-	if uplink := ex.cfg.Peers.Uplink(); uplink > 0 {
-		budget = min(budget, int(float64(uplink)*ex.earlyRoundTrip(e).Seconds()/2))
-	}
+	budget := capacity.For(ex.cfg.Peers, operators).SupplyBytes()
 	requests := make([]supplyRequest, operators)
 	for _, ref := range refs {
 		b, cert := ex.get(ref.Digest)

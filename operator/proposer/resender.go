@@ -6,7 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/internal/twohop"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 const (
@@ -91,7 +91,8 @@ func (r *resender) uploadGrace() time.Duration {
 		return 0
 	}
 	_, pending := r.forwarder.pool.Size()
-	return min(3*twohop.UploadTime(min(pending, maxForwardBytes), uplink), maxUploadGrace)
+	budget := capacity.For(capacity.Link{Speed: uplink, Delay: longRoundTrip}, 1)
+	return min(3*budget.TwoHopTime(min(pending, maxForwardBytes)), maxUploadGrace)
 }
 
 // send reports whether the leader has accepted the transactions for its view.

@@ -25,6 +25,14 @@ type Link struct {
 // HomeLink returns a wide-area link with the given speed in Mbit/s, which is unknown if it is 0.
 func HomeLink(mbit float64) Link { return Link{Speed: int(mbit * 1e6 / 8), Delay: 10 * NearRoundTrip} }
 
+// Slower returns the link that the other operators are expected to have, or this node's if that is known to be slower.
+func Slower(own Meter, others Link) Link {
+	if speed := own.Uplink(); speed > 0 && float64(speed) < For(others, 1).speed() {
+		others.Speed = speed
+	}
+	return others
+}
+
 // Uplink implements Meter.
 func (l Link) Uplink() int { return l.Speed }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // accepted is a transaction that a user submitted to this operator.
@@ -57,15 +58,15 @@ func (s *Service) Submit(id types.NamespaceID, data []byte, lane mempool.Lane) e
 	if err := s.checkSize(com, tx); err != nil {
 		return err
 	}
-	uplink, peers := s.cfg.Uplink(), len(s.cfg.Peers())
+	budget, peers := capacity.For(s.cfg.Link, com.N()), len(s.cfg.Peers())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if ns := s.namespaces[id]; ns != nil && ns.accepted[tx.hash] {
 		return &mempool.Refusal{Reason: mempool.Duplicate}
 	}
 	if tx.isFree() {
-		s.freeLists.SetLimitAt(s.cfg.Now(), freeListRate(com.Protocol(), uplink, peers))
-		err = s.countFree(id, tx, com.N(), s.ownLimit(uplink, peers))
+		s.freeLists.SetLimitAt(s.cfg.Now(), freeListRate(com.Protocol(), budget, peers, s.creators()))
+		err = s.countFree(id, tx, com.N(), ownLimit(budget, peers))
 	} else {
 		err = s.countReserved(tx)
 	}
@@ -135,7 +136,6 @@ func (s *Service) noteDelivered(ns *namespace, stamp fair.Stamp) {
 		delete(ns.accepted, tx.hash)
 		if tx.isFree() {
 			ns.ownBytes, s.ownBytes = ns.ownBytes-tx.size(), s.ownBytes-tx.size()
-			s.delivered.add(now, tx.size())
 		} else if s.reserved[tx.lane.Account].bytes -= tx.size(); s.reserved[tx.lane.Account].bytes == 0 {
 			delete(s.reserved, tx.lane.Account)
 		}

@@ -2,10 +2,12 @@ package fairorder
 
 import (
 	"cmp"
-	"math"
+
+	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/places"
 )
 
@@ -16,10 +18,6 @@ const (
 	maxNamespaceBytes = maxOwnBytes / 2
 	// minOwnBytes is the lowest value to which a slow uplink reduces maxOwnBytes.
 	minOwnBytes = 64 << 10
-	// startOwnBytes replaces maxOwnBytes while the uplink's speed is unknown. Recent deliveries are added to it, and
-	// count half as much after each deliveryHalfLifeMs.
-	startOwnBytes      = 256 << 10
-	deliveryHalfLifeMs = 5000
 	// extraCopies is about how often a list is uploaded besides once to each peer: to the next leaders, and in a batch.
 	extraCopies = 5
 	// minCountedBytes is the least that a transaction counts toward these limits. It also keeps the number of
@@ -47,26 +45,10 @@ func paddingIn(p types.Protocol) int {
 // The padding counts once.
 func Cost(p types.Protocol, size int) int { return 2*(size+listOverhead) + paddingIn(p) }
 
-// recentBytes is a sum in which older additions count less.
-type recentBytes struct {
-	sum  float64
-	atMs uint64
-}
-
-func (r *recentBytes) at(nowMs uint64) float64 {
-	return r.sum * math.Exp2(-float64(nowMs-min(nowMs, r.atMs))/deliveryHalfLifeMs)
-}
-
-func (r *recentBytes) add(nowMs uint64, size int) { r.sum, r.atMs = r.at(nowMs)+float64(size), nowMs }
-
 // ownLimit returns how many bytes of undelivered transactions the operator may hold. Lists are sent in full to every
-// peer, so more than it can upload to all of them in a second would slow down the chain. A node only learns its
-// uplink's speed by filling it, so the limit grows gradually until then. The caller must hold s.mu.
-func (s *Service) ownLimit(uplink, peers int) int {
-	if uplink == 0 {
-		return min(maxOwnBytes, startOwnBytes+int(s.delivered.at(s.nowMs())))
-	}
-	return min(maxOwnBytes, max(minOwnBytes, uplink/(peers+extraCopies)))
+// peer, so more would slow down the chain.
+func ownLimit(b capacity.Budget, peers int) int {
+	return min(maxOwnBytes, max(minOwnBytes, b.ListBytes(peers+extraCopies)))
 }
 
 // countReserved adds a transaction to the bytes of its reservation. That only fails if the chain is far behind the
@@ -90,7 +72,7 @@ func (s *Service) countFree(id types.NamespaceID, tx *accepted, operators, limit
 	if ns := s.namespaces[id]; ns != nil {
 		ns.seniority = seniority // It applies to the pending transactions, even if this one is rejected.
 	}
-	if err := s.loadOn(id, seniority, limit).check(tx.size(), limit, int(s.freeLists.Limit())); err != nil {
+	if err := s.loadOn(id, seniority, limit).check(tx.size(), limit, s.freeLists.Limit()); err != nil {
 		return err
 	}
 	ns := s.open(id)
@@ -130,7 +112,7 @@ func (s *Service) loadOn(id types.NamespaceID, seniority uint64, limit int) load
 // namespace can only grow while it holds less than is still free, so a flood leaves space for other namespaces. Its
 // last transaction may exceed limit, because a large one would otherwise never fit. Two such transactions leave nothing
 // free, so the first transaction of a namespace may use a reserve. All junior namespaces together count like one.
-func (l load) check(size, limit, listsPerSecond int) error {
+func (l load) check(size, limit int, lists rate.Limit) error {
 	free := limit - l.senior - min(l.junior, limit/2)
 	if l.own == 0 {
 		free += min(limit, limit/8+l.large) // A flood in many namespaces would use up a larger one.
@@ -140,7 +122,7 @@ func (l load) check(size, limit, listsPerSecond int) error {
 		return &mempool.Refusal{Reason: mempool.Full, Have: l.total, Limit: limit}
 	case l.own >= free || l.own+size > maxNamespaceBytes:
 		return &mempool.Refusal{Reason: mempool.NamespaceFull, Have: l.own, Limit: min(free, maxNamespaceBytes)}
-	case l.queued >= listsPerSecond:
+	case l.queued >= max(listBurst, int(lists)): // The transaction would wait too long for its list.
 		return &mempool.Refusal{Reason: mempool.Busy}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // flood submits transactions of the given size until one is rejected, and returns the accepted bytes.
@@ -31,7 +32,9 @@ func (c *chain) flood(ns types.NamespaceID, size int) (accepted int) {
 func TestFloodsLeaveSpaceForOtherNamespaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChain(t, 1)
-		for ns, want := range []int{startOwnBytes / 2, startOwnBytes / 4, startOwnBytes / 8} {
+		const limit = 256 << 10
+		c.service.cfg.Link = capacity.Link{Speed: limit * (len(c.service.cfg.Peers()) + extraCopies)}
+		for ns, want := range []int{limit / 2, limit / 4, limit / 8} {
 			if got := c.flood(types.NamespaceID(ns), 1<<10); got != want {
 				t.Errorf("namespace %d holds %d bytes, want %d", ns, got, want)
 			}
@@ -43,7 +46,7 @@ func TestTransactionsLargerThanTheLimitLeaveSpaceForOtherNamespaces(t *testing.T
 	synctest.Test(t, func(t *testing.T) {
 		const large, small = 2 * minOwnBytes, 1 << 10
 		c := newChain(t, 1)
-		c.service.cfg.Uplink = func() int { return 1 }
+		c.service.cfg.Link = capacity.HomeLink(0.1)
 		for ns, step := range []struct{ size, want int }{
 			{large, large}, {small, minOwnBytes / 4}, {large, large}, {small, small}, {large, large}, {large, large},
 			{small, 0}, // The reserve is used up.
@@ -62,26 +65,10 @@ func TestLimitFollowsTheUplink(t *testing.T) {
 		{50 * mbit, 999, minOwnBytes},
 		{1000 * mbit, 15, maxOwnBytes},
 	} {
-		if got := new(Service).ownLimit(c.uplink, c.peers); got != c.want {
+		if got := ownLimit(capacity.For(capacity.Link{Speed: c.uplink}, c.peers+1), c.peers); got != c.want {
 			t.Errorf("%d bytes per second and %d peers: got %d, want %d", c.uplink, c.peers, got, c.want)
 		}
 	}
-}
-
-func TestLimitFollowsRecentDeliveriesIfTheUplinkIsUnknown(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newChain(t, 1)
-		first := c.flood(testNamespace, 1<<10)
-		c.decide(20)
-		if got := c.flood(testNamespace, 1<<10); got < first*5/4 {
-			t.Errorf("accepted %d bytes after %d were delivered", got, first)
-		}
-		c.decide(20)
-		time.Sleep(5 * time.Minute)
-		if got := c.flood(testNamespace, 1<<10); got != first {
-			t.Errorf("accepted %d bytes after an idle time, want %d", got, first)
-		}
-	})
 }
 
 func TestReservationsAndFreeListsAccountForPadding(t *testing.T) {
@@ -91,9 +78,13 @@ func TestReservationsAndFreeListsAccountForPadding(t *testing.T) {
 		after != before+padding {
 		t.Errorf("100 bytes cost %d, and %d with %d bytes of padding", before, after, padding)
 	}
-	const uplink, peers = 6_250_000, 15
-	if before, after := freeListRate(types.ProtocolElected, uplink, peers),
-		freeListRate(types.ProtocolPadded, uplink, peers); before != 19 || after != 9 {
-		t.Errorf("%v free lists per second, and %v with padding", before, after)
+	home := capacity.For(capacity.HomeLink(50), 16)
+	for _, c := range []struct {
+		protocol       types.Protocol
+		creators, want int
+	}{{types.ProtocolElected, 1, 16}, {types.ProtocolPadded, 1, 7}, {types.ProtocolPadded, 16, 2}} {
+		if got := freeListRate(c.protocol, home, 15, c.creators); int(got) != c.want {
+			t.Errorf("%+v: got %v free lists per second", c, got)
+		}
 	}
 }

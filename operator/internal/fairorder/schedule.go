@@ -9,13 +9,14 @@ import (
 
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 const (
 	// These are the bounds of the number of free lists per second.
-	minListRate, maxListRate = 8, 1000 / fair.TickMs
-	// listPart is the part of the uplink, as a divisor, that the overhead of free lists may use.
-	listPart = 8
+	minListRate, maxListRate = 1, 1000 / fair.TickMs
+	// listBurst is the number of free lists that an operator may start at once.
+	listBurst = 8
 	// freeTurn is the interval, in lists, at which free transactions go before reserved ones.
 	freeTurn = 4
 )
@@ -32,13 +33,20 @@ type reservation struct {
 	lastList uint64 // the value of schedule.started after its last list
 }
 
-// freeListRate returns the number of free lists per second. Transactions that arrive more often share a list.
-func freeListRate(p types.Protocol, uplink, peers int) rate.Limit {
-	if uplink == 0 {
-		return maxListRate
+// freeListRate returns the number of free lists per second, while the given number of operators create lists.
+// Transactions that arrive more often share a list.
+func freeListRate(p types.Protocol, b capacity.Budget, peers, creators int) rate.Limit {
+	ordered := listOverhead + paddingIn(p)
+	sent := listOverhead*peers + ordered*extraCopies
+	return rate.Limit(min(maxListRate, max(minListRate, b.FreeLists(sent, ordered, creators))))
+}
+
+// creators returns the number of operators with pending lists, and always counts this one. The caller must hold s.mu.
+func (s *Service) creators() int {
+	if s.heldBytes[s.cfg.Self] > 0 {
+		return len(s.heldBytes)
 	}
-	uploaded := listOverhead*(peers+extraCopies) + paddingIn(p)*extraCopies
-	return rate.Limit(min(maxListRate, max(minListRate, uplink/listPart/uploaded)))
+	return len(s.heldBytes) + 1
 }
 
 // candidate is a transaction that could start the next list.

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -40,13 +41,13 @@ func (c *chain) trickle(namespaces types.NamespaceID, ticks int) {
 func TestTinyTransactionsShareListsOnASlowUplink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChain(t, 1)
-		c.service.cfg.Uplink = func() int { return 1 }
+		c.service.cfg.Link = capacity.HomeLink(0.1)
 		c.trickle(1, 2*maxListRate)
 		lists, txs := c.listsAfter(time.Second), 0
 		for _, l := range lists {
 			txs += len(l.Transactions)
 		}
-		if len(lists) > maxListRate+2*minListRate+1 || txs != 2*maxListRate {
+		if len(lists) > listBurst+3*minListRate+1 || txs != 2*maxListRate {
 			t.Errorf("%d transactions are in %d lists", txs, len(lists))
 		}
 	})
@@ -55,7 +56,7 @@ func TestTinyTransactionsShareListsOnASlowUplink(t *testing.T) {
 func TestEstablishedNamespaceKeepsItsPlaceDuringAFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChain(t, 1)
-		c.service.cfg.Uplink = func() int { return 1 }
+		c.service.cfg.Link = capacity.HomeLink(0.1)
 		c.isReleased("first", 10)
 		c.isReleased("second", 10)
 		c.trickle(100, 3*maxListRate)
@@ -65,7 +66,7 @@ func TestEstablishedNamespaceKeepsItsPlaceDuringAFlood(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if !slices.ContainsFunc(c.listsAfter(time.Second), func(l submittedList) bool {
+		if !slices.ContainsFunc(c.listsAfter(listBurst/2*time.Second/minListRate), func(l submittedList) bool {
 			return l.namespace == testNamespace
 		}) {
 			t.Error("the transactions waited for the flood's lists")
@@ -83,8 +84,8 @@ func TestReservedTransactionsAreAcceptedAndGoFirst(t *testing.T) {
 			t.Fatal(err)
 		}
 		lists := c.listsAfter(time.Second)
-		if len(lists) != 2 || lists[0].lane != testLane || len(lists[0].Transactions) != 1 || lists[1].lane.Rate != 0 {
-			t.Fatalf("got %v, want a list with only the reserved transaction, and then a free one", lists)
+		if len(lists) < 2 || lists[0].lane != testLane || len(lists[0].Transactions) != 1 || lists[1].lane.Rate != 0 {
+			t.Fatalf("got %v, want a list with only the reserved transaction, and then free ones", lists)
 		}
 		c.decide(20)
 		if synctest.Wait(); !slices.Contains(c.released, "paid") || len(c.service.reserved) > 0 {

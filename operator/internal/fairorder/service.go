@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/places"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -51,7 +52,7 @@ type Config struct {
 	Committee func(types.Epoch) (verify.Committee, bool)
 	Sign      func(types.Statement) (types.Signature, error)
 	Peers     func() []types.Address // returns the connected operators
-	Uplink    func() int             // returns the uplink's speed in bytes per second, or 0 if it is not a limit
+	Link      capacity.Meter
 	Request   func(ctx context.Context, to types.Address, p p2p.Protocol, request []byte) ([]byte, error)
 	// Submit submits a list or a cut-off to the sequencer. The lane is that of the reservation that paid for it.
 	Submit func(payload.Transaction, mempool.Lane) error
@@ -82,7 +83,6 @@ type Service struct {
 	changed    chan struct{}                        // closed and replaced when pending lists may have become final
 	heldBytes  map[types.Address]int                // the size of the pending lists, by sender
 	ownBytes   int                                  // the size of the free transactions that are not delivered
-	delivered  recentBytes                          // the size of those that were delivered recently
 	reserved   map[types.Address]*reservation       // the reservations with transactions that are not delivered
 	schedule
 }
@@ -100,7 +100,7 @@ func New(cfg Config) *Service {
 		changed:    make(chan struct{}),
 		places:     places.New(),
 		reserved:   map[types.Address]*reservation{},
-		schedule:   schedule{freeLists: rate.NewLimiter(maxListRate, maxListRate)},
+		schedule:   schedule{freeLists: rate.NewLimiter(maxListRate, listBurst)},
 		heldBytes:  map[types.Address]int{},
 	}
 	s.metrics = newMetrics(s)

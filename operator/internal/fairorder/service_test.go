@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -76,8 +77,8 @@ func newChain(t *testing.T, first types.Height) *chain {
 		Sign: func(s types.Statement) (types.Signature, error) {
 			return key.Sign(types.Digest(types.Hash{}, s)), nil
 		},
-		Uplink: func() int { return 0 },
-		Peers:  func() []types.Address { return nil }, Submit: c.submit, Release: c.release, Now: time.Now,
+		Link:  capacity.HomeLink(0),
+		Peers: func() []types.Address { return nil }, Submit: c.submit, Release: c.release, Now: time.Now,
 		Log: zerolog.Nop()})
 	go func() { _ = c.service.Run(t.Context()) }()
 	return c

@@ -16,8 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
-	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 const (
@@ -153,7 +153,7 @@ func (b *simBuyer) checkSpending() {
 // reservedLimit returns the time for delivering a reserved transaction. It cannot overtake a large transaction that is
 // already being uploaded, or one that is in the same batch.
 func (s *sim) reservedLimit() time.Duration {
-	return simReservedLimit + 2*twohop.UploadTime(s.largestRecentLoad(), int(s.setup.mbit*125_000))
+	return simReservedLimit + 2*capacity.For(capacity.HomeLink(s.setup.mbit), 1).TwoHopTime(s.largestRecentLoad())
 }
 
 // flood repeats a flood until the rollup with the reservation has competed with one. Another fault can prevent that.

@@ -3,6 +3,8 @@ package twohop
 import (
 	"sync"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 const (
@@ -33,10 +35,6 @@ const (
 	reservedAuthors = 32
 	// minPatience is the shortest time that an author waits for signatures before the retry round.
 	minPatience = 500 * time.Millisecond
-	// assumedUplink, in bytes per second, is used until the uplink has been measured. It adds at most maxAssumedWait to
-	// the time before the retry round.
-	assumedUplink  = 500_000
-	maxAssumedWait = 2 * time.Second
 )
 
 // Interval returns the time between two batches of one author, if the given number of authors is active in a committee
@@ -67,15 +65,6 @@ func Target(n int, roundTrip time.Duration) time.Duration {
 	return max(minPatience, 3*roundTrip+3*Interval(n, 1))
 }
 
-// UploadTime returns how long size bytes need for both hops, each of which uploads them 1.5 times. The uplink is in
-// bytes per second, or 0 if it is unknown.
-func UploadTime(size, uplink int) time.Duration {
-	if uplink == 0 {
-		return min(time.Duration(size)*time.Second/assumedUplink, maxAssumedWait)
-	}
-	return 3 * time.Duration(size) * time.Second / time.Duration(uplink)
-}
-
 // Window limits the bytes of an author's batches that have no certificate yet. Other operators upload most of those
 // bytes, so the author's own uplink does not show how fast it may send. The window grows while batches are certified
 // within the target time, and shrinks otherwise. It is safe for concurrent use.
@@ -97,13 +86,11 @@ func NewWindow(limit int) *Window {
 	return &Window{limit: limit, size: min(firstWindow, limit), least: minWindow}
 }
 
-// SetUplink lets the window shrink as far as an uplink of the given bytes per second needs. Zero means unknown.
-func (w *Window) SetUplink(uplink int) {
+// Fit lets the window shrink as far as the uplink needs.
+func (w *Window) Fit(b capacity.Budget) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.least = minWindow; uplink > 0 {
-		w.least = min(minWindow, int(float64(uplink)*minWindowsTime.Seconds()/(1.5*busyAuthors)))
-	}
+	w.least = min(minWindow, b.ForwardedIn(minWindowsTime)/busyAuthors)
 }
 
 // Scale enlarges a new window for the batch interval of n operators, so that an author starts with the same bytes per
@@ -171,16 +158,9 @@ func (w *Window) WaitingSince(sent time.Time) time.Time {
 	return sent
 }
 
-// Patience returns how long to wait for the signatures of a batch before the retry round. The uplink is in bytes per
-// second, or 0 if it is unknown.
-func (w *Window) Patience(n, size, uplink int, roundTrip time.Duration) time.Duration {
+// Patience returns how long to wait for signatures before the retry round, not counting the upload of the batch.
+func (w *Window) Patience(n int, roundTrip time.Duration) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	wait := max(minPatience, 3*roundTrip+2*Interval(n, 1), 2*w.latency)
-	if uplink == 0 {
-		// The uplink is only measured after it has been congested. Until then, queues are not visible to this node, so
-		// a sudden load would look like withheld pieces.
-		size = w.inFlight
-	}
-	return wait + UploadTime(size, uplink)
+	return max(minPatience, 3*roundTrip+2*Interval(n, 1), 2*w.latency)
 }

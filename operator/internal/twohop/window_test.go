@@ -3,6 +3,8 @@ package twohop
 import (
 	"testing"
 	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 func TestWindowLimitsTheNumberOfSmallBatches(t *testing.T) {
@@ -30,13 +32,14 @@ func TestReservedIntervalAtMostDoublesTheBatchRate(t *testing.T) {
 func TestSmallestWindowsFitSlowUplink(t *testing.T) {
 	for _, uplink := range []int{250_000, 500_000, 1_250_000, 6_250_000} {
 		w, start := NewWindow(64<<20), time.Unix(1, 0)
-		w.SetUplink(uplink)
+		budget := capacity.For(capacity.Link{Speed: uplink}, 16)
+		w.Fit(budget)
 		for range 100 {
 			size := w.BatchBytes()
 			w.Sent(size)
 			w.Done(size, start, start.Add(2*time.Second), time.Second, false)
 		}
-		if queue := UploadTime(busyAuthors*w.size, uplink) / 2; queue >= MaxQueued || w.BatchBytes() == 0 {
+		if queue := budget.TwoHopTime(busyAuthors*w.size) / 2; queue >= MaxQueued || w.BatchBytes() == 0 {
 			t.Errorf("at %d bytes per second, windows of %d bytes cause a queue of %v", uplink, w.size, queue)
 		}
 	}
