@@ -95,7 +95,7 @@ func (n *Node) newAPIView() *apiView {
 		admitNamespace: n.admission.AdmitNamespace, admission: n.admission,
 		decryption: n.decryption, dealing: n.epochs.Dealing, fallbackFile: n.cfg.fallbackFile(),
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
-		isMissing: n.indexer.isMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
+		isMissing: n.indexer.IsMissing, now: n.deps.Now, planned: n.epochs.PlannedCommittee,
 		conflictFile: n.cfg.conflictFile(), halted: n.halted.Load, archive: n.archive, blobService: n.blobService,
 		socket: n.network.SocketProblem, socketConfirmed: n.network.SocketConfirmed,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health/retention"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -24,9 +26,13 @@ const archivePoll = 2 * time.Second
 
 // archiveState reports which history a node with storage.archive has (docs/operators/syncing.md, "Archives").
 type archiveState struct {
-	indexer *indexer
-	log     zerolog.Logger
-	from    types.Height // The first height whose absence is a problem.
+	disk     *store.Store
+	progress *progress.Progress
+	retain   store.Retention
+	gaps     *indexer.GapSet
+	reindex  func(indexer.Gap) error
+	log      zerolog.Logger
+	from     types.Height // The first height whose absence is a problem.
 	// peerRetention is the number of L1 blocks for which every operator retains a payload.
 	peerRetention uint64
 
@@ -37,7 +43,11 @@ type archiveState struct {
 
 func (n *Node) openArchiveState() error {
 	n.archive = &archiveState{
-		indexer:       n.indexer,
+		disk:          n.disk,
+		progress:      n.progress,
+		retain:        n.retain,
+		gaps:          n.indexer.Gaps(),
+		reindex:       n.indexer.Reindex,
 		log:           n.deps.Log,
 		from:          types.Height(n.cfg.Storage.ArchiveFrom),
 		peerRetention: n.promised,
@@ -53,7 +63,7 @@ func (v *apiView) Archived() *schema.Archive {
 		return nil
 	}
 	a, from := v.archive, v.FirstHeight()
-	lacks := max(a.indexer.gaps.last(v.disk.Tip().Height), types.Height(a.damaged.Load()))
+	lacks := max(a.gaps.Last(v.disk.Tip().Height), types.Height(a.damaged.Load()))
 	if !a.checked.Load() {
 		lacks = max(lacks, v.Tip())
 	}
@@ -65,7 +75,7 @@ func (v *apiView) Archived() *schema.Archive {
 
 // services returns the archive's entry of the health check, or nothing if the node prunes.
 func (a *archiveState) services() []api.Service {
-	if a == nil || !a.indexer.retain.Archive {
+	if a == nil || !a.retain.Archive {
 		return nil
 	}
 	s := api.Service{ID: string(progress.Archive), Name: "Archive", Status: api.Up,
@@ -78,26 +88,26 @@ func (a *archiveState) services() []api.Service {
 
 func (a *archiveState) metric() prometheus.Collector {
 	return retention.MissingBlocks(func() uint64 {
-		if !a.indexer.retain.Archive {
+		if !a.retain.Archive {
 			return 0
 		}
-		_, heights := a.indexer.gaps.since(a.from)
+		_, heights := a.gaps.Since(a.from)
 		return heights
 	})
 }
 
 // run keeps the state current until ctx ends or the store fails. It returns nil at once if the node prunes.
 func (a *archiveState) run(ctx context.Context) error {
-	if !a.indexer.retain.Archive {
+	if !a.retain.Archive {
 		return nil
 	}
-	trimmed, err := a.indexer.disk.TrimmedHeight()
+	trimmed, err := a.disk.TrimmedHeight()
 	if err == nil {
 		err = a.restoreDeleted(ctx, trimmed)
 	}
 	for ; err == nil; err = clock.Sleep(ctx, archivePoll) {
-		if trimmed > 0 && a.indexer.gaps.last(trimmed) == 0 {
-			trimmed, err = 0, a.indexer.disk.ResetTrim()
+		if trimmed > 0 && a.gaps.Last(trimmed) == 0 {
+			trimmed, err = 0, a.disk.ResetTrim()
 		}
 		if err := errors.Join(err, a.findDamage(), a.checkGaps()); err != nil {
 			return fmt.Errorf("check the archive: %w", err)
@@ -110,8 +120,7 @@ func (a *archiveState) run(ctx context.Context) error {
 // restoreDeleted passes the payloads to the gap filler that the node pruned or reduced to shares before it became an
 // archive. The filler skips the heights that are still stored.
 func (a *archiveState) restoreDeleted(ctx context.Context, trimmed types.Height) error {
-	i := a.indexer
-	first, err := i.disk.First()
+	first, err := a.disk.First()
 	if err != nil {
 		return err
 	}
@@ -120,29 +129,21 @@ func (a *archiveState) restoreDeleted(ctx context.Context, trimmed types.Height)
 	if err != nil || !pruned && trimmed < first {
 		return err
 	}
-	err = i.savePosition(func(at *indexPosition) {
-		last := at.height
-		if !pruned {
-			last = min(last, trimmed)
-		}
-		if first <= last {
-			i.gaps.cover(gap{first, last})
-		}
-	})
-	i.wakeFiller()
-	return err
+	if pruned {
+		trimmed = math.MaxUint64
+	}
+	return a.reindex(indexer.Gap{From: first, To: trimmed})
 }
 
 // lacksOldest reports whether the first payload of the stored chain was pruned, which shows that others may have been.
 func (a *archiveState) lacksOldest(ctx context.Context, first types.Height) (bool, error) {
-	i := a.indexer
-	for h := first; h <= i.progress.IndexedHeight() && ctx.Err() == nil; h++ {
-		b, err := i.disk.BlockAt(h)
+	for h := first; h <= a.progress.IndexedHeight() && ctx.Err() == nil; h++ {
+		b, err := a.disk.BlockAt(h)
 		if err != nil {
 			return false, err
 		} else if b.Header.PayloadSize > 0 {
-			inGap := i.gaps.last(h) == h
-			stored, err := i.disk.HasPayload(b.Slot.Epoch, b.Header.Payload)
+			inGap := a.gaps.Last(h) == h
+			stored, err := a.disk.HasPayload(b.Slot.Epoch, b.Header.Payload)
 			return !stored && !inGap, err
 		}
 	}
@@ -151,8 +152,8 @@ func (a *archiveState) lacksOldest(ctx context.Context, first types.Height) (boo
 
 func (a *archiveState) findDamage() error {
 	var last types.Height
-	r, err := a.indexer.disk.NextRepair(nil)
-	for ; r != nil && err == nil; r, err = a.indexer.disk.NextRepair(r) {
+	r, err := a.disk.NextRepair(nil)
+	for ; r != nil && err == nil; r, err = a.disk.NextRepair(r) {
 		if r.Block != nil {
 			last = max(last, r.Block.Height)
 		}
@@ -169,15 +170,15 @@ func (a *archiveState) checkGaps() error {
 		return err
 	}
 	if previous := a.problem.Swap(&text); previous == nil || *previous != text {
-		a.log.Warn().Uint64("last_missing_height", uint64(a.indexer.gaps.last(a.indexer.disk.Tip().Height))).Msg(text)
+		a.log.Warn().Uint64("last_missing_height", uint64(a.gaps.Last(a.disk.Tip().Height))).Msg(text)
 	}
 	return nil
 }
 
 // describeGaps returns a problem if the oldest missing payload has passed half of the peers' retention period.
 func (a *archiveState) describeGaps() (string, error) {
-	disk := a.indexer.disk
-	lowest, heights := a.indexer.gaps.since(a.from)
+	disk := a.disk
+	lowest, heights := a.gaps.Since(a.from)
 	if heights == 0 {
 		return "", nil
 	}

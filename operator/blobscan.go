@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 )
 
 const (
@@ -38,7 +39,7 @@ type blobScan struct {
 
 	mu        sync.Mutex // Is held to change next, so that it is saved together with the matching gaps.
 	next      types.Height
-	unchecked gapSet // The heights below next that are not checked yet.
+	unchecked indexer.GapSet // The heights below next that are not checked yet.
 }
 
 // run scans until ctx ends. It starts over if its saved position is removed, because shares may be gone too.
@@ -58,12 +59,12 @@ func (s *blobScan) run(ctx context.Context) error {
 
 func (s *blobScan) load() {
 	const all = ^types.Height(0)
-	s.unchecked.remove(0, all)
+	s.unchecked.Remove(0, all)
 	r := s.store.Position()
 	s.next = types.Height(r.U64())
-	if s.unchecked.decode(r); r.Finish() != nil {
+	if s.unchecked.Decode(r); r.Finish() != nil {
 		s.next = 1
-		s.unchecked.remove(0, all)
+		s.unchecked.Remove(0, all)
 	}
 }
 
@@ -76,7 +77,7 @@ func (s *blobScan) saveRegularly(ctx context.Context) error {
 		w := types.Writer{}
 		s.mu.Lock()
 		w.U64(uint64(s.next))
-		s.unchecked.encode(&w)
+		s.unchecked.Encode(&w)
 		s.mu.Unlock()
 		if err := s.store.SavePosition(w.Bytes()); err == nil {
 			saved = true
@@ -104,7 +105,7 @@ func (s *blobScan) followTip(ctx context.Context, skipped chan<- struct{}) error
 		if checked {
 			s.next++
 		} else {
-			s.unchecked.add(gap{s.next, tip})
+			s.unchecked.Add(indexer.Gap{From: s.next, To: tip})
 			s.next = tip + 1
 			select {
 			case skipped <- struct{}{}:
@@ -118,7 +119,7 @@ func (s *blobScan) followTip(ctx context.Context, skipped chan<- struct{}) error
 // checkOlder passes over the unchecked blocks until ctx ends.
 func (s *blobScan) checkOlder(ctx context.Context, skipped <-chan struct{}) error {
 	for delays := backoff.New(firstScanRetry, maxScanRetry); ctx.Err() == nil; {
-		if s.unchecked.size() == 0 {
+		if s.unchecked.Size() == 0 {
 			delays.Reset()
 			select {
 			case <-ctx.Done():
@@ -139,21 +140,18 @@ func (s *blobScan) checkOlder(ctx context.Context, skipped <-chan struct{}) erro
 // downloading, and a payload that no peer has does not hide the older ones.
 func (s *blobScan) pass(ctx context.Context) (bytes int) {
 	if horizon, err := s.chain.RepairHorizon(); err == nil && horizon > 0 {
-		s.unchecked.remove(0, horizon-1)
+		s.unchecked.Remove(0, horizon-1)
 	}
-	s.unchecked.mu.Lock()
-	gaps := slices.Clone(s.unchecked.list)
-	s.unchecked.mu.Unlock()
-	for _, g := range slices.Backward(gaps) {
-		for h, failures := g.to, 0; h >= g.from && failures < 2 && ctx.Err() == nil; h-- {
+	for _, g := range slices.Backward(s.unchecked.List()) {
+		for h, failures := g.To, 0; h >= g.From && failures < 2 && ctx.Err() == nil; h-- {
 			size, err := s.check(ctx, h)
 			if err != nil {
-				if failures++; h > g.from {
-					h -= rand.N(h - g.from)
+				if failures++; h > g.From {
+					h -= rand.N(h - g.From)
 				}
 				continue
 			}
-			s.unchecked.remove(h, h)
+			s.unchecked.Remove(h, h)
 			bytes += size
 			_ = clock.Sleep(ctx, time.Duration(size)*time.Second/time.Duration(s.bytesPerSecond))
 		}

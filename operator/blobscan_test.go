@@ -56,7 +56,7 @@ func (c *scannedChain) scan(t *testing.T, dir string, d time.Duration) (checked 
 			t.Fatalf("height %d was checked %d times", h, count)
 		}
 	}
-	return len(c.checks), s.unchecked.size()
+	return len(c.checks), s.unchecked.Size()
 }
 
 func TestBlobScanChecksEachBlockOnceDespiteUnreadableOnes(t *testing.T) {

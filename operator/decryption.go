@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/decryption"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/operator/vault"
@@ -55,13 +56,8 @@ func (s shareNetwork) SendShares(ctx context.Context, to types.Address, message 
 	return err
 }
 
-const (
-	// maxIndexLag is the number of blocks by which the indexer may trail a current chain before the decryption service
-	// retrieves payloads by itself.
-	maxIndexLag = 64
-	// indexPoll is the time between two checks of the indexer's lag.
-	indexPoll = time.Second
-)
+// indexPoll is the time between two checks of the indexer's lag.
+const indexPoll = time.Second
 
 // finalBlocks implements decryption.Chain with the decided blocks in the node's store.
 type finalBlocks struct{ n *Node }
@@ -88,13 +84,13 @@ func (f finalBlocks) Read(ctx context.Context, h types.Height) (*types.Block, *a
 	if err != nil || b.Header.PayloadSize < encrypted.MinKeysBytes {
 		return b, nil, err
 	}
-	if expired, err := n.disk.Expired(b, n.indexer.retain); err != nil || expired {
+	if expired, err := n.disk.Expired(b, n.retain); err != nil || expired {
 		return b, nil, err
 	}
 	if com, ok := n.tables.TableOrStored(b.Slot.Epoch); !ok || com.Dealt() == nil {
 		return b, nil, nil
 	}
-	if missing, err := n.indexer.isMissing(b); err != nil || missing {
+	if missing, err := n.indexer.IsMissing(b); err != nil || missing {
 		return b, nil, err // Waiting for an old payload would delay the keys of all later blocks.
 	}
 	read := n.data.Retrieve
@@ -115,7 +111,7 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 			return true, nil
 		}
 		wait := indexPoll
-		if at+maxIndexLag < tip && n.isCurrent(tip) {
+		if at+indexer.MaxLag < tip && n.isCurrent(tip) {
 			if wait /= 20; h <= tip {
 				return false, nil
 			}

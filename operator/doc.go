@@ -1,6 +1,6 @@
-// Package operator assembles an operator's node. It contains the configuration, the wiring of the components, the view
-// that the API serves, and the indexer of the decided chain. The fields in node.go list the components in the order in
-// which parts.go creates them, and each component only uses earlier ones:
+// Package operator assembles an operator's node. It contains the configuration, the wiring of the components, and the
+// view that the API serves. The fields in node.go list the components in the order in which parts.go creates them, and
+// each component only uses earlier ones:
 //
 //	operator ─► consensus ─► proposer ─► epochs
 //	    └───────────┴────────────┴─────────┴────► progress, store, availability, batches, p2p, …

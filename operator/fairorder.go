@@ -36,7 +36,7 @@ func (n *Node) openFairOrder() error {
 		Log:     n.deps.Log,
 	})
 	n.fairOrder.Handle(n.network.Handle)
-	n.indexer.onPayload, n.indexer.onSkipped = n.fairOrder.NotePayload, n.fairOrder.NoteSkipped
+	n.indexer.OnPayload, n.indexer.OnSkipped = n.fairOrder.NotePayload, n.fairOrder.NoteSkipped
 	n.registry.MustRegister(n.fairOrder.Metrics()...)
 	return nil
 }
@@ -53,7 +53,7 @@ func (c indexedBlocks) Await(ctx context.Context, h types.Height) error {
 func (c indexedBlocks) IsCurrent(h types.Height) bool { return c.n.isCurrent(h) }
 
 // LastMissing implements fairorder.Chain.
-func (c indexedBlocks) LastMissing(h types.Height) types.Height { return c.n.indexer.gaps.last(h) }
+func (c indexedBlocks) LastMissing(h types.Height) types.Height { return c.n.indexer.Gaps().Last(h) }
 
 // Block implements fairorder.Chain.
 func (c indexedBlocks) Block(h types.Height) (*types.Block, error) {
@@ -66,7 +66,7 @@ func (c indexedBlocks) Block(h types.Height) (*types.Block, error) {
 
 // Payload implements fairorder.Chain.
 func (c indexedBlocks) Payload(ctx context.Context, b *types.Block) ([]byte, []types.Namespace, error) {
-	if expired, err := c.n.disk.Expired(b, c.n.indexer.retain); err != nil || expired {
+	if expired, err := c.n.disk.Expired(b, c.n.retain); err != nil || expired {
 		return nil, nil, err
 	}
 	c.n.tables.TableOrStored(b.Slot.Epoch) // Reading a payload needs the stake table of its epoch.

@@ -10,7 +10,6 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/api"
-	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/explorer"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -19,10 +18,6 @@ import (
 
 const (
 	historyPoll = 250 * time.Millisecond
-	// backfillStep limits one step of fetching older blocks, so that the node notices when it no longer needs them.
-	backfillStep = time.Minute
-	// windowTimeout is how long a node waits for the next blocks of the duplicate window while the chain grows.
-	windowTimeout = 10 * time.Second
 	// Old data is pruned after pruneHeights blocks or after pruneInterval, whichever comes first.
 	pruneHeights  = 1024
 	pruneInterval = time.Minute
@@ -31,70 +26,27 @@ const (
 // runIndexer indexes the newest blocks, fills the gaps in older ones and prunes the oldest, until ctx ends.
 func (n *Node) runIndexer(ctx context.Context) error {
 	headers := n.epochs.NewBackfill(n.blocks.Ancestors)
-	first, err := n.fetchWindow(ctx, headers)
-	if err == nil && n.progress.IndexedHeight()+1 < first {
-		err = n.indexer.skip(first - 1)
-	}
+	first, err := n.indexer.FetchWindow(ctx, headers, n.deps.Now, n.currentWithin())
 	if err != nil {
 		return err
 	}
-	if first > 0 && n.cfg.Storage.Archive && n.indexer.gaps.last(first) == 0 {
+	if first > 0 && n.cfg.Storage.Archive && n.indexer.Gaps().Last(first) == 0 {
 		n.deps.Log.Warn().Uint64("first_height", uint64(first)).Msg("storage.archive is set, but the store lacks " +
 			"the blocks before first_height; to download them, remove the directory store in data_dir and restart")
 	}
-	filler := &gapFiller{indexer: n.indexer, headers: headers}
+	fillGaps := func(ctx context.Context) error { return n.indexer.FillGaps(ctx, headers) }
 	group, ctx := errgroup.WithContext(ctx)
-	for _, run := range []func(context.Context) error{n.indexer.run, filler.run, n.watchAbsence, n.pruneData,
+	for _, run := range []func(context.Context) error{n.indexer.Run, fillGaps, n.watchAbsence, n.pruneData,
 		n.archive.run} {
 		group.Go(func() error { return run(ctx) })
 	}
 	return group.Wait()
 }
 
-// fetchWindow fetches the blocks of the duplicate window that precede the checkpoint at which the node started, unless
-// its peers have pruned them. It returns the first stored height.
-func (n *Node) fetchWindow(ctx context.Context, headers *epochs.Backfill) (types.Height, error) {
-	for since := n.deps.Now(); ; {
-		first, err := n.disk.First()
-		if err != nil || n.progress.IndexedHeight()+1 >= first || n.deps.Now().Sub(since) >= windowTimeout {
-			return first, err
-		}
-		oldest, err := n.disk.BlockAt(first)
-		if err != nil || n.indexer.precedesWindow(oldest) {
-			return first, err
-		}
-		if expired, err := n.disk.Expired(oldest, n.indexer.retain); err != nil || expired {
-			return first, err
-		}
-		served, err := fetchAncestors(ctx, headers, oldest, windowTimeout)
-		if err == nil && !served {
-			err = clock.Sleep(ctx, historyPoll)
-		}
-		if err != nil {
-			return 0, err
-		}
-		if served || n.progress.IsStale(n.currentWithin()) {
-			since = n.deps.Now()
-		}
-	}
-}
-
-// fetchAncestors stores some blocks before the oldest one. It returns false if no peer provides them in time.
-func fetchAncestors(ctx context.Context, headers *epochs.Backfill, oldest *types.Block,
-	timeout time.Duration) (bool, error) {
-	step, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	err := headers.Step(step, oldest)
-	if errors.Is(err, epochs.ErrNotServed) || errors.Is(err, context.DeadlineExceeded) {
-		return false, ctx.Err()
-	}
-	return err == nil, err
-}
-
 // pruneData removes the data that is past the retention period, at startup and then periodically until ctx ends.
 func (n *Node) pruneData(ctx context.Context) error {
 	for ctx.Err() == nil {
-		if _, err := n.disk.Retain(ctx, n.indexer.retain); err != nil {
+		if _, err := n.disk.Retain(ctx, n.retain); err != nil {
 			return err
 		}
 		wait, cancel := context.WithTimeout(ctx, pruneInterval)
@@ -113,7 +65,7 @@ func (n *Node) pruneBlocks(ctx context.Context) error {
 	params := &n.deps.Start.Params
 	for {
 		indexed := n.progress.IndexedHeight()
-		horizon, err := n.disk.Horizon(n.indexer.retain)
+		horizon, err := n.disk.Horizon(n.retain)
 		if err != nil {
 			return err
 		}
@@ -126,7 +78,7 @@ func (n *Node) pruneBlocks(ctx context.Context) error {
 					"are not deleted until the next epoch; check l1_rpc")
 			}
 		} else if epoch := params.EpochOf(min(horizon, indexed, anchor.Height)); epoch > 2 &&
-			n.indexer.gaps.last(params.First(epoch-1)) == 0 {
+			n.indexer.Gaps().Last(params.First(epoch-1)) == 0 {
 			if err := n.disk.PruneBlocks(ctx, params.First(epoch-1)); err != nil {
 				return err
 			}

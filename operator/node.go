@@ -26,6 +26,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -73,7 +74,7 @@ type Node struct {
 	proposer        *proposer.Proposer
 	decryption      *decryption.Service
 	blocks          *consensus.BlockFetcher
-	indexer         *indexer
+	indexer         *indexer.Indexer
 	archive         *archiveState
 	fairOrder       *fairorder.Service
 	upgrade         *upgrade.Coordinator

@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/consensus"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -195,15 +196,15 @@ func (n *Node) openProposer() error {
 
 func (n *Node) openIndexer() (err error) {
 	n.blocks = consensus.NewBlockFetcher(n.verifier, n.network, n.connectedPeers, n.metrics)
-	if n.indexer, err = newIndexer(n.disk, n.data, n.soundness, n.tables, n.pool, n.batches.NoteDecided, n.progress,
+	if n.indexer, err = indexer.New(n.disk, n.data, n.soundness, n.tables, n.pool, n.batches.NoteDecided, n.progress,
 		n.retain, n.deps.Log); err != nil {
 		return err
 	}
-	n.indexer.refetchBlock, n.indexer.isPastRecent = n.blocks.Refetch, n.isPastRecent
-	at := n.indexer.position
-	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, at.height, at.transactions, at.bytes)
+	n.indexer.RefetchBlock, n.indexer.IsPastRecent = n.blocks.Refetch, n.isPastRecent
+	height, transactions, bytes := n.indexer.Position()
+	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, height, transactions, bytes)
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {
-		n.indexer.beforeIndex = delay
+		n.indexer.BeforeIndex = delay
 	}
 	n.noteAbsent()
 	if err := n.openArchiveState(); err != nil {
@@ -212,7 +213,7 @@ func (n *Node) openIndexer() (err error) {
 	return n.registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "espresso_store_unindexed_blocks",
 		Help: "Upper bound on the older blocks that this node still has to download and index in the background.",
-	}, func() float64 { return float64(n.indexer.gaps.size()) }))
+	}, func() float64 { return float64(n.indexer.Gaps().Size()) }))
 }
 
 // openL1Readers creates the L1 readers for protocol upgrades, the web page and the metrics.
@@ -243,7 +244,7 @@ func (n *Node) openConsensus() (err error) {
 		CheckRecord:  checkRecord, Disk: n.disk, Evidence: n.evidence, Tables: n.tables, Epochs: n.epochs,
 		Proposer: n.proposer, Data: n.data, Soundness: n.soundness, Batches: n.batches, Network: n.network,
 		Peers: n.connectedPeers, Relays: n.relays, Doppelganger: n.doppelganger, Upgrade: n.upgrade,
-		Verifier: n.verifier, Blocks: n.blocks, Decided: n.indexer.wake, Progress: n.progress, Metrics: n.metrics,
+		Verifier: n.verifier, Blocks: n.blocks, Decided: n.indexer.Wake, Progress: n.progress, Metrics: n.metrics,
 		Now: n.deps.Now, Log: n.deps.Log,
 	})
 	return err

@@ -54,7 +54,7 @@ func (n *Node) repairPayload(ctx context.Context, r *store.Repair) error {
 	if r.Block == nil {
 		return n.disk.FinishRepair(r)
 	}
-	expired, err := n.disk.Expired(r.Block, n.indexer.retain)
+	expired, err := n.disk.Expired(r.Block, n.retain)
 	if err == nil && !expired {
 		n.tables.TableOrStored(r.Epoch) // reopens an old epoch
 		err = n.data.Repair(ctx, r.Block)

@@ -59,7 +59,7 @@ func (n *Node) retainedBlock(h types.Height) *types.Block {
 	if err != nil {
 		return nil
 	}
-	if expired, err := n.disk.Expired(b, n.indexer.retain); err != nil || expired {
+	if expired, err := n.disk.Expired(b, n.retain); err != nil || expired {
 		return nil
 	}
 	return b

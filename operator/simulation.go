@@ -17,8 +17,6 @@ import (
 func init() {
 	inspect.HooksOf = func(deps any) *inspect.Hooks { return &deps.(*Dependencies).simulation }
 	inspect.PartsOf = func(node any) *inspect.Node { return node.(*Node).parts() }
-	inspect.Limits.SettleBlocks, inspect.Limits.MinSkip = settleBlocks, minSkip
-	inspect.Limits.WindowBlocks, inspect.Limits.DuplicateWindow = windowBlocks, duplicateWindow
 	inspect.Limits.PruneInterval = pruneInterval
 }
 
@@ -29,7 +27,7 @@ func (n *Node) parts() *inspect.Node {
 		Evidence: n.evidence, Tables: n.tables, Registry: n.registry, Progress: n.progress, Network: n.network,
 		Pool: n.pool, Batches: n.batches, Data: n.data, Epochs: n.epochs, Doppelganger: n.doppelganger,
 		Vouchers: n.vouchers, Proposer: n.proposer, Upgrade: n.upgrade, Consensus: n.consensus,
-		Reservations: n.reservations, Server: n.server, Blobs: n.blobs,
+		Reservations: n.reservations, Server: n.server, Blobs: n.blobs, Indexer: n.indexer,
 
 		NewView: n.inspectView, Close: n.close, TxLimit: n.txLimit, ReopenEpoch: n.reopenEpoch,
 		DACommittee: n.daCommittee, PrecedesKey: n.precedesKey, IsKeyRetired: n.isKeyRetired,
@@ -39,15 +37,11 @@ func (n *Node) parts() *inspect.Node {
 			return other.watchMembership(ctx)
 		},
 
-		Unindexed:      func() uint64 { return n.indexer.gaps.size() },
-		LastUnindexed:  func(h types.Height) types.Height { return n.indexer.gaps.last(h) },
-		Settled:        func() types.Height { return n.indexer.absence.Load().settled },
-		SetOnIndexed:   func(f func(types.Hash, []types.Hash) error) { n.indexer.onIndexed = f },
 		ArchiveChecked: func() bool { return n.archive.checked.Load() },
 		BlobsScanned: func(h types.Height) bool {
 			n.blobScan.mu.Lock()
 			defer n.blobScan.mu.Unlock()
-			return n.blobScan.next > h && n.blobScan.unchecked.size() == 0
+			return n.blobScan.next > h && n.blobScan.unchecked.Size() == 0
 		},
 	}
 }

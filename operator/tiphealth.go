@@ -6,6 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 )
 
 // chainService returns the health check's "chain" entry. It is down if the node serves no new blocks, or if one of the
@@ -28,7 +29,7 @@ func (v *apiView) chainService() api.Service {
 		if err != nil {
 			continue // The reader is about to skip the block, or the "storage" entry reports the damage.
 		}
-		if age := v.now().Sub(proposedAt(next)); age >= v.stallAfter {
+		if age := v.now().Sub(indexer.ProposedAt(next)); age >= v.stallAfter {
 			s.Status, s.Reason = api.Down, fmt.Sprintf("%s has only reached height %d, which is %s old. Check this "+
 				"node's peers, bandwidth, disk and clock", reader.job, next.Height, age.Truncate(time.Second))
 			break
@@ -45,5 +46,6 @@ func (n *Node) currentWithin() time.Duration {
 // isCurrent reports whether the final block at height h is one of the newest in the whole network.
 func (n *Node) isCurrent(h types.Height) bool {
 	b, err := n.disk.BlockAt(h)
-	return err == nil && h+newBlocks >= n.disk.Tip().Height && n.deps.Now().Sub(proposedAt(b)) < n.currentWithin()
+	return err == nil && h+indexer.NewBlocks >= n.disk.Tip().Height &&
+		n.deps.Now().Sub(indexer.ProposedAt(b)) < n.currentWithin()
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -39,8 +40,7 @@ var (
 	PartsOf func(node any) *Node
 	// Limits holds the constants of a node on which the timing of scenarios depends.
 	Limits struct {
-		SettleBlocks, MinSkip, WindowBlocks types.Height
-		DuplicateWindow, PruneInterval      time.Duration
+		PruneInterval time.Duration
 	}
 )
 
@@ -82,6 +82,7 @@ type Node struct {
 	Doppelganger *doppelganger.Detector
 	Vouchers     *vouchers.Payee
 	Proposer     *proposer.Proposer
+	Indexer      *indexer.Indexer
 	Upgrade      *upgrade.Coordinator
 	Consensus    *consensus.Consensus
 	Reservations *reservations.Book
@@ -98,12 +99,8 @@ type Node struct {
 	// WatchMembership runs the node's check of its membership as if it had another key.
 	WatchMembership func(context.Context, *vault.Vault) error
 
-	Unindexed      func() uint64                              // The number of heights in the gaps of the index.
-	LastUnindexed  func(types.Height) types.Height            // The last such height up to the given one, or 0.
-	Settled        func() types.Height                        // The last height that a restarted node may not skip.
-	SetOnIndexed   func(func(types.Hash, []types.Hash) error) // Replaces what the indexer calls after a block.
-	ArchiveChecked func() bool                                // Whether an archive has listed its missing payloads.
-	BlobsScanned   func(types.Height) bool                    // Whether the scan for lost shares has passed a height.
+	ArchiveChecked func() bool             // Whether an archive has listed its missing payloads.
+	BlobsScanned   func(types.Height) bool // Whether the scan for lost shares has passed a height.
 }
 
 // View is the backend of a node's API, without HTTP.

@@ -150,7 +150,7 @@ func (s *sim) checkIdleOperator(o *simOperator) error {
 	size := wanNodeResult{Disk: diskUsage(o.cfg.DataDir)}.diskMB()
 	if err := errors.Join(
 		errorIf(o.isMember() && len(p.problems()) > 0, "it is unhealthy: %q", p.problems()),
-		errorIf(p.node.Unindexed() > 0, "its index still has gaps"),
+		errorIf(p.node.Indexer.Gaps().Size() > 0, "its index still has gaps"),
 		errorIf(pending > 0 || held > 32, "it still holds %d transactions and %d batches", pending, held),
 		errorIf(size > float64(40e6+6*s.orderedSize+20_000*len(s.blocks))/1e6, "it uses %.0f MB of disk", size),
 	); err != nil {

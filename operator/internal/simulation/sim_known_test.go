@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
-	"github.com/espresso-avs/espresso/operator/internal/inspect"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 )
 
 // This file recognizes the entries of internal/testutil/knownfailures. The checks themselves make no exception for
@@ -79,7 +79,8 @@ func (o *simOperator) failBehind(newest time.Time) {
 	switch p := o.serving(); {
 	case o.isOutrun(newest):
 		o.s.failKnown(simFollowerFallsBehind, text)
-	case p.history > 0 && p.node.Settled() == inspect.Limits.SettleBlocks && p.view.Tip() < inspect.Limits.SettleBlocks:
+	case p.history > 0 && p.node.Indexer.Absence().Settled == indexer.SettleBlocks &&
+		p.view.Tip() < indexer.SettleBlocks:
 		o.s.failKnown(simRestartDuringSync, text)
 	default:
 		o.s.failf("%s", text)

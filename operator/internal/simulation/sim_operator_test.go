@@ -27,6 +27,7 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/inspect"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/store"
@@ -214,11 +215,11 @@ func (s *sim) dialEthereum(log zerolog.Logger, line http.RoundTripper) *chain.Ch
 
 // historyHeight returns the height before which a new node needs no payload for its work at the tip.
 func (s *sim) historyHeight() types.Height {
-	h := s.height() - min(s.height(), inspect.Limits.WindowBlocks)
-	for h > 0 && time.Since(s.blocks[h].at) < inspect.Limits.DuplicateWindow {
+	h := s.height() - min(s.height(), indexer.WindowBlocks)
+	for h > 0 && time.Since(s.blocks[h].at) < indexer.DuplicateWindow {
 		h--
 	}
-	return h - min(h, inspect.Limits.MinSkip)
+	return h - min(h, indexer.MinSkip)
 }
 
 // indexBrake returns the function that delays the indexing of a block. The short history of a scenario stands for
@@ -227,8 +228,8 @@ func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Blo
 	var released atomic.Int64
 	return func(ctx context.Context, b *types.Block) {
 		// A node that restarts with blocks and batches must first index the blocks that may contain those batches.
-		settled := p.node.Settled()
-		required := settled > inspect.Limits.SettleBlocks && b.Height <= settled
+		settled := p.node.Indexer.Absence().Settled
+		required := settled > indexer.SettleBlocks && b.Height <= settled
 		if b.Height < p.history && !required && !o.s.historyDue.Load() {
 			o.s.slowBlocks.Add(1)
 			_ = clock.Sleep(ctx, 5*time.Second) // The indexer notices by itself that the node stops.

@@ -68,13 +68,13 @@ func (w *wan) awaitAtTip(i, seconds int) {
 		}
 		w.loadAndPrune(1)
 	}
-	w.t.Logf("node %d reached the tip in %d s, and left %d blocks", i, took, w.nodes[i].Unindexed())
+	w.t.Logf("node %d reached the tip in %d s, and left %d blocks", i, took, w.nodes[i].Indexer.Gaps().Size())
 }
 
 // awaitHistory waits until node i has no gaps. It must then find every transaction, and none may be ordered twice.
 func (w *wan) awaitHistory(i int) {
 	w.t.Helper()
-	w.until("the gaps are filled", func() bool { return w.nodes[i].Unindexed() == 0 })
+	w.until("the gaps are filled", func() bool { return w.nodes[i].Indexer.Gaps().Size() == 0 })
 	for h := min(w.views[0].Tip(), w.views[i].Tip()); h > 0; h-- {
 		w.nodes[0].ReopenEpoch(w.start.Params.EpochOf(h))
 		_, txs := w.transactionsAt(h)
@@ -89,7 +89,7 @@ func (w *wan) awaitHistory(i int) {
 // checkGapIsUnavailable checks that node i rejects a request for a payload that it has skipped.
 func (w *wan) checkGapIsUnavailable(i int) {
 	w.t.Helper()
-	last := w.nodes[i].LastUnindexed
+	last := w.nodes[i].Indexer.Gaps().Last
 	for h := last(w.views[i].Tip()); h > 0; h = last(h - 1) {
 		b, err := w.views[i].Block(w.t.Context(), h)
 		if w.must(err); b.Header.PayloadSize > 0 {

@@ -20,10 +20,10 @@ import (
 func (w *wan) freezeIndexers(nodes ...int) {
 	synctest.Wait()
 	for _, i := range nodes {
-		w.nodes[i].SetOnIndexed(func(types.Hash, []types.Hash) error {
+		w.nodes[i].Indexer.OnIndexed = func(types.Hash, []types.Hash) error {
 			<-w.t.Context().Done()
 			return w.t.Context().Err()
-		})
+		}
 	}
 }
 

@@ -59,7 +59,7 @@ func TestFormerOperatorServesSharesAfterRemovingItsStore(t *testing.T) {
 			w.restartFromCheckpoint(i)
 			w.until("the end of the sync", func() bool {
 				n := w.nodes[i]
-				return n.Network.Connected() == 3 && n.Unindexed() == 0 &&
+				return n.Network.Connected() == 3 && n.Indexer.Gaps().Size() == 0 &&
 					n.Progress.IndexedHeight() >= w.nodes[0].Progress.IndexedHeight()
 			})
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/inspect"
 	"github.com/espresso-avs/espresso/operator/progress"
 )
@@ -98,8 +99,8 @@ func TestOperatorWorksAtTheTipAfterDowntime(t *testing.T) {
 	runWANWith(t, "n=4,entry=1,kB=2,tx=200", delay.install, func(t *testing.T, w *wan) {
 		w.loadBlocks(20)
 		w.stop(3)
-		w.loadBlocks(inspect.Limits.SettleBlocks + 2*inspect.Limits.MinSkip)
-		delay.held.Store(&gap{w.views[0].Tip() - inspect.Limits.MinSkip, w.views[0].Tip()})
+		w.loadBlocks(indexer.SettleBlocks + 2*indexer.MinSkip)
+		delay.held.Store(&gap{w.views[0].Tip() - indexer.MinSkip, w.views[0].Tip()})
 		w.loadAndPrune(65)
 		w.run(3)
 		w.checkWorksAtTip()

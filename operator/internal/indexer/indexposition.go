@@ -1,4 +1,4 @@
-package operator
+package indexer
 
 import (
 	"errors"
@@ -25,8 +25,15 @@ type indexPosition struct {
 	transactions, bytes uint64
 }
 
+// Position returns the stored height, and the total transactions and bytes of the indexed blocks.
+func (i *Indexer) Position() (h types.Height, transactions, bytes uint64) {
+	i.positionMu.Lock()
+	defer i.positionMu.Unlock()
+	return i.position.height, i.position.transactions, i.position.bytes
+}
+
 // loadPosition reads the position and the gaps from the store.
-func (i *indexer) loadPosition() (err error) {
+func (i *Indexer) loadPosition() (err error) {
 	i.position, _, err = readPosition(i.disk, indexPositionKey)
 	if err == nil && i.position.height == 0 {
 		i.position, _, err = readPosition(i.disk, earlierIndexPositionKey)
@@ -42,7 +49,7 @@ func (i *indexer) loadPosition() (err error) {
 }
 
 // readPosition returns the position under one key, which is zero if the key is missing.
-func readPosition(disk *store.Store, key string) (at indexPosition, gaps *gapSet, err error) {
+func readPosition(disk *store.Store, key string) (at indexPosition, gaps *GapSet, err error) {
 	raw, err := disk.Meta(key)
 	if errors.Is(err, store.ErrNotFound) {
 		return at, nil, nil
@@ -51,8 +58,8 @@ func readPosition(disk *store.Store, key string) (at indexPosition, gaps *gapSet
 		return at, nil, fmt.Errorf("read the index position: %w", err)
 	}
 	r := types.NewReader(raw)
-	at, gaps = indexPosition{types.Height(r.U64()), r.U64(), r.U64()}, &gapSet{}
-	gaps.decode(r)
+	at, gaps = indexPosition{types.Height(r.U64()), r.U64(), r.U64()}, &GapSet{}
+	gaps.Decode(r)
 	if err := r.Finish(); err != nil {
 		return at, nil, fmt.Errorf("decode the index position: %w", err)
 	}
@@ -61,7 +68,7 @@ func readPosition(disk *store.Store, key string) (at indexPosition, gaps *gapSet
 
 // savePosition applies a change to the position or the gaps, and writes both together. The write does not need to be
 // synced, because the heights that it covers are indexed again if it is lost.
-func (i *indexer) savePosition(change func(*indexPosition)) error {
+func (i *Indexer) savePosition(change func(*indexPosition)) error {
 	i.positionMu.Lock()
 	defer i.positionMu.Unlock()
 	change(&i.position)
@@ -69,7 +76,7 @@ func (i *indexer) savePosition(change func(*indexPosition)) error {
 	w.U64(uint64(i.position.height))
 	w.U64(i.position.transactions)
 	w.U64(i.position.bytes)
-	if i.gaps.encode(&w) {
+	if i.gaps.Encode(&w) {
 		key = gappedPositionKey
 	}
 	return i.disk.PutMetaUnsynced(key, w.Bytes())

@@ -1,4 +1,4 @@
-package operator
+package indexer
 
 import (
 	"context"
@@ -97,13 +97,13 @@ func TestIndexerReplacesForgedNamespaceTable(t *testing.T) {
 		}
 	}
 	s := progress.New(time.Now)
-	x, err := newIndexer(disks[0], peers[0], nil, epochs.NewTables(com.Member(0).Operator, types.DefaultParams(), com),
+	x, err := New(disks[0], peers[0], nil, epochs.NewTables(com.Member(0).Operator, types.DefaultParams(), com),
 		proposer.NewPool(mempool.Limits{}, nil),
 		func(types.Hash, []types.Hash) error { return nil }, s, store.Retention{L1Blocks: 50}, zerolog.Nop())
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.refetchBlock = func(context.Context, types.Hash) *types.Block { return good }
+	x.RefetchBlock = func(context.Context, types.Hash) *types.Block { return good }
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	if err := x.indexNext(ctx); err != nil || s.IndexedHeight() != 1 {

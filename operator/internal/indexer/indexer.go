@@ -1,4 +1,4 @@
-package operator
+package indexer
 
 import (
 	"context"
@@ -22,41 +22,44 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
+// MaxLag is the number of blocks by which the indexer may trail a current chain before it counts as far behind.
+const MaxLag = 64
+
 // retrieveRetryInterval is the time between two attempts to retrieve a payload from peers.
 const retrieveRetryInterval = 250 * time.Millisecond
 
 // errSkipped means that the indexer has stopped waiting for an old payload.
 var errSkipped = errors.New("no peer provides the payload")
 
-// indexer processes the newest decided blocks in order of height. For each block, it retrieves the payload (which also
+// Indexer processes the newest decided blocks in order of height. For each block, it retrieves the payload (which also
 // repairs this node's shares), indexes the transactions and notifies the pool. Only then does the API serve the block.
 // If it is behind the decided chain, it retrieves the payloads of later blocks in parallel (see prefetchQueue).
 //
 // Batches, proposals, decryption and fair ordering all wait for the indexer. It therefore skips old blocks (see
 // skipahead.go), and records them as gaps for the gapFiller. Neither retrieves old payloads that have expired.
-type indexer struct {
+type Indexer struct {
 	disk      *store.Store
 	data      *availability.Layer
 	soundness *soundness.Collector
 	tables    *epochs.Tables
 	pool      *proposer.Pool
-	onIndexed func(block types.Hash, txs []types.Hash) error // Reports a block's transactions as decided.
+	OnIndexed func(block types.Hash, txs []types.Hash) error // Reports a block's transactions as decided.
 	progress  *progress.Progress
 	log       zerolog.Logger
 	retain    store.Retention
 	wakeup    chan struct{}
-	// refetchBlock fetches another copy of a stored block from peers. It returns nil if no peer provides one.
-	refetchBlock func(context.Context, types.Hash) *types.Block
-	// isPastRecent reports whether a block is so old that this node keeps only its share of the payload.
-	isPastRecent func(*types.Block) bool
-	// onPayload receives each payload that was encoded correctly, before its height counts as indexed. It may be nil.
-	onPayload func(h types.Height, data []byte, table []types.Namespace)
-	// onSkipped receives the last height of each new gap, before that height counts as indexed.
-	onSkipped func(types.Height)
-	// beforeIndex lets a simulation delay the indexing of a block.
-	beforeIndex func(context.Context, *types.Block)
-	absence     atomic.Pointer[absence]
-	gaps        *gapSet
+	// RefetchBlock fetches another copy of a stored block from peers. It returns nil if no peer provides one.
+	RefetchBlock func(context.Context, types.Hash) *types.Block
+	// IsPastRecent reports whether a block is so old that this node keeps only its share of the payload.
+	IsPastRecent func(*types.Block) bool
+	// OnPayload receives each payload that was encoded correctly, before its height counts as indexed. It may be nil.
+	OnPayload func(h types.Height, data []byte, table []types.Namespace)
+	// OnSkipped receives the last height of each new gap, before that height counts as indexed.
+	OnSkipped func(types.Height)
+	// BeforeIndex lets a simulation delay the indexing of a block.
+	BeforeIndex func(context.Context, *types.Block)
+	absence     atomic.Pointer[Absence]
+	gaps        *GapSet
 	skipped     chan struct{} // Holds a token if there is a new gap.
 
 	positionMu sync.Mutex
@@ -68,27 +71,29 @@ type indexer struct {
 	stride   types.Height // The number of blocks that skipUnavailable last skipped, or 0 after a successful retrieval.
 }
 
-func newIndexer(disk *store.Store, data *availability.Layer, sound *soundness.Collector, t *epochs.Tables,
+// New returns an indexer that continues at its stored position. Set its exported fields before Run.
+func New(disk *store.Store, data *availability.Layer, sound *soundness.Collector, t *epochs.Tables,
 	p *proposer.Pool,
 	onIndexed func(types.Hash, []types.Hash) error, s *progress.Progress,
-	retain store.Retention, log zerolog.Logger) (*indexer, error) {
-	x := &indexer{disk: disk, data: data, soundness: sound, tables: t, pool: p, onIndexed: onIndexed, progress: s,
+	retain store.Retention, log zerolog.Logger) (*Indexer, error) {
+	x := &Indexer{disk: disk, data: data, soundness: sound, tables: t, pool: p, OnIndexed: onIndexed, progress: s,
 		retain: retain, log: log, wakeup: make(chan struct{}, 1), ahead: newPrefetchQueue(),
-		isPastRecent: func(*types.Block) bool { return false }, onSkipped: func(types.Height) {},
-		beforeIndex: func(context.Context, *types.Block) {}, gaps: &gapSet{}, skipped: make(chan struct{}, 1)}
-	x.absence.Store(&absence{})
+		IsPastRecent: func(*types.Block) bool { return false }, OnSkipped: func(types.Height) {},
+		BeforeIndex: func(context.Context, *types.Block) {}, gaps: &GapSet{}, skipped: make(chan struct{}, 1)}
+	x.absence.Store(&Absence{})
 	return x, x.loadPosition()
 }
 
-func (i *indexer) wake() {
+// Wake makes Run look for newly decided blocks.
+func (i *Indexer) Wake() {
 	select {
 	case i.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// run indexes decided blocks until ctx ends or the store fails.
-func (i *indexer) run(ctx context.Context) error {
+// Run indexes decided blocks until ctx ends or the store fails.
+func (i *Indexer) Run(ctx context.Context) error {
 	defer i.ahead.reset()
 	for {
 		for ctx.Err() == nil && i.progress.IndexedHeight() < i.disk.Tip().Height {
@@ -107,13 +112,13 @@ func (i *indexer) run(ctx context.Context) error {
 	}
 }
 
-func (i *indexer) indexNext(ctx context.Context) error {
+func (i *Indexer) indexNext(ctx context.Context) error {
 	h := i.progress.IndexedHeight() + 1
 	b, err := i.disk.BlockAt(h)
 	if err != nil {
 		return fmt.Errorf("index height %d: %w", h, err)
 	}
-	i.beforeIndex(ctx, b)
+	i.BeforeIndex(ctx, b)
 	data, err := i.nextPayload(ctx, b)
 	if errors.Is(err, errSkipped) {
 		return i.skipUnavailable(h)
@@ -128,11 +133,11 @@ func (i *indexer) indexNext(ctx context.Context) error {
 		if hashes, err = i.processPayload(b, data); err != nil {
 			return err
 		}
-		if data.Sound && i.onPayload != nil {
-			i.onPayload(h, data.Payload, data.Namespaces)
+		if data.Sound && i.OnPayload != nil {
+			i.OnPayload(h, data.Payload, data.Namespaces)
 		}
 	}
-	if err := i.onIndexed(b.Hash(), hashes); err != nil {
+	if err := i.OnIndexed(b.Hash(), hashes); err != nil {
 		return err
 	}
 	i.pool.SettleSlots(hashes, b.Slot.Rank())
@@ -149,7 +154,7 @@ func (i *indexer) indexNext(ctx context.Context) error {
 }
 
 // nextPayload returns the payload of the next block, or nil if it is empty or obsolete.
-func (i *indexer) nextPayload(ctx context.Context, b *types.Block) (data *availability.Data, err error) {
+func (i *Indexer) nextPayload(ctx context.Context, b *types.Block) (data *availability.Data, err error) {
 	if b.Header.PayloadSize == 0 {
 		return nil, nil
 	}
@@ -164,7 +169,7 @@ func (i *indexer) nextPayload(ctx context.Context, b *types.Block) (data *availa
 
 // processPayload corrects the block's namespace table if it was forged, records whether the payload was erasure-coded
 // correctly, and indexes the transactions. It returns their hashes.
-func (i *indexer) processPayload(b *types.Block, data *availability.Data) ([]types.Hash, error) {
+func (i *Indexer) processPayload(b *types.Block, data *availability.Data) ([]types.Hash, error) {
 	if err := i.repairTable(b, data); err != nil {
 		return nil, err
 	}
@@ -180,7 +185,7 @@ func (i *indexer) processPayload(b *types.Block, data *availability.Data) ([]typ
 // retrievePayload retries until it has the payload, which is possible because the honest signers of the certificate
 // hold enough shares. It returns nil if the payload becomes obsolete first, and errSkipped if
 // the block is old and too many attempts have failed.
-func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availability.Data, error) {
+func (i *Indexer) retrievePayload(ctx context.Context, b *types.Block) (*availability.Data, error) {
 	for tip := i.disk.Tip().Height; ; {
 		if obsolete, err := i.isObsolete(b); err != nil || obsolete {
 			return nil, err
@@ -207,7 +212,7 @@ func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 		}
 		i.progress.AddFault(progress.DataUnavailable, fmt.Sprintf("height %d: %v", b.Height, err))
 		i.log.Warn().Err(err).Uint64("height", uint64(b.Height)).Msg("failed to retrieve payload; retrying")
-		if other := i.refetchBlock(ctx, b.Hash()); other != nil {
+		if other := i.RefetchBlock(ctx, b.Hash()); other != nil {
 			// The stored block may have a forged namespace table (the payload's index by rollup), which the block hash
 			// does not cover and no share of the payload matches.
 			b = other
@@ -220,7 +225,7 @@ func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 
 // repairTable replaces a block's namespace table (the payload's index by rollup) if it does not match the payload. A
 // peer can send a wrong table, because the block hash only covers the payload commitment.
-func (i *indexer) repairTable(b *types.Block, data *availability.Data) error {
+func (i *Indexer) repairTable(b *types.Block, data *availability.Data) error {
 	if slices.Equal(b.Namespaces, data.Namespaces) {
 		return nil
 	}
@@ -231,7 +236,7 @@ func (i *indexer) repairTable(b *types.Block, data *availability.Data) error {
 
 // indexTransactions stores the location of each transaction. By protocol rule, a badly encoded payload has no
 // transactions.
-func (i *indexer) indexTransactions(h types.Height, data *availability.Data) ([]types.Hash, error) {
+func (i *Indexer) indexTransactions(h types.Height, data *availability.Data) ([]types.Hash, error) {
 	if !data.Sound {
 		return nil, nil
 	}

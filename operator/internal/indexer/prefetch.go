@@ -1,4 +1,4 @@
-package operator
+package indexer
 
 import (
 	"context"
@@ -17,9 +17,9 @@ const (
 	payloadOverhead = 32 << 10
 	// prefetchHeights limits how far the indexer looks ahead.
 	prefetchHeights = 4096
-	// The payloads of the newest newBlocks decided blocks are requested one by one, because the DA committee may not
-	// have them yet. Older ones are requested in ranges.
-	newBlocks = 8
+	// NewBlocks is the number of the newest decided blocks whose payloads are requested one by one, because the DA
+	// committee may not have them yet. Older ones are requested in ranges.
+	NewBlocks = 8
 
 	// The number of concurrent retrievals starts at firstWindow. It grows by one, up to maxWindow, after a retrieval
 	// that took less than fastRetrieval, and is halved after one that took more than slowRetrieval. A node with a slow
@@ -88,7 +88,7 @@ func (q *prefetchQueue) pop() *availability.Data {
 
 // prefetched returns the payload of b, the next block to index, and meanwhile starts retrieving those of later blocks.
 // It returns nil if the retrieval failed or was not started, as for the newest block.
-func (i *indexer) prefetched(ctx context.Context, b *types.Block) (*availability.Data, error) {
+func (i *Indexer) prefetched(ctx context.Context, b *types.Block) (*availability.Data, error) {
 	for q := &i.ahead; ; {
 		for len(q.finished) > 0 {
 			q.finish(<-q.finished)
@@ -112,7 +112,7 @@ func (i *indexer) prefetched(ctx context.Context, b *types.Block) (*availability
 }
 
 // startPrefetches starts as many retrievals as the limits allow, for the blocks starting with first.
-func (i *indexer) startPrefetches(ctx context.Context, first *types.Block) error {
+func (i *Indexer) startPrefetches(ctx context.Context, first *types.Block) error {
 	q, tip := &i.ahead, i.disk.Tip().Height
 	if q.next = max(q.next, first.Height); first.Height == tip {
 		return nil
@@ -141,7 +141,7 @@ func (i *indexer) startPrefetches(ctx context.Context, first *types.Block) error
 
 // nextRange returns the next blocks whose payloads can be requested together. It stays within one epoch of the block
 // first, because only a few past epochs can be open at once.
-func (i *indexer) nextRange(first *types.Block, tip types.Height) (blocks []*types.Block, err error) {
+func (i *Indexer) nextRange(first *types.Block, tip types.Height) (blocks []*types.Block, err error) {
 	for q := &i.ahead; q.next <= min(tip, first.Height+2*prefetchHeights); q.next++ {
 		b, err := i.disk.BlockAt(q.next)
 		if err != nil {
@@ -153,7 +153,7 @@ func (i *indexer) nextRange(first *types.Block, tip types.Height) (blocks []*typ
 		if b.Header.PayloadSize == 0 {
 			continue
 		}
-		if len(blocks) > 0 && b.Height+newBlocks > tip || !availability.FitsRange(blocks, b) {
+		if len(blocks) > 0 && b.Height+NewBlocks > tip || !availability.FitsRange(blocks, b) {
 			break
 		}
 		expired, err := i.disk.Expired(b, i.retain)
@@ -169,11 +169,11 @@ func (i *indexer) nextRange(first *types.Block, tip types.Height) (blocks []*typ
 
 // retrieveRange makes one attempt to retrieve the payloads of blocks. The indexer retries a payload that is missing in
 // the result, and reports the cause.
-func (i *indexer) retrieveRange(ctx context.Context, blocks []*types.Block, tip types.Height) []*availability.Data {
+func (i *Indexer) retrieveRange(ctx context.Context, blocks []*types.Block, tip types.Height) []*availability.Data {
 	last := blocks[len(blocks)-1]
 	i.tables.TableOrStored(last.Slot.Epoch) // Reload the stake table if indexing is far behind.
-	if last.Height+newBlocks <= tip {
-		return i.data.RetrieveRange(ctx, blocks, i.isPastRecent(last))
+	if last.Height+NewBlocks <= tip {
+		return i.data.RetrieveRange(ctx, blocks, i.IsPastRecent(last))
 	}
 	data, err := i.data.Retrieve(ctx, last)
 	if err != nil {

@@ -1,4 +1,4 @@
-package operator
+package indexer
 
 import (
 	"context"
@@ -30,18 +30,23 @@ const (
 // gapFiller retrieves and indexes the blocks that the indexer has skipped. It starts with the newest ones, because
 // their transactions are the most likely to be submitted again. No other component waits for it.
 type gapFiller struct {
-	*indexer
+	*Indexer
 	headers *epochs.Backfill
 	budget  uint64 // The bytes to retrieve in the next step. It adapts to the speed of the connection.
 
 	logged, warned time.Time
 }
 
+// FillGaps indexes the skipped blocks until ctx ends or the store fails.
+func (i *Indexer) FillGaps(ctx context.Context, headers *epochs.Backfill) error {
+	return (&gapFiller{Indexer: i, headers: headers}).run(ctx)
+}
+
 // run passes over the gaps until ctx ends or the store fails.
 func (f *gapFiller) run(ctx context.Context) error {
 	for delays := backoff.New(firstFillRetry, maxFillRetry); ; {
 		var retry <-chan time.Time
-		if f.gaps.size() > 0 {
+		if f.gaps.Size() > 0 {
 			filled, err := f.pass(ctx)
 			if err != nil {
 				return err
@@ -49,7 +54,7 @@ func (f *gapFiller) run(ctx context.Context) error {
 			if filled {
 				delays.Reset()
 			}
-			if retry = time.After(delays.Next()); f.gaps.size() == 0 {
+			if retry = time.After(delays.Next()); f.gaps.Size() == 0 {
 				f.log.Info().Msg("finished indexing older blocks")
 			}
 		}
@@ -71,9 +76,9 @@ func (f *gapFiller) pass(ctx context.Context) (filled bool, err error) {
 	}
 	f.budget = availability.RangeBytes
 	stride := types.Height(1)
-	for h := f.gaps.last(f.disk.Tip().Height); h > 0 && len(f.skipped) == 0; h = f.gaps.last(h) {
+	for h := f.gaps.Last(f.disk.Tip().Height); h > 0 && len(f.skipped) == 0; h = f.gaps.Last(h) {
 		tip := f.disk.Tip().Height // The newest blocks get the bandwidth first.
-		if err := errors.Join(f.progress.AwaitIndexed(ctx, tip-min(tip, maxIndexLag)), ctx.Err()); err != nil {
+		if err := errors.Join(f.progress.AwaitIndexed(ctx, tip-min(tip, MaxLag)), ctx.Err()); err != nil {
 			return false, err
 		}
 		if stored, err := f.fetchHeaders(ctx, h); err != nil || !stored {
@@ -103,7 +108,7 @@ func (f *gapFiller) dropExpired() error {
 	if err := errors.Join(err, firstErr); err != nil || horizon <= first {
 		return err
 	}
-	return f.savePosition(func(*indexPosition) { f.gaps.remove(0, horizon-1) })
+	return f.savePosition(func(*indexPosition) { f.gaps.Remove(0, horizon-1) })
 }
 
 // fetchHeaders extends the stored chain back to height h. It returns false if that block is past the retention period,
@@ -121,7 +126,7 @@ func (f *gapFiller) fetchHeaders(ctx context.Context, h types.Height) (bool, err
 		if expired, err := f.disk.Expired(oldest, f.retain); err != nil {
 			return false, err
 		} else if expired {
-			return false, f.savePosition(func(*indexPosition) { f.gaps.remove(0, first) })
+			return false, f.savePosition(func(*indexPosition) { f.gaps.Remove(0, first) })
 		}
 		if served, err := fetchAncestors(ctx, f.headers, oldest, backfillStep); err != nil {
 			return false, err
@@ -136,7 +141,7 @@ func (f *gapFiller) fetchHeaders(ctx context.Context, h types.Height) (bool, err
 // the heights that need no work from the gaps. It stays within two epochs, because only a few can be open at once.
 func (f *gapFiller) nextRanges(top types.Height) (ranges [][]*types.Block, h types.Height, _ error) {
 	size := uint64(0)
-	for h = top; h > 0 && h+prefetchHeights > top && size < f.budget; h = f.gaps.last(h - 1) {
+	for h = top; h > 0 && h+prefetchHeights > top && size < f.budget; h = f.gaps.Last(h - 1) {
 		b, err := f.disk.BlockAt(h)
 		if errors.Is(err, store.ErrNotFound) && h < top {
 			break // The next step fetches it.
@@ -145,15 +150,15 @@ func (f *gapFiller) nextRanges(top types.Height) (ranges [][]*types.Block, h typ
 			return nil, 0, fmt.Errorf("index height %d: %w", h, err)
 		}
 		expired, expiredErr := f.disk.Expired(b, f.retain)
-		missing, err := f.isMissing(b)
+		missing, err := f.IsMissing(b)
 		switch last := len(ranges) - 1; {
 		case err != nil || expiredErr != nil:
 			return nil, 0, errors.Join(err, expiredErr)
 		case expired:
-			f.gaps.remove(0, h)
+			f.gaps.Remove(0, h)
 			continue
 		case !missing:
-			f.gaps.remove(h, h)
+			f.gaps.Remove(h, h)
 			continue
 		case last >= 0 && b.Slot.Epoch+1 < ranges[0][0].Slot.Epoch:
 			return ranges, h, nil
@@ -172,12 +177,12 @@ func (f *gapFiller) fill(ctx context.Context, ranges [][]*types.Block) (indexed 
 	blocks, payloads := slices.Concat(ranges...), f.retrieve(ctx, ranges)
 	if k := slices.Index(payloads, nil); k >= 0 {
 		// The stored block may have a forged namespace table, which no share matches.
-		if b := f.refetchBlock(ctx, blocks[k].Hash()); b != nil && !slices.Equal(b.Namespaces, blocks[k].Namespaces) {
+		if b := f.RefetchBlock(ctx, blocks[k].Hash()); b != nil && !slices.Equal(b.Namespaces, blocks[k].Namespaces) {
 			payloads[k] = f.retrieve(ctx, [][]*types.Block{{b}})[0]
 		}
 	}
 	for k, b := range blocks {
-		if f.beforeIndex(ctx, b); ctx.Err() != nil {
+		if f.BeforeIndex(ctx, b); ctx.Err() != nil {
 			return 0, ctx.Err()
 		}
 		if payloads[k] == nil {
@@ -203,7 +208,7 @@ func (f *gapFiller) retrieve(ctx context.Context, ranges [][]*types.Block) []*av
 	for k, blocks := range ranges {
 		workers.Go(func() {
 			f.tables.TableOrStored(blocks[0].Slot.Epoch)
-			results[k] = f.data.RetrieveRange(ctx, blocks, f.isPastRecent(blocks[0]))
+			results[k] = f.data.RetrieveRange(ctx, blocks, f.IsPastRecent(blocks[0]))
 		})
 	}
 	workers.Wait()
@@ -225,12 +230,12 @@ func (f *gapFiller) index(b *types.Block, data *availability.Data) error {
 	if err != nil {
 		return err
 	} else if counted { // Only the whole payload was missing.
-		return f.savePosition(func(*indexPosition) { f.gaps.remove(b.Height, b.Height) })
+		return f.savePosition(func(*indexPosition) { f.gaps.Remove(b.Height, b.Height) })
 	}
 	f.pool.SettleSlots(hashes, types.Rank{}) // The node may have accepted one of these transactions again.
 	f.progress.NoteBackfilled(uint64(len(hashes)), b.Header.PayloadSize)
 	return f.savePosition(func(at *indexPosition) {
-		f.gaps.remove(b.Height, b.Height)
+		f.gaps.Remove(b.Height, b.Height)
 		at.transactions, at.bytes = at.transactions+uint64(len(hashes)), at.bytes+b.Header.PayloadSize
 	})
 }

@@ -1,4 +1,4 @@
-package operator
+package indexer
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
+	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
 	"github.com/espresso-avs/espresso/operator/store"
@@ -31,38 +32,19 @@ func (c cancellingFetcher) Fetch(ctx context.Context, _ types.Epoch, _ types.Ope
 	return nil, ctx.Err()
 }
 
-// decideAcrossL1Jump stores three blocks. The second has a payload, and the third names an L1 block that is 90 later.
-func decideAcrossL1Jump(t *testing.T, disk *store.Store, stepMs uint64) {
-	t.Helper()
-	tree, parent := types.EmptyTree(), types.Hash{}
-	for h, l1 := range []uint64{10, 10, 100} {
-		b := &types.Block{Words: types.Words{Height: types.Height(h), Parent: parent,
-			Header: types.Header{L1: types.L1Ref{Number: l1}, TimestampMs: uint64(h) * stepMs}}}
-		if h == 1 {
-			b.Header.Payload, b.Header.PayloadSize, b.Namespaces = types.Hash{1}, 5,
-				[]types.Namespace{{ID: 1, End: 5, Count: 1}}
-		}
-		parent = b.Hash()
-		tree = tree.Append(parent)
-		if err := disk.Decide([]store.Decided{{Block: b, Hash: parent, Tree: tree}}, nil, types.QC{}); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
 // A new node indexes blocks without their payloads if all peers have pruned them. An archive keeps trying, and so does
 // a node that could still hold the block's transactions, because it would propose them again.
 func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 	for name, c := range map[string]struct {
 		archive bool
 		stepMs  uint64 // The time between two blocks.
-		absence absence
+		absence Absence
 	}{
-		"node":                               {false, 600_000, absence{until: time.Now()}},
-		"archive":                            {true, 600_000, absence{until: time.Now()}},
-		"new block after an Ethereum outage": {false, 1000, absence{}},
-		"indexer that lags by ten minutes":   {false, 600_000, absence{}},
-		"restart with pending transactions":  {false, 600_000, absence{until: time.Now(), settled: settleBlocks}},
+		"node":                               {false, 600_000, Absence{Until: time.Now()}},
+		"archive":                            {true, 600_000, Absence{Until: time.Now()}},
+		"new block after an Ethereum outage": {false, 1000, Absence{}},
+		"indexer that lags by ten minutes":   {false, 600_000, Absence{}},
+		"restart with pending transactions":  {false, 600_000, Absence{Until: time.Now(), Settled: SettleBlocks}},
 	} {
 		r := store.Retention{L1Blocks: 50, Archive: c.archive}
 		t.Run(name, func(t *testing.T) {
@@ -80,9 +62,9 @@ func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 			if err := data.Open(0, com.Weights(), availability.Membership{Member: true}); err != nil {
 				t.Fatal(err)
 			}
-			decideAcrossL1Jump(t, disk, c.stepMs)
+			operatortest.DecideAcrossL1Jump(t, disk, c.stepMs)
 			known, s := epochs.NewTables(members[0].Operator, types.DefaultParams(), com), progress.New(time.Now)
-			x, err := newIndexer(disk, data, nil, known, proposer.NewPool(mempool.Limits{}, nil),
+			x, err := New(disk, data, nil, known, proposer.NewPool(mempool.Limits{}, nil),
 				func(types.Hash, []types.Hash) error { return nil }, s, r, zerolog.Nop())
 			if err != nil {
 				t.Fatal(err)
