@@ -67,11 +67,11 @@ hunt: ## run each randomized test for the duration FOR (default 30m); select tes
 	done
 
 node-sim: ## simulate whole nodes with new seeds for the duration FOR (default 30m)
-	HUNT_FOR=$(FOR) go test -v -count 1 -timeout 0 -run '^TestWholeNodeSimulation$$' ./operator
+	HUNT_FOR=$(FOR) go test -v -count 1 -timeout 0 -run '^TestWholeNodeSimulation$$' ./operator/internal/simulation
 
 .PHONY: outage-test
 outage-test: ## check that all operators vote again after simulated outages of every length from 1 to 120 seconds
-	TEST_SIZE=full OUTAGE_STEP=1 go test -v -count 1 -timeout 0 -run AfterEveryOutage ./operator
+	TEST_SIZE=full OUTAGE_STEP=1 go test -v -count 1 -timeout 0 -run AfterEveryOutage ./operator/internal/simulation
 
 .PHONY: durability-test
 durability-test: ## check that the simulation of whole nodes finds each removed sync before a signature
@@ -109,7 +109,7 @@ extended-list: ## list the parts of extended-test
 exhaustive-test: ## run the largest models (needs 8 GB), every Ethereum outage, and the optional wide-area tests
 	MODEL_FULL=1 go test -count 1 -timeout 2h ./core/model
 	L1_OUTAGES=all WAN_SHARES=1 WAN_ENCRYPTED=n=16 go test -count 1 -timeout 2h \
-	  -run 'AfterEthereumOutage|WideAreaSharesOnly|WideAreaDecryptionDelay' ./operator
+	  -run 'AfterEthereumOutage|WideAreaSharesOnly|WideAreaDecryptionDelay' ./operator ./operator/internal/simulation
 
 vulncheck: ## report known vulnerabilities in the Go code that this module calls (needs access to vuln.go.dev)
 	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
@@ -140,16 +140,16 @@ WAN_LOAD := for=3,kB=1000;for=5,kB=1000;for=5,kB=8000,tx=16384;for=8,kB=8000,tx=
 WAN ?= $(foreach n,16 32 64,$(foreach entry,1 4,n=$(n),entry=$(entry);$(WAN_LOAD)))
 
 bench-wan: ## benchmark real nodes on simulated wide-area links; select scenarios with WAN='n=16;for=10,kB=1000'
-	WAN='$(WAN)' go test -v -count 1 -timeout 0 -run '^TestWideAreaBenchmark$$' ./operator
+	WAN='$(WAN)' go test -v -count 1 -timeout 0 -run '^TestWideAreaBenchmark$$' ./operator/internal/simulation
 
 bench-reservations: ## measure reserved rates during floods; select scenarios with FLOODS=regexp
-	WAN_RESERVATIONS=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaReservationBenchmark$$/$(FLOODS)' ./operator
+	WAN_RESERVATIONS=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaReservationBenchmark$$/$(FLOODS)' ./operator/internal/simulation
 
 bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario measures CPU time and memory
 	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=8;for=10)'
 
 bench-repair: ## measure the time and traffic with which an operator restores its shares of blobs
-	WAN_REPAIR=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaRepairBenchmark$$' ./operator
+	WAN_REPAIR=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaRepairBenchmark$$' ./operator/internal/simulation
 
 BLOBS ?= n=16,entry=16,readers=16,blobkB=13000 n=32,entry=32,readers=32,blobkB=26000 n=64,entry=64,blobkB=52000 \
   n=16,entry=16,readers=16,skew=1,blobkB=13000 n=16,entry=1,blobkB=1500 n=16,entry=1,relay=1000,blobkB=4000 \

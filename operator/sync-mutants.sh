@@ -53,7 +53,7 @@ replace blob-file internal/blobs/store.go 'return atomicfile.Write(' \
 
 entries=$(cd "$work/src" && find . -type f | sed "s#^\./\(.*\)#\"$OLDPWD/\1\": \"$work/src/\1\"#" | paste -sd, -)
 echo "{\"Replace\": {$entries}}" >"$work/overlay.json"
-go test -c -vet=off -overlay "$work/overlay.json" -o "$work/test" .
+go test -c -vet=off -overlay "$work/overlay.json" -o "$work/test" ./internal/simulation
 
 status=0
 [ $# -eq 0 ] || names=("$@")

@@ -22,7 +22,7 @@ const (
 
 // runCluster calls test with n nodes that have not started yet. They run in virtual time, on a simulated local network,
 // so no timeout depends on the speed of the machine. If change is not nil, it changes each node's configuration.
-// runCluster runs the test again in a new process, and a test can only call it once.
+// The test runs again in a new process, and can only call runCluster once.
 func runCluster(t *testing.T, n int, change func(*Config), test func(t *testing.T, w *cluster)) {
 	t.Helper()
 	if os.Getenv(operatortest.DirVariable) == "" {
