@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -65,9 +66,9 @@ type apiView struct {
 	resumptions     *resumptionSigner
 	peers           func() []types.Address // Returns the connected operators.
 	upgrade         *upgrade.Coordinator
-	l1Events        *l1EventReader
-	account         *accountReader
-	operatorMetrics *operatorMetrics
+	l1Events        *l1reader.Events
+	account         *l1reader.Account
+	operatorMetrics *l1reader.Metrics
 	links           func() []p2p.Status // Returns the state of the connections to other operators.
 	clockOffset     func() time.Duration
 	socket          func() string // Describes any problem with the registered socket.

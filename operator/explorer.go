@@ -2,9 +2,13 @@ package operator
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"sync"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/explorer"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -46,4 +50,17 @@ func (n *names) learn(links []p2p.Status) map[types.Address]string {
 }
 
 // News implements api.Node.
-func (v *apiView) News() explorer.News { return v.l1Events.latest() }
+func (v *apiView) News() explorer.News { return v.l1Events.Latest() }
+
+var _ api.AccountReader = (*apiView)(nil)
+
+// Account implements api.AccountReader.
+func (v *apiView) Account() schema.Account {
+	account, left := v.account.Latest(), v.operatorMetrics.EpochsLeft()
+	account.Changes = []schema.TableChange{}
+	for _, change := range slices.Sorted(maps.Keys(left)) {
+		account.Changes = append(account.Changes,
+			schema.TableChange{Kind: string(change), Epochs: uint64(left[change])})
+	}
+	return account
+}

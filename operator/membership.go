@@ -110,7 +110,7 @@ func (n *Node) leavingAdvice(last types.Epoch) string {
 		return left + "; this node does not store the end of that epoch, and `espresso operator status` shows when " +
 			"the slashable window ends"
 	}
-	if until := b.Header.L1.Number + n.deps.Start.Window; n.l1Events.finalized().Number <= until {
+	if until := b.Header.L1.Number + n.deps.Start.Window; n.l1Events.Finalized().Number <= until {
 		return fmt.Sprintf("%s; keep this node running until L1 block %d, because it serves shares", left, until)
 	}
 	return left + ", and its shares are no longer needed; this node can be turned off"

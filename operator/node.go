@@ -27,6 +27,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
+	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -78,11 +79,11 @@ type Node struct {
 	archive         *archiveState
 	fairOrder       *fairorder.Service
 	upgrade         *upgrade.Coordinator
-	releases        *releaseWatcher
-	electedGate     *electedGate
-	l1Events        *l1EventReader
-	account         *accountReader
-	operatorMetrics *operatorMetrics
+	releases        *l1reader.Releases
+	electedGate     *l1reader.ElectedGate
+	l1Events        *l1reader.Events
+	account         *l1reader.Account
+	operatorMetrics *l1reader.Metrics
 	consensus       *consensus.Consensus
 	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
@@ -124,8 +125,8 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.runConsensus, n.batches.Run, n.soundness.Run, n.runIndexer,
-		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
-		n.account.run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
+		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
+		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
 		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes, n.watchQuorum, n.blobScan.run,
 	} {

@@ -335,7 +335,7 @@ func (l *slashingL1) run(w *cluster) {
 	metrics := w.nodes[0].operatorMetrics
 	go func() {
 		for range time.Tick(time.Second) {
-			metrics.noteFinalized(types.L1Ref{Number: l.head()})
+			metrics.NoteFinalized(types.L1Ref{Number: l.head()})
 		}
 	}()
 }

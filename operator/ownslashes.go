@@ -49,7 +49,7 @@ func (n *Node) watchOwnSlashes(ctx context.Context) error {
 	}
 	w := &slashWatcher{n: n, source: source.convictionsOf(n.self)}
 	for {
-		slashed, at := n.operatorMetrics.slashedPart()
+		slashed, at := n.operatorMetrics.SlashedPart()
 		if slashed == 0 {
 			w.next = at.Number
 		} else if err := w.check(ctx, slashed, at); err != nil && ctx.Err() == nil {

@@ -24,6 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
+	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -55,7 +56,7 @@ func (n *Node) openTables() (err error) {
 		Crypto: n.deps.crypto(), Params: start.Params, Mascarpone: n.tables.Mascarpone})
 	n.progress = progress.New(n.deps.Now)
 	n.progress.Traces = traces.New(traces.Config{Settings: n.cfg.Traces, Self: n.self, Version: n.deps.Version,
-		Checkpoints: func() []schema.L1Checkpoint { return n.l1Events.latest().Checkpoints }, Now: n.deps.Now,
+		Checkpoints: func() []schema.L1Checkpoint { return n.l1Events.Latest().Checkpoints }, Now: n.deps.Now,
 		Log: n.deps.Log})
 	n.registry = prometheus.NewRegistry()
 	n.registry.MustRegister(collectors.NewGoCollector(),
@@ -219,10 +220,11 @@ func (n *Node) openIndexer() (err error) {
 // openL1Readers creates the L1 readers for protocol upgrades, the web page and the metrics.
 func (n *Node) openL1Readers() error {
 	n.joinUpgrades()
-	n.l1Events = newL1EventReader(n.deps.L1, n.self, n.deps.Log)
-	n.account = newAccountReader(n.deps.L1, n.self, n.l1Events.finalized, n.deps.Now, n.deps.Log)
+	n.l1Events = l1reader.NewEvents(n.deps.L1, n.self, n.deps.Log)
+	eth, _ := n.deps.L1.(Ethereum) // Any other L1 leaves the account empty.
+	n.account = l1reader.NewAccount(eth.Chain, eth.deployment, n.self, n.l1Events.Finalized, n.deps.Now, n.deps.Log)
 	changes := func() (map[epochs.Change]int, error) { return n.epochs.Changes(n.progress.Epoch()) }
-	n.operatorMetrics = newOperatorMetrics(n.deps.L1, n.self, changes, n.cfg.P2P.Refresh, n.deps.Log)
+	n.operatorMetrics = l1reader.NewMetrics(n.deps.L1, n.self, changes, n.cfg.P2P.Refresh, n.deps.Log)
 	return n.registry.Register(n.operatorMetrics)
 }
 

@@ -3,7 +3,6 @@ package operator
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/registry"
@@ -32,8 +31,8 @@ type tableRenewer struct {
 	file      string
 	window    uint64
 	params    types.Params
-	l1        renewalSource // Nil if the node's L1 has no light client.
-	finalized *atomic.Pointer[types.L1Ref]
+	l1        renewalSource       // Nil if the node's L1 has no light client.
+	finalized func() *types.L1Ref // Returns nil until a finalized block is known.
 
 	mu     sync.Mutex // Guards latest, and is held while L1 is read, so that public requests cannot multiply reads.
 	latest renewalPoint
@@ -49,14 +48,14 @@ type renewalPoint struct {
 func (n *Node) newTableRenewer() *tableRenewer {
 	source, _ := n.deps.L1.(renewalSource)
 	return &tableRenewer{file: n.cfg.approvalFile(), window: n.deps.Start.Window, params: n.deps.Start.Params,
-		l1: source, finalized: &n.electedGate.finalized}
+		l1: source, finalized: n.electedGate.Finalized}
 }
 
 // renew returns s unchanged unless both of its tables need a renewal and have the approval. nextReadAt is the L1 block
 // of the second table. A renewal also raises the height to the light client's, because the contract rejects a lower
 // one. It then names the light client's block, and the caller must set the tree root.
 func (r *tableRenewer) renew(ctx context.Context, s types.Resume, nextReadAt uint64) (types.Resume, error) {
-	finalized := r.finalized.Load()
+	finalized := r.finalized()
 	if r.l1 == nil || finalized == nil || !renewal.IsNeeded(r.window, max(s.L1.Number, nextReadAt), finalized.Number) {
 		return s, nil
 	}

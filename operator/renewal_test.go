@@ -3,7 +3,6 @@ package operator
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/registry"
@@ -29,8 +28,8 @@ func (h lightClientAt) latestAnchor(context.Context) (*registry.Anchor, error) {
 func TestRenewerWaitsUntilBothTablesAreOld(t *testing.T) {
 	const window, readAt, now = 100_800, 20_000_000, 20_060_000
 	r := &tableRenewer{file: renewal.File(t.TempDir()), window: window, l1: lightClientAt(3),
-		params: types.Params{EpochBlocks: 16, RootLag: 72}, finalized: new(atomic.Pointer[types.L1Ref])}
-	r.finalized.Store(&types.L1Ref{Number: now})
+		params: types.Params{EpochBlocks: 16, RootLag: 72}}
+	r.finalized = func() *types.L1Ref { return &types.L1Ref{Number: now} }
 	s := types.Resume{Height: 1, Table: types.Hash{1}, NextTable: types.Hash{2}, L1: types.L1Ref{Number: readAt}}
 	if err := renewal.NewApproval(window, now, s.Table, s.NextTable).Save(r.file); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/damagetest"
@@ -233,4 +235,20 @@ func (cl *cluster) checkPayloadsAreStored(want []storedResponse) {
 			cl.t.Errorf("the payload at height %d is not on disk: %v", r.height, err)
 		}
 	}
+}
+
+// gauges returns the values of a registry's gauges by name.
+func gauges(t *testing.T, registry *prometheus.Registry) map[string]float64 {
+	t.Helper()
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	out := map[string]float64{}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			out[f.GetName()] += m.GetGauge().GetValue()
+		}
+	}
+	return out
 }

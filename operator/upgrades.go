@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/upgrade"
@@ -22,10 +23,10 @@ var protoUpgrade = p2p.Protocol{Name: "upgrade", MaxRequest: upgrade.RequestByte
 
 // joinUpgrades creates the components that take part in protocol upgrades.
 func (n *Node) joinUpgrades() {
-	n.electedGate = &electedGate{l1: n.deps.L1, signer: n.signer, log: n.deps.Log}
+	n.electedGate = l1reader.NewElectedGate(n.deps.L1, n.signer, n.deps.Log)
 	n.upgrade = upgrade.New(upgrade.Config{
 		Self: n.self, Version: n.deps.Version, Latest: n.deps.Start.Domain.NewestProtocol(), Signer: n.signer,
-		CheckElected: n.electedGate.check,
+		CheckElected: n.electedGate.Check,
 		Agenda:       func() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(n.disk.Tip().Agenda) },
 		Committees:   n.tables, Verifier: n.verifier, Peers: n.connectedPeers,
 		Ask: func(ctx context.Context, to types.Address, request []byte) ([]byte, error) {
@@ -33,7 +34,7 @@ func (n *Node) joinUpgrades() {
 		},
 		Every: max(n.cfg.Consensus.ViewTimeout, time.Second), Now: n.deps.Now, Log: n.deps.Log,
 	})
-	n.releases = newReleaseWatcher(n.deps.L1, n.disk, n.upgrade.NoteRelease, n.deps.Log)
+	n.releases = l1reader.NewReleases(n.deps.L1, n.disk, n.upgrade.NoteRelease, n.deps.Log)
 	n.network.Handle(protoUpgrade, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.upgrade.Serve(b)
 	})

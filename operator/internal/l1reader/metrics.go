@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"cmp"
@@ -15,35 +15,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
-// slashSource reads how much of an operator's stake has been slashed. If a finalizedChain does not implement it, the
+// SlashSource reads how much of an operator's stake has been slashed. If a Chain does not implement it, the
 // slashing metrics are omitted.
-type slashSource interface {
+type SlashSource interface {
 	SlashedPart(ctx context.Context, operator types.Address, at types.L1Ref) (float64, error)
 }
 
-var _ slashSource = Ethereum{}
-
-// SlashedPart returns the fraction of the operator's stake that has been slashed as of an L1 block.
-func (e Ethereum) SlashedPart(ctx context.Context, operator types.Address, at types.L1Ref) (float64, error) {
-	return registry.SlashedPart(ctx, e.Chain, e.deployment, operator, at)
-}
-
-// ejectionSource reads an operator's pending ejection. If a finalizedChain does not implement it, the metric is
+// EjectionSource reads an operator's pending ejection. If a Chain does not implement it, the metric is
 // omitted.
-type ejectionSource interface {
+type EjectionSource interface {
 	PendingEjection(ctx context.Context, operator types.Address) (*registry.Ejection, error)
-}
-
-var _ ejectionSource = Ethereum{}
-
-// PendingEjection returns the operator's pending ejection, or nil if there is none. It reads the latest L1 block,
-// because the time to contest also passes while Ethereum does not finalize.
-func (e Ethereum) PendingEjection(ctx context.Context, operator types.Address) (*registry.Ejection, error) {
-	head, err := e.Head(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return registry.PendingEjection(ctx, e.Chain, e.deployment, operator, head)
 }
 
 // ejectionPoll is the interval at which the ejection is read while L1 finalizes no block.
@@ -63,11 +44,11 @@ var (
 			"Absent if no change is pending.", []string{"change"}, nil)
 )
 
-// operatorMetrics exports the operator's status on Ethereum as metrics. It refreshes them when L1 finalizes a block,
+// Metrics exports the operator's status on Ethereum as metrics. It refreshes them when L1 finalizes a block,
 // which takes five small requests.
-type operatorMetrics struct {
-	source       slashSource    // May be nil.
-	ejections    ejectionSource // May be nil.
+type Metrics struct {
+	source       SlashSource    // May be nil.
+	ejections    EjectionSource // May be nil.
 	self         types.Address
 	changes      func() (map[epochs.Change]int, error) // Returns the changes that have not reached the stake table yet.
 	pollInterval time.Duration                         // The minimum time between two refreshes.
@@ -81,16 +62,17 @@ type operatorMetrics struct {
 	left     map[epochs.Change]int
 }
 
-func newOperatorMetrics(l1 finalizedChain, self types.Address, changes func() (map[epochs.Change]int, error),
-	pollInterval time.Duration, log zerolog.Logger) *operatorMetrics {
-	source, _ := l1.(slashSource)
-	ejections, _ := l1.(ejectionSource)
-	return &operatorMetrics{source: source, self: self, changes: changes, pollInterval: pollInterval,
+// NewMetrics returns a collector that exports nothing until it has run.
+func NewMetrics(l1 Chain, self types.Address, changes func() (map[epochs.Change]int, error),
+	pollInterval time.Duration, log zerolog.Logger) *Metrics {
+	source, _ := l1.(SlashSource)
+	ejections, _ := l1.(EjectionSource)
+	return &Metrics{source: source, self: self, changes: changes, pollInterval: pollInterval,
 		heads: make(chan types.L1Ref, 1), ejections: ejections, log: log}
 }
 
-// noteFinalized queues a new finalized block without blocking.
-func (o *operatorMetrics) noteFinalized(ref types.L1Ref) {
+// NoteFinalized queues a new finalized block without blocking.
+func (o *Metrics) NoteFinalized(ref types.L1Ref) {
 	select {
 	case <-o.heads:
 	default:
@@ -101,8 +83,8 @@ func (o *operatorMetrics) noteFinalized(ref types.L1Ref) {
 	}
 }
 
-// run refreshes the metrics until ctx ends or the store fails. A failed L1 read is retried at the next finalized block.
-func (o *operatorMetrics) run(ctx context.Context) error {
+// Run refreshes the metrics until ctx ends or the store fails. A failed L1 read is retried at the next finalized block.
+func (o *Metrics) Run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -120,7 +102,7 @@ func (o *operatorMetrics) run(ctx context.Context) error {
 	}
 }
 
-func (o *operatorMetrics) read(ctx context.Context, at types.L1Ref) error {
+func (o *Metrics) read(ctx context.Context, at types.L1Ref) error {
 	left, err := o.changes()
 	if err != nil {
 		return err
@@ -142,15 +124,15 @@ func (o *operatorMetrics) read(ctx context.Context, at types.L1Ref) error {
 	return nil
 }
 
-// slashedPart returns the slashed fraction, and the finalized block at which it was read. Both are zero until then.
-func (o *operatorMetrics) slashedPart() (float64, types.L1Ref) {
+// SlashedPart returns the slashed fraction, and the finalized block at which it was read. Both are zero until then.
+func (o *Metrics) SlashedPart() (float64, types.L1Ref) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return *cmp.Or(o.slashed, new(float64)), o.readAt
 }
 
 // readEjection updates the deadline of a pending ejection, and logs if it has changed.
-func (o *operatorMetrics) readEjection(ctx context.Context) {
+func (o *Metrics) readEjection(ctx context.Context) {
 	if o.ejections == nil {
 		return
 	}
@@ -173,16 +155,16 @@ func (o *operatorMetrics) readEjection(ctx context.Context) {
 	}
 }
 
-// epochsLeft returns, for each pending change to the operator's stake table entry, the epochs until it takes effect, as
+// EpochsLeft returns, for each pending change to the operator's stake table entry, the epochs until it takes effect, as
 // of the last refresh. The caller must not modify the map.
-func (o *operatorMetrics) epochsLeft() map[epochs.Change]int {
+func (o *Metrics) EpochsLeft() map[epochs.Change]int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.left
 }
 
 // Describe implements prometheus.Collector.
-func (o *operatorMetrics) Describe(out chan<- *prometheus.Desc) {
+func (o *Metrics) Describe(out chan<- *prometheus.Desc) {
 	out <- slashingStatus
 	out <- slashedFraction
 	out <- epochsLeft
@@ -190,7 +172,7 @@ func (o *operatorMetrics) Describe(out chan<- *prometheus.Desc) {
 }
 
 // Collect implements prometheus.Collector.
-func (o *operatorMetrics) Collect(out chan<- prometheus.Metric) {
+func (o *Metrics) Collect(out chan<- prometheus.Metric) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.slashed != nil { // Exporting 0 before the first read would look like a new slash after each restart.

@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"context"
@@ -12,12 +12,11 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 // eventfulL1 is a minimal L1 with a checkpoint and a slash in every block.
 type eventfulL1 struct {
-	finalizedChain
+	Chain
 	requested [][2]uint64 // The requested block ranges.
 	header    int
 	fail      error
@@ -46,12 +45,12 @@ func (e *eventfulL1) News(_ context.Context, _ types.Address, from uint64, to ty
 	return l1Events, nil
 }
 
-func TestL1EventReaderLimitsRequests(t *testing.T) {
+func TestEventsLimitRequests(t *testing.T) {
 	l1 := &eventfulL1{}
-	r := newL1EventReader(l1, types.Address{}, zerolog.Nop())
+	r := NewEvents(l1, types.Address{}, zerolog.Nop())
 	look := func(head uint64) {
 		t.Helper()
-		r.noteFinalized(l1.ref(head))
+		r.NoteFinalized(l1.ref(head))
 		if err := r.read(t.Context(), l1); !errors.Is(err, l1.fail) {
 			t.Fatal(err)
 		}
@@ -70,7 +69,7 @@ func TestL1EventReaderLimitsRequests(t *testing.T) {
 	if last := l1.requested[len(l1.requested)-1]; last != [2]uint64{20_001, 20_002} {
 		t.Errorf("after a failure it asked for %v", last)
 	}
-	l1Events := r.latest()
+	l1Events := r.Latest()
 	if c := l1Events.Checkpoints; len(c) != maxCheckpoints || c[len(c)-1].Height != 200_020 ||
 		c[len(c)-1].Timestamp != 2_000_200 {
 		t.Errorf("checkpoints %+v", c)
@@ -83,17 +82,5 @@ func TestL1EventReaderLimitsRequests(t *testing.T) {
 	}
 	if len(r.requested) != 1 {
 		t.Error("a look does not have the rest read")
-	}
-}
-
-func TestNamesAreRememberedWhileOffline(t *testing.T) {
-	var n names
-	a, b := types.Address{1}, types.Address{2}
-	n.learn([]p2p.Status{{Operator: a, Name: "alice"}, {Operator: b}})
-	if got := n.learn([]p2p.Status{{Operator: a}, {Operator: b, Name: "bob"}}); got[a] != "alice" || got[b] != "bob" {
-		t.Errorf("names %v", got)
-	}
-	if n.learn([]p2p.Status{{Operator: b}}); len(n.last) != 1 {
-		t.Error("who left is remembered for ever")
 	}
 }

@@ -1,7 +1,8 @@
-package operator
+package l1reader
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -16,6 +17,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
+
+func (c contracts) CheckSlashers(ctx context.Context, at types.L1Ref) error {
+	return CheckSlashers(ctx, c.Chain, c.deployment, at)
+}
 
 // failingSigner returns err for every statement.
 type failingSigner struct{ err error }
@@ -54,8 +59,8 @@ func TestElectedGateNeedsCurrentSlasherAndSigner(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(l1.Close)
-	gate := &electedGate{l1: NewEthereum(l1, w.Deployment), log: zerolog.Nop()}
-	if gate.check(t.Context()) == nil {
+	gate := NewElectedGate(contracts{l1, w.Deployment}, nil, zerolog.Nop())
+	if gate.Check(t.Context()) == nil {
 		t.Error("ready before any L1 block is finalized")
 	}
 	for _, c := range []struct {
@@ -69,8 +74,8 @@ func TestElectedGateNeedsCurrentSlasherAndSigner(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		gate.finalized.Store(&final)
-		if err := gate.check(t.Context()); !errors.Is(err, c.want) {
+		gate.NoteFinalized(final)
+		if err := gate.Check(t.Context()); !errors.Is(err, c.want) {
 			t.Errorf("got %v, want %v", err, c.want)
 		}
 	}

@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"context"
@@ -26,29 +26,19 @@ const (
 	maxSlashes      = 64
 )
 
-// l1EventSource reads the AVS's events from L1. If a finalizedChain does not implement it, the web page shows no
-// events.
-type l1EventSource interface {
+// EventSource reads the AVS's events from L1. If a Chain does not implement it, the web page shows no events.
+type EventSource interface {
 	News(ctx context.Context, operator types.Address, from uint64, to types.L1Ref) (*registry.News, error)
 }
 
-var _ l1EventSource = Ethereum{}
-
-// News returns the checkpoints and slashes in a range of L1 blocks, and any pending ejection of the operator.
-func (e Ethereum) News(
-	ctx context.Context, operator types.Address, from uint64, to types.L1Ref,
-) (*registry.News, error) {
-	return registry.ReadNews(ctx, e.Chain, e.deployment, operator, from, to)
-}
-
-// l1EventReader reads finalized L1 events for the node's web page.
-type l1EventReader struct {
-	l1        finalizedChain
+// Events reads finalized L1 events for the node's web page.
+type Events struct {
+	l1        Chain
 	self      types.Address
 	requested chan struct{} // Holds a token if a client has requested the events.
 	log       zerolog.Logger
 
-	// Only run accesses these fields.
+	// Only Run accesses these fields.
 	next        uint64     // The next L1 block to read.
 	cachedBlock types.Hash // The block whose timestamp is cached in time.
 	time        uint64
@@ -58,26 +48,27 @@ type l1EventReader struct {
 	l1Events explorer.News // Replaced as a whole, and never modified in place.
 }
 
-func newL1EventReader(l1 finalizedChain, self types.Address, log zerolog.Logger) *l1EventReader {
-	return &l1EventReader{l1: l1, self: self, requested: make(chan struct{}, 1), log: log}
+// NewEvents returns a reader that has no events until it runs.
+func NewEvents(l1 Chain, self types.Address, log zerolog.Logger) *Events {
+	return &Events{l1: l1, self: self, requested: make(chan struct{}, 1), log: log}
 }
 
-// noteFinalized records a new finalized block.
-func (r *l1EventReader) noteFinalized(ref types.L1Ref) {
+// NoteFinalized records a new finalized block.
+func (r *Events) NoteFinalized(ref types.L1Ref) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.head = ref
 }
 
-// finalized returns the latest finalized block.
-func (r *l1EventReader) finalized() types.L1Ref {
+// Finalized returns the latest finalized block.
+func (r *Events) Finalized() types.L1Ref {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.head
 }
 
-// latest returns the cached events, and triggers a refresh in the background.
-func (r *l1EventReader) latest() explorer.News {
+// Latest returns the cached events, and triggers a refresh in the background.
+func (r *Events) Latest() explorer.News {
 	select {
 	case r.requested <- struct{}{}:
 	default:
@@ -87,9 +78,9 @@ func (r *l1EventReader) latest() explorer.News {
 	return r.l1Events
 }
 
-// run refreshes the events after each request until ctx ends. A failed read is retried after the next request.
-func (r *l1EventReader) run(ctx context.Context) error {
-	source, ok := r.l1.(l1EventSource)
+// Run refreshes the events after each request until ctx ends. A failed read is retried after the next request.
+func (r *Events) Run(ctx context.Context) error {
+	source, ok := r.l1.(EventSource)
 	if !ok {
 		return nil
 	}
@@ -108,8 +99,32 @@ func (r *l1EventReader) run(ctx context.Context) error {
 	}
 }
 
+// RunAlone is like Run, for a node that does not follow L1 and therefore never calls NoteFinalized. It gets the newest
+// block from finalized.
+func (r *Events) RunAlone(ctx context.Context, source EventSource,
+	finalized func(context.Context) (types.L1Ref, error)) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-r.requested:
+		}
+		head, err := finalized(ctx)
+		if err == nil {
+			r.NoteFinalized(head)
+			err = r.read(ctx, source)
+		}
+		if err != nil && ctx.Err() == nil {
+			r.log.Warn().Err(err).Msg("failed to read checkpoints for the web page")
+		}
+		if clock.Sleep(ctx, minPollInterval) != nil {
+			return
+		}
+	}
+}
+
 // read adds the events that were finalized since the previous call.
-func (r *l1EventReader) read(ctx context.Context, source l1EventSource) error {
+func (r *Events) read(ctx context.Context, source EventSource) error {
 	r.mu.Lock()
 	head, l1Events := r.head, r.l1Events
 	r.mu.Unlock()
@@ -139,7 +154,7 @@ func (r *l1EventReader) read(ctx context.Context, source l1EventSource) error {
 
 // readNewest reads the events since the last call. If the providers lack the older logs, it halves the range until they
 // can serve it, and logs a warning.
-func (r *l1EventReader) readNewest(ctx context.Context, source l1EventSource, head types.L1Ref) (*registry.News,
+func (r *Events) readNewest(ctx context.Context, source EventSource, head types.L1Ref) (*registry.News,
 	error) {
 	first := max(r.next, head.Number-min(head.Number, eventLookBack))
 	var cause error
@@ -159,7 +174,7 @@ func (r *l1EventReader) readNewest(ctx context.Context, source l1EventSource, he
 
 // checkpoints appends newly found checkpoints (proofs on L1 that a sequencer block is final) to the known ones, with
 // the timestamps of their L1 blocks. It keeps the newest maxCheckpoints.
-func (r *l1EventReader) checkpoints(
+func (r *Events) checkpoints(
 	ctx context.Context, known []schema.L1Checkpoint, found []registry.Checkpoint,
 ) ([]schema.L1Checkpoint, error) {
 	out := known[:len(known):len(known)]
@@ -177,7 +192,7 @@ func (r *l1EventReader) checkpoints(
 
 // slashes adds the found slashes to a copy of the known ones. Slashes are rare, so it simply drops all old entries when
 // the map is full.
-func (r *l1EventReader) slashes(
+func (r *Events) slashes(
 	ctx context.Context, known map[types.Hash]schema.Slash, found []registry.Slash,
 ) (map[types.Hash]schema.Slash, error) {
 	out := maps.Clone(known)
@@ -198,7 +213,7 @@ func (r *l1EventReader) slashes(
 
 // timeOf returns the timestamp of an L1 block. It caches the last result, because a fork gets many operators slashed in
 // the same block.
-func (r *l1EventReader) timeOf(ctx context.Context, block types.Hash) (uint64, error) {
+func (r *Events) timeOf(ctx context.Context, block types.Hash) (uint64, error) {
 	if r.cachedBlock != block {
 		header, err := r.l1.Header(ctx, block)
 		if err != nil {

@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"context"
@@ -32,14 +32,14 @@ func (d *distantL1) Header(_ context.Context, hash types.Hash) (*gethtypes.Heade
 
 // A node cannot vote until it has read the finalized L1 headers. After an outage of days, it must only read the newest
 // ones.
-func TestWatchL1LimitsHeadersAfterLongOutage(t *testing.T) {
+func TestFollowLimitsHeadersAfterLongOutage(t *testing.T) {
 	const head, days = 3_000_000, 30_000
 	l1 := &distantL1{StaticL1: operatortest.StaticL1{Ref: types.L1Ref{Number: head,
 		Hash: types.Hash(common.BigToHash(big.NewInt(head)))}}}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var onIndexed []types.L1Ref
-	err := watchL1(ctx, l1, head-days, func(types.L1Ref) {}, func(_ context.Context, e hotshot.Event) error {
+	err := Follow(ctx, l1, head-days, func(types.L1Ref) {}, func(_ context.Context, e hotshot.Event) error {
 		onIndexed = e.(hotshot.L1Finalized).L1
 		cancel()
 		return nil
@@ -57,12 +57,12 @@ func TestWatchL1LimitsHeadersAfterLongOutage(t *testing.T) {
 
 // The state machine accepts no event until peers are connected. The node must follow L1 meanwhile, because a later
 // operator set can have the registration or the sockets that it needs to connect.
-func TestWatchL1NotesBlocksWhileTheStateMachineWaits(t *testing.T) {
+func TestFollowNotesBlocksWhileTheStateMachineWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l1 := &operatortest.ChangingL1{StartedAt: time.Now(), Every: time.Second}
 		var noted, delivered atomic.Uint64
 		started := make(chan struct{})
-		go watchL1(t.Context(), l1, 1, func(ref types.L1Ref) { noted.Store(ref.Number) },
+		go Follow(t.Context(), l1, 1, func(ref types.L1Ref) { noted.Store(ref.Number) },
 			func(_ context.Context, e hotshot.Event) error {
 				<-started
 				for _, ref := range e.(hotshot.L1Finalized).L1 {

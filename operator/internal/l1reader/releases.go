@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"cmp"
@@ -16,13 +16,11 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// releaseSource reads the notices in which the AVS admin announces software releases on L1. If a finalizedChain does
+// ReleaseSource reads the notices in which the AVS admin announces software releases on L1. If a Chain does
 // not implement it, the node receives no notices, but still follows the protocol changes that the chain decides.
-type releaseSource interface {
+type ReleaseSource interface {
 	Releases(ctx context.Context, from, to uint64) ([]registry.Release, error)
 }
-
-var _ releaseSource = Ethereum{}
 
 const (
 	// releaseLookBack is how many L1 blocks before its first start a node searches for release announcements: one week.
@@ -36,7 +34,7 @@ const (
 	releasesKey = "releases"
 )
 
-// releaseNotes is the stored state of a releaseWatcher.
+// releaseNotes is the stored state of Releases.
 type releaseNotes struct {
 	Next     uint64            `json:"next"` // the L1 block to continue from
 	Newest   *registry.Release `json:"newest,omitempty"`
@@ -53,9 +51,9 @@ type blockRange struct {
 	To   uint64 `json:"to"`
 }
 
-// releaseWatcher follows the announcements of software releases on finalized L1.
-type releaseWatcher struct {
-	source   releaseSource
+// Releases follows the announcements of software releases on finalized L1.
+type Releases struct {
+	source   ReleaseSource
 	disk     *store.Store
 	announce func(registry.Release)
 	heads    chan types.L1Ref
@@ -67,14 +65,15 @@ type releaseWatcher struct {
 	retries int
 }
 
-func newReleaseWatcher(l1 finalizedChain, disk *store.Store,
-	announce func(registry.Release), log zerolog.Logger) *releaseWatcher {
-	source, _ := l1.(releaseSource)
-	return &releaseWatcher{source: source, disk: disk, announce: announce, heads: make(chan types.L1Ref, 1), log: log}
+// NewReleases returns a watcher that passes each new notice to announce.
+func NewReleases(l1 Chain, disk *store.Store,
+	announce func(registry.Release), log zerolog.Logger) *Releases {
+	source, _ := l1.(ReleaseSource)
+	return &Releases{source: source, disk: disk, announce: announce, heads: make(chan types.L1Ref, 1), log: log}
 }
 
-// noteFinalized queues a new finalized block without blocking. It replaces any block that is still queued.
-func (w *releaseWatcher) noteFinalized(ref types.L1Ref) {
+// NoteFinalized queues a new finalized block without blocking. It replaces any block that is still queued.
+func (w *Releases) NoteFinalized(ref types.L1Ref) {
 	select {
 	case <-w.heads:
 	default:
@@ -85,8 +84,8 @@ func (w *releaseWatcher) noteFinalized(ref types.L1Ref) {
 	}
 }
 
-// run reads new notices whenever L1 finalizes a block, until ctx ends.
-func (w *releaseWatcher) run(ctx context.Context) error {
+// Run reads new notices whenever L1 finalizes a block, until ctx ends.
+func (w *Releases) Run(ctx context.Context) error {
 	if w.source == nil {
 		return nil
 	}
@@ -114,7 +113,7 @@ func (w *releaseWatcher) run(ctx context.Context) error {
 
 // readReleases reads the release announcements up to a finalized block. If the providers lack older logs, it still
 // reads the newer ones, logs a warning, and retries the rest with backoff. It only returns an error if the store fails.
-func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, to uint64) error {
+func (w *Releases) readReleases(ctx context.Context, notes *releaseNotes, to uint64) error {
 	if !notes.Checked {
 		start := cmp.Or(notes.Next, to)
 		notes.Next, notes.Checked = start-min(start, releaseLookBack), true
@@ -150,7 +149,7 @@ func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, 
 
 // readRange records and reports the release announcements in a range of L1 blocks. It returns the part that could not
 // be read, or nil.
-func (w *releaseWatcher) readRange(ctx context.Context, notes *releaseNotes, blocks blockRange) *blockRange {
+func (w *Releases) readRange(ctx context.Context, notes *releaseNotes, blocks blockRange) *blockRange {
 	found, first, err := ethlogs.Newest(ctx, blocks.From, blocks.To, func(from, to uint64) ([]registry.Release, error) {
 		return w.source.Releases(ctx, from, to)
 	})
@@ -182,7 +181,7 @@ func (n *releaseNotes) record(r registry.Release) (kept bool) {
 	return kept
 }
 
-func (w *releaseWatcher) storedNotes() (*releaseNotes, error) {
+func (w *Releases) storedNotes() (*releaseNotes, error) {
 	notes := new(releaseNotes)
 	raw, err := w.disk.Meta(releasesKey)
 	if errors.Is(err, store.ErrNotFound) {

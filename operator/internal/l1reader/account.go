@@ -1,19 +1,18 @@
-package operator
+package l1reader
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/operator/api"
 )
 
 // These are the timeout for reading the operator's account from L1, and the delay before older logs are requested
@@ -25,17 +24,18 @@ const (
 	historyRetryInterval = time.Hour
 )
 
-// accountReader reads the operator's rewards, and the waiting periods that are running for it, from L1. It only does so
+// Account reads the operator's rewards, and the waiting periods that are running for it, from L1. It only does so
 // while API clients request them.
-type accountReader struct {
-	self      types.Address
-	head      func() types.L1Ref // Returns the latest finalized L1 block.
-	now       func() time.Time
-	requested chan struct{} // Holds a token if a client has requested the account.
-	log       zerolog.Logger
+type Account struct {
+	l1         *chain.Chain
+	deployment *deployment.Deployment
+	self       types.Address
+	head       func() types.L1Ref // Returns the latest finalized L1 block.
+	now        func() time.Time
+	requested  chan struct{} // Holds a token if a client has requested the account.
+	log        zerolog.Logger
 
-	// Only run accesses these fields.
-	l1       Ethereum
+	// Only Run accesses these fields.
 	history  *registry.History // Nil if the node is not connected to a real Ethereum chain.
 	extendAt time.Time         // Older logs are not requested before this time.
 
@@ -43,41 +43,34 @@ type accountReader struct {
 	account schema.Account // Replaced as a whole, and never modified in place.
 }
 
-func newAccountReader(l1 finalizedChain, self types.Address, head func() types.L1Ref, now func() time.Time,
-	log zerolog.Logger) *accountReader {
-	r := &accountReader{self: self, head: head, now: now, requested: make(chan struct{}, 1), log: log,
+// NewAccount returns a reader whose account stays empty if l1 is nil.
+func NewAccount(l1 *chain.Chain, d *deployment.Deployment, self types.Address, head func() types.L1Ref,
+	now func() time.Time, log zerolog.Logger) *Account {
+	r := &Account{l1: l1, deployment: d, self: self, head: head, now: now, requested: make(chan struct{}, 1), log: log,
 		account: schema.Account{Delays: []schema.Delay{}, Rewards: []schema.Reward{}}}
-	if e, ok := l1.(Ethereum); ok {
-		r.l1, r.history = e, registry.NewHistory(e.Chain, e.deployment, self)
+	if l1 != nil {
+		r.history = registry.NewHistory(l1, d, self)
 	}
 	return r
 }
 
-var _ api.AccountReader = (*apiView)(nil)
-
-// Account implements api.AccountReader.
-func (v *apiView) Account() schema.Account {
+// Latest returns the cached account, and triggers a refresh in the background.
+func (r *Account) Latest() schema.Account {
 	select {
-	case v.account.requested <- struct{}{}:
+	case r.requested <- struct{}{}:
 	default:
 	}
-	account, left := v.account.known(), v.operatorMetrics.epochsLeft()
-	account.Changes = []schema.TableChange{}
-	for _, change := range slices.Sorted(maps.Keys(left)) {
-		account.Changes = append(account.Changes,
-			schema.TableChange{Kind: string(change), Epochs: uint64(left[change])})
-	}
-	return account
+	return r.known()
 }
 
-func (r *accountReader) known() schema.Account {
+func (r *Account) known() schema.Account {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.account
 }
 
-// run refreshes the account after each request until ctx ends. A failed read is retried after a later request.
-func (r *accountReader) run(ctx context.Context) error {
+// Run refreshes the account after each request until ctx ends. A failed read is retried after a later request.
+func (r *Account) Run(ctx context.Context) error {
 	for r.history != nil {
 		select {
 		case <-ctx.Done():
@@ -98,25 +91,25 @@ func (r *accountReader) run(ctx context.Context) error {
 
 // read updates the operator's account from L1. It only reads the waiting periods again if L1 has finalized a new block
 // or the history of the operator's logs has grown.
-func (r *accountReader) read(ctx context.Context) error {
+func (r *Account) read(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, accountTimeout)
 	defer cancel()
 	head := r.head()
 	if err := r.history.Advance(ctx, head); err != nil {
 		// The history of the operator's L1 logs could not reach the latest finalized block. Start a new one, because
 		// the range of unread blocks would only grow.
-		r.history = registry.NewHistory(r.l1.Chain, r.l1.deployment, r.self)
+		r.history = registry.NewHistory(r.l1, r.deployment, r.self)
 		return err
 	}
 	r.extendHistory(ctx)
 	if known := r.known(); known.L1Block == head.Number && known.From == r.history.From {
 		return nil
 	}
-	delays, err := registry.ReadDelays(ctx, r.l1.Chain, r.l1.deployment, r.self, head, r.history)
+	delays, err := registry.ReadDelays(ctx, r.l1, r.deployment, r.self, head, r.history)
 	if err != nil {
 		return err
 	}
-	pace, err := registry.ReadPace(ctx, r.l1.Chain, head)
+	pace, err := registry.ReadPace(ctx, r.l1, head)
 	if err != nil {
 		return err
 	}
@@ -126,7 +119,7 @@ func (r *accountReader) read(ctx context.Context) error {
 	return nil
 }
 
-func (r *accountReader) extendHistory(ctx context.Context) {
+func (r *Account) extendHistory(ctx context.Context) {
 	if r.now().Before(r.extendAt) {
 		return
 	}

@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/upgrade"
@@ -19,29 +20,38 @@ import (
 var errOutdatedSlasher = errors.New("the slasher contract cannot verify the timeouts of protocol 4, so the AVS admin " +
 	"must replace it first")
 
-// slasherSource checks the slasher contracts on L1. The Ethereum type implements it.
-type slasherSource interface {
+// SlasherSource checks the slasher contracts on L1. If a Chain does not implement it, the gate stays closed.
+type SlasherSource interface {
 	CheckSlashers(ctx context.Context, at types.L1Ref) error
 }
 
-var _ slasherSource = Ethereum{}
-
-// electedGate decides whether this node may report readiness for protocol 4. That protocol has a new type of timeout,
+// ElectedGate decides whether this node may report readiness for protocol 4. That protocol has a new type of timeout,
 // which the slasher contract must be able to verify, and which the node's signer must be able to sign.
-type electedGate struct {
-	l1        finalizedChain
+type ElectedGate struct {
+	l1        Chain
 	signer    upgrade.Signer
 	log       zerolog.Logger
 	finalized atomic.Pointer[types.L1Ref]
 
-	// Only the goroutine that calls check uses these fields.
+	// Only the goroutine that calls Check uses these fields.
 	checked types.L1Ref
 	result  error
 }
 
-// check returns the reason why the node is not ready, or nil. It checks once per finalized L1 block, and logs a warning
+// NewElectedGate returns a gate that is closed until NoteFinalized is called.
+func NewElectedGate(l1 Chain, signer upgrade.Signer, log zerolog.Logger) *ElectedGate {
+	return &ElectedGate{l1: l1, signer: signer, log: log}
+}
+
+// NoteFinalized records a new finalized block.
+func (g *ElectedGate) NoteFinalized(ref types.L1Ref) { g.finalized.Store(&ref) }
+
+// Finalized returns the latest finalized block, or nil if none is known yet.
+func (g *ElectedGate) Finalized() *types.L1Ref { return g.finalized.Load() }
+
+// Check returns the reason why the node is not ready, or nil. It checks once per finalized L1 block, and logs a warning
 // when the reason changes.
-func (g *electedGate) check(ctx context.Context) error {
+func (g *ElectedGate) Check(ctx context.Context) error {
 	at := g.finalized.Load()
 	if at == nil {
 		return errors.New("no finalized L1 block is known yet")
@@ -56,12 +66,12 @@ func (g *electedGate) check(ctx context.Context) error {
 	return g.result
 }
 
-func (g *electedGate) checkAt(ctx context.Context, at types.L1Ref) error {
+func (g *ElectedGate) checkAt(ctx context.Context, at types.L1Ref) error {
 	// An outdated remote signer rejects this statement. The signature is discarded.
 	if _, err := g.signer.Sign(types.Ready{Protocol: types.ProtocolElected}); err != nil {
 		return err
 	}
-	source, ok := g.l1.(slasherSource)
+	source, ok := g.l1.(SlasherSource)
 	if !ok {
 		return errors.New("this node's L1 reader cannot check the slasher contract")
 	}
@@ -70,14 +80,14 @@ func (g *electedGate) checkAt(ctx context.Context, at types.L1Ref) error {
 
 // CheckSlashers returns an error unless the slashers of both operator sets at an L1 block can verify timeouts that name
 // elected lanes. Those are the slashers that have the function AUDITOR.
-func (e Ethereum) CheckSlashers(ctx context.Context, at types.L1Ref) error {
-	view, opts := e.At(at), &bind.CallOpts{Context: ctx}
-	manager, err := AllocationManager.NewAllocationManagerCaller(e.deployment.AllocationManager, view)
+func CheckSlashers(ctx context.Context, l1 *chain.Chain, d *deployment.Deployment, at types.L1Ref) error {
+	view, opts := l1.At(at), &bind.CallOpts{Context: ctx}
+	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, view)
 	if err != nil {
 		return fmt.Errorf("bind the AllocationManager: %w", err)
 	}
 	for id := range uint32(2) {
-		set := AllocationManager.OperatorSet{Avs: e.deployment.EspressoAVS, Id: id}
+		set := AllocationManager.OperatorSet{Avs: d.EspressoAVS, Id: id}
 		slasher, err := manager.GetSlasher(opts, set)
 		if err != nil {
 			return fmt.Errorf("read the slasher of operator set %d: %w", id, err)

@@ -1,4 +1,4 @@
-package operator
+package l1reader
 
 import (
 	"context"
@@ -19,7 +19,7 @@ import (
 
 // slashingChain is an L1 that slashes the operator at one block, and fails the query at another.
 type slashingChain struct {
-	finalizedChain
+	Chain
 	slashedAt, refusesAt uint64
 }
 
@@ -35,7 +35,7 @@ func (c slashingChain) SlashedPart(_ context.Context, _ types.Address, at types.
 
 func TestOperatorMetricsReportSlashesAndPendingChanges(t *testing.T) {
 	left := map[epochs.Change]int{}
-	s := newOperatorMetrics(slashingChain{slashedAt: 7, refusesAt: 8}, types.Address{1},
+	s := NewMetrics(slashingChain{slashedAt: 7, refusesAt: 8}, types.Address{1},
 		func() (map[epochs.Change]int, error) { return left, nil }, time.Second, zerolog.Nop())
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(s)
@@ -58,7 +58,7 @@ func TestOperatorMetricsReportSlashesAndPendingChanges(t *testing.T) {
 
 // ejectingChain is an L1 on which an ejection is pending until the given time.
 type ejectingChain struct {
-	finalizedChain
+	Chain
 	until time.Time
 }
 
@@ -73,11 +73,11 @@ func (c ejectingChain) PendingEjection(context.Context, types.Address) (*registr
 func TestOperatorMetricsReportPendingEjection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
-		s := newOperatorMetrics(ejectingChain{until: time.Now().Add(time.Hour)}, types.Address{1}, nil, time.Second,
+		s := NewMetrics(ejectingChain{until: time.Now().Add(time.Hour)}, types.Address{1}, nil, time.Second,
 			zerolog.New(&log))
 		metrics := prometheus.NewRegistry()
 		metrics.MustRegister(s)
-		go s.run(t.Context())
+		go s.Run(t.Context())
 		for _, want := range []float64{7_300, 0} {
 			time.Sleep(45 * time.Minute)
 			if got, ok := gauges(t, metrics)["espresso_ejection_deadline_block"]; !ok || got != want {

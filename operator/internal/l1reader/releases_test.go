@@ -1,7 +1,8 @@
-package operator
+package l1reader
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -19,9 +21,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
-// noticeReader is a releaseWatcher with its own Ethereum RPC provider.
+// contracts is an L1 with a real deployment.
+type contracts struct {
+	*chain.Chain
+	deployment *deployment.Deployment
+}
+
+func (c contracts) Releases(ctx context.Context, from, to uint64) ([]registry.Release, error) {
+	return registry.Releases(ctx, c.Chain, c.deployment, max(from, c.deployment.DeployedAtBlock), to)
+}
+
+// noticeReader is a Releases watcher with its own Ethereum RPC provider.
 type noticeReader struct {
-	*releaseWatcher
+	*Releases
 	provider      *rpctest.Provider
 	chain         *chain.Chain
 	noteFinalized []string
@@ -36,7 +48,7 @@ func newNoticeReader(t *testing.T, w *avstest.Fixture, b rpctest.Behaviour) *not
 		t.Fatal(err)
 	}
 	t.Cleanup(r.chain.Close)
-	r.releaseWatcher = newReleaseWatcher(NewEthereum(r.chain, w.Deployment), storetest.New(t),
+	r.Releases = NewReleases(contracts{r.chain, w.Deployment}, storetest.New(t),
 		func(notice registry.Release) { r.noteFinalized = append(r.noteFinalized, notice.Version) },
 		zerolog.New(&r.warnings).Level(zerolog.WarnLevel))
 	return r
