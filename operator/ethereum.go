@@ -10,7 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/convictions"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 )
 
@@ -82,4 +84,15 @@ func (e Ethereum) PendingEjection(ctx context.Context, operator types.Address) (
 // elected lanes.
 func (e Ethereum) CheckSlashers(ctx context.Context, at types.L1Ref) error {
 	return l1reader.CheckSlashers(ctx, e.Chain, e.deployment, at)
+}
+
+// convictionSource is an L1 that has the slasher contracts. The Ethereum type implements it.
+type convictionSource interface {
+	convictionsOf(operator types.Address) keyguard.Convictions
+}
+
+var _ convictionSource = Ethereum{}
+
+func (e Ethereum) convictionsOf(operator types.Address) keyguard.Convictions {
+	return convictions.Reader{Chain: e.Chain, Deployment: e.deployment, Operator: operator}
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
+	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -44,7 +45,6 @@ type Node struct {
 	deps   Dependencies
 	signer Signer
 
-	guard    *keyGuard
 	retain   store.Retention
 	promised uint64 // The number of L1 blocks for which every operator retains data.
 	disk     *store.Store
@@ -69,6 +69,7 @@ type Node struct {
 	readPayload func(context.Context, *types.Block) (*availability.Data, error)
 	epochs      *epochs.Epochs
 
+	guard           *keyguard.Guard
 	soundness       *soundness.Collector
 	doppelganger    *doppelganger.Detector
 	vouchers        *vouchers.Payee // Nil if the node sells neither space to builders nor reservations.
@@ -99,10 +100,10 @@ type Node struct {
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
 // called.
 func New(cfg Config, deps Dependencies) (_ *Node, err error) {
-	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache(), guard: newKeyGuard(&cfg)}
+	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache()}
 	for _, open := range []func() error{
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
-		n.openBatches, n.openData, n.openEpochs, n.deps.wrapKeyCheck(n.checkStoredEvidence), n.openSoundness,
+		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness,
 		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openConsensus,
 		n.openReservations, n.openAdmission, n.openAPI,
 	} {
@@ -128,7 +129,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
-		n.deps.wrapKeyWatch(n.watchOwnEvidence), n.watchOwnSlashes, n.watchQuorum, n.blobScan.run,
+		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.watchQuorum, n.blobScan.run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

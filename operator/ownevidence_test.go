@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/consensus"
+	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
@@ -113,8 +114,8 @@ func TestNodeStopsForEvidenceAgainstItsKeyUntilAcknowledged(t *testing.T) {
 		w.await(accused, 8)
 		key, self := w.keys[accused], w.members[accused].Operator
 		// Neither a forgery nor evidence against another operator stops the node.
-		w.nodes[accused].noteEvidence(w.doubleVote(accused, w.keys[0], w.currentSlot(), 0))
-		w.nodes[accused].noteEvidence(w.doubleVote(1, w.keys[1], w.currentSlot(), 0))
+		w.nodes[accused].guard.NoteEvidence(w.doubleVote(accused, w.keys[0], w.currentSlot(), 0))
+		w.nodes[accused].guard.NoteEvidence(w.doubleVote(1, w.keys[1], w.currentSlot(), 0))
 		w.checkKeepsRunning(accused)
 
 		ahead := w.currentSlot()
@@ -133,7 +134,7 @@ func TestNodeStopsForEvidenceAgainstItsKeyUntilAcknowledged(t *testing.T) {
 		w.acknowledge(accused)
 		w.run(accused)
 		// This arrives before the node has a block from after the acknowledgement.
-		w.nodes[accused].noteEvidence(w.doubleVote(accused, key, during, 0))
+		w.nodes[accused].guard.NoteEvidence(w.doubleVote(accused, key, during, 0))
 		w.checkKeepsRunning(accused)
 		w.gossip(w.doubleVote(accused, key, ahead, 1))
 		for view := range types.View(cases.MaxPerOffender + 1) {
@@ -263,7 +264,7 @@ func TestOldAcknowledgementCoversNoLaterOffenseAfterACheckpoint(t *testing.T) {
 				w.await(accused, checkpoint)
 				n, self := w.nodes[accused], w.members[accused].Operator
 				note := func(e *evidence.Evidence) {
-					n.noteSuspect(n.newSuspect(e.ID(self), e.Kind, e.Slot(), e.Slot().Rank()))
+					n.guard.NoteOffense(e.ID(self), e.Kind, e.Slot(), e.Slot().Rank())
 				}
 				if stored {
 					note(old)
@@ -304,7 +305,7 @@ func (l *slashingL1) register(key *bls.SecretKey) {
 	l.key, l.joined = key.Public().Hash(), l.head()
 }
 
-func (l *slashingL1) convictionsOf(types.Address) convictionReader { return l }
+func (l *slashingL1) convictionsOf(types.Address) keyguard.Convictions { return l }
 
 func (l *slashingL1) Key(context.Context, types.L1Ref) (types.Hash, uint64, error) {
 	l.mu.Lock()

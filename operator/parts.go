@@ -102,7 +102,7 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 	// The evidence store drops offenses beyond its limits, but those by this node's key must still stop it.
 	if errors.Is(result, p2p.ErrIgnore) {
 		if e, err := evidence.Decode(body); err == nil {
-			n.noteEvidence(e)
+			n.guard.NoteEvidence(e)
 		}
 	}
 	return result
