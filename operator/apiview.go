@@ -24,6 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
+	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -344,7 +345,8 @@ func (v *apiView) conditions(e types.Epoch, outdated bool) progress.Conditions {
 	c := progress.Conditions{Signing: !v.observing(), Protocol: !outdated, Member: v.tables.Membership(e).Member,
 		TableLasts: true}
 	if com, ok := v.tables.Table(e); ok {
-		c.Quorum, c.TableLasts = formQuorum(com, append(v.peers(), v.self)), v.progress.Health.TableLasts(com)
+		c.Quorum = membership.FormQuorum(com, append(v.peers(), v.self))
+		c.TableLasts = v.progress.Health.TableLasts(com)
 	}
 	for next := e + 1; !c.Member && c.JoinsIn == 0 && next <= e+tableLookahead; next++ {
 		if first := v.params.First(next); v.tables.Membership(next).Member {

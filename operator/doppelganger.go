@@ -42,7 +42,7 @@ func (n *Node) newDoppelgangerDetector(t *epochs.Tables, s *progress.Progress) *
 			com, ok := t.Table(e) // The operator may have used a different key in that epoch.
 			return membership.Index, ok && com.Member(membership.Index).Key.Equal(own)
 		},
-		Member: t.Operator, Retired: n.isKeyRetired,
+		Member: t.Operator, Retired: n.membership.IsKeyRetired,
 	})
 }
 
@@ -129,7 +129,7 @@ func (n *Node) checkRecord(ctx context.Context) (outdated bool, err error) {
 		},
 		Blocking: func(who []types.Address) bool { return n.meetsThreshold(t, who, (*committee.Committee).Blocking) },
 	}
-	check.Every, check.PrecedesKey = recordCheckInterval, n.precedesKey
+	check.Every, check.PrecedesKey = recordCheckInterval, n.membership.PrecedesKey
 	if outdated, err = check.Run(ctx); err != nil {
 		return false, err
 	}

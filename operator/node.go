@@ -29,6 +29,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
+	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -85,6 +86,7 @@ type Node struct {
 	l1Events        *l1reader.Events
 	account         *l1reader.Account
 	operatorMetrics *l1reader.Metrics
+	membership      *membership.Tracker
 	consensus       *consensus.Consensus
 	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
@@ -104,8 +106,8 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 	for _, open := range []func() error{
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
 		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness,
-		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openConsensus,
-		n.openReservations, n.openAdmission, n.openAPI,
+		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openMembership,
+		n.openConsensus, n.openReservations, n.openAdmission, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())
@@ -127,9 +129,9 @@ func (n *Node) Run(ctx context.Context) error {
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.runConsensus, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
-		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.watchMembership, n.blobs.Run,
+		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
-		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.watchQuorum, n.blobScan.run,
+		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

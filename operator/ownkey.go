@@ -5,9 +5,13 @@ import (
 
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
+	"github.com/espresso-avs/espresso/operator/internal/membership"
 )
 
 // This file wires the components that watch over the node's own key.
+
+// ErrKeyReplaced means that both the stake table and the registration on L1 have a different key for this operator.
+var ErrKeyReplaced = membership.ErrKeyReplaced
 
 // checkStop runs before anything can use the signer.
 func (n *Node) checkStop() error {
@@ -31,4 +35,13 @@ func (n *Node) watchOwnSlashes(ctx context.Context) error {
 		return nil
 	}
 	return n.guard.WatchSlashes(ctx, source.convictionsOf(n.self), n.operatorMetrics.SlashedPart, n.cfg.P2P.Refresh)
+}
+
+func (n *Node) openMembership() error {
+	n.membership = &membership.Tracker{
+		Self: n.self, Key: n.signer.Public(), Params: n.deps.Start.Params, Window: n.deps.Start.Window,
+		Members: n.deps.Members, FirstEpoch: n.tip.Slot.Epoch, Tables: n.tables, Epochs: n.epochs, Disk: n.disk,
+		Progress: n.progress, Peers: n.connectedPeers, Finalized: n.l1Events.Finalized, Log: n.deps.Log,
+	}
+	return nil
 }

@@ -239,7 +239,7 @@ func (n *Node) openConsensus() (err error) {
 			Protocol: n.deps.Start.protocol(), Newest: n.deps.Start.Domain.NewestProtocol(),
 			Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
-			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.hasOtherKey},
+			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.membership.HasOtherKey},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,
 		Silent:       n.mustObserve,
 		FallbackFile: n.cfg.fallbackFile(),

@@ -1,15 +1,12 @@
 package operator
 
 import (
-	"context"
-
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/internal/inspect"
 	"github.com/espresso-avs/espresso/operator/p2p"
-	"github.com/espresso-avs/espresso/operator/vault"
 )
 
 // This file connects a node to package inspect, through which the simulations replace and observe its parts.
@@ -30,12 +27,7 @@ func (n *Node) parts() *inspect.Node {
 		Reservations: n.reservations, Server: n.server, Blobs: n.blobs, Indexer: n.indexer,
 
 		NewView: n.inspectView, Close: n.close, TxLimit: n.txLimit, ReopenEpoch: n.reopenEpoch,
-		DACommittee: n.daCommittee, PrecedesKey: n.precedesKey, IsKeyRetired: n.isKeyRetired,
-		WatchMembership: func(ctx context.Context, key *vault.Vault) error {
-			other := &Node{signer: key, self: n.self, tip: n.tip, tables: n.tables, epochs: n.epochs,
-				progress: n.progress}
-			return other.watchMembership(ctx)
-		},
+		DACommittee: n.daCommittee, Membership: n.membership,
 
 		ArchiveChecked: func() bool { return n.archive.checked.Load() },
 		BlobsScanned: func(h types.Height) bool {

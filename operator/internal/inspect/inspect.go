@@ -21,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
+	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -84,20 +85,17 @@ type Node struct {
 	Proposer     *proposer.Proposer
 	Indexer      *indexer.Indexer
 	Upgrade      *upgrade.Coordinator
+	Membership   *membership.Tracker
 	Consensus    *consensus.Consensus
 	Reservations *reservations.Book
 	Server       *api.Server
 	Blobs        *blobs.Service
 
-	NewView      func() *View
-	Close        func() error // Closes a node that has not run.
-	TxLimit      func() int
-	ReopenEpoch  func(types.Epoch) bool
-	DACommittee  func(types.Epoch) []types.OperatorIndex
-	PrecedesKey  func(types.Epoch) bool
-	IsKeyRetired func(types.Address, types.Epoch) bool
-	// WatchMembership runs the node's check of its membership as if it had another key.
-	WatchMembership func(context.Context, *vault.Vault) error
+	NewView     func() *View
+	Close       func() error // Closes a node that has not run.
+	TxLimit     func() int
+	ReopenEpoch func(types.Epoch) bool
+	DACommittee func(types.Epoch) []types.OperatorIndex
 
 	ArchiveChecked func() bool             // Whether an archive has listed its missing payloads.
 	BlobsScanned   func(types.Height) bool // Whether the scan for lost shares has passed a height.

@@ -88,25 +88,28 @@ func TestOperatorRotatesItsKeyAndRestartsAfterLeaving(t *testing.T) {
 		w.keys[3], w.members[3].Key = key, key.Public()
 		w.l1.SetOperators(w.members...)
 		w.until("advice to switch keys", func() bool { return strings.Contains(w.membershipReason(3), "new BLS key") })
-		old := w.nodes[3].Signer.(*vault.Vault)
+		old := w.nodes[3].Membership.Key
 		w.stop(3)
 		dir := filepath.Join(w.dirs[3], "vault")
 		w.must(errors.Join(os.Rename(dir, dir+".old"), vault.Init(dir, key, w.start.Domain)))
 		w.change = func(_ *wan, _ int, deps *operator.Dependencies) { deps.Members = nil }
 		w.run(3)
 		n := w.nodes[3]
-		if !n.PrecedesKey(0) { // Peers of earlier releases still report the old key's signatures.
+		if !n.Membership.PrecedesKey(0) { // Peers of earlier releases still report the old key's signatures.
 			t.Error("the node does not recognize an epoch of its old key")
 		}
 		if <-n.Doppelganger.Settled(); n.Doppelganger.Outdated() {
 			t.Fatal("a key that has never signed was reported as used elsewhere")
 		}
 		w.loadUntil("a vote with the new key", func() bool { _, signed := n.Signer.Protection().Top(); return signed })
-		if peer, e := w.nodes[0], n.Progress.Epoch(); !peer.IsKeyRetired(n.Self, 0) || peer.IsKeyRetired(n.Self, e) ||
-			peer.IsKeyRetired(w.nodes[1].Self, 0) || n.PrecedesKey(e) {
+		peer, e := w.nodes[0].Membership, n.Progress.Epoch()
+		if !peer.IsKeyRetired(n.Self, 0) || peer.IsKeyRetired(n.Self, e) ||
+			peer.IsKeyRetired(w.nodes[1].Self, 0) || n.Membership.PrecedesKey(e) {
 			t.Error("exactly the signatures of the replaced key must be ignored")
 		}
-		if err := n.WatchMembership(t.Context(), old); !errors.Is(err, operator.ErrKeyReplaced) {
+		withOldKey := *n.Membership
+		withOldKey.Key = old
+		if err := withOldKey.Run(t.Context()); !errors.Is(err, operator.ErrKeyReplaced) {
 			t.Errorf("a node with the old key gets %v", err)
 		}
 

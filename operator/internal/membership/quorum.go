@@ -1,4 +1,4 @@
-package operator
+package membership
 
 import (
 	"context"
@@ -19,21 +19,21 @@ const (
 	quorumPolls = 4
 )
 
-// formQuorum reports whether the operators hold a quorum of the committee's stake.
-func formQuorum(com *committee.Committee, operators []types.Address) bool {
+// FormQuorum reports whether the operators hold a quorum of the committee's stake.
+func FormQuorum(com *committee.Committee, operators []types.Address) bool {
 	weight, err := com.Weight(epochs.PresentMembers(com, operators))
 	return err == nil && weight >= com.Quorum()
 }
 
-// watchQuorum logs when the node loses and regains its connections to a quorum, until ctx ends.
-func (n *Node) watchQuorum(ctx context.Context) error {
-	log := quorumLog{log: n.deps.Log}
+// WatchQuorum logs when the node loses and regains its connections to a quorum, until ctx ends.
+func (t *Tracker) WatchQuorum(ctx context.Context) error {
+	log := quorumLog{log: t.Log}
 	for {
 		if err := clock.Sleep(ctx, quorumPoll); err != nil {
 			return err
 		}
-		if com, ok := n.tables.Table(n.progress.Epoch()); ok {
-			log.note(formQuorum(com, append(n.connectedPeers(), n.self)))
+		if com, ok := t.Tables.Table(t.Progress.Epoch()); ok {
+			log.note(FormQuorum(com, append(t.Peers(), t.Self)))
 		}
 	}
 }
