@@ -30,6 +30,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
+	"github.com/espresso-avs/espresso/operator/internal/recovery"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
@@ -72,7 +73,6 @@ type Node struct {
 
 	guard           *keyguard.Guard
 	soundness       *soundness.Collector
-	doppelganger    *doppelganger.Detector
 	vouchers        *vouchers.Payee // Nil if the node sells neither space to builders nor reservations.
 	proposer        *proposer.Proposer
 	decryption      *decryption.Service
@@ -87,6 +87,8 @@ type Node struct {
 	account         *l1reader.Account
 	operatorMetrics *l1reader.Metrics
 	membership      *membership.Tracker
+	recovery        *recovery.Service
+	doppelganger    *doppelganger.Detector
 	consensus       *consensus.Consensus
 	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
@@ -107,7 +109,7 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
 		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness,
 		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openMembership,
-		n.openConsensus, n.openReservations, n.openAdmission, n.openAPI,
+		n.openRecovery, n.openConsensus, n.openReservations, n.openAdmission, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())
@@ -128,7 +130,7 @@ func (n *Node) Run(ctx context.Context) error {
 	}
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.runConsensus, n.batches.Run, n.soundness.Run, n.runIndexer,
-		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
+		n.doppelganger.Run, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
 		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.run,
@@ -136,7 +138,7 @@ func (n *Node) Run(ctx context.Context) error {
 		group.Go(func() error { return run(ctx) })
 	}
 	for _, run := range []func(context.Context, func(context.Context, hotshot.Event) error) error{
-		n.proposer.Run, n.epochs.Run, n.upgrade.Run,
+		n.proposer.Run, n.epochs.Run, n.upgrade.Run, n.recovery.Run,
 	} {
 		group.Go(func() error { return run(ctx, n.consensus.Deliver) })
 	}

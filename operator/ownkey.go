@@ -6,6 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
+	"github.com/espresso-avs/espresso/operator/internal/recovery"
 )
 
 // This file wires the components that watch over the node's own key.
@@ -45,3 +46,17 @@ func (n *Node) openMembership() error {
 	}
 	return nil
 }
+
+func (n *Node) openRecovery() error {
+	n.recovery = recovery.New(recovery.Config{
+		Self: n.self, Domain: n.deps.Start.Domain, Signer: n.signer, Listen: n.cfg.Key.Doppelganger,
+		ViewTimeout: n.cfg.Consensus.ViewTimeout, Tables: n.tables, Epochs: n.epochs, Epoch: n.progress.Epoch,
+		Membership: n.membership, Verifier: n.verifier, Network: n.network, Peers: n.connectedPeers, Now: n.deps.Now,
+		Log: n.deps.Log,
+	})
+	n.doppelganger = n.recovery.Detector()
+	return nil
+}
+
+// mustObserve lets the proposer, which is created earlier, find out whether the safety record is lost or outdated.
+func (n *Node) mustObserve() bool { return n.recovery.MustObserve() }

@@ -229,11 +229,8 @@ func (n *Node) openL1Readers() error {
 }
 
 func (n *Node) openConsensus() (err error) {
-	n.doppelganger = n.newDoppelgangerDetector(n.tables, n.progress)
-	n.network.Handle(protoRecovery, n.serveRecovery)
-	n.network.Handle(protoProven, n.serveProven)
 	timing := &n.cfg.Consensus
-	checkRecord := n.deps.wrapRecordCheck(n.checkRecord, n.doppelganger)
+	checkRecord := n.deps.wrapRecordCheck(n.recovery.CheckRecord, n.doppelganger)
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
 			Protocol: n.deps.Start.protocol(), Newest: n.deps.Start.Domain.NewestProtocol(),
