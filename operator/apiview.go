@@ -26,6 +26,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
+	"github.com/espresso-avs/espresso/operator/internal/resumption"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -64,7 +65,7 @@ type apiView struct {
 	halted          func() bool
 	progress        *progress.Progress
 	admission       *admission.Gate
-	resumptions     *resumptionSigner
+	resumptions     *resumption.Service
 	peers           func() []types.Address // Returns the connected operators.
 	upgrade         *upgrade.Coordinator
 	l1Events        *l1reader.Events
@@ -91,7 +92,7 @@ func (n *Node) newAPIView() *apiView {
 		name: n.cfg.Name, version: n.deps.Version, self: n.self, domain: n.deps.Start.Domain,
 		params: n.deps.Start.Params, tables: n.tables, disk: n.disk, dir: n.cfg.DataDir, data: n.data,
 		soundness: n.soundness, pool: n.pool, batches: n.batches, evidence: n.evidence, progress: n.progress,
-		resumptions: n.newResumptionSigner(), retain: n.retain,
+		resumptions: n.resumption, retain: n.retain,
 		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account, signer: n.signer,
 		operatorMetrics: n.operatorMetrics, readPayload: n.readPayload, fairOrder: n.fairOrder,
 		admitNamespace: n.admission.AdmitNamespace, admission: n.admission,
@@ -242,7 +243,7 @@ func (v *apiView) PlannedCommittee(e types.Epoch) (*committee.Committee, error) 
 
 // Resumption implements api.Node.
 func (v *apiView) Resumption(ctx context.Context) (*api.Resumption, error) {
-	r, err := v.resumptions.collect(ctx)
+	r, err := v.resumptions.Collect(ctx)
 	return r, apiError(err)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
+	"github.com/espresso-avs/espresso/operator/internal/resumption"
 )
 
 // finalizedChain is the node's read-only access to finalized Ethereum blocks. The Ethereum type implements it.
@@ -37,6 +38,7 @@ var (
 	_ l1reader.SlashSource    = Ethereum{}
 	_ l1reader.EjectionSource = Ethereum{}
 	_ l1reader.SlasherSource  = Ethereum{}
+	_ resumption.Source       = Ethereum{}
 )
 
 // NewEthereum returns a reader for deployment d on chain c.

@@ -83,7 +83,7 @@ func (cl *cluster) checkResumption(i int) {
 	var got *api.Resumption
 	cl.eventually("everybody signs", func() (all bool) {
 		var err error
-		if got, err = cl.nodes[i].newResumptionSigner().collect(cl.t.Context()); err != nil {
+		if got, err = cl.nodes[i].resumption.Collect(cl.t.Context()); err != nil {
 			cl.t.Fatal(err)
 		}
 		return len(got.Signatures) == len(cl.nodes)

@@ -32,6 +32,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/recovery"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
+	"github.com/espresso-avs/espresso/operator/internal/resumption"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -93,6 +94,7 @@ type Node struct {
 	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
 	reservations *reservations.Book // Nil if the node offers no reservations.
+	resumption   *resumption.Service
 
 	listener  net.Listener
 	server    *api.Server
@@ -109,7 +111,7 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
 		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness,
 		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openMembership,
-		n.openRecovery, n.openConsensus, n.openReservations, n.openAdmission, n.openAPI,
+		n.openRecovery, n.openConsensus, n.openReservations, n.openAdmission, n.openResumption, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())

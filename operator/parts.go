@@ -25,6 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/espressoapi"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
+	"github.com/espresso-avs/espresso/operator/internal/resumption"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -249,12 +250,23 @@ func (n *Node) openConsensus() (err error) {
 	return err
 }
 
+// openResumption creates the service that signs the statement which restarts an expired light client.
+func (n *Node) openResumption() error {
+	source, _ := n.deps.L1.(resumption.Source)
+	n.resumption = resumption.New(resumption.Config{
+		Self: n.self, Params: n.deps.Start.Params, Window: n.deps.Start.Window, ApprovalFile: n.cfg.approvalFile(),
+		Disk: n.disk, Sign: n.signer.Sign, L1: source, Finalized: n.electedGate.Finalized, Requester: n.network,
+		Peers: n.connectedPeers, Log: n.deps.Log,
+	})
+	n.network.Handle(resumption.Protocol, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
+		return n.resumption.Serve(ctx, b)
+	})
+	return nil
+}
+
 // openAPI creates the API server and starts listening.
 func (n *Node) openAPI() (err error) {
 	v := n.newAPIView()
-	n.network.Handle(protoResume, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
-		return v.resumptions.serve(ctx, b)
-	})
 	if err := progress.RegisterStatus(n.registry, v.Status); err != nil {
 		return err
 	}

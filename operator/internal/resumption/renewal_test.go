@@ -1,4 +1,4 @@
-package operator
+package resumption
 
 import (
 	"context"
@@ -18,7 +18,7 @@ func (lightClientAt) Number(_ context.Context, number uint64) (types.L1Ref, erro
 	return types.L1Ref{Number: number}, nil
 }
 
-func (h lightClientAt) latestAnchor(context.Context) (*registry.Anchor, error) {
+func (h lightClientAt) LatestAnchor(context.Context) (*registry.Anchor, error) {
 	anchor := new(registry.Anchor)
 	anchor.Height = types.Height(h)
 	return anchor, nil
@@ -58,7 +58,7 @@ func TestRenewalNamesAPostedBlockThatTheNodeHasNotDecided(t *testing.T) {
 	if err := errors.Join(disk.Decide([]store.Decided{decided}, nil, types.QC{}), disk.PutBlocks(&posted)); err != nil {
 		t.Fatal(err)
 	}
-	r := &resumptionSigner{disk: disk}
+	r := New(Config{Disk: disk})
 	got, err := r.withBlock(types.Resume{Height: 1, Block: posted.Hash()})
 	if err != nil || got.Block != posted.Hash() || got.TreeRoot != posted.Header.TreeRoot {
 		t.Errorf("got %+v (%v), want the posted block", got, err)

@@ -1,4 +1,5 @@
-package operator
+// Package resumption signs and collects the statement that restarts an expired light client on Ethereum.
+package resumption
 
 import (
 	"context"
@@ -16,12 +17,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// protoResume is the protocol for requesting a Resume signature, which authorizes restarting the L1 light client. The
+// Protocol is the protocol for requesting a Resume signature, which authorizes restarting the L1 light client. The
 // request is an epoch.
-var protoResume = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(types.Signature{}),
+var Protocol = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(types.Signature{}),
 	Timeout: 3 * time.Second, Concurrent: 16, PerPeer: 1, Rate: 2}
 
-// resumptionSigner signs the Resume statement that restarts the light client after all of its stake tables have expired
+// Service signs the Resume statement that restarts the light client after all of its stake tables have expired
 // (docs/admin/deploying.md).
 //
 // A node builds the statement only from its own decided chain, so all honest nodes sign the same one
@@ -29,15 +30,30 @@ var protoResume = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(t
 // the L1 block at which the older table was read. That L1 block ensures that the light client never accepts a table for
 // longer than its stake is slashable. If that block is too old, as after a long halt, only the operator can decide to
 // name a recent one (see tableRenewer).
-type resumptionSigner struct {
-	self      types.Address
-	params    types.Params
-	disk      *store.Store
-	signer    Signer
-	renewer   *tableRenewer
-	requester p2p.Requester
-	peers     func() []types.Address // Returns the connected operators.
-	log       zerolog.Logger
+type Service struct {
+	cfg     Config
+	renewer *tableRenewer
+}
+
+// Config holds what a Service needs from the node.
+type Config struct {
+	Self         types.Address
+	Params       types.Params
+	Window       uint64 // The slashable window, in L1 blocks.
+	ApprovalFile string // The path of the operator's approval to renew old stake tables.
+	Disk         *store.Store
+	Sign         func(types.Statement) (types.Signature, error)
+	L1           Source              // Nil if the node's L1 has no light client.
+	Finalized    func() *types.L1Ref // Returns nil until a finalized L1 block is known.
+	Requester    p2p.Requester
+	Peers        func() []types.Address // Returns the connected operators.
+	Log          zerolog.Logger
+}
+
+// New returns a service. The caller must pass the requests of Protocol to Serve.
+func New(cfg Config) *Service {
+	return &Service{cfg: cfg, renewer: &tableRenewer{file: cfg.ApprovalFile, window: cfg.Window, params: cfg.Params,
+		l1: cfg.L1, finalized: cfg.Finalized}}
 }
 
 // errOtherEpoch is returned if a peer requests a different epoch than this node's current one.
@@ -45,13 +61,13 @@ var errOtherEpoch = errors.New("this node is in another epoch")
 
 // statement returns the message that authorizes restarting the L1 light client, for the epoch of the newest decided
 // block.
-func (r *resumptionSigner) statement(ctx context.Context) (types.Resume, error) {
-	agenda, err := hotshot.DecodeAgenda(r.disk.Tip().Agenda)
+func (r *Service) statement(ctx context.Context) (types.Resume, error) {
+	agenda, err := hotshot.DecodeAgenda(r.cfg.Disk.Tip().Agenda)
 	if err != nil {
 		return types.Resume{}, err
 	}
 	s, err := r.renewer.renew(ctx, types.Resume{
-		Epoch: agenda.Now.Epoch, Height: r.params.First(agenda.Now.Epoch),
+		Epoch: agenda.Now.Epoch, Height: r.cfg.Params.First(agenda.Now.Epoch),
 		Table: agenda.Now.Table, NextTable: agenda.Next.Table, L1: agenda.Now.L1,
 	}, agenda.Next.L1.Number)
 	if err != nil {
@@ -63,10 +79,10 @@ func (r *resumptionSigner) statement(ctx context.Context) (types.Resume, error) 
 // withBlock sets the hashes of the block at the statement's height. The light client's latest block may be above this
 // node's tip, if operators posted a QC that they sent to no peer. This node has then stored the block without deciding
 // it, and the light client shows that it is final.
-func (r *resumptionSigner) withBlock(s types.Resume) (types.Resume, error) {
-	b, err := r.disk.BlockAt(s.Height)
-	if tip := r.disk.Tip(); tip != nil && s.Height > tip.Height && !s.Block.IsZero() {
-		b, err = r.disk.Block(s.Block)
+func (r *Service) withBlock(s types.Resume) (types.Resume, error) {
+	b, err := r.cfg.Disk.BlockAt(s.Height)
+	if tip := r.cfg.Disk.Tip(); tip != nil && s.Height > tip.Height && !s.Block.IsZero() {
+		b, err = r.cfg.Disk.Block(s.Block)
 	}
 	if err != nil { // No block has been decided after genesis yet, or this node never received the block.
 		return types.Resume{}, fmt.Errorf("block %d of epoch %d: %w", s.Height, s.Epoch, err)
@@ -75,8 +91,8 @@ func (r *resumptionSigner) withBlock(s types.Resume) (types.Resume, error) {
 	return s, nil
 }
 
-// serve handles a protoResume request, and returns the signature.
-func (r *resumptionSigner) serve(ctx context.Context, body []byte) ([]byte, error) {
+// Serve handles a Protocol request, and returns the signature.
+func (r *Service) Serve(ctx context.Context, body []byte) ([]byte, error) {
 	rd := types.NewReader(body)
 	epoch := types.Epoch(rd.U64())
 	if err := rd.Finish(); err != nil {
@@ -89,35 +105,35 @@ func (r *resumptionSigner) serve(ctx context.Context, body []byte) ([]byte, erro
 	if s.Epoch != epoch {
 		return nil, errOtherEpoch
 	}
-	sig, err := r.signer.Sign(s)
+	sig, err := r.cfg.Sign(s)
 	return sig[:], err
 }
 
-// collect signs the current statement for restarting the L1 light client, requests the same signature from every
+// Collect signs the current statement for restarting the L1 light client, requests the same signature from every
 // connected operator, and returns the signatures that it received. It does not verify them. The submitter must verify
 // them against the current stake.
-func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error) {
+func (r *Service) Collect(ctx context.Context) (*api.Resumption, error) {
 	s, err := r.statement(ctx)
 	if err != nil {
 		return nil, err
 	}
 	out := &api.Resumption{Statement: s, Signatures: map[types.Address]types.Signature{}}
-	own, err := r.signer.Sign(s)
+	own, err := r.cfg.Sign(s)
 	if err == nil {
-		out.Signatures[r.self] = own
+		out.Signatures[r.cfg.Self] = own
 	} else { // A node that cannot sign can still collect the other operators' signatures.
-		r.log.Warn().Err(err).Uint64("epoch", uint64(s.Epoch)).
+		r.cfg.Log.Warn().Err(err).Uint64("epoch", uint64(s.Epoch)).
 			Msg("failed to sign the statement that restarts the expired light client on Ethereum")
 	}
 	w := types.Writer{}
 	w.U64(uint64(s.Epoch))
 	var mu sync.Mutex // Guards out.Signatures.
 	var all sync.WaitGroup
-	for _, to := range r.peers() {
+	for _, to := range r.cfg.Peers() {
 		all.Go(func() {
-			answer, err := r.requester.Request(ctx, to, protoResume, w.Bytes())
+			answer, err := r.cfg.Requester.Request(ctx, to, Protocol, w.Bytes())
 			if err != nil || len(answer) != len(types.Signature{}) {
-				r.log.Debug().Err(err).Stringer("operator", to).Msg(
+				r.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg(
 					"peer did not sign the statement that restarts the expired light client on Ethereum")
 				return
 			}
@@ -128,9 +144,4 @@ func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error)
 	}
 	all.Wait()
 	return out, nil
-}
-
-func (n *Node) newResumptionSigner() *resumptionSigner {
-	return &resumptionSigner{self: n.self, params: n.deps.Start.Params, disk: n.disk, signer: n.signer,
-		renewer: n.newTableRenewer(), requester: n.network, peers: n.connectedPeers, log: n.deps.Log}
 }

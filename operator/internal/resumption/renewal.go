@@ -1,4 +1,4 @@
-package operator
+package resumption
 
 import (
 	"context"
@@ -13,16 +13,10 @@ import (
 // renewalTimeout limits the L1 requests for a renewed statement.
 const renewalTimeout = 30 * time.Second
 
-// renewalSource is an L1 that provides the values of a renewed statement.
-type renewalSource interface {
+// Source is an L1 that provides the values of a renewed statement.
+type Source interface {
 	Number(ctx context.Context, number uint64) (types.L1Ref, error)
-	latestAnchor(ctx context.Context) (*registry.Anchor, error)
-}
-
-var _ renewalSource = Ethereum{}
-
-func (e Ethereum) latestAnchor(ctx context.Context) (*registry.Anchor, error) {
-	return registry.LatestAnchor(ctx, e.Chain, e.deployment)
+	LatestAnchor(ctx context.Context) (*registry.Anchor, error)
 }
 
 // tableRenewer gives a Resume statement a recent L1 block, if the operator has approved that (see package renewal).
@@ -31,7 +25,7 @@ type tableRenewer struct {
 	file      string
 	window    uint64
 	params    types.Params
-	l1        renewalSource       // Nil if the node's L1 has no light client.
+	l1        Source              // Nil if the node's L1 has no light client.
 	finalized func() *types.L1Ref // Returns nil until a finalized block is known.
 
 	mu     sync.Mutex // Guards latest, and is held while L1 is read, so that public requests cannot multiply reads.
@@ -43,12 +37,6 @@ type renewalPoint struct {
 	seenAt types.L1Ref       // The node's finalized L1 block when the point was read.
 	l1     types.L1Ref       // The L1 block to name.
 	posted registry.Finality // The light client's latest block.
-}
-
-func (n *Node) newTableRenewer() *tableRenewer {
-	source, _ := n.deps.L1.(renewalSource)
-	return &tableRenewer{file: n.cfg.approvalFile(), window: n.deps.Start.Window, params: n.deps.Start.Params,
-		l1: source, finalized: n.electedGate.Finalized}
 }
 
 // renew returns s unchanged unless both of its tables need a renewal and have the approval. nextReadAt is the L1 block
@@ -83,7 +71,7 @@ func (r *tableRenewer) read(ctx context.Context, finalized types.L1Ref) (renewal
 	// A peer's request may time out first. The read continues, so that the next request finds its result.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTimeout)
 	defer cancel()
-	anchor, err := r.l1.latestAnchor(ctx)
+	anchor, err := r.l1.LatestAnchor(ctx)
 	if err != nil {
 		return renewalPoint{}, err
 	}
