@@ -243,7 +243,7 @@ func (b *payloadBuilder) makePayload(ctx context.Context,
 // it.
 func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayload,
 	p *preparedPayload) hotshot.Payload {
-	b.forwarded.closeSlot(r.Slot)
+	b.forwarded.take(r.Slot) // It is too late for these transactions, and for any that follow.
 	out := p.payload
 	out.Slot, out.Parent = r.Slot, r.Parent
 	if p.awaitDA != nil {
@@ -259,7 +259,7 @@ func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayl
 // to build, and building it later lets it include more transactions.
 func (b *payloadBuilder) preparePayload(ctx context.Context, next *hotshot.PreparePayload) error {
 	_, waiting := b.pool.Size()
-	if waiting+b.forwarded.size(next.Request.Slot)+b.composer.CertifiedBytes() < largePayload ||
+	if waiting+b.forwarded.peek(next.Request.Slot).size+b.composer.CertifiedBytes() < largePayload ||
 		b.now().Before(b.lastBuiltAt.Add(b.minInterval)) || b.selectsLate != nil && b.selectsLate(next.Request.Slot) {
 		return nil
 	}
@@ -273,7 +273,7 @@ func (b *payloadBuilder) preparePayload(ctx context.Context, next *hotshot.Prepa
 // selectsLate reports whether a view's payload will probably consist of a few references to batches. It then needs no
 // upload and little encoding in advance, and includes more batches if it is built when it is proposed.
 func (p *Proposer) selectsLate(s types.Slot) bool {
-	sells := (p.cfg.Buyer != nil || p.cfg.Seller != nil) && isBuildersTurn(s)
+	sells := (p.cfg.Buyer != nil || p.cfg.Seller != nil) && priorityOf(s) == buildersFirst
 	return p.cfg.Batches.TwoHops() && p.cfg.Batches.CertifiedBytes() < 2*batch.MaxBytes && !sells &&
 		!p.cfg.Pool.ready() && !p.forwarded.has(s)
 }

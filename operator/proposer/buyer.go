@@ -27,33 +27,13 @@ type Buyer interface {
 	Run(ctx context.Context) error
 }
 
-// buildersTurn is the interval, in views, at which leaders ask builders even though certified batches are pending.
-const buildersTurn = 4
-
-// isBuildersTurn reports whether a builder may have a view although certified batches are pending. The batches then
-// wait for one more view, which is far less than counts as censorship (Rule R7(c)).
-func isBuildersTurn(s types.Slot) bool { return s.View%buildersTurn == 0 }
-
-// congestedPart is the factor by which a payload with paid data shrinks while batches fill the links.
-const congestedPart = 3
-
-// saleLimit returns the size limit for a payload with paid data, given the size that this node can upload in time. Its
-// shares go before the pieces of batches, which carry all reserved data. On full links, those pieces cannot catch up
-// before the builders' next turn. The links count as full if the pending batches are 1.5 times that size.
-func (c *payloadComposer) saleLimit(upload int) int {
-	if upload < c.limit && 2*c.batches.Bytes() > 3*upload {
-		return upload / congestedPart
-	}
-	return upload
-}
-
-// buyPayload buys the best payload that external builders offer. It returns nil if there is none, or if the payload
-// repeats a transaction from an ancestor.
-func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayload,
-	ancestorHashes []types.Hash) *Payload {
-	// A builder rejects the claim for a view that has been decided, and would be banned for that.
-	if c.buyer == nil || !r.Slot.Era.Steady() || c.past.has(r.Slot) {
-		return nil
+// buyPayload returns the best payload that external builders offer, if it is their turn or if the view has no batches
+// and no duty transactions. It returns nil if there is no offer, or if the payload repeats an ordered transaction.
+func (d *draft) buyPayload(ctx context.Context) (*Payload, error) {
+	c, r := d.c, d.request
+	if c.buyer == nil || !d.isForSale() || d.binding ||
+		d.priority != buildersFirst && (d.certified != nil || d.duties > 0) {
+		return nil, nil
 	}
 	for _, b := range r.Undecided {
 		if h := &b.Block.Header; h.FeeGwei != 0 {
@@ -61,19 +41,18 @@ func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayloa
 		}
 	}
 	limit := c.limit
-	if c.shareLimit != nil && c.batches.Bytes() > 0 { // The batches wait for as long as the upload takes.
-		limit, _ = c.shareLimit()
-		limit = c.saleLimit(limit)
+	if d.batching { // The batches wait for as long as the upload takes.
+		limit = d.saleLimit()
 	}
 	p, err := c.buyer.Buy(ctx, r.Slot, r.Parent, r.Height, limit)
 	if err != nil {
-		return nil // The buyer has logged the cause. This node builds its own payload instead.
+		return nil, nil // The buyer has logged the cause. This node builds its own payload instead.
 	}
 	txs := payload.HashAll(p.Payload, p.Namespaces)
-	if ordered, err := c.batches.Ordered(ancestorHashes, txs); err != nil || slices.Contains(ordered, true) {
-		return nil
+	if ordered, err := c.batches.Ordered(d.ancestors, txs); err != nil || slices.Contains(ordered, true) {
+		return nil, err
 	}
-	return &Payload{data: p.Payload, table: p.Namespaces, txs: txs, bought: p}
+	return &Payload{data: p.Payload, table: p.Namespaces, txs: txs, bought: p}, nil
 }
 
 // NoteDecided implements Composer.

@@ -46,10 +46,9 @@ func TestBuilderRejectsPayloadThatDiffersFromOffer(t *testing.T) {
 	if err := p.Add(own, own.Hash()); err != nil {
 		t.Fatal(err)
 	}
-	b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: 1000, pool: p, forwarded: g, batches: noBatches{},
-		buyer:     l,
-		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }}, s, 0,
-		time.Now)
+	c := plainComposer(1000, p, g)
+	c.buyer = l
+	b := newPayloadBuilder(p, nil, g, c, s, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: types.Slot{View: 5}})
 	var made hotshot.Payload
 	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {

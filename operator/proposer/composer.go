@@ -3,6 +3,8 @@ package proposer
 import (
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
@@ -45,144 +47,212 @@ type reliableMempool interface {
 	Bytes() int
 }
 
-// payloadComposer selects the transactions of a payload from three sources: batches that a quorum has stored,
-// transactions that peers forwarded for this view, and the local pool. It skips those that are already in an ancestor
-// block. If the batches alone make a large payload, or there are no other transactions, it proposes only references to
-// the batches. The leader then uploads no payload data. Other transactions wait for the next leader or go into batches.
+// payloadComposer is the Composer of an honest node. Only the goroutine of the payload builder may call Compose.
 type payloadComposer struct {
-	limit     int // The maximum payload size in bytes.
-	pool      *Pool
-	forwarded *forwardedTransactions
-	batches   reliableMempool
-	buyer     Buyer      // Nil if no builders are configured.
-	past      *pastViews // It may be nil.
-	// collect tries to put transactions into this node's next batch. It may be nil.
+	limit       int // The maximum payload size in bytes.
+	largest     int // The size of the largest transaction that the chain allows.
+	viewTimeout time.Duration
+	pool        *Pool
+	forwarded   *forwardedTransactions
+	batches     reliableMempool
+	duties      *dutyQueues
+	buyer       Buyer  // Nil if no builders are configured.
+	seller      Seller // Nil if this node sells no space.
+	past        *pastViews
+	// collect tries to put transactions into this node's next batch.
 	collect   func([]payload.Transaction, []types.Hash) bool
 	parts     func(types.Epoch, *batches.Resolved) []store.Part
 	ancestors func(context.Context, []hotshot.Store) (ancestorHashes []types.Hash, known bool, err error)
-	// shareLimit returns the size of a payload that this node can upload in time, if its links are slow. It may be nil.
+	// shareLimit returns the size limit of a payload that is sent in shares, and whether the links are slow.
 	shareLimit func() (limit int, slow bool)
+
+	// The last sale. A payload can be built more than once for a view, and the builder has already paid.
+	soldSlot types.Slot
+	sold     []builders.SoldBundle
 }
 
-// forwardedTurn is the interval, in views, at which forwarded transactions go before builders and large batches.
-const forwardedTurn = 8
+// draft is the state of one call of Compose.
+type draft struct {
+	packer
+	c         *payloadComposer
+	request   *hotshot.BuildPayload
+	priority  priority
+	ancestors []types.Hash
+	limit     int  // The size limit, unless the payload consists of references.
+	batching  bool // Set if batches are pending on slow links, where uploading them in shares is expensive.
 
-// isForwardedTurn reports whether forwarded transactions have priority in a view. Their sender may be unable to create
-// batches, so they could otherwise wait for as long as the load lasts. It is never the builders' turn.
-func isForwardedTurn(s types.Slot) bool { return s.View%forwardedTurn == 6 }
+	duties    int               // The number of duty transactions, which are the first in txs.
+	paid      int               // The bytes that were sold.
+	binding   bool              // Set if paid bundles or an overdue duty forbid replacing the draft.
+	certified *batches.Resolved // The batches that selectBatches found, or nil.
+}
 
 // CertifiedBytes implements Composer.
 func (c *payloadComposer) CertifiedBytes() int { return c.batches.Bytes() }
 
-// Compose implements Composer.
-func (c *payloadComposer) Compose(ctx context.Context,
-	r *hotshot.BuildPayload) (d *Payload, settled bool, err error) {
-	ancestorHashes, known, err := c.ancestors(ctx, r.Undecided)
+// Compose implements Composer. It runs the sources in order. Each either adds to the draft or returns the finished
+// payload, and skips the transactions of the block's ancestors.
+func (c *payloadComposer) Compose(ctx context.Context, r *hotshot.BuildPayload) (*Payload, bool, error) {
+	ancestors, known, err := c.ancestors(ctx, r.Undecided)
 	if err != nil || !known {
 		return nil, false, err
 	}
-	certified, _, err := c.batches.Propose(ancestorHashes, c.limit)
-	if err != nil {
-		return nil, false, err
-	}
-	if certified != nil { // An overdue transaction can arrive on both paths.
-		c.forwarded.discard(r.Slot, certified.Txs)
-	}
-	if isForwardedTurn(r.Slot) && c.forwarded.has(r.Slot) && (certified == nil || len(certified.Data) >= largePayload) {
-		if d, err = c.composeMixed(r.Slot, ancestorHashes, nil); d != nil || err != nil {
-			return d, true, err
+	limit, slow := c.shareLimit()
+	d := &draft{packer: newPacker(), c: c, request: r, priority: priorityOf(r.Slot), ancestors: ancestors,
+		limit: min(limit, c.limit), batching: slow && c.batches.Bytes() > 0}
+	for _, source := range []func(context.Context) (*Payload, error){
+		d.addDuties, d.sellSpace, d.selectBatches, d.favorForwarded, d.buyPayload, d.addBatches, d.addPending,
+	} {
+		if p, err := source(ctx); p != nil || err != nil {
+			return p, err == nil, err
 		}
 	}
-	if certified == nil || isBuildersTurn(r.Slot) {
-		if d := c.buyPayload(ctx, r, ancestorHashes); d != nil {
-			return d, true, nil
-		}
-	}
-	if certified != nil && (len(certified.Data) >= largePayload || !c.forwarded.has(r.Slot) && !c.pool.ready()) {
-		// On slow links, almost every payload consists of batches. A node outside the committee cannot create any, so
-		// the leader batches its transactions for it.
-		if txs, hashes := c.forwarded.take(r.Slot); c.collect != nil {
-			c.collect(txs, hashes)
-		}
-		return &Payload{data: certified.Data, table: certified.Table, txs: certified.Txs, refs: certified.Refs,
-			parts: c.parts(r.Slot.Epoch, certified), moreBatches: true}, true, nil
-	}
-	d, err = c.composeMixed(r.Slot, ancestorHashes, certified)
-	return d, true, err
+	c.forwarded.reopenSlot(r.Slot) // This leader is still waiting for transactions.
+	return nil, true, nil
 }
 
-// composeMixed packs as many transactions as fit into one payload. If one that a peer forwarded does not fit, that peer
-// holds it back until the view is over, and then treats it as pending again. Peers control what they forward, so no
-// input may make the build fail.
-func (c *payloadComposer) composeMixed(slot types.Slot, ancestorHashes []types.Hash,
-	certified *batches.Resolved) (*Payload, error) {
-	p := payloadPacker{capacity: c.limit, rows: map[types.NamespaceID]bool{}, seen: map[types.Hash]bool{}}
-	if certified != nil {
-		i := 0
-		for tx := range payload.All(certified.Data, certified.Table) {
-			p.add(tx, certified.Txs[i])
-			i++
-		}
+// mayUpload reports whether this view may carry duty transactions and paid data, which are sent in shares.
+func (d *draft) mayUpload() bool { return !d.batching || d.priority == buildersFirst }
+
+// mayYield reports whether references to batches may replace the draft. On slow links, a duty transaction that is not
+// overdue is ordered at less cost with its batch.
+func (d *draft) mayYield() bool { return !d.binding && (d.duties == 0 || d.batching) }
+
+// addDuties adds the duty transactions, up to their part of the payload. One is overdue after half a view timeout.
+func (d *draft) addDuties(context.Context) (*Payload, error) {
+	duties := d.c.duties.pending()
+	if len(duties) == 0 || !d.mayUpload() {
+		return nil, nil
 	}
-	forwarded, forwardedHashes := c.forwarded.take(slot)
-	// Local transactions go first, because peers may forward more than fits.
-	txs, hashes := c.pool.take(slot, max(p.capacity-totalSize(forwarded), p.capacity/2))
-	txs, hashes = append(txs, forwarded...), append(hashes, forwardedHashes...)
-	ordered, err := c.batches.Ordered(ancestorHashes, hashes)
+	hashes := make([]types.Hash, len(duties))
+	for i, duty := range duties {
+		hashes[i] = duty.hash
+	}
+	decided, err := d.c.batches.Ordered(nil, hashes)
 	if err != nil {
 		return nil, err
 	}
-	budget := c.limit
-	if c.shareLimit != nil {
-		budget, _ = c.shareLimit()
+	ordered, err := d.c.batches.Ordered(d.ancestors, hashes)
+	if err != nil {
+		return nil, err
 	}
-	for i, taken := range ordered {
-		switch {
-		case taken:
-		// A transaction that is larger than the budget may make its view fail, so only a few views try it.
-		case c.limit-p.capacity+txs[i].Size() <= budget,
-			len(p.txs) == 0 && (isForwardedTurn(slot) || !slot.Era.Steady()):
-			p.add(txs[i], hashes[i])
-		case txs[i].Size() > budget && c.collect != nil:
-			c.collect(txs[i:i+1], hashes[i:i+1])
+	final := map[types.Hash]bool{}
+	for i, duty := range duties {
+		final[duty.hash] = decided[i]
+		if !ordered[i] && d.add(duty.tx, duty.hash, d.limit/dutyPart, builders.MaxSold) {
+			d.binding = d.binding || d.c.duties.now().Sub(duty.at) >= d.c.viewTimeout/2
 		}
 	}
-	if len(p.txs) == 0 {
-		c.forwarded.reopenSlot(slot) // This leader is still waiting for transactions.
+	d.c.duties.drop(final)
+	d.duties = len(d.txs)
+	return nil, nil
+}
+
+// selectBatches selects batches for all the space that is not sold, so that the payload only omits a certified
+// transaction if it is full (Rule R7(c)). On slow links, it leaves them to the next leader instead of uploading them.
+func (d *draft) selectBatches(context.Context) (_ *Payload, err error) {
+	budget := d.c.limit
+	if !d.mayYield() {
+		if d.batching {
+			return nil, nil
+		}
+		budget = d.limit - d.paid
+	}
+	if d.certified, _, err = d.c.batches.Propose(d.ancestors, budget); d.certified != nil {
+		d.c.forwarded.discard(d.request.Slot, d.certified.Txs) // An overdue transaction can arrive on both paths.
+	}
+	return nil, err
+}
+
+// hasLargeBatches reports whether the selected batches are too large to share a payload with other transactions.
+func (d *draft) hasLargeBatches() bool {
+	return d.certified != nil && len(d.certified.Data) >= min(largePayload, d.limit-d.size)
+}
+
+// favorForwarded puts pending transactions before builders and large batches, in the view that has that priority.
+func (d *draft) favorForwarded(context.Context) (*Payload, error) {
+	if d.priority != forwardedFirst || !d.c.forwarded.has(d.request.Slot) ||
+		d.certified != nil && !d.hasLargeBatches() {
 		return nil, nil
 	}
-	data, table, hashes, err := payload.BuildHashed(p.txs, p.hashes, c.limit)
+	if err := d.packPending(); err != nil || !d.mayYield() {
+		return nil, err
+	}
+	return d.build()
+}
+
+// addBatches returns a payload of references to the selected batches, if they are large or nothing else is pending.
+// The leader then uploads no payload data. Otherwise, it copies their transactions into the draft.
+func (d *draft) addBatches(context.Context) (*Payload, error) {
+	b, c, slot := d.certified, d.c, d.request.Slot
+	if b == nil {
+		return nil, nil
+	}
+	if !d.mayYield() || !d.hasLargeBatches() && (c.forwarded.has(slot) || c.pool.ready()) {
+		d.addAll(slices.Collect(payload.All(b.Data, b.Table)), b.Txs, d.limit, 0)
+		return nil, nil
+	}
+	// On slow links, almost every payload consists of batches. A node outside the committee cannot create any, so the
+	// leader batches its transactions for it.
+	left := c.forwarded.take(slot)
+	c.collect(left.txs, left.hashes)
+	return &Payload{data: b.Data, table: b.Table, txs: b.Txs, refs: b.Refs, parts: c.parts(slot.Epoch, b),
+		moreBatches: true}, nil
+}
+
+// addPending fills the rest of the draft with local and forwarded transactions, and returns the payload.
+func (d *draft) addPending(context.Context) (*Payload, error) {
+	if err := d.packPending(); err != nil {
+		return nil, err
+	}
+	return d.build()
+}
+
+// packPending adds as many local and forwarded transactions as fit. The others are pending again after this view.
+func (d *draft) packPending() error {
+	// Take even what exceeds d.limit, or the payload builder would keep asking for a payload with it.
+	pending, err := d.takePending(d.c.forwarded.take(d.request.Slot), d.c.limit-d.size)
+	mayExceed := d.priority == forwardedFirst || !d.request.Slot.Era.Steady()
+	var small txList
+	for i, tx := range pending.txs {
+		switch {
+		case tx.Size() <= d.limit:
+			small.push(tx, pending.hashes[i])
+		// A transaction that exceeds the limit may make its view fail, so only a few views try it.
+		case mayExceed && len(d.txs)+len(small.txs) == d.duties:
+			d.add(tx, pending.hashes[i], d.c.limit, 0)
+		default:
+			d.c.collect(pending.txs[i:i+1], pending.hashes[i:i+1])
+		}
+	}
+	d.addAll(small.txs, small.hashes, d.limit, 0)
+	return err
+}
+
+// takePending takes transactions from the pool for the given space, and returns them followed by the forwarded ones.
+// The pool gets at least half of the space, because peers may forward more than fits.
+func (d *draft) takePending(forwarded txList, space int) (unordered txList, err error) {
+	txs, hashes := d.c.pool.take(d.request.Slot, max(space-forwarded.size, space/2))
+	txs, hashes = append(txs, forwarded.txs...), append(hashes, forwarded.hashes...)
+	ordered, err := d.c.batches.Ordered(d.ancestors, hashes)
+	for i := range ordered {
+		if !ordered[i] {
+			unordered.push(txs[i], hashes[i])
+		}
+	}
+	return unordered, err
+}
+
+// build returns the draft as a payload, or nil if it is empty.
+func (d *draft) build() (*Payload, error) {
+	if len(d.txs) == 0 {
+		return nil, nil
+	}
+	data, table, hashes, err := payload.BuildHashed(d.txs, d.hashes, d.c.limit)
 	if err != nil {
 		return nil, fmt.Errorf("build payload: %w", err)
 	}
-	return &Payload{data: data, table: table, txs: hashes, moreBatches: certified != nil}, nil
-}
-
-func totalSize(txs []payload.Transaction) (sum int) {
-	for _, tx := range txs {
-		sum += tx.Size()
-	}
-	return sum
-}
-
-// payloadPacker collects the transactions of a payload within the size and count limits.
-type payloadPacker struct {
-	capacity int
-	rows     map[types.NamespaceID]bool
-	seen     map[types.Hash]bool
-	txs      []payload.Transaction
-	hashes   []types.Hash
-}
-
-// add appends a transaction if it fits and is not a duplicate. A client may have submitted it to two operators.
-func (p *payloadPacker) add(tx payload.Transaction, hash types.Hash) {
-	if tx.Size() > p.capacity || len(p.txs) == payload.MaxTransactions || p.seen[hash] || !p.rows[tx.Namespace] &&
-		len(p.rows) == types.MaxNamespaces {
-		return
-	}
-	p.capacity -= tx.Size()
-	p.rows[tx.Namespace], p.seen[hash] = true, true
-	p.txs, p.hashes = append(p.txs, tx), append(p.hashes, hash)
+	return &Payload{data: data, table: table, txs: hashes, moreBatches: d.certified != nil || d.batching}, nil
 }
 
 // Composer selects the contents of this node's payloads.

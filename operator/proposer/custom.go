@@ -2,6 +2,7 @@ package proposer
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 )
@@ -9,21 +10,14 @@ import (
 // NewPayload returns a payload with the given transactions, of at most limit bytes. It is for a Composer that selects
 // transactions itself, such as a dishonest leader in a test.
 func NewPayload(txs []payload.Transaction, limit int) (*Payload, error) {
-	data, table, err := payload.Build(txs, limit)
+	data, table, hashes, err := payload.BuildHashed(txs, payload.Hashes(txs), limit)
 	if err != nil {
 		return nil, fmt.Errorf("build payload: %w", err)
 	}
-	p := &Payload{data: data, table: table}
-	for _, tx := range p.Transactions() {
-		p.txs = append(p.txs, tx.Hash())
-	}
-	return p, nil
+	return &Payload{data: data, table: table, txs: hashes}, nil
 }
 
 // Transactions returns the transactions of the payload, in order.
-func (p *Payload) Transactions() (out []payload.Transaction) {
-	for tx := range payload.All(p.data, p.table) {
-		out = append(out, tx)
-	}
-	return out
+func (p *Payload) Transactions() []payload.Transaction {
+	return slices.Collect(payload.All(p.data, p.table))
 }

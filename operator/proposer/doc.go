@@ -4,8 +4,9 @@
 // stores and sends the shares (disperser.go). If a transaction's path fails (overdue.go), it is also sent to one leader
 // after another (resender.go).
 //
-// A payload with operators' duty transactions (duties.go) or with bundles for which a builder pays is composed in
-// space.go.
+// The composer fills a payload from an ordered list of sources, which include operators' duty transactions (duties.go),
+// bundles that a builder pays for (space.go) and whole payloads from builders (buyer.go). One table says which source a
+// view favors (priority.go).
 //
 // To avoid ordering a transaction twice, the proposer first determines what the proposal's ancestors contain
 // (ancestors.go).

@@ -1,6 +1,7 @@
 package proposer
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -31,24 +32,16 @@ const (
 )
 
 // forwardedTransactions holds the transactions that other operators have forwarded, by the view that they are meant
-// for. The mutex guards the maps and closed. The changed channel holds a token if transactions have arrived.
+// for. The mutex guards bySlot and closed. The changed channel holds a token if transactions have arrived.
 type forwardedTransactions struct {
 	mu      sync.Mutex
-	bySlot  map[types.Slot]*slotTransactions
-	bytes   map[types.Slot]int
+	bySlot  map[types.Slot]txList
 	closed  types.Rank // Views up to this one have been proposed or are over.
 	changed chan struct{}
 }
 
-// slotTransactions holds the transactions that peers forwarded for one view that this node leads.
-type slotTransactions struct {
-	txs    []payload.Transaction
-	hashes []types.Hash
-}
-
 func newForwardedTransactions() *forwardedTransactions {
-	return &forwardedTransactions{bySlot: map[types.Slot]*slotTransactions{}, bytes: map[types.Slot]int{},
-		changed: make(chan struct{}, 1)}
+	return &forwardedTransactions{bySlot: map[types.Slot]txList{}, changed: make(chan struct{}, 1)}
 }
 
 // add stores forwarded transactions for a view that this node leads. It rejects all of them, and returns false, if the
@@ -59,69 +52,51 @@ func (f *forwardedTransactions) add(slot types.Slot, txs []payload.Transaction) 
 	defer f.mu.Unlock()
 	near := slot.Epoch == f.closed.Epoch && slot.Era == f.closed.Era && slot.View > f.closed.View &&
 		slot.View-f.closed.View <= maxForwardViews
-	if !near || f.bytes[slot]+size > maxForwardedBytes {
+	list := f.bySlot[slot]
+	if !near || list.size+size > maxForwardedBytes {
 		return false
 	}
-	list := f.bySlot[slot]
-	if list == nil {
-		list = &slotTransactions{}
-		f.bySlot[slot] = list
-	}
-	list.txs, list.hashes = append(list.txs, txs...), append(list.hashes, hashes...)
-	f.bytes[slot] += size
+	f.bySlot[slot] = txList{append(list.txs, txs...), append(list.hashes, hashes...), list.size + size}
 	notify(f.changed)
 	return true
 }
 
-func (f *forwardedTransactions) has(slot types.Slot) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.bySlot[slot] != nil
-}
+func (f *forwardedTransactions) has(slot types.Slot) bool { return f.peek(slot).size > 0 }
 
-// size returns the bytes of transactions that peers forwarded for the given view.
-func (f *forwardedTransactions) size(slot types.Slot) int {
+// peek returns the transactions that have been forwarded for a view so far. The caller must not modify them.
+func (f *forwardedTransactions) peek(slot types.Slot) txList {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.bytes[slot]
+	return f.bySlot[slot]
 }
 
 // take removes and returns the transactions that were forwarded for a view, and stops accepting more for it.
-func (f *forwardedTransactions) take(slot types.Slot) ([]payload.Transaction, []types.Hash) {
+func (f *forwardedTransactions) take(slot types.Slot) txList {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	list := f.bySlot[slot]
 	f.closeThrough(slot.Rank())
-	if list == nil {
-		return nil, nil
-	}
-	return list.txs, list.hashes
+	return list
 }
 
 // discard removes the given transactions from those that were forwarded for a view.
 func (f *forwardedTransactions) discard(slot types.Slot, txs []types.Hash) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	list := f.bySlot[slot]
-	if list == nil {
+	list, found := f.bySlot[slot]
+	if !found {
 		return
 	}
-	keep, kept := make(map[types.Hash]bool, len(list.hashes)), &slotTransactions{}
-	for _, h := range list.hashes {
-		keep[h] = true
-	}
+	drop, kept := make(map[types.Hash]bool, len(txs)), txList{}
 	for _, h := range txs {
-		delete(keep, h)
+		drop[h] = true
 	}
 	for i, h := range list.hashes {
-		if keep[h] {
-			kept.txs, kept.hashes = append(kept.txs, list.txs[i]), append(kept.hashes, h)
+		if !drop[h] {
+			kept.push(list.txs[i], h)
 		}
 	}
-	if f.bySlot[slot], f.bytes[slot] = kept, totalSize(kept.txs); len(kept.txs) == 0 {
-		delete(f.bySlot, slot)
-		delete(f.bytes, slot)
-	}
+	f.bySlot[slot] = kept
 }
 
 // dropBelow discards the forwarded transactions for views before the current one.
@@ -132,13 +107,6 @@ func (f *forwardedTransactions) dropBelow(current types.Rank) {
 		current.View--
 		f.closeThrough(current)
 	}
-}
-
-// closeSlot rejects further forwarded transactions for a view whose block has been proposed.
-func (f *forwardedTransactions) closeSlot(slot types.Slot) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.closeThrough(slot.Rank())
 }
 
 // reopenSlot accepts forwarded transactions again for a view that had nothing to order.
@@ -154,12 +122,7 @@ func (f *forwardedTransactions) closeThrough(through types.Rank) {
 	if f.closed.Less(through) {
 		f.closed = through
 	}
-	for s := range f.bySlot {
-		if s.Rank().Compare(f.closed) <= 0 {
-			delete(f.bySlot, s)
-			delete(f.bytes, s)
-		}
-	}
+	maps.DeleteFunc(f.bySlot, func(s types.Slot, _ txList) bool { return !f.closed.Less(s.Rank()) })
 }
 
 // encodeForward returns the body of a protoForward request.

@@ -82,11 +82,7 @@ func TestBuilderAcceptsAnyForwardedTransactions(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			slot, p, s := types.Slot{View: 5}, testPool(), &recordingDisperser{}
 			g := newForwardedTransactions()
-			b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: limit, pool: p, forwarded: g,
-				batches: noBatches{},
-				ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) {
-					return nil, true, nil
-				}}, s, 0, time.Now)
+			b := newPayloadBuilder(p, nil, g, plainComposer(limit, p, g), s, 0, time.Now)
 			for _, txs := range c.offers {
 				if !b.forwarded.add(slot, txs) {
 					t.Fatal("an offer was refused")
@@ -129,11 +125,7 @@ func TestBuilderPreparesLargePayloadInAdvance(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, s, g := testPool(), &recordingDisperser{}, newForwardedTransactions()
-			b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: 4 << 20, pool: p, forwarded: g,
-				batches: noBatches{},
-				ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) {
-					return nil, true, nil
-				}}, s, 0, time.Now)
+			b := newPayloadBuilder(p, nil, g, plainComposer(4<<20, p, g), s, 0, time.Now)
 			tx := numbered(0, 1, c.size, false)[0]
 			if err := p.Add(tx, tx.Hash()); err != nil {
 				t.Fatal(err)
@@ -288,9 +280,7 @@ func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 	const limit = 1 << 20
 	slot, p, s := types.Slot{View: 5}, testPool(), &recordingDisperser{}
 	g := newForwardedTransactions()
-	b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: limit, pool: p, forwarded: g, batches: noBatches{},
-		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }}, s, 0,
-		time.Now)
+	b := newPayloadBuilder(p, nil, g, plainComposer(limit, p, g), s, 0, time.Now)
 	for from := range 4 {
 		if !g.add(slot, numbered(4*from, 4, 1<<18, true)) {
 			t.Fatal("an offer was refused")

@@ -14,9 +14,7 @@ import (
 
 func TestIdleBuilderProposesForwardedTransaction(t *testing.T) {
 	slot, p, g := types.Slot{View: 5}, testPool(), newForwardedTransactions()
-	b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: 1 << 20, pool: p, forwarded: g, batches: noBatches{},
-		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }},
-		&recordingDisperser{}, 0, time.Now)
+	b := newPayloadBuilder(p, nil, g, plainComposer(1<<20, p, g), &recordingDisperser{}, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: slot})
 	answer := func(context.Context, hotshot.Event) error { return nil }
 	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, answer); err != nil {

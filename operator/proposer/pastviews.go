@@ -31,11 +31,8 @@ func (v *pastViews) noteProposal(s types.Slot) {
 	v.proposed = s
 }
 
-// has reports whether a view is past. It returns false for a nil receiver.
+// has reports whether a view is past.
 func (v *pastViews) has(s types.Slot) bool {
-	if v == nil {
-		return false
-	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return s == v.proposed || s.Rank().Compare(v.reached) < 0

@@ -36,13 +36,12 @@ func TestSpaceComposerSellsNothingAfterItsViewHasBeenProposed(t *testing.T) {
 }
 
 func TestComposerBuysNothingAfterItsViewHasBeenProposed(t *testing.T) {
-	c := &payloadComposer{batches: noBatches{}, buyer: &lyingBuyer{}, past: new(pastViews)}
-	request := &hotshot.BuildPayload{Slot: types.Slot{View: 5}}
-	if c.buyPayload(t.Context(), request, nil) == nil {
-		t.Fatal("nothing was bought for an open view")
+	c, request := composerWith(noBatches{}, &lyingBuyer{}), &hotshot.BuildPayload{Slot: types.Slot{View: 5}}
+	if p, _, err := c.Compose(t.Context(), request); p == nil || p.bought == nil {
+		t.Fatalf("nothing was bought for an open view: %v", err)
 	}
 	c.past.noteProposal(request.Slot)
-	if c.buyPayload(t.Context(), request, nil) != nil {
-		t.Error("a payload was bought after the proposal")
+	if p, _, err := c.Compose(t.Context(), request); p != nil || err != nil {
+		t.Errorf("got %v and the error %v after the proposal, want no payload", p, err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/store"
@@ -79,11 +80,18 @@ func New(cfg Config) *Proposer {
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
 		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now,
 		view: p.forwarder.currentView, authors: cfg.Batches.Authors}
-	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
-		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts, collect: p.router.collect, past: &p.past}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
-	space := p.newSpaceComposer()
-	p.composer, p.own.shareLimit, p.resender.links = space, space.uploadLimit, space.links
+	p.own = &payloadComposer{limit: cfg.Limit, largest: int(cfg.Params.MaxPayload / hotshot.FullPart),
+		viewTimeout: cfg.ViewTimeout, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches, duties: p.duties,
+		buyer: cfg.Buyer, seller: cfg.Seller, past: &p.past, collect: p.router.collect, parts: p.Parts,
+		ancestors: ancestors.list, shareLimit: p.shareLimit}
+	p.composer = p.own
+	p.resender.links = func() (bool, int) {
+		if !cfg.Batches.TwoHops() {
+			return false, 0
+		}
+		return true, cfg.Batches.Peers().Uplink()
+	}
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.composer)
 	}
@@ -107,6 +115,15 @@ func (p *Proposer) twoHopCommittee() (com *committee.Committee, author bool) {
 		com, _ = p.cfg.Tables.Table(p.cfg.Progress.Epoch())
 	}
 	return com, author
+}
+
+// shareLimit implements payloadComposer.shareLimit.
+func (p *Proposer) shareLimit() (limit int, slow bool) {
+	com, _ := p.twoHopCommittee()
+	if com == nil {
+		return p.cfg.Limit, false
+	}
+	return capacity.For(p.cfg.Batches.Peers(), com.N()).PayloadBytes(p.cfg.ViewTimeout), true
 }
 
 // tagRecipients returns the operators that need the transaction tags of a view's payload, or nil for all.

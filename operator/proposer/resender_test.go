@@ -97,29 +97,3 @@ func TestResenderHoldsOldTransactionUntilBlocksAreIndexed(t *testing.T) {
 		t.Errorf("sent %d times while it was young, %d when it was old, and %d after indexing", young, old, indexed)
 	}
 }
-
-// A node outside the committee creates no batches, so leaders are the only path for its transactions.
-func TestComposerGivesForwardedTransactionsTurn(t *testing.T) {
-	slow := composerWith(noBatches{}, nil)
-	slow.shareLimit = func() (int, bool) { return 50, true }
-	for name, c := range map[string]*payloadComposer{
-		"full batches":             composerWith(fullBatch{}, nil),
-		"a builder for every view": composerWith(noBatches{}, &lyingBuyer{}),
-		"a slow uplink":            slow,
-	} {
-		turns, txs := 0, numbered(1000, 1, 100, false)
-		for slot := (types.Slot{View: 1}); slot.View <= forwardedTurn; slot.View++ {
-			c.forwarded.add(slot, txs)
-			d, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: slot})
-			if err != nil {
-				t.Fatal(err)
-			}
-			if d != nil && len(d.txs) == 1 && d.txs[0] == txs[0].Hash() {
-				turns++
-			}
-		}
-		if turns != 1 {
-			t.Errorf("with %s, %d of %d views ordered the forwarded transaction, want 1", name, turns, forwardedTurn)
-		}
-	}
-}

@@ -11,13 +11,10 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/hotshot"
-	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/p2p"
-	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // fakeLinks reports a fixed round-trip time, and that all peers are connected.
@@ -242,52 +239,5 @@ func TestCollectorBatchesTransactionsUpToLimit(t *testing.T) {
 	r.update(r.committee())
 	if lent, _ := r.pool.Lend(1<<20, 100); len(lent) != 3 {
 		t.Errorf("%d of 3 transactions go into the collector's batch", len(lent))
-	}
-}
-
-// pendingBatch is a reliableMempool that always has one small certified batch.
-type pendingBatch struct{ noBatches }
-
-func (pendingBatch) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
-	return &batches.Resolved{Refs: []batch.Ref{{}}, Data: make([]byte, 100)}, nil, nil
-}
-
-func composerWith(m reliableMempool, buyer Buyer) *payloadComposer {
-	return &payloadComposer{limit: 1 << 20, pool: testPool(), forwarded: newForwardedTransactions(), batches: m,
-		buyer: buyer, parts: func(types.Epoch, *batches.Resolved) []store.Part { return nil },
-		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }}
-}
-
-// While batches are pending, a builder gets every fourth view. The other views order the batches by reference.
-func TestComposerGivesBuildersTurnWhileBatchesArePending(t *testing.T) {
-	c := composerWith(pendingBatch{}, &lyingBuyer{})
-	for view := types.View(1); view <= 8; view++ {
-		d, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: types.Slot{View: view}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if bought := d.bought != nil; bought != (view%4 == 0) || bought == (len(d.refs) > 0) {
-			t.Errorf("view %d: bought is %t, with %d references", view, bought, len(d.refs))
-		}
-	}
-}
-
-// fullBatch is a reliableMempool that always has a large payload of certified batches.
-type fullBatch struct{ noBatches }
-
-func (fullBatch) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
-	return &batches.Resolved{Refs: []batch.Ref{{}}, Data: make([]byte, largePayload)}, nil, nil
-}
-
-// A node outside the committee can only forward to leaders. Its transactions must not wait until the load falls.
-func TestComposerBatchesForwardedTransactionsThatItLeavesOut(t *testing.T) {
-	c, r, slot := composerWith(fullBatch{}, nil), testRouter(t, 16, time.Second), types.Slot{View: 1}
-	c.pool, c.collect = r.pool, r.collect
-	c.forwarded.add(slot, numbered(0, 2, 100, false))
-	if d, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: slot}); err != nil || len(d.refs) == 0 {
-		t.Fatalf("no references were proposed: %v", err)
-	}
-	if lent, _ := r.pool.Lend(1<<20, 100); len(lent) != 2 {
-		t.Errorf("%d of 2 forwarded transactions go into the leader's batch", len(lent))
 	}
 }

@@ -14,12 +14,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/builders"
-	"github.com/espresso-avs/espresso/operator/store"
 )
 
 const (
-	spaceLimit                  = 8000
-	nsCertified, nsPaid, nsDuty = 1, 2, 3
+	spaceLimit                               = 8000
+	nsCertified, nsPaid, nsDuty, nsForwarded = 1, 2, 3, 4
 )
 
 // sized returns count different transactions that each take size bytes of a payload.
@@ -71,18 +70,15 @@ func (g *greedyBuilder) SellSpace(_ context.Context, s *builders.Space) (sold []
 	return sold
 }
 
-func testSpaceComposer(certified []payload.Transaction, seller Seller, slow bool) *spaceComposer {
-	own := &payloadComposer{limit: spaceLimit, pool: testPool(), forwarded: newForwardedTransactions(),
-		batches:   certifiedQueue{txs: certified},
-		parts:     func(types.Epoch, *batches.Resolved) []store.Part { return nil },
-		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }}
-	now := time.Now()
-	return &spaceComposer{payloadComposer: own, seller: seller, duties: newDutyQueues(func() time.Time { return now }),
-		largest: spaceLimit / 2, links: func() (bool, int) { return slow, 0 }, viewTimeout: 2 * time.Second}
+func testSpaceComposer(certified []payload.Transaction, seller Seller, slow bool) *payloadComposer {
+	c := composerWith(certifiedQueue{txs: certified}, nil)
+	c.limit, c.largest, c.seller = spaceLimit, spaceLimit/2, seller
+	c.shareLimit = func() (int, bool) { return spaceLimit, slow }
+	return c
 }
 
 // composeView returns the payload of a view, and its bytes in each namespace.
-func composeView(t *testing.T, c *spaceComposer, view types.View) (*Payload, map[types.NamespaceID]int) {
+func composeView(t *testing.T, c *payloadComposer, view types.View) (*Payload, map[types.NamespaceID]int) {
 	t.Helper()
 	p, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: types.Slot{View: view}})
 	if err != nil || p == nil {
@@ -127,7 +123,7 @@ func TestSpaceComposerMakesUpForABoughtPayload(t *testing.T) {
 func TestSpaceComposerIncludesTransactionLargerThanFreePart(t *testing.T) {
 	c := testSpaceComposer(sized(nsCertified, 1, spaceLimit*3/4), &greedyBuilder{txs: sized(nsPaid, 100, 100)}, false)
 	c.largest = spaceLimit * 3 / 4
-	for view := range types.View(largeTurn) {
+	for view := range types.View(len(priorities)) {
 		if _, got := composeView(t, c, view+2); got[nsCertified] > 0 {
 			return
 		}
@@ -148,7 +144,7 @@ func TestSpaceComposerSellsOnlyInBuildersTurnOnSlowLinks(t *testing.T) {
 func TestSpaceComposerSellsLessWhileBatchesFillTheLinks(t *testing.T) {
 	for certified, want := range map[int]int{90: 4500, 91: 1500} {
 		c := testSpaceComposer(sized(nsCertified, certified, 100), &greedyBuilder{txs: sized(nsPaid, 100, 100)}, true)
-		c.links = func() (bool, int) { return true, 72_000 } // The upload limit is 6,000 bytes.
+		c.shareLimit = func() (int, bool) { return 6000, true }
 		if _, got := composeView(t, c, 4); got[nsPaid] != want || got[nsCertified] != want/3 {
 			t.Errorf("with %d certified transactions, got the sizes %v, want %d paid bytes", certified, got, want)
 		}
@@ -165,6 +161,18 @@ func TestSpaceComposerChargesOnceIfViewIsComposedTwice(t *testing.T) {
 	composeView(t, c, 2)
 	if _, got := composeView(t, c, 2); builder.sales != 1 || got[nsPaid] != 100 {
 		t.Errorf("there were %d sales, and the second payload has the sizes %v", builder.sales, got)
+	}
+}
+
+// Batches that arrive between two payloads of a view must not displace the bundles that are already paid for.
+func TestSpaceComposerKeepsPaidBundlesIfBatchesArrive(t *testing.T) {
+	for _, slow := range []bool{false, true} {
+		c := testSpaceComposer(nil, &greedyBuilder{txs: sized(nsPaid, 70, 100)}, slow)
+		composeView(t, c, 2)
+		c.batches = certifiedQueue{txs: sized(nsCertified, 100, 100)}
+		if _, got := composeView(t, c, 2); got[nsPaid] != 7000 || got[nsCertified] != 1000 {
+			t.Errorf("slow links %t: the second payload has the sizes %v", slow, got)
+		}
 	}
 }
 
