@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -39,10 +39,9 @@ type payloadBuilder struct {
 	now            func() time.Time
 	selectsLate    func(types.Slot) bool // Reports whether a payload must not be built in advance. It may be nil.
 
-	mu             sync.Mutex // Guards request, expected and lastBuilt.
-	request        *hotshot.BuildPayload
-	expected       *hotshot.PreparePayload
-	lastBuilt      builtPayload
+	request        atomic.Pointer[hotshot.BuildPayload]   // The unanswered request, or nil.
+	expected       atomic.Pointer[hotshot.PreparePayload] // The next view that this node leads, until it is prepared.
+	lastBuilt      atomic.Pointer[builtPayload]
 	requestChanged chan struct{} // Holds a token if request or expected has changed.
 
 	// Only the builder's goroutine accesses these fields.
@@ -57,7 +56,7 @@ type preparedPayload struct {
 	request *hotshot.BuildPayload
 	payload hotshot.Payload
 	awaitDA certificateFunc
-	built   builtPayload
+	built   *builtPayload // Nil if the payload is empty.
 }
 
 // fits reports whether the payload can be used for request r. Every undecided ancestor must have been known when it was
@@ -86,61 +85,14 @@ func newPayloadBuilder(p *Pool, batched <-chan struct{}, g *forwardedTransaction
 
 // requestPayload records the state machine's request for a payload, replacing any unanswered one.
 func (b *payloadBuilder) requestPayload(r hotshot.BuildPayload) {
-	b.mu.Lock()
-	b.request = &r
-	b.mu.Unlock()
+	b.request.Store(&r)
 	notify(b.requestChanged)
 }
 
 // expectSlot records the next view that this node leads, replacing any earlier one.
 func (b *payloadBuilder) expectSlot(p hotshot.PreparePayload) {
-	b.mu.Lock()
-	b.expected = &p
-	b.mu.Unlock()
+	b.expected.Store(&p)
 	notify(b.requestChanged)
-}
-
-// takeExpected returns and clears the next view that this node leads, as recorded by expectSlot.
-func (b *payloadBuilder) takeExpected() *hotshot.PreparePayload {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	p := b.expected
-	b.expected = nil
-	return p
-}
-
-func (b *payloadBuilder) openRequest() *hotshot.BuildPayload {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.request
-}
-
-// closeRequest marks the payload request r as answered and returns true, unless a newer request has replaced it.
-func (b *payloadBuilder) closeRequest(r *hotshot.BuildPayload) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.request != r {
-		return false
-	}
-	b.request = nil
-	return true
-}
-
-// reopenRequest marks the payload request r as unanswered again, unless there is a newer request.
-func (b *payloadBuilder) reopenRequest(r *hotshot.BuildPayload) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.request == nil {
-		b.request = r
-	}
-}
-
-// tagsOf returns the transaction tags (shortened hashes) of the last built payload, and whether that payload has the
-// given commitment.
-func (b *payloadBuilder) tagsOf(commitment types.Hash) ([]batch.Tag, bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.lastBuilt.tags, b.lastBuilt.commitment == commitment
 }
 
 // run answers the state machine's requests for payloads until ctx ends.
@@ -149,7 +101,7 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 	defer timer.Stop()
 	for {
 		wait := time.Hour
-		if r := b.openRequest(); r != nil {
+		if r := b.request.Load(); r != nil {
 			due, own := b.lastBuiltAt.Add(b.minInterval).Sub(b.now()), b.batchesWaiting || b.pool.ready()
 			// Transactions that other operators forwarded do not wait for minInterval, because their senders have
 			// already waited for it.
@@ -163,7 +115,7 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 			if own {
 				wait = due
 			}
-		} else if p := b.takeExpected(); p != nil {
+		} else if p := b.expected.Swap(nil); p != nil {
 			if err := b.preparePayload(ctx, p); err != nil {
 				return err
 			}
@@ -190,8 +142,8 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 // nothing to order.
 func (b *payloadBuilder) fulfillRequest(ctx context.Context, r *hotshot.BuildPayload, full bool,
 	deliver func(context.Context, hotshot.Event) error) error {
-	if !b.closeRequest(r) {
-		return nil
+	if !b.request.CompareAndSwap(r, nil) {
+		return nil // A newer request has replaced r.
 	}
 	p := b.prepared
 	b.prepared = nil
@@ -206,7 +158,7 @@ func (b *payloadBuilder) fulfillRequest(ctx context.Context, r *hotshot.BuildPay
 				p = made
 			} else if !r.Urgent {
 				if settled {
-					b.reopenRequest(r)
+					b.request.CompareAndSwap(nil, r)
 				} // Otherwise the state machine eventually proposes an empty block on its own.
 				return nil
 			}
@@ -236,7 +188,7 @@ func (b *payloadBuilder) makePayload(ctx context.Context,
 		return b.makePayload(ctx, r) // Try again. The buyer now skips the builder whose payload was wrong.
 	}
 	out := hotshot.Payload{Commitment: commitment, Size: uint64(len(d.data)), Namespaces: d.table, Fee: d.fee()}
-	return &preparedPayload{r, out, da, builtPayload{commitment, batch.Tags(d.txs)}}, true, nil
+	return &preparedPayload{r, out, da, &builtPayload{commitment, batch.Tags(d.txs)}}, true, nil
 }
 
 // finishPayload completes a prepared payload for request r, and waits for the certificate that the DA committee stores
@@ -249,9 +201,7 @@ func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayl
 	if p.awaitDA != nil {
 		out.DA = p.awaitDA(ctx)
 	}
-	b.mu.Lock()
-	b.lastBuilt = p.built
-	b.mu.Unlock()
+	b.lastBuilt.Store(p.built)
 	return out
 }
 

@@ -51,7 +51,7 @@ func TestBuilderRejectsPayloadThatDiffersFromOffer(t *testing.T) {
 	b := newPayloadBuilder(p, nil, g, c, s, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: types.Slot{View: 5}})
 	var made hotshot.Payload
-	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
+	if err := b.fulfillRequest(t.Context(), b.request.Load(), true, func(_ context.Context, e hotshot.Event) error {
 		made = e.(hotshot.Payload)
 		return nil
 	}); err != nil {

@@ -36,19 +36,12 @@ const (
 // through a relay, and the full payload to the DA committee. That committee's certificate goes into the header if it
 // arrives in time (docs/internals/tiramisu.md).
 type payloadDisperser struct {
-	dispatcher         *availability.Dispatcher
-	layer              *availability.Layer
-	certificateTimeout time.Duration // How long to wait for the DA committee to certify a payload.
-	sendTimeout        time.Duration // The time limit for sending one payload.
-	sends              chan *availability.Prepared
+	dispatcher  *availability.Dispatcher
+	layer       *availability.Layer
+	viewTimeout time.Duration
+	sends       chan *availability.Prepared
 	// tagRecipients returns the operators that need the transaction tags of a view's payload, or nil for all.
 	tagRecipients func(types.Slot) []types.OperatorIndex
-}
-
-func newPayloadDisperser(d *availability.Dispatcher, l *availability.Layer, viewTimeout time.Duration,
-	tagRecipients func(types.Slot) []types.OperatorIndex) *payloadDisperser {
-	return &payloadDisperser{dispatcher: d, layer: l, certificateTimeout: viewTimeout / 8, sendTimeout: 2 * viewTimeout,
-		sends: make(chan *availability.Prepared, maxDispersals), tagRecipients: tagRecipients}
 }
 
 // Disperse implements disperser. When it returns, this node's shares are stored. If the payload is large, the other
@@ -74,14 +67,12 @@ func (pd *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	default:
 		return p.Claim.Commitment, nil, nil // The queue is full, so payload shares go out with the proposal.
 	}
-	until := time.Now().Add(pd.certificateTimeout)
+	until := time.Now().Add(pd.viewTimeout / 8) // The deadline for the DA committee's certificate.
 	return p.Claim.Commitment, func(ctx context.Context) *types.AvailabilityCert {
-		timer := time.NewTimer(time.Until(until))
-		defer timer.Stop()
 		select {
 		case <-ctx.Done():
 		case <-p.Done():
-		case <-timer.C:
+		case <-time.After(time.Until(until)):
 		}
 		return p.DA()
 	}, nil
@@ -114,7 +105,7 @@ func (pd *payloadDisperser) run(ctx context.Context) error {
 }
 
 func (pd *payloadDisperser) send(ctx context.Context, p *availability.Prepared) error {
-	short, cancel := context.WithTimeout(ctx, pd.sendTimeout)
+	short, cancel := context.WithTimeout(ctx, 2*pd.viewTimeout)
 	defer cancel()
 	if err := pd.dispatcher.Send(short, p); err != nil && short.Err() == nil {
 		return fmt.Errorf("disperse payload for %s: %w", p.Slot, err)

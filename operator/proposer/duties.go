@@ -228,7 +228,11 @@ func (p *Proposer) sendDuties(ctx context.Context) error {
 		case <-p.dutiesChanged:
 		}
 		sent := false
-		for _, leader := range p.forwarder.upcomingLeaders(dutyLeaders) {
+		for ahead := range dutyLeaders {
+			_, leader, known := p.forwarder.leaderAhead(ahead)
+			if !known {
+				break
+			}
 			if txs := p.duties.unsent(p.cfg.Self, leader, p.isUndecided); len(txs) > 0 {
 				sent = true
 				requests.Go(func() {
@@ -246,16 +250,4 @@ func (p *Proposer) sendDuties(ctx context.Context) error {
 
 func (p *Proposer) isUndecided(tx types.Hash) bool {
 	return p.cfg.Pool.Waits(tx) || p.cfg.Pool.rejectIfDecided(tx) == nil
-}
-
-// upcomingLeaders returns the known leaders of up to count views, starting with the current one.
-func (f *forwarder) upcomingLeaders(count int) (leaders []types.Address) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for i := range types.View(count) {
-		if leader, known := f.leader(types.Slot{Epoch: f.view.Epoch, Era: f.view.Era, View: f.view.View + i}); known {
-			leaders = append(leaders, leader)
-		}
-	}
-	return leaders
 }

@@ -95,7 +95,7 @@ func TestBuilderAcceptsAnyForwardedTransactions(t *testing.T) {
 			}
 			b.requestPayload(hotshot.BuildPayload{Slot: slot})
 			var made hotshot.Payload
-			err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
+			err := b.fulfillRequest(t.Context(), b.request.Load(), true, func(_ context.Context, e hotshot.Event) error {
 				made = e.(hotshot.Payload)
 				return nil
 			})
@@ -133,7 +133,7 @@ func TestBuilderPreparesLargePayloadInAdvance(t *testing.T) {
 			slot := types.Slot{View: 7}
 			b.expectSlot(hotshot.PreparePayload{Request: hotshot.BuildPayload{Slot: slot,
 				Undecided: []hotshot.Store{below}}})
-			if err := b.preparePayload(t.Context(), b.takeExpected()); err != nil {
+			if err := b.preparePayload(t.Context(), b.expected.Swap(nil)); err != nil {
 				t.Fatal(err)
 			}
 			r := &hotshot.BuildPayload{Slot: slot, Parent: types.Hash{9}, Undecided: c.on, Urgent: true}
@@ -141,7 +141,7 @@ func TestBuilderPreparesLargePayloadInAdvance(t *testing.T) {
 				t.Fatalf("ready: %t", got)
 			}
 			b.requestPayload(*r)
-			if err := b.fulfillRequest(t.Context(), b.openRequest(), false,
+			if err := b.fulfillRequest(t.Context(), b.request.Load(), false,
 				func(_ context.Context, e hotshot.Event) error {
 					if made := e.(hotshot.Payload); made.Parent != r.Parent || made.Slot != slot ||
 						made.Size > 0 != c.want {
@@ -265,7 +265,7 @@ func TestForwardedTransactionsRejectProposedSlot(t *testing.T) {
 	p, g, slot := testPool(), newForwardedTransactions(), types.Slot{View: 5}
 	b := newPayloadBuilder(p, nil, g, &payloadComposer{pool: p, forwarded: g}, &recordingDisperser{}, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: slot, Urgent: true})
-	if err := b.fulfillRequest(t.Context(), b.openRequest(), false, func(context.Context, hotshot.Event) error {
+	if err := b.fulfillRequest(t.Context(), b.request.Load(), false, func(context.Context, hotshot.Event) error {
 		return nil
 	}); err != nil {
 		t.Fatal(err)
@@ -291,7 +291,7 @@ func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.requestPayload(hotshot.BuildPayload{Slot: slot})
-	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
+	if err := b.fulfillRequest(t.Context(), b.request.Load(), true, func(_ context.Context, e hotshot.Event) error {
 		made := e.(hotshot.Payload)
 		if _, _, ok := payload.Find(made.Namespaces, own.Namespace); !ok || made.Size < limit/2 {
 			t.Errorf("own transaction: %t, %d bytes", ok, made.Size)

@@ -17,10 +17,10 @@ func TestIdleBuilderProposesForwardedTransaction(t *testing.T) {
 	b := newPayloadBuilder(p, nil, g, plainComposer(1<<20, p, g), &recordingDisperser{}, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: slot})
 	answer := func(context.Context, hotshot.Event) error { return nil }
-	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, answer); err != nil {
+	if err := b.fulfillRequest(t.Context(), b.request.Load(), true, answer); err != nil {
 		t.Fatal(err)
 	}
-	if b.openRequest() == nil {
+	if b.request.Load() == nil {
 		t.Fatal("the request is answered with nothing")
 	}
 	if !g.add(slot, numbered(0, 1, 4, false)) {

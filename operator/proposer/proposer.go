@@ -96,7 +96,8 @@ func New(cfg Config) *Proposer {
 		p.composer = cfg.Wrap(p.composer)
 	}
 	dispatcher := p.newDispatcher()
-	p.disperser = newPayloadDisperser(dispatcher, cfg.Data, cfg.ViewTimeout, p.tagRecipients)
+	p.disperser = &payloadDisperser{dispatcher: dispatcher, layer: cfg.Data, viewTimeout: cfg.ViewTimeout,
+		sends: make(chan *availability.Prepared, maxDispersals), tagRecipients: p.tagRecipients}
 	p.builder = newPayloadBuilder(cfg.Pool, cfg.Batches.Watch(), p.forwarded, p.composer, p.disperser, cfg.MinInterval,
 		cfg.Now)
 	p.builder.selectsLate = p.selectsLate
@@ -198,7 +199,10 @@ func (p *Proposer) NoteDecided(w *types.Words) { p.composer.NoteDecided(w) }
 // TagsOf returns the shortened transaction hashes of the last built payload, and whether that payload has the given
 // commitment.
 func (p *Proposer) TagsOf(commitment types.Hash) ([]batch.Tag, bool) {
-	return p.builder.tagsOf(commitment)
+	if last := p.builder.lastBuilt.Load(); last != nil && last.commitment == commitment {
+		return last.tags, true
+	}
+	return nil, false
 }
 
 // Leads reports whether an operator is expected to lead the given current or upcoming view.
