@@ -195,3 +195,17 @@ func TestComposerRefersToBatchesThatItCannotUpload(t *testing.T) {
 		t.Errorf("got the sizes %v and %d references", got, len(p.refs))
 	}
 }
+
+// If the transaction stayed ready, the payload builder would call Compose again without a pause.
+func TestComposerTriesLocalTransactionAboveUploadLimitInFewSlots(t *testing.T) {
+	for slot, tried := range map[types.Slot]bool{{View: 2}: false, {View: 6}: true, {Era: 1, View: 1, Lane: 1}: true} {
+		c, collected := composerWith(noBatches{}, nil), false
+		c.shareLimit = func() (int, bool) { return 1000, true }
+		c.collect = func([]payload.Transaction, []types.Hash) bool { collected = true; return true }
+		addAll(t, c.pool, sized(nsForwarded, 1, 2000))
+		p, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: slot})
+		if err != nil || (p != nil) != tried || collected == tried || c.pool.ready() {
+			t.Errorf("%s: got %v and the error %v; collected is %t", slot, p, err, collected)
+		}
+	}
+}

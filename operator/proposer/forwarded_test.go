@@ -95,7 +95,8 @@ func TestBuilderAcceptsAnyForwardedTransactions(t *testing.T) {
 			}
 			b.requestPayload(hotshot.BuildPayload{Slot: slot})
 			var made hotshot.Payload
-			err := b.fulfillRequest(t.Context(), b.request.Load(), true, func(_ context.Context, e hotshot.Event) error {
+			r := b.request.Load()
+			err := b.fulfillRequest(t.Context(), r, true, func(_ context.Context, e hotshot.Event) error {
 				made = e.(hotshot.Payload)
 				return nil
 			})
