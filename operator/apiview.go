@@ -23,6 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
@@ -82,7 +83,7 @@ type apiView struct {
 	signer    Signer
 	observing func() bool
 
-	archive *archiveState
+	archive *history.Archive
 }
 
 var _ api.Node = (*apiView)(nil)
@@ -327,7 +328,7 @@ func (v *apiView) Status() api.Status {
 	}
 	s.Services = append(s.Services, v.chainService(), progress.StorageService(v.disk.Problem()))
 	s.Services = append(s.Services, v.progress.MempoolService(v.pool.PendingSince(), v.stallAfter/2), v.blobService())
-	s.Services = append(s.Services, v.archive.services()...)
+	s.Services = append(s.Services, v.archive.Services()...)
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)

@@ -11,10 +11,9 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/epochs"
-	"github.com/espresso-avs/espresso/operator/store"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 )
 
 // This file starts a node with an empty store from the latest checkpoint on Ethereum (docs/operators/syncing.md).
@@ -26,42 +25,27 @@ const (
 )
 
 const (
-	// startCheckpointKey stores the height and the hash of the checkpoint that was the latest when the store was empty.
-	startCheckpointKey = "start-checkpoint"
 	// syncAttempt limits one attempt to start from a checkpoint. The next attempt reads the checkpoint and the
 	// operators from L1 again.
 	syncAttempt = 5 * time.Minute
 	// syncNotice is the interval at which a node logs that it is still waiting for its peers.
 	syncNotice = 30 * time.Second
-	l1Retry    = 2 * time.Second
 )
 
 // errOperatorsUnknown ends an attempt early. The endpoint may have pruned the L1 block, so a retry needs a newer one.
 var errOperatorsUnknown = errors.New("the operators at the checkpoint are unknown")
 
-// checkpointSource is an L1 that can report the light client's latest checkpoint. The Ethereum type implements it.
-type checkpointSource interface {
-	LatestAnchor(ctx context.Context) (*registry.Anchor, error)
-}
-
-var _ checkpointSource = Ethereum{}
-
-// LatestAnchor returns the latest checkpoint as of the finalized L1 block.
-func (e Ethereum) LatestAnchor(ctx context.Context) (*registry.Anchor, error) {
-	return registry.LatestAnchor(ctx, e.Chain, e.deployment)
-}
-
 // Open is like New. If the store is empty, it first fetches the state at the latest checkpoint on Ethereum from other
 // operators, unless the configuration requests the whole history. It waits for those operators until ctx ends, and
 // signs no consensus message meanwhile.
 func Open(ctx context.Context, cfg Config, deps Dependencies) (*Node, error) {
-	source, hasCheckpoints := deps.L1.(checkpointSource)
+	source, hasCheckpoints := deps.L1.(history.CheckpointSource)
 	for {
 		n, err := New(cfg, deps)
 		if err != nil || !hasCheckpoints || n.tip.Height > 0 {
 			return n, err
 		}
-		anchor, err := n.saveStartCheckpoint(ctx, source)
+		anchor, err := n.history.SaveStart(ctx, source)
 		if err != nil {
 			return nil, errors.Join(err, n.close())
 		}
@@ -84,34 +68,6 @@ func Open(ctx context.Context, cfg Config, deps Dependencies) (*Node, error) {
 			return nil, fmt.Errorf("start from the checkpoint at height %d: %w", anchor.Height, err)
 		}
 	}
-}
-
-// retryL1 calls read until it succeeds or ctx ends.
-func (n *Node) retryL1(ctx context.Context, read func() error) error {
-	for err := read(); err != nil; err = read() {
-		if ctx.Err() == nil {
-			n.deps.Log.Warn().Err(err).Msg("failed to read the latest checkpoint from L1; check l1_rpc")
-		}
-		if err := clock.Sleep(ctx, l1Retry); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// saveStartCheckpoint reads the latest checkpoint, and stores it for checkStartCheckpoint.
-func (n *Node) saveStartCheckpoint(ctx context.Context, source checkpointSource) (a *registry.Anchor, err error) {
-	if err := n.retryL1(ctx, func() (err error) { a, err = source.LatestAnchor(ctx); return err }); err != nil {
-		return nil, err
-	}
-	if a.Expired {
-		n.deps.Log.Warn().Uint64("height", uint64(a.Height)).Msg("the latest checkpoint on Ethereum is so old that " +
-			"its signers may have withdrawn their stake; compare this node's chain with a node that you trust")
-	}
-	w := types.Writer{}
-	w.U64(uint64(a.Height))
-	w.Raw(a.Block[:])
-	return a, n.disk.PutMeta(startCheckpointKey, w.Bytes())
 }
 
 // genesisReason returns why the node does not start from the checkpoint, or "" if it does.
@@ -137,7 +93,7 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 	members, sockets, err := n.deps.L1.Table(ctx, a.At)
 	if err != nil {
 		n.deps.Log.Warn().Err(err).Msg("failed to read the operators at the latest checkpoint from L1; check l1_rpc")
-		return errors.Join(errOperatorsUnknown, clock.Sleep(ctx, l1Retry))
+		return errors.Join(errOperatorsUnknown, clock.Sleep(ctx, history.L1Retry))
 	}
 	self := committee.Member{Operator: n.self, Key: n.signer.Public()} // It may have deregistered.
 	n.epochs.AdmitOnly(append(slices.Clone(members), self), sockets)
@@ -158,35 +114,6 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 	cancel()
 	if failed := group.Wait(); failed != nil && !errors.Is(failed, context.Canceled) && err != nil {
 		return failed
-	}
-	return err
-}
-
-// checkStartCheckpoint waits until the chain reaches the checkpoint that was the latest when the store was empty. It
-// returns an error if the chain has a different block there, as after syncing a false history from genesis.
-func (n *Node) checkStartCheckpoint(ctx context.Context) error {
-	raw, err := n.disk.Meta(startCheckpointKey)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	r := types.NewReader(raw)
-	height, want := types.Height(r.U64()), r.Hash()
-	if err := errors.Join(err, r.Finish()); err != nil {
-		return fmt.Errorf("read the checkpoint at which this node started: %w", err)
-	}
-	for n.disk.Tip().Height < height {
-		if err := clock.Sleep(ctx, historyPoll); err != nil {
-			return err
-		}
-	}
-	got, err := n.disk.HashAt(height)
-	if err == nil && got != want {
-		return fmt.Errorf("peers served a false history: the block at height %d is %s in the store, but %s on "+
-			"Ethereum; remove the directory store in %s, and start again with start_from: checkpoint", height, got,
-			want, n.cfg.DataDir)
-	}
-	if errors.Is(err, store.ErrNotFound) {
-		return nil // The block has been pruned.
 	}
 	return err
 }

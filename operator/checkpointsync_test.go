@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
@@ -173,7 +174,7 @@ func (cl *cluster) checkFalseHistoryIsRejected(l1 *operatortest.CheckpointL1, i 
 	w := types.Writer{}
 	w.U64(uint64(anchor.Height))
 	w.Raw(anchor.Block[:])
-	if err := cl.nodes[0].disk.PutMeta(startCheckpointKey, w.Bytes()); err != nil {
+	if err := cl.nodes[0].disk.PutMeta(history.StartKey, w.Bytes()); err != nil {
 		cl.t.Fatal(err)
 	}
 	if err := cl.nodes[0].checkStartCheckpoint(cl.t.Context()); err == nil ||

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/convictions"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/internal/resumption"
@@ -33,12 +34,13 @@ type Ethereum struct {
 
 // The node finds these optional interfaces of its L1 with type assertions.
 var (
-	_ l1reader.EventSource    = Ethereum{}
-	_ l1reader.ReleaseSource  = Ethereum{}
-	_ l1reader.SlashSource    = Ethereum{}
-	_ l1reader.EjectionSource = Ethereum{}
-	_ l1reader.SlasherSource  = Ethereum{}
-	_ resumption.Source       = Ethereum{}
+	_ l1reader.EventSource     = Ethereum{}
+	_ l1reader.ReleaseSource   = Ethereum{}
+	_ l1reader.SlashSource     = Ethereum{}
+	_ l1reader.EjectionSource  = Ethereum{}
+	_ l1reader.SlasherSource   = Ethereum{}
+	_ history.CheckpointSource = Ethereum{}
+	_ resumption.Source        = Ethereum{}
 )
 
 // NewEthereum returns a reader for deployment d on chain c.
@@ -97,4 +99,9 @@ var _ convictionSource = Ethereum{}
 
 func (e Ethereum) convictionsOf(operator types.Address) keyguard.Convictions {
 	return convictions.Reader{Chain: e.Chain, Deployment: e.deployment, Operator: operator}
+}
+
+// LatestAnchor returns the latest checkpoint as of the finalized L1 block.
+func (e Ethereum) LatestAnchor(ctx context.Context) (*registry.Anchor, error) {
+	return registry.LatestAnchor(ctx, e.Chain, e.deployment)
 }

@@ -3,25 +3,42 @@ package operator
 import (
 	"context"
 	"errors"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/explorer"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// This file manages the old end of the stored chain (docs/operators/syncing.md).
+// openHistory creates the components that manage the old end of the stored chain.
+func (n *Node) openHistory() error {
+	storage := &n.cfg.Storage
+	cfg := history.Config{
+		Params: n.deps.Start.Params, Retain: n.retain, Promised: n.promised,
+		ArchiveFrom: types.Height(storage.ArchiveFrom), SharesOnly: storage.sharesOnly(),
+		RecentPayloads: storage.RecentPayloads, Disk: n.disk, Data: n.data, Tables: n.tables, Progress: n.progress,
+		Gaps: n.indexer.Gaps(), Reindex: n.indexer.Reindex, Now: n.deps.Now, Log: n.deps.Log,
+	}
+	n.history, n.archive = history.NewKeeper(cfg), history.NewArchive(cfg)
+	n.indexer.IsPastRecent = n.history.IsPastRecent
+	return n.registry.Register(n.archive.Metric())
+}
 
-const (
-	historyPoll = 250 * time.Millisecond
-	// Old data is pruned after pruneHeights blocks or after pruneInterval, whichever comes first.
-	pruneHeights  = 1024
-	pruneInterval = time.Minute
-)
+func (n *Node) pruneBlocks(ctx context.Context) error {
+	source, ok := n.deps.L1.(history.CheckpointSource)
+	if !ok || !n.cfg.Storage.PruneBlocks {
+		return nil
+	}
+	return n.history.PruneBlocks(ctx, source)
+}
+
+func (n *Node) checkStartCheckpoint(ctx context.Context) error {
+	return n.history.CheckStart(ctx, n.cfg.DataDir)
+}
 
 // runIndexer indexes the newest blocks, fills the gaps in older ones and prunes the oldest, until ctx ends.
 func (n *Node) runIndexer(ctx context.Context) error {
@@ -36,60 +53,21 @@ func (n *Node) runIndexer(ctx context.Context) error {
 	}
 	fillGaps := func(ctx context.Context) error { return n.indexer.FillGaps(ctx, headers) }
 	group, ctx := errgroup.WithContext(ctx)
-	for _, run := range []func(context.Context) error{n.indexer.Run, fillGaps, n.watchAbsence, n.pruneData,
-		n.archive.run} {
+	for _, run := range []func(context.Context) error{n.indexer.Run, fillGaps, n.watchAbsence, n.history.PruneData,
+		n.archive.Run} {
 		group.Go(func() error { return run(ctx) })
 	}
 	return group.Wait()
 }
 
-// pruneData removes the data that is past the retention period, at startup and then periodically until ctx ends.
-func (n *Node) pruneData(ctx context.Context) error {
-	for ctx.Err() == nil {
-		if _, err := n.disk.Retain(ctx, n.retain); err != nil {
-			return err
-		}
-		wait, cancel := context.WithTimeout(ctx, pruneInterval)
-		_ = n.progress.AwaitIndexed(wait, (n.progress.IndexedHeight()/pruneHeights+1)*pruneHeights)
-		cancel()
-	}
-	return ctx.Err()
-}
+var _ api.Archiver = (*apiView)(nil)
 
-// pruneBlocks deletes old blocks once per epoch until ctx ends, if the configuration asks for that.
-func (n *Node) pruneBlocks(ctx context.Context) error {
-	source, ok := n.deps.L1.(checkpointSource)
-	if !ok || !n.cfg.Storage.PruneBlocks {
+// Archived implements api.Archiver.
+func (v *apiView) Archived() *schema.Archive {
+	if !v.retain.Archive {
 		return nil
 	}
-	params := &n.deps.Start.Params
-	for {
-		indexed := n.progress.IndexedHeight()
-		horizon, err := n.disk.Horizon(n.retain)
-		if err != nil {
-			return err
-		}
-		// Aggregators and new nodes need the epoch of the latest checkpoint, however old it is. Keeping one more epoch
-		// serves the peers whose retention period starts slightly earlier. Blocks in a gap stay, because the gap filler
-		// may be using them.
-		if anchor, err := source.LatestAnchor(ctx); err != nil {
-			if ctx.Err() == nil {
-				n.deps.Log.Warn().Err(err).Msg("failed to read the latest checkpoint from Ethereum, so old blocks " +
-					"are not deleted until the next epoch; check l1_rpc")
-			}
-		} else if epoch := params.EpochOf(min(horizon, indexed, anchor.Height)); epoch > 2 &&
-			n.indexer.Gaps().Last(params.First(epoch-1)) == 0 {
-			if err := n.disk.PruneBlocks(ctx, params.First(epoch-1)); err != nil {
-				return err
-			}
-		}
-		if err := n.progress.AwaitIndexed(ctx, params.First(params.EpochOf(indexed)+1)); err != nil {
-			return err
-		}
-		if err := clock.Sleep(ctx, historyPoll); err != nil {
-			return err
-		}
-	}
+	return v.archive.Claim(v.FirstHeight())
 }
 
 var _ explorer.PartialHistory = (*apiView)(nil)

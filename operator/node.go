@@ -26,6 +26,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/admission"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/fairorder"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
@@ -79,7 +80,8 @@ type Node struct {
 	decryption      *decryption.Service
 	blocks          *consensus.BlockFetcher
 	indexer         *indexer.Indexer
-	archive         *archiveState
+	history         *history.Keeper
+	archive         *history.Archive
 	fairOrder       *fairorder.Service
 	upgrade         *upgrade.Coordinator
 	releases        *l1reader.Releases
@@ -134,7 +136,8 @@ func (n *Node) Run(ctx context.Context) error {
 		n.network.Run, n.serveAPI, n.runConsensus, n.batches.Run, n.soundness.Run, n.runIndexer,
 		n.doppelganger.Run, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
-		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore, n.trimPayloads, n.fairOrder.Run, n.decryption.Run,
+		n.progress.Traces.Run, n.disk.RunVerifier, n.history.Repair, n.history.TrimPayloads, n.fairOrder.Run,
+		n.decryption.Run,
 		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.run,
 	} {
 		group.Go(func() error { return run(ctx) })

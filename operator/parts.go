@@ -202,14 +202,14 @@ func (n *Node) openIndexer() (err error) {
 		n.retain, n.deps.Log); err != nil {
 		return err
 	}
-	n.indexer.RefetchBlock, n.indexer.IsPastRecent = n.blocks.Refetch, n.isPastRecent
+	n.indexer.RefetchBlock = n.blocks.Refetch
 	height, transactions, bytes := n.indexer.Position()
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, height, transactions, bytes)
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {
 		n.indexer.BeforeIndex = delay
 	}
 	n.noteAbsent()
-	if err := n.openArchiveState(); err != nil {
+	if err := n.openHistory(); err != nil {
 		return err
 	}
 	return n.registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{

@@ -1,21 +1,13 @@
 package operator
 
 import (
-	"context"
-	"time"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/availability"
-	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// This file implements storage.shares_only (docs/internals/tiramisu.md, "What an operator keeps").
-
-// maxTrimInterval is the longest time between two deletions of old payloads.
-const maxTrimInterval = 10 * time.Second
+// This file wires storage.shares_only (docs/internals/tiramisu.md, "What an operator keeps").
 
 // reopenEpoch loads the stake table of a past epoch if necessary, and reports whether the epoch is open.
 func (n *Node) reopenEpoch(e types.Epoch) bool {
@@ -63,41 +55,4 @@ func (n *Node) retainedBlock(h types.Height) *types.Block {
 		return nil
 	}
 	return b
-}
-
-// recentSince returns the timestamp after which blocks keep their whole payloads.
-func (n *Node) recentSince() uint64 {
-	return uint64(max(0, n.deps.Now().Add(-n.cfg.Storage.RecentPayloads).UnixMilli()))
-}
-
-func (n *Node) isPastRecent(b *types.Block) bool {
-	return n.cfg.Storage.sharesOnly() && b.Header.TimestampMs <= n.recentSince()
-}
-
-// trimPayloads periodically deletes the whole payloads of old, indexed blocks until ctx ends. A failure is retried, and
-// does not stop the node, because it only delays freeing disk space.
-func (n *Node) trimPayloads(ctx context.Context) error {
-	if !n.cfg.Storage.sharesOnly() {
-		return nil
-	}
-	for {
-		if err := clock.Sleep(ctx, min(maxTrimInterval, n.cfg.Storage.RecentPayloads)); err != nil {
-			return err
-		}
-		err := n.disk.Trim(ctx, store.TrimPolicy{Height: n.progress.IndexedHeight(), TimestampMs: n.recentSince(),
-			Reduce: n.reducePayload})
-		if err != nil && ctx.Err() == nil {
-			n.deps.Log.Warn().Err(err).Msg("failed to delete old payloads for storage.shares_only, so their disk " +
-				"space is not freed yet; retrying")
-		}
-	}
-}
-
-// reducePayload returns what this node must keep of an old payload. It keeps everything if the epoch's stake table is
-// not stored, because it then cannot compute its share.
-func (n *Node) reducePayload(ctx context.Context, e types.Epoch, commitment types.Hash) (store.Keep, error) {
-	if !n.reopenEpoch(e) {
-		return store.KeepPayload, nil
-	}
-	return n.data.Reduce(ctx, e, commitment)
 }

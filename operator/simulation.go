@@ -14,7 +14,6 @@ import (
 func init() {
 	inspect.HooksOf = func(deps any) *inspect.Hooks { return &deps.(*Dependencies).simulation }
 	inspect.PartsOf = func(node any) *inspect.Node { return node.(*Node).parts() }
-	inspect.Limits.PruneInterval = pruneInterval
 }
 
 // parts returns the components that New has created so far.
@@ -27,9 +26,8 @@ func (n *Node) parts() *inspect.Node {
 		Reservations: n.reservations, Server: n.server, Blobs: n.blobs, Indexer: n.indexer,
 
 		NewView: n.inspectView, Close: n.close, TxLimit: n.txLimit, ReopenEpoch: n.reopenEpoch,
-		DACommittee: n.daCommittee, Membership: n.membership,
+		DACommittee: n.daCommittee, Membership: n.membership, Archive: n.archive,
 
-		ArchiveChecked: func() bool { return n.archive.checked.Load() },
 		BlobsScanned: func(h types.Height) bool {
 			n.blobScan.mu.Lock()
 			defer n.blobScan.mu.Unlock()

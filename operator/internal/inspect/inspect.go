@@ -4,7 +4,6 @@ package inspect
 import (
 	"context"
 	"net/http"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
@@ -39,10 +39,6 @@ var (
 	HooksOf func(deps any) *Hooks
 	// PartsOf returns the parts of an *operator.Node.
 	PartsOf func(node any) *Node
-	// Limits holds the constants of a node on which the timing of scenarios depends.
-	Limits struct {
-		PruneInterval time.Duration
-	}
 )
 
 // Hooks holds the parts that a simulation replaces, so that it can run many nodes in one process. It is zero in a real
@@ -86,6 +82,7 @@ type Node struct {
 	Indexer      *indexer.Indexer
 	Upgrade      *upgrade.Coordinator
 	Membership   *membership.Tracker
+	Archive      *history.Archive
 	Consensus    *consensus.Consensus
 	Reservations *reservations.Book
 	Server       *api.Server
@@ -97,8 +94,7 @@ type Node struct {
 	ReopenEpoch func(types.Epoch) bool
 	DACommittee func(types.Epoch) []types.OperatorIndex
 
-	ArchiveChecked func() bool             // Whether an archive has listed its missing payloads.
-	BlobsScanned   func(types.Height) bool // Whether the scan for lost shares has passed a height.
+	BlobsScanned func(types.Height) bool // Whether the scan for lost shares has passed a height.
 }
 
 // View is the backend of a node's API, without HTTP.

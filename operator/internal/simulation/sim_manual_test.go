@@ -13,7 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/core/bls"
-	"github.com/espresso-avs/espresso/operator/internal/inspect"
+	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
@@ -201,5 +201,5 @@ func (o *simOperator) lowerRetention(e simEvent) {
 	s.sleep(time.Second)
 	o.cfg.Storage.Retention = uint64(time.Duration(e.For) * time.Second / simL1Block)
 	o.switchOn()
-	s.sleep(time.Duration(e.For)*time.Second + inspect.Limits.PruneInterval)
+	s.sleep(time.Duration(e.For)*time.Second + history.PruneInterval)
 }

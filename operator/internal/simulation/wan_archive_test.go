@@ -25,7 +25,7 @@ func (w *wan) restartWith(i int, settings map[string]string) {
 // checkedClaim returns the first height that node i advertises, after checking that it stores all later payloads.
 func (w *wan) checkedClaim(i int) types.Height {
 	w.t.Helper()
-	w.until("the archive is checked", w.nodes[i].ArchiveChecked)
+	w.until("the archive is checked", w.nodes[i].Archive.Checked)
 	from := w.views[i].Archived().From
 	for h := max(from, 1); h <= w.views[i].Tip(); h++ {
 		b, err := w.views[i].Block(w.t.Context(), h)

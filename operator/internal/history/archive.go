@@ -1,4 +1,4 @@
-package operator
+package history
 
 import (
 	"context"
@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
@@ -24,58 +23,37 @@ import (
 // archivePoll is the time between two checks of an archive's gaps and damaged payloads.
 const archivePoll = 2 * time.Second
 
-// archiveState reports which history a node with storage.archive has (docs/operators/syncing.md, "Archives").
-type archiveState struct {
-	disk     *store.Store
-	progress *progress.Progress
-	retain   store.Retention
-	gaps     *indexer.GapSet
-	reindex  func(indexer.Gap) error
-	log      zerolog.Logger
-	from     types.Height // The first height whose absence is a problem.
-	// peerRetention is the number of L1 blocks for which every operator retains a payload.
-	peerRetention uint64
+// Archive reports which history a node with storage.archive has (docs/operators/syncing.md, "Archives").
+type Archive struct {
+	cfg Config
 
 	checked atomic.Bool   // The gaps include the payloads that earlier settings have deleted.
 	damaged atomic.Uint64 // The last height whose payload waits for a repair, or 0.
 	problem atomic.Pointer[string]
 }
 
-func (n *Node) openArchiveState() error {
-	n.archive = &archiveState{
-		disk:          n.disk,
-		progress:      n.progress,
-		retain:        n.retain,
-		gaps:          n.indexer.Gaps(),
-		reindex:       n.indexer.Reindex,
-		log:           n.deps.Log,
-		from:          types.Height(n.cfg.Storage.ArchiveFrom),
-		peerRetention: n.promised,
-	}
-	return n.registry.Register(n.archive.metric())
-}
+// NewArchive returns the state of a node's archive. It reports nothing if the node prunes.
+func NewArchive(cfg Config) *Archive { return &Archive{cfg: cfg} }
 
-var _ api.Archiver = (*apiView)(nil)
+// Checked reports whether the archive has listed its missing payloads.
+func (a *Archive) Checked() bool { return a.checked.Load() }
 
-// Archived implements api.Archiver. The claim starts after the last payload that is missing or damaged.
-func (v *apiView) Archived() *schema.Archive {
-	if !v.retain.Archive {
-		return nil
-	}
-	a, from := v.archive, v.FirstHeight()
-	lacks := max(a.gaps.Last(v.disk.Tip().Height), types.Height(a.damaged.Load()))
+// Claim returns the history that the archive offers. The claim starts after the last payload that is missing or
+// damaged, and not before the first stored block.
+func (a *Archive) Claim(first types.Height) *schema.Archive {
+	lacks := max(a.cfg.Gaps.Last(a.cfg.Disk.Tip().Height), types.Height(a.damaged.Load()))
 	if !a.checked.Load() {
-		lacks = max(lacks, v.Tip())
+		lacks = max(lacks, a.cfg.Progress.IndexedHeight())
 	}
 	if lacks > 0 {
-		from = max(from, lacks+1)
+		first = max(first, lacks+1)
 	}
-	return &schema.Archive{From: from, Namespaces: []types.NamespaceID{}}
+	return &schema.Archive{From: first, Namespaces: []types.NamespaceID{}}
 }
 
-// services returns the archive's entry of the health check, or nothing if the node prunes.
-func (a *archiveState) services() []api.Service {
-	if a == nil || !a.retain.Archive {
+// Services returns the archive's entry of the health check, or nothing if the node prunes.
+func (a *Archive) Services() []api.Service {
+	if a == nil || !a.cfg.Retain.Archive {
 		return nil
 	}
 	s := api.Service{ID: string(progress.Archive), Name: "Archive", Status: api.Up,
@@ -86,28 +64,29 @@ func (a *archiveState) services() []api.Service {
 	return []api.Service{s}
 }
 
-func (a *archiveState) metric() prometheus.Collector {
+// Metric returns the gauge of the blocks whose payloads the archive lacks.
+func (a *Archive) Metric() prometheus.Collector {
 	return retention.MissingBlocks(func() uint64 {
-		if !a.retain.Archive {
+		if !a.cfg.Retain.Archive {
 			return 0
 		}
-		_, heights := a.gaps.Since(a.from)
+		_, heights := a.cfg.Gaps.Since(a.cfg.ArchiveFrom)
 		return heights
 	})
 }
 
-// run keeps the state current until ctx ends or the store fails. It returns nil at once if the node prunes.
-func (a *archiveState) run(ctx context.Context) error {
-	if !a.retain.Archive {
+// Run keeps the state current until ctx ends or the store fails. It returns nil at once if the node prunes.
+func (a *Archive) Run(ctx context.Context) error {
+	if !a.cfg.Retain.Archive {
 		return nil
 	}
-	trimmed, err := a.disk.TrimmedHeight()
+	trimmed, err := a.cfg.Disk.TrimmedHeight()
 	if err == nil {
 		err = a.restoreDeleted(ctx, trimmed)
 	}
 	for ; err == nil; err = clock.Sleep(ctx, archivePoll) {
-		if trimmed > 0 && a.gaps.Last(trimmed) == 0 {
-			trimmed, err = 0, a.disk.ResetTrim()
+		if trimmed > 0 && a.cfg.Gaps.Last(trimmed) == 0 {
+			trimmed, err = 0, a.cfg.Disk.ResetTrim()
 		}
 		if err := errors.Join(err, a.findDamage(), a.checkGaps()); err != nil {
 			return fmt.Errorf("check the archive: %w", err)
@@ -119,8 +98,8 @@ func (a *archiveState) run(ctx context.Context) error {
 
 // restoreDeleted passes the payloads to the gap filler that the node pruned or reduced to shares before it became an
 // archive. The filler skips the heights that are still stored.
-func (a *archiveState) restoreDeleted(ctx context.Context, trimmed types.Height) error {
-	first, err := a.disk.First()
+func (a *Archive) restoreDeleted(ctx context.Context, trimmed types.Height) error {
+	first, err := a.cfg.Disk.First()
 	if err != nil {
 		return err
 	}
@@ -132,28 +111,28 @@ func (a *archiveState) restoreDeleted(ctx context.Context, trimmed types.Height)
 	if pruned {
 		trimmed = math.MaxUint64
 	}
-	return a.reindex(indexer.Gap{From: first, To: trimmed})
+	return a.cfg.Reindex(indexer.Gap{From: first, To: trimmed})
 }
 
 // lacksOldest reports whether the first payload of the stored chain was pruned, which shows that others may have been.
-func (a *archiveState) lacksOldest(ctx context.Context, first types.Height) (bool, error) {
-	for h := first; h <= a.progress.IndexedHeight() && ctx.Err() == nil; h++ {
-		b, err := a.disk.BlockAt(h)
+func (a *Archive) lacksOldest(ctx context.Context, first types.Height) (bool, error) {
+	for h := first; h <= a.cfg.Progress.IndexedHeight() && ctx.Err() == nil; h++ {
+		b, err := a.cfg.Disk.BlockAt(h)
 		if err != nil {
 			return false, err
 		} else if b.Header.PayloadSize > 0 {
-			inGap := a.gaps.Last(h) == h
-			stored, err := a.disk.HasPayload(b.Slot.Epoch, b.Header.Payload)
+			inGap := a.cfg.Gaps.Last(h) == h
+			stored, err := a.cfg.Disk.HasPayload(b.Slot.Epoch, b.Header.Payload)
 			return !stored && !inGap, err
 		}
 	}
 	return false, ctx.Err()
 }
 
-func (a *archiveState) findDamage() error {
+func (a *Archive) findDamage() error {
 	var last types.Height
-	r, err := a.disk.NextRepair(nil)
-	for ; r != nil && err == nil; r, err = a.disk.NextRepair(r) {
+	r, err := a.cfg.Disk.NextRepair(nil)
+	for ; r != nil && err == nil; r, err = a.cfg.Disk.NextRepair(r) {
 		if r.Block != nil {
 			last = max(last, r.Block.Height)
 		}
@@ -163,22 +142,22 @@ func (a *archiveState) findDamage() error {
 }
 
 // checkGaps sets the problem, and logs it if it is new.
-func (a *archiveState) checkGaps() error {
+func (a *Archive) checkGaps() error {
 	text, err := a.describeGaps()
 	if err != nil || text == "" {
 		a.problem.Store(nil)
 		return err
 	}
 	if previous := a.problem.Swap(&text); previous == nil || *previous != text {
-		a.log.Warn().Uint64("last_missing_height", uint64(a.gaps.Last(a.disk.Tip().Height))).Msg(text)
+		a.cfg.Log.Warn().Uint64("last_missing_height", uint64(a.cfg.Gaps.Last(a.cfg.Disk.Tip().Height))).Msg(text)
 	}
 	return nil
 }
 
 // describeGaps returns a problem if the oldest missing payload has passed half of the peers' retention period.
-func (a *archiveState) describeGaps() (string, error) {
-	disk := a.disk
-	lowest, heights := a.gaps.Since(a.from)
+func (a *Archive) describeGaps() (string, error) {
+	disk := a.cfg.Disk
+	lowest, heights := a.cfg.Gaps.Since(a.cfg.ArchiveFrom)
 	if heights == 0 {
 		return "", nil
 	}
@@ -187,8 +166,8 @@ func (a *archiveState) describeGaps() (string, error) {
 	if err := errors.Join(firstErr, err); err != nil {
 		return "", err
 	}
-	pruned, prunedErr := disk.Expired(oldest, store.Retention{L1Blocks: a.peerRetention})
-	urgent, err := disk.Expired(oldest, store.Retention{L1Blocks: (a.peerRetention + 1) / 2})
+	pruned, prunedErr := disk.Expired(oldest, store.Retention{L1Blocks: a.cfg.Promised})
+	urgent, err := disk.Expired(oldest, store.Retention{L1Blocks: (a.cfg.Promised + 1) / 2})
 	switch err := errors.Join(prunedErr, err); {
 	case err != nil || !urgent:
 		return "", err

@@ -1,4 +1,4 @@
-package operator
+package history
 
 import (
 	"context"
@@ -15,15 +15,15 @@ const (
 	maxRepairRetry   = time.Minute
 )
 
-// repairStore fetches damaged payloads and shares from peers until ctx ends. A failure is retried and reported by the
+// Repair fetches damaged payloads and shares from peers until ctx ends. A failure is retried and reported by the
 // health check. It does not stop the node, which can still vote and serve all other blocks.
-func (n *Node) repairStore(ctx context.Context) error {
+func (k *Keeper) Repair(ctx context.Context) error {
 	delays := backoff.New(firstRepairRetry, maxRepairRetry)
 	for {
 		var retry <-chan time.Time
-		if err := n.repairPayloads(ctx); err != nil && ctx.Err() == nil {
+		if err := k.repairPayloads(ctx); err != nil && ctx.Err() == nil {
 			delay := delays.Next()
-			n.deps.Log.Warn().Err(err).Stringer("retry_in", delay).Msg("failed to repair damaged payloads")
+			k.cfg.Log.Warn().Err(err).Stringer("retry_in", delay).Msg("failed to repair damaged payloads")
 			retry = time.After(delay)
 		} else {
 			delays.Reset()
@@ -31,17 +31,17 @@ func (n *Node) repairStore(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-n.disk.RepairNeeded():
+		case <-k.cfg.Disk.RepairNeeded():
 		case <-retry:
 		}
 	}
 }
 
 // repairPayloads tries each queued payload once, and returns the last error.
-func (n *Node) repairPayloads(ctx context.Context) (last error) {
-	r, err := n.disk.NextRepair(nil)
-	for ; r != nil && err == nil && ctx.Err() == nil; r, err = n.disk.NextRepair(r) {
-		if err := n.repairPayload(ctx, r); err != nil {
+func (k *Keeper) repairPayloads(ctx context.Context) (last error) {
+	r, err := k.cfg.Disk.NextRepair(nil)
+	for ; r != nil && err == nil && ctx.Err() == nil; r, err = k.cfg.Disk.NextRepair(r) {
+		if err := k.repairPayload(ctx, r); err != nil {
 			last = err
 		}
 	}
@@ -50,17 +50,17 @@ func (n *Node) repairPayloads(ctx context.Context) (last error) {
 
 // repairPayload restores one payload, unless it is past the retention period. An undecided payload is also skipped,
 // because the indexer retrieves it if its block is decided later.
-func (n *Node) repairPayload(ctx context.Context, r *store.Repair) error {
+func (k *Keeper) repairPayload(ctx context.Context, r *store.Repair) error {
 	if r.Block == nil {
-		return n.disk.FinishRepair(r)
+		return k.cfg.Disk.FinishRepair(r)
 	}
-	expired, err := n.disk.Expired(r.Block, n.retain)
+	expired, err := k.cfg.Disk.Expired(r.Block, k.cfg.Retain)
 	if err == nil && !expired {
-		n.tables.TableOrStored(r.Epoch) // reopens an old epoch
-		err = n.data.Repair(ctx, r.Block)
+		k.cfg.Tables.TableOrStored(r.Epoch) // reopens an old epoch
+		err = k.cfg.Data.Repair(ctx, r.Block)
 	}
 	if err != nil {
 		return err
 	}
-	return n.disk.FinishRepair(r)
+	return k.cfg.Disk.FinishRepair(r)
 }

@@ -1,4 +1,4 @@
-package operator
+package history
 
 import (
 	"errors"
@@ -21,7 +21,7 @@ func TestArchiveWarnsBeforeItsPeersPrune(t *testing.T) {
 	age, gaps := tip.Header.L1.Number-oldest.Header.L1.Number, &indexer.GapSet{}
 	gaps.Add(indexer.Gap{From: 1, To: 1})
 	for retention, want := range map[uint64]string{3 * age: "", 2 * age: "will prune soon", age: "other archives"} {
-		a := &archiveState{disk: disk, gaps: gaps, peerRetention: retention}
+		a := NewArchive(Config{Disk: disk, Gaps: gaps, Promised: retention})
 		if got, err := a.describeGaps(); err != nil || !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("age %d, retention %d: got %q and %v, want %q", age, retention, got, err, want)
 		}
