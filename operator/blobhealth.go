@@ -14,7 +14,7 @@ import (
 func (n *Node) blobService() api.Service {
 	s := api.Service{ID: string(progress.Blobs), Name: "Blobs", Status: api.Up,
 		Description: fmt.Sprintf("this node signs receipts and has its shares of blobs (%d shares are missing, and "+
-			"%d older blocks are not checked yet)", n.blobs.Missing(), n.blobScan.unchecked.Size())}
+			"%d older blocks are not checked yet)", n.blobs.Missing(), n.blobScan.Unchecked())}
 	var problems []string
 	if err := n.receiptProblem(); err != nil {
 		problems = append(problems, "this node signs no receipts for blobs: "+err.Error())
@@ -38,7 +38,7 @@ func (n *Node) blobMetrics() []prometheus.Collector {
 	return []prometheus.Collector{
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_blob_unchecked_blocks",
 			Help: "Upper bound on the older blocks that this node still has to check for missing shares of blobs."},
-			func() float64 { return float64(n.blobScan.unchecked.Size()) }),
+			func() float64 { return float64(n.blobScan.Unchecked()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_blob_receipts_failing",
 			Help: "1 if this node signs no receipts for blobs although it should, otherwise 0."},
 			func() float64 {

@@ -72,8 +72,7 @@ func (n *Node) openBlobs(v *apiView) error {
 	n.blobs = blobs.New(cfg)
 	n.blobs.Handle(n.network)
 	n.registry.MustRegister(n.blobs.Metrics()...)
-	n.blobScan = &blobScan{chain: cfg.Chain, store: shares, check: n.blobs.CheckBlock,
-		bytesPerSecond: limits.FetchMBPerSec << 20, log: n.deps.Log}
+	n.blobScan = blobs.NewScan(n.blobs, limits.FetchMBPerSec<<20)
 	n.registry.MustRegister(n.blobMetrics()...)
 	n.server.ServeBlobs(blobAPI{n, v})
 	return nil

@@ -102,7 +102,7 @@ type Node struct {
 	server    *api.Server
 	admission *admission.Gate
 	blobs     *blobs.Service
-	blobScan  *blobScan
+	blobScan  *blobs.Scan
 }
 
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
@@ -138,7 +138,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.history.Repair, n.history.TrimPayloads, n.fairOrder.Run,
 		n.decryption.Run,
-		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.run,
+		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.Run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

@@ -2,7 +2,6 @@ package operator
 
 import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/internal/inspect"
@@ -26,13 +25,7 @@ func (n *Node) parts() *inspect.Node {
 		Reservations: n.reservations, Server: n.server, Blobs: n.blobs, Indexer: n.indexer,
 
 		NewView: n.inspectView, Close: n.close, TxLimit: n.txLimit, ReopenEpoch: n.reopenEpoch,
-		DACommittee: n.daCommittee, Membership: n.membership, Archive: n.archive,
-
-		BlobsScanned: func(h types.Height) bool {
-			n.blobScan.mu.Lock()
-			defer n.blobScan.mu.Unlock()
-			return n.blobScan.next > h && n.blobScan.unchecked.Size() == 0
-		},
+		DACommittee: n.daCommittee, Membership: n.membership, Archive: n.archive, BlobScan: n.blobScan,
 	}
 }
 

@@ -87,14 +87,13 @@ type Node struct {
 	Reservations *reservations.Book
 	Server       *api.Server
 	Blobs        *blobs.Service
+	BlobScan     *blobs.Scan
 
 	NewView     func() *View
 	Close       func() error // Closes a node that has not run.
 	TxLimit     func() int
 	ReopenEpoch func(types.Epoch) bool
 	DACommittee func(types.Epoch) []types.OperatorIndex
-
-	BlobsScanned func(types.Height) bool // Whether the scan for lost shares has passed a height.
 }
 
 // View is the backend of a node's API, without HTTP.

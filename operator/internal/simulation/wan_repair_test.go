@@ -31,7 +31,7 @@ func (w *wan) loseDataDirectory(i int) {
 	w.restartFromCheckpoint(i)
 	n, tip := w.nodes[i], w.views[(i+1)%len(w.nodes)].Tip()
 	w.until("the end of the repair", func() bool {
-		return n.BlobsScanned(tip) && n.Indexer.Gaps().Size() == 0 && n.Blobs.Missing() == 0
+		return n.BlobScan.HasPassed(tip) && n.Indexer.Gaps().Size() == 0 && n.Blobs.Missing() == 0
 	})
 }
 

@@ -1,4 +1,4 @@
-package operator
+package blobs
 
 import (
 	"context"
@@ -11,12 +11,11 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
-	"github.com/espresso-avs/espresso/operator/internal/blobs"
 )
 
 // scannedChain has blocks of 1,000 bytes, which stopped at height 3,000. Those below height 100 have expired.
 type scannedChain struct {
-	blobs.Chain
+	Chain
 	mu         sync.Mutex // Guards the fields below.
 	unreadable func(types.Height) bool
 	checks     map[types.Height]int // The successful ones.
@@ -47,10 +46,10 @@ func (c *scannedChain) check(_ context.Context, h types.Height) (int, error) {
 // scan runs a scan for the given time, and returns how many blocks it has checked and left unchecked.
 func (c *scannedChain) scan(t *testing.T, dir string, d time.Duration) (checked int, left uint64) {
 	c.checks, c.failures = map[types.Height]int{}, 0
-	s := &blobScan{chain: c, store: blobs.NewStore(dir, blobs.Limits{}), check: c.check, bytesPerSecond: 100_000}
+	s := &Scan{chain: c, store: NewStore(dir, Limits{}), check: c.check, bytesPerSecond: 100_000}
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
-	_ = s.run(ctx) // It only ends with ctx.
+	_ = s.Run(ctx) // It only ends with ctx.
 	for h, count := range c.checks {
 		if count > 1 || h < 100 {
 			t.Fatalf("height %d was checked %d times", h, count)
@@ -59,7 +58,7 @@ func (c *scannedChain) scan(t *testing.T, dir string, d time.Duration) (checked 
 	return len(c.checks), s.unchecked.Size()
 }
 
-func TestBlobScanChecksEachBlockOnceDespiteUnreadableOnes(t *testing.T) {
+func TestScanChecksEachBlockOnceDespiteUnreadableOnes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, dir := &scannedChain{unreadable: func(h types.Height) bool { return h%1000 == 0 }}, t.TempDir()
 		if checked, left := c.scan(t, dir, 20*time.Minute); checked != 2898 || left != 3 || c.failures > 1000 {

@@ -1,4 +1,4 @@
-package operator
+package blobs
 
 import (
 	"context"
@@ -15,7 +15,6 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
 )
 
@@ -28,11 +27,11 @@ const (
 
 var errScanRemoved = errors.New("the position of the scan was removed")
 
-// blobScan checks each block of the slashable window once for blobs whose shares this node lacks. It follows the tip,
+// Scan checks each block of the slashable window once for blobs whose shares this node lacks. It follows the tip,
 // where payloads are still in memory, and leaves older and unreadable blocks to a second goroutine.
-type blobScan struct {
-	chain          blobs.Chain
-	store          *blobs.Store
+type Scan struct {
+	chain          Chain
+	store          *Store
 	check          func(context.Context, types.Height) (size int, _ error)
 	bytesPerSecond int // The limit for reading older payloads.
 	log            zerolog.Logger
@@ -42,8 +41,23 @@ type blobScan struct {
 	unchecked indexer.GapSet // The heights below next that are not checked yet.
 }
 
-// run scans until ctx ends. It starts over if its saved position is removed, because shares may be gone too.
-func (s *blobScan) run(ctx context.Context) error {
+// NewScan returns a scan for a service. It reads older payloads at the given rate.
+func NewScan(s *Service, bytesPerSecond int) *Scan {
+	return &Scan{chain: s.Chain, store: s.Store, check: s.CheckBlock, bytesPerSecond: bytesPerSecond, log: s.Log}
+}
+
+// Unchecked returns an upper bound on the number of older blocks that are not checked yet.
+func (s *Scan) Unchecked() uint64 { return s.unchecked.Size() }
+
+// HasPassed reports whether all blocks up to height h are checked.
+func (s *Scan) HasPassed(h types.Height) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.next > h && s.unchecked.Size() == 0
+}
+
+// Run scans until ctx ends. It starts over if its saved position is removed, because shares may be gone too.
+func (s *Scan) Run(ctx context.Context) error {
 	for {
 		s.load()
 		group, scan := errgroup.WithContext(ctx)
@@ -57,7 +71,7 @@ func (s *blobScan) run(ctx context.Context) error {
 	}
 }
 
-func (s *blobScan) load() {
+func (s *Scan) load() {
 	const all = ^types.Height(0)
 	s.unchecked.Remove(0, all)
 	r := s.store.Position()
@@ -69,7 +83,7 @@ func (s *blobScan) load() {
 }
 
 // saveRegularly saves the position until ctx ends. After a restart, the blocks since the last save are checked again.
-func (s *blobScan) saveRegularly(ctx context.Context) error {
+func (s *Scan) saveRegularly(ctx context.Context) error {
 	for saved := false; ; {
 		if saved && !s.store.HasPosition() {
 			return errScanRemoved
@@ -91,7 +105,7 @@ func (s *blobScan) saveRegularly(ctx context.Context) error {
 }
 
 // followTip checks new blocks. If it is far behind or cannot read one, it adds all up to the tip to the unchecked ones.
-func (s *blobScan) followTip(ctx context.Context, skipped chan<- struct{}) error {
+func (s *Scan) followTip(ctx context.Context, skipped chan<- struct{}) error {
 	for {
 		if err := errors.Join(s.chain.Await(ctx, s.next), ctx.Err()); err != nil {
 			return err
@@ -117,7 +131,7 @@ func (s *blobScan) followTip(ctx context.Context, skipped chan<- struct{}) error
 }
 
 // checkOlder passes over the unchecked blocks until ctx ends.
-func (s *blobScan) checkOlder(ctx context.Context, skipped <-chan struct{}) error {
+func (s *Scan) checkOlder(ctx context.Context, skipped <-chan struct{}) error {
 	for delays := backoff.New(firstScanRetry, maxScanRetry); ctx.Err() == nil; {
 		if s.unchecked.Size() == 0 {
 			delays.Reset()
@@ -138,7 +152,7 @@ func (s *blobScan) checkOlder(ctx context.Context, skipped <-chan struct{}) erro
 // pass checks each gap from the top, as the indexer fills its own, and returns the bytes that it has read. After an
 // unreadable block, it tries only one random height below it. A pass therefore costs little while the indexer is still
 // downloading, and a payload that no peer has does not hide the older ones.
-func (s *blobScan) pass(ctx context.Context) (bytes int) {
+func (s *Scan) pass(ctx context.Context) (bytes int) {
 	if horizon, err := s.chain.RepairHorizon(); err == nil && horizon > 0 {
 		s.unchecked.Remove(0, horizon-1)
 	}
