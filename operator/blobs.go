@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/apiview"
 	"github.com/espresso-avs/espresso/operator/internal/blobs"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -42,7 +43,7 @@ func (b Blobs) validate(errs *configfile.Faults) {
 }
 
 // openBlobs creates the service for blobs, and adds it to the API server.
-func (n *Node) openBlobs(v *apiView) error {
+func (n *Node) openBlobs(v *apiview.View) error {
 	limits := n.cfg.Blobs.withDefaults()
 	shares := blobs.NewStore(filepath.Join(n.cfg.DataDir, "blobs"), blobs.Limits{
 		Bytes:    int64(limits.DiskGB * 1e9),
@@ -59,7 +60,7 @@ func (n *Node) openBlobs(v *apiView) error {
 		Params:       n.deps.Start.Params,
 		Crypto:       n.deps.crypto(),
 		Sign:         n.signer.Sign,
-		Chain:        blobChain{v, n},
+		Chain:        v.BlobChain(n.promised, n.isCurrent),
 		Store:        shares,
 		Data:         data,
 		Network:      n.network,
@@ -74,7 +75,7 @@ func (n *Node) openBlobs(v *apiView) error {
 	n.registry.MustRegister(n.blobs.Metrics()...)
 	n.blobScan = blobs.NewScan(n.blobs, limits.FetchMBPerSec<<20)
 	n.registry.MustRegister(n.blobMetrics()...)
-	n.server.ServeBlobs(blobAPI{n, v})
+	n.server.ServeBlobs(blobAPI{n})
 	return nil
 }
 
@@ -95,65 +96,19 @@ func (f blobFetcher) Fetch(ctx context.Context, e types.Epoch, to types.Operator
 	return f.Request(ctx, e, to, blobs.ProtoShare, request, limit)
 }
 
-// blobChain implements blobs.Chain.
-type blobChain struct {
-	*apiView
-	n *Node
-}
-
-// IsCurrent implements blobs.Chain. It allows more lag than Node.isCurrent, because a receipt covers many heights.
-func (c blobChain) IsCurrent(h types.Height) bool {
-	tip := c.disk.Tip().Height
-	return h+blob.Window/4 >= tip && c.n.isCurrent(tip)
-}
-
-// Payload implements blobs.Chain. It skips a payload that is too small to contain a reference.
-func (c blobChain) Payload(ctx context.Context, h types.Height) ([]byte, []types.Namespace, error) {
-	b, err := c.Block(ctx, h)
-	if err != nil || b.Header.PayloadSize < uint64(blob.ReferenceSize(1)) {
-		return nil, nil, err
-	}
-	if err := c.checkRetention(b); err != nil {
-		return nil, nil, err
-	}
-	data, err := c.readPayload(ctx, b)
-	if err != nil || !data.Sound {
-		return nil, nil, err
-	}
-	return data.Payload, data.Namespaces, nil
-}
-
-// Horizon implements blobs.Chain. It also applies to an archive, whose quotas would otherwise never be released.
-func (c blobChain) Horizon() (types.Height, error) { return c.horizonOf(c.retain.L1Blocks) }
-
-// RepairHorizon implements blobs.Chain.
-func (c blobChain) RepairHorizon() (types.Height, error) { return c.horizonOf(c.n.promised) }
-
-func (c blobChain) horizonOf(l1Blocks uint64) (types.Height, error) {
-	first, firstErr := c.disk.First()
-	horizon, err := c.disk.Horizon(store.Retention{L1Blocks: l1Blocks})
-	if horizon <= first {
-		horizon = 0 // The node started at a checkpoint, and does not know the age of earlier blocks.
-	}
-	return horizon, errors.Join(firstErr, err)
-}
-
 // blobAPI implements api.Blobs.
-type blobAPI struct {
-	n    *Node
-	view *apiView
-}
+type blobAPI struct{ n *Node }
 
 // MaxBlob implements api.Blobs.
 func (b blobAPI) MaxBlob() int { return b.n.cfg.Blobs.withDefaults().MaxBytes }
 
 // SubmitBlob implements api.Blobs.
 func (b blobAPI) SubmitBlob(ctx context.Context, ns types.NamespaceID, data []byte) (schema.OrderedBlob, error) {
-	return b.view.admission.SubmitBlob(ctx, b.n.blobs, ns, data)
+	return b.n.admission.SubmitBlob(ctx, b.n.blobs, ns, data)
 }
 
 // Blob implements api.Blobs.
 func (b blobAPI) Blob(ctx context.Context, h types.Height, ns types.NamespaceID, index int) ([]byte, error) {
 	opening, err := b.n.blobs.Blob(ctx, h, ns, index)
-	return opening, apiError(err)
+	return opening, apiview.WrapError(err)
 }

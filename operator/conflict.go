@@ -5,14 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
-	"github.com/espresso-avs/espresso/operator/api"
-	"github.com/espresso-avs/espresso/operator/progress"
 )
 
 // conflictGrace is how long a node keeps serving after a commit on another branch has stopped its consensus. A
@@ -37,17 +34,6 @@ func (n *Node) runConsensus(ctx context.Context) error {
 	return stopped
 }
 
-// markHalted fails the health and readiness checks of a stopped node, whose chain may be the wrong branch.
-func markHalted(services []api.Service) {
-	for i, s := range services {
-		if s.ID == string(progress.Network) || s.ID == string(progress.Signing) {
-			services[i].Status = api.Down
-			services[i].Reason = "a commit on another branch has stopped this node, and it exits within a minute " +
-				"(docs/services/evidence.md)"
-		}
-	}
-}
-
 func (n *Node) storeConflict(halt branches.Halt) error {
 	conflict, blocks := branches.ConflictOf(halt)
 	content, err := json.Marshal(conflict)
@@ -55,16 +41,4 @@ func (n *Node) storeConflict(halt branches.Halt) error {
 		return err
 	}
 	return errors.Join(n.disk.Sync(blocks...), atomicfile.Write(n.cfg.conflictFile(), content, 0o600))
-}
-
-// Conflict implements branches.Server.
-func (v *apiView) Conflict() (conflict branches.Conflict, err error) {
-	content, err := os.ReadFile(v.conflictFile)
-	if errors.Is(err, os.ErrNotExist) {
-		return conflict, fmt.Errorf("%w: no conflicting commit has stopped this node", api.ErrNotFound)
-	}
-	if err == nil {
-		err = json.Unmarshal(content, &conflict)
-	}
-	return conflict, err
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
@@ -122,15 +121,4 @@ func (f finalBlocks) await(ctx context.Context, h types.Height) (indexed bool, e
 			return false, ctx.Err()
 		}
 	}
-}
-
-var _ api.DealingStore = (*apiView)(nil)
-
-// Dealing implements api.DealingStore.
-func (v *apiView) Dealing(_ context.Context, _ types.Epoch, hash types.Hash) ([]byte, error) {
-	raw, err := v.dealing(hash)
-	if err == nil && raw == nil { // A node that did not vote for it fetches it when the epoch begins.
-		err = api.ErrUnavailable
-	}
-	return raw, err
 }

@@ -2,16 +2,11 @@ package operator
 
 import (
 	"context"
-	"errors"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/api"
-	"github.com/espresso-avs/espresso/operator/explorer"
 	"github.com/espresso-avs/espresso/operator/internal/history"
-	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // openHistory creates the components that manage the old end of the stored chain.
@@ -58,33 +53,4 @@ func (n *Node) runIndexer(ctx context.Context) error {
 		group.Go(func() error { return run(ctx) })
 	}
 	return group.Wait()
-}
-
-var _ api.Archiver = (*apiView)(nil)
-
-// Archived implements api.Archiver.
-func (v *apiView) Archived() *schema.Archive {
-	if !v.retain.Archive {
-		return nil
-	}
-	return v.archive.Claim(v.FirstHeight())
-}
-
-var _ explorer.PartialHistory = (*apiView)(nil)
-
-// FirstHeight implements explorer.PartialHistory.
-func (v *apiView) FirstHeight() types.Height {
-	first, _ := v.disk.First() // The store reports its damage through the health check.
-	return first
-}
-
-// explainMissing returns an api.BeforeFirstError in place of err if the block at height h is missing because the stored
-// chain starts later.
-func (v *apiView) explainMissing(h types.Height, err error) error {
-	if errors.Is(err, store.ErrNotFound) {
-		if first := v.FirstHeight(); h < first {
-			return &api.BeforeFirstError{Height: h, First: first}
-		}
-	}
-	return apiError(err)
 }

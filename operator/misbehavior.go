@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
+	"github.com/espresso-avs/espresso/operator/internal/apiview"
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
@@ -38,7 +39,7 @@ func (c emptyComposer) Compose(ctx context.Context, r *hotshot.BuildPayload) (*p
 }
 
 // wrapAPI returns the backend of the API server, which censors transactions if LeavesOut is set.
-func (d *Dependencies) wrapAPI(honest *apiView) api.Node {
+func (d *Dependencies) wrapAPI(honest *apiview.View) api.Node {
 	if d.LeavesOut == nil {
 		return honest
 	}
@@ -48,7 +49,7 @@ func (d *Dependencies) wrapAPI(honest *apiView) api.Node {
 // censoringView acknowledges the selected transactions and drops them. It embeds the concrete view, so that it also
 // implements the API's optional interfaces, such as api.Finder.
 type censoringView struct {
-	*apiView
+	*apiview.View
 	selected func(payload.Transaction) bool
 }
 
@@ -57,7 +58,7 @@ func (v censoringView) Submit(ctx context.Context, tx payload.Transaction) (type
 	if v.selected(tx) {
 		return tx.Hash(), nil
 	}
-	return v.apiView.Submit(ctx, tx)
+	return v.View.Submit(ctx, tx)
 }
 
 // recordCheck reports whether the node's saved voting state (the safety record) is outdated.

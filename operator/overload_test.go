@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/apiview"
 )
 
 // BenchmarkOverload sends about twice the chain's capacity to all operators for b.N seconds. It reports the time from
@@ -91,7 +92,7 @@ func (u *userLoad) send(length time.Duration, perSecond int) {
 	users.Wait()
 }
 
-func (u *userLoad) submit(to *apiView) bool {
+func (u *userLoad) submit(to *apiview.View) bool {
 	k := u.sent.Add(1)
 	tx := payload.Transaction{Namespace: types.NamespaceID(k % 3), Data: make([]byte, 512)}
 	binary.BigEndian.PutUint64(tx.Data, k)

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/operator/internal/apiview"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
@@ -62,7 +63,7 @@ func (n *Node) openReservations() (err error) {
 		return nil
 	}
 	var errs configfile.Faults
-	planned := lru.NewCache[types.Epoch, *committee.Committee](tableLookahead)
+	planned := lru.NewCache[types.Epoch, *committee.Committee](apiview.TableLookahead)
 	cfg := reservations.Config{
 		File:           file,
 		Seller:         reserved.Seller{Domain: n.deps.Start.Domain, Operator: n.self},
@@ -119,7 +120,7 @@ func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee
 		uplink = capacity.HomeLink(n.cfg.P2P.UplinkMbit)
 	}
 	rate := n.deliverableRate(uplink)
-	for e := epoch + 1; e <= epoch+tableLookahead; e++ {
+	for e := epoch + 1; e <= epoch+apiview.TableLookahead; e++ {
 		table, cached := planned.Get(e)
 		if !cached {
 			var err error

@@ -4,6 +4,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/vault"
+	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
 // Signer holds the operator's BLS key and enforces slashing protection. It is a *vault.Vault for a local key, or a
@@ -17,3 +18,8 @@ type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 	Return(highest types.Rank) error
 }
+
+// waitingSigner is a Signer whose calls wait while it is unreachable, until StopWaiting is called.
+type waitingSigner interface{ StopWaiting() }
+
+var _ waitingSigner = (*remote.Client)(nil)

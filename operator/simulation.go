@@ -31,8 +31,8 @@ func (n *Node) parts() *inspect.Node {
 
 func (n *Node) inspectView() *inspect.View {
 	v := n.newAPIView()
-	return &inspect.View{Node: v, Archiver: v, Blobs: blobAPI{n, v}, AdmitNamespace: v.admitNamespace,
-		Enqueue: func(tx payload.Transaction) error { return v.enqueue(tx, tx.Hash(), nil) }}
+	return &inspect.View{Node: v, Archiver: v, Blobs: blobAPI{n}, AdmitNamespace: n.admission.AdmitNamespace,
+		Enqueue: func(tx payload.Transaction) error { return n.admission.Enqueue(tx, tx.Hash(), nil) }}
 }
 
 // crypto returns the signature scheme.

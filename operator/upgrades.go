@@ -1,18 +1,13 @@
 package operator
 
 import (
-	"bytes"
 	"context"
-	"slices"
 	"time"
 
-	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/p2p"
-	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/upgrade"
 )
 
@@ -38,30 +33,4 @@ func (n *Node) joinUpgrades() {
 	n.network.Handle(protoUpgrade, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.upgrade.Serve(b)
 	})
-}
-
-// markProtocolAdvisory keeps an outdated node passing its readiness check until the chain runs a protocol that the node
-// does not support. Otherwise one announcement would remove all nodes that are not yet upgraded from their load
-// balancers.
-func markProtocolAdvisory(services []api.Service, s upgrade.Status) {
-	for i := range services {
-		if services[i].ID == string(progress.Protocol) {
-			services[i].Advisory = s.Outdated && !s.Unsupported
-		}
-	}
-}
-
-// upgradeStatus converts the upgrade status to its JSON form, with the operators sorted by address.
-func upgradeStatus(s upgrade.Status) schema.Upgrade {
-	out := schema.Upgrade{Protocol: s.Protocol, Speaks: s.Latest, Next: s.Next, From: s.From, Outdated: s.Outdated,
-		Programs: []schema.Program{}}
-	if r := s.Release; r != nil {
-		out.Release = &schema.Release{Version: r.Version, Digest: r.Digest, Deadline: r.Time().Format(time.RFC3339),
-			URI: r.URI, Protocol: r.Protocol}
-	}
-	for operator, p := range s.Operators {
-		out.Programs = append(out.Programs, schema.Program{Operator: operator, Version: p.Version, Speaks: p.Latest})
-	}
-	slices.SortFunc(out.Programs, func(a, b schema.Program) int { return bytes.Compare(a.Operator[:], b.Operator[:]) })
-	return out
 }

@@ -1,4 +1,4 @@
-package operator
+package apiview
 
 import (
 	"time"

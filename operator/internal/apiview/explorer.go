@@ -1,4 +1,4 @@
-package operator
+package apiview
 
 import (
 	"cmp"
@@ -14,19 +14,21 @@ import (
 )
 
 // Waits implements api.Node.
-func (v *apiView) Waits(tx types.Hash) bool { return v.pool.Waits(tx) || v.batches.HasCertified(tx) }
+func (v *View) Waits(tx types.Hash) bool {
+	return v.cfg.Pool.Waits(tx) || v.cfg.Batches.HasCertified(tx)
+}
 
 // Peers implements api.Node.
-func (v *apiView) Peers() map[types.Address]explorer.Peer {
-	out, links := map[types.Address]explorer.Peer{}, v.links()
+func (v *View) Peers() map[types.Address]explorer.Peer {
+	out, links := map[types.Address]explorer.Peer{}, v.cfg.Links()
 	names := v.names.learn(links)
-	programs := v.upgrade.Status().Operators
+	programs := v.cfg.Upgrade.Status().Operators
 	for _, l := range links {
 		out[l.Operator] = explorer.Peer{
 			Name: names[l.Operator], Version: programs[l.Operator].Version, Connected: l.Connected,
 		}
 	}
-	out[v.self] = explorer.Peer{Name: v.name, Version: v.version, Connected: true}
+	out[v.cfg.Self] = explorer.Peer{Name: v.cfg.Name, Version: v.cfg.Version, Connected: true}
 	return out
 }
 
@@ -50,13 +52,13 @@ func (n *names) learn(links []p2p.Status) map[types.Address]string {
 }
 
 // News implements api.Node.
-func (v *apiView) News() explorer.News { return v.l1Events.Latest() }
+func (v *View) News() explorer.News { return v.cfg.L1Events.Latest() }
 
-var _ api.AccountReader = (*apiView)(nil)
+var _ api.AccountReader = (*View)(nil)
 
 // Account implements api.AccountReader.
-func (v *apiView) Account() schema.Account {
-	account, left := v.account.Latest(), v.operatorMetrics.EpochsLeft()
+func (v *View) Account() schema.Account {
+	account, left := v.cfg.Account.Latest(), v.cfg.OperatorMetrics.EpochsLeft()
 	account.Changes = []schema.TableChange{}
 	for _, change := range slices.Sorted(maps.Keys(left)) {
 		account.Changes = append(account.Changes,
