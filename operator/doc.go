@@ -1,6 +1,5 @@
-// Package operator assembles an operator's node. It contains the configuration, the wiring of the components, and the
-// view that the API serves. The fields in node.go list the components in the order in which parts.go creates them, and
-// each component only uses earlier ones:
+// Package operator assembles an operator's node. It contains the configuration and the wiring of the components, which
+// live in its subpackages. The fields of Node list them in the order in which New creates them. The main imports are:
 //
 //	operator ─► consensus ─► proposer ─► epochs
 //	    └───────────┴────────────┴─────────┴────► progress, store, availability, batches, p2p, …

@@ -42,8 +42,15 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// Node is an operator's node. Its fields are listed in the order in which New creates them, and each component only
-// uses those above it.
+// Node is an operator's node. Its fields are listed in the order in which New creates them. Most components only use
+// those above them. These use a later one, through a function that is only called once that exists:
+//
+//   - the traces read checkpoints from l1Events;
+//   - the network delivers messages to consensus, and evidence to the guard;
+//   - the data layer has the proposer rebuild payloads;
+//   - the proposer asks recovery whether the node may sign;
+//   - the indexer reports to fairOrder, and asks history which payloads to retain;
+//   - the API's view reads the health of blobs.
 type Node struct {
 	cfg    Config
 	deps   Dependencies
@@ -83,9 +90,9 @@ type Node struct {
 	history         *history.Keeper
 	archive         *history.Archive
 	fairOrder       *fairorder.Service
+	electedGate     *l1reader.ElectedGate
 	upgrade         *upgrade.Coordinator
 	releases        *l1reader.Releases
-	electedGate     *l1reader.ElectedGate
 	l1Events        *l1reader.Events
 	account         *l1reader.Account
 	operatorMetrics *l1reader.Metrics
@@ -96,13 +103,13 @@ type Node struct {
 	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
 	reservations *reservations.Book // Nil if the node offers no reservations.
+	admission    *admission.Gate
 	resumption   *resumption.Service
 
-	listener  net.Listener
-	server    *api.Server
-	admission *admission.Gate
-	blobs     *blobs.Service
-	blobScan  *blobs.Scan
+	server   *api.Server
+	blobs    *blobs.Service
+	blobScan *blobs.Scan
+	listener net.Listener
 }
 
 // New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
@@ -111,9 +118,9 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache()}
 	for _, open := range []func() error{
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
-		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness,
-		n.openProposer, n.openDecryption, n.openIndexer, n.openFairOrder, n.openL1Readers, n.openMembership,
-		n.openRecovery, n.openConsensus, n.openReservations, n.openAdmission, n.openResumption, n.openAPI,
+		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness, n.openProposer, n.openDecryption,
+		n.openIndexer, n.openFairOrder, n.openL1Readers, n.openMembership, n.openRecovery, n.openConsensus,
+		n.openReservations, n.openAdmission, n.openResumption, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())
@@ -137,8 +144,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.doppelganger.Run, n.followL1, n.releases.Run, n.l1Events.Run, n.operatorMetrics.Run,
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.history.Repair, n.history.TrimPayloads, n.fairOrder.Run,
-		n.decryption.Run,
-		n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.Run,
+		n.decryption.Run, n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.Run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}
