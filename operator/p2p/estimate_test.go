@@ -137,3 +137,16 @@ func TestSilentPeersStopBeingProbedOnlyInALargeCommittee(t *testing.T) {
 		}
 	}
 }
+
+// With fair queueing, a connection without bulk data has no delay. A forwarder sends nothing to a batch's author.
+func TestProbeRoundIgnoresOneIdleConnection(t *testing.T) {
+	const delay = time.Second
+	for want, delays := range map[time.Duration][]time.Duration{
+		delay: {0, delay, delay},
+		0:     {0, 0, delay}, // One peer cannot cause a delay either.
+	} {
+		if got := (&probeRound{delays: delays}).delay(); got != want {
+			t.Errorf("%v: got %v, want %v", delays, got, want)
+		}
+	}
+}

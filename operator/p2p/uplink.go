@@ -227,7 +227,7 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue fun
 		select {
 		case <-ticker.C:
 			round.noteRunning(time.Now())
-			if ended <= (len(peers)-1)/3 && round.elapsed() > roundTrip+longDelay {
+			if ended <= len(peers)/3 && round.elapsed() > roundTrip+longDelay {
 				overdue(round.elapsed() - roundTrip)
 			}
 		case delay := <-results:
@@ -236,13 +236,13 @@ func (n *Network) probeAll(ctx context.Context, peers []*probedPeer, overdue fun
 				round.delays = append(round.delays, delay)
 			}
 			if delay >= 0 && delay < longDelay {
-				if prompt++; prompt == (len(peers)-1)/3+1 {
+				if prompt++; prompt == len(peers)/3+1 {
 					inTime()
 				}
 			}
 			if ended++; ended == len(peers)/2+1 {
 				defer time.AfterFunc(probeGrace, cancel).Stop()
-			} else if ended == (len(peers)-1)/3+1 {
+			} else if ended == len(peers)/3+1 {
 				defer time.AfterFunc(2*probeGrace, cancel).Stop()
 			}
 		}
@@ -279,7 +279,7 @@ func (r *probeRound) delay() time.Duration {
 		return 0
 	}
 	slices.Sort(r.delays)
-	return max(0, r.delays[(len(r.delays)-1)/3]-pausesPerProbe*r.longestPause)
+	return max(0, r.delays[len(r.delays)/3]-pausesPerProbe*r.longestPause)
 }
 
 // probe returns how long a probe to the peer was queued, or -1 if that is unknown.
