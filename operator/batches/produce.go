@@ -30,9 +30,10 @@ func (ex *Exchange) produce(ctx context.Context, group *errgroup.Group) error {
 		if err != nil {
 			return err
 		}
-		if made {
+		if gather > 0 {
 			gathered.Reset(gather)
-		} else {
+		}
+		if !made {
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
@@ -84,8 +85,7 @@ func (ex *Exchange) makeBatch(ctx context.Context, group *errgroup.Group) (made 
 		return false, 0, nil
 	}
 	if ex.usesTwoHops(com) {
-		gather, err = ex.makeTwoHopBatch(ctx, group, com, author)
-		return gather > 0, gather, err
+		return ex.makeTwoHopBatch(ctx, group, com, author)
 	}
 	if ex.canWait(author) && !ex.cfg.Pool.Fills(ex.cfg.Bytes, batch.MaxTxs) {
 		return false, 0, nil

@@ -49,3 +49,15 @@ func (ex *Exchange) lendExtra(space int) (txs []payload.Transaction, hashes []ty
 	}
 	return ex.cfg.Pool.Lend(space, 1)
 }
+
+// lendReserved takes about limit bytes of reserved transactions from the mempool, and no others. It takes one that is
+// larger than that alone.
+func (ex *Exchange) lendReserved(limit int) (txs []payload.Transaction, hashes []types.Hash) {
+	if pool, ok := ex.cfg.Pool.(optional.ReservingPool); ok {
+		if txs, hashes = pool.LendReserved(limit, batch.MaxTxs); len(txs) == 0 {
+			txs, hashes = pool.LendReserved(ex.cfg.Bytes, 1)
+		}
+	}
+	ex.lentReserved = len(txs) > 0
+	return txs, hashes
+}

@@ -2,11 +2,15 @@ package batches
 
 import (
 	"encoding/binary"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 // lanePool implements the methods of Pool that lendAtLeastOne calls.
@@ -77,5 +81,46 @@ func TestBatchLimitsFreeDataSeparately(t *testing.T) {
 		if want := [2]int{wantFree, reserved}; got != want {
 			t.Errorf("got %v free and reserved transactions, want %v", got, want)
 		}
+	}
+}
+
+func (r *replica) LendReserved(limit, count int) ([]payload.Transaction, []types.Hash) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pool.LendReserved(limit, count)
+}
+
+func TestCongestedAuthorOnlyAddsReservedData(t *testing.T) {
+	for name, c := range map[string]struct {
+		queued   time.Duration
+		inFlight int
+		batches  int
+	}{
+		"long queue":  {twohop.MaxQueued, 0, 1},
+		"full window": {0, 1 << 20, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cl := newSlowCluster(t, 1, equalStakes(4), func(_, _ types.OperatorIndex, _ *twohop.Message) bool {
+				return false
+			})
+			cl.links.queued.Store(int64(c.queued))
+			author := cl.nodes[0]
+			author.x.window.Sent(c.inFlight)
+			for i := range 5 {
+				must(t, author.submit(tx(1, strings.Repeat("a", 50_000+i))))
+			}
+			if time.Sleep(400 * time.Millisecond); cl.rounds()[0] != c.batches {
+				t.Fatalf("%s: %d batches of free data, want %d", name, cl.rounds()[0], c.batches)
+			}
+			paid := tx(2, "paid")
+			author.mu.Lock()
+			err := author.pool.AddReserved(paid, paid.Hash(), mempool.Lane{Rate: 1000})
+			author.mu.Unlock()
+			must(t, err)
+			time.Sleep(120 * time.Millisecond)
+			if author.waitingInPool() != 5-c.batches || cl.rounds()[0] != c.batches+1 {
+				t.Errorf("%s: want one more batch, with only the reserved transaction", name)
+			}
+		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/clock"
@@ -67,29 +68,50 @@ func (ex *Exchange) budget(com verify.Committee) capacity.Budget {
 	return capacity.For(ex.cfg.Peers, com.N())
 }
 
-// makeTwoHopBatch creates and sends a batch if there are transactions, and if the window and the batch interval allow
-// it. It returns the time until the next batch is due, or 0 if it created none.
+// makeTwoHopBatch creates and sends a batch if there are transactions, and if the limits allow it. It returns the time
+// after which it should be called again, or 0 if only a new transaction or a certificate can change the result.
 func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, com verify.Committee,
-	author batch.Author) (time.Duration, error) {
+	author batch.Author) (made bool, next time.Duration, err error) {
 	limit := min(ex.window.BatchBytes(), ex.cfg.Bytes)
 	ex.mu.Lock()
 	due := !time.Now().Before(ex.nextBatch)
 	// Other operators may learn a little later than this node that a batch is final, so leave them some of the quota.
 	overQuota := 4*(ex.pool.Backlog(author)+limit) > 3*ex.authorBytes
 	ex.mu.Unlock()
-	largest := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes)
-	free := twohop.FreeBytes(limit, ex.Authors(com.N()), ex.cfg.Peers.Queued())
-	if limit == 0 || overQuota || !due && (free < largest || !ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
-		return 0, nil
+	if limit == 0 || overQuota {
+		return false, 0, nil
 	}
-	txs, hashes := ex.lendAtLeastOne(limit, free)
+	queued := ex.cfg.Peers.Queued()
+	largest, free := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes), twohop.FreeBytes(limit, ex.Authors(com.N()), queued)
+	var txs []payload.Transaction
+	var hashes []types.Hash
+	if ex.window.IsFull() || !ex.hasRoom(queued) {
+		if next = twohop.Interval(com.N(), 1); due {
+			txs, hashes = ex.lendReserved(limit)
+		}
+	} else if due || free >= largest && ex.cfg.Pool.Fills(limit, batch.MaxTxs) {
+		txs, hashes = ex.lendAtLeastOne(limit, free)
+	}
 	b, digest, encoded, err := ex.compose(com.Protocol(), author, txs, hashes)
 	if b == nil || err != nil {
-		return 0, err
+		return false, next, err
 	}
 	ex.window.Sent(len(encoded))
+	ex.occupyQueue(com, len(encoded))
 	group.Go(func() error { return ex.certifyInTwoHops(ctx, com, b, digest, encoded) })
-	return ex.scheduleBatch(com.N(), b), nil
+	return true, ex.scheduleBatch(com.N(), b), nil
+}
+
+// hasRoom reports whether this node may add free data to an upload queue of the given length. It has the same part of
+// that queue as any other author. It may always add one batch, because the queue may never become short.
+func (ex *Exchange) hasRoom(queued time.Duration) bool {
+	now := time.Now()
+	return ex.queueShares.Occupied(ex.cfg.Self, now) == 0 || ex.queueShares.HasRoom(ex.cfg.Self, queued, now)
+}
+
+// occupyQueue records that this node sends one round of pieces for its own batch of the given size.
+func (ex *Exchange) occupyQueue(com verify.Committee, size int) {
+	ex.queueShares.Add(ex.cfg.Self, ex.budget(com).TwoHopTime(size)/2, ex.cfg.Peers.Queued(), time.Now())
 }
 
 // scheduleBatch sets and returns the time from this node's latest batch to its next one, among n operators.
@@ -191,6 +213,7 @@ func (ex *Exchange) sendPieces(ctx context.Context, t *tally, author batch.Autho
 	}
 	if plan.Needed > 1 { // A batch with one piece does not depend on forwarders.
 		ex.metrics.retryRounds.Inc()
+		ex.occupyQueue(t.com, len(encoded))
 		ex.sendRetryRound(t, plan, pieces)
 	}
 	return t.await(ctx, 4*patience()), true, nil
@@ -203,7 +226,7 @@ func (ex *Exchange) awaitFirstRound(ctx context.Context, t *tally, began time.Ti
 	patience func() time.Duration) *types.AvailabilityCert {
 	var queued time.Duration
 	for ctx.Err() == nil {
-		queued = min(max(queued, ex.cfg.Peers.Queued()), twohop.MaxQueued)
+		queued = max(queued, ex.cfg.Peers.Queued())
 		left := time.Until(ex.window.WaitingSince(began).Add(patience() + 2*queued))
 		if left <= 0 {
 			break

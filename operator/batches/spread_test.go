@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,6 +28,7 @@ type slowLinks struct {
 
 	mu       sync.Mutex // guards uploaded
 	uploaded map[types.OperatorIndex]int
+	queued   atomic.Int64 // the upload queue of operator 0, in nanoseconds
 }
 
 // slowPeers implements Peers for one replica.
@@ -42,7 +44,13 @@ func (r *replica) peers() Peers {
 func (slowPeers) IsConnected(types.Address) bool { return true }
 func (slowPeers) RoundTrip() time.Duration       { return 2 * linkDelay }
 func (slowPeers) Uplink() int                    { return 0 }
-func (slowPeers) Queued() time.Duration          { return 0 }
+
+func (p slowPeers) Queued() time.Duration {
+	if p.r.i > 0 {
+		return 0
+	}
+	return time.Duration(p.r.w.links.queued.Load())
+}
 
 func (p slowPeers) Send(to types.Address, _ p2p.Class, body []byte) bool {
 	w, index := p.r.w, types.OperatorIndex(to[1])

@@ -45,16 +45,20 @@ type queuedPiece struct {
 
 // HasRoom reports whether an author may add a piece to an upload queue of the given length.
 func (q *QueueShares) HasRoom(author types.Address, queued time.Duration, now time.Time) bool {
+	return freeSpaceParts*min(q.Occupied(author, now), queued) < MaxQueued-queued
+}
+
+// Occupied returns the part of the upload queue that an author's pieces occupy.
+func (q *QueueShares) Occupied(author types.Address, now time.Time) (own time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.queued = slices.DeleteFunc(q.queued, func(p queuedPiece) bool { return !p.sent.After(now) })
-	var own time.Duration
 	for _, p := range q.queued {
 		if p.author == author {
 			own += min(p.cost, p.sent.Sub(now))
 		}
 	}
-	return freeSpaceParts*min(own, queued) < MaxQueued-queued
+	return own
 }
 
 // Add records that an author's piece was added to an upload queue of the given length. The cost is the time that the

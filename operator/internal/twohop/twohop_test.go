@@ -247,7 +247,7 @@ func TestWindowFollowsNetworkCapacity(t *testing.T) {
 	for _, rate := range []int{3_500_000, 600_000, 20_000_000} {
 		var sent []int
 		for range 300 {
-			for size := w.BatchBytes(); size > 0; size = w.BatchBytes() {
+			for size := w.BatchBytes(); size > 0 && !w.IsFull(); size = w.BatchBytes() {
 				w.Sent(size)
 				sent = append(sent, size)
 			}

@@ -101,15 +101,22 @@ func (w *Window) Scale(n int) {
 	w.size = min(int(firstWindow*Interval(n, 1)/baseInterval), w.limit)
 }
 
-// BatchBytes returns the size limit of the next batch, or 0 if the window is full. The limit is a third of the window,
-// so that the first hop of one batch overlaps with the second hop of another.
+// BatchBytes returns the size limit of the next batch, or 0 if too many are in flight. The limit is a third of the
+// window, so that the first hop of one batch overlaps with the second hop of another.
 func (w *Window) BatchBytes() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.inFlight >= w.size || w.batches >= maxInFlight {
+	if w.batches >= maxInFlight {
 		return 0
 	}
 	return w.size / windowBatches
+}
+
+// IsFull reports whether the window has no space for data without a reservation.
+func (w *Window) IsFull() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.inFlight >= w.size
 }
 
 // MaxBatchBytes returns the highest value that BatchBytes can have.
