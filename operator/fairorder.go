@@ -26,14 +26,15 @@ func (n *Node) openFairOrder() error {
 			}
 			return nil, false
 		},
-		Sign:    n.signer.Sign,
-		Peers:   n.connectedPeers,
-		Link:    n.network,
-		Request: n.network.Request,
-		Submit:  n.proposer.SubmitReservedDuty,
-		Release: n.decryption.Release,
-		Now:     n.deps.Now,
-		Log:     n.deps.Log,
+		Sign:        n.signer.Sign,
+		Peers:       n.connectedPeers,
+		Link:        n.network,
+		Request:     n.network.Request,
+		Submit:      n.proposer.SubmitReservedDuty,
+		IsCertified: n.batches.HasCertified,
+		Release:     n.decryption.Release,
+		Now:         n.deps.Now,
+		Log:         n.deps.Log,
 	})
 	n.fairOrder.Handle(n.network.Handle)
 	n.indexer.OnPayload, n.indexer.OnSkipped = n.fairOrder.NotePayload, n.fairOrder.NoteSkipped

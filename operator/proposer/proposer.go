@@ -74,7 +74,11 @@ func New(cfg Config) *Proposer {
 	p := &Proposer{cfg: cfg, forwarded: newForwardedTransactions(), waiting: cfg.Batches.Watch()}
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
-	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor}
+	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor,
+		link: capacity.Link{}}
+	if peers := cfg.Batches.Peers(); peers != nil {
+		p.resender.link = peers
+	}
 	ancestors := &undecidedAncestors{disk: cfg.Disk, data: cfg.Data, progress: cfg.Progress, batches: cfg.Batches,
 		readTimeout: cfg.ViewTimeout / 8}
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
@@ -86,12 +90,6 @@ func New(cfg Config) *Proposer {
 		buyer: cfg.Buyer, seller: cfg.Seller, past: &p.past, collect: p.router.collect, parts: p.Parts,
 		ancestors: ancestors.list, shareLimit: p.shareLimit}
 	p.composer = p.own
-	p.resender.links = func() (bool, int) {
-		if !cfg.Batches.TwoHops() {
-			return false, 0
-		}
-		return true, cfg.Batches.Peers().Uplink()
-	}
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.composer)
 	}

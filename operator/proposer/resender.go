@@ -27,8 +27,7 @@ type resender struct {
 	own       *forwardedTransactions // Receives the transactions if this node is the leader.
 	// uncertifiedFor returns how long this node's batches have been getting no certificate.
 	uncertifiedFor func() time.Duration
-	// links is the same as in spaceComposer.
-	links func() (slow bool, uplink int)
+	link           capacity.Meter
 
 	// Only the goroutine of run accesses these fields.
 	lastSlot  types.Slot
@@ -86,13 +85,8 @@ func (r *resender) resend(ctx context.Context) {
 // uploadGrace returns how long a slow uplink needs for all three rounds of the next batch. A copy for a leader would
 // take the uplink away from that batch.
 func (r *resender) uploadGrace() time.Duration {
-	slow, uplink := r.links()
-	if !slow {
-		return 0
-	}
 	_, pending := r.forwarder.pool.Size()
-	budget := capacity.For(capacity.Link{Speed: uplink, Delay: longRoundTrip}, 1)
-	return min(3*budget.TwoHopTime(min(pending, maxForwardBytes)), maxUploadGrace)
+	return min(3*capacity.For(r.link, 1).TwoHopTime(min(pending, maxForwardBytes)), maxUploadGrace)
 }
 
 // send reports whether the leader has accepted the transactions for its view.

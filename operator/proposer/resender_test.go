@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // resendRun is a resender whose transactions are all in a batch. Its chain has one view per second.
@@ -36,7 +37,7 @@ func newResendRun(t *testing.T, count int) *resendRun {
 	com, _ := router.committee()
 	tables := epochs.NewTables(router.self, types.DefaultParams(), com)
 	r.resender = &resender{uncertifiedFor: func() time.Duration { return 0 },
-		links:     func() (bool, int) { return false, 0 },
+		link:      capacity.Link{},
 		forwarder: newForwarder(router.self, tables, r.pool, leaders, 1<<20, 0, func() time.Time { return r.now })}
 	addAll(t, r.pool, r.txs)
 	r.pool.setRoute(routeBatch)
@@ -71,7 +72,7 @@ func TestResenderRepeatsOverdueTransactionUntilFinal(t *testing.T) {
 
 func TestResenderWaitsForUploadOfBatch(t *testing.T) {
 	r := newResendRun(t, 10)
-	r.links = func() (bool, int) { return true, 1000 }
+	r.link = capacity.Link{Speed: 1000}
 	if early, late := r.pass(16), r.pass(10); early != 0 || late == 0 {
 		t.Errorf("resent %d transactions during the upload, and %d afterward", early, late)
 	}

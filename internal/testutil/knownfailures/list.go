@@ -4,10 +4,6 @@ package knownfailures
 var reasons = map[string]string{
 	"overload-outruns-non-member": "If the members' uplinks cannot carry an overload to all nodes outside the " +
 		"committee, those fall more than 30 seconds behind, and so do the transactions that they accept.",
-	"overload-delays-reservation": "If free traffic saturates uplinks of 4 Mbit/s before the nodes have measured " +
-		"them, a reserved transaction can take more than 10 seconds.",
-	"padded-lists-flood-slow-links": "Under protocol 5, 100 tiny fair submissions per second become about 1 MB/s of " +
-		"padded lists. At 4 Mbit/s, a reserved transaction then takes more than 10 seconds.",
 	"restart-during-first-sync": "A node that restarts with batches before it has synced a block first indexes the " +
 		"oldest 256 blocks. The batches are in later blocks, which it may skip, so it could order them again.",
 }

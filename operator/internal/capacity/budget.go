@@ -110,6 +110,10 @@ func (b Budget) FetchTime(c Class, size int) time.Duration {
 	return duration(float64(size) / b.Guaranteed(c))
 }
 
+// RetryDelay returns what a node adds to a timeout before it sends something again, because a copy would add to the
+// congestion. All operators have about the same queue, and pieces, signatures and proposals all wait in one.
+func (b Budget) RetryDelay() time.Duration { return 3 * b.meter.Queued() }
+
 func (b Budget) bytesIn(d time.Duration) int { return int(b.speed() * d.Seconds()) }
 
 func duration(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }

@@ -55,7 +55,7 @@ func (s *Service) startCutOff(ctx context.Context, ns *namespace, nowMs uint64) 
 			started = true
 			s.tasks.Go(func() { s.publishCutOff(ctx, ns, com, t) })
 		}
-		a.round, a.nextMs = a.round+1, nowMs+escalateMs
+		a.round, a.nextMs = a.round+1, nowMs+escalateMs+s.retryDelayMs()
 	}
 }
 

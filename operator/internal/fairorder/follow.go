@@ -118,13 +118,17 @@ func (s *Service) resubmit(h types.Height) {
 	var due []overdueList
 	s.mu.Lock()
 	if len(s.heldBytes) > 0 && s.cfg.Chain.IsCurrent(h) {
+		delayMs := s.retryDelayMs()
 		for _, ns := range s.namespaces {
-			due = append(due, ns.overdue(s.nowMs())...)
+			due = append(due, ns.overdue(s.nowMs(), delayMs)...)
 		}
 	}
 	s.mu.Unlock()
 	for _, l := range due {
-		s.submit(l.tx, l.lane)
+		// All operators hold the list. If each added a copy of one that is on its way, they would cause an overload.
+		if l.tx.Data = s.padded(l.tx.Data); !s.cfg.IsCertified(l.tx.Hash()) {
+			s.submit(l.tx, l.lane)
+		}
 	}
 }
 

@@ -135,3 +135,28 @@ func TestEachPeerHasItsOwnQuotaOfNamespaces(t *testing.T) {
 		}
 	})
 }
+
+func TestPendingListIsNotRepeatedWhileItIsOnItsWay(t *testing.T) {
+	for name, c := range map[string]struct {
+		certified bool
+		queue     time.Duration
+		repeated  bool
+	}{
+		"lost":         {repeated: true},
+		"certified":    {certified: true},
+		"behind queue": {queue: time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			chain := newChain(t, 1)
+			synctest.Wait()
+			chain.service.cfg.Link = capacity.Link{Queue: c.queue}
+			chain.certified.Store(c.certified)
+			chain.leader = func(types.Height, [][]byte) [][]byte { return nil }
+			chain.trickle(1, 1)
+			chain.decide(int(4 * time.Second / blockInterval))
+			if copies := len(chain.listsAfter(0)); copies == 0 || copies > 1 != c.repeated {
+				t.Errorf("%s: the list was submitted %d times", name, copies)
+			}
+		})
+	}
+}

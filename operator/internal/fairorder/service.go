@@ -56,6 +56,8 @@ type Config struct {
 	Request   func(ctx context.Context, to types.Address, p p2p.Protocol, request []byte) ([]byte, error)
 	// Submit submits a list or a cut-off to the sequencer. The lane is that of the reservation that paid for it.
 	Submit func(payload.Transaction, mempool.Lane) error
+	// IsCertified reports whether a transaction is in a certified batch that is not final yet.
+	IsCertified func(types.Hash) bool
 	// Release receives the transactions that the cut-offs in a block have delivered, so that those which are encrypted
 	// can be decrypted. It may receive the same block again.
 	Release func(b *types.Block, namespace types.NamespaceID, txs [][]byte)
@@ -175,6 +177,11 @@ func (s *Service) committee(e types.Epoch) (verify.Committee, error) {
 
 func (s *Service) verifier(id types.NamespaceID) fair.Verifier {
 	return fair.Verifier{Separator: s.cfg.Separator, Namespace: id, Crypto: s.cfg.Crypto}
+}
+
+// retryDelayMs returns what congestion adds to resubmitMs and escalateMs.
+func (s *Service) retryDelayMs() uint64 {
+	return uint64(capacity.For(s.cfg.Link, 1).RetryDelay().Milliseconds())
 }
 
 func (s *Service) nowMs() uint64 { return uint64(s.cfg.Now().UnixMilli()) }

@@ -35,10 +35,11 @@ type chain struct {
 	service *Service
 	first   types.Height // the first block that the operator stores
 	// leader changes the transactions of a block. It may be nil.
-	leader  func(h types.Height, txs [][]byte) [][]byte
-	missing atomic.Uint64 // the last height whose payload the operator has not downloaded
-	behind  atomic.Bool   // whether the network is far ahead of tip
-	paused  atomic.Bool   // whether Await holds back the blocks
+	leader    func(h types.Height, txs [][]byte) [][]byte
+	missing   atomic.Uint64 // the last height whose payload the operator has not downloaded
+	certified atomic.Bool   // whether the lists are in certified batches
+	behind    atomic.Bool   // whether the network is far ahead of tip
+	paused    atomic.Bool   // whether Await holds back the blocks
 
 	mu       sync.Mutex // guards the fields below
 	blocks   map[types.Height][][]byte
@@ -77,8 +78,9 @@ func newChain(t *testing.T, first types.Height) *chain {
 		Sign: func(s types.Statement) (types.Signature, error) {
 			return key.Sign(types.Digest(types.Hash{}, s)), nil
 		},
-		Link:  capacity.HomeLink(0),
-		Peers: func() []types.Address { return nil }, Submit: c.submit, Release: c.release, Now: time.Now,
+		IsCertified: func(types.Hash) bool { return c.certified.Load() },
+		Link:        capacity.HomeLink(0),
+		Peers:       func() []types.Address { return nil }, Submit: c.submit, Release: c.release, Now: time.Now,
 		Log: zerolog.Nop()})
 	go func() { _ = c.service.Run(t.Context()) }()
 	return c

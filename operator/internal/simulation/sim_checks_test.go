@@ -152,7 +152,7 @@ func (s *sim) checkPending(tx *simTx) {
 	// A seller that withholds its own batches breaks its promise, so the limit only starts when it has stopped.
 	if tx.reserved && min(waited, time.Since(tx.entry.faultyUntil)) > s.reservedLimit()+failover &&
 		tx.entry.isUndisturbed() {
-		s.failLate(tx)
+		s.failf("%v is late, although it has a reservation", tx)
 	}
 	for _, o := range s.operators {
 		excuse := o.ordinary

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
@@ -17,8 +16,6 @@ import (
 
 const (
 	simFollowerFallsBehind = "overload-outruns-non-member"
-	simReservationIsLate   = "overload-delays-reservation"
-	simPaddingFloods       = "padded-lists-flood-slow-links"
 	simRestartDuringSync   = "restart-during-first-sync"
 )
 
@@ -26,8 +23,7 @@ const (
 func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
-	seeds := map[string]uint64{simFollowerFallsBehind: 454339436066, simRestartDuringSync: 454339436072,
-		simReservationIsLate: 578949111863, simPaddingFloods: 726258764961}
+	seeds := map[string]uint64{simFollowerFallsBehind: 454339436066, simRestartDuringSync: 454339436072}
 	for name, seed := range seeds {
 		t.Run(name, func(t *testing.T) {
 			var err error
@@ -55,19 +51,6 @@ func (s *sim) failUndelivered(tx *simTx) {
 	if tx.entry != nil && tx.entry.isOutrun(tx.accepted) {
 		s.failKnown(simFollowerFallsBehind, text)
 	} else {
-		s.failf("%s", text)
-	}
-}
-
-// failLate reports a reserved transaction that is overdue.
-func (s *sim) failLate(tx *simTx) {
-	text := fmt.Sprintf("%v is late, although it has a reservation", tx)
-	switch slow := s.setup.mbit <= 4; {
-	case slow && s.overloaded.After(tx.accepted):
-		s.failKnown(simReservationIsLate, text)
-	case slow && s.fairFlood.After(tx.accepted) && s.currentTable().Protocol() >= types.ProtocolPadded:
-		s.failKnown(simPaddingFloods, text)
-	default:
 		s.failf("%s", text)
 	}
 }

@@ -52,7 +52,6 @@ type sim struct {
 
 	loads            map[int]time.Time          // When a load last had transactions of each size.
 	overloaded       time.Time                  // When a load last exceeded the capacity.
-	fairFlood        time.Time                  // When a flood last used fair ordering.
 	ethereumImpaired time.Time                  // When Ethereum last had a fault.
 	longestMute      time.Duration              // See simReport.
 	failure          atomic.Pointer[simFailure] // The first failure, which ends the run.
