@@ -66,9 +66,7 @@ type payloadComposer struct {
 	// shareLimit returns the size limit of a payload that is sent in shares, and whether the links are slow.
 	shareLimit func() (limit int, slow bool)
 
-	// The last sale. A payload can be built more than once for a view, and the builder has already paid.
-	soldSlot types.Slot
-	sold     []builders.SoldBundle
+	sale sale // The last sale.
 }
 
 // draft is the state of one call of Compose.
@@ -139,7 +137,8 @@ func (d *draft) addDuties(context.Context) (*Payload, error) {
 	final := map[types.Hash]bool{}
 	for i, duty := range duties {
 		final[duty.hash] = decided[i]
-		if !ordered[i] && d.add(duty.tx, duty.hash, d.limit/dutyPart, builders.MaxSold) {
+		late := d.isPaid() && !d.c.sale.duties[duty.hash] // It could displace a bundle.
+		if !ordered[i] && !late && d.add(duty.tx, duty.hash, d.limit/dutyPart, builders.MaxSold) {
 			d.binding = d.binding || d.c.duties.now().Sub(duty.at) >= d.c.viewTimeout/2
 		}
 	}

@@ -3,6 +3,7 @@ package proposer
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -27,28 +28,39 @@ const (
 	congestedPart = 3
 )
 
+// sale is what a builder has paid for in one view. The view's payload may be built again, and must then still have
+// space for the bundles.
+type sale struct {
+	slot    types.Slot
+	limit   int                 // The size limit of the payload at the time of the sale.
+	duties  map[types.Hash]bool // The duty transactions that the payload had at that time.
+	bundles []builders.SoldBundle
+}
+
+// isPaid reports whether a builder has already paid for space in this view.
+func (d *draft) isPaid() bool { return d.c.sale.slot == d.request.Slot && len(d.c.sale.bundles) > 0 }
+
 // sellSpace shows builders the free part of the payload, and offers them the rest (docs/adr/0022-data-fees.md). If one
 // pays, it adds the bundles and then the free part. Otherwise, it leaves the draft unchanged.
 func (d *draft) sellSpace(ctx context.Context) (*Payload, error) {
-	c, slot := d.c, d.request.Slot
-	paid := c.soldSlot == slot && len(c.sold) > 0
-	if c.seller == nil || !d.isForSale() || !paid && !d.mayUpload() {
+	c, slot, paid := d.c, d.request.Slot, d.isPaid()
+	if !paid && (c.seller == nil || !d.isForSale() || !d.mayUpload()) {
 		return nil, nil
 	}
-	limit := d.limit
-	if !paid {
-		limit = d.saleLimit()
+	limit := d.saleLimit()
+	if paid {
+		limit = max(d.limit, c.sale.limit)
 	}
 	free, taken, err := d.fillFreePart(d.freeBytes(limit))
 	if err != nil {
 		return nil, err
 	}
 	if !paid {
-		c.soldSlot = slot
-		c.sold = c.seller.SellSpace(ctx, &builders.Space{Slot: slot, Height: d.request.Height, Room: limit - free.size,
+		sold := c.seller.SellSpace(ctx, &builders.Space{Slot: slot, Height: d.request.Height, Room: limit - free.size,
 			Pending: free.txs[d.duties:], Hashes: free.hashes[d.duties:], Excluded: d.excluded})
+		c.sale = sale{slot: slot, limit: limit, duties: maps.Clone(d.seen), bundles: sold}
 	}
-	if len(c.sold) == 0 {
+	if !d.isPaid() {
 		if len(taken) > 0 {
 			c.pool.release(slot, taken)
 		}
@@ -129,7 +141,7 @@ func (d *draft) excluded(hashes []types.Hash) ([]bool, error) {
 
 // addBundles adds the sold bundles that fit completely. The parent block may have changed since the sale.
 func (d *draft) addBundles() error {
-	for _, b := range d.c.sold {
+	for _, b := range d.c.sale.bundles {
 		excluded, err := d.excluded(b.Hashes)
 		if err != nil {
 			return err

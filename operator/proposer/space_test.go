@@ -53,18 +53,18 @@ func (q certifiedQueue) Propose(_ []types.Hash, limit int) (*batches.Resolved, [
 
 // greedyBuilder buys as many of its transactions as fit.
 type greedyBuilder struct {
-	txs    []payload.Transaction
-	sales  int
-	listed []payload.Transaction
+	txs        []payload.Transaction
+	bundleSize int // The number of transactions in each bundle, if it is more than one.
+	sales      int
+	listed     []payload.Transaction
 }
 
 func (g *greedyBuilder) SellSpace(_ context.Context, s *builders.Space) (sold []builders.SoldBundle) {
 	g.sales, g.listed = g.sales+1, slices.Clone(s.Pending)
 	room := s.Room
-	for _, tx := range g.txs {
-		if room -= tx.Size(); room >= 0 {
-			sold = append(sold, builders.SoldBundle{Transactions: []payload.Transaction{tx},
-				Hashes: []types.Hash{tx.Hash()}})
+	for txs := range slices.Chunk(g.txs, max(1, g.bundleSize)) {
+		if room -= totalSize(txs); room >= 0 {
+			sold = append(sold, builders.SoldBundle{Transactions: txs, Hashes: payload.Hashes(txs)})
 		}
 	}
 	return sold
@@ -172,6 +172,26 @@ func TestSpaceComposerKeepsPaidBundlesIfBatchesArrive(t *testing.T) {
 		c.batches = certifiedQueue{txs: sized(nsCertified, 100, 100)}
 		if _, got := composeView(t, c, 2); got[nsPaid] != 7000 || got[nsCertified] != 1000 {
 			t.Errorf("slow links %t: the second payload has the sizes %v", slow, got)
+		}
+	}
+}
+
+// A view is composed again if its parent changes. The builder has paid by then, whatever else has changed.
+func TestSpaceComposerKeepsPaidBundlesInSecondPayload(t *testing.T) {
+	paid := sized(nsPaid, 80, 100)
+	for name, change := range map[string]func(*payloadComposer){
+		"a slower uplink":         func(c *payloadComposer) { c.shareLimit = func() (int, bool) { return 7000, true } },
+		"a new duty":              func(c *payloadComposer) { c.duties.add(types.Address{1}, sized(nsDuty, 1, 100)) },
+		"a duty that is sold":     func(c *payloadComposer) { c.duties.add(types.Address{1}, paid[:1]) },
+		"a later view is reached": func(c *payloadComposer) { c.past.noteReached(types.Slot{View: 3}.Rank()) },
+	} {
+		builder := &greedyBuilder{txs: paid, bundleSize: 2}
+		c := testSpaceComposer(nil, builder, false)
+		composeView(t, c, 2)
+		change(c)
+		p, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: types.Slot{View: 2}})
+		if err != nil || p == nil || builder.sales != 1 || !slices.Equal(p.txs, payload.Hashes(paid)) {
+			t.Errorf("with %s, the payload is not what was sold, after %d sales: %v", name, builder.sales, err)
 		}
 	}
 }
