@@ -208,7 +208,9 @@ func (n *Node) openIndexer() (err error) {
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {
 		n.indexer.BeforeIndex = delay
 	}
-	n.noteAbsent()
+	if err := n.indexer.NoteStart(n.deps.Now(), n.holdsTransactions()); err != nil {
+		return err
+	}
 	if err := n.openHistory(); err != nil {
 		return err
 	}

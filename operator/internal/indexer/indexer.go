@@ -58,7 +58,7 @@ type Indexer struct {
 	OnSkipped func(types.Height)
 	// BeforeIndex lets a simulation delay the indexing of a block.
 	BeforeIndex func(context.Context, *types.Block)
-	absence     atomic.Pointer[Absence]
+	absence     atomic.Pointer[absence]
 	gaps        *GapSet
 	skipped     chan struct{} // Holds a token if there is a new gap.
 
@@ -80,7 +80,7 @@ func New(disk *store.Store, data *availability.Layer, sound *soundness.Collector
 		retain: retain, log: log, wakeup: make(chan struct{}, 1), ahead: newPrefetchQueue(),
 		IsPastRecent: func(*types.Block) bool { return false }, OnSkipped: func(types.Height) {},
 		BeforeIndex: func(context.Context, *types.Block) {}, gaps: &GapSet{}, skipped: make(chan struct{}, 1)}
-	x.absence.Store(&Absence{})
+	x.absence.Store(&absence{})
 	return x, x.loadPosition()
 }
 

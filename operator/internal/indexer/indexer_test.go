@@ -38,13 +38,13 @@ func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 	for name, c := range map[string]struct {
 		archive bool
 		stepMs  uint64 // The time between two blocks.
-		absence Absence
+		absence absence
 	}{
-		"node":                               {false, 600_000, Absence{Until: time.Now()}},
-		"archive":                            {true, 600_000, Absence{Until: time.Now()}},
-		"new block after an Ethereum outage": {false, 1000, Absence{}},
-		"indexer that lags by ten minutes":   {false, 600_000, Absence{}},
-		"restart with pending transactions":  {false, 600_000, Absence{Until: time.Now(), Settled: SettleBlocks}},
+		"node":                               {false, 600_000, absence{until: time.Now()}},
+		"archive":                            {true, 600_000, absence{until: time.Now()}},
+		"new block after an Ethereum outage": {false, 1000, absence{}},
+		"indexer that lags by ten minutes":   {false, 600_000, absence{}},
+		"restart with pending transactions":  {false, 600_000, absence{until: time.Now(), held: &presence{}}},
 	} {
 		r := store.Retention{L1Blocks: 50, Archive: c.archive}
 		t.Run(name, func(t *testing.T) {

@@ -16,9 +16,6 @@ const (
 	DuplicateWindow = time.Minute
 	// WindowBlocks is the least number of blocks in that window, because the chain may have been halted.
 	WindowBlocks = 256
-	// SettleBlocks is the number of blocks in which the other operators order the transactions that a node had shared
-	// with them when its absence began.
-	SettleBlocks = 256
 	// MinSkip is the least number of blocks for which the indexer abandons the retrievals that it has started.
 	MinSkip = 64
 	// maxAttempts is the number of consecutive failed retrievals after which the indexer skips old payloads. An attempt
@@ -26,39 +23,32 @@ const (
 	maxAttempts = 4
 )
 
-// Absence is the latest time in which the node was stopped or had no peer. Only blocks from that time can be skipped
-// safely. Any other block may contain a transaction that the node still holds, and would propose again.
-type Absence struct {
-	Until time.Time
-	// Settled is the last height that may contain a transaction that the node held. It is 0 if the node held none.
-	Settled types.Height
-}
-
-// Absence returns the node's latest absence.
-func (i *Indexer) Absence() Absence { return *i.absence.Load() }
-
-// SetAbsence records the node's latest absence.
-func (i *Indexer) SetAbsence(a Absence) { i.absence.Store(&a) }
-
 // ProposedAt returns the timestamp of a block.
 func ProposedAt(b *types.Block) time.Time { return time.UnixMilli(int64(b.Header.TimestampMs)) }
 
 // precedesWindow reports whether a block is older than the duplicate window.
 func (i *Indexer) precedesWindow(b *types.Block) bool {
 	return b.Height+WindowBlocks <= i.disk.Tip().Height &&
-		ProposedAt(b).Before(i.absence.Load().Until.Add(-DuplicateWindow))
+		ProposedAt(b).Before(i.absence.Load().until.Add(-DuplicateWindow))
 }
 
-// skipToWindow skips the decided blocks that are older than the duplicate window.
-func (i *Indexer) skipToWindow() (err error) {
+// skipToWindow skips the decided blocks that are older than the duplicate window. It stops at the first block that may
+// contain a transaction that the node holds.
+func (i *Indexer) skipToWindow() error {
 	at, tip := i.progress.IndexedHeight(), i.disk.Tip().Height
-	if at+MinSkip+WindowBlocks > tip || at < i.absence.Load().Settled {
+	if at+MinSkip+WindowBlocks > tip {
 		return nil
 	}
+	next, err := i.disk.BlockAt(at + 1)
+	if err != nil || i.MayContainHeld(next) {
+		return err
+	}
+	held := i.absence.Load().held
+	beforeHeld := held != nil && ProposedAt(next).Before(held.from)
 	inWindow := func(offset int) bool {
 		b, failed := i.disk.BlockAt(at + types.Height(offset))
 		err = errors.Join(err, failed)
-		return err != nil || !i.precedesWindow(b)
+		return err != nil || !i.precedesWindow(b) || beforeHeld && !ProposedAt(b).Before(held.from)
 	}
 	if inWindow(MinSkip) {
 		return err
@@ -73,8 +63,7 @@ func (i *Indexer) skipToWindow() (err error) {
 
 // isFromAbsence reports whether a block was proposed during the node's absence, and has no transaction that it held.
 func (i *Indexer) isFromAbsence(b *types.Block) bool {
-	a := i.absence.Load()
-	return b.Height > a.Settled && ProposedAt(b).Before(a.Until)
+	return ProposedAt(b).Before(i.absence.Load().until) && !i.MayContainHeld(b)
 }
 
 // maySkip reports whether a block is from the node's absence, or is too old for the indexer to wait for its payload.

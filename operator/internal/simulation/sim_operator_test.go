@@ -61,7 +61,7 @@ type simOperator struct {
 
 	simExcuses
 	answered    time.Time // When its API last responded.
-	outside     time.Time // When it was last running outside the committee.
+	firstStart  time.Time // When its node first started.
 	faultyUntil time.Time // The end of its last bad-batches event.
 	voteDue     time.Time // When it last voted, or could not be expected to.
 	recovering  bool      // Set from a fault until its next vote.
@@ -140,7 +140,9 @@ func (o *simOperator) supervise() {
 		if !o.synced && s.scenario.SlowHistory {
 			p.history = s.historyHeight()
 		}
-		o.process = p
+		if o.process = p; o.firstStart.IsZero() {
+			o.firstStart = p.began
+		}
 		var err error
 		s.withoutTurn(func() {
 			pprof.Do(ctx, pprof.Labels("node", fmt.Sprint(o.index)), func(ctx context.Context) {
@@ -227,9 +229,10 @@ func (s *sim) historyHeight() types.Height {
 func (o *simOperator) indexBrake(p *simProcess) func(context.Context, *types.Block) {
 	var released atomic.Int64
 	return func(ctx context.Context, b *types.Block) {
-		// A node that restarts with blocks and batches must first index the blocks that may contain those batches.
-		settled := p.node.Indexer.Absence().Settled
-		required := settled > indexer.SettleBlocks && b.Height <= settled
+		// A node that restarts with batches must first index the blocks that may contain those batches. Those are
+		// never from before its first start.
+		required := p.node.Indexer.MayContainHeld(b) &&
+			o.firstStart.Sub(indexer.ProposedAt(b)) <= indexer.DuplicateWindow
 		if b.Height < p.history && !required && !o.s.historyDue.Load() {
 			o.s.slowBlocks.Add(1)
 			_ = clock.Sleep(ctx, 5*time.Second) // The indexer notices by itself that the node stops.

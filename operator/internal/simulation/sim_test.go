@@ -18,7 +18,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
@@ -56,13 +55,8 @@ func TestWholeNodeSimulation(t *testing.T) {
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			switch f := r.Failure; {
-			case f == nil:
-			case f.Known == "" || fixed: // The fixed seeds avoid the known failures.
-				t.Errorf("FAULT %s", f.Text)
-			default:
-				totals["known failure "+f.Known]++
-				knownfailures.Expect(t, f.Known, "", errors.New(f.Text))
+			if r.Failure != nil {
+				t.Errorf("FAULT %s", r.Failure.Text)
 			}
 			totals["seeds"]++
 		})
@@ -75,13 +69,17 @@ func TestWholeNodeSimulation(t *testing.T) {
 	}
 }
 
-// In these scenarios, free traffic saturates slow uplinks. Nodes outside the committee accept transactions or catch up,
-// and a rollup has a reservation.
-func TestWholeNodeSimulationSurvivesOverloads(t *testing.T) {
+// Each of these seeds has found a fault.
+func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	t.Parallel()
-	for _, seed := range []uint64{8, 22, 261859992440} {
+	for _, seed := range []uint64{
+		8, 22, 261859992440, 578949111863, // Free traffic saturates slow uplinks, also next to a reservation.
+		454339436066, 726258764969, // Nodes join during an overload.
+		726258764961, // Tiny fair submissions become padded lists.
+		454339436072, // A node restarts with batches during its first sync.
+	} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
 				t.Errorf("FAULT %s", f.Text)
