@@ -223,6 +223,9 @@ func (p *Proposer) Parts(e types.Epoch, r *batches.Resolved) []store.Part {
 	return p.cfg.Batches.Parts(r)
 }
 
+// batchesLast is the number of blocks after which peers have probably indexed a decided block and deleted its batches.
+const batchesLast = 4
+
 // RebuildPayload tries to store the payload of a block from the batches that its proposal referenced. That saves a
 // download if the block was certified before this node could vote. If it fails, the payload must be retrieved from
 // peers, so it reports no error.
@@ -231,7 +234,11 @@ func (p *Proposer) RebuildPayload(ctx context.Context, b *types.Block) {
 	if len(refs) == 0 {
 		return
 	}
-	short, cancel := context.WithTimeout(ctx, p.cfg.ViewTimeout/2)
+	wait := p.cfg.ViewTimeout / 2
+	if b.Height+batchesLast <= p.cfg.Disk.Tip().Height {
+		wait = 0 // Only the local batches can help.
+	}
+	short, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	e := b.Slot.Epoch
 	got, err := p.cfg.Batches.Resolve(short, e, b.Header.Proposer, refs, int(b.Header.PayloadSize))

@@ -20,11 +20,13 @@ const (
 	// NewBlocks is the number of the newest decided blocks whose payloads are requested one by one, because the DA
 	// committee may not have them yet. Older ones are requested in ranges.
 	NewBlocks = 8
+	// newBlockAge is the age at which a block is no longer new, even if this node has not verified any later ones.
+	newBlockAge = 5 * time.Second
 
-	// The number of concurrent retrievals starts at firstWindow. It grows by one, up to maxWindow, after a retrieval
-	// that took less than fastRetrieval, and is halved after one that took more than slowRetrieval. A node with a slow
-	// connection therefore does not start so many that all of them time out.
-	firstWindow   = 4
+	// The number of concurrent retrievals grows by one, up to maxWindow, after a retrieval that took less than
+	// fastRetrieval, and is halved after one that took more than slowRetrieval. It is at least minWindow, because a
+	// node can only catch up with a busy chain if it uses the uplinks of several peers.
+	minWindow     = 4
 	maxWindow     = 16
 	fastRetrieval = 2 * time.Second
 	slowRetrieval = 4 * time.Second
@@ -52,7 +54,7 @@ type prefetch struct {
 }
 
 func newPrefetchQueue() prefetchQueue {
-	return prefetchQueue{window: firstWindow, finished: make(chan *prefetch, maxWindow)}
+	return prefetchQueue{window: minWindow, finished: make(chan *prefetch, maxWindow)}
 }
 
 // reset cancels all retrievals, and waits until they have ended.
@@ -70,7 +72,7 @@ func (q *prefetchQueue) finish(job *prefetch) {
 	if job.took < fastRetrieval {
 		q.window = min(q.window+1, maxWindow)
 	} else if job.took > slowRetrieval {
-		q.window = max(q.window/2, 1)
+		q.window = max(q.window/2, minWindow)
 	}
 }
 
@@ -153,7 +155,7 @@ func (i *Indexer) nextRange(first *types.Block, tip types.Height) (blocks []*typ
 		if b.Header.PayloadSize == 0 {
 			continue
 		}
-		if len(blocks) > 0 && b.Height+NewBlocks > tip || !availability.FitsRange(blocks, b) {
+		if len(blocks) > 0 && isNew(b, tip) || !availability.FitsRange(blocks, b) {
 			break
 		}
 		expired, err := i.disk.Expired(b, i.retain)
@@ -167,12 +169,17 @@ func (i *Indexer) nextRange(first *types.Block, tip types.Height) (blocks []*typ
 	return blocks, nil
 }
 
+// isNew reports whether a block is one of the newest in the whole network.
+func isNew(b *types.Block, tip types.Height) bool {
+	return b.Height+NewBlocks > tip && time.Since(ProposedAt(b)) < newBlockAge
+}
+
 // retrieveRange makes one attempt to retrieve the payloads of blocks. The indexer retries a payload that is missing in
 // the result, and reports the cause.
 func (i *Indexer) retrieveRange(ctx context.Context, blocks []*types.Block, tip types.Height) []*availability.Data {
 	last := blocks[len(blocks)-1]
 	i.tables.TableOrStored(last.Slot.Epoch) // Reload the stake table if indexing is far behind.
-	if last.Height+NewBlocks <= tip {
+	if !isNew(last, tip) {
 		return i.data.RetrieveRange(ctx, blocks, i.IsPastRecent(last))
 	}
 	data, err := i.data.Retrieve(ctx, last)
