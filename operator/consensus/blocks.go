@@ -37,12 +37,13 @@ type BlockFetcher struct {
 	requester p2p.Requester
 	peers     func() []types.Address // Returns the connected operators.
 	metrics   *progress.Metrics
+	repeats   *repeatFilter
 }
 
 // NewBlockFetcher returns a fetcher that requests blocks from the connected peers.
 func NewBlockFetcher(v *verify.Verifier, network p2p.Requester, peers func() []types.Address,
 	m *progress.Metrics) *BlockFetcher {
-	return &BlockFetcher{verifier: v, requester: network, peers: peers, metrics: m}
+	return &BlockFetcher{verifier: v, requester: network, peers: peers, metrics: m, repeats: &repeatFilter{}}
 }
 
 // fetch requests a block from the peer that is expected to have it, and then from the others, until a response is
@@ -54,7 +55,9 @@ func (f *BlockFetcher) fetch(ctx context.Context, r hotshot.FetchBlock) (hotshot
 	w.U32(uint32(min(r.Ancestors, maxAncestors-1)))
 	body := w.Bytes()
 	for _, to := range epochs.ShuffledPeers(r.From, f.peers()) {
+		began := time.Now()
 		if blocks := f.fetchFrom(ctx, to, body, r.Block); len(blocks) > 0 {
+			f.repeats.noteResponse(len(blocks), time.Since(began))
 			return hotshot.BlocksFetched{Blocks: blocks}, nil
 		}
 		if ctx.Err() != nil {

@@ -209,7 +209,14 @@ func (ex *executor) certify(r hotshot.Certify) job {
 }
 
 func (ex *executor) fetchBlock(r hotshot.FetchBlock) job {
-	return func(ctx context.Context) (hotshot.Event, error) { return ex.blockFetcher.fetch(ctx, r) }
+	return func(ctx context.Context) (hotshot.Event, error) {
+		end, ok := ex.blockFetcher.repeats.begin(r)
+		if !ok {
+			return nil, nil
+		}
+		defer end()
+		return ex.blockFetcher.fetch(ctx, r)
+	}
 }
 
 func (ex *executor) decide(d hotshot.Decide) error {
