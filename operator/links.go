@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/cocoa/client"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -28,12 +29,23 @@ func (n *Node) links() epochs.Links { return epochs.Links{Network: n.network, Ta
 type dataFetcher struct {
 	epochs.Links
 	peers func() []types.Address // Returns the connected operators.
+	self  types.Address
 }
 
 var _ availability.OutsiderFetcher = dataFetcher{}
 
 // Outsiders implements availability.OutsiderFetcher.
 func (f dataFetcher) Outsiders(e types.Epoch) int { return len(f.outsiders(e)) }
+
+var _ optional.OutsiderRanker = dataFetcher{}
+
+// OutsidersBefore implements optional.OutsiderRanker.
+func (f dataFetcher) OutsidersBefore(e types.Epoch) int {
+	count, _ := slices.BinarySearchFunc(f.outsiders(e), f.self, func(a, b types.Address) int {
+		return slices.Compare(a[:], b[:])
+	})
+	return count
+}
 
 // outsiders returns the connected operators that are not in an epoch's committee, in order of address.
 func (f dataFetcher) outsiders(e types.Epoch) []types.Address {

@@ -131,7 +131,7 @@ func (n *Node) openData() (err error) {
 		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: n.reopenEpoch, DACommittee: n.daCommittee,
 		SharesOnly: n.cfg.Storage.sharesOnly(), Link: n.network,
 		Rebuild: func(ctx context.Context, b *types.Block) { n.proposer.RebuildPayload(ctx, b) }},
-		store.Unsynced{Store: n.disk}, dataFetcher{n.links(), n.connectedPeers})
+		store.Unsynced{Store: n.disk}, dataFetcher{n.links(), n.connectedPeers, n.self})
 	if err != nil {
 		return err
 	}

@@ -24,3 +24,9 @@ type TableVerifier interface {
 type TablePruner interface {
 	TablesFrom() types.Height
 }
+
+// OutsiderRanker is an availability.OutsiderFetcher that knows this node's position among the outsiders.
+type OutsiderRanker interface {
+	// OutsidersBefore returns the number of outsiders that precede this node, in an order that all of them share.
+	OutsidersBefore(types.Epoch) int
+}

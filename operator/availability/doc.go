@@ -21,6 +21,8 @@
 // A node that is catching up calls RetrieveRange, which requests the payloads of many blocks at once. A node that keeps
 // only its shares calls Reduce before it deletes a payload, and reads deleted payloads through a Reader.
 //
+// While the committee is slow, the operators outside it download from each other (see upstream.go).
+//
 // A peer that sent invalid data is tried last for 1 second, and one that was too slow for 250 ms. The penalty doubles
 // on each failure, and a valid response ends it. No peer is ever excluded, because all others may be needed if f of the
 // stake is offline.

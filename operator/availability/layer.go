@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"runtime"
 	"sync"
 	"time"
@@ -128,6 +129,7 @@ type Membership struct {
 type epoch struct {
 	params   *savoiardi.Params
 	self     Membership
+	turn     int                     // where this node starts in a list of sources: its index, or a random number for an observer
 	encoders chan *savoiardi.Encoder // idle encoders, created on demand, at most Config.Encodings
 }
 
@@ -162,6 +164,7 @@ type Layer struct {
 	recent     []cachedData // newest last
 	latency    [tiers]latency
 	ranges     int // the number of range requests so far, which rotates their first source
+	upstream   upstreamState
 
 	unproposed unproposedShares
 	arriving   map[key]chan struct{} // closed when a payload sent ahead of its proposal is stored or rejected
@@ -202,7 +205,12 @@ func (l *Layer) Open(e types.Epoch, weights []types.Weight, self Membership) err
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.epochs[e] == nil {
-		l.epochs[e] = &epoch{params: params, self: self, encoders: make(chan *savoiardi.Encoder, l.cfg.Encodings)}
+		turn := int(self.Index)
+		if !self.Member {
+			turn = rand.IntN(params.Operators())
+		}
+		l.epochs[e] = &epoch{params: params, self: self, turn: turn,
+			encoders: make(chan *savoiardi.Encoder, l.cfg.Encodings)}
 	}
 	return nil
 }

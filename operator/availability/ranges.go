@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -23,6 +24,9 @@ const (
 	// rangeSources is the number of operators that are asked for a range before its payloads are retrieved one by one.
 	// It applies to the committee and to the outsiders separately.
 	rangeSources = 3
+	// rangesPerPeer is the number of concurrent requests for ranges to one operator of an epoch. The indexer works on
+	// two epochs at once, and an operator rejects more than eight such requests.
+	rangesPerPeer = 4
 	// singleRetrievals is the number of a range's payloads that are retrieved one by one at the same time.
 	singleRetrievals = 8
 )
@@ -128,24 +132,32 @@ func (l *Layer) fetchRange(ctx context.Context, blocks []*types.Block, out []*Da
 	if err != nil {
 		return
 	}
+	if l.fetchFromUpstream(ctx, e, blocks, out, why); !slices.Contains(out, nil) {
+		return
+	}
 	outsiders := l.outsiders(number, e, int(blocks[0].Header.Payload[0]))
 	for _, from := range append(l.chooseRangeSources(number, e), outsiders[:min(len(outsiders), rangeSources)]...) {
-		at := source{number, from}
+		at, began := source{number, from}, time.Now()
 		err := l.fetchRangeFrom(ctx, fetcher, e, at, blocks, out, why)
-		var refusal *Refusal
-		switch {
-		case errors.As(err, &refusal):
-			l.reputations.penalize(at, badPenalty)
-			l.cfg.Report(number, from, refusal)
+		switch l.reportRefusal(at, err); {
 		case err != nil && !errors.Is(ctx.Err(), context.Canceled):
 			l.reputations.penalize(at, badPenalty) // a slow range delays many blocks, so the penalty is the long one
 		case !slices.Contains(out, nil):
 			l.reputations.clearPenalty(at)
+			l.noteCommitteeTime(time.Since(began))
 			return
 		}
 		if ctx.Err() != nil {
 			return
 		}
+	}
+}
+
+// reportRefusal reports a source if err shows that it has sent invalid data.
+func (l *Layer) reportRefusal(from source, err error) {
+	var refusal *Refusal
+	if errors.As(err, &refusal) {
+		l.cfg.Report(from.epoch, from.index, refusal)
 	}
 }
 
@@ -164,7 +176,7 @@ func (l *Layer) chooseRangeSources(number types.Epoch, e *epoch) []types.Operato
 	}
 	l.mu.Lock()
 	l.ranges++
-	at := (int(e.self.Index) + l.ranges) % len(list)
+	at := (e.turn + l.ranges) % len(list)
 	l.mu.Unlock()
 	list = slices.Concat(list[at:], list[:at])
 	l.reputations.sort(number, list)
@@ -191,8 +203,12 @@ func (l *Layer) fetchRangeFrom(ctx context.Context, fetcher RangeFetcher, e *epo
 	}
 	short, cancel := context.WithTimeout(ctx, l.patience(limit))
 	defer cancel()
-	raw, err := fetcher.FetchRange(short, from.epoch, from.index, w.Bytes(), limit)
+	leave, err := l.reputations.acquireRange(short, from)
 	if err != nil {
+		return err
+	}
+	raw, err := fetcher.FetchRange(short, from.epoch, from.index, w.Bytes(), limit)
+	if leave(); err != nil {
 		return fmt.Errorf("request to operator %d: %w", from.index, err)
 	}
 	r := types.NewReader(raw)

@@ -34,6 +34,7 @@ type reputation struct {
 	until    time.Time // end of the penalty
 	failures int       // consecutive failures
 	tokens   chan struct{}
+	ranges   chan struct{} // separate tokens, so that a share for a vote never waits for ranges
 }
 
 // reputations tracks all sources. The mutex guards the map and its values, except for the token channels.
@@ -50,7 +51,7 @@ func newReputations(perPeer int) *reputations {
 func (r *reputations) get(from source) *reputation {
 	found := r.of[from]
 	if found == nil {
-		found = &reputation{tokens: make(chan struct{}, r.perPeer)}
+		found = &reputation{tokens: make(chan struct{}, r.perPeer), ranges: make(chan struct{}, rangesPerPeer)}
 		r.of[from] = found
 	}
 	return found
@@ -60,6 +61,14 @@ func (r *reputations) get(from source) *reputation {
 func (r *reputations) acquire(ctx context.Context, from source) (leave func(), err error) {
 	r.mu.Lock()
 	tokens := r.get(from).tokens
+	r.mu.Unlock()
+	return func() { <-tokens }, acquire(ctx, tokens)
+}
+
+// acquireRange is like acquire, for a request for a range.
+func (r *reputations) acquireRange(ctx context.Context, from source) (leave func(), err error) {
+	r.mu.Lock()
+	tokens := r.get(from).ranges
 	r.mu.Unlock()
 	return func() { <-tokens }, acquire(ctx, tokens)
 }
@@ -110,7 +119,7 @@ func (r *reputations) forget(e types.Epoch) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for from := range r.of {
-		if from.epoch == e && from.index != RelayIndex {
+		if from.epoch == e && from.index != RelayIndex && from != upstreamSource {
 			delete(r.of, from)
 		}
 	}

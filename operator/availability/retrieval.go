@@ -87,7 +87,7 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 	h := &retrieval{l: l, e: e, key: k, claim: claim, table: b.Namespaces, recovery: r, limit: l.cfg.Requests,
 		pending: map[source]tier{}}
 	h.relay = l.cfg.Relay != nil && l.reputations.isTrusted(source{0, RelayIndex})
-	n, first := e.params.Operators(), int(e.self.Index)+1
+	n, first := e.params.Operators(), e.turn+1
 	if why == readBlob {
 		first = firstShare(claim, e.self.Index)
 	} else {
@@ -109,6 +109,7 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 // chooseWholes selects the operators from which to request the whole payload. These are the signers of the DA
 // certificate, rotated so that each operator starts with a different one. Without a certificate, they are the DA
 // committee for an old payload. For a new one, they are the proposer and the operators that follow it.
+// An observer starts with any operator instead, because the proposer's budget only covers the committee.
 func (r *retrieval) chooseWholes(b *types.Block, n int, why purpose) {
 	r.wholeFirst = uint64(n-1)*r.claim.Size <= r.l.uploadBudget(wholeBudget)
 	if b.DA != nil {
@@ -124,7 +125,7 @@ func (r *retrieval) chooseWholes(b *types.Block, n int, why purpose) {
 	}
 	if members := len(r.wholes); members > 0 {
 		r.wholeFirst = true
-		at := int(r.e.self.Index) % members
+		at := r.e.turn % members
 		if why != newPayload { // one node may fetch many old payloads, so spread them too
 			at = (at + int(r.key.Commitment[0])) % members
 		}
@@ -132,8 +133,12 @@ func (r *retrieval) chooseWholes(b *types.Block, n int, why purpose) {
 		r.l.reputations.sort(r.key.Epoch, r.wholes)
 	}
 	var all []types.OperatorIndex
+	first := int(b.Header.Proposer) % n
+	if !r.e.self.Member {
+		first = r.e.turn
+	}
 	for j := range n {
-		all = r.appendOther(all, (int(b.Header.Proposer)%n+j)%n)
+		all = r.appendOther(all, (first+j)%n)
 	}
 	r.l.reputations.sort(r.key.Epoch, all)
 	if len(r.wholes) == 0 {

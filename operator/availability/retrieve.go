@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
@@ -148,14 +149,21 @@ func (l *Layer) retrieve(ctx context.Context, e *epoch, b *types.Block, why purp
 			return d, err
 		}
 	}
+	if out := make([]*Data, 1); why == newPayload {
+		if l.fetchFromUpstream(ctx, e, []*types.Block{b}, out, why); out[0] != nil {
+			return out[0], nil
+		}
+	}
 	h, err := l.newRetrieval(ctx, e, b, why)
 	if err != nil {
 		return nil, err
 	}
+	began := time.Now()
 	got, err := h.run(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("retrieve payload %s: %w", k.Commitment.Short(), err)
 	}
+	l.noteCommitteeTime(time.Since(began))
 	return got.data, l.storeResult(e, k, got, why)
 }
 
