@@ -19,10 +19,14 @@ var (
 	disks   sync.Map // The *Disk of each directory.
 )
 
-// Attach starts to record the syncs in dir, whose current content counts as durable. The first call turns off the real
-// syncs of the whole process, and no other goroutine may use files during it.
-func Attach(dir string) (*Disk, error) {
+// SkipSyncs turns off the real syncs of the whole process. No other goroutine may use files during the first call.
+func SkipSyncs() {
 	install.Do(func() { fsync.File, fsync.Data, pebblefs.Default = syncFile, syncFile, fileSystem{vfs.Default} })
+}
+
+// Attach calls SkipSyncs, and starts to record the syncs in dir, whose current content counts as durable.
+func Attach(dir string) (*Disk, error) {
+	SkipSyncs()
 	d := &Disk{dir: filepath.Clean(dir)}
 	disks.Store(d.dir, d)
 	return d, d.SyncAll()

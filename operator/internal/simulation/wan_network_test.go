@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"sync/atomic"
@@ -20,6 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/testutil/simdisk"
 	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -28,6 +30,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
+
+// memoryPerLink raises the memory limit for a large network. The garbage collector would otherwise run all the time.
+const memoryPerLink = 660 << 10
 
 // wan is a cluster of real nodes on simulated wide-area links, in virtual time. Computation and disk access take no
 // virtual time, so the results show what bandwidth and delays allow, on any machine.
@@ -95,6 +100,10 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *operator
 	w := newWANHosts(t, text)
 	setup, n := w.setup, w.setup.operators
 	w.change = change
+	debug.SetMemoryLimit(max(debug.SetMemoryLimit(-1), int64(n*n)*memoryPerLink))
+	if setup.pairings == 0 { // Syncs take no virtual time, so they only matter where the CPU time is measured.
+		simdisk.SkipSyncs()
+	}
 	w.createGenesis()
 	w.l1 = operatortest.NewChangingL1(w.members, w.start.Sockets, w.members)
 	w.l1.Every = time.Second
@@ -160,11 +169,12 @@ func (w *wan) addOperator(i int, host *simnet.Host) {
 	w.start.Sockets = append(w.start.Sockets, socket)
 }
 
-// apply changes the uplinks and the faults, and starts or stops nodes.
+// apply changes the links and the faults, and starts or stops nodes.
 func (w *wan) apply(s wanSettings) {
 	w.current.Store(&s)
 	for i, host := range w.hosts {
 		host.SetUplink(s.uplink(i))
+		host.SetDownlink(s.downMbit)
 		if s.amongLast(i, s.down) {
 			w.stop(i)
 		} else if w.nodes[i] == nil {

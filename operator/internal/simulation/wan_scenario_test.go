@@ -44,7 +44,8 @@ type wanSettings struct {
 	blobBytes   int
 	blobReaders int // The number of entry nodes whose blobs are read and verified.
 	mbit        float64
-	slow        int // The number of operators whose uplink has slowMbit.
+	downMbit    float64 // The speed of the downlinks, or 0 for no limit.
+	slow        int     // The number of operators whose uplink has slowMbit.
 	slowMbit    float64
 	down        int // The number of operators that are not running.
 	withholding int
@@ -71,7 +72,7 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
 		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
 		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes, "near": &s.near,
-		"draws": &s.daDraws, "bare": &s.bareSockets,
+		"draws": &s.daDraws, "bare": &s.bareSockets, "downmbit": &s.downMbit,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")
@@ -91,8 +92,9 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		}
 	}
 	if s.entryNodes < 1 || s.entryNodes+s.down > s.operators || min(s.txBytes, s.blobBytes) < 8 || s.mbit <= 0 ||
-		s.seconds <= 0 {
-		return s, fmt.Errorf("settings %q: want 1 <= entry <= n - down, sizes >= 8, mbit > 0 and for > 0", text)
+		s.downMbit < 0 || s.seconds <= 0 {
+		return s, fmt.Errorf("settings %q: want 1 <= entry <= n - down, sizes >= 8, mbit > 0, downmbit >= 0 and "+
+			"for > 0", text)
 	}
 	return s, nil
 }
