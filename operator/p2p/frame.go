@@ -51,7 +51,7 @@ type frameReader struct {
 }
 
 func newFrameReader(s deadlineReader, l *Limits) *frameReader {
-	return &frameReader{s, bufio.NewReaderSize(s, 16<<10), l}
+	return &frameReader{s, bufio.NewReader(s), l}
 }
 
 // next returns the body of the next frame, which may be at most limit bytes long. The caller owns the result.

@@ -46,7 +46,7 @@ type pacer struct {
 	// next. A class that was idle resumes at current, which is the value of the last class that went.
 	served  [capacity.Classes]float64
 	current float64
-	timer   *time.Timer // Calls release.
+	armed   bool // Set while a timer is going to call release.
 }
 
 // chunk is bulk data that waits for its turn.
@@ -172,14 +172,17 @@ func (p *pacer) nextClass() (next capacity.Class, found bool) {
 	return next, found
 }
 
+// releaseAfter starts the timer unless it is running. It is never too late then, because next does not move back.
+// Resetting a running timer for every chunk would make the runtime scan all timers of the process each time.
 func (p *pacer) releaseAfter(d time.Duration) {
-	if p.timer != nil {
-		p.timer.Reset(d)
+	if p.armed {
 		return
 	}
-	p.timer = time.AfterFunc(d, func() {
+	p.armed = true
+	time.AfterFunc(d, func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
+		p.armed = false
 		p.release()
 	})
 }
