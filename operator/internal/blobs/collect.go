@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	// lateShares is how long the remaining shares are still sent after a quorum has signed.
+	// lateShares is how long the remaining shares are still sent after a quorum has signed, in addition to the time that
+	// the quorum took. An operator that misses its share has to download the whole blob.
 	lateShares = 3 * time.Second
 	// relayUploads is the number of concurrent uploads, which is what a relay allows by default.
 	relayUploads = 2
@@ -59,17 +60,38 @@ func (s *Service) collect(ctx context.Context, d dispersal) ([]byte, error) {
 	responses, relayed := make(chan response, com.N()), s.relay(ctx, d)
 	responses <- response{from: self, sig: own}
 	sending, stop := context.WithCancel(context.WithoutCancel(ctx))
-	for k := 1; k < com.N(); k++ {
-		i := types.OperatorIndex((int(self) + k) % com.N())
-		go func() { responses <- s.request(sending, d, i, com.Operator(i), relayed) }()
-	}
+	began := time.Now()
+	go askQuorumFirst(com, self, !relayed && d.Size >= smallBlob, func(i types.OperatorIndex) error {
+		got := s.request(sending, d, i, com.Operator(i), relayed)
+		responses <- got
+		return got.err
+	})
 	ref, err := s.awaitQuorum(ctx, com, d.Receipt, responses)
 	if err != nil {
 		stop()
 		return nil, err
 	}
-	time.AfterFunc(lateShares, stop)
+	time.AfterFunc(lateShares+time.Since(began), stop)
 	return ref.Encode(com.N()), nil
+}
+
+// askQuorumFirst calls ask concurrently for all other operators. If the shares are large, it starts with just enough
+// operators for a quorum, whose receipts then arrive after two thirds of the upload. It replaces those that fail. It
+// asks the rest after the first receipt, because the requests take turns at the uplink, and so end at about the same
+// time. The first group always includes an honest operator, so silent ones cannot keep the rest waiting.
+func askQuorumFirst(com *committee.Committee, self types.OperatorIndex, large bool,
+	ask func(types.OperatorIndex) error) {
+	var asked types.Weight // The stake of the operators that were asked, and have not failed.
+	ended := make(chan response, com.N())
+	for k, waits := 1, large; k < com.N(); k++ {
+		for waits && asked+com.Member(self).Weight >= com.Quorum() && asked > com.Total()-com.Quorum() {
+			got := <-ended
+			asked, waits = asked-com.Member(got.from).Weight, got.err != nil
+		}
+		i := types.OperatorIndex((int(self) + k) % com.N())
+		asked += com.Member(i).Weight
+		go func() { ended <- response{from: i, err: ask(i)} }()
+	}
 }
 
 // relay uploads a blob to a relay, and reports whether one has accepted it. Reserved blobs are sent directly, because
