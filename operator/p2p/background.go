@@ -22,78 +22,54 @@ const (
 const (
 	// urgentBackground replaces urgentRequest for background protocols. It fits a query or a signature.
 	urgentBackground = 128
-	// Unless the speed of the uplink is configured, background data starts at firstBackgroundRate bytes per second. The
-	// rate is multiplied by backgroundGrowth after each round of probes in which it was used up without causing a
-	// queue. The factor is startGrowth instead until the first queue, but only up to usualBackgroundRate. That is about
-	// what the chain's own traffic leaves of 50 Mbit/s. A faster start causes a queue, and then a long backoff.
-	firstBackgroundRate = 4e6 / 8
-	usualBackgroundRate = 28e6 / 8
-	startGrowth         = 1.5
-	backgroundGrowth    = 1.05
-	// After a queue, the factor is backgroundBackoff, or down to a half if the queue was long.
-	backgroundBackoff = 0.9
-	// backgroundPart is the fraction of the estimated uplink below which the rate does not fall. A flood of ordinary
-	// transactions also causes queues, and must not stop blobs.
-	backgroundPart = 0.5
+	// guessGrowth multiplies a speedGuess after each round of probes in which it was used up without causing a queue.
+	guessGrowth = 1.05
 )
 
-// background limits background data unless the speed of the uplink is configured. The estimate of that speed is
-// not enough, because it only reacts to queues that are long enough to slow the chain.
-type background struct {
-	limit pacer
-	// Only the goroutine that estimates the uplink uses these fields.
-	rate     float64
-	queued   bool // Set once background data has caused a queue.
+// speedGuess stands in for the unknown speed of the uplink while background data waits for the pacer. The estimate
+// needs a lasting queue, but a blob is a burst, so every blob would delay votes again without the speed ever becoming
+// known. TestBurstsOfBlobsDoNotSlowTheChain fails without the guess.
+type speedGuess struct {
+	speed    float64 // In bytes per second, or 0 until background data has tested the assumed speed.
+	certain  float64 // The speed that was last measured with certainDelay, or 0.
+	pace     float64 // The rate for the pacer.
 	previous sentBefore
-	used     float64 // The fraction of the rate that was used during the previous round.
 }
 
-func newBackground() *background {
-	return &background{limit: pacer{rate: firstBackgroundRate}, rate: firstBackgroundRate}
-}
-
-// adapt updates the limit after a round of probes that measured the given queueing delay. The estimated speed of the
-// uplink is 0 if it is unknown.
-func (b *background) adapt(delay time.Duration, uplink float64) {
-	history := b.limit.snapshot()
-	now := history[len(history)-1]
-	used := float64(now.bytes-b.previous.bytes) / (b.rate * now.at.Sub(b.previous.at).Seconds())
-	// The probes measured the queue that the previous round's data had left.
+// update processes a round of probes like uplinkEstimate.update. The flag reports whether background data was sent
+// since the previous round.
+func (g *speedGuess) update(history []sentBefore, delay time.Duration, inUse bool, assumed float64) {
+	now, speed, fraction := history[len(history)-1], cmp.Or(g.speed, assumed), capacity.Paced
+	limited := float64(now.bytes-g.previous.bytes) >= 0.9*g.pace*now.at.Sub(g.previous.at).Seconds()
 	switch {
-	case delay >= congestedDelay && b.used > 0.1:
-		b.rate *= max(0.5, min(backgroundBackoff, 1-delay.Seconds()/(2*longDelay).Seconds()))
-		b.queued = true
-	case delay < congestedDelay/2 && used > 0.9 && !b.queued && b.rate < usualBackgroundRate:
-		b.rate = min(usualBackgroundRate, b.rate*startGrowth)
-	case delay < congestedDelay/4 && min(used, b.used) > 0.9:
-		b.rate *= backgroundGrowth
+	case inUse && delay >= congestedDelay:
+		measured := max(minUplink, cmp.Or(drainSpeed(history, delay), speed))
+		if delay >= certainDelay {
+			g.certain = min(speed, measured)
+		}
+		// A shorter delay may be jitter, which must not lower the guess again and again.
+		speed = min(speed, max(measured, dropFraction*cmp.Or(g.certain, capacity.AssumedSpeed)))
+		g.speed, fraction = speed, drainingFraction(delay)
+	case inUse && limited && delay < congestedDelay/2:
+		speed = min(speed*guessGrowth, capacity.MaxSpeed)
+		g.speed = speed
 	}
-	b.rate = min(max(b.rate, backgroundPart*max(uplink, minUplink)), cmp.Or(uplink, capacity.MaxSpeed))
-	b.limit.setRate(b.rate)
-	b.previous, b.used = now, used
+	g.pace, g.previous = fraction*speed, now
 }
 
-// awaitBackground is like pacer.await, for background data.
-func (n *Network) awaitBackground(ctx context.Context, turn Turn, want int) (size int, err error) {
-	if n.cfg.Uplink == 0 {
-		if want, _, err = n.background.limit.await(ctx, capacity.Class(turn), want); err != nil {
-			return 0, err
-		}
+// guessSpeed updates the pacer after a round of probes, whose delay has already been applied to the estimate.
+func (n *Network) guessSpeed(e *uplinkEstimate, history []sentBefore, delay time.Duration, inUse bool) {
+	if e.speed > 0 {
+		e.guess = speedGuess{speed: e.speed} // It applies again if the estimate outgrows capacity.MaxSpeed.
+		n.pacer.setGuess(0)
+		return
 	}
-	size, _, err = n.pacer.await(ctx, capacity.Class(turn), want)
-	return size, err
-}
-
-// backgroundWriter is like bulkWriter, for background data.
-func (n *Network) backgroundWriter(ctx context.Context, turn Turn, w io.Writer) io.Writer {
-	return writerFunc(func(b []byte) (done int, err error) {
-		for size := 0; done < len(b) && err == nil; done += size {
-			if size, err = n.awaitBackground(ctx, turn, len(b)-done); err == nil {
-				size, err = w.Write(b[done : done+size])
-			}
-		}
-		return done, err
-	})
+	assumed := capacity.AssumedSpeed
+	if e.guess.speed == 0 && capacity.For(n, 1).IsFast() {
+		assumed = capacity.MaxSpeed
+	}
+	e.guess.update(history, delay, inUse, assumed)
+	n.pacer.setGuess(e.guess.pace)
 }
 
 // readerFunc adapts a function to io.Reader.
@@ -109,7 +85,7 @@ func (n *Network) BackgroundReader(ctx context.Context, r io.Reader) io.Reader {
 		return r
 	}
 	return readerFunc(func(b []byte) (int, error) {
-		size, err := n.awaitBackground(ctx, TurnBlobs, len(b))
+		size, _, err := n.pacer.await(ctx, capacity.FreeBlobs, len(b))
 		if err != nil {
 			return 0, err
 		}

@@ -27,7 +27,7 @@ func flood(ctx context.Context, n *Network, turn Turn, writers int, w io.Writer)
 func TestPacerGivesEachClassItsShare(t *testing.T) {
 	for _, writers := range [][capacity.Classes]int{{1, 50, 50, 50}, {200, 1, 1, 1}, {3, 50, 0, 0}, {0, 0, 0, 1}} {
 		synctest.Test(t, func(t *testing.T) {
-			n := &Network{background: newBackground(), pacer: pacer{rate: 1e6}}
+			n := &Network{pacer: pacer{rate: 1e6}}
 			n.cfg.Uplink = 1e6
 			var sent [capacity.Classes]atomic.Int64
 			var busy float64
@@ -53,34 +53,52 @@ func TestPacerGivesEachClassItsShare(t *testing.T) {
 	}
 }
 
-func TestBackgroundRateFollowsQueueingDelay(t *testing.T) {
+func TestPacerAppliesTheGuessOnlyWhileBlobsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &Network{background: newBackground()}
-		// after returns the rate in Mbit/s after that many rounds of probes.
-		after := func(rounds int, delay time.Duration) float64 {
-			for range rounds {
-				time.Sleep(probeInterval)
-				n.background.adapt(delay, 0)
+		n := &Network{pacer: pacer{rate: 1e7, guess: 1e6}}
+		var sent atomic.Int64
+		count := writerFunc(func(b []byte) (int, error) { sent.Add(int64(wireBytes(len(b)))); return len(b), nil })
+		expect := func(when string, want float64) {
+			sent.Store(0)
+			if time.Sleep(time.Second); math.Abs(float64(sent.Load())/want-1) > 0.05 {
+				t.Errorf("%s: sent %d bytes in a second, want %.0f", when, sent.Load(), want)
 			}
-			return n.background.rate * 8 / 1e6
 		}
-		if idle := after(10, congestedDelay); idle != 4 {
-			t.Errorf("the rate is %.1f Mbit/s while idle, want 4", idle)
-		}
-		flood(t.Context(), n, TurnBlobs, 50, io.Discard)
-		// The fast start must end below what the chain's own traffic leaves of a 50 Mbit/s uplink.
-		if start := after(5, 0); start != 28 {
-			t.Errorf("the rate is %.1f Mbit/s after the fast start, want 28", start)
-		}
-		free := after(8, 0)
-		if free < 40 || free > 42 {
-			t.Errorf("the rate is %.1f Mbit/s after 13 rounds without a queue, want 40 to 42", free)
-		}
-		if congested := after(10, congestedDelay); congested > 0.35*free {
-			t.Errorf("the rate is %.1f Mbit/s with a queue, want at most 35%% of %.1f", congested, free)
-		}
-		if n.background.adapt(time.Second, 1e7); n.background.rate != 5e6 {
-			t.Errorf("the rate is %.0f, want half of a congested uplink", n.background.rate)
-		}
+		flood(t.Context(), n, 0, 3, count)
+		expect("before the blobs", 1e7)
+		blobs, stop := context.WithCancel(t.Context())
+		flood(blobs, n, TurnBlobs, 3, count)
+		expect("with blobs", 1e6)
+		stop()
+		expect("after the blobs", 1e7)
 	})
+}
+
+// guessAfter returns the guess in Mbit/s after 20 seconds of blobs on an uplink of that many Mbit/s. Every probe is
+// delayed by the queue and the jitter.
+func guessAfter(mbit float64, jitter time.Duration, inUse bool) float64 {
+	g := speedGuess{pace: capacity.Paced * capacity.AssumedSpeed, previous: sentBefore{at: time.Unix(1, 0)}}
+	history, queued := []sentBefore{g.previous}, 0.0
+	for range 200 {
+		last, sent := history[len(history)-1], g.pace*probeInterval.Seconds()
+		history = append(history[max(0, len(history)-40):],
+			sentBefore{last.at.Add(probeInterval), last.bytes + int64(sent)})
+		queued = max(0, queued+sent*8/1e6/mbit-probeInterval.Seconds())
+		g.update(history, time.Duration(queued*1e9)+jitter, inUse, capacity.AssumedSpeed)
+	}
+	return g.pace / capacity.Paced * 8 / 1e6
+}
+
+func TestSpeedGuessFollowsTheUplink(t *testing.T) {
+	for _, mbit := range []float64{4, 30, 50, 500} {
+		if got := guessAfter(mbit, 0, true); got < 0.8*mbit || got > 1.25*mbit {
+			t.Errorf("the guess is %.1f Mbit/s on an uplink of %.0f", got, mbit)
+		}
+	}
+	if got := guessAfter(50, 90*time.Millisecond, true); got < 30 {
+		t.Errorf("jitter lowered the guess to %.1f Mbit/s", got)
+	}
+	if got := guessAfter(4, 0, false); math.Round(got) != 50 {
+		t.Errorf("other data changed the guess to %.1f Mbit/s", got)
+	}
 }

@@ -61,6 +61,7 @@ type uplinkEstimate struct {
 	carried      int64      // The most bytes between two rounds that caused no long delay.
 	carriedRate  float64    // The highest recent rate that caused no queue.
 	slowWindow   float64    // The speed that the latest full window showed, or 0 if it caused no long delay.
+	guess        speedGuess
 }
 
 // update processes a round of probes. They were sent at the end of history, and were queued for the given delay.
@@ -149,9 +150,14 @@ func historySince(history []sentBefore, t time.Time) []sentBefore {
 // pace returns the rate for the pacer, in bytes per second. It is 0 if the speed is unknown.
 func (e *uplinkEstimate) pace() float64 {
 	if e.congested {
-		return max(minDrainFraction, min(drainFraction, 1-e.delay.Seconds()/drainTime.Seconds())) * e.speed
+		return drainingFraction(e.delay) * e.speed
 	}
 	return capacity.Paced * e.speed
+}
+
+// drainingFraction returns the fraction of the uplink that a node uses while it has a queue with the given delay.
+func drainingFraction(delay time.Duration) float64 {
+	return max(minDrainFraction, min(drainFraction, 1-delay.Seconds()/drainTime.Seconds()))
 }
 
 func (e *uplinkEstimate) window() int64 { return max(firstWindow, windowRounds*e.carried) }

@@ -93,7 +93,7 @@ func TestProbeRoundSubtractsPausesOfTheProcess(t *testing.T) {
 // A busy machine can delay every round trip. The node must not switch to the methods for slow links then.
 func TestRoundTripIgnoresDelaysOnTheSameMachine(t *testing.T) {
 	l := &link{loopback: true, sameMachine: true}
-	n := &Network{operators: map[types.Address]*link{{1}: l}, background: newBackground()}
+	n := &Network{operators: map[types.Address]*link{{1}: l}}
 	if l.noteRoundTrip(80 * time.Millisecond); n.RoundTrip() > localRoundTrip || n.usesUplink(l) {
 		t.Errorf("the round trip is %v, and data is paced: %t", n.RoundTrip(), n.usesUplink(l))
 	}

@@ -40,7 +40,6 @@ type Network struct {
 	offers     chan struct{} // Limits the streams that this node keeps open for reuse.
 	created    time.Time
 	pacer      pacer
-	background *background
 	uplink     atomic.Int64 // See Uplink.
 	carried    atomic.Int64 // See Carried.
 	probed     atomic.Int64 // The queueing delay that the latest probes show, in nanoseconds.
@@ -90,7 +89,6 @@ func New(cfg Config) (*Network, error) {
 		registered: registeredSocket{changed: make(chan struct{}, 1)}, created: time.Now(),
 	}
 	n.uplink.Store(int64(cfg.Uplink))
-	n.background = newBackground()
 	n.pacer.setRate(capacity.Paced * float64(cfg.Uplink))
 	err = errors.Join(registerClock(cfg.Metrics, n.ClockOffset), registerUplink(cfg.Metrics, n.Uplink),
 		n.registerReachable())

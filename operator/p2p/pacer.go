@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -32,14 +33,16 @@ const (
 // chunk at a time. The classes get their capacity.Class.Share of the chunks, and the writers of a class take turns. The
 // zero value does not limit anything.
 type pacer struct {
-	mu        sync.Mutex // Guards the fields below.
-	rate      float64    // The limit in bytes per second, or 0.
-	next      time.Time  // When the uplink is free for the next chunk.
-	bulkUntil time.Time  // The end of the last chunk's turn.
-	sent      int64
-	history   []sentBefore // Oldest first.
-	held      bool         // Whether all bulk data is stopped.
-	windowEnd int64        // Unless it is 0, bulk data stops when sent reaches it.
+	mu         sync.Mutex // Guards the fields below.
+	rate       float64    // The limit in bytes per second, or 0.
+	next       time.Time  // When the uplink is free for the next chunk.
+	bulkUntil  time.Time  // The end of the last chunk's turn.
+	sent       int64
+	history    []sentBefore // Oldest first.
+	held       bool         // Whether all bulk data is stopped.
+	windowEnd  int64        // Unless it is 0, bulk data stops when sent reaches it.
+	guess      float64      // Unless it is 0, it also limits the rate while background data waits. See speedGuess.
+	background time.Time    // When background data was last sent.
 
 	waiting [capacity.Classes][]*chunk // Oldest first.
 	// served is the bytes that each class has sent, divided by its share. The waiting class with the lowest value goes
@@ -74,6 +77,30 @@ func (p *pacer) setLimits(bytesPerSecond float64, windowEnd int64) {
 	p.release()
 }
 
+// setGuess sets the rate that applies while background data waits, or none if it is 0.
+func (p *pacer) setGuess(bytesPerSecond float64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.guess = bytesPerSecond
+}
+
+// sentBackgroundSince reports whether background data was sent at or after the given time.
+func (p *pacer) sentBackgroundSince(t time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return !p.background.IsZero() && !p.background.Before(t)
+}
+
+// currentRate returns the limit in bytes per second, or 0. The caller must hold mu.
+func (p *pacer) currentRate() float64 {
+	for class := capacity.FreeBlobs; class < capacity.Classes && p.guess > 0; class++ {
+		if len(p.waiting[class]) > 0 {
+			return min(p.guess, cmp.Or(p.rate, p.guess))
+		}
+	}
+	return p.rate
+}
+
 // hold stops or resumes all bulk data.
 func (p *pacer) hold(held bool) {
 	p.mu.Lock()
@@ -84,7 +111,7 @@ func (p *pacer) hold(held bool) {
 
 // book moves next by the time that a write takes. The caller must hold mu.
 func (p *pacer) book(now time.Time, size int) {
-	p.next = later(p.next, now.Add(-paceBurst)).Add(time.Duration(float64(wireBytes(size)) / p.rate * 1e9))
+	p.next = later(p.next, now.Add(-paceBurst)).Add(time.Duration(float64(wireBytes(size)) / p.currentRate() * 1e9))
 }
 
 // record adds a write to the history. The caller must hold mu.
@@ -104,7 +131,7 @@ func (p *pacer) countUrgent(size int) {
 	defer p.mu.Unlock()
 	now := time.Now()
 	p.record(now, size)
-	if p.rate > 0 {
+	if p.currentRate() > 0 {
 		p.book(now, size)
 		if limit := later(now, p.bulkUntil).Add(maxUrgentDebt); p.next.After(limit) {
 			p.next = limit
@@ -116,13 +143,13 @@ func (p *pacer) countUrgent(size int) {
 func (p *pacer) await(ctx context.Context, class capacity.Class, want int) (size int, waited time.Duration, err error) {
 	began, c := time.Now(), &chunk{size: min(want, maxChunk), released: make(chan struct{})}
 	p.mu.Lock()
-	if p.windowEnd > 0 {
-		c.size = min(c.size, max(minChunk, int(p.rate*windowChunk.Seconds())))
-	} else if p.rate > 0 {
-		c.size = min(c.size, max(minChunk, int(p.rate*paceChunk.Seconds())))
+	p.waiting[class] = append(p.waiting[class], c)
+	if rate := p.currentRate(); p.windowEnd > 0 && rate == p.rate {
+		c.size = min(c.size, max(minChunk, int(rate*windowChunk.Seconds())))
+	} else if rate > 0 {
+		c.size = min(c.size, max(minChunk, int(rate*paceChunk.Seconds())))
 	}
 	p.served[class] = max(p.served[class], p.current)
-	p.waiting[class] = append(p.waiting[class], c)
 	p.release()
 	immediate := len(p.waiting[class]) == 0
 	p.mu.Unlock()
@@ -148,7 +175,7 @@ func (p *pacer) release() {
 			return
 		}
 		now, c := time.Now(), p.waiting[class][0]
-		if p.rate > 0 {
+		if p.currentRate() > 0 {
 			if p.next.After(now) {
 				p.releaseAfter(p.next.Sub(now))
 				return
@@ -156,7 +183,9 @@ func (p *pacer) release() {
 			p.book(now, c.size)
 			p.bulkUntil = p.next
 		}
-		p.record(now, c.size)
+		if p.record(now, c.size); class != capacity.Chain {
+			p.background = now
+		}
 		p.waiting[class], p.current = p.waiting[class][1:], p.served[class]
 		p.served[class] += float64(wireBytes(c.size)) / class.Share()
 		close(c.released)

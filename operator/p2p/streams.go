@@ -8,6 +8,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/multiformats/go-multistream"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // writeBatch is the number of bytes of small frames that are combined into one write.
@@ -73,7 +75,7 @@ func (n *Network) drain(l *link, class Class, s network.Stream) error {
 	buf := make([]byte, 0, 4096)
 	w := n.urgentWriter(l, s)
 	if class == ClassPiece {
-		w = n.bulkWriter(l.ctx, l, s, func(waited time.Duration) error {
+		w = n.bulkWriter(l.ctx, l, capacity.Chain, s, func(waited time.Duration) error {
 			deadline = deadline.Add(waited) // The peer is not to blame for this node's upload limit.
 			return s.SetWriteDeadline(deadline)
 		})

@@ -136,6 +136,7 @@ func (n *Network) estimateUplink(ctx context.Context) {
 	ticker := time.NewTicker(probeInterval)
 	defer ticker.Stop()
 	n.pacer.setLimits(estimate.limits())
+	n.pacer.setGuess(capacity.Paced * capacity.AssumedSpeed)
 	defer n.pacer.setLimits(0, 0)
 	for replaced := time.Now(); ; {
 		select {
@@ -161,12 +162,12 @@ func (n *Network) estimateUplink(ctx context.Context) {
 
 // runProbeRound probes the peers once, and updates the estimate and the pacer. If the probes are overdue, a known
 // uplink has probably become much slower. Bulk data then stops until the new speed is known, because every further byte
-// would delay votes. Background data also stops if the speed was unknown.
+// would delay votes. It also stops if the speed is unknown, and background data may have caused the delay.
 func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history []sentBefore, peers []*probedPeer) {
+	guessing := n.pacer.sentBackgroundSince(e.previous.at)
 	delay := n.probeAll(ctx, peers, func(delay time.Duration) {
 		n.probed.Store(int64(delay))
-		n.background.limit.hold(true)
-		n.pacer.hold(e.speed > 0)
+		n.pacer.hold(e.speed > 0 || guessing)
 	}, func() {
 		if early := *e; e.speed == 0 { // The window does not wait for the slowest peers.
 			early.update(history, 0)
@@ -174,13 +175,12 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 		}
 	})
 	e.update(history, delay)
-	n.background.adapt(delay, e.speed)
+	n.guessSpeed(e, history, delay, guessing)
 	n.uplink.Store(int64(e.speed))
 	n.carried.Store(int64(e.carriedRate))
 	n.probed.Store(int64(delay))
 	n.pacer.setLimits(e.limits())
 	n.pacer.hold(false)
-	n.background.limit.hold(false)
 }
 
 // refillProbedPeers replaces the peers that can no longer be probed with random ones. In a large committee, it also

@@ -12,7 +12,7 @@ func TestPacerWindowHoldsForManyWriters(t *testing.T) {
 		n, data := &Network{}, make([]byte, 1<<20)
 		n.pacer.setLimits(new(uplinkEstimate).limits())
 		for range 1000 {
-			go n.bulkWriter(t.Context(), nil, io.Discard, nil).Write(data)
+			go n.bulkWriter(t.Context(), nil, 0, io.Discard, nil).Write(data)
 			synctest.Wait()
 		}
 		time.Sleep(time.Second)

@@ -27,15 +27,16 @@ func (n *Network) urgentWriter(l *link, w io.Writer) io.Writer {
 	})
 }
 
-// bulkWriter returns a writer to l's operator that waits for the pacer until ctx ends. If delayed is not nil, it is
-// called with the duration of every wait.
-func (n *Network) bulkWriter(ctx context.Context, l *link, w io.Writer, delayed func(time.Duration) error) io.Writer {
+// bulkWriter returns a writer to l's operator that waits for its class's turn until ctx ends. If delayed is not nil,
+// it is called with the duration of every wait.
+func (n *Network) bulkWriter(ctx context.Context, l *link, class capacity.Class, w io.Writer,
+	delayed func(time.Duration) error) io.Writer {
 	return writerFunc(func(b []byte) (done int, err error) {
 		if !n.usesUplink(l) {
 			return w.Write(b)
 		}
 		for done < len(b) {
-			size, waited, err := n.pacer.await(ctx, capacity.Chain, len(b)-done)
+			size, waited, err := n.pacer.await(ctx, class, len(b)-done)
 			if err == nil && waited > 0 && delayed != nil {
 				err = delayed(waited)
 			}
@@ -54,13 +55,10 @@ func (n *Network) bulkWriter(ctx context.Context, l *link, w io.Writer, delayed 
 // requestWriter returns the writer for a request or a response of the given size. The link is nil for a peer that is
 // not an operator.
 func (n *Network) requestWriter(ctx context.Context, l *link, p *Protocol, w io.Writer, size int) io.Writer {
-	if p.Turn != 0 && size > urgentBackground && n.usesUplink(l) {
-		return n.backgroundWriter(ctx, p.Turn, w)
-	}
-	if size <= urgentRequest {
+	if size <= urgentBackground || p.Turn == 0 && size <= urgentRequest {
 		return n.urgentWriter(l, w)
 	}
-	return n.bulkWriter(ctx, l, w, nil)
+	return n.bulkWriter(ctx, l, capacity.Class(p.Turn), w, nil)
 }
 
 // usesUplink reports whether data for a peer counts toward the upload limit. Data for a peer on the same machine only
