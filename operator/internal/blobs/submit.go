@@ -19,12 +19,16 @@ import (
 // These limits apply to blobs without a reservation.
 const (
 	// freePerSecond limits their number, because even the smallest costs every operator a sync and a signature.
+	// Without it, WAN='n=4,mbit=4,p2p.uplink_mbit=4,kB=20,blobkB=10,blob=12;for=2;for=3' orders less than half as much.
 	freePerSecond = 20
-	// dispersalBytes limits the blobs that are dispersed at once. Each counts as 1/16 to 1/2 of it.
+	// dispersalBytes limits the blobs that are dispersed at once. Each counts as 1/16 to 1/2 of it. Without it,
+	// TestBlobFloodDoesNotStallASlowUplinkOfUnknownSpeed fails, because too many blobs share the uplink and time out.
 	dispersalBytes = 4 << 20
-	// queueTimeout is how long a blob waits for that limit before it is rejected.
+	// queueTimeout is how long a blob waits for that limit before it is rejected. Without it, that test fails too,
+	// because the excess waits in memory.
 	queueTimeout = 2 * time.Second
 	// Blobs below smallBlob bytes only get half of the free quota, because they fill it at little cost to their sender.
+	// TestFreeBlobsLeaveQuotaForReservationsOnEveryDisk fails without that.
 	smallBlob = 64 << 10
 )
 

@@ -68,8 +68,12 @@ func TestBlobFloodDoesNotStallASlowUplinkOfUnknownSpeed(t *testing.T) {
 	t.Parallel()
 	runWAN(t, "n=6,mbit=8,entry=6,kB=20,blobkB=6000"+smallDisk, func(t *testing.T, w *wan) {
 		w.play("for=2,blobkB=0")
-		if r := w.play("for=20"); r.LongestGap > 2 || r.BlocksPerSecond < 4 || r.Blobs.Throughput < 500 {
-			t.Error("want a block every 2 s, and on average at least 4 blocks/s and 500 kB/s of blobs")
+		r := w.play("for=20")
+		if r.LongestGap > 2 || r.BlocksPerSecond < 4 || r.Blobs.Throughput < 1000 {
+			t.Error("want a block every 2 s, and on average at least 4 blocks/s and 1000 kB/s of blobs")
+		}
+		if r.Blobs.Rejected < 30 {
+			t.Error("want most of the excess to be rejected, and not to wait")
 		}
 	})
 }
