@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/internal/inspect"
@@ -31,8 +30,7 @@ func (n *Node) parts() *inspect.Node {
 
 func (n *Node) inspectView() *inspect.View {
 	v := n.newAPIView()
-	return &inspect.View{Node: v, Archiver: v, Blobs: blobAPI{n}, AdmitNamespace: n.admission.AdmitNamespace,
-		Enqueue: func(tx payload.Transaction) error { return n.admission.Enqueue(tx, tx.Hash(), nil) }}
+	return &inspect.View{Node: v, Archiver: v, Blobs: blobAPI{n}}
 }
 
 // crypto returns the signature scheme.

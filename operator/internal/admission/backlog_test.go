@@ -10,30 +10,41 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
+// kiB is the unit of the sizes and rates in these tests.
+const kiB = 1 << 10
+
 // admissionTest simulates a node that accepts transactions, and a chain that orders them.
 type admissionTest struct {
 	backlog
+	link     link
 	at       time.Time
 	held     int
 	finished uint64
 }
 
 func newAdmissionTest(block int) *admissionTest {
-	a := &admissionTest{at: time.Unix(0, 0)}
-	a.block, a.waiting, a.decided, a.now = block, func() int { return a.held }, func() uint64 { return a.finished },
-		func() time.Time { return a.at }
-	a.ahead = func(types.NamespaceID, int) int { return a.held }
+	a := &admissionTest{at: time.Unix(0, 0), link: link{orderRate: block * kiB}}
+	a.block, a.pool = block*kiB, a
 	return a
 }
 
-// refuses reports whether a node with the given number of pending bytes rejects a transaction.
+func (a *admissionTest) Size() (count, bytes int)              { return 0, a.held * kiB }
+func (a *admissionTest) Settled() uint64                       { return a.finished * kiB }
+func (a *admissionTest) BytesAhead(types.NamespaceID, int) int { return a.held * kiB }
+
+// realPool lets a backlog read a mempool.
+type realPool struct{ *mempool.Pool }
+
+func (p realPool) Size() (count, bytes int) { return p.Len(), p.Bytes() }
+
+// refuses reports whether a node with the given number of pending KiB rejects a transaction.
 func (a *admissionTest) refuses(held int) bool {
 	a.held = held
 	var refused *mempool.Refusal
-	return errors.As(a.admit(payload.Transaction{}), &refused) && refused.Reason == mempool.Busy
+	return errors.As(a.admit(a.at, a.link, 0, 0), &refused) && refused.Reason == mempool.Busy
 }
 
-// run lets the chain order perSecond bytes per second for the given time.
+// run lets the chain order perSecond KiB per second for the given time.
 func (a *admissionTest) run(length time.Duration, perSecond uint64) {
 	for range length / sampleInterval {
 		a.at, a.finished = a.at.Add(sampleInterval), a.finished+perSecond/4
@@ -74,8 +85,8 @@ func TestAdmissionAllowsThreeSecondsOnSlowChain(t *testing.T) {
 		t.Fatal("three seconds' worth may wait, and no more")
 	}
 	a.run(10*time.Second, 4)
-	if a.refuses(125) {
-		t.Fatal("an eighth of a block is refused")
+	if a.refuses(128) {
+		t.Fatal("less than minAdmittedBytes is rejected")
 	}
 }
 
@@ -89,7 +100,7 @@ func TestAdmissionAllowsOneBlockUntilThroughputIsKnown(t *testing.T) {
 		t.Fatal("three seconds without a word count as no strength")
 	}
 	a.run(3*time.Second, 0)
-	if a.refuses(125) || !a.refuses(126) {
+	if a.refuses(128) || !a.refuses(129) {
 		t.Fatal("a chain that stands takes more than the least")
 	}
 }
@@ -105,7 +116,7 @@ func TestAdmissionCountsBlockThatEmptiesBacklog(t *testing.T) {
 		a.refuses(0)
 	}
 	if a.refuses(1100) || !a.refuses(1400) {
-		t.Fatal("the limit is not about two seconds of the 600 bytes per second that were ordered")
+		t.Fatal("the limit is not about two seconds of the 600 KiB per second that were ordered")
 	}
 }
 
@@ -123,11 +134,11 @@ func TestAdmissionIgnoresIdleTimeAfterBacklog(t *testing.T) {
 
 // On a slow chain, one transaction can be larger than the whole limit.
 func TestAdmissionAcceptsLargeTransactionDuringFlood(t *testing.T) {
-	pool, a := mempool.New(mempool.DefaultLimits()), newAdmissionTest(100_000)
-	a.waiting, a.ahead = pool.Bytes, pool.BytesAhead
+	pool, a := mempool.New(mempool.DefaultLimits()), newAdmissionTest(128)
+	a.pool = realPool{pool}
 	admits := func(ns types.NamespaceID) bool {
 		tx := payload.Transaction{Namespace: ns, Data: make([]byte, 200_000)}
-		if a.admit(tx) != nil {
+		if a.admit(a.at, a.link, ns, len(tx.Data)) != nil {
 			return false
 		}
 		if _, err := pool.Add(tx); err != nil {
@@ -144,17 +155,17 @@ func TestAdmissionAcceptsLargeTransactionDuringFlood(t *testing.T) {
 }
 
 func TestAdmissionUsesTheUplinkUntilThroughputIsKnown(t *testing.T) {
-	for sendable, want := range map[int]int{0: 1000, 10: 125, 100: 300, 5000: 1000} {
+	for sendable, want := range map[int]int{10: 128, 100: 300, 5000: 1000} {
 		a := newAdmissionTest(1000)
-		if a.sendable = func() int { return sendable }; a.refuses(want) || !a.refuses(want+1) {
-			t.Errorf("at %d bytes per second, the limit is not %d", sendable, want)
+		if a.link.orderRate = sendable * kiB; a.refuses(want) || !a.refuses(want+1) {
+			t.Errorf("at %d KiB per second, the limit is not %d", sendable, want)
 		}
 	}
 }
 
 func TestAdmissionAddsTransitTimeUntilThroughputIsKnown(t *testing.T) {
 	a := newAdmissionTest(1000)
-	a.sendable, a.transit = func() int { return 100 }, func() time.Duration { return time.Second }
+	a.link = link{orderRate: 100 * kiB, transit: time.Second}
 	if a.refuses(500) || !a.refuses(501) {
 		t.Error("the limit is not three seconds plus two transit times")
 	}

@@ -4,26 +4,19 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
 // Among 1,000 operators, a node sends one batch per second, which is final about 1.5 s later. The transactions that are
-// under way are not a backlog, so a load of 100 kB/s must be accepted, also if a failed view stops finality for 4 s.
+// under way are not a backlog, so a load of 100 KiB/s must be accepted, also if a failed view stops finality for 4 s.
 func TestAdmissionAllowsForTransitTimeOfLargeCommittee(t *testing.T) {
-	const steps, size = 4000, 1000 // One transaction every 10 ms.
+	const steps, size = 4000, 1 // One transaction of 1 KiB every 10 ms.
 	acceptedWith := func(transit time.Duration) int {
-		step, accepted, decided, finalAt := 0, 0, 0, map[int]int{}
-		a := &backlog{block: 4 << 20,
-			waiting: func() int { return accepted - decided },
-			ahead:   func(types.NamespaceID, int) int { return accepted - decided },
-			decided: func() uint64 { return uint64(decided) },
-			now:     func() time.Time { return time.UnixMilli(int64(10 * step)) },
-			transit: func() time.Duration { return transit },
-		}
-		for ; step < steps; step++ {
-			if decided = max(decided, finalAt[step]); a.admit(payload.Transaction{Data: make([]byte, size)}) == nil {
+		a, accepted, decided, finalAt := newAdmissionTest(4<<10), 0, 0, map[int]int{}
+		a.link.transit = transit
+		for step := range steps {
+			decided = max(decided, finalAt[step])
+			if a.at, a.finished = time.UnixMilli(int64(10*step)), uint64(decided); !a.refuses(accepted - decided) {
 				accepted += size
 			}
 			if stalled := step > 2500 && step < 2900; step%100 == 0 && !stalled {

@@ -46,6 +46,15 @@ func (s *Service) checkSize(com verify.Committee, tx *accepted) error {
 	return nil
 }
 
+// IsPending reports whether this operator has accepted a transaction that is not delivered yet.
+func (s *Service) IsPending(id types.NamespaceID, data []byte) bool {
+	hash := types.Keccak(data)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	ns := s.namespaces[id]
+	return ns != nil && ns.accepted[hash]
+}
+
 // Submit accepts a transaction for fair ordering, and keeps it until a cut-off has delivered it. The error is
 // ErrInactive, or a *mempool.Refusal if the transaction is too large, is already pending, or exceeds the limits. If
 // the lane is not zero, its reservation has paid Cost, and the limits on free transactions do not apply.

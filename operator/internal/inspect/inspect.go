@@ -8,7 +8,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/espresso-avs/espresso/client/vouchers"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -101,6 +100,4 @@ type View struct {
 	api.Node
 	api.Archiver
 	api.Blobs
-	Enqueue        func(payload.Transaction) error // Like Submit, but skips the checks of the transaction's content.
-	AdmitNamespace func(types.NamespaceID) error   // Applies the limit on new namespaces.
 }

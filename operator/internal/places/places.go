@@ -47,6 +47,7 @@ type Table struct {
 	seen        lru.BasicLRU[types.NamespaceID, struct{}]
 	// Namespaces that were seen before have their own limit, so a retry gets past a flood that never repeats one.
 	first, repeated *rate.Limiter
+	updated         time.Time // When those limits were last used.
 }
 
 type place struct {
@@ -63,27 +64,52 @@ func New() *Table {
 // Admit records a submission, and returns the seniority of its namespace, which is lower if that was established
 // earlier. It returns a *mempool.Refusal if the namespace is not established and exceeds the given rate.
 func (t *Table) Admit(ns types.NamespaceID, now time.Time, perSecond float64) (seniority uint64, err error) {
+	o, err := t.Open(ns, now, perSecond)
+	return o.seniority, err
+}
+
+// Opening is the result of Table.Open. The zero value can be canceled too.
+type Opening struct {
+	table     *Table
+	seniority uint64
+	spent     *rate.Limiter // The limit that the submission has used, or nil.
+}
+
+// Open is like Admit, for a submission that a later check may still reject.
+func (t *Table) Open(ns types.NamespaceID, now time.Time, perSecond float64) (Opening, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if i := slices.IndexFunc(t.established, func(p place) bool { return p.ns == ns }); i >= 0 {
 		t.established[i].used = now
-		return t.established[i].seniority, nil
+		return Opening{seniority: t.established[i].seniority}, nil
 	}
 	t.setRate(now, perSecond)
 	repeated := t.seen.Contains(ns)
 	t.seen.Add(ns, struct{}{})
 	switch {
 	case repeated && t.repeated.AllowN(now, 1):
-		return t.establish(ns, now), nil
+		return Opening{t, t.establish(ns, now), t.repeated}, nil
 	case t.first.AllowN(now, 1):
-		return Newcomer, nil
+		return Opening{t, Newcomer, t.first}, nil
 	}
-	return Newcomer, &mempool.Refusal{Reason: mempool.Busy}
+	return Opening{seniority: Newcomer}, &mempool.Refusal{Reason: mempool.Busy}
+}
+
+// Cancel returns the part of the rate and the place that a rejected submission has taken. Call it at most once.
+func (o Opening) Cancel() {
+	if o.spent == nil {
+		return
+	}
+	t := o.table
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	o.spent.AllowN(t.updated, -1)
+	t.established = slices.DeleteFunc(t.established, func(p place) bool { return p.seniority == o.seniority })
 }
 
 func (t *Table) setRate(now time.Time, perSecond float64) {
 	limit, burst := rate.Limit(max(perSecond, minRate)), max(minBurst, int(perSecond))
-	if t.first == nil {
+	if t.updated = now; t.first == nil {
 		t.first, t.repeated = rate.NewLimiter(limit, burst), rate.NewLimiter(limit, burst)
 	}
 	for _, l := range []*rate.Limiter{t.first, t.repeated} {

@@ -49,3 +49,24 @@ func TestTableKeepsOldAndActivePlacesDuringAFlood(t *testing.T) {
 		t.Errorf("%d places are taken, but only 2 were used recently", len(table.established))
 	}
 }
+
+func TestCanceledOpeningTakesNeitherRateNorPlace(t *testing.T) {
+	table, now := New(), time.Unix(1, 0)
+	for i := range types.NamespaceID(100) {
+		opening, err := table.Open(i/2, now, 1)
+		if err != nil {
+			t.Fatalf("after %d canceled openings: %v", i, err)
+		}
+		opening.Cancel()
+	}
+	admitted := 0
+	for ns := range types.NamespaceID(100) {
+		if _, err := table.Admit(1000+ns, now, 1); err == nil {
+			admitted++
+		}
+	}
+	if admitted != minBurst || len(table.established) > 0 {
+		t.Errorf("%d namespaces were admitted, and %d have a place; want %d and 0", admitted, len(table.established),
+			minBurst)
+	}
+}

@@ -125,7 +125,7 @@ func (s *sim) sendBadBlob(p *simProcess, fault string) {
 			signature := s.keys[0].Sign(types.Hash{})
 			copy(tx.Data[len(blob.Magic)+blob.ReceiptSize:], signature[:])
 		}
-		_ = p.view.Enqueue(tx)
+		_ = p.node.Pool.Add(tx, tx.Hash())
 	}
 }
 

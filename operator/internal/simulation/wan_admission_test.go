@@ -5,11 +5,13 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/api"
 )
 
 // No virtual time passes between the submissions, so the chain cannot reduce the backlog.
@@ -59,6 +61,9 @@ func TestWideAreaBusyNodeReportsPermanentErrorsFirst(t *testing.T) {
 			return ""
 		}
 		numbered := func(i uint64) []byte { return binary.BigEndian.AppendUint64(make([]byte, 64<<10), i) }
+		if got := submit(fair.Submission(numbered(0))); got != "" {
+			t.Fatalf("an idle node rejects a fair submission: %s", got)
+		}
 		for i := uint64(0); submit(numbered(i)) != mempool.Busy; {
 			i++
 		}
@@ -71,10 +76,67 @@ func TestWideAreaBusyNodeReportsPermanentErrorsFirst(t *testing.T) {
 			"oversized":             {make([]byte, limit+1), mempool.TooLarge},
 			"too large for a list":  {fair.Submission(make([]byte, limit-32)), mempool.TooLarge},
 			"accepted a moment ago": {numbered(0), mempool.Duplicate},
+			"accepted for a list":   {fair.Submission(numbered(0)), mempool.Duplicate},
 		} {
 			if got := submit(c.data); got != c.want {
 				t.Errorf("%s: got %q, want %q", name, got, c.want)
 			}
 		}
+	})
+}
+
+// No virtual time passes between the submissions, so the rate of new namespaces is not replenished.
+func TestWideAreaOnlyAcceptedBlobsAndTransactionsOpenNamespaces(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=4,p2p.uplink_mbit=4,blobs.disk_gb=0.000001"+smallDisk, func(t *testing.T, w *wan) {
+		data, err := blob.Pack([][]byte{randomBlob(1000)})
+		w.must(err)
+		ns := types.NamespaceID(0)
+		for ; ns < 1000; ns++ {
+			_, err := w.views[0].SubmitBlob(t.Context(), ns, data)
+			if !errors.Is(err, api.ErrBlobQuota) && !errors.Is(err, api.ErrBlobBusy) {
+				t.Fatalf("blob %d, which exceeds the quota: %v", ns, err)
+			}
+		}
+		var limit error
+		for ; limit == nil; ns++ {
+			_, limit = w.views[0].Submit(t.Context(), payload.Transaction{Namespace: ns, Data: []byte{1}})
+		}
+		if opened := ns - 1001; opened < 400 || opened > 500 {
+			t.Errorf("after the rejected blobs, transactions opened %d namespaces, want those of one second", opened)
+		}
+		if _, err := w.views[0].SubmitBlob(t.Context(), ns, data); err == nil || err.Error() != limit.Error() {
+			t.Errorf("a blob in one more namespace: got %v, want %v", err, limit)
+		}
+	})
+}
+
+// Each namespace adds a row to a proposal, which the leader uploads to every operator.
+func TestWideAreaFloodOfNamespacesDoesNotSlowTheChain(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=7,mbit=2,p2p.uplink_mbit=2,entry=1,tx=1000,kB=5", func(t *testing.T, w *wan) {
+		w.play("for=1")
+		w.floodNodes(40, 8, 1<<30, false)
+		w.play("for=3")
+		if r := w.play("for=3"); r.Accepted < 4 || r.Latency > 0.9 || r.BlocksPerSecond < 4.5 {
+			t.Error("want the established namespace to get 4 kB/s within 0.9 s, and at least 4.5 blocks/s")
+		}
+	})
+}
+
+// One transaction is larger than the whole limit, which the flood keeps full.
+func TestWideAreaFloodDoesNotLockOutALargeTransaction(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=4,mbit=4,p2p.uplink_mbit=4", func(t *testing.T, w *wan) {
+		submit := func(ns types.NamespaceID, size int) error {
+			_, err := w.views[0].Submit(t.Context(), payload.Transaction{Namespace: ns, Data: randomBlob(size)})
+			return err
+		}
+		for submit(7, 16_000) == nil {
+		}
+		w.must(submit(42, w.nodes[0].TxLimit()))
 	})
 }

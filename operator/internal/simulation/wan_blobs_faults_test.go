@@ -110,20 +110,6 @@ func TestFreeBlobsLeaveQuotaForReservationsOnEveryDisk(t *testing.T) {
 	})
 }
 
-func TestFreeBlobsCountTowardTheLimitOnNewNamespaces(t *testing.T) {
-	testsize.Slow(t)
-	t.Parallel()
-	runWAN(t, "n=4"+smallDisk, func(t *testing.T, w *wan) {
-		var limit error
-		for ns := types.NamespaceID(wanBlobNamespace + 1); limit == nil; ns++ {
-			limit = w.views[0].AdmitNamespace(ns)
-		}
-		if _, err := w.submitBlob(0, randomBlob(100)); err == nil || err.Error() != limit.Error() {
-			t.Errorf("got %v, want %v", err, limit)
-		}
-	})
-}
-
 // Operator 3 replaces its key. In the end, a quorum needs its receipt, and a reader needs its shares.
 func TestBlobsSurviveAKeyRotation(t *testing.T) {
 	testsize.Slow(t)

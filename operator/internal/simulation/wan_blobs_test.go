@@ -37,7 +37,7 @@ func (w *wan) orderReference(tx []byte) schema.OrderedBlob {
 	if err == nil {
 		w.t.Error("a user submitted a reference")
 	}
-	w.must(w.views[0].Enqueue(reference))
+	w.must(w.nodes[0].Pool.Add(reference, reference.Hash()))
 	var at *api.Location
 	w.until("the reference", func() bool { at, _ = w.views[0].Transaction(w.t.Context(), hash); return at != nil })
 	return schema.OrderedBlob{Height: uint64(at.Height), Index: uint32(at.Index)}

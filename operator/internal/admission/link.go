@@ -1,0 +1,46 @@
+package admission
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
+)
+
+// link holds what the uplink and the size of the committee allow.
+type link struct {
+	orderRate     int     // See capacity.Budget.OrderRate.
+	newNamespaces float64 // See capacity.Budget.NewNamespaces.
+	// transit is the additional time that a transaction needs in a large committee, even if there is no backlog.
+	transit time.Duration
+}
+
+func (c Config) readLink() link {
+	budget := capacity.For(c.Meter, c.Tables.Newest().N())
+	return link{
+		orderRate:     budget.OrderRate(c.Batches.TwoHops()),
+		newNamespaces: budget.NewNamespaces(),
+		transit:       c.Batches.ExtraDelay(),
+	}
+}
+
+// linkCache reads the link once per sampleInterval. Reading it visits every connection, which would cost more than the
+// rest of a submission. It is safe for concurrent use.
+type linkCache struct {
+	read func() link
+	last atomic.Pointer[linkSample]
+}
+
+type linkSample struct {
+	link
+	time time.Time
+}
+
+func (c *linkCache) at(now time.Time) link {
+	last := c.last.Load()
+	if last == nil || now.Sub(last.time).Abs() >= sampleInterval {
+		last = &linkSample{c.read(), now}
+		c.last.Store(last)
+	}
+	return last.link
+}
