@@ -165,8 +165,8 @@ func TestPacerWindowDoesNotWaitForSilentPeers(t *testing.T) {
 		for _, host := range s.hosts[1:4] {
 			host.SetZone(1)
 		}
-		if arrived, _ := f.run(20, 3*time.Second); arrived < 8 || s.nodes[0].Queued() != 0 {
-			t.Error("want the other half of the pieces to arrive, without an estimate of the queue")
+		if arrived, _ := f.run(20, 3*time.Second); arrived < 8 || s.nodes[0].Uplink() != 0 {
+			t.Error("want the other half of the pieces to arrive, without an estimate of the speed")
 		}
 	})
 }
