@@ -49,6 +49,7 @@ func (s *Service) Admit(ns types.NamespaceID, tx []byte, fair bool) error {
 		return nil
 	}
 	// Each namespace gets its own key transactions, and its own turn in every operator's queue.
+	// TestWideAreaCiphertextFloodDoesNotDelayKeys fails without this limit.
 	_, err := s.places.Admit(ns, s.cfg.Now(), places.SigningRate(com.N()))
 	return err
 }
