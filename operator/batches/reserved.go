@@ -4,6 +4,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/optional"
 )
 
@@ -50,13 +51,18 @@ func (ex *Exchange) lendExtra(space int) (txs []payload.Transaction, hashes []ty
 	return ex.cfg.Pool.Lend(space, 1)
 }
 
-// lendReserved takes about limit bytes of reserved transactions from the mempool, and no others. It takes one that is
-// larger than that alone.
-func (ex *Exchange) lendReserved(limit int) (txs []payload.Transaction, hashes []types.Hash) {
-	if pool, ok := ex.cfg.Pool.(optional.ReservingPool); ok {
-		if txs, hashes = pool.LendReserved(limit, batch.MaxTxs); len(txs) == 0 {
-			txs, hashes = pool.LendReserved(ex.cfg.Bytes, 1)
-		}
+// lendReserved takes about limit bytes of reserved transactions from the mempool, and no others. If the window is full,
+// it only takes so few that the batch can overtake the upload queue. More would lengthen that queue for everyone, and
+// the scenario SoldOut of `make bench-reservations` would fail.
+func (ex *Exchange) lendReserved(com verify.Committee, limit int) (txs []payload.Transaction, hashes []types.Hash) {
+	pool, ok := ex.cfg.Pool.(optional.ReservingPool)
+	if !ok {
+		return nil, nil
+	}
+	if ex.window.IsFull() {
+		txs, hashes = pool.LendReserved(min(limit, ex.budget(com).UrgentBytes()/com.N()), batch.MaxTxs)
+	} else if txs, hashes = pool.LendReserved(limit, batch.MaxTxs); len(txs) == 0 {
+		txs, hashes = pool.LendReserved(ex.cfg.Bytes, 1)
 	}
 	ex.lentReserved = len(txs) > 0
 	return txs, hashes

@@ -87,7 +87,7 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	var hashes []types.Hash
 	if ex.window.IsFull() || !ex.hasRoom(queued) {
 		if next = twohop.Interval(com.N(), 1); due {
-			txs, hashes = ex.lendReserved(limit)
+			txs, hashes = ex.lendReserved(com, limit)
 		}
 	} else if due || free >= largest && ex.cfg.Pool.Fills(limit, batch.MaxTxs) {
 		txs, hashes = ex.lendAtLeastOne(limit, free)
