@@ -15,6 +15,8 @@ func (n *Node) openAdmission() error {
 		Decryption:        n.decryption,
 		FairOrder:         n.fairOrder,
 		Traces:            n.progress.Traces,
+		IsMember:          func() bool { return n.tables.Membership(n.progress.Epoch()).Member },
+		IsRecent:          func() bool { return n.isRecent(n.progress.IndexedHeight()) },
 		Now:               n.deps.Now,
 	})
 	return nil

@@ -14,7 +14,11 @@ func (n *Node) currentWithin() time.Duration {
 
 // isCurrent reports whether the final block at height h is one of the newest in the whole network.
 func (n *Node) isCurrent(h types.Height) bool {
+	return h+indexer.NewBlocks >= n.disk.Tip().Height && n.isRecent(h)
+}
+
+// isRecent reports whether the final block at height h was proposed within currentWithin.
+func (n *Node) isRecent(h types.Height) bool {
 	b, err := n.disk.BlockAt(h)
-	return err == nil && h+indexer.NewBlocks >= n.disk.Tip().Height &&
-		n.deps.Now().Sub(indexer.ProposedAt(b)) < n.currentWithin()
+	return err == nil && n.deps.Now().Sub(indexer.ProposedAt(b)) < n.currentWithin()
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
+	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/decryption"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -36,6 +37,9 @@ type Config struct {
 	FairOrder  *fairorder.Service
 	Traces     *traces.Tracer
 	Now        func() time.Time
+
+	IsMember func() bool // Reports whether the node is in the committee.
+	IsRecent func() bool // Reports whether its newest indexed block is recent.
 }
 
 // Gate accepts or rejects submissions. It is safe for concurrent use.
@@ -94,11 +98,14 @@ func (g *Gate) admit(ctx context.Context, s submission) error {
 	return err
 }
 
-// limitFree returns a *mempool.Refusal if the node has no capacity for a free submission. Without the limit on new
-// namespaces, TestWideAreaFloodOfNamespacesDoesNotSlowTheChain fails.
+// limitFree returns an error if the node has no capacity for a free submission. Without the limit on new namespaces,
+// TestWideAreaFloodOfNamespacesDoesNotSlowTheChain fails.
 func (g *Gate) limitFree(s submission) (places.Opening, error) {
 	now := g.cfg.Now()
 	l := g.link.at(now)
+	if l.behind {
+		return places.Opening{}, api.ErrUnavailable
+	}
 	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {
 		return places.Opening{}, err
 	}

@@ -13,15 +13,28 @@ type link struct {
 	newNamespaces float64 // See capacity.Budget.NewNamespaces.
 	// transit is the additional time that a transaction needs in a large committee, even if there is no backlog.
 	transit time.Duration
+	// behind is set if the node is outside the committee and is catching up, so that it knows no upcoming leader.
+	behind bool
 }
 
 func (c Config) readLink() link {
 	budget := capacity.For(c.Meter, c.Tables.Newest().N())
-	return link{
+	l := link{
 		orderRate:     budget.OrderRate(c.Batches.TwoHops()),
 		newNamespaces: budget.NewNamespaces(),
 		transit:       c.Batches.ExtraDelay(),
 	}
+	if !c.IsMember() {
+		return l.outsideCommittee(c.IsRecent())
+	}
+	return l
+}
+
+// outsideCommittee returns the limits of a node that creates no batches. Its uplink then does not show how fast its
+// transactions are ordered. Seed 454339436066 of TestWholeNodeSimulation fails without either limit.
+func (l link) outsideCommittee(recent bool) link {
+	l.orderRate, l.behind = 0, !recent
+	return l
 }
 
 // linkCache reads the link once per sampleInterval. Reading it visits every connection, which would cost more than the
