@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -36,7 +37,7 @@ type follower struct {
 	deliver   func(context.Context, hotshot.Input) error
 }
 
-// run polls a random peer at each interval until ctx ends.
+// run polls a random source at each interval until ctx ends.
 func (f *follower) run(ctx context.Context) error {
 	for {
 		if err := clock.Sleep(ctx, followInterval); err != nil {
@@ -45,7 +46,7 @@ func (f *follower) run(ctx context.Context) error {
 		if f.tables.Membership(f.progress.Epoch()).Member && !f.progress.IsStale(4*followInterval) {
 			continue // An active member receives everything directly.
 		}
-		peers := f.peers()
+		peers := f.sources()
 		if len(peers) == 0 {
 			continue
 		}
@@ -53,6 +54,24 @@ func (f *follower) run(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// sources returns the connected members, because another follower's certificate is at least one poll old. It returns
+// all peers if the node has no new blocks, because the members that it knows may have left.
+func (f *follower) sources() []types.Address {
+	peers := f.peers()
+	com, ok := f.tables.Table(f.progress.Epoch())
+	if !ok || f.progress.IsStale(4*followInterval) {
+		return peers
+	}
+	members := slices.DeleteFunc(slices.Clone(peers), func(a types.Address) bool {
+		_, member := com.Index(a)
+		return !member
+	})
+	if len(members) == 0 {
+		return peers
+	}
+	return members
 }
 
 // requestTip passes a peer's latest certificate to the state machine. If the certificate is from an unknown epoch, it
