@@ -62,11 +62,41 @@ func (r *retrieval) hedge() time.Duration {
 	if r.tier == fromRelay {
 		return delay
 	}
+	if !r.e.self.Member && r.l.parent == nil {
+		delay = max(delay, r.l.downloadTime(r.claim.Size))
+	}
 	class := capacity.Chain
 	if r.l.parent != nil { // Shares of blobs get a smaller part of each peer's uplink.
 		class = capacity.BlobReads
 	}
 	return max(delay, r.l.budget().FetchTime(class, int(r.claim.Size)))
+}
+
+const (
+	// speedBytes is the size from which a response shows the speed of a download, and not only the round trip.
+	speedBytes = 64 << 10
+	// maxDownloadTime limits how long a slow response can postpone the hedging of later ones.
+	maxDownloadTime = 8 * time.Second
+)
+
+// noteSpeed records the duration of a response.
+func (l *Layer) noteSpeed(size int, took time.Duration) {
+	if size >= speedBytes && took > 0 {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.speed = float64(size) / took.Seconds()
+	}
+}
+
+// downloadTime returns twice the time for a payload at the speed of the last large response. An observer needs that,
+// because it uploads too little to measure its own link, and no vote waits for it.
+func (l *Layer) downloadTime(size uint64) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.speed == 0 {
+		return 0
+	}
+	return min(time.Duration(2*float64(size)/l.speed*float64(time.Second)), maxDownloadTime)
 }
 
 // patienceBytes is the size of a response for which an operator gets another Config.Patience.

@@ -148,11 +148,12 @@ func (l *Layer) send(ctx context.Context, from types.OperatorIndex, q request, l
 		return nil, err
 	}
 	defer leave()
+	began := time.Now()
 	raw, err := l.fetcher.Fetch(ctx, q.Epoch, from, encodeRequest(q), 1+limit)
 	if err != nil {
 		return nil, fmt.Errorf("request to operator %d: %w", from, err)
 	}
-	if len(raw) > 1+limit {
+	if l.noteSpeed(len(raw), time.Since(began)); len(raw) > 1+limit {
 		return nil, reject(fmt.Errorf("%w: response of %d bytes, limit %d", savoiardi.ErrLength, len(raw), 1+limit))
 	}
 	data, err := parseResponse(raw)
