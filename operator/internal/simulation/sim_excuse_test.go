@@ -136,6 +136,9 @@ func (s *sim) updateExcuses() {
 // excuses of those that are recovering.
 func (s *sim) excuseOfQuorum(zone int, withIndexers bool) (all simExcuse) {
 	excuseOf := func(o *simOperator) simExcuse {
+		if !o.synced && !o.isMember() { // The next epoch may need its votes, but it has not even reached the tip.
+			return o.voting.merge(o.indexing).merge(simExcuse{unsettled: time.Now()})
+		}
 		if withIndexers {
 			return o.voting.merge(o.indexing)
 		}
