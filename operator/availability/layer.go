@@ -129,7 +129,7 @@ type Membership struct {
 type epoch struct {
 	params   *savoiardi.Params
 	self     Membership
-	turn     int                     // where this node starts in a list of sources: its index, or a random number for an observer
+	turn     int                     // where this node starts in a list of sources, which is random for an observer
 	encoders chan *savoiardi.Encoder // idle encoders, created on demand, at most Config.Encodings
 }
 
