@@ -129,7 +129,7 @@ type Membership struct {
 type epoch struct {
 	params   *savoiardi.Params
 	self     Membership
-	turn     int                     // where this node starts in a list of sources, which is random for an observer
+	turn     int                     // this node's start in a list of sources; random for an observer
 	encoders chan *savoiardi.Encoder // idle encoders, created on demand, at most Config.Encodings
 }
 

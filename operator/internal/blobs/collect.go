@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// lateShares is how long the remaining shares are still sent after a quorum has signed, in addition to the time that
-	// the quorum took. An operator that misses its share has to download the whole blob.
+	// lateShares is how long the remaining shares are still sent after a quorum has signed, in addition to the time
+	// that the quorum took. An operator that misses its share has to download the whole blob.
 	lateShares = 3 * time.Second
 	// relayUploads is the number of concurrent uploads, which is what a relay allows by default.
 	relayUploads = 2
