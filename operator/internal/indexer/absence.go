@@ -38,6 +38,14 @@ type absence struct {
 // may contain them. It starts with the duplicate window.
 type presence struct{ from, to time.Time }
 
+// checkedAt returns p, unless it lies in the future. The clock was then ahead, so the presence has no known start.
+func (p presence) checkedAt(now time.Time) presence {
+	if now = now.Round(0); p.from.After(now) || p.to.After(now.Add(DuplicateWindow)) { // Round drops monotonic time.
+		return presence{to: now}
+	}
+	return p
+}
+
 // NoteStart records that the node was absent until now. The argument holds says whether it has pending transactions.
 func (i *Indexer) NoteStart(now time.Time, holds bool) error {
 	if !holds {
@@ -48,6 +56,7 @@ func (i *Indexer) NoteStart(now time.Time, holds bool) error {
 	if err != nil {
 		return err
 	}
+	held = held.checkedAt(now)
 	held.to, err = i.atLeastTip(held.to)
 	i.absence.Store(&absence{until: now, held: &held})
 	return err
@@ -103,6 +112,7 @@ func (i *Indexer) presenceUntil(now time.Time) (p presence, err error) {
 	if a.held != nil && !i.hasSettled(a.held, i.progress.IndexedHeight()+1) {
 		p.from = a.held.from
 	}
+	p = p.checkedAt(now)
 	p.to, err = i.atLeastTip(now)
 	return p, err
 }

@@ -97,6 +97,17 @@ func TestIndexerOnlySkipsBlocksWithoutHeldTransactions(t *testing.T) {
 			n.must(n.notePresent(second(1210)))
 			n.restart(2000, true)
 		}, []Gap{{1, 939}, {1211 + SettleBlocks, 1744}}},
+		"restart after a clock that was ahead": {func(n *syncingNode) {
+			n.restart(9000, false)
+			n.catchUp(300)
+			n.restart(2000, true)
+		}, nil},
+		"disconnection after a clock that was ahead": {func(n *syncingNode) {
+			n.restart(9000, false)
+			n.catchUp(300)
+			n.must(n.noteDisconnected(second(300), true))
+			n.absence.Store(&absence{second(2000), n.absence.Load().held})
+		}, []Gap{{301 + SettleBlocks, 1744}}},
 		"restart at the tip, or after an upgrade from 0.4.0": {func(n *syncingNode) {
 			n.catchUp(300)
 			n.restart(2000, true)
