@@ -165,10 +165,13 @@ type Exchange struct {
 	watched     chan watchedProposal
 	extraDelay  atomic.Int64 // see ExtraDelay
 	metrics     metrics
+	// lastMixed is this node's latest batch that was open to free data, for as long as it counts toward the window.
+	lastMixed atomic.Pointer[batch.Batch]
 
 	deferredReserved bool // whether the last batch had no space for reserved data; only the producer uses it
 	extraReserved    bool // whether the last call of lendExtra preferred reserved data; only the producer uses it
 	lentReserved     bool // whether reserved data was waiting for the last batch; only the producer uses it
+	onlyReserved     bool // whether the last batch was closed to free data; only the producer uses it
 
 	mu        sync.Mutex // guards the fields below
 	pool      *batch.Pool

@@ -93,11 +93,10 @@ func (r *replica) LendReserved(limit, count int) ([]payload.Transaction, []types
 func TestCongestedAuthorOnlyAddsReservedData(t *testing.T) {
 	for name, c := range map[string]struct {
 		queued   time.Duration
-		inFlight int
-		batches  int
+		inFlight int // Enough for the first batch to fill the window.
 	}{
-		"long queue":  {twohop.MaxQueued, 0, 1},
-		"full window": {0, 1 << 20, 0},
+		"long queue":  {twohop.MaxQueued, 0},
+		"full window": {0, 250 << 10},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			cl := newSlowCluster(t, 1, equalStakes(4), func(_, _ types.OperatorIndex, _ *twohop.Message) bool {
@@ -109,8 +108,8 @@ func TestCongestedAuthorOnlyAddsReservedData(t *testing.T) {
 			for i := range 5 {
 				must(t, author.submit(tx(1, strings.Repeat("a", 50_000+i))))
 			}
-			if time.Sleep(400 * time.Millisecond); cl.rounds()[0] != c.batches {
-				t.Fatalf("%s: %d batches of free data, want %d", name, cl.rounds()[0], c.batches)
+			if time.Sleep(400 * time.Millisecond); cl.rounds()[0] != 1 {
+				t.Fatalf("%s: %d batches of free data, want 1", name, cl.rounds()[0])
 			}
 			paid := tx(2, "paid")
 			author.mu.Lock()
@@ -118,9 +117,57 @@ func TestCongestedAuthorOnlyAddsReservedData(t *testing.T) {
 			author.mu.Unlock()
 			must(t, err)
 			time.Sleep(120 * time.Millisecond)
-			if author.waitingInPool() != 5-c.batches || cl.rounds()[0] != c.batches+1 {
+			if author.waitingInPool() != 4 || cl.rounds()[0] != 2 {
 				t.Errorf("%s: want one more batch, with only the reserved transaction", name)
 			}
 		})
 	}
+}
+
+func TestSteadyReservedDataDoesNotKeepFreeDataOut(t *testing.T) {
+	for name, congest := range map[string]func(*cluster){
+		"long queue":  func(cl *cluster) { cl.links.queued.Store(int64(twohop.MaxQueued)) },
+		"full window": func(cl *cluster) { cl.nodes[0].x.window.Sent(1 << 20) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cl := newSlowCluster(t, 1, equalStakes(4), nil)
+			congest(cl)
+			author := cl.nodes[0]
+			for i := range 3 {
+				must(t, author.submit(tx(1, strings.Repeat("a", 50_000+i))))
+			}
+			for i := range 12 {
+				author.submitReserved(tx(2, strings.Repeat("p", 1+i)))
+				time.Sleep(150 * time.Millisecond)
+			}
+			if waiting := author.waitingInPool(); waiting > 0 {
+				t.Errorf("%s: %d transactions are in no batch", name, waiting)
+			}
+		})
+	}
+}
+
+func (r *replica) submitReserved(paid payload.Transaction) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	must(r.w.t, r.pool.AddReserved(paid, paid.Hash(), mempool.Lane{Rate: 1000}))
+	notify(r.filled)
+}
+
+func TestAuthorWakesForItsNextBatchAfterCongestionHasEnded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cl := newSlowCluster(t, 1, equalStakes(4), nil)
+		author, interval := cl.nodes[0], twohop.Interval(64, 64)
+		author.x.mu.Lock()
+		author.x.nextBatch = time.Now().Add(interval)
+		author.x.mu.Unlock()
+		author.x.window.Sent(1 << 20)
+		must(t, author.submit(tx(1, "last")))
+		time.Sleep(interval / 4)
+		author.x.window.Done(1<<20, time.Now(), time.Now(), time.Second, false)
+		notify(author.x.freed)
+		if time.Sleep(interval); author.waitingInPool() > 0 {
+			t.Error("the transaction is in no batch")
+		}
+	})
 }

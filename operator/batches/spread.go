@@ -74,7 +74,8 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	author batch.Author) (made bool, next time.Duration, err error) {
 	limit := min(ex.window.BatchBytes(), ex.cfg.Bytes)
 	ex.mu.Lock()
-	due := !time.Now().Before(ex.nextBatch)
+	next = max(0, time.Until(ex.nextBatch))
+	due := next == 0
 	// Other operators may learn a little later than this node that a batch is final, so leave them some of the quota.
 	overQuota := 4*(ex.pool.Backlog(author)+limit) > 3*ex.authorBytes
 	ex.mu.Unlock()
@@ -85,16 +86,19 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	largest, free := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes), twohop.FreeBytes(limit, ex.Authors(com.N()), queued)
 	var txs []payload.Transaction
 	var hashes []types.Hash
-	if ex.window.IsFull() || !ex.hasRoom(queued) {
-		if next = twohop.Interval(com.N(), 1); due {
-			txs, hashes = ex.lendReserved(com, limit)
-		}
-	} else if due || free >= largest && ex.cfg.Pool.Fills(limit, batch.MaxTxs) {
+	mixed := ex.mayAddFree(queued)
+	if mixed && (due || free >= largest && ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
 		txs, hashes = ex.lendAtLeastOne(limit, free)
+	} else if due {
+		txs, hashes = ex.lendReserved(com, limit)
+		next = twohop.Interval(com.N(), 1) // Nothing signals that the queue has become shorter.
 	}
 	b, digest, encoded, err := ex.compose(com.Protocol(), author, txs, hashes)
 	if b == nil || err != nil {
 		return false, next, err
+	}
+	if ex.onlyReserved = !mixed; mixed {
+		ex.lastMixed.Store(b)
 	}
 	ex.window.Sent(len(encoded))
 	ex.occupyQueue(com, len(encoded))
@@ -102,11 +106,16 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	return true, ex.scheduleBatch(com.N(), b), nil
 }
 
-// hasRoom reports whether this node may add free data to an upload queue of the given length. It has the same part of
-// that queue as any other author. It may always add one batch, because the queue may never become short.
-func (ex *Exchange) hasRoom(queued time.Duration) bool {
+// mayAddFree reports whether the window and an upload queue of the given length have room for free data. This node has
+// the same part of that queue as any other author. It may always add one batch, because the queue may never become
+// short, and because reserved data alone may keep the window and that part full.
+func (ex *Exchange) mayAddFree(queued time.Duration) bool {
+	if ex.onlyReserved && ex.lastMixed.Load() == nil {
+		return true
+	}
 	now := time.Now()
-	return ex.queueShares.Occupied(ex.cfg.Self, now) == 0 || ex.queueShares.HasRoom(ex.cfg.Self, queued, now)
+	return !ex.window.IsFull() &&
+		(ex.queueShares.Occupied(ex.cfg.Self, now) == 0 || ex.queueShares.HasRoom(ex.cfg.Self, queued, now))
 }
 
 // occupyQueue records that this node sends one round of pieces for its own batch of the given size.
@@ -156,6 +165,7 @@ func (ex *Exchange) certifyInTwoHops(ctx context.Context, com verify.Committee, 
 	ex.tallies.Delete(t.header) // Signatures for the pieces also count during the last round.
 	ex.window.Fit(ex.budget(com))
 	ex.window.Done(len(encoded), began, time.Now(), ex.target(com, b), retried)
+	ex.lastMixed.CompareAndSwap(b, nil)
 	notify(ex.freed)
 	if cert == nil {
 		return nil
