@@ -74,6 +74,29 @@ func (f *flood) run(mbit float64, duration time.Duration) (arrived float64, wait
 	return arrived, wait
 }
 
+func TestQueuedIsLimitedIfMostPeersDoNotRead(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		s.add(50, func(c *p2p.Config) { c.Uplink = 10e6 / 8 })
+		for range 3 {
+			s.add(50, func(c *p2p.Config) {
+				c.Handler = func(ctx context.Context, _ types.Address, _ p2p.Class, _ []byte) error {
+					<-ctx.Done()
+					return nil
+				}
+			})
+		}
+		s.connect()
+		piece := make([]byte, 100_000)
+		for range 80 {
+			s.nodes[0].Broadcast(p2p.ClassPiece, piece)
+		}
+		time.Sleep(time.Second)
+		if queued := s.nodes[0].Queued(); queued < time.Second || queued > 4*time.Second {
+			t.Errorf("the queue is %v, want 1 to 4 s", queued)
+		}
+	})
+}
+
 func TestPacerSendsVotesAheadOfPiecesOnAConfiguredUplink(t *testing.T) {
 	simulate(t, func(t *testing.T, s *simulated) {
 		f := newFlood(s, 20, func(c *p2p.Config) { c.Uplink = 20e6 / 8 })

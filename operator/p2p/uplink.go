@@ -33,6 +33,9 @@ const (
 	probeRetry = time.Minute
 	// localRoundTrip is the longest round-trip time of a peer that counts as being on the same machine.
 	localRoundTrip = 5 * time.Millisecond
+	// maxQueued limits the result of Queued, with which timeouts grow. Most peers may be faulty if they have little
+	// stake, and could raise it to minutes by reading slowly.
+	maxQueued = 4 * time.Second
 )
 
 // protoProbe is the protocol of the probes. Versions up to 0.2.0 do not serve it, so they are not used for estimates.
@@ -62,7 +65,7 @@ func (n *Network) RoundTrip() time.Duration {
 
 // Queued returns how long the pacer needs for the queued frames of ClassPiece. It extrapolates from the operator with
 // the median queue, so that a few slow peers do not affect it. While the uplink's speed is unknown, the queue is in
-// the router instead, and the result is the delay of the probes.
+// the router instead, and the result is the delay of the probes. The result is at most maxQueued.
 func (n *Network) Queued() time.Duration {
 	if n.Uplink() == 0 {
 		return time.Duration(n.probed.Load())
@@ -71,7 +74,7 @@ func (n *Network) Queued() time.Duration {
 	for _, l := range n.activeLinks() {
 		sizes = append(sizes, l.queues[ClassPiece].size())
 	}
-	return n.pacer.backlog(median(sizes) * len(sizes))
+	return min(maxQueued, n.pacer.backlog(median(sizes)*len(sizes)))
 }
 
 func median[T int | time.Duration](values []T) T {
