@@ -30,31 +30,33 @@ const (
 // needs a lasting queue, but a blob is a burst, so every blob would delay votes again without the speed ever becoming
 // known. TestBurstsOfBlobsDoNotSlowTheChain fails without the guess.
 type speedGuess struct {
-	speed    float64 // In bytes per second, or 0 until background data has tested the assumed speed.
-	certain  float64 // The speed that was last measured with certainDelay, or 0.
-	pace     float64 // The rate for the pacer.
-	previous sentBefore
+	speed     float64   // In bytes per second, or 0 until background data has tested the assumed speed.
+	certain   float64   // Jitter cannot lower speed far below this. If it is 0, the assumed speed applies.
+	delayedAt time.Time // When a round last had certainDelay.
+	pace      float64   // The rate for the pacer.
+	previous  sentBefore
 }
 
 // update processes a round of probes like uplinkEstimate.update. The flag reports whether background data was sent
 // since the previous round.
 func (g *speedGuess) update(history []sentBefore, delay time.Duration, inUse bool, assumed float64) {
-	now, speed, fraction := history[len(history)-1], cmp.Or(g.speed, assumed), capacity.Paced
+	now, speed := history[len(history)-1], cmp.Or(g.speed, assumed)
 	limited := float64(now.bytes-g.previous.bytes) >= 0.9*g.pace*now.at.Sub(g.previous.at).Seconds()
+	g.pace, g.previous = capacity.Paced*speed, now
 	switch {
 	case inUse && delay >= congestedDelay:
-		measured := max(minUplink, cmp.Or(drainSpeed(history, delay), speed))
-		if delay >= certainDelay {
-			g.certain = min(speed, measured)
+		measured := min(speed, max(minUplink, cmp.Or(drainSpeed(history, delay), speed)))
+		if delay >= certainDelay && now.at.Sub(g.delayedAt) < historyLength { // One such round may be jitter.
+			g.certain = measured
 		}
-		// A shorter delay may be jitter, which must not lower the guess again and again.
-		speed = min(speed, max(measured, dropFraction*cmp.Or(g.certain, capacity.AssumedSpeed)))
-		g.speed, fraction = speed, drainingFraction(delay)
+		g.speed = min(speed, max(measured, dropFraction*cmp.Or(g.certain, capacity.AssumedSpeed)))
+		if g.pace = drainingFraction(delay) * g.speed; delay >= certainDelay {
+			g.pace, g.delayedAt = drainingFraction(delay)*measured, now.at
+		}
 	case inUse && limited && delay < congestedDelay/2:
-		speed = min(speed*guessGrowth, capacity.MaxSpeed)
-		g.speed = speed
+		g.speed, g.certain = min(speed*guessGrowth, capacity.MaxSpeed), min(speed, capacity.AssumedSpeed)
+		g.pace = capacity.Paced * g.speed
 	}
-	g.pace, g.previous = fraction*speed, now
 }
 
 // guessSpeed updates the pacer after a round of probes, whose delay has already been applied to the estimate.

@@ -102,3 +102,15 @@ func TestSpeedGuessFollowsTheUplink(t *testing.T) {
 		t.Errorf("other data changed the guess to %.1f Mbit/s", got)
 	}
 }
+
+func TestSpeedGuessNeedsTwoLongDelaysToFall(t *testing.T) {
+	g, now := speedGuess{pace: capacity.Paced * capacity.AssumedSpeed}, time.Unix(1, 0)
+	for _, want := range []float64{dropFraction * capacity.AssumedSpeed, 5e5} {
+		now = now.Add(time.Second)
+		g.update(burst(now, 50_000), certainDelay, true, capacity.AssumedSpeed)
+		g.update(burst(now.Add(probeInterval), 50_000), 0, true, capacity.AssumedSpeed)
+		if g.pace != capacity.Paced*want {
+			t.Errorf("the pace is %.0f bytes/s, want %.0f", g.pace, capacity.Paced*want)
+		}
+	}
+}
