@@ -17,9 +17,11 @@ import (
 )
 
 const (
-	// lateShares is how long the remaining shares are still sent after a quorum has signed, in addition to the time
-	// that the quorum took. An operator that misses its share has to download the whole blob.
+	// After a quorum has signed, the remaining shares are still sent for lateShares, plus lateFactor times as long as
+	// the quorum took. They share the uplink with later blobs, and an operator that misses its share has to download
+	// the whole blob. TestLateSharesArriveDuringAnOverload fails with a factor of 1.
 	lateShares = 3 * time.Second
+	lateFactor = 5
 	// relayUploads is the number of concurrent uploads, which is what a relay allows by default.
 	relayUploads = 2
 )
@@ -71,7 +73,7 @@ func (s *Service) collect(ctx context.Context, d dispersal) ([]byte, error) {
 		stop()
 		return nil, err
 	}
-	time.AfterFunc(lateShares+time.Since(began), stop)
+	time.AfterFunc(lateShares+lateFactor*time.Since(began), stop)
 	return ref.Encode(com.N()), nil
 }
 

@@ -1,0 +1,34 @@
+package simulation
+
+import (
+	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+)
+
+// The operators outside the first quorum get their shares last, next to the author's later blobs. One that missed its
+// share would download the whole blob, which would make the overload worse.
+func TestLateSharesArriveDuringAnOverload(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=7,mbit=8,entry=7,kB=20,blobkB=7000"+smallDisk, func(t *testing.T, w *wan) {
+		w.play("for=2,blobkB=0")
+		if r := w.play("for=14"); r.Blobs.Throughput < 700 || r.Blobs.Rejected == 0 {
+			t.Error("want an overload, with at least 700 kB/s of blobs")
+		}
+		w.play("for=20,kB=0,blobkB=0")
+		for i, node := range w.nodes {
+			families, err := node.Registry.Gather()
+			w.must(err)
+			restored := -1.0
+			for _, f := range families {
+				if f.GetName() == "espresso_blob_restored_shares_total" {
+					restored = f.GetMetric()[0].GetCounter().GetValue()
+				}
+			}
+			if missing := node.Blobs.Missing(); restored != 0 || missing != 0 {
+				t.Errorf("node %d has restored %v shares, and lacks %d", i, restored, missing)
+			}
+		}
+	})
+}
