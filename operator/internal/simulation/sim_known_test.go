@@ -1,0 +1,38 @@
+package simulation
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+)
+
+// In this scenario, five of six operators leave, and the last one is then offered as much as its uplink can send. The
+// generator only creates a sole member at the start of a run.
+const simSoleMember = `
+seed: 5
+network: n=6,epoch=64,protocol=2,skew=0,mbit=4,slow=0,far=1
+da_draws: 3
+checkpoint: 5
+traffic: [ordinary]
+operators: [{config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}]
+events:
+  - {at: 2, do: leave, nodes: [1, 2, 3, 4, 5]}
+  - {at: 2, do: load, for: 45, nodes: [0], rate: 10, bytes: 16, namespaces: 1}
+  - {at: 50, do: load, for: 50, nodes: [0], rate: 250, bytes: 2000, namespaces: 1}
+`
+
+func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
+	runSimIfRequested(t)
+	testsize.FullOnly(t)
+	var scenario simScenario
+	err := decodeKnownYAML(simSoleMember, &scenario)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := runSim(t, &scenario).Failure; f != nil {
+		err = errors.New(f.Text)
+	}
+	knownfailures.Expect(t, "sole-member-outruns-followers", "was not delivered|the newest block of node", err)
+}
