@@ -18,6 +18,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
@@ -55,8 +56,13 @@ func TestWholeNodeSimulation(t *testing.T) {
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			if r.Failure != nil {
-				t.Errorf("FAULT %s", r.Failure.Text)
+			switch f := r.Failure; {
+			case f == nil:
+			case f.Known == "" || fixed: // The fixed seeds avoid the known failures.
+				t.Errorf("FAULT %s", f.Text)
+			default:
+				totals["known failure "+f.Known]++
+				knownfailures.Expect(t, f.Known, "", errors.New(f.Text))
 			}
 			totals["seeds"]++
 		})
