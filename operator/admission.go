@@ -17,6 +17,8 @@ func (n *Node) openAdmission() error {
 		Traces:            n.progress.Traces,
 		IsMember:          func() bool { return n.tables.Membership(n.progress.Epoch()).Member },
 		IsRecent:          func() bool { return n.isRecent(n.progress.IndexedHeight()) },
+		Epoch:             n.progress.Epoch,
+		Peers:             n.connectedPeers,
 		Now:               n.deps.Now,
 	})
 	return nil

@@ -40,6 +40,9 @@ type Config struct {
 
 	IsMember func() bool // Reports whether the node is in the committee.
 	IsRecent func() bool // Reports whether its newest indexed block is recent.
+
+	Epoch func() types.Epoch     // Returns the current epoch.
+	Peers func() []types.Address // Returns the connected operators.
 }
 
 // Gate accepts or rejects submissions. It is safe for concurrent use.
@@ -103,7 +106,7 @@ func (g *Gate) admit(ctx context.Context, s submission) error {
 func (g *Gate) limitFree(s submission) (places.Opening, error) {
 	now := g.cfg.Now()
 	l := g.link.at(now)
-	if l.behind {
+	if l.behind || l.cutOff {
 		return places.Opening{}, api.ErrUnavailable
 	}
 	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {

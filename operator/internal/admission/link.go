@@ -4,6 +4,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
@@ -15,6 +18,8 @@ type link struct {
 	transit time.Duration
 	// behind is set if the node is outside the committee and is catching up, so that it knows no upcoming leader.
 	behind bool
+	// cutOff is set if the node is outside the committee, and may have no honest member to send transactions to.
+	cutOff bool
 }
 
 func (c Config) readLink() link {
@@ -25,16 +30,24 @@ func (c Config) readLink() link {
 		transit:       c.Batches.ExtraDelay(),
 	}
 	if !c.IsMember() {
-		return l.outsideCommittee(c.IsRecent())
+		com, known := c.Tables.Table(c.Epoch())
+		return l.outsideCommittee(c.IsRecent(), known && includeHonestMember(com, c.Peers()))
 	}
 	return l
 }
 
 // outsideCommittee returns the limits of a node that creates no batches. Its uplink then does not show how fast its
-// transactions are ordered. Seed 454339436066 of TestWholeNodeSimulation fails without either limit.
-func (l link) outsideCommittee(recent bool) link {
-	l.orderRate, l.behind = 0, !recent
+// transactions are ordered. Seed 454339436066 of TestWholeNodeSimulation fails without orderRate or behind.
+func (l link) outsideCommittee(recent, connected bool) link {
+	l.orderRate, l.behind, l.cutOff = 0, !recent, !connected
 	return l
+}
+
+// includeHonestMember reports whether the peers hold more than a third of the committee's stake. Recent blocks do not
+// show that, because they may come from other nodes outside the committee, which pass on no transactions.
+func includeHonestMember(com *committee.Committee, peers []types.Address) bool {
+	weight, err := com.Weight(epochs.PresentMembers(com, peers))
+	return err == nil && weight >= com.Blocking()
 }
 
 // linkCache reads the link once per sampleInterval. Reading it visits every connection, which would cost more than the

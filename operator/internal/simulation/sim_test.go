@@ -85,6 +85,7 @@ func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 		454339436066, 726258764969, // Nodes join during an overload.
 		726258764961, // Tiny fair submissions become padded lists.
 		454339436072, // A node restarts with batches during its first sync.
+		266583823573, // Ethereum fails before the members have read a new operator's registration.
 	} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
