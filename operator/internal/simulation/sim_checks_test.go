@@ -10,6 +10,7 @@ const (
 	simDeliveryLimit = 30 * time.Second // From acceptance to delivery, if nothing else happens.
 	simRecoveryLimit = 90 * time.Second // From the beginning or the end of any fault to normal service.
 	simVoteLimit     = 2 * time.Minute  // From the end of a member's own faults to its next vote.
+	simKeepAlive     = 13 * time.Second // Until the dialer of package httpx closes a dead connection.
 	simNoticeLimit   = 10 * time.Second // Until a node has noticed that its disk or its line does not respond.
 	simLostPeerLimit = 20 * time.Second // Until it has noticed that only some of its peers do not respond.
 	simHealthLimit   = 2*time.Minute + 5*time.Second

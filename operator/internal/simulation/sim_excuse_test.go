@@ -164,9 +164,10 @@ func (o *simOperator) isUndisturbed() bool {
 }
 
 // mustAccept reports whether the operator must have accepted a request that began at the given time. A request that was
-// sent during a fault of its line can time out long after that fault.
+// sent during a fault of its line can time out long after that fault. So can one that uses an idle connection which
+// that fault has killed, and which the client has not closed yet.
 func (o *simOperator) mustAccept(sent time.Time) bool {
-	return o.isUndisturbed() && o.cutOff.Before(sent)
+	return o.isUndisturbed() && o.cutOff.Add(simKeepAlive-simNoticeLimit+time.Second).Before(sent)
 }
 
 func TestSimExcuseEndsWithRecovery(t *testing.T) {

@@ -109,7 +109,7 @@ func (s *sim) dialSocket(ctx context.Context, network, address string) (net.Conn
 	host, _ := ctx.Value(simHostKey{}).(*simnet.Host)
 	conn, err := cmp.Or(host, s.users).Dial(ctx, address)
 	if err == nil {
-		simnet.KeepAlive(conn, 13*time.Second) // As the dialer of package httpx does.
+		simnet.KeepAlive(conn, simKeepAlive)
 	}
 	return conn, err
 }
