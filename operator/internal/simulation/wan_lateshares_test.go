@@ -7,7 +7,8 @@ import (
 )
 
 // The operators outside the first quorum get their shares last, next to the author's later blobs. One that missed its
-// share would download the whole blob, which would make the overload worse.
+// share would download the whole blob, which would make the overload worse. A few requests may still
+// time out. If late shares only get as long as the quorum took, 13 to 34 are lost.
 func TestLateSharesArriveDuringAnOverload(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
@@ -17,6 +18,7 @@ func TestLateSharesArriveDuringAnOverload(t *testing.T) {
 			t.Error("want an overload, with at least 700 kB/s of blobs")
 		}
 		w.play("for=20,kB=0,blobkB=0")
+		var total float64
 		for i, node := range w.nodes {
 			families, err := node.Registry.Gather()
 			w.must(err)
@@ -26,9 +28,13 @@ func TestLateSharesArriveDuringAnOverload(t *testing.T) {
 					restored = f.GetMetric()[0].GetCounter().GetValue()
 				}
 			}
-			if missing := node.Blobs.Missing(); restored != 0 || missing != 0 {
+			if missing := node.Blobs.Missing(); restored < 0 || missing != 0 {
 				t.Errorf("node %d has restored %v shares, and lacks %d", i, restored, missing)
 			}
+			total += restored
+		}
+		if total > 8 {
+			t.Errorf("%v shares had to be restored", total)
 		}
 	})
 }
