@@ -35,28 +35,34 @@ func (c Class) Share() float64 {
 	return [Classes]float64{Chain: 9, FreeBlobs: 2, ReservedBlobs: 3, BlobReads: 2}[c] / 16
 }
 
-// These are the limits within class Chain, as fractions of the bulk capacity. Each comment names a test that fails
-// without the limit.
+// These are the limits within class Chain, as fractions of the bulk capacity.
 const (
 	// reservedPart is what all operators together may promise. Leaders give that part of each block to batches.
 	reservedPart = 1.0 / 2
-	// namespacePart is for the rows that new namespaces add to proposals.
+	// namespacePart is for the rows that new namespaces add to proposals. Without it,
+	// TestWideAreaFloodOfNamespacesDoesNotSlowTheChain fails.
 	namespacePart = 1.0 / 4
-	// listPart is for the overhead of all operators' free lists for fair ordering.
+	// listPart is for the overhead of all operators' free lists for fair ordering. Without it,
+	// TestWideAreaFairFloodBenchmark/Tiny fails.
 	listPart = 1.0 / 8
 )
 
 // These are the bursts that a node may send at once, as the time that its uplink needs for them.
 const (
-	// urgentBurst is for the copies of a small batch that overtake the queued pieces.
+	// urgentBurst is for the copies of a small batch that overtake the queued pieces. If larger reserved batches
+	// pass a full window, TestWideAreaReservationBenchmark/SoldOut fails.
 	urgentBurst = 10 * time.Millisecond
-	// earlyBurst is for a payload with uncertified batches, whose shares the leader may have to upload.
+	// earlyBurst is for a payload with uncertified batches, whose shares the leader may have to upload. Without it,
+	// WAN='n=7,mbit=4,p2p.uplink_mbit=4,kB=10,tx=200,cheat=2,cheattx=100000;for=2;for=10,fault=1' has gaps of 0.85 s
+	// between blocks, instead of 0.17.
 	earlyBurst = 125 * time.Millisecond
 	// copiesBurst is for sending a whole payload to every operator, instead of a share.
 	copiesBurst = 250 * time.Millisecond
-	// listBurst is for the copies of the lists that are not delivered yet.
+	// listBurst is for the copies of the lists that are not delivered yet. Without it, the 99th percentile of
+	// TestWideAreaFairFloodBenchmark/ReservedFair doubles.
 	listBurst = time.Second
-	// payloadPart is the fraction of a view timeout for the shares of a proposal.
+	// payloadPart is the fraction of a view timeout for the shares of a proposal. Without it,
+	// TestWideAreaReservationBenchmark/Builder fails.
 	payloadPart = 1.0 / 8
 )
 

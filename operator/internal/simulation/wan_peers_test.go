@@ -28,7 +28,7 @@ import (
 )
 
 // One real node accepts transactions in a committee of WAN_OPERATORS, of which WAN_OFFLINE are offline. All others are
-// simulated peers. docs/internals/performance.md has the results for 1,000 operators.
+// simulated peers. docs/internals/performance.md describes the run with 1,000 operators.
 func TestWideAreaNodeAmongSimulatedPeers(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
