@@ -289,9 +289,9 @@ var offenses = map[string]struct {
 	"slow loris in the header": {sends([]byte{0, 0}), p2p.ReasonStalled},
 	"slow loris in the body":   {sends(append(frameHeader(1000), 1, 2, 3)), p2p.ReasonStalled},
 	"flood": {func(s network.Stream) error {
-		frame := append(frameHeader(1), 7)
+		frames := bytes.Repeat(append(frameHeader(1), 7), 1000) // Single writes can be too slow for a flood.
 		for {
-			if _, err := s.Write(frame); err != nil {
+			if _, err := s.Write(frames); err != nil {
 				return nil // The node has disconnected the peer, as expected.
 			}
 		}
