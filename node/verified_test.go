@@ -11,6 +11,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/crypto"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/beacon"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -144,9 +145,15 @@ func TestNodeServesNoFalseTableFromAnOldArchive(t *testing.T) {
 			}
 		})
 		honest := serve(t, op)
-		url, _ := start(t, c, kept, node.Keep{}, honest)
+		url, stop := start(t, c, kept, node.Keep{}, serve(t, &pruned{op, 4}))
 		await(t, url, c.Tip())
 		checkTables(t, url, honest, []types.Height{2, 3}, []types.Height{7, 9, 11, 13})
+		stop()
+
+		// A source that has the payloads fills the gap, which also replaces the false table.
+		url, _ = start(t, c, kept, node.Keep{}, honest)
+		awaitClaim(t, url, schema.Archive{Namespaces: namespaces()})
+		checkTables(t, url, honest, nil, []types.Height{3})
 	})
 }
 
