@@ -75,6 +75,19 @@ func (l *Layer) verifyPayload(ctx context.Context, e *epoch, d *Data, commitment
 	return got, err
 }
 
+// fetchShards fetches an operator's share. A share with more shards than decoding needs is up to three times as large
+// as the payload, so that operator is first asked for the whole payload.
+func (r *retrieval) fetchShards(ctx context.Context,
+	from types.OperatorIndex) (whole *retrievalResult, _ savoiardi.Piece, share []byte, err error) {
+	if _, count := r.e.params.Range(from); count > r.e.params.K && !r.isBlob {
+		if whole, err = r.fetchPayload(ctx, from); !errors.Is(err, ErrUnavailable) {
+			return whole, savoiardi.Piece{}, nil, err
+		}
+	}
+	piece, share, err := r.fetchShare(ctx, from)
+	return nil, piece, share, err
+}
+
 // fetchShare fetches and verifies an operator's share.
 func (r *retrieval) fetchShare(ctx context.Context, from types.OperatorIndex) (savoiardi.Piece, []byte, error) {
 	began := time.Now()

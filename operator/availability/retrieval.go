@@ -36,6 +36,7 @@ const (
 type retrieval struct {
 	l        *Layer
 	e        *epoch
+	isBlob   bool
 	key      key
 	claim    savoiardi.Claim
 	table    []types.Namespace
@@ -85,7 +86,7 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 		return nil, reject(err)
 	}
 	h := &retrieval{l: l, e: e, key: k, claim: claim, table: b.Namespaces, recovery: r, limit: l.cfg.Requests,
-		pending: map[source]tier{}}
+		pending: map[source]tier{}, isBlob: why == readBlob}
 	h.relay = l.cfg.Relay != nil && l.reputations.isTrusted(source{0, RelayIndex})
 	n, first := e.params.Operators(), e.turn+1
 	if why == readBlob {
@@ -313,8 +314,9 @@ func (r *retrieval) requestShares(ctx context.Context) {
 		r.shardsInFlight += count
 		r.pending[at] = fromShares
 		r.group.Go(func() error {
-			piece, raw, err := r.fetchShare(ctx, from)
-			r.responses <- response{from: at, tier: fromShares, piece: piece, raw: raw, err: err}
+			a := response{from: at, tier: fromShares}
+			a.result, a.piece, a.raw, a.err = r.fetchShards(ctx, from)
+			r.responses <- a
 			return nil
 		})
 	}
@@ -340,7 +342,7 @@ func (r *retrieval) handleResponse(ctx context.Context, a response) (*retrievalR
 			r.openTier(ctx)
 		}
 		return nil, nil
-	case a.tier != fromShares:
+	case a.result != nil:
 		r.l.reputations.clearPenalty(a.from)
 		return a.result, nil
 	}

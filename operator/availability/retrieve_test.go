@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -210,6 +211,35 @@ func TestRetrieveRequestsShareFromSlowPeer(t *testing.T) {
 			t.Error(err)
 		}
 	})
+}
+
+// The share of an operator with most of the stake is larger than the payload, so it is only used if the operator has
+// nothing else.
+func TestRetrievePrefersThePayloadToALargerShare(t *testing.T) {
+	for _, hasPayload := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newCluster(t, 7, 1, 1, 1)
+			b, d, data := w.propose(0, 3_000_000)
+			w.accept(b, d)
+			if !hasPayload {
+				w.forget(0, b)
+			}
+			w.act(crashed, 1, 2)
+			var shares atomic.Int32
+			w.act(func(ctx context.Context, raw []byte) ([]byte, error) {
+				if q, err := decodeRequest(raw); err == nil && q.Kind == kindShare {
+					shares.Add(1)
+				}
+				return w.layers[0].Serve(ctx, raw)
+			}, 0)
+			if got, err := w.layers[3].Retrieve(t.Context(), b); err != nil || !bytes.Equal(got.Payload, data) {
+				t.Fatal(err)
+			}
+			if (shares.Load() == 0) != hasPayload {
+				t.Errorf("%d requests for the share of an operator that has the payload: %t", shares.Load(), hasPayload)
+			}
+		})
+	}
 }
 
 func TestRetrieveTriesNextSourceAfterHedge(t *testing.T) {
