@@ -8,6 +8,7 @@ func (n *Node) openAdmission() error {
 		TxBytes:           n.txLimit(),
 		BlockBytes:        n.cfg.Payload.MaxBytes,
 		ReservedBlobsOnly: n.cfg.Blobs.ReservedOnly,
+		Self:              n.self,
 		Meter:             n.network,
 		Tables:            n.tables,
 		Pool:              n.pool,

@@ -15,3 +15,9 @@ func PresentMembers(table *committee.Committee, operators []types.Address) types
 	}
 	return here
 }
+
+// IsQuorumAlone reports whether an operator has more than two thirds of the table's stake.
+func IsQuorumAlone(table *committee.Committee, operator types.Address) bool {
+	i, ok := table.Index(operator)
+	return ok && table.Member(i).Weight >= table.Quorum()
+}

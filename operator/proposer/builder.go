@@ -38,6 +38,8 @@ type payloadBuilder struct {
 	minInterval    time.Duration // The minimum time between two non-empty blocks, in which transactions accumulate.
 	now            func() time.Time
 	selectsLate    func(types.Slot) bool // Reports whether a payload must not be built in advance. It may be nil.
+	// viewTime returns the shortest time between two payloads of this node. It may be nil.
+	viewTime func(types.Epoch) time.Duration
 
 	request        atomic.Pointer[hotshot.BuildPayload]   // The unanswered request, or nil.
 	expected       atomic.Pointer[hotshot.PreparePayload] // The next view that this node leads, until it is prepared.
@@ -46,6 +48,7 @@ type payloadBuilder struct {
 
 	// Only the builder's goroutine accesses these fields.
 	lastBuiltAt    time.Time        // When the last non-empty payload was built.
+	deliveredAt    time.Time        // When the last payload was delivered, which may have been empty.
 	batchesWaiting bool             // Set if batches stored by a quorum may have transactions to order.
 	prepared       *preparedPayload // The payload for the next view that this node leads.
 }
@@ -101,7 +104,10 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 	defer timer.Stop()
 	for {
 		wait := time.Hour
-		if r := b.request.Load(); r != nil {
+		r := b.request.Load()
+		if early := b.timeUntilView(r); early > 0 {
+			wait = early
+		} else if r != nil {
 			due, own := b.lastBuiltAt.Add(b.minInterval).Sub(b.now()), b.batchesWaiting || b.pool.ready()
 			// Transactions that other operators forwarded do not wait for minInterval, because their senders have
 			// already waited for it.
@@ -138,6 +144,15 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 	}
 }
 
+// timeUntilView returns how long a request, which may be nil, has to wait for viewTime.
+func (b *payloadBuilder) timeUntilView(r *hotshot.BuildPayload) time.Duration {
+	if r == nil || b.viewTime == nil {
+		return 0
+	}
+	least := b.viewTime(r.Slot.Epoch)
+	return min(least, b.deliveredAt.Add(least).Sub(b.now()))
+}
+
 // fulfillRequest delivers a payload for r, which may be empty. A request that is not urgent stays open if there is
 // nothing to order.
 func (b *payloadBuilder) fulfillRequest(ctx context.Context, r *hotshot.BuildPayload, full bool,
@@ -164,6 +179,7 @@ func (b *payloadBuilder) fulfillRequest(ctx context.Context, r *hotshot.BuildPay
 			}
 		}
 	}
+	b.deliveredAt = b.now()
 	return deliver(ctx, b.finishPayload(ctx, r, p))
 }
 

@@ -98,7 +98,7 @@ func New(cfg Config) *Proposer {
 		sends: make(chan *availability.Prepared, maxDispersals), tagRecipients: p.tagRecipients}
 	p.builder = newPayloadBuilder(cfg.Pool, cfg.Batches.Watch(), p.forwarded, p.composer, p.disperser, cfg.MinInterval,
 		cfg.Now)
-	p.builder.selectsLate = p.selectsLate
+	p.builder.selectsLate, p.builder.viewTime = p.selectsLate, p.viewTime
 	cfg.Network.Handle(protoForward, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return p.forwarded.serveForward(func(s types.Slot) bool { return p.forwarder.leads(s, cfg.Self) }, b)
 	})
@@ -123,6 +123,17 @@ func (p *Proposer) shareLimit() (limit int, slow bool) {
 		return p.cfg.Limit, false
 	}
 	return capacity.For(p.cfg.Batches.Peers(), com.N()).PayloadBytes(p.cfg.ViewTimeout), true
+}
+
+// viewTime implements payloadBuilder.viewTime. An operator that is a quorum alone waits for no vote, so it waits as
+// long as one would take. Its peers could not fetch blocks and handovers as fast as it can create them.
+func (p *Proposer) viewTime(e types.Epoch) time.Duration {
+	com, ok := p.cfg.Tables.Table(e)
+	peers := p.cfg.Batches.Peers()
+	if !ok || peers == nil || !epochs.IsQuorumAlone(com, p.cfg.Self) {
+		return 0
+	}
+	return min(peers.RoundTrip(), p.cfg.ViewTimeout/8)
 }
 
 // tagRecipients returns the operators that need the transaction tags of a view's payload, or nil for all.

@@ -29,6 +29,7 @@ type Config struct {
 	BlockBytes        int  // The largest payload.
 	ReservedBlobsOnly bool // Rejects the blobs that no reservation pays for.
 
+	Self       types.Address
 	Meter      capacity.Meter
 	Tables     *epochs.Tables
 	Pool       *proposer.Pool
@@ -50,6 +51,7 @@ type Gate struct {
 	cfg        Config
 	link       linkCache
 	backlog    backlog
+	unsent     unsent
 	namespaces *places.Table
 }
 
@@ -109,7 +111,10 @@ func (g *Gate) limitFree(s submission) (places.Opening, error) {
 	if l.behind || l.cutOff {
 		return places.Opening{}, api.ErrUnavailable
 	}
-	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {
+	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil {
+		return places.Opening{}, err
+	}
+	if err := g.unsent.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {
 		return places.Opening{}, err
 	}
 	return g.namespaces.Open(s.namespace, now, l.newNamespaces)

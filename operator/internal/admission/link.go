@@ -20,6 +20,9 @@ type link struct {
 	behind bool
 	// cutOff is set if the node is outside the committee, and may have no honest member to send transactions to.
 	cutOff bool
+	// soleRate is positive if the node is a quorum alone, and has peers that follow it. See capacity.Budget.SoleRate.
+	soleRate      float64
+	overestimated bool // See capacity.Budget.IsOverestimated.
 }
 
 func (c Config) readLink() link {
@@ -29,9 +32,15 @@ func (c Config) readLink() link {
 		newNamespaces: budget.NewNamespaces(),
 		transit:       c.Batches.ExtraDelay(),
 	}
+	com, known := c.Tables.Table(c.Epoch())
 	if !c.IsMember() {
-		com, known := c.Tables.Table(c.Epoch())
 		return l.outsideCommittee(c.IsRecent(), known && includeHonestMember(com, c.Peers()))
+	}
+	if known && epochs.IsQuorumAlone(com, c.Self) && !budget.IsFast() {
+		if peers := c.Peers(); len(peers) > 0 {
+			l.soleRate = budget.SoleRate(len(peers) - epochs.PresentMembers(com, peers).Count())
+			l.overestimated = budget.IsOverestimated()
+		}
 	}
 	return l
 }

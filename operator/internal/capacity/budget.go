@@ -51,6 +51,17 @@ func (b Budget) OrderRate(twoHops bool) int {
 	return int(b.bulk() / max(1, b.operators-1))
 }
 
+// SoleRate returns the most bytes per second that an operator may order if it is a quorum alone. No vote then shows
+// that another node has the data. Members get it in pieces, and each of the given outsiders may download all of it.
+func (b Budget) SoleRate(outsiders int) float64 {
+	return b.Guaranteed(Chain) / (pieceExpansion + float64(outsiders))
+}
+
+// IsOverestimated reports whether the uplink is unmeasured, and has a queue that shows it to be slower than assumed.
+func (b Budget) IsOverestimated() bool {
+	return b.meter.Uplink() == 0 && b.meter.Queued() > disprovingQueue
+}
+
 // Reservable returns the bytes per second that this operator can promise, if blocks have the given size. It is 0 if the
 // link is too slow for the votes of its committee.
 func (b Budget) Reservable(blockBytes int) int {

@@ -15,6 +15,8 @@ const (
 	NearRoundTrip = 10 * time.Millisecond
 	// fastSpeed is the speed from which processor time, and not the link, limits such operators.
 	fastSpeed = MaxSpeed / 2
+	// disprovingQueue is a queue that jitter does not explain.
+	disprovingQueue = 100 * time.Millisecond
 )
 
 // Class is a kind of bulk data. The classes share what votes and certificates leave of the uplink.

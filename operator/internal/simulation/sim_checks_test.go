@@ -110,8 +110,8 @@ func (s *sim) checkOperator(o *simOperator) {
 	}
 	switch newest := s.blocks[min(p.tip, s.height())].at; {
 	case o.ordinary.isOverdue(newest, simDeliveryLimit):
-		o.failBehind(newest, fmt.Sprintf("the newest block of node %d is %.0f s old, although it can reach a quorum",
-			o.index, time.Since(newest).Seconds()))
+		s.failf("the newest block of node %d is %.0f s old, although it can reach a quorum", o.index,
+			time.Since(newest).Seconds())
 	case o.ordinary.isOverdue(p.expected, simRecoveryLimit):
 		s.failf("node %d does not vote, although it can reach a quorum", o.index)
 	case max(time.Since(p.advanced), time.Since(p.expected)) > simHealthLimit:
@@ -162,7 +162,7 @@ func (s *sim) checkPending(tx *simTx) {
 			excuse = o.protected
 		}
 		if (tx.entry == nil || tx.entry == o) && excuse.isOverdue(tx.accepted, simDeliveryLimit+failover) {
-			s.failUndelivered(tx)
+			s.failf("%v was not delivered", tx)
 		}
 	}
 	if waited > simHealthLimit && tx.process != nil && tx.kind != simFair {

@@ -18,7 +18,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
@@ -56,13 +55,8 @@ func TestWholeNodeSimulation(t *testing.T) {
 			for name, count := range r.Counts {
 				totals[name] += count
 			}
-			switch f := r.Failure; {
-			case f == nil:
-			case f.Known == "" || fixed: // The fixed seeds avoid the known failures.
-				t.Errorf("FAULT %s", f.Text)
-			default:
-				totals["known failure "+f.Known]++
-				knownfailures.Expect(t, f.Known, "", errors.New(f.Text))
+			if r.Failure != nil {
+				t.Errorf("FAULT %s", r.Failure.Text)
 			}
 			totals["seeds"]++
 		})
@@ -86,6 +80,7 @@ func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 		726258764961, // Tiny fair submissions become padded lists.
 		454339436072, // A node restarts with batches during its first sync.
 		266583823573, // Ethereum fails before the members have read a new operator's registration.
+		266583823556, // An operator that is a quorum alone is the only source for three other nodes.
 	} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {

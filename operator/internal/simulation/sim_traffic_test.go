@@ -102,9 +102,6 @@ func (s *sim) submitLoad(e simEvent) {
 // noteLoad records that a load or a flood is submitting a transaction.
 func (s *sim) noteLoad(e simEvent) {
 	s.loads[e.Bytes] = time.Now()
-	if float64(e.Rate*e.Bytes) >= s.setup.mbit*125_000 {
-		s.overloaded = time.Now()
-	}
 }
 
 // largestRecentLoad returns the size of the largest transaction of a load or a flood that can still be pending, or 0.

@@ -51,7 +51,6 @@ type sim struct {
 	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
 
 	loads            map[int]time.Time          // When a load last had transactions of each size.
-	overloaded       time.Time                  // When a load last exceeded the capacity.
 	ethereumImpaired time.Time                  // When Ethereum last had a fault.
 	longestMute      time.Duration              // See simReport.
 	failure          atomic.Pointer[simFailure] // The first failure, which ends the run.
@@ -152,16 +151,13 @@ func (s *sim) sleepUntil(holds func() bool) {
 
 // simFailure describes why a run failed.
 type simFailure struct {
-	Known string // The name of the known failure, or "".
-	Text  string
+	Text string
 }
 
 // failf records the first failure of the run. It does not need the turn.
-func (s *sim) failf(format string, args ...any) { s.failKnown("", fmt.Sprintf(format, args...)) }
-
-func (s *sim) failKnown(name, text string) {
-	text = fmt.Sprintf("after %.1f s: %s", time.Since(s.began).Seconds(), text)
-	s.failure.CompareAndSwap(nil, &simFailure{name, text})
+func (s *sim) failf(format string, args ...any) {
+	text := fmt.Sprintf("after %.1f s: %s", time.Since(s.began).Seconds(), fmt.Sprintf(format, args...))
+	s.failure.CompareAndSwap(nil, &simFailure{text})
 }
 
 func (s *sim) runEvent(e simEvent) {

@@ -1,0 +1,34 @@
+package simulation
+
+import (
+	"testing"
+
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+)
+
+// In this scenario, five of six operators leave, and the last one is then offered as much as its uplink can send.
+const simSoleMember = `
+seed: 5
+network: n=6,epoch=64,protocol=2,skew=0,mbit=4,slow=0,far=1
+da_draws: 3
+checkpoint: 5
+traffic: [ordinary]
+operators: [{config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}]
+events:
+  - {at: 2, do: leave, nodes: [1, 2, 3, 4, 5]}
+  - {at: 2, do: load, for: 45, nodes: [0], rate: 10, bytes: 16, namespaces: 1}
+  - {at: 50, do: load, for: 50, nodes: [0], rate: 250, bytes: 2000, namespaces: 1}
+`
+
+// An operator that is a quorum alone waits for no vote, and must not outrun the nodes that follow it.
+func TestWholeNodeSimulationOfASoleMember(t *testing.T) {
+	runSimIfRequested(t)
+	testsize.FullOnly(t)
+	var scenario simScenario
+	if err := decodeKnownYAML(simSoleMember, &scenario); err != nil {
+		t.Fatal(err)
+	}
+	if f := runSim(t, &scenario).Failure; f != nil {
+		t.Errorf("FAULT %s", f.Text)
+	}
+}
