@@ -1,6 +1,9 @@
 package operator
 
-import "github.com/espresso-avs/espresso/operator/internal/admission"
+import (
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/admission"
+)
 
 // openAdmission creates the gate that every submission of a client passes.
 func (n *Node) openAdmission() error {
@@ -20,7 +23,14 @@ func (n *Node) openAdmission() error {
 		IsRecent:          func() bool { return n.isRecent(n.progress.IndexedHeight()) },
 		Epoch:             n.progress.Epoch,
 		Peers:             n.connectedPeers,
+		Ordered:           n.orderedBytes,
 		Now:               n.deps.Now,
 	})
 	return nil
+}
+
+func (n *Node) orderedBytes() uint64 {
+	var s api.Status
+	n.progress.FillStatus(&s)
+	return s.Bytes
 }

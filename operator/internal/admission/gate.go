@@ -42,8 +42,9 @@ type Config struct {
 	IsMember func() bool // Reports whether the node is in the committee.
 	IsRecent func() bool // Reports whether its newest indexed block is recent.
 
-	Epoch func() types.Epoch     // Returns the current epoch.
-	Peers func() []types.Address // Returns the connected operators.
+	Epoch   func() types.Epoch     // Returns the current epoch.
+	Peers   func() []types.Address // Returns the connected operators.
+	Ordered func() uint64          // Returns the total size of the indexed payloads.
 }
 
 // Gate accepts or rejects submissions. It is safe for concurrent use.
@@ -51,7 +52,7 @@ type Gate struct {
 	cfg        Config
 	link       linkCache
 	backlog    backlog
-	unsent     unsent
+	sole       soleBacklog
 	namespaces *places.Table
 }
 
@@ -114,7 +115,7 @@ func (g *Gate) limitFree(s submission) (places.Opening, error) {
 	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil {
 		return places.Opening{}, err
 	}
-	if err := g.unsent.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {
+	if err := g.sole.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {
 		return places.Opening{}, err
 	}
 	return g.namespaces.Open(s.namespace, now, l.newNamespaces)

@@ -22,7 +22,8 @@ type link struct {
 	cutOff bool
 	// soleRate is positive if the node is a quorum alone, and has peers that follow it. See capacity.Budget.SoleRate.
 	soleRate      float64
-	overestimated bool // See capacity.Budget.IsOverestimated.
+	overestimated bool   // See capacity.Budget.IsOverestimated.
+	ordered       uint64 // The result of Config.Ordered.
 }
 
 func (c Config) readLink() link {
@@ -39,7 +40,7 @@ func (c Config) readLink() link {
 	if known && epochs.IsQuorumAlone(com, c.Self) && !budget.IsFast() {
 		if peers := c.Peers(); len(peers) > 0 {
 			l.soleRate = budget.SoleRate(len(peers) - epochs.PresentMembers(com, peers).Count())
-			l.overestimated = budget.IsOverestimated()
+			l.overestimated, l.ordered = budget.IsOverestimated(), c.Ordered()
 		}
 	}
 	return l

@@ -1,0 +1,27 @@
+package admission
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSoleBacklogLimitsAFloodToTheRateAndAdmitsOtherNamespaces(t *testing.T) {
+	const rate, size, seconds = 100_000, 2000, 100
+	for _, others := range []uint64{0, rate / 2} {
+		var b soleBacklog
+		l := link{soleRate: rate}
+		for ms := range int64(seconds * 1000) {
+			now := time.UnixMilli(ms)
+			if l.ordered += others / 1000; b.admit(now, l, 1, size) == nil {
+				l.ordered += size
+			}
+			if ms%1000 == 500 && b.admit(now, l, 2, 100) != nil {
+				t.Fatalf("after %d ms, the flood locks out another namespace", ms)
+			}
+		}
+		if want := uint64(rate * seconds); l.ordered < want*95/100 || l.ordered > want*105/100 {
+			t.Errorf("with %d bytes per second from other nodes, %d were ordered, want about %d", others, l.ordered,
+				want)
+		}
+	}
+}
