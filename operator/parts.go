@@ -278,6 +278,7 @@ func (n *Node) openAPI() (err error) {
 	if n.server, err = api.New(backend, n.registry, n.deps.Log, n.deps.Now, limits); err != nil {
 		return err
 	}
+	n.server.PaceHistory(n.network.ClientWriter)
 	n.server.ServeReservations(n.reservations)
 	n.server.NameNamespaces(n.cfg.API.NamespaceNames)
 	if n.cfg.API.EigenServices == "object" {

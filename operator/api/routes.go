@@ -160,6 +160,9 @@ func (s *Server) handle(r route) {
 	case r.stream != nil:
 		handler = s.streamHandler(r.stream)
 	}
+	if r.stream == nil {
+		handler = s.withPacing(handler)
+	}
 	s.mux.HandleFunc(r.pattern(), s.withMetrics(r.path, handler))
 	if r.httpError != nil {
 		s.refusals[r.pattern()] = r.httpError

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -118,6 +120,8 @@ type Server struct {
 
 	// checkDisk is for the web page, whose snapshots belong to no request. It is nil until Serve is called.
 	checkDisk atomic.Pointer[func() error]
+
+	pace func(context.Context, netip.Addr, io.Writer) io.Writer // see PaceHistory
 
 	servicesAsObject bool // see ServeEigenServicesAsObject
 }

@@ -27,7 +27,7 @@ const (
 	Chain         Class = iota // Batches, payloads and lists, whether they are sent or requested.
 	FreeBlobs                  // The shares of blobs that no reservation pays for.
 	ReservedBlobs              // The shares of the other blobs.
-	BlobReads                  // The shares that peers request.
+	BlobReads                  // The shares that peers request, and the old blocks that clients download.
 	Classes                    // The number of classes.
 )
 

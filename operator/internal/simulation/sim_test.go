@@ -81,6 +81,7 @@ func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 		454339436072, // A node restarts with batches during its first sync.
 		266583823573, // Ethereum fails before the members have read a new operator's registration.
 		266583823556, // An operator that is a quorum alone is the only source for three other nodes.
+		904780753769, // Clients download the history through slow uplinks.
 	} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
