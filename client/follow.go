@@ -200,6 +200,7 @@ func (c *Client) stream(ctx context.Context, next types.Height, path func(types.
 	retry, failures := c.newBackoff(), &failureLog{c.notice, map[any]string{}}
 	for {
 		first := next
+	nodes:
 		for _, node := range c.group.Ordered() {
 			var err error
 			next, err = c.readStream(ctx, node, path(next), next, handle, failures)
@@ -209,6 +210,8 @@ func (c *Client) stream(ctx context.Context, next types.Height, path func(types.
 				return end.error
 			case ctx.Err() != nil:
 				return ctx.Err()
+			case errors.Is(err, errOvertaken): // The next round starts with the node that is ahead.
+				break nodes
 			case errors.Is(err, errNoBlocks): // This is not reported, because the block may not exist yet.
 				c.group.SetBehind(node, true)
 			default:
@@ -257,9 +260,14 @@ func (c *Client) readStream(ctx context.Context, node *failover.Member[nodeURL],
 	idleTimer.Reset(c.idle)
 	lines := bufio.NewScanner(response.Body)
 	lines.Buffer(make([]byte, 0, 64<<10), maxResponseBytes)
+	stopWatching := c.watchOvertaking(ctx, node, next, cancel)
+	defer func() { stopWatching() }()
 	for lines.Scan() {
 		idleTimer.Stop() // time spent in the callback does not count as idle time
 		line := bytes.TrimSpace(lines.Bytes())
+		if len(line) > 0 {
+			stopWatching()
+		}
 		if err := c.handleLine(base, next, line, handle); err != nil {
 			return next, err
 		}
@@ -267,6 +275,7 @@ func (c *Client) readStream(ctx context.Context, node *failover.Member[nodeURL],
 		if len(line) > 0 {
 			next, lastBlock = next+1, time.Now()
 			c.group.SetBehind(node, false)
+			stopWatching = c.watchOvertaking(ctx, node, next, cancel)
 		} else if len(c.urls) > 1 && time.Since(lastBlock) > noBlocksTimeout {
 			return next, errNoBlocks
 		}
