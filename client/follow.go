@@ -200,7 +200,6 @@ func (c *Client) stream(ctx context.Context, next types.Height, path func(types.
 	retry, failures := c.newBackoff(), &failureLog{c.notice, map[any]string{}}
 	for {
 		first := next
-	nodes:
 		for _, node := range c.group.Ordered() {
 			var err error
 			next, err = c.readStream(ctx, node, path(next), next, handle, failures)
@@ -210,8 +209,7 @@ func (c *Client) stream(ctx context.Context, next types.Height, path func(types.
 				return end.error
 			case ctx.Err() != nil:
 				return ctx.Err()
-			case errors.Is(err, errOvertaken): // The next round starts with the node that is ahead.
-				break nodes
+			case errors.Is(err, errOvertaken): // This is not reported either, because nodes are often briefly behind.
 			case errors.Is(err, errNoBlocks): // This is not reported, because the block may not exist yet.
 				c.group.SetBehind(node, true)
 			default:

@@ -89,7 +89,7 @@ func TestStreamLeavesStaleAndHungNodes(t *testing.T) {
 }
 
 // A node that has the block may be sending it slowly, so the stream only leaves one that lacks it.
-func TestStreamMovesToANodeThatHasTheNextBlock(t *testing.T) {
+func TestStreamLeavesANodeThatLacksTheNextBlock(t *testing.T) {
 	for first, moves := range map[string]bool{"behind": true, "slow": false} {
 		synctest.Test(t, func(t *testing.T) {
 			listener := pipetest.New()
@@ -100,7 +100,7 @@ func TestStreamMovesToANodeThatHasTheNextBlock(t *testing.T) {
 					serveByHost(w, r)
 				}
 			}))
-			c, err := client.New([]string{"http://" + first, "http://hung", "http://good"},
+			c, err := client.New([]string{"http://" + first, "http://good", "http://hung"},
 				client.WithHTTP(listener.Client()))
 			if err != nil {
 				t.Fatal(err)

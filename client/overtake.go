@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -11,29 +12,28 @@ import (
 	"github.com/espresso-avs/espresso/internal/failover"
 )
 
-// overtakeAfter is how long a stream waits for a block before it asks the other nodes whether they have it. It is
-// longer than the time between the blocks of an idle chain.
+// overtakeAfter is how long a stream waits for a block before it queries the heights of the nodes. It is longer
+// than the time between the blocks of an idle chain.
 const overtakeAfter = 2 * time.Second
 
 // errOvertaken ends a stream because another node has its next block.
 var errOvertaken = errors.New("another node has newer blocks")
 
-// awaitOvertaking calls end once the current node reports that it lacks the block at height h, and another one that it
-// has it. It prefers that node. If the report is false, the stream marks the node as behind, and does not ask it again.
+// awaitOvertaking calls end once the current node reports that it lacks the block at height h, and another node reports
+// that it has it. That report is not verified, so it does not affect which node is tried next.
 func (c *Client) awaitOvertaking(ctx context.Context, current *failover.Member[nodeURL], h types.Height,
 	end context.CancelCauseFunc) {
+	isAhead := func(node *failover.Member[nodeURL]) bool {
+		if node == current {
+			return false
+		}
+		other, ok := c.heightOf(ctx, node)
+		return ok && other >= h
+	}
 	for {
-		if own, ok := c.heightOf(ctx, current); ok && own < h {
-			for _, node := range c.group.Current() {
-				if node == current {
-					continue
-				}
-				if other, ok := c.heightOf(ctx, node); ok && other >= h {
-					c.group.Prefer(node)
-					end(errOvertaken)
-					return
-				}
-			}
+		if own, ok := c.heightOf(ctx, current); ok && own < h && slices.ContainsFunc(c.group.Ordered(), isAhead) {
+			end(errOvertaken)
+			return
 		}
 		if clock.Sleep(ctx, overtakeAfter) != nil {
 			return

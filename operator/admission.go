@@ -1,9 +1,6 @@
 package operator
 
-import (
-	"github.com/espresso-avs/espresso/operator/api"
-	"github.com/espresso-avs/espresso/operator/internal/admission"
-)
+import "github.com/espresso-avs/espresso/operator/internal/admission"
 
 // openAdmission creates the gate that every submission of a client passes.
 func (n *Node) openAdmission() error {
@@ -23,14 +20,8 @@ func (n *Node) openAdmission() error {
 		IsRecent:          func() bool { return n.isRecent(n.progress.IndexedHeight()) },
 		Epoch:             n.progress.Epoch,
 		Peers:             n.connectedPeers,
-		Ordered:           n.orderedBytes,
+		Ordered:           n.progress.NewBytes,
 		Now:               n.deps.Now,
 	})
 	return nil
-}
-
-func (n *Node) orderedBytes() uint64 {
-	var s api.Status
-	n.progress.FillStatus(&s)
-	return s.Bytes
 }

@@ -80,7 +80,8 @@ func (l *Layer) verifyPayload(ctx context.Context, e *epoch, d *Data, commitment
 func (r *retrieval) fetchShards(ctx context.Context,
 	from types.OperatorIndex) (whole *retrievalResult, _ savoiardi.Piece, share []byte, err error) {
 	if _, count := r.e.params.Range(from); count > r.e.params.K && !r.isBlob {
-		if whole, err = r.fetchPayload(ctx, from); !errors.Is(err, ErrUnavailable) {
+		whole, err = r.fetchPayload(ctx, from)
+		if _, invalid := errors.AsType[*Refusal](err); err == nil || invalid || ctx.Err() != nil {
 			return whole, savoiardi.Piece{}, nil, err
 		}
 	}

@@ -40,9 +40,10 @@ type Network struct {
 	offers     chan struct{} // Limits the streams that this node keeps open for reuse.
 	created    time.Time
 	pacer      pacer
-	uplink     atomic.Int64 // See Uplink.
-	carried    atomic.Int64 // See Carried.
-	probed     atomic.Int64 // The queueing delay that the latest probes show, in nanoseconds.
+	clientTurn chan struct{} // Held by the ClientWriter that waits for the pacer.
+	uplink     atomic.Int64  // See Uplink.
+	carried    atomic.Int64  // See Carried.
+	probed     atomic.Int64  // The queueing delay that the latest probes show, in nanoseconds.
 
 	started chan struct{}   // Closed once ctx and group are set.
 	ctx     context.Context //nolint:containedctx // Run's context. libp2p calls stream handlers without one.
@@ -87,6 +88,7 @@ func New(cfg Config) (*Network, error) {
 		bans: map[types.Address]time.Time{}, clients: map[peer.ID]*client{},
 		clocks: map[types.Address]clockReading{}, clockWarning: rate.Sometimes{Interval: time.Minute},
 		registered: registeredSocket{changed: make(chan struct{}, 1)}, created: time.Now(),
+		clientTurn: make(chan struct{}, 1),
 	}
 	n.uplink.Store(int64(cfg.Uplink))
 	n.pacer.setRate(capacity.Paced * float64(cfg.Uplink))

@@ -42,6 +42,7 @@ type Progress struct {
 	decidedBlocks int             // The number of blocks that were both proposed and decided since startup.
 	transactions  uint64
 	bytes         uint64
+	newBytes      uint64 // See NewBytes.
 	faults        []api.Fault
 	down          map[string]bool // The services that were down at the last status request.
 	// indexedChanged is closed and replaced whenever a block is indexed.
@@ -132,8 +133,16 @@ func (p *Progress) NoteIndexed(h types.Height, transactions, bytes uint64) {
 	p.indexed, p.indexedAt = h, p.now()
 	p.transactions += transactions
 	p.bytes += bytes
+	p.newBytes += bytes
 	close(p.indexedChanged)
 	p.indexedChanged = make(chan struct{})
+}
+
+// NewBytes returns the size of the payloads that were indexed since the node started, except those that filled gaps.
+func (p *Progress) NewBytes() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.newBytes
 }
 
 // Restore sets the values that a restarted node has loaded from its store.

@@ -44,7 +44,7 @@ type Config struct {
 
 	Epoch   func() types.Epoch     // Returns the current epoch.
 	Peers   func() []types.Address // Returns the connected operators.
-	Ordered func() uint64          // Returns the total size of the indexed payloads.
+	Ordered func() uint64          // Returns the total size of the new payloads.
 }
 
 // Gate accepts or rejects submissions. It is safe for concurrent use.

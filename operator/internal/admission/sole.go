@@ -50,13 +50,14 @@ func (b *soleBacklog) admit(now time.Time, l link, ns types.NamespaceID, size in
 		return nil
 	}
 	if now.Sub(b.spareAt).Abs() >= time.Second {
-		b.spareAt, b.spare, b.byNamespace = now, max(0, b.spare-rate/sparePart), map[types.NamespaceID]float64{}
+		b.spareAt, b.spare, b.byNamespace = now, 0, map[types.NamespaceID]float64{}
 	}
-	if b.spare >= rate/sparePart || b.byNamespace[ns] >= rate/sparePart/sparePart {
+	cost := float64(size + mempool.Overhead)
+	if b.spare >= rate/sparePart || b.byNamespace[ns]+cost > rate/sparePart/sparePart {
 		return &mempool.Refusal{Reason: mempool.Busy, Have: int(b.bytes), Limit: int(limit)}
 	}
-	b.spare += float64(size + mempool.Overhead)
-	b.byNamespace[ns] += float64(size + mempool.Overhead)
+	b.spare += cost
+	b.byNamespace[ns] += cost
 	return nil
 }
 
@@ -70,7 +71,7 @@ func (b *soleBacklog) update(now time.Time, l link) (rate float64) {
 	}
 	elapsed := now.Sub(b.at).Abs()
 	if elapsed > maxSampleGap { // The node may not have been a quorum alone in the meantime.
-		b.bytes, b.spare, b.ordered = 0, 0, l.ordered
+		b.bytes, b.ordered = 0, l.ordered
 	}
 	b.bytes = max(0, b.bytes+float64(l.ordered-min(l.ordered, b.ordered))-rate*elapsed.Seconds())
 	b.at, b.ordered = now, max(b.ordered, l.ordered)

@@ -6,13 +6,13 @@ import (
 )
 
 func TestSoleBacklogLimitsAFloodToTheRateAndAdmitsOtherNamespaces(t *testing.T) {
-	const rate, size, seconds = 100_000, 2000, 100
-	for _, others := range []uint64{0, rate / 2} {
+	const rate, seconds = 100_000, 100
+	for size, others := range map[uint64]uint64{2000: 0, 3000: rate / 2, 100_000: 0} {
 		var b soleBacklog
 		l := link{soleRate: rate}
 		for ms := range int64(seconds * 1000) {
 			now := time.UnixMilli(ms)
-			if l.ordered += others / 1000; b.admit(now, l, 1, size) == nil {
+			if l.ordered += others / 1000; b.admit(now, l, 1, int(size)) == nil {
 				l.ordered += size
 			}
 			if ms%1000 == 500 && b.admit(now, l, 2, 100) != nil {
