@@ -209,7 +209,7 @@ func (c *Client) stream(ctx context.Context, next types.Height, path func(types.
 				return end.error
 			case ctx.Err() != nil:
 				return ctx.Err()
-			case errors.Is(err, errOvertaken): // This is not reported either, because nodes are often briefly behind.
+			case errors.Is(err, errOvertaken): // This is not reported, because nodes are often briefly behind.
 			case errors.Is(err, errNoBlocks): // This is not reported, because the block may not exist yet.
 				c.group.SetBehind(node, true)
 			default:
