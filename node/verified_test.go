@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -154,6 +155,15 @@ func TestNodeServesNoFalseTableFromAnOldArchive(t *testing.T) {
 		url, _ = start(t, c, kept, node.Keep{}, honest)
 		awaitClaim(t, url, schema.Archive{Namespaces: namespaces()})
 		checkTables(t, url, honest, nil, []types.Height{3})
+		if !strings.HasSuffix(t.Name(), "/disk") {
+			checkTables(t, url, honest, nil, []types.Height{2})
+			return
+		}
+		var err error
+		if got := statusAndBody(t, url+"/v0/availability/payload/2"); !strings.HasPrefix(got, "200 ") {
+			err = fmt.Errorf("got %.300s", got)
+		}
+		knownfailures.Expect(t, "false-table-is-not-a-gap", "^got 410 ", err)
 	})
 }
 
