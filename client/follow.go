@@ -1,10 +1,7 @@
 package client
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -13,8 +10,6 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/internal/failover"
-	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
 // maxBackoffFactor limits the backoff between attempts to this multiple of the retry interval.
@@ -113,7 +108,7 @@ func (c *Client) reencode(ctx context.Context, base nodeURL, v *Verifier, p *sch
 }
 
 // Follow streams the verified transactions of namespace ns, starting at height from. It calls deliver exactly once for
-// each height, in order, including heights without transactions. If a node is offline, lagging or sends invalid data,
+// each height, in order, including heights without transactions. If a node is offline, slow or sends invalid data,
 // Follow fails over to the next one. It runs until ctx ends or deliver fails, and returns that error. To resume after a
 // restart, pass the last delivered height plus one. It only decrypts transactions if the client was created with
 // WithDecryption, and only reads blobs if it was created with WithBlobs.
@@ -134,17 +129,14 @@ func (c *Client) FollowRaw(ctx context.Context, v *Verifier, from types.Height, 
 	path := func(h types.Height) string {
 		return fmt.Sprintf("/v0/availability/stream/blocks/%d/namespace/%d%s", h, ns, proofQuery)
 	}
-	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
+	decode := func(ctx context.Context, base nodeURL, h types.Height, line []byte) (*Namespace, error) {
 		var data schema.StreamedNamespace
-		if err := json.Unmarshal(line, &data); err != nil {
-			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
+		if err := unmarshalLine(base, h, line, &data); err != nil {
+			return nil, err
 		}
-		out, err := c.check(ctx, base, v, data.Proof, h, ns)
-		if err != nil {
-			return err
-		}
-		return asCallerError(deliver(out))
-	})
+		return c.check(ctx, base, v, data.Proof, h, ns)
+	}
+	return newStream(c, from, path, decode, deliver).run(ctx)
 }
 
 // Watch is like Follow, but does not verify the data. Use it for monitoring, not to derive a rollup's state.
@@ -153,149 +145,36 @@ func (c *Client) Watch(ctx context.Context, from types.Height, ns types.Namespac
 	path := func(h types.Height) string {
 		return fmt.Sprintf("/v0/availability/stream/blocks/%d/namespace/%d", h, ns)
 	}
-	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
+	decode := func(_ context.Context, base nodeURL, h types.Height, line []byte) (*schema.StreamedNamespace, error) {
 		var data schema.StreamedNamespace
-		if err := json.Unmarshal(line, &data); err != nil {
-			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
+		if err := unmarshalLine(base, h, line, &data); err != nil {
+			return nil, err
 		}
 		if data.Height != uint64(h) {
-			return fmt.Errorf("%s: got height %d, want %d", base, data.Height, h)
+			return nil, fmt.Errorf("%s: got height %d, want %d", base, data.Height, h)
 		}
-		return asCallerError(deliver(&data))
-	})
+		return &data, nil
+	}
+	return newStream(c, from, path, decode, deliver).run(ctx)
 }
 
 // Headers streams every header in order, starting at height from, without verifying it. It runs until ctx ends or
 // deliver fails, and returns that error.
 func (c *Client) Headers(ctx context.Context, from types.Height, deliver func(*schema.Header) error) error {
 	path := func(h types.Height) string { return fmt.Sprintf("/v0/availability/stream/headers/%d", h) }
-	return c.stream(ctx, from, path, func(base nodeURL, h types.Height, line []byte) error {
+	decode := func(_ context.Context, base nodeURL, h types.Height, line []byte) (*schema.Header, error) {
 		var header schema.Header
-		if err := json.Unmarshal(line, &header); err != nil {
-			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
+		if err := unmarshalLine(base, h, line, &header); err != nil {
+			return nil, err
 		}
 		if header.Fields.Height != uint64(h) {
-			return fmt.Errorf("%s: got height %d, want %d", base, header.Fields.Height, h)
+			return nil, fmt.Errorf("%s: got height %d, want %d", base, header.Fields.Height, h)
 		}
-		return asCallerError(deliver(&header))
-	})
-}
-
-// callerError wraps an error from the caller's callback. It ends the stream instead of causing a retry.
-type callerError struct{ error }
-
-func asCallerError(err error) error {
-	if err == nil {
-		return nil
+		return &header, nil
 	}
-	return &callerError{err}
-}
-
-// handler processes the stream line for height h. If it returns nil, the stream advances to the next height.
-type handler func(base nodeURL, h types.Height, line []byte) error
-
-// stream reads one line per height, starting at next. After a failure, it resumes at the first unprocessed height on
-// the next node. It backs off when all nodes have failed without progress.
-func (c *Client) stream(ctx context.Context, next types.Height, path func(types.Height) string, handle handler) error {
-	retry, failures := c.newBackoff(), &failureLog{c.notice, map[any]string{}}
-	for {
-		first := next
-		for _, node := range c.group.Ordered() {
-			var err error
-			next, err = c.readStream(ctx, node, path(next), next, handle, failures)
-			var end *callerError
-			switch {
-			case errors.As(err, &end):
-				return end.error
-			case ctx.Err() != nil:
-				return ctx.Err()
-			case errors.Is(err, errOvertaken): // This is not reported, because nodes are often briefly behind.
-			case errors.Is(err, errNoBlocks): // This is not reported, because the block may not exist yet.
-				c.group.SetBehind(node, true)
-			default:
-				failures.report(node.Endpoint, err)
-			}
-			c.group.Failed(node)
-		}
-		if next > first {
-			retry.Reset()
-		} else if err := retry.Wait(ctx); err != nil {
-			return err
-		}
-	}
+	return newStream(c, from, path, decode, deliver).run(ctx)
 }
 
 func (c *Client) newBackoff() *backoff.Backoff {
 	return backoff.New(c.retryInterval, maxBackoffFactor*c.retryInterval)
-}
-
-// errIdle ends a stream that has sent neither data nor a heartbeat within the idle timeout.
-var errIdle = errors.New("stream idle timeout")
-
-// errNoBlocks ends a stream that has only sent heartbeats for noBlocksTimeout, if there is another node to try.
-var errNoBlocks = errors.New("the node has no new blocks")
-
-const (
-	noBlocksTimeout = 10 * time.Second
-	// openTimeout limits the wait for a stream's header, which a proxy may delay until the first heartbeat.
-	openTimeout = 20 * time.Second
-)
-
-// readStream processes the lines of one connection until it ends. It returns the first unprocessed height and the
-// reason why the connection ended.
-func (c *Client) readStream(ctx context.Context, node *failover.Member[nodeURL], path string, next types.Height,
-	handle handler, failures *failureLog) (types.Height, error) {
-	base, lastBlock := node.Endpoint, time.Now()
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	idleTimer := time.AfterFunc(openTimeout, func() { cancel(errIdle) })
-	defer idleTimer.Stop()
-	response, err := c.open(ctx, base, httpx.Request{Path: path, Stream: true})
-	if err != nil {
-		return next, err
-	}
-	defer func() { _ = response.Body.Close() }()
-	idleTimer.Reset(c.idle)
-	lines := bufio.NewScanner(response.Body)
-	lines.Buffer(make([]byte, 0, 64<<10), maxResponseBytes)
-	stopWatching := c.watchOvertaking(ctx, node, next, cancel)
-	defer func() { stopWatching() }()
-	for lines.Scan() {
-		idleTimer.Stop() // time spent in the callback does not count as idle time
-		line := bytes.TrimSpace(lines.Bytes())
-		if len(line) > 0 {
-			stopWatching()
-		}
-		if err := c.handleLine(base, next, line, handle); err != nil {
-			return next, err
-		}
-		failures.reportEnd(base)
-		if len(line) > 0 {
-			next, lastBlock = next+1, time.Now()
-			c.group.SetBehind(node, false)
-			stopWatching = c.watchOvertaking(ctx, node, next, cancel)
-		} else if len(c.urls) > 1 && time.Since(lastBlock) > noBlocksTimeout {
-			return next, errNoBlocks
-		}
-		idleTimer.Reset(c.idle)
-	}
-	if err := lines.Err(); err != nil {
-		return next, fmt.Errorf("%s: stream: %w", base, errors.Join(err, context.Cause(ctx)))
-	}
-	return next, fmt.Errorf("%s: the stream ended before height %d", base, next)
-}
-
-// handleLine processes one line of a stream. An empty line is a heartbeat, and an error object ends the stream.
-func (c *Client) handleLine(base nodeURL, next types.Height, line []byte, handle handler) error {
-	if len(line) == 0 {
-		return nil
-	}
-	if bytes.HasPrefix(line, []byte(`{"error":`)) {
-		var answer schema.Error
-		if err := json.Unmarshal(line, &answer); err != nil {
-			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, next, err)
-		}
-		return newError(base, http.StatusOK, answer)
-	}
-	return handle(base, next, line)
 }

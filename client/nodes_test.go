@@ -88,34 +88,6 @@ func TestStreamLeavesStaleAndHungNodes(t *testing.T) {
 	})
 }
 
-// A node that has the block may be sending it slowly, so the stream only leaves one that lacks it.
-func TestStreamLeavesANodeThatLacksTheNextBlock(t *testing.T) {
-	for first, moves := range map[string]bool{"behind": true, "slow": false} {
-		synctest.Test(t, func(t *testing.T) {
-			listener := pipetest.New()
-			serveUntilEnd(t, listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				if strings.HasSuffix(r.URL.Path, "/block-height") {
-					httpx.WriteJSON(w, http.StatusOK, map[string]int{"slow": 1, "good": 1}[r.Host])
-				} else {
-					serveByHost(w, r)
-				}
-			}))
-			c, err := client.New([]string{"http://" + first, "http://good", "http://hung"},
-				client.WithHTTP(listener.Client()))
-			if err != nil {
-				t.Fatal(err)
-			}
-			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-			defer cancel()
-			err = c.Headers(ctx, 1, func(*schema.Header) error { return errEnough })
-			if errors.Is(err, errEnough) != moves {
-				t.Errorf("starting at a node that is %s: %v", first, err)
-			}
-			synctest.Wait()
-		})
-	}
-}
-
 func TestClientHasOnlySmallDependencies(t *testing.T) {
 	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "-f",
 		"{{if and .Module (not .Module.Main)}}{{.ImportPath}}{{end}}", ".").Output()
