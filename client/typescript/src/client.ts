@@ -9,6 +9,7 @@ import { checkPayload, maxEncoded, TooLargeError } from "./encoding.js";
 import { encrypt, isCiphertext, type EncryptionKey, type Scope } from "./encrypted.js";
 import { fetchEncryptionKey, finalHeader, firstKeyEpoch, NoEncryptionKeyError } from "./encryptionkey.js";
 import { nodeBase, progressBytes, readBody, redact, scrub, send } from "./http.js";
+import { Racer } from "./race.js";
 import type { Reservation, ReservedRequest } from "./reservation.js";
 import { checked, must, NotYetKnownError, ProofError, transactionName } from "./verifier.js";
 import type { Verifier, VerifiedNamespace } from "./verifier.js";
@@ -71,6 +72,7 @@ export const pause = (ms: number, signal?: AbortSignal) =>
 export class Client {
   private readonly urls: string[];
   private readonly options: Required<Options>;
+  private readonly racer: Racer;
   private prefer = 0; // index of the last node that responded successfully
 
   /** Creates a client for the nodes at these base URLs. Errors only show their scheme and host. */
@@ -89,6 +91,7 @@ export class Client {
       reservation: null,
       ...options,
     };
+    this.racer = new Racer(urls.length, this.options.timeoutMs);
   }
 
   /** Submits a transaction and returns its hash (TX~…). It is safe to submit again. */
@@ -136,7 +139,7 @@ export class Client {
 
   /** Fetches and verifies a namespace's transactions at a height. */
   verified(v: Verifier, height: number, namespace: Integer | bigint): Promise<VerifiedNamespace> {
-    return this.ask(async (url) => {
+    return this.askFastest(async (url) => {
       // The node waits briefly for the soundness certificate, and omits the transactions, which the proof contains.
       const path = `/v0/availability/block/${height}/namespace/${namespace}?wait=true&transactions=false`;
       const { proof } = await this.do<NamespaceData>(url, path);
@@ -317,7 +320,10 @@ export class Client {
     const retry = <T>(request: (url: string) => Promise<T>) => this.wait(() => this.ask(request), signal);
     let earlier = Promise.resolve(); // resolves when all earlier downloads have ended
     return {
-      table: (epoch) => retry((url) => v.committee(epoch, <T>(path: string) => this.do<T>(url, path))),
+      table: (epoch) => {
+        const request = (url: string) => v.committee(epoch, <T>(path: string) => this.do<T>(url, path));
+        return this.wait(() => this.askFastest(request), signal);
+      },
       block: (height) => this.wait(() => this.verified(v, height, namespace), signal),
       blob: (height, index, ref) => {
         const path = `/v0/availability/blob/${height}/${namespace}/${index}`;
@@ -398,6 +404,21 @@ export class Client {
       }
     }
     throw worst;
+  }
+
+  // Like `ask`, for a request that verifies its response. One node can neither delay it much nor reject it.
+  private async askFastest<T>(request: (url: string) => Promise<T>): Promise<T> {
+    const result = await this.racer.first(this.prefer, (node) => request(this.urls[node]!));
+    if ("value" in result) {
+      this.prefer = result.node;
+      return result.value;
+    }
+    const errors = result.errors.filter((err) => !isRejection(err));
+    throw (
+      errors.find((err) => err instanceof TooLargeError || err instanceof ProofError) ??
+      errors.at(-1) ??
+      result.errors[0]
+    );
   }
 
   // Like `ask`, but first tries the operators of the reservation. The request carries `size` bytes with this hash.
