@@ -99,23 +99,47 @@ func (a *blobArchiver) ensureQueued(ctx context.Context, b archive.QueuedBlob) e
 	return a.store.QueueBlob(ctx, b)
 }
 
-// partLister is an archive that can list a block's data without reading it. The PostgreSQL archive implements it.
+// partLister is an archive that can list the data that was stored with a block, without reading it. The PostgreSQL
+// archive implements it.
 type partLister interface {
 	StoredParts(ctx context.Context, b *types.Block) (whole bool, namespaces []types.NamespaceID, err error)
 }
 
 var _ partLister = (*postgres.Archive)(nil)
 
-// storedParts reports whether the archive has a block's whole payload, or else which of its namespaces.
+// storedParts reports whether the node can serve a block's whole payload, or else which of its namespaces.
 func (v *view) storedParts(ctx context.Context, b *types.Block) (whole bool, _ []types.NamespaceID, _ error) {
 	if lister, ok := v.archive.(partLister); ok {
-		return lister.StoredParts(ctx, b)
+		if whole, namespaces, err := lister.StoredParts(ctx, b); err != nil || whole || len(namespaces) > 0 {
+			return whole, namespaces, err
+		}
+		if proof, err := v.archive.BadEncoding(ctx, b.Slot.Epoch, b.Header.Payload); err != nil || proof == nil {
+			return false, nil, err
+		}
 	}
 	data, err := v.archive.Data(ctx, b)
-	if errors.Is(err, archive.ErrNotKept) || v.disk != nil && errors.Is(err, archive.ErrUnavailable) {
-		return false, nil, nil // A disk reports a damaged payload as unavailable.
-	} else if err != nil {
+	if err == nil {
+		err = v.verifyTableIfShared(ctx, b)
+	}
+	switch {
+	case errors.Is(err, archive.ErrNotKept), errors.Is(err, api.ErrPruned):
+		return false, nil, nil
+	case v.disk != nil && errors.Is(err, archive.ErrUnavailable): // A disk reports a damaged payload as unavailable.
+		return false, nil, nil
+	case err != nil:
 		return false, nil, err
 	}
 	return len(data.Parts) == 0, slices.Sorted(maps.Keys(data.Parts)), nil
+}
+
+// verifyTableIfShared verifies a block's namespace table, unless the block's transactions are indexed. The archive
+// finds data by commitment, so it may have been stored for another block. The index, however, is only written when a
+// block is stored together with its data and its verified table. That saves encoding almost every payload again.
+func (v *view) verifyTableIfShared(ctx context.Context, b *types.Block) error {
+	if v.disk != nil {
+		if indexed, err := v.disk.HasIndexed(b.Height); err != nil || indexed {
+			return err
+		}
+	}
+	return v.verifyTableOnce(ctx, b)
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -130,6 +129,20 @@ func writeArchive(t *testing.T, kept archive.Archive, c *apitest.Chain, change f
 	}
 }
 
+// awaitRepair waits until a node serves the block at height h and advertises all blocks. The second condition is not
+// enough, because a node advertises its newest blocks before it has inspected them.
+func awaitRepair(t *testing.T, url string, h types.Height) {
+	t.Helper()
+	await(t, url, h)
+	waitUntil(t, func() error {
+		if got := statusAndBody(t, url+routeAt("/v0/availability/payload/H", h)); !strings.HasPrefix(got, "200 ") {
+			return fmt.Errorf("height %d: got %.300s", h, got)
+		}
+		return nil
+	})
+	awaitClaim(t, url, schema.Archive{Namespaces: namespaces()})
+}
+
 func TestNodeServesNoFalseTableFromAnOldArchive(t *testing.T) {
 	withArchives(t, func(t *testing.T, open func() archive.Archive) {
 		c, op := operators(t, 12)
@@ -147,23 +160,42 @@ func TestNodeServesNoFalseTableFromAnOldArchive(t *testing.T) {
 		})
 		honest := serve(t, op)
 		url, stop := start(t, c, kept, node.Keep{}, serve(t, &pruned{op, 4}))
-		await(t, url, c.Tip())
+		awaitClaim(t, url, schema.Archive{From: 4, Namespaces: namespaces()})
 		checkTables(t, url, honest, []types.Height{2, 3}, []types.Height{7, 9, 11, 13})
 		stop()
 
 		// A source that has the payloads fills the gap, which also replaces the false table.
 		url, _ = start(t, c, kept, node.Keep{}, honest)
-		awaitClaim(t, url, schema.Archive{Namespaces: namespaces()})
-		checkTables(t, url, honest, nil, []types.Height{3})
-		if !strings.HasSuffix(t.Name(), "/disk") {
-			checkTables(t, url, honest, nil, []types.Height{2})
-			return
+		awaitRepair(t, url, 2)
+		checkTables(t, url, honest, nil, []types.Height{2, 3, 13})
+	})
+}
+
+// Both archives find a proof of bad encoding by commitment. A source that has not verified a table sends none.
+func TestNodeRepairsTheTableOfABlockThatSharesABadEncoding(t *testing.T) {
+	withArchives(t, func(t *testing.T, open func() archive.Archive) {
+		c, op := operators(t, 2)
+		for range 2 {
+			c.AppendGarbled(tx(42, "garbled")) // heights 3 and 4 have the same commitment
 		}
-		var err error
-		if got := statusAndBody(t, url+"/v0/availability/payload/2"); !strings.HasPrefix(got, "200 ") {
-			err = fmt.Errorf("got %.300s", got)
+		for range 3 {
+			c.Append()
 		}
-		knownfailures.Expect(t, "false-table-is-not-a-gap", "^got 410 ", err)
+		kept := open()
+		t.Cleanup(func() { _ = kept.Close() })
+		writeArchive(t, kept, c, func(e *archive.Entry) {
+			if e.Block.Height == 3 {
+				e.Data, e.Block.Namespaces = nil, nil
+			}
+		})
+		url, stop := start(t, c, kept, node.Keep{}, serve(t, &pruned{op, 4}))
+		awaitClaim(t, url, schema.Archive{From: 4, Namespaces: namespaces()})
+		stop()
+
+		honest := serve(t, op)
+		url, _ = start(t, c, kept, node.Keep{}, honest)
+		awaitRepair(t, url, 3)
+		checkTables(t, url, honest, nil, []types.Height{3, 4})
 	})
 }
 

@@ -25,6 +25,10 @@ func (d *Disk) PutInventory(_ context.Context, record []byte) error {
 	return d.store.PutMeta(inventoryKey, record)
 }
 
+// HasIndexed reports whether transactions of the block at height h are indexed. It is false if version 0.1.0 indexed
+// them.
+func (d *Disk) HasIndexed(h types.Height) (bool, error) { return d.store.HasIndexed(h) }
+
 // Fill durably replaces the data and the namespace tables of stored blocks. The totals of the tip do not change.
 func (d *Disk) Fill(_ context.Context, entries []Entry) error {
 	var blocks []*types.Block

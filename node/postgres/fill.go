@@ -48,15 +48,13 @@ func (a *Archive) PutInventory(ctx context.Context, record []byte) error {
 	return translateError("store the inventory", err)
 }
 
-// StoredParts reports whether a block's whole payload or its proof of bad encoding is stored. It also returns the
-// namespaces that are stored separately, in ascending order.
+// StoredParts reports whether a block's whole payload is stored. It also returns the namespaces that are stored
+// separately, in ascending order. It ignores a proof of bad encoding, which may have been stored for another block.
 func (a *Archive) StoredParts(ctx context.Context, b *types.Block) (whole bool, namespaces []types.NamespaceID,
 	err error) {
 	var ids []int64
-	err = a.readRow(ctx, `select exists (select from payloads where height = $1) or
-		exists (select from certificates where epoch = $2 and commitment = $3 and bad_encoding is not null),
-		array(select namespace from parts where height = $1)`,
-		[]any{int64(b.Height), int64(b.Slot.Epoch), b.Header.Payload[:]}, &whole, &ids)
+	err = a.readRow(ctx, `select exists (select from payloads where height = $1),
+		array(select namespace from parts where height = $1)`, []any{int64(b.Height)}, &whole, &ids)
 	for _, id := range ids {
 		namespaces = append(namespaces, types.NamespaceID(id))
 	}
