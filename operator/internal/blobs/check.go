@@ -27,32 +27,48 @@ func (s *Service) CheckBlock(ctx context.Context, h types.Height) (int, error) {
 	if !s.Store.loaded.Load() {
 		return 0, errNotLoaded
 	}
-	if e := s.Params.EpochOf(h); s.hasNoShares(ctx, e) && (e == 0 || s.hasNoShares(ctx, e-1)) {
-		return 0, nil
-	}
-	references, size, err := s.readReferences(ctx, h)
+	receipts, size, err := s.listMissing(ctx, h)
 	if err != nil {
 		return 0, err
 	}
-	needsNoRepair := func(r orderedReference) bool { return s.Store.retains(r.ID(), h) || s.hasNoShares(ctx, r.Epoch) }
-	references = slices.DeleteFunc(references, needsNoRepair)
-	if len(references) > 0 && uint64(h) > s.arrived.Load() {
-		tip := s.Chain.Tip()
-		if err := clock.Sleep(ctx, s.arrivalTime); err != nil {
-			return 0, err
-		}
-		s.arrived.Store(uint64(tip))
-		references = slices.DeleteFunc(references, needsNoRepair)
-	}
-	for _, r := range references {
-		if _, err = s.verifier(ctx).Verify(h, r.Namespace, r.tx); err == nil {
-			err = s.missing.add(r.Receipt)
-		}
-		if err != nil && !errors.Is(err, blob.ErrInvalid) {
-			return 0, err
-		}
+	if err := s.ordered.add(h, receipts); err != nil {
+		s.warn(err, "failed to save the receipts of ordered blobs; their blocks will be read again after a restart")
 	}
 	return size, nil
+}
+
+// listMissing does the work of CheckBlock, and returns the receipts of the shares that are stored or listed.
+func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []blob.Receipt, size int, _ error) {
+	if e := s.Params.EpochOf(h); s.hasNoShares(ctx, e) && (e == 0 || s.hasNoShares(ctx, e-1)) {
+		return nil, 0, nil
+	}
+	references, size, err := s.readReferences(ctx, h)
+	if err != nil {
+		return nil, 0, err
+	}
+	references = slices.DeleteFunc(references, func(r orderedReference) bool { return s.hasNoShares(ctx, r.Epoch) })
+	isMissing := func(r orderedReference) bool { return !s.Store.retains(r.ID(), h) }
+	if uint64(h) > s.arrived.Load() && slices.ContainsFunc(references, isMissing) {
+		tip := s.Chain.Tip()
+		if err := clock.Sleep(ctx, s.arrivalTime); err != nil {
+			return nil, 0, err
+		}
+		s.arrived.Store(uint64(tip))
+	}
+	for _, r := range references {
+		var err error
+		if isMissing(r) {
+			if _, err = s.verifier(ctx).Verify(h, r.Namespace, r.tx); err == nil {
+				err = s.missing.add(r.Receipt)
+			}
+		}
+		if err == nil {
+			receipts = append(receipts, r.Receipt)
+		} else if !errors.Is(err, blob.ErrInvalid) {
+			return nil, 0, err
+		}
+	}
+	return receipts, size, nil
 }
 
 // hasNoShares reports whether an epoch is known to have no blobs, or none of which this node holds a share.

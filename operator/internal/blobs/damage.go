@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// This file finds the shares that were deleted or damaged after their block was checked. A share can only be verified
-// with its receipt, so that happens when a client reads the blob.
+// This file finds the shares that were deleted or damaged after their block was checked. That happens when a client
+// reads the blob, and otherwise in the next pass of scrub.go.
 
 // maxQueuedReads limits the reads that wait for a check. Further reads are not checked.
 const maxQueuedReads = 256
@@ -49,17 +49,23 @@ func (s *Service) checkReads(ctx context.Context) {
 
 // checkRead lists a share as missing if this node should have it, and its file is gone or damaged.
 func (s *Service) checkRead(ctx context.Context, r blobRead) error {
-	horizon, err := s.Chain.RepairHorizon()
-	if err != nil || r.height < horizon || s.hasNoShares(ctx, r.Epoch) || s.Store.isPending(r.ID(), r.height) {
-		return err
-	}
-	if _, err := s.missing.receipt(r.ID()); err == nil {
-		return nil
-	}
-	if intact, err := s.isIntact(ctx, r.Receipt); err != nil || intact {
+	if damaged, err := s.isDamaged(ctx, r); !damaged {
 		return err
 	}
 	return s.missing.add(r.Receipt)
+}
+
+// isDamaged reports whether a share that this node should have is gone or invalid, and is not listed as missing yet.
+func (s *Service) isDamaged(ctx context.Context, r blobRead) (bool, error) {
+	horizon, err := s.Chain.RepairHorizon()
+	if err != nil || r.height < horizon || s.hasNoShares(ctx, r.Epoch) || s.Store.isPending(r.ID(), r.height) {
+		return false, err
+	}
+	if _, err := s.missing.receipt(r.ID()); err == nil {
+		return false, nil
+	}
+	intact, err := s.isIntact(ctx, r.Receipt)
+	return err == nil && !intact, err
 }
 
 // isIntact reports whether a blob's retained file holds a valid share, or what restore has stored for a badly encoded

@@ -13,7 +13,9 @@ const (
 	pendingSuffix = ".pending"
 	usageFile     = "usage"
 	positionFile  = "checked"
+	scrubFile     = "scrubbed"
 	missingDir    = "missing"
+	orderedDir    = "ordered"
 	fileVersion   = 1
 	headerSize    = 1 + 20 + 8 + 8 + crc32.Size
 )

@@ -116,17 +116,20 @@ func (f *fixture) read(h types.Height) error {
 	return err
 }
 
+// damages holds the ways to damage a file with the given content.
+var damages = map[string]func(path string, file []byte) error{
+	"deleted":   func(path string, _ []byte) error { return os.Remove(path) },
+	"truncated": func(path string, _ []byte) error { return os.Truncate(path, headerSize) },
+	"zeroed":    func(path string, file []byte) error { return os.WriteFile(path, make([]byte, len(file)), 0o600) },
+	"changed": func(path string, file []byte) error {
+		file[len(file)-1] ^= 1
+		return os.WriteFile(path, file, 0o600)
+	},
+	"unreadable": func(path string, _ []byte) error { return errors.Join(os.Remove(path), os.Symlink(path, path)) },
+}
+
 func TestRepairRestoresAShareThatAReadFindsDamaged(t *testing.T) {
-	for name, damage := range map[string]func(path string, file []byte) error{
-		"deleted":   func(path string, _ []byte) error { return os.Remove(path) },
-		"truncated": func(path string, _ []byte) error { return os.Truncate(path, headerSize) },
-		"zeroed":    func(path string, file []byte) error { return os.WriteFile(path, make([]byte, len(file)), 0o600) },
-		"changed": func(path string, file []byte) error {
-			file[len(file)-1] ^= 1
-			return os.WriteFile(path, file, 0o600)
-		},
-		"unreadable": func(path string, _ []byte) error { return errors.Join(os.Remove(path), os.Symlink(path, path)) },
-	} {
+	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
 			b, intact := f.newBlob(3, 1), f.newBlob(3, 2)

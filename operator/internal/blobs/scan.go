@@ -28,10 +28,13 @@ const (
 var errScanRemoved = errors.New("the position of the scan was removed")
 
 // Scan checks each block of the slashable window once for blobs whose shares this node lacks. It follows the tip,
-// where payloads are still in memory, and leaves older and unreadable blocks to a second goroutine.
+// where payloads are still in memory, and leaves older and unreadable blocks to a second goroutine. A third
+// one regularly verifies the stored shares.
 type Scan struct {
 	chain          Chain
 	store          *Store
+	ordered        *orderedList
+	verify         func(context.Context, types.Height, []blob.Receipt, map[blob.ID]bool) error
 	check          func(context.Context, types.Height) (size int, _ error)
 	bytesPerSecond int // The limit for reading older payloads.
 	log            zerolog.Logger
@@ -43,7 +46,8 @@ type Scan struct {
 
 // NewScan returns a scan for a service. It reads older payloads at the given rate.
 func NewScan(s *Service, bytesPerSecond int) *Scan {
-	return &Scan{chain: s.Chain, store: s.Store, check: s.CheckBlock, bytesPerSecond: bytesPerSecond, log: s.Log}
+	return &Scan{chain: s.Chain, store: s.Store, ordered: s.ordered, verify: s.verifyShares, check: s.CheckBlock,
+		bytesPerSecond: bytesPerSecond, log: s.Log}
 }
 
 // Unchecked returns an upper bound on the number of older blocks that are not checked yet.
@@ -64,6 +68,7 @@ func (s *Scan) Run(ctx context.Context) error {
 		skipped := make(chan struct{}, 1)
 		group.Go(func() error { return s.followTip(scan, skipped) })
 		group.Go(func() error { return s.checkOlder(scan, skipped) })
+		group.Go(func() error { return s.scrubRegularly(scan) })
 		group.Go(func() error { return s.saveRegularly(scan) })
 		if err := group.Wait(); !errors.Is(err, errScanRemoved) {
 			return err

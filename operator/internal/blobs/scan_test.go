@@ -46,7 +46,14 @@ func (c *scannedChain) check(_ context.Context, h types.Height) (int, error) {
 // scan runs a scan for the given time, and returns how many blocks it has checked and left unchecked.
 func (c *scannedChain) scan(t *testing.T, dir string, d time.Duration) (checked int, left uint64) {
 	c.checks, c.failures = map[types.Height]int{}, 0
-	s := &Scan{chain: c, store: NewStore(dir, Limits{}), check: c.check, bytesPerSecond: 100_000}
+	s := NewScan(New(Config{Chain: c, Store: NewStore(dir, Limits{})}), 100_000)
+	s.check = func(ctx context.Context, h types.Height) (int, error) {
+		size, err := c.check(ctx, h)
+		if err == nil {
+			err = s.ordered.add(h, nil)
+		}
+		return size, err
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	_ = s.Run(ctx) // It only ends with ctx.

@@ -71,6 +71,7 @@ type Service struct {
 	health    health
 
 	missing     *missingList
+	ordered     *orderedList
 	reads       chan blobRead
 	restored    atomic.Uint64 // The number of shares that were restored.
 	arrivalTime time.Duration
@@ -92,6 +93,7 @@ func New(cfg Config) *Service {
 		signing:     semaphore.NewWeighted(1),
 		warning:     rate.Sometimes{Interval: time.Minute},
 		missing:     newMissingList(filepath.Join(cfg.Store.dir, missingDir)),
+		ordered:     newOrderedList(filepath.Join(cfg.Store.dir, orderedDir)),
 		reads:       make(chan blobRead, maxQueuedReads),
 		arrivalTime: arrivalTime,
 		references:  map[types.Height]map[blob.ID]int{},

@@ -35,7 +35,7 @@ type fixture struct {
 	padding               int                        // the additional bytes of a submitted blob
 	replies               map[byte][]byte            // replace the signatures of other operators
 	served                map[blob.ID]*blobtest.Blob // the blobs whose shares the other operators have
-	fetches               atomic.Int32
+	fetches, payloadReads atomic.Int32
 }
 
 func newFixture(t testing.TB) *fixture {
@@ -87,7 +87,7 @@ func (f *fixture) Committee(context.Context, types.Epoch) (*committee.Committee,
 }
 
 func (f *fixture) Payload(_ context.Context, h types.Height) ([]byte, []types.Namespace, error) {
-	if h == f.missing {
+	if f.payloadReads.Add(1); h == f.missing {
 		return nil, nil, api.ErrUnavailable
 	}
 	return payload.Build([]payload.Transaction{f.blocks[h]}, 1<<20)
