@@ -37,11 +37,11 @@ var errOperatorsUnknown = errors.New("the operators at the checkpoint are unknow
 
 // Open is like New. If the store is empty, it first fetches the state at the latest checkpoint on Ethereum from other
 // operators, unless the configuration requests the whole history. It waits for those operators until ctx ends, and
-// signs no consensus message meanwhile.
+// signs no consensus message meanwhile. It also starts the node of an operator that has left and has lost its data.
 func Open(ctx context.Context, cfg Config, deps Dependencies) (*Node, error) {
 	source, hasCheckpoints := deps.L1.(history.CheckpointSource)
 	for {
-		n, err := New(cfg, deps)
+		n, err := newForAnyOwner(ctx, cfg, deps)
 		if err != nil || !hasCheckpoints || n.tip.Height > 0 {
 			return n, err
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/convictions"
@@ -15,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/history"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
+	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/resumption"
 )
 
@@ -40,6 +42,7 @@ var (
 	_ l1reader.EjectionSource  = Ethereum{}
 	_ l1reader.SlasherSource   = Ethereum{}
 	_ history.CheckpointSource = Ethereum{}
+	_ membership.FormerSource  = Ethereum{}
 	_ resumption.Source        = Ethereum{}
 )
 
@@ -88,6 +91,12 @@ func (e Ethereum) PendingEjection(ctx context.Context, operator types.Address) (
 // elected lanes.
 func (e Ethereum) CheckSlashers(ctx context.Context, at types.L1Ref) error {
 	return l1reader.CheckSlashers(ctx, e.Chain, e.deployment, at)
+}
+
+// FormerOwner returns the operator that last joined with a key, if the finalized stake table no longer has that
+// operator. Otherwise it returns the zero address.
+func (e Ethereum) FormerOwner(ctx context.Context, key *bls.PublicKey) (types.Address, error) {
+	return membership.FormerOwner(ctx, e.Chain, e.deployment, key)
 }
 
 // convictionSource is an L1 that has the slasher contracts. The Ethereum type implements it.

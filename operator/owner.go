@@ -2,6 +2,7 @@ package operator
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/internal/membership"
 )
 
 // ErrNotMember means that the signer's key does not belong to any known operator.
@@ -29,24 +31,53 @@ func (n *Node) operatorOfKey() (types.Address, error) {
 	saved, _ := os.ReadFile(path) // An unreadable file is treated like a damaged one, and is written again.
 	owner, err := n.searchOwner()
 	if errors.Is(err, ErrNotMember) && len(saved) > len(owner) {
-		if copy(owner[:], saved[1:]); bytes.Equal(saved, n.encodeOwner(owner)) {
+		if copy(owner[:], saved[1:]); bytes.Equal(saved, encodeOwner(&n.deps, owner)) {
 			return owner, nil
 		}
 	}
 	if err != nil {
 		return types.Address{}, err
 	}
-	if record := n.encodeOwner(owner); !bytes.Equal(saved, record) {
-		if err := atomicfile.Write(path, record, 0o600); err != nil {
-			return types.Address{}, fmt.Errorf("save the operator's address: %w", err)
-		}
+	if !bytes.Equal(saved, encodeOwner(&n.deps, owner)) {
+		err = saveOwner(n.cfg.DataDir, &n.deps, owner)
 	}
-	return owner, nil
+	return owner, err
+}
+
+// newForAnyOwner is like New, but looks up an unknown key on L1. An operator that has left is in no current table, and
+// must still restore and serve its shares after it has lost its data directory.
+func newForAnyOwner(ctx context.Context, cfg Config, deps Dependencies) (*Node, error) {
+	n, unknown := New(cfg, deps)
+	source, ok := deps.L1.(membership.FormerSource)
+	if !ok || !errors.Is(unknown, ErrNotMember) {
+		return n, unknown
+	}
+	owner, err := source.FormerOwner(ctx, deps.Keeper.Public())
+	if err != nil { // The caller of Open waits for L1 after ErrNotMember.
+		deps.Log.Warn().Err(err).Msg("failed to check on L1 whether this key's operator has left; if it has, check " +
+			"l1_rpc and restart the node")
+	}
+	if owner == (types.Address{}) {
+		return nil, unknown
+	}
+	deps.Log.Warn().Stringer("operator", owner).Msg("this key's operator has left the stake table; starting to " +
+		"restore and serve its shares, which peers only allow until those expire")
+	if err := saveOwner(cfg.DataDir, &deps, owner); err != nil {
+		return nil, err
+	}
+	return New(cfg, deps)
+}
+
+func saveOwner(dataDir string, deps *Dependencies, owner types.Address) error {
+	if err := atomicfile.Write(filepath.Join(dataDir, ownerFile), encodeOwner(deps, owner), 0o600); err != nil {
+		return fmt.Errorf("save the operator's address: %w", err)
+	}
+	return nil
 }
 
 // encodeOwner returns version u8 ‖ address ‖ hash. The hash detects damage, and binds the file to a chain and a key.
-func (n *Node) encodeOwner(owner types.Address) []byte {
-	chain, key := n.deps.Start.Domain.Separator(), n.signer.Public().Hash()
+func encodeOwner(deps *Dependencies, owner types.Address) []byte {
+	chain, key := deps.Start.Domain.Separator(), deps.Keeper.Public().Hash()
 	hash := types.Keccak(chain[:], key[:], owner[:])
 	return slices.Concat([]byte{ownerVersion}, owner[:], hash[:])
 }
