@@ -1,6 +1,7 @@
 package blobs
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"os"
@@ -68,16 +69,18 @@ func (s *Service) isDamaged(ctx context.Context, r blobRead) (bool, error) {
 	return err == nil && !intact, err
 }
 
-// isIntact reports whether a blob's retained file holds a valid share, or what restore has stored for a badly encoded
-// blob. The blob's epoch must be open.
+// isIntact reports whether a blob's retained file holds a valid share, or a valid proof of a bad encoding. The
+// blob's epoch must be open.
 func (s *Service) isIntact(ctx context.Context, r blob.Receipt) (bool, error) {
 	raw, _ := os.ReadFile(s.Store.path(r.ID())) // An unreadable file is replaced too.
 	if len(raw) < headerSize {
 		return false, nil
 	}
-	if h, err := decodeHeader(raw[:headerSize]); err == nil &&
-		(h.author == badAuthors || h.author == unknownAuthor && len(raw) == headerSize) {
-		return true, nil
+	if h, err := decodeHeader(raw[:headerSize]); err == nil && h.author == badAuthors {
+		ctx, cancel := context.WithTimeout(ctx, repairTimeout)
+		defer cancel()
+		proof, _, err := s.Data.Restore(ctx, r) // It returns the stored proof if that is valid.
+		return err == nil && bytes.Equal(proof, raw[headerSize:]), ctx.Err()
 	}
 	err := s.Data.VerifyShare(ctx, r, raw[headerSize:])
 	if _, invalid := errors.AsType[*availability.Refusal](err); invalid {

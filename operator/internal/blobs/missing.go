@@ -29,10 +29,13 @@ type missingList struct {
 	counts map[types.Epoch]int
 	total  int
 	since  time.Time // When total was last 0.
+	// proofSizes holds the file sizes for the listed blobs that are known to be badly encoded.
+	proofSizes map[blob.ID]int64
 }
 
 func newMissingList(dir string) *missingList {
-	return &missingList{dir: dir, added: make(chan struct{}, 1), counts: map[types.Epoch]int{}}
+	return &missingList{dir: dir, added: make(chan struct{}, 1), counts: map[types.Epoch]int{},
+		proofSizes: map[blob.ID]int64{}}
 }
 
 func (l *missingList) epochDir(e types.Epoch) string {
@@ -137,6 +140,19 @@ func (l *missingList) receipt(id blob.ID) (blob.Receipt, error) {
 	return r, nil
 }
 
+func (l *missingList) noteProofSize(id blob.ID, size int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.proofSizes[id] = size
+}
+
+func (l *missingList) proofSize(id blob.ID) (size int64, known bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	size, known = l.proofSizes[id]
+	return size, known
+}
+
 // remove needs no sync, because a blob that returns after a crash is removed again.
 func (l *missingList) remove(id blob.ID) error {
 	l.files.Lock()
@@ -145,6 +161,9 @@ func (l *missingList) remove(id blob.ID) error {
 	if err == nil {
 		l.count(id.Epoch, -1)
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.proofSizes, id)
 	return err
 }
 
@@ -168,6 +187,7 @@ func (l *missingList) removeEpoch(e types.Epoch) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	maps.DeleteFunc(l.proofSizes, func(id blob.ID, _ int64) bool { return id.Epoch == e })
 	l.total -= l.counts[e]
 	delete(l.counts, e)
 	return nil

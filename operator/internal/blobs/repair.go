@@ -2,7 +2,6 @@ package blobs
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -125,10 +124,16 @@ func (s *Service) repair(ctx context.Context, r blob.Receipt) error {
 	return s.missing.remove(r.ID())
 }
 
-// restore downloads a blob, and stores the share for the given fraction of the stake.
+// restore downloads a blob, and stores the share for the given fraction of the stake, or the proof of a bad
+// encoding. It downloads nothing if that is known not to fit.
 func (s *Service) restore(ctx context.Context, r blob.Receipt, stake float64) error {
 	if err := s.Store.checkSpace(int64(redundancy * stake * float64(r.Size))); err != nil {
 		return err
+	}
+	if size, known := s.missing.proofSize(r.ID()); known {
+		if err := s.Store.checkProofSpace(size); err != nil {
+			return err
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
 	defer cancel()
@@ -136,15 +141,12 @@ func (s *Service) restore(ctx context.Context, r blob.Receipt, stake float64) er
 	if err != nil {
 		return err
 	}
-	if sound {
-		return s.Store.restore(r.ID(), header{unknownAuthor, r.From, r.Until(&s.Params)}, share)
+	author := unknownAuthor
+	if !sound {
+		author = badAuthors
+		s.missing.noteProofSize(r.ID(), int64(headerSize+len(share)))
 	}
-	err = s.Store.restore(r.ID(), header{badAuthors, r.From, r.Until(&s.Params)}, share)
-	if errors.Is(err, errNoSpace) { // An empty file keeps this node from downloading the blob again.
-		s.warn(err, "no space for the proof that a blob is badly encoded; readers need it from other operators")
-		return s.Store.restore(r.ID(), header{unknownAuthor, r.From, r.Until(&s.Params)}, nil)
-	}
-	return err
+	return s.Store.restore(r.ID(), header{author, r.From, r.Until(&s.Params)}, share)
 }
 
 // lastReference returns the last height that can refer to a blob of epoch e.

@@ -152,24 +152,54 @@ func TestRepairRestoresAShareThatAReadFindsDamaged(t *testing.T) {
 	}
 }
 
-func TestRepairKeepsProofsOfBadEncodingsInAPartOfTheStore(t *testing.T) {
-	for capacity, want := range map[int64]error{100 * minCost: nil, 2 * minCost: availability.ErrUnavailable} {
+// orderBadBlob orders a badly encoded blob at height 5, of which only the other operators have shares.
+func (f *fixture) orderBadBlob() *blobtest.Blob {
+	b := blobtest.NewBad(f.t, f.table.Weights(), blob.Receipt{From: 3}, []byte("junk"))
+	f.orderAt(5, b)
+	f.serve(b)
+	f.tip = 40
+	f.check(1)
+	return b
+}
+
+// wantProof checks that this node can prove the bad encoding without other operators.
+func (f *fixture) wantProof(b *blobtest.Blob) {
+	f.t.Helper()
+	f.check(0)
+	f.serve()
+	opening, err := f.Blob(f.t.Context(), 5, 0, 0)
+	f.want(err, nil)
+	_, err = blob.Open(blobtest.Encoder(f.t, f.table.Weights()), b.Receipt, opening)
+	f.want(err, nil)
+}
+
+func TestRepairReportsAProofAsMissingUntilItFits(t *testing.T) {
+	f := newFixture(t)
+	b := f.orderBadBlob()
+	f.Store.limits.Bytes = 2 * minCost
+	f.want(f.repairAll(t.Context()), errNoSpace)
+	f.wantMissing(1)
+	f.serve() // A further download would fail with a different error.
+	f.want(f.repairAll(t.Context()), errNoSpace)
+	f.serve(b)
+	f.Store.limits.Bytes = proofPart * minCost
+	f.want(f.repairAll(t.Context()), nil)
+	f.wantProof(b)
+}
+
+func TestRepairReplacesADamagedProof(t *testing.T) {
+	for kind := range damages {
 		f := newFixture(t)
-		b := blobtest.NewBad(t, f.table.Weights(), blob.Receipt{From: 3}, []byte("junk"))
-		f.orderAt(5, b)
-		f.serve(b)
-		f.tip, f.Store.limits.Bytes = 40, capacity
-		f.check(1)
+		f.Store.limits.Bytes = 100 * minCost
+		b := f.orderBadBlob()
 		f.want(f.repairAll(t.Context()), nil)
-		f.check(0)
-		f.serve()
-		f.want(f.read(5), want)
+		f.want(f.checkRead(t.Context(), blobRead{b.Receipt, 5}), nil)
 		f.wantMissing(0)
-		opening, err := f.Blob(t.Context(), 5, 0, 0)
-		if f.want(err, want); err == nil {
-			_, err = blob.Open(blobtest.Encoder(t, f.table.Weights()), b.Receipt, opening)
-			f.want(err, nil)
-		}
+		f.damage(kind, f.Store.path(b.ID()))
+		f.want(f.checkRead(t.Context(), blobRead{b.Receipt, 5}), nil)
+		f.wantMissing(1)
+		f.want(f.repairAll(t.Context()), nil)
+		f.wantProof(b)
 	}
 }
 

@@ -61,14 +61,23 @@ func (s *Store) checkSpace(size int64) error {
 	return nil
 }
 
+// checkProofSpace is like checkSpace, for a file with the proof of a bad encoding.
+func (s *Store) checkProofSpace(size int64) error {
+	if used, _, capacity := s.space(badAuthors); used+costOf(size) > capacity/proofPart {
+		return fmt.Errorf("%w (proofs of badly encoded blobs use %d of %d bytes)", errNoSpace, used, capacity/proofPart)
+	}
+	return s.checkSpace(size)
+}
+
 // restore durably stores the share of a blob that has been ordered. Concurrent calls can exceed the capacity by their
 // shares. A file that it replaces stays charged until its epoch is removed.
 func (s *Store) restore(id blob.ID, h header, share []byte) error {
 	size := int64(headerSize + len(share))
-	if used, _, capacity := s.space(h.author); h.author == badAuthors && used+costOf(size) > capacity/proofPart {
-		return errNoSpace
+	check := s.checkSpace
+	if h.author == badAuthors {
+		check = s.checkProofSpace
 	}
-	if err := s.checkSpace(size); err != nil {
+	if err := check(size); err != nil {
 		return err
 	}
 	s.files[id.Commitment[0]].Lock()
