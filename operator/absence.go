@@ -1,6 +1,11 @@
 package operator
 
-import "context"
+import (
+	"context"
+	"time"
+
+	"github.com/espresso-avs/espresso/operator/p2p"
+)
 
 // holdsTransactions reports whether the node has transactions that it may still propose.
 func (n *Node) holdsTransactions() bool {
@@ -11,6 +16,15 @@ func (n *Node) holdsTransactions() bool {
 
 // watchAbsence records when the node has no peer, until ctx ends or the store fails.
 func (n *Node) watchAbsence(ctx context.Context) error {
-	return n.indexer.WatchAbsence(ctx, n.deps.Now, func() bool { return n.network.Connected() > 0 },
+	return n.indexer.WatchAbsence(ctx, n.deps.Now, n.clockError, func() bool { return n.network.Connected() > 0 },
 		n.holdsTransactions)
+}
+
+// clockError returns how far the node's clock is ahead of its peers' clocks. It returns 0 within the tolerance, because
+// the readings are imprecise.
+func (n *Node) clockError() time.Duration {
+	if offset := n.network.ClockOffset(); offset.Abs() > p2p.ClockTolerance {
+		return offset
+	}
+	return 0
 }

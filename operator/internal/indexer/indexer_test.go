@@ -44,7 +44,7 @@ func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 		"archive":                            {true, 600_000, absence{until: time.Now()}},
 		"new block after an Ethereum outage": {false, 1000, absence{}},
 		"indexer that lags by ten minutes":   {false, 600_000, absence{}},
-		"restart with pending transactions":  {false, 600_000, absence{until: time.Now(), held: &presence{}}},
+		"restart with pending transactions":  {false, 600_000, absence{until: time.Now(), held: presences{{}}}},
 	} {
 		r := store.Retention{L1Blocks: 50, Archive: c.archive}
 		t.Run(name, func(t *testing.T) {

@@ -26,10 +26,13 @@ const (
 // ProposedAt returns the timestamp of a block.
 func ProposedAt(b *types.Block) time.Time { return time.UnixMilli(int64(b.Header.TimestampMs)) }
 
-// precedesWindow reports whether a block is older than the duplicate window.
+// precedesWindow reports whether a block is older than the duplicate window. The window includes the last minute of the
+// stored chain, because the node may not have compared its clock with those of its peers yet. It returns false if the
+// tip cannot be read.
 func (i *Indexer) precedesWindow(b *types.Block) bool {
-	return b.Height+WindowBlocks <= i.disk.Tip().Height &&
-		ProposedAt(b).Before(i.absence.Load().until.Add(-DuplicateWindow))
+	tip, err := i.disk.BlockAt(i.disk.Tip().Height)
+	return err == nil && b.Height+WindowBlocks <= tip.Height &&
+		ProposedAt(b).Before(earlier(i.absence.Load().until, ProposedAt(tip)).Add(-DuplicateWindow))
 }
 
 // skipToWindow skips the decided blocks that are older than the duplicate window. It stops at the first block that may
@@ -44,11 +47,10 @@ func (i *Indexer) skipToWindow() error {
 		return err
 	}
 	held := i.absence.Load().held
-	beforeHeld := held != nil && ProposedAt(next).Before(held.from)
 	inWindow := func(offset int) bool {
 		b, failed := i.disk.BlockAt(at + types.Height(offset))
 		err = errors.Join(err, failed)
-		return err != nil || !i.precedesWindow(b) || beforeHeld && !ProposedAt(b).Before(held.from)
+		return err != nil || !i.precedesWindow(b) || held.startsBetween(next, b)
 	}
 	if inWindow(MinSkip) {
 		return err

@@ -46,6 +46,9 @@ func (i *Indexer) fetchWindow(ctx context.Context, headers *epochs.Backfill, now
 		if expired, err := i.disk.Expired(oldest, i.retain); err != nil || expired {
 			return first, err
 		}
+		if err := i.savePresences(now(), now()); err != nil { // WatchAbsence does not run yet.
+			return 0, err
+		}
 		served, err := fetchAncestors(ctx, headers, oldest, windowTimeout)
 		if err == nil && !served {
 			err = clock.Sleep(ctx, windowPoll)
