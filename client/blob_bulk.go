@@ -56,9 +56,8 @@ func (s *blobStream) startBulk(ctx context.Context, b *Namespace, entries []blob
 	s.tasks.Go(func() error {
 		defer close(r.done)
 		// The missing blobs are then requested one by one, which also reports the errors.
-		_ = s.load.spread(ctx, s.nodes, func(ctx context.Context, base nodeURL) (err error) {
-			r.blobs, err = s.nodes.fetchBulkVia(ctx, base, s.verifier, b.Height, b.ID, r.receipts)
-			return err
+		r.blobs, _ = spread(ctx, &s.load, s.nodes, true, func(ctx context.Context, u nodeURL) (map[int]*Blob, error) {
+			return s.nodes.fetchBulkVia(ctx, u, s.verifier, b.Height, b.ID, r.receipts)
 		})
 		return nil
 	})

@@ -171,7 +171,7 @@ func (s *blobStream) addBlob(ctx context.Context, b *Namespace, e blob.Entry, re
 	}
 	if !request.covers(e) {
 		s.tasks.Go(func() error {
-			s.finish(ctx, p, e, s.fetch(ctx, p, e))
+			s.finish(ctx, p, e, s.fetch(ctx, p, e, true))
 			return nil
 		})
 		return nil
@@ -191,18 +191,18 @@ func (s *blobStream) fetchSmall(ctx context.Context, p *queuedPart, e blob.Entry
 		return err
 	}
 	defer s.singles.Release(1)
-	return s.fetch(ctx, p, e)
+	return s.fetch(ctx, p, e, true)
 }
 
-// fetch downloads one blob. It tries each node once.
-func (s *blobStream) fetch(ctx context.Context, p *queuedPart, e blob.Entry) error {
-	return s.load.spread(ctx, s.nodes, func(ctx context.Context, base nodeURL) error {
-		got, err := s.nodes.fetchBlobVia(ctx, base, s.verifier, p.Block.Height, e.Index, e.Reference.Receipt)
-		if err == nil {
-			p.setTransactions(got.Transactions)
-		}
-		return err
+// fetch downloads one blob. It tries each node once. If hedge is true, it also sends a slow request to a second node.
+func (s *blobStream) fetch(ctx context.Context, p *queuedPart, e blob.Entry, hedge bool) error {
+	got, err := spread(ctx, &s.load, s.nodes, hedge, func(ctx context.Context, base nodeURL) (*Blob, error) {
+		return s.nodes.fetchBlobVia(ctx, base, s.verifier, p.Block.Height, e.Index, e.Reference.Receipt)
 	})
+	if err == nil {
+		p.setTransactions(got.Transactions)
+	}
+	return err
 }
 
 // finish lets a blob be delivered. If the first attempt has failed, it retries until it has the blob.
@@ -216,7 +216,7 @@ func (s *blobStream) finish(ctx context.Context, p *queuedPart, e blob.Entry, fi
 	case <-ctx.Done():
 	}
 	p.err = s.retry(ctx, fmt.Sprint("fetch a blob at height ", p.Block.Height), func() error {
-		return s.fetch(ctx, p, e)
+		return s.fetch(ctx, p, e, false)
 	})
 }
 
