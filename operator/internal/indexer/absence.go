@@ -1,6 +1,7 @@
 package indexer
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -76,12 +77,17 @@ func (i *Indexer) WatchAbsence(ctx context.Context, now func() time.Time, offset
 
 // savePresences stores the periods that a restart must index. It also runs while the node has no peer, because the node
 // can get one and crash before the next poll. The write is synced, because a power failure can also lose the tip.
+// It is skipped if the stored periods are unchanged, so it happens about once per presenceStep.
 func (i *Indexer) savePresences(own, peers time.Time) error {
 	list, err := i.presencesUntil(own, peers)
 	if err != nil {
 		return err
 	}
-	return i.disk.PutMeta(presencesKey, list.encode())
+	record := list.encode()
+	if stored, err := i.disk.Meta(presencesKey); err == nil && bytes.Equal(stored, record) {
+		return nil
+	}
+	return i.disk.PutMeta(presencesKey, record)
 }
 
 // presencesUntil returns the period from the latest absence to the given readings of the node's and the peers' clocks.

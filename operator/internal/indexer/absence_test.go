@@ -175,7 +175,7 @@ func TestIndexerOnlySkipsBlocksWithoutHeldTransactions(t *testing.T) {
 				n.restart(200+61*at, true)
 			}
 			n.restart(2000, true)
-		}, []Gap{{1360 + SettleBlocks, 1744}}},
+		}, []Gap{{1361 + SettleBlocks, 1744}}},
 		"restart at the tip, or after an upgrade from 0.4.0": {func(n *syncingNode) {
 			n.catchUp(300)
 			n.restart(2000, true)
@@ -191,8 +191,12 @@ func TestIndexerKeepsBlocksFromACrashRightAfterConnecting(t *testing.T) {
 		"first peer": {func(n *syncingNode) { n.restart(1000, false); crash(n) }, []Gap{{1, 1339}, afterCrash}},
 		"after a restart": {func(n *syncingNode) { n.join(); n.restart(1400, true); crash(n) },
 			[]Gap{{1, 939}, {1011 + SettleBlocks, 1339}, afterCrash}},
-		"after a disconnection": {func(n *syncingNode) { n.join(); n.connected.Store(false); crash(n) },
-			[]Gap{{1, 939}, {1012 + SettleBlocks, 1339}, afterCrash}},
+		"after a disconnection": {func(n *syncingNode) {
+			n.restart(1000, false)
+			n.connect(1000, 1009)
+			n.connected.Store(false)
+			crash(n)
+		}, []Gap{{1, 939}, {1011 + SettleBlocks, 1339}, afterCrash}},
 	})
 }
 
@@ -202,9 +206,9 @@ func TestIndexerKeepsBlocksDespiteAWrongClock(t *testing.T) {
 	runSkipCases(t, map[string]skipCase{
 		"ahead during a long sync": {func(n *syncingNode) { joinWith(n, 85); n.waitUntil(2000) }, []Gap{{1, 939}}},
 		"ahead before a restart": {func(n *syncingNode) { joinWith(n, 85); n.restart(2000, true) },
-			[]Gap{{1, 939}, {1096 + SettleBlocks, 1744}}},
+			[]Gap{{1, 939}, {1101 + SettleBlocks, 1744}}},
 		"behind before a restart": {func(n *syncingNode) { joinWith(n, -85); n.restart(2000, true) },
-			[]Gap{{1, 854}, {1011 + SettleBlocks, 1744}}},
+			[]Gap{{1, 849}, {1011 + SettleBlocks, 1744}}},
 		"corrected during a restart": {func(n *syncingNode) {
 			n.ahead.Store(9000)
 			n.restart(0, false)
@@ -234,6 +238,29 @@ func TestIndexerKeepsTheLastMinuteOfTheChain(t *testing.T) {
 			n.t.Errorf("skipped %v, want the blocks before second 40", n.gaps.List())
 		}
 	})
+}
+
+func TestIndexerRarelyChangesThePresenceRecord(t *testing.T) {
+	for _, connected := range []bool{false, true} {
+		runSyncingNode(t, func(n *syncingNode) {
+			n.restart(1000, false)
+			n.connected.Store(connected)
+			records := map[string]bool{}
+			for second := int64(1001); second <= 1060; second++ {
+				n.waitUntil(second)
+				raw, err := n.disk.Meta(presencesKey)
+				n.must(err)
+				records[string(raw)] = true
+				list, err := loadPresences(n.disk, n.now())
+				if n.must(err); list[0].to.Before(n.now()) {
+					n.t.Errorf("at second %d, the record ends at %d", second, list[0].to.Unix())
+				}
+			}
+			if len(records) > 12 {
+				n.t.Errorf("connected %t: %d records in a minute", connected, len(records))
+			}
+		})
+	}
 }
 
 // Commit 5528df30 wrote this record during syncingNode.join.

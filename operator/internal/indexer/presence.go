@@ -18,6 +18,8 @@ const (
 	singlePresenceKey = "presence"
 	// maxPresences limits the number of periods. If there are more, the last one grows.
 	maxPresences = 16
+	// presenceStep is the precision of the stored periods.
+	presenceStep = 10 * time.Second
 )
 
 // presence is a period in which the node may have exchanged transactions. The blocks from that period and the next
@@ -50,11 +52,12 @@ func (list presences) startsBetween(a, b *types.Block) bool {
 	})
 }
 
+// encode extends each period to multiples of presenceStep. A longer period only makes the node index more blocks.
 func (list presences) encode() []byte {
 	w := types.Writer{}
 	for _, p := range list {
-		w.U64(uint64(p.from.UnixMilli()))
-		w.U64(uint64(p.to.UnixMilli()))
+		w.U64(uint64(p.from.Truncate(presenceStep).UnixMilli()))
+		w.U64(uint64(p.to.Add(presenceStep - 1).Truncate(presenceStep).UnixMilli()))
 	}
 	return w.Bytes()
 }
