@@ -55,7 +55,11 @@ func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []b
 		}
 		s.arrived.Store(uint64(tip))
 	}
+	recorded := map[blob.ID]bool{} // One receipt is enough, because confirmDamage reads all references of the block.
 	for _, r := range references {
+		if recorded[r.ID()] {
+			continue
+		}
 		var err error
 		if isMissing(r) {
 			if _, err = s.verifier(ctx).Verify(h, r.Namespace, r.tx); err == nil {
@@ -63,7 +67,7 @@ func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []b
 			}
 		}
 		if err == nil {
-			receipts = append(receipts, r.Receipt)
+			receipts, recorded[r.ID()] = append(receipts, r.Receipt), true
 		} else if !errors.Is(err, blob.ErrInvalid) {
 			return nil, 0, err
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -101,6 +102,26 @@ func TestScanListsNoShareBecauseOfAForgedReference(t *testing.T) {
 			t.Errorf("got %+v, want the valid receipt: %v", listed, err)
 		}
 	})
+}
+
+// repeatingChain is a fixture's chain in which each block has its transaction 100 times.
+type repeatingChain struct{ *fixture }
+
+func (c repeatingChain) Payload(_ context.Context, h types.Height) ([]byte, []types.Namespace, error) {
+	return payload.Build(slices.Repeat([]payload.Transaction{c.blocks[h]}, 100), 1<<20)
+}
+
+// A reference to a stored share is not verified, so anyone can fill a block with them.
+func TestCheckBlockRecordsOneReceiptForEachBlob(t *testing.T) {
+	f := newFixture(t)
+	b := f.newBlob(3, 1)
+	f.want(f.send(1, b), nil)
+	f.orderAt(5, b)
+	f.Chain = repeatingChain{f}
+	_, err := f.CheckBlock(t.Context(), 5)
+	if got := f.ordered.read(1)[5]; err != nil || len(got) != 1 {
+		t.Errorf("got %d receipts, want 1: %v", len(got), err)
+	}
 }
 
 func TestScanContinuesItsPassAfterARestartAndRemovesExpiredReceipts(t *testing.T) {
