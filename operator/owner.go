@@ -53,9 +53,8 @@ func newForAnyOwner(ctx context.Context, cfg Config, deps Dependencies) (*Node, 
 		return n, unknown
 	}
 	owner, err := source.FormerOwner(ctx, deps.Keeper.Public())
-	if err != nil { // The caller of Open waits for L1 after ErrNotMember.
-		deps.Log.Warn().Err(err).Msg("failed to check on L1 whether this key's operator has left; if it has, check " +
-			"l1_rpc and restart the node")
+	if err != nil { // The caller of Open waits for L1 after ErrNotMember, and then calls it again.
+		deps.Log.Warn().Err(err).Msg("failed to check on L1 whether this key's operator has left")
 	}
 	if owner == (types.Address{}) {
 		return nil, unknown

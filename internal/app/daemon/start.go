@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/health"
@@ -134,24 +135,26 @@ func WithRegistrationWait(ctx context.Context) context.Context {
 func AwaitNode(
 	ctx context.Context, cfg operator.Config, out operator.Dependencies, l1 operator.Ethereum,
 ) (*operator.Node, error) {
-	node, err := operator.Open(ctx, cfg, out)
-	if errors.Is(err, operator.ErrOtherChain) {
-		return nil, InputError{err}
+	for {
+		node, err := operator.Open(ctx, cfg, out)
+		if errors.Is(err, operator.ErrOtherChain) {
+			return nil, InputError{err}
+		}
+		if !errors.Is(err, operator.ErrNotMember) {
+			return node, err
+		}
+		if out.Members, err = awaitRegistration(ctx, l1, out.Keeper.Public(), out.Log); err != nil {
+			return nil, err
+		}
 	}
-	if !errors.Is(err, operator.ErrNotMember) {
-		return node, err
-	}
-	if out.Members, err = awaitRegistration(ctx, l1, out.Keeper.Public().Hash(), out.Log); err != nil {
-		return nil, err
-	}
-	return operator.Open(ctx, cfg, out)
 }
 
-// awaitRegistration returns the operator set at the finalized L1 block, once it includes key. It returns an InputError
-// if the latest block does not include the key either, unless ctx is from WithRegistrationWait.
-func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash,
+// awaitRegistration returns the operator set at the finalized L1 block, once it includes key or the key's operator has
+// left. It returns an InputError if the latest block does not include the key either, unless ctx is from
+// WithRegistrationWait.
+func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key *bls.PublicKey,
 	log zerolog.Logger) ([]committee.Member, error) {
-	hasKey := func(m committee.Member) bool { return m.Key.Hash() == key }
+	hasKey := func(m committee.Member) bool { return m.Key.Equal(key) }
 	var checked types.L1Ref // Reading the operator set is expensive, so it is read once per finalized block.
 	var pending error       // The result for that block.
 	registration := Dependency{"membership", "the operator set on Ethereum (l1_rpc)"}
@@ -165,6 +168,9 @@ func awaitRegistration(ctx context.Context, l1 operator.Ethereum, key types.Hash
 		}
 		members, _, err := l1.Table(ctx, final)
 		if err != nil || slices.ContainsFunc(members, hasKey) {
+			return members, err
+		}
+		if former, err := l1.FormerOwner(ctx, key); err != nil || former != (types.Address{}) {
 			return members, err
 		}
 		_, behind := currentHead(ctx, l1.Chain)
