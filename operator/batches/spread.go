@@ -40,6 +40,8 @@ const (
 	// costs every operator more upload. It stops at fewBatches pending ones, to save its quota while the chain stalls.
 	smallBatch = 2 << 10
 	fewBatches = 24
+	// maxUrgentPiece is the largest piece that fits into a frame of p2p.ClassBatch.
+	maxUrgentPiece = 32 << 10
 )
 
 // TwoHops reports whether this node currently sends its batches in two hops. That depends on the epoch's protocol
@@ -264,16 +266,16 @@ func (ex *Exchange) forwarders(t *tally) (list []types.OperatorIndex) {
 // sendFirstRound sends every operator the request for its signature, and every forwarder its piece with that request.
 func (ex *Exchange) sendFirstRound(t *tally, plan *twohop.Plan, pieces *twohop.Encoding) {
 	request := twohop.Message{Kind: twohop.KindRequest, Header: pieces.Header}
+	class := ex.firstRoundClass(t.com, plan, pieces.Header.PieceSize())
 	var forwarding types.Bitmap
 	for index, to := range plan.First {
 		request.Piece, forwarding = pieces.Piece(index), forwarding.With(to)
-		ex.cfg.Peers.Send(t.com.Operator(to), p2p.ClassPiece, request.Encode())
+		ex.cfg.Peers.Send(t.com.Operator(to), class, request.Encode())
 	}
-	class := p2p.ClassBatch
-	if request.Piece = (twohop.Piece{}); plan.Needed == 1 {
-		if request.Piece = pieces.Piece(0); pieces.Header.Size*t.com.N() > ex.budget(t.com).UrgentBytes() {
-			class = p2p.ClassPiece
-		}
+	if plan.Needed == 1 {
+		request.Piece = pieces.Piece(0)
+	} else {
+		request.Piece, class = twohop.Piece{}, p2p.ClassBatch
 	}
 	message := request.Encode()
 	for to := range othersAfter(t.com, t.self) {
@@ -281,6 +283,22 @@ func (ex *Exchange) sendFirstRound(t *tally, plan *twohop.Plan, pieces *twohop.E
 			ex.cfg.Peers.Send(t.com.Operator(to), class, message)
 		}
 	}
+}
+
+// firstRoundClass returns p2p.ClassBatch if the pieces of the first round overtake the upload queue.
+func (ex *Exchange) firstRoundClass(com verify.Committee, plan *twohop.Plan, pieceSize int) p2p.Class {
+	budget, bytes := ex.budget(com), pieceSize*len(plan.First)
+	if plan.Needed == 1 {
+		if bytes = pieceSize * com.N(); bytes <= budget.UrgentBytes() {
+			return p2p.ClassBatch
+		}
+	}
+	foreign := ex.cfg.Peers.Queued() - ex.queueShares.Occupied(ex.cfg.Self, time.Now())
+	if twohop.IsOutrun(ex.Authors(com.N()), foreign) && pieceSize <= maxUrgentPiece &&
+		bytes <= max(maxUrgentPiece, budget.OutrunBytes()) {
+		return p2p.ClassBatch
+	}
+	return p2p.ClassPiece
 }
 
 // sendRetryRound distributes the remaining pieces by stake. This node forwards its own part.

@@ -54,6 +54,9 @@ const (
 	// urgentBurst is for the copies of a small batch that overtake the queued pieces. If larger reserved batches
 	// pass a full window, TestWideAreaReservationBenchmark/SoldOut fails.
 	urgentBurst = 10 * time.Millisecond
+	// outrunBurst is for the pieces of a batch that overtake those of faster authors. Without it,
+	// TestWideAreaSlowAuthorIsNotStarved fails.
+	outrunBurst = 50 * time.Millisecond
 	// earlyBurst is for a payload with uncertified batches, whose shares the leader may have to upload. Without it,
 	// WAN='n=7,mbit=4,p2p.uplink_mbit=4,kB=10,tx=200,cheat=2,cheattx=100000;for=2;for=10,fault=1' has gaps of 0.85 s
 	// between blocks, instead of 0.17.

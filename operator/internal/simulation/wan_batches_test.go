@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -147,4 +148,25 @@ func TestWideAreaLargeTransactionsOpenTheWindow(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Two authors fill the uplinks of a quorum, and so keep the queue of the last operator long.
+func TestWideAreaSlowAuthorIsNotStarved(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=7,mbit=4,slow=1,slowmbit=3.2,entry=2,kB=400,tx=2000", func(t *testing.T, w *wan) {
+		const slow, seconds = 6, 8
+		go func() {
+			for ; t.Context().Err() == nil; time.Sleep(20 * time.Millisecond) {
+				_, _ = w.views[slow].Submit(t.Context(), payload.Transaction{Namespace: 9, Data: randomBlob(2000)})
+			}
+		}()
+		w.play("for=10")
+		before := w.nodes[slow].Pool.Settled()
+		w.play(fmt.Sprint("for=", seconds))
+		kB := float64(w.nodes[slow].Pool.Settled()-before) / 1000 / seconds
+		if t.Logf("the chain orders %.0f kB/s for the slow author", kB); kB < 40 {
+			t.Error("want at least 40 kB/s")
+		}
+	})
 }

@@ -28,6 +28,14 @@ func FreeBytes(limit, authors int, queued time.Duration) int {
 	return max(int(float64(limit)*(1-queued.Seconds()/crowdedQueue.Seconds())), limit*busyAuthors/(2*authors))
 }
 
+// IsOutrun reports whether an author's small batches should overtake an upload queue in which other authors' pieces
+// occupy the given time. Those authors run at the speed of the fastest quorum, so they keep a slower operator's queue
+// long. That wait would shrink its window to the minimum, however little it sends. With more than busyAuthors authors,
+// all windows are that small, and must not grow.
+func IsOutrun(authors int, foreign time.Duration) bool {
+	return authors <= busyAuthors && foreign > crowdedQueue
+}
+
 // QueueShares divides a forwarder's upload queue between authors. An author may only add a piece while it occupies less
 // than half as much of the queue as is free. One author then gets a third of the queue, two get a quarter each, and so
 // on, so space remains for an author that has nothing queued. The zero value is ready, and safe for concurrent use.
