@@ -31,6 +31,7 @@ func (n *Node) openFairOrder() error {
 		Link:        n.network,
 		Request:     n.network.Request,
 		Submit:      n.proposer.SubmitReservedDuty,
+		IsPending:   n.pool.Waits,
 		IsCertified: n.batches.HasCertified,
 		Release:     n.decryption.Release,
 		Now:         n.deps.Now,

@@ -17,8 +17,9 @@ import (
 )
 
 // A duty transaction is one that an operator submits as part of its job, such as a decryption key. It takes the same
-// path as any other transaction. In addition, the operator sends it to the next leaders, which put it first in their
-// blocks. Leaders do not verify it. They give each operator an equal turn, so a faulty one gains only its own share.
+// path as any other transaction. Unless that is the operator's own batch, the operator also sends it to the next
+// leaders, which put it first in their blocks. Leaders do not verify it. They give each operator an equal turn, so a
+// faulty one gains only its own share.
 
 const (
 	maxOperatorDuties = 512 << 10 // The size of one operator's duty transactions that a node holds.
@@ -172,8 +173,8 @@ func (q *dutyQueues) unsent(self, leader types.Address, isPending func(types.Has
 	return txs
 }
 
-// SubmitDuty submits a transaction that is part of this operator's job. Leaders include it before all others, and free
-// of charge. It returns nil if the transaction is already pending or final. If the pool is full, the transaction is
+// SubmitDuty submits a transaction that is part of this operator's job. It is free of charge, and only a list waits for
+// the backlog. It returns nil if the transaction is already pending or final. If the pool is full, the transaction is
 // only sent to leaders, so submit it again if it is not final after 10 seconds. The error is a *mempool.Refusal if the
 // transaction is too large, or if neither the pool nor this operator's queue of duty transactions has space for it.
 func (p *Proposer) SubmitDuty(tx payload.Transaction) error {
@@ -197,6 +198,10 @@ func (p *Proposer) SubmitReservedDuty(tx payload.Transaction, lane mempool.Lane)
 		return err
 	}
 	inPool := err == nil || refusal.Reason == mempool.Duplicate
+	// On slow links, the batch arrives as soon as a copy would. Copies would take the uplink from it.
+	if inPool && p.cfg.Pool.goesIntoBatch() {
+		return nil
+	}
 	if queued := p.duties.add(p.cfg.Self, []payload.Transaction{tx}); !queued && !inPool {
 		return err
 	}

@@ -71,3 +71,26 @@ func TestSubmitDutyBatchesKeysAndReservedListsBeforeABacklog(t *testing.T) {
 		t.Errorf("%d transactions passed the backlog, want the key and the reserved list", len(got))
 	}
 }
+
+func TestSubmitDutySendsLeadersNoCopyOfWhatGoesIntoABatch(t *testing.T) {
+	for name, c := range map[string]struct {
+		route  route
+		full   bool
+		copies int
+	}{
+		"Batch":     {routeBatch, false, 0},
+		"FullPool":  {routeBatch, true, 1},
+		"Leader":    {routeLeader, false, 1},
+		"Collector": {routeCollector, false, 1},
+	} {
+		p := proposerWithFullPool(types.Address{1}, newDutyQueues(time.Now))
+		if !c.full {
+			p.cfg.Pool = NewPool(mempool.DefaultLimits(), p.cfg.Pool.chain)
+		}
+		p.cfg.Pool.setRoute(c.route)
+		err := p.SubmitDuty(sized(nsDuty, 1, 500)[0])
+		if got := p.duties.unsent(p.cfg.Self, types.Address{2}, p.isUndecided); err != nil || len(got) != c.copies {
+			t.Errorf("%s: a leader gets %d copies (%v), want %d", name, len(got), err, c.copies)
+		}
+	}
+}

@@ -182,6 +182,13 @@ func (p *Pool) setRoute(r route) {
 	}
 }
 
+// goesIntoBatch reports whether new transactions go straight into this node's next batch.
+func (p *Pool) goesIntoBatch() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.route == routeBatch
+}
+
 // takeForCollector lends transactions to a collector, if that is their route. It takes up to limit bytes. Reserved and
 // larger transactions stay for this node's own batch, unless all is set.
 func (p *Pool) takeForCollector(limit, count int, all bool) ([]payload.Transaction, []types.Hash) {

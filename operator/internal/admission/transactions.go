@@ -53,10 +53,11 @@ func (g *Gate) submitFair(ctx context.Context, tx payload.Transaction) error {
 	if err := g.validate(tx, true); err != nil {
 		return err
 	}
+	protocol := g.cfg.Tables.Newest().Protocol()
 	return g.admit(ctx, submission{
 		namespace:        tx.Namespace,
-		size:             len(tx.Data),
-		cost:             fairorder.Cost(g.cfg.Tables.Newest().Protocol(), len(tx.Data)) + g.keyCost(tx.Data),
+		size:             fairorder.OrderedBytes(protocol, len(tx.Data)),
+		cost:             fairorder.Cost(protocol, len(tx.Data)) + g.keyCost(tx.Data),
 		limitsNamespaces: true,
 		check:            func(bool) error { return duplicateIf(g.cfg.FairOrder.IsPending(tx.Namespace, tx.Data)) },
 		accept: func(lane mempool.Lane) (bool, error) {

@@ -39,12 +39,13 @@ func (ns *namespace) planCutOffs() {
 }
 
 // startCutOff starts to collect the latest cut-off that is due and for which this operator is drawn. That one also
-// delivers the lists of the earlier ones. The caller must hold s.mu.
-func (s *Service) startCutOff(ctx context.Context, ns *namespace, nowMs uint64) {
+// delivers the lists of the earlier ones. Only the first round is due at nowMs, and the others at retryMs. The caller
+// must hold s.mu.
+func (s *Service) startCutOff(ctx context.Context, ns *namespace, nowMs, retryMs uint64) {
 	started := false
 	for _, t := range slices.Backward(slices.Sorted(maps.Keys(ns.attempts))) {
 		a := ns.attempts[t]
-		if nowMs < a.nextMs || ns.blocks(t) {
+		if nowMs < a.nextMs || a.round > 0 && retryMs < a.nextMs || ns.blocks(t) {
 			continue
 		}
 		com, err := s.committee(s.cfg.Epoch())
@@ -55,7 +56,7 @@ func (s *Service) startCutOff(ctx context.Context, ns *namespace, nowMs uint64) 
 			started = true
 			s.tasks.Go(func() { s.publishCutOff(ctx, ns, com, t) })
 		}
-		a.round, a.nextMs = a.round+1, nowMs+escalateMs+s.retryDelayMs()
+		a.round, a.nextMs = a.round+1, nowMs+escalateMs
 	}
 }
 

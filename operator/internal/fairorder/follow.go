@@ -118,9 +118,9 @@ func (s *Service) resubmit(h types.Height) {
 	var due []overdueList
 	s.mu.Lock()
 	if len(s.heldBytes) > 0 && s.cfg.Chain.IsCurrent(h) {
-		delayMs := s.retryDelayMs()
+		retryMs := s.retryTimeMs(&s.lists)
 		for _, ns := range s.namespaces {
-			due = append(due, ns.overdue(s.nowMs(), delayMs)...)
+			due = append(due, ns.overdue(s.nowMs(), retryMs)...)
 		}
 	}
 	s.mu.Unlock()

@@ -18,7 +18,7 @@ const (
 	maxNamespaceBytes = maxOwnBytes / 2
 	// minOwnBytes is the lowest value to which a slow uplink reduces maxOwnBytes.
 	minOwnBytes = 64 << 10
-	// extraCopies is about how often a list is uploaded besides once to each peer: to the next leaders, and in a batch.
+	// extraCopies is about how often a list may be uploaded besides once to each peer: to leaders, and in a batch.
 	extraCopies = 5
 	// minCountedBytes is the least that a transaction counts toward these limits. It also keeps the number of
 	// transactions in a list below fair.MaxTransactions.
@@ -39,6 +39,10 @@ func paddingIn(p types.Protocol) int {
 	}
 	return 0
 }
+
+// OrderedBytes returns the bytes that the chain orders for a transaction of the given size, if it needs a list and a
+// cut-off of its own.
+func OrderedBytes(p types.Protocol, size int) int { return size + listOverhead + paddingIn(p) }
 
 // Cost returns the bytes of a reservation that a transaction of the given size uses. It may need a list and a cut-off
 // of its own. All of that counts twice, because a copy for each peer takes about as much bandwidth as ordering it.

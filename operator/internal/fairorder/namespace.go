@@ -143,10 +143,10 @@ type overdueList struct {
 	lane mempool.Lane
 }
 
-// overdue returns the pending lists that this operator must submit now, if each may take delayMs longer than usual.
-func (ns *namespace) overdue(nowMs, delayMs uint64) (out []overdueList) {
+// overdue returns the pending lists that were due by retryMs, which this operator must submit now.
+func (ns *namespace) overdue(nowMs, retryMs uint64) (out []overdueList) {
 	for _, l := range ns.pending {
-		if l.submitMs+delayMs <= nowMs {
+		if l.submitMs <= retryMs {
 			l.submitMs = nowMs + resubmitMs
 			out = append(out, overdueList{payload.Transaction{Namespace: ns.id, Data: l.Encode(ns.salt)}, l.lane})
 		}

@@ -36,7 +36,7 @@ type reservation struct {
 // freeListRate returns the number of free lists per second, while the given number of operators create lists.
 // Transactions that arrive more often share a list.
 func freeListRate(p types.Protocol, b capacity.Budget, peers, creators int) rate.Limit {
-	ordered := listOverhead + paddingIn(p)
+	ordered := OrderedBytes(p, 0)
 	sent := listOverhead*peers + ordered*extraCopies
 	return rate.Limit(min(maxListRate, max(minListRate, b.FreeLists(sent, ordered, creators))))
 }

@@ -56,6 +56,8 @@ type Config struct {
 	Request   func(ctx context.Context, to types.Address, p p2p.Protocol, request []byte) ([]byte, error)
 	// Submit submits a list or a cut-off to the sequencer. The lane is that of the reservation that paid for it.
 	Submit func(payload.Transaction, mempool.Lane) error
+	// IsPending reports whether a transaction that was passed to Submit is still in the mempool.
+	IsPending func(types.Hash) bool
 	// IsCertified reports whether a transaction is in a certified batch that is not final yet.
 	IsCertified func(types.Hash) bool
 	// Release receives the transactions that the cut-offs in a block have delivered, so that those which are encrypted
@@ -86,6 +88,8 @@ type Service struct {
 	heldBytes  map[types.Address]int                // the size of the pending lists, by sender
 	ownBytes   int                                  // the size of the free transactions that are not delivered
 	reserved   map[types.Address]*reservation       // the reservations with transactions that are not delivered
+	lists      submissions
+	cutOffs    submissions
 	schedule
 }
 
@@ -135,8 +139,9 @@ func (s *Service) tick(ctx context.Context) bool {
 	defer s.mu.Unlock()
 	now, open := s.nowMs(), len(s.namespaces) > 0
 	s.startList(ctx)
+	retryMs := s.retryTimeMs(&s.cutOffs)
 	for _, ns := range s.namespaces {
-		s.startCutOff(ctx, ns, now)
+		s.startCutOff(ctx, ns, now, retryMs)
 	}
 	return open
 }
@@ -147,7 +152,15 @@ func (s *Service) submit(tx payload.Transaction, lane mempool.Lane) {
 	if err := s.cfg.Submit(tx, lane); err != nil {
 		s.cfg.Log.Debug().Err(err).Uint64("namespace", uint64(tx.Namespace)).
 			Msg("failed to submit a list or a cut-off for fair ordering; retrying")
+		return
 	}
+	kind, hash := &s.cutOffs, tx.Hash()
+	if fair.IsList(tx.Data) {
+		kind = &s.lists
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	kind.add(hash, s.nowMs(), s.cfg.IsPending)
 }
 
 // padded returns an encoded list or cut-off in the size that the current epoch needs. Only the ordered copy is padded.
@@ -177,11 +190,6 @@ func (s *Service) committee(e types.Epoch) (verify.Committee, error) {
 
 func (s *Service) verifier(id types.NamespaceID) fair.Verifier {
 	return fair.Verifier{Separator: s.cfg.Separator, Namespace: id, Crypto: s.cfg.Crypto}
-}
-
-// retryDelayMs returns what congestion adds to resubmitMs and escalateMs.
-func (s *Service) retryDelayMs() uint64 {
-	return uint64(capacity.For(s.cfg.Link, 1).RetryDelay().Milliseconds())
 }
 
 func (s *Service) nowMs() uint64 { return uint64(s.cfg.Now().UnixMilli()) }

@@ -40,6 +40,7 @@ type chain struct {
 	certified atomic.Bool   // whether the lists are in certified batches
 	behind    atomic.Bool   // whether the network is far ahead of tip
 	paused    atomic.Bool   // whether Await holds back the blocks
+	congested atomic.Bool   // whether the blocks have no space for the pending transactions
 
 	mu       sync.Mutex // guards the fields below
 	blocks   map[types.Height][][]byte
@@ -49,6 +50,7 @@ type chain struct {
 	seen     map[string]bool
 	released []string
 	lists    []submittedList
+	cutOffs  int
 }
 
 type submittedList struct {
@@ -79,6 +81,7 @@ func newChain(t *testing.T, first types.Height) *chain {
 			return key.Sign(types.Digest(types.Hash{}, s)), nil
 		},
 		IsCertified: func(types.Hash) bool { return c.certified.Load() },
+		IsPending:   c.isPending,
 		Link:        capacity.HomeLink(0),
 		Peers:       func() []types.Address { return nil }, Submit: c.submit, Release: c.release, Now: time.Now,
 		Log: zerolog.Nop()})
@@ -91,11 +94,21 @@ func (c *chain) submit(tx payload.Transaction, lane mempool.Lane) error {
 	defer c.mu.Unlock()
 	if l, err := fair.DecodeList(tx.Data); err == nil {
 		c.lists = append(c.lists, submittedList{l, tx.Namespace, lane})
+	} else {
+		c.cutOffs++
 	}
 	if !c.seen[string(tx.Data)] {
 		c.pool, c.seen[string(tx.Data)] = append(c.pool, tx.Data), true
 	}
 	return nil
+}
+
+func (c *chain) isPending(hash types.Hash) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.ContainsFunc(c.pool, func(data []byte) bool {
+		return payload.Transaction{Namespace: testNamespace, Data: data}.Hash() == hash
+	})
 }
 
 func (c *chain) release(_ *types.Block, _ types.NamespaceID, txs [][]byte) {
@@ -156,14 +169,17 @@ func (c *chain) decide(blocks int) {
 	for range blocks {
 		time.Sleep(blockInterval)
 		c.mu.Lock()
-		h, txs := c.tip+1, c.pool
+		h, txs := c.tip+1, [][]byte(nil)
+		if !c.congested.Load() {
+			txs, c.pool = c.pool, nil
+		}
 		if c.leader != nil && len(txs) > 0 {
 			txs = c.leader(h, txs)
 		}
 		for _, tx := range txs {
 			c.seen[string(tx)] = true
 		}
-		c.blocks[h], c.pool = txs, nil
+		c.blocks[h] = txs
 		c.mu.Unlock()
 		data, table, err := c.Payload(c.t.Context(), &types.Block{Words: types.Words{Height: h}})
 		if err != nil {

@@ -1,10 +1,8 @@
 package simulation
 
 import (
-	"errors"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -28,19 +26,33 @@ events:
   - {at: 10, do: flood, for: 10, rate: 100, bytes: 16, namespaces: 64, fair: true}
 `
 
-// The failure depends on timing, so the scenario is replayed until it fails.
-func TestWholeNodeSimulationFindsKnownFailures(t *testing.T) {
+// Here the flood is longer than any that the generator creates, and one overloaded node is slower than the others.
+const simFairFloodAtSlowAuthor = `
+seed: 1
+network: n=7,epoch=24,protocol=5,mbit=4,slow=1,slowmbit=3.2
+checkpoint: 5
+traffic: [ordinary, fair, encrypted, reserved]
+operators: [{config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'},
+  {config: '{}'}]
+events:
+  - {at: 5, do: load, for: 80, nodes: [1, 2, 6], rate: 250, bytes: 2000, namespaces: 1}
+  - {at: 10, do: flood, for: 40, rate: 200, bytes: 16, namespaces: 64, fair: true}
+`
+
+func TestWholeNodeSimulationPassesFloodsDuringAnOverload(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
-	var scenario simScenario
-	err := decodeKnownYAML(simFairFloodInOverload, &scenario)
-	if err != nil {
-		t.Fatal(err)
+	t.Parallel()
+	for name, text := range map[string]string{"OneAuthor": simFairFloodInOverload,
+		"SlowAuthor": simFairFloodAtSlowAuthor} {
+		t.Run(name, func(t *testing.T) {
+			var scenario simScenario
+			if err := decodeKnownYAML(text, &scenario); err != nil {
+				t.Fatal(err)
+			}
+			if f := runSim(t, &scenario).Failure; f != nil {
+				t.Errorf("FAULT %s", f.Text)
+			}
+		})
 	}
-	for replay := 0; replay < 20 && err == nil; replay++ {
-		if f := runSim(t, &scenario).Failure; f != nil {
-			err = errors.New(f.Text)
-		}
-	}
-	knownfailures.Expect(t, "fair-flood-in-overload", "was not delivered|is late, although it has a reservation", err)
 }

@@ -1,0 +1,43 @@
+package fairorder
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+
+	"github.com/espresso-avs/espresso/core/fair"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+func TestServiceRepeatsNothingThatOnlyWaitsForSpace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChain(t, 1)
+		c.congested.Store(true)
+		c.isReleased("slow", 100)
+		for range 2 { // One block orders the list, and a later one orders the cut-off.
+			c.congested.Store(false)
+			c.decide(1)
+			c.congested.Store(true)
+			c.decide(100)
+		}
+		if synctest.Wait(); len(c.lists) != 1 || c.cutOffs != 1 || !slices.Contains(c.released, "slow") {
+			t.Errorf("%d lists and %d cut-offs delivered %q, want one of each", len(c.lists), c.cutOffs, c.released)
+		}
+	})
+}
+
+func TestServiceCollectsALostCutOffAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChain(t, 1)
+		c.leader = func(_ types.Height, txs [][]byte) [][]byte {
+			if fair.IsList(txs[0]) {
+				return txs
+			}
+			c.leader = nil
+			return nil
+		}
+		if !c.isReleased("late", 2*saltBlocks) {
+			t.Error("the cut-off was not collected again")
+		}
+	})
+}
