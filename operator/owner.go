@@ -59,8 +59,8 @@ func newForAnyOwner(ctx context.Context, cfg Config, deps Dependencies) (*Node, 
 	if owner == (types.Address{}) {
 		return nil, unknown
 	}
-	deps.Log.Warn().Stringer("operator", owner).Msg("this key's operator has left the stake table; starting to " +
-		"restore and serve its shares, which peers only allow until those expire")
+	deps.Log.Warn().Stringer("operator", owner).Msg("this key's operator is not in the stake table, so the node " +
+		"only restores and serves its shares; if the operator has not left, run `espresso operator status`")
 	if err := saveOwner(cfg.DataDir, &deps, owner); err != nil {
 		return nil, err
 	}
