@@ -9,8 +9,12 @@ import (
 // only slow, those copies slow it down further, which makes more of them overdue. A timeout alone therefore does not
 // show a loss. The chain must also have ordered what this operator had submitted when the timeout passed.
 
-// submissions holds the lists, or the cut-offs, that this operator has submitted, oldest first. They are separate
-// because cut-offs do not wait for a backlog.
+// maxHoldMs is the longest time for which one submission holds back retries. It may stay in the mempool although it is
+// final, if the node has skipped its block.
+const maxHoldMs = 30_000
+
+// submissions holds the lists, or the cut-offs, that this operator has submitted in the last maxHoldMs, oldest first.
+// They are separate because cut-offs go before the backlog.
 type submissions []submission
 
 type submission struct {
@@ -20,12 +24,13 @@ type submission struct {
 
 // add records a submission.
 func (q *submissions) add(hash types.Hash, nowMs uint64, isPending func(types.Hash) bool) {
-	q.dropSettled(isPending)
+	q.trim(nowMs, isPending)
 	*q = append(*q, submission{hash, nowMs})
 }
 
-func (q *submissions) dropSettled(isPending func(types.Hash) bool) {
-	for len(*q) > 0 && !isPending((*q)[0].hash) {
+// trim removes the oldest submissions, until the first one is recent and pending.
+func (q *submissions) trim(nowMs uint64, isPending func(types.Hash) bool) {
+	for len(*q) > 0 && ((*q)[0].timeMs+maxHoldMs <= nowMs || !isPending((*q)[0].hash)) {
 		*q = (*q)[1:]
 	}
 }
@@ -34,7 +39,7 @@ func (q *submissions) dropSettled(isPending func(types.Hash) bool) {
 // pending, or while the uplink has a queue. The caller must hold s.mu.
 func (s *Service) retryTimeMs(q *submissions) uint64 {
 	timeMs := s.nowMs() - uint64(capacity.For(s.cfg.Link, 1).RetryDelay().Milliseconds())
-	if q.dropSettled(s.cfg.IsPending); len(*q) > 0 {
+	if q.trim(s.nowMs(), s.cfg.IsPending); len(*q) > 0 {
 		return min(timeMs, (*q)[0].timeMs)
 	}
 	return timeMs

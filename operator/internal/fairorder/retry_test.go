@@ -41,3 +41,19 @@ func TestServiceCollectsALostCutOffAgain(t *testing.T) {
 		}
 	})
 }
+
+// The mempool keeps a transaction that is final in a block which the node has skipped and cannot download.
+func TestServiceRetriesAlthoughASubmissionStaysInTheMempool(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChain(t, 1)
+		c.stuck.Store(true)
+		c.isReleased("first", 20)
+		c.leader = func(types.Height, [][]byte) [][]byte {
+			c.leader = nil
+			return nil
+		}
+		if !c.isReleased("lost", 400) {
+			t.Error("the list was not submitted again")
+		}
+	})
+}

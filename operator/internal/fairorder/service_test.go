@@ -41,6 +41,7 @@ type chain struct {
 	behind    atomic.Bool   // whether the network is far ahead of tip
 	paused    atomic.Bool   // whether Await holds back the blocks
 	congested atomic.Bool   // whether the blocks have no space for the pending transactions
+	stuck     atomic.Bool   // whether the mempool keeps transactions that are final
 
 	mu       sync.Mutex // guards the fields below
 	blocks   map[types.Height][][]byte
@@ -106,7 +107,7 @@ func (c *chain) submit(tx payload.Transaction, lane mempool.Lane) error {
 func (c *chain) isPending(hash types.Hash) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return slices.ContainsFunc(c.pool, func(data []byte) bool {
+	return c.stuck.Load() || slices.ContainsFunc(c.pool, func(data []byte) bool {
 		return payload.Transaction{Namespace: testNamespace, Data: data}.Hash() == hash
 	})
 }
