@@ -17,9 +17,9 @@ import (
 )
 
 // A duty transaction is one that an operator submits as part of its job, such as a decryption key. It takes the same
-// path as any other transaction. Unless that is the operator's own batch, the operator also sends it to the next
-// leaders, which put it first in their blocks. Leaders do not verify it. They give each operator an equal turn, so a
-// faulty one gains only its own share.
+// path as any other transaction. Unless that is the operator's own batch (see needsCopies), the operator also sends it
+// to the next leaders, which put it first in their blocks. Leaders do not verify it. They give each operator an equal
+// turn, so a faulty one gains only its own share.
 
 const (
 	maxOperatorDuties = 512 << 10 // The size of one operator's duty transactions that a node holds.
@@ -31,6 +31,8 @@ const (
 	dutyInterval = 25 * time.Millisecond // The shortest time between two requests to a leader.
 	// dutyRate is the rate, in bytes per second, of the mempool lane for keys and cut-offs.
 	dutyRate = 64 << 10
+	// keyCopiesAfter is how long this node's batches may get no certificate before it also sends keys to leaders.
+	keyCopiesAfter = overdueAfter / 2
 )
 
 // protoDuties is the protocol for sending duty transactions to a leader. It has the format of protoForward.
@@ -173,10 +175,11 @@ func (q *dutyQueues) unsent(self, leader types.Address, isPending func(types.Has
 	return txs
 }
 
-// SubmitDuty submits a transaction that is part of this operator's job. It is free of charge, and only a list waits for
-// the backlog. It returns nil if the transaction is already pending or final. If the pool is full, the transaction is
-// only sent to leaders, so submit it again if it is not final after 10 seconds. The error is a *mempool.Refusal if the
-// transaction is too large, or if neither the pool nor this operator's queue of duty transactions has space for it.
+// SubmitDuty submits a transaction that is part of this operator's job, free of charge. Unless it is a list for fair
+// ordering, it goes before the free transactions that wait for this node's next batch. SubmitDuty returns nil if the
+// transaction is already pending or final. If the pool is full, the transaction is only sent to leaders, so submit it
+// again if it is not final after 10 seconds. The error is a *mempool.Refusal if the transaction is too large, or if
+// neither the pool nor this operator's queue of duty transactions has space for it.
 func (p *Proposer) SubmitDuty(tx payload.Transaction) error {
 	return p.SubmitReservedDuty(tx, mempool.Lane{})
 }
@@ -186,7 +189,8 @@ func (p *Proposer) SubmitDuty(tx payload.Transaction) error {
 func (p *Proposer) SubmitReservedDuty(tx payload.Transaction, lane mempool.Lane) error {
 	// A key or a cut-off may complete a transaction that was reserved at another operator, so it must not wait for this
 	// node's backlog. Without a backlog, it can go to a collector, which saves a batch.
-	if _, pending := p.cfg.Pool.Size(); lane.Rate == 0 && pending >= busyBytes && !fair.IsList(tx.Data) {
+	_, pending := p.cfg.Pool.Size()
+	if lane.Rate == 0 && !fair.IsList(tx.Data) && (pending >= busyBytes || p.cfg.Pool.goesIntoBatch()) {
 		lane = mempool.Lane{Rate: dutyRate} // No reservation has the zero account.
 	}
 	err := p.cfg.Pool.AddReserved(tx, tx.Hash(), lane)
@@ -198,8 +202,7 @@ func (p *Proposer) SubmitReservedDuty(tx payload.Transaction, lane mempool.Lane)
 		return err
 	}
 	inPool := err == nil || refusal.Reason == mempool.Duplicate
-	// On slow links, the batch arrives as soon as a copy would. Copies would take the uplink from it.
-	if inPool && p.cfg.Pool.goesIntoBatch() {
+	if inPool && !p.needsCopies(tx) {
 		return nil
 	}
 	if queued := p.duties.add(p.cfg.Self, []payload.Transaction{tx}); !queued && !inPool {
@@ -208,6 +211,13 @@ func (p *Proposer) SubmitReservedDuty(tx payload.Transaction, lane mempool.Lane)
 	notify(p.builder.requestChanged)
 	notify(p.dutiesChanged)
 	return nil
+}
+
+// needsCopies reports whether a duty transaction in the pool must also go to leaders. This node's own batch arrives as
+// soon as a copy would, and copies would slow it down. If batches get no certificate, a key must not wait among the
+// overdue transactions, because readers drop a ciphertext whose key is late.
+func (p *Proposer) needsCopies(tx payload.Transaction) bool {
+	return !p.cfg.Pool.goesIntoBatch() || !fair.IsTagged(tx.Data) && p.resender.uncertifiedFor() >= keyCopiesAfter
 }
 
 // serveDuties handles a protoDuties request.

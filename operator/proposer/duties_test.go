@@ -21,7 +21,13 @@ func proposerWithFullPool(self types.Address, duties *dutyQueues) *Proposer {
 		spam := sized(100+ns, 1, 100)[0]
 		_ = pool.Add(spam, spam.Hash())
 	}
-	return &Proposer{cfg: Config{Self: self, Pool: pool}, duties: duties, builder: new(payloadBuilder)}
+	return &Proposer{cfg: Config{Self: self, Pool: pool}, duties: duties, builder: new(payloadBuilder),
+		resender: resenderAfter(0)}
+}
+
+// resenderAfter returns a resender whose node has had no certificate for the given time.
+func resenderAfter(uncertified time.Duration) *resender {
+	return &resender{uncertifiedFor: func() time.Duration { return uncertified }}
 }
 
 func TestSubmitDutyReachesLeaderWhilePoolsAreFull(t *testing.T) {
@@ -54,41 +60,49 @@ func TestSubmitDutyFailsIfNeitherPoolNorQueueHasSpace(t *testing.T) {
 }
 
 func TestSubmitDutyBatchesKeysAndReservedListsBeforeABacklog(t *testing.T) {
-	pool := NewPool(mempool.DefaultLimits(), chainFunc(func([]types.Hash) []types.Hash { return nil }))
-	pool.setRoute(routeBatch)
-	for _, spam := range sized(nsDuty, 8, busyBytes/4) {
-		pool.Add(spam, spam.Hash())
-	}
-	p := &Proposer{cfg: Config{Pool: pool}, duties: newDutyQueues(time.Now), builder: new(payloadBuilder)}
 	list := func(salt uint64) payload.Transaction {
 		return payload.Transaction{Namespace: nsDuty, Data: (&fair.List{}).Encode(salt)}
 	}
-	if err := errors.Join(p.SubmitDuty(list(0)), p.SubmitDuty(sized(nsDuty, 1, 500)[0]),
-		p.SubmitReservedDuty(list(1), mempool.Lane{Account: types.Address{1}, Rate: 1000})); err != nil {
-		t.Fatal(err)
-	}
-	if _, got := pool.Lend(busyBytes/8, 10); len(got) != 2 || slices.Contains(got, list(0).Hash()) {
-		t.Errorf("%d transactions passed the backlog, want the key and the reserved list", len(got))
+	for _, quarters := range []int{3, 8} {
+		pool := NewPool(mempool.DefaultLimits(), chainFunc(func([]types.Hash) []types.Hash { return nil }))
+		pool.setRoute(routeBatch)
+		for _, spam := range sized(nsDuty, quarters, busyBytes/4) {
+			pool.Add(spam, spam.Hash())
+		}
+		p := &Proposer{cfg: Config{Pool: pool}, resender: resenderAfter(0)}
+		if err := errors.Join(p.SubmitDuty(list(0)), p.SubmitDuty(sized(nsDuty, 1, 500)[0]),
+			p.SubmitReservedDuty(list(1), mempool.Lane{Account: types.Address{1}, Rate: 1000})); err != nil {
+			t.Fatal(err)
+		}
+		if _, got := pool.Lend(busyBytes/8, 10); len(got) != 2 || slices.Contains(got, list(0).Hash()) {
+			t.Errorf("%d transactions passed a backlog of %d bytes, want the key and the reserved list", len(got),
+				quarters*busyBytes/4)
+		}
 	}
 }
 
 func TestSubmitDutySendsLeadersNoCopyOfWhatGoesIntoABatch(t *testing.T) {
+	key, list := sized(nsDuty, 1, 500)[0], payload.Transaction{Namespace: nsDuty, Data: (&fair.List{}).Encode(0)}
 	for name, c := range map[string]struct {
-		route  route
-		full   bool
-		copies int
+		tx          payload.Transaction
+		route       route
+		full        bool
+		uncertified time.Duration
+		copies      int
 	}{
-		"Batch":     {routeBatch, false, 0},
-		"FullPool":  {routeBatch, true, 1},
-		"Leader":    {routeLeader, false, 1},
-		"Collector": {routeCollector, false, 1},
+		"Batch":                   {key, routeBatch, false, 0, 0},
+		"FullPool":                {list, routeBatch, true, 0, 1},
+		"Leader":                  {key, routeLeader, false, 0, 1},
+		"Collector":               {key, routeCollector, false, 0, 1},
+		"KeyWithoutCertificates":  {key, routeBatch, false, overdueAfter / 2, 1},
+		"ListWithoutCertificates": {list, routeBatch, false, overdueAfter / 2, 0},
 	} {
 		p := proposerWithFullPool(types.Address{1}, newDutyQueues(time.Now))
-		if !c.full {
+		if p.resender = resenderAfter(c.uncertified); !c.full {
 			p.cfg.Pool = NewPool(mempool.DefaultLimits(), p.cfg.Pool.chain)
 		}
 		p.cfg.Pool.setRoute(c.route)
-		err := p.SubmitDuty(sized(nsDuty, 1, 500)[0])
+		err := p.SubmitDuty(c.tx)
 		if got := p.duties.unsent(p.cfg.Self, types.Address{2}, p.isUndecided); err != nil || len(got) != c.copies {
 			t.Errorf("%s: a leader gets %d copies (%v), want %d", name, len(got), err, c.copies)
 		}
