@@ -40,7 +40,8 @@ const (
 	// costs every operator more upload. It stops at fewBatches pending ones, to save its quota while the chain stalls.
 	smallBatch = 2 << 10
 	fewBatches = 24
-	// maxUrgentPiece is the largest piece that fits into a frame of p2p.ClassBatch.
+	// maxUrgentPiece limits a piece that overtakes the upload queue. With its header and Merkle path, it must fit into
+	// the 40 KiB of a frame of p2p.ClassBatch. A first round of up to this size may overtake on any uplink.
 	maxUrgentPiece = 32 << 10
 )
 

@@ -90,7 +90,7 @@ func (b Budget) ListBytes(copies int) int { return b.bytesIn(listBurst) / max(1,
 // UrgentBytes returns the most that an author sends for one small batch without waiting behind other batches.
 func (b Budget) UrgentBytes() int { return b.bytesIn(urgentBurst) }
 
-// OutrunBytes replaces UrgentBytes while other authors' pieces fill the upload queue.
+// OutrunBytes returns how many bytes of a batch's first round may overtake the queued pieces of faster authors.
 func (b Budget) OutrunBytes() int { return b.bytesIn(outrunBurst) }
 
 // EarlyBytes returns the size limit of a payload with uncertified batches.
