@@ -27,7 +27,8 @@ const (
 	// limit. Its stream is opened for the first frame, and its frames are dropped if the peer runs version 0.2.0 or
 	// older.
 	ClassPiece Class = 3
-	// ClassBatch carries the signatures and certificates of batches. Its stream is opened like that of ClassPiece.
+	// ClassBatch carries the signatures and certificates of batches, and the small batches and pieces that overtake
+	// ClassPiece. Its stream is opened like that of ClassPiece.
 	ClassBatch Class = 4
 
 	classes    = 3 // The number of classes that every release serves, and that Limits configures.
