@@ -43,6 +43,7 @@ type message[T any] struct {
 	heartbeat bool
 	height    types.Height
 	value     T
+	undecoded []byte // the line, in place of value, if the stream is sequential
 }
 
 // openFeed starts to read from a node at the stream's next height.
@@ -50,9 +51,12 @@ func (s *stream[T]) openFeed(ctx context.Context, node *failover.Member[nodeURL]
 	ctx, stop := context.WithCancel(ctx)
 	f := &feed[T]{node: node, messages: make(chan message[T]), stop: stop}
 	f.next.Store(uint64(s.next))
-	path := s.path(s.next)
+	path, decode := s.path(s.next), s.decode
+	if s.sequential {
+		decode = nil
+	}
 	s.running.Go(func() {
-		f.err = f.read(ctx, s.client, path, s.decode)
+		f.err = f.read(ctx, s.client, path, decode)
 		close(f.messages)
 	})
 	return f
@@ -98,7 +102,7 @@ func (f *feed[T]) read(ctx context.Context, c *Client, path string, decode decod
 	return fmt.Errorf("%s: the stream ended before height %d", base, f.next.Load())
 }
 
-// decodeLine decodes the feed's next line. An empty line is a heartbeat, and an error object ends the feed.
+// decodeLine decodes the next line, unless decode is nil. An empty line is a heartbeat, and an error ends the feed.
 func (f *feed[T]) decodeLine(ctx context.Context, line []byte, decode decoder[T]) (m message[T], err error) {
 	if len(line) == 0 {
 		return message[T]{heartbeat: true}, nil
@@ -112,10 +116,13 @@ func (f *feed[T]) decodeLine(ctx context.Context, line []byte, decode decoder[T]
 		}
 		return m, newError(base, http.StatusOK, response)
 	}
-	if m.value, err = decode(ctx, base, m.height, line); err == nil {
-		f.next.Add(1)
+	if decode == nil {
+		m.undecoded = bytes.Clone(line)
+	} else if m.value, err = decode(ctx, base, m.height, line); err != nil {
+		return m, err
 	}
-	return m, err
+	f.next.Add(1)
+	return m, nil
 }
 
 func unmarshalLine(base nodeURL, h types.Height, line []byte, out any) error {

@@ -136,7 +136,9 @@ func (c *Client) FollowRaw(ctx context.Context, v *Verifier, from types.Height, 
 		}
 		return c.check(ctx, base, v, data.Proof, h, ns)
 	}
-	return newStream(c, from, path, decode, deliver).run(ctx)
+	s := newStream(c, from, path, decode, deliver)
+	s.sequential = v.chain == nil // The caller's Tables function may depend on what deliver has done.
+	return s.run(ctx)
 }
 
 // Watch is like Follow, but does not verify the data. Use it for monitoring, not to derive a rollup's state.

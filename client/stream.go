@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/failover"
 )
 
-// decoder returns the value in a node's stream line for height h. It is called concurrently for different nodes.
+// decoder returns the value in a node's stream line for height h. It may be called concurrently for different nodes.
 type decoder[T any] func(ctx context.Context, base nodeURL, h types.Height, line []byte) (T, error)
 
 // stream delivers one value for each height, in order. It reads from one node, and briefly also from a second one if
@@ -20,6 +20,8 @@ type stream[T any] struct {
 	path    func(types.Height) string
 	decode  decoder[T]
 	deliver func(T) error
+	// sequential makes the goroutine of run call decode, so that decode never runs before or during an earlier deliver.
+	sequential bool
 
 	next     types.Height // the first height that has not been delivered
 	current  *feed[T]
@@ -84,7 +86,6 @@ func (s *stream[T]) read(ctx context.Context, node *failover.Member[nodeURL]) er
 	ticker := time.NewTicker(tickInterval)
 	defer ticker.Stop()
 	for ctx.Err() == nil {
-		var err error
 		select {
 		case <-ctx.Done():
 		case <-ticker.C:
@@ -93,26 +94,35 @@ func (s *stream[T]) read(ctx context.Context, node *failover.Member[nodeURL]) er
 			if !open {
 				return s.current.err
 			}
-			err = s.accept(s.current, m)
+			if err := s.accept(ctx, s.current, m); err != nil {
+				return err
+			}
 		case m, open := <-s.race.messages():
+			var err error
 			if open {
-				err = s.accept(s.race.rival, m)
-			} else {
+				err = s.accept(ctx, s.race.rival, m)
+			}
+			if _, ended := errors.AsType[*callerError](err); ended {
+				return err
+			} else if !open || err != nil {
 				s.dropRival() // This is not reported, because the stream has not failed.
 			}
-		}
-		if err != nil {
-			return &callerError{err}
 		}
 	}
 	return ctx.Err()
 }
 
-// accept delivers a message's value, unless another feed was first. It returns the callback's error.
-func (s *stream[T]) accept(from *feed[T], m message[T]) error {
+// accept delivers a message's value, unless another feed was first. It returns a *callerError if the callback
+// fails, and any other error if the message is invalid.
+func (s *stream[T]) accept(ctx context.Context, from *feed[T], m message[T]) (err error) {
+	if m.undecoded != nil {
+		if m.value, err = s.decode(ctx, from.node.Endpoint, m.height, m.undecoded); err != nil {
+			return err
+		}
+	}
 	if !m.heartbeat && m.height == s.next {
 		if err := s.deliver(m.value); err != nil {
-			return err
+			return &callerError{err}
 		}
 		s.next++
 		s.client.group.SetBehind(from.node, false)

@@ -28,8 +28,7 @@ func unproven(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", ErrProof, fmt.Errorf(format, args...))
 }
 
-// Tables is a function that returns the trusted stake table of an epoch, or an error that wraps ErrTable. Streams call
-// it concurrently with itself and with their callback.
+// Tables is a function that returns the trusted stake table of an epoch, or an error that wraps ErrTable.
 type Tables func(types.Epoch) (*committee.Committee, error)
 
 // FixedTable returns a Tables function that knows only c's epoch. The genesis table is valid for epochs 0 and 1.
