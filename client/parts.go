@@ -23,6 +23,9 @@ type Parts struct {
 	// Soundness certifies that the payload was erasure-coded correctly. It is set if the certificate arrived with the
 	// proofs, for a block that had none before.
 	Soundness *types.AvailabilityCert
+	// Payload is the whole payload. It is set if a proof came without a certificate, and was therefore verified by
+	// encoding the payload again.
+	Payload []byte
 	// BadEncoding is a proof that the payload was encoded incorrectly. The protocol treats such a payload as empty.
 	BadEncoding []byte
 	// Pruned is true if none of the nodes stores these namespaces at this height.
@@ -181,9 +184,13 @@ func (f *partsFetch) fetchOne(ctx context.Context, i int) error {
 			return nil
 		}
 		got.Proofs[id] = proof.Proof
-		if proof.Soundness != nil {
-			cert := proof.Soundness.Cert()
-			got.Soundness = &cert
+		switch _, _, present := payload.Find(b.Namespaces, id); {
+		case !present:
+			// A proof of absence needs neither a certificate nor the payload, so they were not verified.
+		case proof.Soundness != nil:
+			got.Soundness = new(proof.Soundness.Cert())
+		default:
+			got.Payload = proof.Payload
 		}
 	}
 	f.got[i] = got

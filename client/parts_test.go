@@ -66,3 +66,41 @@ func TestPartsRejectsTamperedDataAndFailsOver(t *testing.T) {
 		}
 	}
 }
+
+// The block has no certificate, and a node attaches a false one and a false payload to a proof of absence.
+func TestPartsReturnsOnlyVerifiedCertificatesAndPayloads(t *testing.T) {
+	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
+	c.Epochs.EpochBlocks = types.MinEpochBlocks
+	b := c.Append(tx(42, "present"))
+	for range 3 {
+		c.Append()
+	}
+	op := apitest.NewNode(c, mempool.Limits{})
+	op.Sound = func(types.Hash) bool { return false }
+	liar := tamperingServer(t, serve(t, op).URL, func(path string, body []byte) []byte {
+		var data schema.NamespaceData
+		if !strings.Contains(path, "/namespace/99") {
+			return body
+		}
+		if err := json.Unmarshal(body, &data); err != nil {
+			t.Error(err)
+		}
+		data.Proof.Soundness = schema.NewSoundness(c.Soundness(types.Hash{1}, c.Everybody()))
+		data.Proof.Payload = []byte("false")
+		out, _ := json.Marshal(data)
+		return out
+	})
+	nodes, err := client.New([]string{liar.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := client.NewFollower(client.NewChain(c.Domain, c.Epochs, c.Table(0)))
+	blocks, err := nodes.Blocks(t.Context(), v, b.Height, b.Height+1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, err := nodes.Parts(t.Context(), v, blocks, []types.NamespaceID{42, 99})
+	if err != nil || parts[0].Soundness != nil || !strings.Contains(string(parts[0].Payload), "present") {
+		t.Errorf("got the certificate %v and the payload %q: %v", parts[0].Soundness, parts[0].Payload, err)
+	}
+}
