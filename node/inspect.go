@@ -14,15 +14,21 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// newBlobAge is the age of a block up to which another node on the same database may be downloading its blobs.
-const newBlobAge = time.Minute
+// newBlockAge is the age of a block up to which its soundness certificate is expected, and up to which another node on
+// the same database may be downloading its blobs.
+const newBlockAge = time.Minute
+
+func isNew(b *types.Block, now time.Time) bool {
+	return now.Sub(time.UnixMilli(int64(b.Header.TimestampMs))).Abs() < newBlockAge
+}
 
 // inspection describes what one stored block lacks.
 type inspection struct {
 	gap
 	block       *types.Block
 	skipped     []archive.QueuedBlob // the blobs that the node has given up
-	downloading bool                 // a missing blob is probably about to arrive
+	uncertified bool                 // the stored namespaces lack the soundness certificate that readers need
+	downloading bool                 // a missing blob or certificate is probably about to arrive
 }
 
 func (n *inspection) incomplete() bool { return n.Payloads || n.Blobs }
@@ -44,6 +50,9 @@ func (i *inventory) inspect(ctx context.Context, h types.Height) (*inspection, e
 	if !whole && len(namespaces) == 0 {
 		return got, nil
 	}
+	if err := i.inspectSoundness(ctx, got, namespaces); err != nil {
+		return nil, err
+	}
 	i.update(func(held *holdings) {
 		if held.Oldest == 0 || h < held.Oldest {
 			held.Oldest = h
@@ -53,6 +62,23 @@ func (i *inventory) inspect(ctx context.Context, h types.Height) (*inspection, e
 		return got, nil
 	}
 	return got, i.inspectBlobs(ctx, got)
+}
+
+// inspectSoundness counts a block's stored namespaces as missing if readers cannot verify them. The proof of a
+// namespace that is present in the block needs the soundness certificate, unless the whole payload is stored.
+func (i *inventory) inspectSoundness(ctx context.Context, got *inspection, stored []types.NamespaceID) error {
+	b := got.block
+	if !slices.ContainsFunc(b.Namespaces, func(n types.Namespace) bool {
+		return slices.Contains(stored, n.ID) && slices.Contains(i.view.keep.Namespaces, n.ID)
+	}) {
+		return nil
+	}
+	cert, err := i.view.archive.Soundness(ctx, b.Slot.Epoch, b.Header.Payload)
+	if err == nil && cert == nil {
+		got.Payloads, got.Except = true, nil
+		got.uncertified, got.downloading = true, isNew(b, i.now())
+	}
+	return err
 }
 
 func (i *inventory) inspectBlobs(ctx context.Context, got *inspection) error {
@@ -71,7 +97,6 @@ func (i *inventory) inspectBlobs(ctx context.Context, got *inspection) error {
 	} else if err != nil {
 		return err
 	}
-	isNew := i.now().Sub(time.UnixMilli(int64(got.block.Header.TimestampMs))).Abs() < newBlobAge
 	for _, b := range missing {
 		_, busy := a.fetching.Load(b.ID())
 		_, err := a.store.Blob(ctx, b.ID())
@@ -81,7 +106,7 @@ func (i *inventory) inspectBlobs(ctx context.Context, got *inspection) error {
 		case errors.Is(err, archive.ErrNotKept):
 			got.skipped, err = append(got.skipped, b), nil
 		case errors.Is(err, archive.ErrNotFound):
-			got.downloading = got.downloading || busy || isNew
+			got.downloading = got.downloading || busy || isNew(got.block, i.now())
 			err = a.ensureQueued(ctx, b)
 		}
 		if got.Blobs = true; err != nil {

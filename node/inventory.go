@@ -131,7 +131,7 @@ func (i *inventory) step(ctx context.Context) error {
 }
 
 // inspectNew returns the gaps starting with height from, and the first height that is left. It stops before a block
-// whose blobs are still on their way.
+// whose blobs or soundness certificate are still on their way.
 func (i *inventory) inspectNew(ctx context.Context, from, until types.Height) (found []gap, h types.Height, _ error) {
 	if blobs := i.view.blobs; blobs != nil {
 		until = min(until, types.Height(blobs.next.Load()))

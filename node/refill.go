@@ -147,7 +147,8 @@ func (r *refiller) fillPayloads(ctx context.Context, blocks []*inspection) (err 
 		if !blocks[i].Payloads || e.Data == nil {
 			continue
 		}
-		if e.Data.Parts != nil && len(blocks[i].Except) > 0 { // Retain the namespaces of earlier settings.
+		// Retain the namespaces of earlier settings.
+		if e.Data.Parts != nil && (len(blocks[i].Except) > 0 || blocks[i].uncertified) {
 			old, err := r.archive.Data(ctx, e.Block)
 			if err != nil {
 				return err
