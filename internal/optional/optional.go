@@ -25,6 +25,13 @@ type TablePruner interface {
 	TablesFrom() types.Height
 }
 
+// PostedBlocks is an operator's api.Node, which can know from L1 that a block above its tip is final.
+type PostedBlocks interface {
+	// PostedBlock returns the light client's latest block if it has height h and the node has named it in a renewal of
+	// the stake tables. Otherwise it returns nil.
+	PostedBlock(h types.Height) *types.Block
+}
+
 // OutsiderRanker is an availability.OutsiderFetcher that knows this node's position among the outsiders.
 type OutsiderRanker interface {
 	// OutsidersBefore returns the number of outsiders that precede this node, in an order that all of them share.

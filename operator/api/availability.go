@@ -6,6 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/optional"
 )
 
 // decidedBlock returns the block at height h, or a 404 error if h is above the tip.
@@ -43,7 +44,21 @@ func headerOf(b *types.Block, err error) (any, error) {
 	return schema.NewHeader(&b.Words), nil
 }
 
-func (s *Server) header(r *http.Request) (any, error)       { return headerOf(s.blockAtHeight(r)) }
+// header also serves the block of a renewal, which may be above the tip of a halted chain. The strict light client
+// only resumes with that header.
+func (s *Server) header(r *http.Request) (any, error) {
+	h, err := heightOf(r)
+	if err != nil {
+		return nil, err
+	}
+	if node, ok := s.node.(optional.PostedBlocks); ok && h > s.node.Tip() {
+		if b := node.PostedBlock(h); b != nil {
+			return headerOf(b, nil)
+		}
+	}
+	return headerOf(s.decidedBlock(r.Context(), h))
+}
+
 func (s *Server) headerByHash(r *http.Request) (any, error) { return headerOf(s.blockWithHash(r)) }
 
 func (s *Server) headers(r *http.Request) (any, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/renewal"
+	"github.com/espresso-avs/espresso/internal/optional"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/availability/soundness"
@@ -108,6 +109,11 @@ func (v *View) Block(_ context.Context, h types.Height) (*types.Block, error) {
 	b, err := v.cfg.Disk.BlockAt(h)
 	return b, v.explainMissing(h, err)
 }
+
+var _ optional.PostedBlocks = (*View)(nil)
+
+// PostedBlock implements optional.PostedBlocks.
+func (v *View) PostedBlock(h types.Height) *types.Block { return v.cfg.Resumptions.PostedBlock(h) }
 
 // HeightOf implements api.Node.
 func (v *View) HeightOf(_ context.Context, block types.Hash) (types.Height, error) {

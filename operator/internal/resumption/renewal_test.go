@@ -63,6 +63,9 @@ func TestRenewalNamesAPostedBlockThatTheNodeHasNotDecided(t *testing.T) {
 	if err != nil || got.Block != posted.Hash() || got.TreeRoot != posted.Header.TreeRoot {
 		t.Errorf("got %+v (%v), want the posted block", got, err)
 	}
+	if b := r.PostedBlock(1); b == nil || b.Hash() != posted.Hash() || r.PostedBlock(2) != nil {
+		t.Errorf("PostedBlock(1) = %v, want the posted block, and none at another height", b)
+	}
 	if got, err := r.withBlock(types.Resume{Height: 1}); err == nil {
 		t.Errorf("got %+v for a block that is neither decided nor posted", got)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -33,6 +34,7 @@ var Protocol = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(type
 type Service struct {
 	cfg     Config
 	renewer *tableRenewer
+	posted  atomic.Pointer[types.Block] // The light client's latest block, once a renewal has named it.
 }
 
 // Config holds what a Service needs from the node.
@@ -87,8 +89,19 @@ func (r *Service) withBlock(s types.Resume) (types.Resume, error) {
 	if err != nil { // No block has been decided after genesis yet, or this node never received the block.
 		return types.Resume{}, fmt.Errorf("block %d of epoch %d: %w", s.Height, s.Epoch, err)
 	}
+	if b.Hash() == s.Block {
+		r.posted.Store(b)
+	}
 	s.Block, s.TreeRoot = b.Hash(), b.Header.TreeRoot
 	return s, nil
+}
+
+// PostedBlock returns the light client's latest block if it has height h and a renewal has named it, and otherwise nil.
+func (r *Service) PostedBlock(h types.Height) *types.Block {
+	if b := r.posted.Load(); b != nil && b.Height == h {
+		return b
+	}
+	return nil
 }
 
 // Serve handles a Protocol request, and returns the signature.
