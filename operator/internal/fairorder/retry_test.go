@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/types"
@@ -14,6 +15,8 @@ func TestServiceRepeatsNothingThatOnlyWaitsForSpace(t *testing.T) {
 		c := newChain(t, 1)
 		c.congested.Store(true)
 		c.isReleased("slow", 100)
+		// Blocks must arrive between ticks. A tick may otherwise find the pool empty before the block has been read.
+		time.Sleep(time.Millisecond)
 		for range 2 { // One block orders the list, and a later one orders the cut-off.
 			c.congested.Store(false)
 			c.decide(1)

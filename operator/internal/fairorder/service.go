@@ -137,13 +137,15 @@ func (s *Service) Run(ctx context.Context) error {
 func (s *Service) tick(ctx context.Context) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now, open := s.nowMs(), len(s.namespaces) > 0
+	if len(s.namespaces) == 0 {
+		return false
+	}
 	s.startList(ctx)
-	retryMs := s.retryTimeMs(&s.cutOffs)
+	now, retryMs := s.nowMs(), s.retryTimeMs(&s.cutOffs)
 	for _, ns := range s.namespaces {
 		s.startCutOff(ctx, ns, now, retryMs)
 	}
-	return open
+	return true
 }
 
 // submit only logs a failure, because both lists and cut-offs are submitted again until they are final.
