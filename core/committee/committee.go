@@ -38,6 +38,9 @@ type Committee struct {
 
 	mu            sync.Mutex // Guards sets and singles.
 	sets, singles *keyCache
+
+	drawHubs sync.Once
+	hubs     *Hubs
 }
 
 // New builds a stake table in which each member's index is its position in members. It returns ErrTable if the table is

@@ -13,6 +13,8 @@ type Terms struct {
 	CoinSeed types.Hash     // Selects the winning proposer of each leaderless (fallback) era if Coin is nil.
 	Coin     Coin           // The common coin that the epoch's operators generated jointly, or nil.
 	Protocol types.Protocol // Zero means types.ProtocolBase.
+	// Dialable lists the operators from which the hubs are drawn. It is empty if the epoch has no hubs.
+	Dialable types.OperatorSet
 }
 
 // Coin is a common coin whose secret the operators have shared (see package coin). It has one value per era, which is

@@ -176,7 +176,7 @@ func (l Leaders) endSuspensions(which func(*Suspension) bool) Leaders {
 
 // charge suspends the leader of a skipped view.
 func (l Leaders) charge(t Table, s types.Slot) Leaders {
-	op, first := t.Operator(l.Of(t, s)), termMs*uint64(t.N())
+	op, first := t.Operator(l.Of(t, s)), termMs*uint64(candidateCount(t))
 	failed := Suspension{Operator: op, Failed: s.Rank(), SinceMs: l.ClockMs, TermMs: first}
 	kept := make([]Suspension, 0, len(l.Suspended)+1)
 	for _, old := range l.Suspended {
@@ -202,14 +202,11 @@ func (l Leaders) overdue(s *Suspension) int {
 // operators whose terms end soonest. Operators whose terms have already ended come last, because they have not been
 // seen voting and are probably offline.
 func (l Leaders) withQuorumEligible(t Table) Leaders {
-	weights, spare := t.Weights(), -int64(t.Quorum())
-	for _, w := range weights {
-		spare += int64(w)
-	}
+	weight, spare := leaderWeights(t)
 	var out []Suspension
 	for _, s := range l.Suspended {
-		if index, member := t.Index(s.Operator); member && !s.Over {
-			out, spare = append(out, s), spare-int64(weights[index])
+		if index, member := t.Index(s.Operator); member && !s.Over && weight(index) > 0 {
+			out, spare = append(out, s), spare-weight(index)
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Suspension) int {
@@ -217,8 +214,30 @@ func (l Leaders) withQuorumEligible(t Table) Leaders {
 	})
 	for ; spare < 0; out = out[1:] {
 		index, _ := t.Index(out[0].Operator)
-		spare += int64(weights[index])
+		spare += weight(index)
 		l = l.endSuspensions(func(s *Suspension) bool { return s.Operator == out[0].Operator })
 	}
 	return l
+}
+
+// candidateCount returns the number of operators that can lead.
+func candidateCount(t Table) int {
+	if h := HubsOf(t); h != nil {
+		return len(h.counts)
+	}
+	return t.N()
+}
+
+// leaderWeights returns how much each operator counts in the election of leaders, and how much of the total may be
+// suspended. Hubs are a sample in which more than a third may be offline, so only half of their draws must stay
+// eligible.
+func leaderWeights(t Table) (weight func(types.OperatorIndex) int64, spare int64) {
+	if h := HubsOf(t); h != nil {
+		return func(i types.OperatorIndex) int64 { return int64(h.counts[i]) }, int64(len(h.draws) / 2)
+	}
+	weights, spare := t.Weights(), -int64(t.Quorum())
+	for _, w := range weights {
+		spare += int64(w)
+	}
+	return func(i types.OperatorIndex) int64 { return int64(weights[i]) }, spare
 }

@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -25,6 +26,10 @@ type Plan struct {
 	BeaconInput  types.Hash
 	BeaconOutput types.Hash // BeaconOutput is the output of the VDF. It is zero until a header carries it.
 	Protocol     types.Protocol
+	// HubsFrom is the committee size at which hubs start, or zero if the network has not selected hubs.
+	HubsFrom uint16
+	// Dialable lists the operators from which the hubs are drawn. It is empty if the epoch has no hubs.
+	Dialable types.OperatorSet
 }
 
 // Agenda is the epoch schedule: the parameters that the chain up to some block has fixed for that block's epoch and the
@@ -64,7 +69,7 @@ func (a *Agenda) NextSeed() types.Hash {
 // afterEpoch returns the schedule at the start of the next epoch.
 func (a *Agenda) afterEpoch() Agenda {
 	out := Agenda{Seed: a.NextSeed(), Now: a.Next, Next: a.After, After: Plan{Epoch: a.After.Epoch + 1,
-		Protocol: a.After.Protocol}}
+		Protocol: a.After.Protocol, HubsFrom: a.After.HubsFrom}}
 	out.Next.CoinSeed = types.CoinSeed(out.Seed, out.Next.Epoch)
 	return out
 }
@@ -86,13 +91,13 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 		due.BeaconOutput = h.BeaconOutput
 	}
 	if p := h.Protocol(); p != 0 {
-		out.After.Protocol = p
+		out.After.Protocol, out.After.HubsFrom = p, cmp.Or(h.HubsFrom(), out.After.HubsFrom)
 	}
 	switch root := p.Root(b.Slot.Epoch); b.Height {
 	case root:
-		out.After.Table, out.After.L1 = h.NextTable, h.L1
+		out.After.Table, out.After.L1, out.After.Dialable = h.NextTable, h.L1, b.HubNote().Dialable
 		if h.NextTable.IsZero() { // keep the previous table and its expiry (Rule R13)
-			out.After.Table, out.After.L1 = out.Next.Table, out.Next.L1
+			out.After.Table, out.After.L1, out.After.Dialable = out.Next.Table, out.Next.L1, out.Next.Dialable
 		}
 	case root + 1:
 		out.After.BeaconInput = h.BeaconInput
@@ -102,7 +107,10 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 
 // wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no such coin,
 // and select the winners of their fallback eras from the genesis seed instead.
-func (a *Agenda) wantsCoin() bool { return a.Next.Epoch > 1 && a.Next.Coin.IsZero() }
+// No coin is dealt in or for an epoch with hubs, because each dealing is for all operators.
+func (a *Agenda) wantsCoin() bool {
+	return a.Next.Epoch > 1 && a.Next.Coin.IsZero() && a.Now.Dialable == "" && a.Next.Dialable == ""
+}
 
 // beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with
 // an input but no output, so a header does not need to state which epoch its output belongs to.
@@ -120,6 +128,7 @@ func (a *Agenda) beaconDue() *Plan {
 const (
 	agendaBase     = 2 // all three epochs use ProtocolBase
 	agendaProtocol = 3 // adds each epoch's protocol and the suspended leaders
+	agendaHubs     = 4 // adds the selection of hubs and the dialable operators
 )
 
 // ErrAgenda is wrapped by every error of DecodeAgenda.
@@ -138,11 +147,15 @@ func EncodeAgenda(a Agenda) []byte {
 		for _, h := range p.hashes() {
 			w.Raw(h[:])
 		}
-		if version == agendaProtocol {
+		if version >= agendaProtocol {
 			w.U16(uint16(p.Protocol))
 		}
+		if version >= agendaHubs {
+			w.U16(p.HubsFrom)
+			w.Bitmap(p.Dialable.Bitmap())
+		}
 	}
-	if version == agendaProtocol && w.Option(a.Leaders != nil) {
+	if version >= agendaProtocol && w.Option(a.Leaders != nil) {
 		writeLeaders(&w, a.Leaders)
 	}
 	return w.Bytes()
@@ -152,8 +165,8 @@ func EncodeAgenda(a Agenda) []byte {
 func DecodeAgenda(b []byte) (Agenda, error) {
 	r := types.NewReader(b)
 	version := r.U8()
-	if version != agendaBase && version != agendaProtocol {
-		r.Fail("unsupported version %d (this program reads %d and %d)", version, agendaBase, agendaProtocol)
+	if version < agendaBase || version > agendaHubs {
+		r.Fail("unsupported version %d (this program reads %d to %d)", version, agendaBase, agendaHubs)
 	}
 	a := Agenda{Seed: r.Hash()}
 	for _, p := range a.plans() {
@@ -162,11 +175,14 @@ func DecodeAgenda(b []byte) (Agenda, error) {
 			*h = r.Hash()
 		}
 		p.Protocol = types.ProtocolBase
-		if version == agendaProtocol {
+		if version >= agendaProtocol {
 			p.Protocol = types.Protocol(r.U16())
 		}
+		if version >= agendaHubs {
+			p.HubsFrom, p.Dialable = r.U16(), types.SetOf(r.Bitmap())
+		}
 	}
-	if version == agendaProtocol && r.Option() {
+	if version >= agendaProtocol && r.Option() {
 		a.Leaders = readLeaders(r)
 	}
 	if r.Err() == nil && a.version() != version {
@@ -203,6 +219,11 @@ func readLeaders(r *types.Reader) *committee.Leaders {
 
 // version returns the oldest encoding version that can represent a.
 func (a *Agenda) version() uint8 {
+	for _, p := range a.plans() {
+		if p.HubsFrom != 0 || p.Dialable != "" {
+			return agendaHubs
+		}
+	}
 	if a.Leaders != nil {
 		return agendaProtocol
 	}

@@ -28,6 +28,9 @@ type Config struct {
 	// ExchangeUpTo is the largest committee size at which votes may be broadcast on high-latency links (Rule R3). Zero
 	// means committee.ExchangeUpTo, and a negative value disables broadcasting.
 	ExchangeUpTo int
+	// HubsFrom and Dialable are those of epochs 0 and 1 (see Plan). They are zero unless the network starts with hubs.
+	HubsFrom uint16
+	Dialable types.OperatorSet
 	// HasOtherKey reports whether an epoch's stake table lists Operator with a key that this node does not hold. The
 	// node only observes such an epoch. It may be nil.
 	HasOtherKey func(types.Epoch) bool

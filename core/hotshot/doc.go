@@ -25,6 +25,7 @@
 //	R13  epoch roots             roots.go, laneroot.go
 //	R14  name the elected lanes  elected.go
 //	     leader suspension       leaders.go, reinstate.go
+//	     hubs and leaves         hubs.go, hubs_votes.go, hubs_timeouts.go, hubs_header.go
 //	     lost safety record      recovery.go
 //	     slashing evidence       evidence.go
 //

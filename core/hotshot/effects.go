@@ -41,8 +41,24 @@ type Relay struct {
 	To       []types.OperatorIndex
 	Proposal *types.ProposalMsg
 	// First is set when the proposer sends the proposal for the first time. If each operator needs its own share of the
-	// payload, the caller then performs a Broadcast instead.
+	// payload, the caller then performs a Broadcast instead. In an epoch with hubs, First is always set, To
+	// lists the other hubs, and each of them needs the whole payload.
 	First bool
+}
+
+// ServeLeaves asks a hub to send a proposal to its leaves, each with its own share of the payload. The hub has verified
+// its own share, and must retrieve the whole payload first if it has nothing else. The caller must not modify To.
+type ServeLeaves struct {
+	To       []types.OperatorIndex
+	Proposal *types.ProposalMsg
+	Hash     types.Hash
+}
+
+// PassHandOver replaces the Broadcast of a handover at the end of an epoch with hubs. The caller stores the handover,
+// and sends it to the given operators of the epoch that has ended. To may be empty, and never contains this node.
+type PassHandOver struct {
+	To       []types.OperatorIndex
+	HandOver *types.HandOverMsg
 }
 
 // SetTimer requests a TimerFired event after AfterMs milliseconds. It replaces any earlier timer of the same kind.
@@ -274,6 +290,8 @@ func (Sign) effect()                {}
 func (Send) effect()                {}
 func (Broadcast) effect()           {}
 func (Relay) effect()               {}
+func (ServeLeaves) effect()         {}
+func (PassHandOver) effect()        {}
 func (SetTimer) effect()            {}
 func (BuildPayload) effect()        {}
 func (PreparePayload) effect()      {}

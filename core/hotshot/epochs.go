@@ -35,8 +35,8 @@ func (m *Machine) onHandOver(from Peer, h *types.HandOverMsg) error {
 func (m *Machine) leaveEpoch(from Peer, h *types.HandOverMsg) error {
 	m.rec.enterEpoch(h, m.rules.openingQC(h))
 	m.out.persist, m.out.signs = true, m.out.signs[:0] // cancel signing requests of the old epoch
+	m.out.add(m.handOverEffect(from, h))               // relay once
 	m.resetEpoch()
-	m.out.add(Broadcast{h}) // relay once, to the old and the new committee
 	return m.decideLastBlock(from)
 }
 
@@ -50,7 +50,7 @@ func (m *Machine) resetEpoch() {
 	m.epochChange.answeredMs = map[types.OperatorIndex]uint64{}
 	m.timeouts, m.eraTimeouts, m.ownTimeout, m.timeoutsChanged = nil, nil, nil, false
 	m.progress.reset(m.cfg.TauMs)
-	m.following = following{}
+	m.following, m.hubs = following{}, hubState{}
 	m.lanes, m.eraAnsweredMs, m.complaints = newLanes(), map[types.OperatorIndex]uint64{}, complaints{}
 	m.alive = map[types.OperatorIndex]signOfLife{}
 	m.candidates, m.pending, m.leaders = nil, pendingProposal{}, [8]viewLeader{}
@@ -116,7 +116,9 @@ func (m *Machine) joinCommittee(com verify.Committee) {
 	m.epochOpen, m.committee, m.weights = true, com, com.Weights()
 	self, member := m.membership()
 	m.self, m.canSign = self, member && !m.recordLost
-	m.timeouts, m.eraTimeouts = make([]*types.TimeoutMsg, com.N()), make([]*types.TimeoutMsg, com.N())
+	if m.joinHubs(member); !m.usesHubs() {
+		m.timeouts, m.eraTimeouts = make([]*types.TimeoutMsg, com.N()), make([]*types.TimeoutMsg, com.N())
+	}
 	m.view = 0
 	if !m.rec.Era.Steady() {
 		return

@@ -93,7 +93,7 @@ func (m *Machine) onWaiting(list []types.Hash) {
 // Conditions (b) and (c) rest on this node's own observations, so they also require complaints from other operators. A
 // node that timed out the era alone would not end it, and would be unable to vote until the others follow it.
 func (m *Machine) checkEscalation() error {
-	if !m.epochOpen || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.missesBlocks() {
+	if !m.epochOpen || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.missesBlocks() || m.usesHubs() {
 		return nil
 	}
 	switch factor := m.limitFactor(); {
@@ -116,7 +116,7 @@ func (m *Machine) missesBlocks() bool { return m.forks.nodes[m.rec.HighQC.Block]
 // the stake table has expired, because all blocks must then be empty.
 func (m *Machine) leadersCensor(factor int) bool {
 	p := &m.progress
-	if !p.hasDecided || len(p.waiting) == 0 || m.isTableExpired(m.forks.tip.block.Header.L1) {
+	if !p.hasDecided || len(p.waiting) == 0 || m.usesHubs() || m.isTableExpired(m.forks.tip.block.Header.L1) {
 		return false
 	}
 	views, ms := factor*min((3*m.committee.N()+1)/2, maxOmittedViews), int64(factor*minWaitTaus)*int64(m.cfg.TauMs)

@@ -128,6 +128,14 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 	default:
 		return
 	}
+	for _, list := range w.tcs {
+		for _, t := range list {
+			w.findUnderReports(m, q, t)
+		}
+	}
+	if len(w.votes)+len(w.timeouts) == 0 {
+		return // A leaf sees no single signatures, and need not visit thousands of signers.
+	}
 	for i := range q.Signers.All() {
 		for _, v := range w.votes[i][q.Slot] {
 			if v.Body != q.Vote() { // the conflicting vote may only be known as part of q
@@ -138,11 +146,6 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 			if m.underReportsHighQC(q.Vote(), t.Body) {
 				m.accuse(types.NewBitmap(i), m.asEvidence(q), t)
 			}
-		}
-	}
-	for _, list := range w.tcs {
-		for _, t := range list {
-			w.findUnderReports(m, q, t)
 		}
 	}
 }

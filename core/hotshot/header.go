@@ -27,7 +27,10 @@ func (m *Machine) checkHeader(b *types.Block, parent *blockNode, com verify.Comm
 	if r := m.checkLeader(b, parent, com); r != "" {
 		return r
 	}
-	return m.checkEpochFields(b, parent)
+	if r := m.checkEpochFields(b, parent); r != "" {
+		return r
+	}
+	return m.checkHubFields(b, parent, com)
 }
 
 // checkLeader checks that the proposer is the slot's leader, given this parent. If the block reinstates a suspended

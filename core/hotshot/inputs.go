@@ -38,6 +38,8 @@ func (v Voted) Sender() types.OperatorIndex {
 		return m.Signer
 	case *types.PartMsg:
 		return m.From
+	case *types.GroupVotesMsg:
+		return m.From
 	case *types.VoteRequestMsg:
 		return m.From
 	}
@@ -110,6 +112,7 @@ type ProtocolReady struct {
 	Epoch    types.Epoch
 	Protocol types.Protocol
 	Cert     types.ReadyCert
+	HubsFrom uint16 // HubsFrom is that of the signed statement.
 }
 
 // TableRead is the response to ReadTable. Table is the commitment to the stake table that the epoch would get. It is
@@ -118,6 +121,10 @@ type TableRead struct {
 	Epoch types.Epoch // Epoch is copied from the ReadTable request.
 	L1    types.L1Ref // L1 is copied from the ReadTable request.
 	Table types.Hash
+	// Size is the number of operators in the table, and Dialable is the result of committee.Dialable for their sockets.
+	// The machine only needs them if the network has selected hubs.
+	Size     int
+	Dialable types.OperatorSet
 }
 
 // EpochOpened is the response to OpenEpoch. Config.Committees must now know the epoch's committee.

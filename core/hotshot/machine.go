@@ -64,6 +64,7 @@ type Machine struct {
 	// calls holds the latest slot for which each operator has asked for this node's vote directly.
 	calls  map[types.OperatorIndex]types.Slot
 	relays relayState
+	hubs   hubState
 
 	pending     pendingProposal
 	evidence    evidenceWindow
@@ -255,6 +256,7 @@ func (m *Machine) applyRules() error {
 		return err
 	}
 	m.tryRecovery()
+	m.serveGroups()
 	if !m.canSign {
 		return nil
 	}

@@ -102,6 +102,7 @@ func (m *Machine) enterView(v types.View) {
 
 func (m *Machine) restartView() {
 	m.viewSinceMs = m.nowMs
+	m.startHubView()
 	leaders, patient := m.comingLeaders()
 	m.out.add(EnteredView{m.Rank(), leaders, patient})
 	m.out.add(SetTimer{Timer{TimerView, m.slotOf(m.view)}, m.cfg.TauMs})
@@ -113,6 +114,8 @@ func (m *Machine) onTimer(t Timer) error {
 		m.refetchBlocks()
 	case t.Kind == TimerCert:
 		m.onCertTimer(t.Slot)
+	case t.Kind == TimerGather && m.usesHubs():
+		m.onHubGatherTimer(t.Slot)
 	case t.Kind == TimerGather:
 		m.onGatherTimer(t.Slot)
 	case t.Kind == TimerVote:
@@ -127,6 +130,10 @@ func (m *Machine) onTimer(t Timer) error {
 		return m.onViewTimer()
 	case t.Kind == TimerRepair:
 		m.onRepairTimer(t.Slot)
+	case t.Kind == TimerLeader && m.usesHubs():
+		m.announceView()
+	case t.Kind == TimerPart && m.usesHubs():
+		return m.onHubPartTimer()
 	case t.Kind == TimerLeader:
 		m.onLeaderTimer(t.Slot)
 	case t.Kind == TimerPart:
@@ -145,6 +152,9 @@ func (m *Machine) onViewTimer() error {
 		m.resendFallback()
 		m.onLaneReadTimeout()
 		return nil
+	}
+	if err := m.repeatGroupTimeouts(); err != nil {
+		return err
 	}
 	if m.ownTimeout != nil {
 		m.resendTimeout()
@@ -179,6 +189,10 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 	}
 	m.ownTimeout = &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: t, Signer: m.self, Sig: sig},
 		Cert: last.Cert}
+	if m.usesHubs() {
+		m.sendTimeoutToHubs(false)
+		return nil
+	}
 	if m.sendsTimeoutUp(t) {
 		m.sendTimeoutUp()
 	} else {
@@ -191,8 +205,14 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 	return m.collectTimeout(m.ownTimeout)
 }
 
-// resendTimeout broadcasts this node's timeout (Rule R4).
-func (m *Machine) resendTimeout() { m.out.add(Broadcast{m.timeoutMessage()}) }
+// resendTimeout sends this node's timeout to all operators, or to its hubs (Rule R4).
+func (m *Machine) resendTimeout() {
+	if m.usesHubs() {
+		m.sendTimeoutToHubs(true)
+		return
+	}
+	m.out.add(Broadcast{m.timeoutMessage()})
+}
 
 // timeoutMessage returns this node's timeout for sending. To let lagging peers catch up, it attaches the last TC and,
 // until the era has a certificate, the common coin that ended the previous (fallback) era. If the timeout needs a
@@ -243,6 +263,10 @@ func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 		m.reject(from, verify.OtherLanes)
 		return nil
 	}
+	if m.usesHubs() {
+		m.addGroupTimeout(t)
+		return nil
+	}
 	m.addComplaint(t)
 	m.addTimeout(t)
 	if t.Body.View == types.ViewEra {
@@ -267,6 +291,9 @@ func (m *Machine) addTimeout(t *types.TimeoutMsg) {
 
 // countTimeouts forms timeout certificates and joins the timeouts of others (Rule R5).
 func (m *Machine) countTimeouts() error {
+	if m.usesHubs() {
+		return m.countGroupTimeouts()
+	}
 	for m.timeoutsChanged {
 		m.timeoutsChanged = false
 		if err := m.countEraTimeouts(); err != nil || !m.epochOpen || !m.rec.Era.Steady() {

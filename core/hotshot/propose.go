@@ -83,9 +83,9 @@ func (m *Machine) beforeRoot(parent *blockNode) bool {
 
 // idleHoldMs returns how long a leader without transactions delays its proposal. The delay ends an eighth of the view
 // timeout before the previous leader would assume a failure and broadcast its certificate. It is shorter if
-// proposals travel down the tree, which takes longer.
+// proposals travel down the tree or through hubs, which takes longer.
 func (m *Machine) idleHoldMs() uint64 {
-	if m.usesRelays() {
+	if m.usesRelays() || m.usesHubs() {
 		return m.cfg.TauMs / 8
 	}
 	return m.cfg.TauMs/2 - m.cfg.TauMs/8
@@ -161,6 +161,7 @@ func (m *Machine) signProposal(p Payload) {
 		m.roots.heldPayload, m.pending.urgent = &p, true
 		return
 	}
+	m.fillHubFields(b, parent)
 	hash := b.Hash()
 	if b.Slot.Lane != 0 {
 		m.rec.Lanes[b.Slot.View-1] = b
@@ -230,6 +231,7 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 		}
 	}
 	m.forwardProposal(p, hash)
+	m.holdForLeaves(p, hash)
 	m.addCandidate(from, hash)
 	m.resendLaneVote(b.Slot, hash)
 	return nil
@@ -273,7 +275,7 @@ func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 	if n.block.Header.PayloadSize == 0 {
 		n.isAvailable = true // an empty block has no payload shares to wait for
 	}
-	if m.canSign && !n.isAvailable && m.mayVote(n.block.Slot) {
+	if !n.isAvailable && (m.canSign && m.mayVote(n.block.Slot) || m.hubs.isHub) {
 		m.out.add(ObtainShares{n.block, hash, from})
 	}
 }

@@ -44,7 +44,8 @@ type relayState struct {
 
 // usesRelays reports whether proposals, timeouts and certificates travel along the tree in the current epoch.
 func (m *Machine) usesRelays() bool {
-	return m.epochOpen && len(m.weights) >= m.cfg.TreeFrom && m.committee.Protocol() >= types.ProtocolKeptTable
+	return m.epochOpen && !m.usesHubs() && len(m.weights) >= m.cfg.TreeFrom &&
+		m.committee.Protocol() >= types.ProtocolKeptTable
 }
 
 // proposalTree returns the tree for a slot's proposal. Its inner nodes are drawn like those for the slot's votes.
@@ -121,6 +122,10 @@ func (m *Machine) sendToOthers(msg types.Message, lists ...[]types.OperatorIndex
 // sendProposal sends this node's signed proposal for a steady view (Rule R2). With the tree, it goes to the inner nodes
 // and to the next leader.
 func (m *Machine) sendProposal(p *types.ProposalMsg, hash types.Hash) {
+	if m.usesHubs() {
+		m.proposeToHubs(p, hash)
+		return
+	}
 	if !m.usesRelays() {
 		m.out.add(Broadcast{p})
 		return
@@ -198,6 +203,11 @@ func (m *Machine) missingFrom(signers types.Bitmap) (missing []types.OperatorInd
 
 // sendQC sends the certificate of this node's block to all operators, because the next leader has not (Rule R3).
 func (m *Machine) sendQC(q *types.QC) {
+	if m.usesHubs() {
+		m.sendToHubs(&types.QCMsg{QC: *q}, m.nextLeader(q.Slot))
+		m.sendToOthers(&types.QCMsg{QC: *q}, m.hubs.leaves)
+		return
+	}
 	if !m.usesRelays() {
 		m.out.add(Broadcast{&types.QCMsg{QC: *q}})
 		return
@@ -209,6 +219,9 @@ func (m *Machine) sendQC(q *types.QC) {
 
 // forwardQC passes the certificate that started the current view on to this node's children, once.
 func (m *Machine) forwardQC(q *types.QC) {
+	if m.usesHubs() && viewAfter(q.Slot) == m.slotOf(m.view) && m.highestProposal < m.view {
+		m.announceView()
+	}
 	if !m.usesRelays() || viewAfter(q.Slot) != m.slotOf(m.view) || m.relays.qcSlot == q.Slot ||
 		m.highestProposal > q.Slot.View {
 		return
@@ -220,6 +233,9 @@ func (m *Machine) forwardQC(q *types.QC) {
 // relayTC relays a timeout certificate that has just ended a view or an era (Rules R1 and R8). With the tree, only the
 // inner nodes do so, to each other and to their children.
 func (m *Machine) relayTC(tc *types.TC) {
+	if m.usesHubs() {
+		return // The hub that builds it sends it to the others, and announceView sends it to the leaves.
+	}
 	msg := &types.TCMsg{TC: *tc}
 	if !m.usesRelays() {
 		m.out.add(Broadcast{msg})

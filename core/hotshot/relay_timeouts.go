@@ -101,6 +101,9 @@ func (m *Machine) onTimeoutPart(from Peer, part *types.TC) error {
 		m.reject(from, verify.BadHandOver)
 		return nil
 	}
+	if m.usesHubs() {
+		return m.onGroupTimeouts(from, part)
+	}
 	if err := m.onCoin(from, part.Coin, nil); err != nil || !m.usesRelays() || !m.isCurrent(part.Epoch, part.Era) {
 		return err
 	}

@@ -20,8 +20,10 @@ type tableQuery struct {
 
 // tableResult is the result of a tableQuery. A zero table means that the previous epoch's table is kept.
 type tableResult struct {
-	table types.Hash
-	known bool // false while the request is pending
+	table    types.Hash
+	size     int
+	dialable types.OperatorSet
+	known    bool // false while the request is pending
 }
 
 // roots is the state for proposing and checking the header fields about future epochs, such as their stake tables
@@ -57,7 +59,7 @@ func (m *Machine) onCoinDealt(e CoinDealt) {
 // onProtocolReady records that this epoch's operators support a newer protocol. This node then proposes the upgrade in
 // its next block, unless the block that fixes the epoch after next (the epoch root) has passed.
 func (m *Machine) onProtocolReady(e ProtocolReady) {
-	if m.epochOpen && e.Epoch == m.rec.Epoch {
+	if m.epochOpen && e.Epoch == m.rec.Epoch && (e.HubsFrom == 0 || m.committee.Protocol() >= types.ProtocolHubs) {
 		m.roots.ready = &e
 	}
 }
@@ -97,7 +99,7 @@ func (m *Machine) onTableRead(e TableRead) {
 	if _, asked := m.roots.tables[r]; !asked {
 		return
 	}
-	m.roots.tables[r] = tableResult{e.Table, true}
+	m.roots.tables[r] = tableResult{table: e.Table, size: e.Size, dialable: e.Dialable, known: true}
 	m.proposeHeldPayload()
 }
 
@@ -119,7 +121,7 @@ func (m *Machine) isRoot(b *types.Block) bool {
 // era, the voter reads the table itself, at a recent L1 block. It holds its vote until it has done so.
 func (m *Machine) rootTableMatches(n *blockNode) bool {
 	h, steady := &n.block.Header, n.block.Slot.Era.Steady()
-	if !m.isRoot(n.block) {
+	if !m.isRoot(n.block) || h.NextTable.IsZero() && m.mayKeepTable(n.block.Slot, n.block.Words.Justify) {
 		return true
 	}
 	if !steady && !m.rules.laneRootNeedsL1 {
@@ -137,12 +139,14 @@ func (m *Machine) readTableMatches(n *blockNode) bool {
 		return false
 	}
 	h := &n.block.Header
-	t, known := m.tableCommitment(tableQuery{n.block.Slot.Epoch + 2, h.L1})
-	if known && t != h.NextTable {
+	q := tableQuery{n.block.Slot.Epoch + 2, h.L1}
+	t, known := m.tableCommitment(q)
+	if known && (t != h.NextTable ||
+		n.block.HubNote().Dialable != candidatesFor(n.block, n.agenda.After.HubsFrom, m.roots.tables[q])) {
 		n.isRejected = true
 		m.reject(n.from, verify.HeaderTable)
 	}
-	return known && t == h.NextTable
+	return known && !n.isRejected
 }
 
 // agendaFor returns the schedule that applies to a child of n in epoch e.
@@ -156,7 +160,7 @@ func (n *blockNode) agendaFor(e types.Epoch) Agenda {
 // checkEpochFields validates the header fields about future epochs. It depends only on the block and its parent.
 func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode) verify.Reason {
 	h, a := &b.Header, parent.agendaFor(b.Slot.Epoch)
-	if !h.CoinSeed.IsZero() && !a.wantsCoin() || h.Protocol() != 0 && h.Protocol() <= a.After.Protocol {
+	if !h.CoinSeed.IsZero() && !a.wantsCoin() || h.Protocol() != 0 && !a.After.isUpgrade(h.Protocol(), h.HubsFrom()) {
 		return verify.HeaderFields
 	}
 	if h.BeaconOutput.IsZero() {
@@ -191,8 +195,10 @@ func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 	if a.wantsCoin() && len(m.roots.coins) > 0 {
 		h.CoinSeed = m.roots.coins[0]
 	}
-	if r := m.roots.ready; r != nil && r.Protocol > a.After.Protocol && b.Height <= m.cfg.Params.Root(b.Slot.Epoch) {
+	if r := m.roots.ready; r != nil && a.After.isUpgrade(r.Protocol, r.HubsFrom) &&
+		b.Height <= m.cfg.Params.Root(b.Slot.Epoch) {
 		h.Propose(r.Protocol)
+		h.SelectHubs(r.HubsFrom)
 		b.Ready = &r.Cert
 	}
 	if due := a.beaconDue(); due != nil {

@@ -7,8 +7,8 @@ import (
 )
 
 // voteRoute is a way of delivering the votes of a slot to the operators that build its certificate (Rule R3). There
-// are three: directRoute, broadcastRoute and treeRoute. The route affects only latency and cost. It cannot affect
-// safety, because every route ends in the same tally and the same signature check (votes.go).
+// are four: directRoute, broadcastRoute, treeRoute and hubRoute. The route affects only latency and cost. It cannot
+// affect safety, because every route ends in the same tally and the same signature check (votes.go).
 type voteRoute interface {
 	// send delivers this node's own vote.
 	send(m *Machine, v *types.VoteMsg)
@@ -28,6 +28,8 @@ type voteRoute interface {
 // routeOf returns the route for the votes of a slot. In a fallback era, votes always go straight to the proposer.
 func (m *Machine) routeOf(s types.Slot) voteRoute {
 	switch {
+	case m.usesHubs() && s.Lane == 0:
+		return hubRoute{}
 	case m.usesTree(s):
 		return treeRoute{}
 	case m.broadcastsVotes(s):

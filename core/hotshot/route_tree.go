@@ -30,7 +30,9 @@ func (treeRoute) votesLost(m *Machine, s types.Slot) { m.callMissingVoters(s) }
 func (treeRoute) overdue(m *Machine, t *tally) bool { return m.nowMs >= t.sinceMs+m.cfg.TauMs/2 }
 
 // usesTree reports whether the votes of a slot travel up the aggregation tree.
-func (m *Machine) usesTree(s types.Slot) bool { return s.Lane == 0 && len(m.weights) >= m.cfg.TreeFrom }
+func (m *Machine) usesTree(s types.Slot) bool {
+	return s.Lane == 0 && !m.usesHubs() && len(m.weights) >= m.cfg.TreeFrom
+}
 
 // slotTree caches the aggregation tree of a view.
 type slotTree struct {
@@ -112,7 +114,7 @@ func (m *Machine) onPart(from Peer, p *types.PartMsg) {
 		m.reject(from, verify.OtherSubtree)
 		return
 	}
-	m.addPart(p.Body, part{p.Part, p.From, from, p.Signers.Count()})
+	m.addPart(p.Body, part{Part: p.Part, by: p.From, from: from, size: p.Signers.Count()})
 }
 
 // waitForSubtree sets the timer for the remaining votes from this node's part of the aggregation tree. Once half

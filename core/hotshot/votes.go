@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -34,6 +35,7 @@ type tally struct {
 	timerSet    bool         // TimerCert is set
 	broadcast   bool         // broadcast is set if the certificate must be broadcast once it is built (Rule R3).
 	subtree     subtreeProgress
+	groups      map[int]*groupVotes // the votes of each group that this hub serves
 }
 
 // part is a single vote, or several votes that a node of the aggregation tree has combined.
@@ -42,6 +44,9 @@ type part struct {
 	by   types.OperatorIndex // the operator that sent it
 	from Peer
 	size int // number of signers
+	// groupWeight is the stake of a hub's aggregate, and group is the group of its signers. Both are zero otherwise.
+	groupWeight types.Weight
+	group       int
 }
 
 // voteForCandidates votes for each pending proposal that meets all conditions for a vote (Rule R3, or Rule R9 in a
@@ -78,6 +83,8 @@ func (m *Machine) onVoted(from Peer, msg types.Message) {
 		m.addVote(from, msg)
 	case *types.PartMsg:
 		m.onPart(from, msg)
+	case *types.GroupVotesMsg:
+		m.onGroupVotes(from, msg)
 	case *types.VoteRequestMsg:
 		m.onVoteCall(msg)
 	}
@@ -87,13 +94,14 @@ func (m *Machine) onVoted(from Peer, msg types.Message) {
 // vote.
 func (m *Machine) addVote(from Peer, v *types.VoteMsg) {
 	s := v.Body.Slot
-	if !m.isTimely(from, s) {
+	if !m.isTimely(from, s) || m.ignoresVotesOf(v.Signer) {
 		return
 	}
 	m.evidence.addVote(m, v)
 	m.checkSuspendedVote(v)
 	if makes, _ := m.collectsVotes(v.Body); makes || m.routeOf(s).keeps(m, s, v.Signer) {
-		m.addPart(v.Body, part{types.Part{Signers: types.NewBitmap(v.Signer), Sig: v.Sig}, v.Signer, from, 1})
+		one := types.Part{Signers: types.NewBitmap(v.Signer), Sig: v.Sig}
+		m.addPart(v.Body, part{Part: one, by: v.Signer, from: from, size: 1})
 	}
 }
 
@@ -114,14 +122,18 @@ func (m *Machine) addPart(v types.Vote, p part) {
 	if v.Slot.View+1 < m.view {
 		return // too late to be useful
 	}
-	b := m.ballots[v.Slot]
-	if b == nil {
-		b = &ballot{}
-		m.ballots[v.Slot] = b
-	}
-	if t := b.tallyOf(v, p.by, m.nowMs); t != nil && t.add(p, m.weights) {
+	if t := m.tallyOf(v, p.by); t != nil && t.add(p, m.weights) {
+		m.addToGroup(t, &p)
 		m.certifyIfDue(t)
 	}
+}
+
+// tallyOf returns the tally for a vote that an operator has sent, or nil if that operator may not open it.
+func (m *Machine) tallyOf(v types.Vote, by types.OperatorIndex) *tally {
+	if m.ballots[v.Slot] == nil {
+		m.ballots[v.Slot] = &ballot{}
+	}
+	return m.ballots[v.Slot].tallyOf(v, by, m.nowMs)
 }
 
 // tallyOf returns the tally for v, creating it if necessary. Each sender may create only one tally per slot, so a
@@ -147,7 +159,7 @@ func (t *tally) add(p part, weights []types.Weight) bool {
 	if t.signers.Intersects(p.Signers) { // a vote or aggregate with only new signers cannot be a duplicate
 		copies := 0
 		for i := range t.parts {
-			if o := &t.parts[i]; o.by == p.by {
+			if o := &t.parts[i]; o.by == p.by && o.groupWeight == 0 {
 				copies++
 				if o.Sig == p.Sig || copies == copiesPerVoter {
 					return false
@@ -173,7 +185,9 @@ func (t *tally) count(p *part, weights []types.Weight) {
 // the gap that a missing or invalid aggregate leaves, but never displaces a valid aggregate.
 func (t *tally) disjoint(weights []types.Weight) (parts []types.Part, sum tally) {
 	order := slices.Clone(t.parts)
-	slices.SortStableFunc(order, func(a, b part) int { return b.size - a.size })
+	slices.SortStableFunc(order, func(a, b part) int {
+		return cmp.Or(cmp.Compare(b.groupWeight, a.groupWeight), b.size-a.size)
+	})
 	for i := range order {
 		if p := &order[i]; !sum.signers.Intersects(p.Signers) {
 			sum.count(p, weights)
@@ -271,6 +285,10 @@ func (m *Machine) onCertified(e Certified) error {
 		return nil
 	}
 	t := b.tallies[i]
+	if e.Combine && m.usesHubs() {
+		m.onGroupSum(t, e)
+		return nil
+	}
 	if e.Combine {
 		m.onCombined(t, e)
 		return nil
@@ -308,9 +326,8 @@ func (m *Machine) dropForged(t *tally, bad []types.Part) {
 func (m *Machine) dropParts(t *tally, bad []types.Part) {
 	kept := t.parts[:0]
 	for _, p := range t.parts {
-		if slices.ContainsFunc(bad, func(b types.Part) bool {
-			return b.Sig == p.Sig && slices.Equal(b.Signers, p.Signers)
-		}) {
+		if containsPart(bad, p.Part) {
+			m.hubs.forgers = m.hubs.forgers.With(p.by)
 			m.reject(p.from, verify.ForgedVote)
 		} else {
 			kept = append(kept, p)
@@ -320,6 +337,12 @@ func (m *Machine) dropParts(t *tally, bad []types.Part) {
 	for i := range kept {
 		t.count(&kept[i], m.weights)
 	}
+}
+
+func containsPart(list []types.Part, p types.Part) bool {
+	return slices.ContainsFunc(list, func(o types.Part) bool {
+		return o.Sig == p.Sig && slices.Equal(o.Signers, p.Signers)
+	})
 }
 
 func (m *Machine) sweepBallots() {

@@ -97,7 +97,7 @@ type Block struct {
 	Cert       QC                // The parent's QC, for slot Words.Justify and block Words.Parent.
 	TC         *TC               // Set if the parent's QC is not from the previous view (Rule R2).
 	Coin       *CoinCert         // Set if the parent's QC is from a fallback era.
-	DA         *AvailabilityCert // The certificate that hashes to Header.DACert.
+	DA         *AvailabilityCert // The certificate that hashes to Header.DACert, or a HubNote.
 	Namespaces []Namespace       // Covered by the payload commitment.
 	Builder    *AccountSignature // The fee account's signature on its Offer, if there is a fee.
 	// Beacon is the encoded beacon.Output that matches Header.BeaconOutput and Header.BeaconProof. It is empty if those

@@ -25,6 +25,7 @@ const (
 	KindPart         MessageKind = 11
 	KindVoteRequest  MessageKind = 12
 	KindTimeoutPart  MessageKind = 13
+	KindGroupVotes   MessageKind = 14
 )
 
 // Message is a consensus message between operators. It is implemented by pointers to the message types in this file.

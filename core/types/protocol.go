@@ -19,6 +19,8 @@ const (
 	// ProtocolPadded makes readers ignore decryption keys, lists and cut-offs that are too small for the work of
 	// checking them. It is not released, and may still change (see Domain.NewestProtocol).
 	ProtocolPadded Protocol = 5
+	// ProtocolHubs lets a network select hubs (docs/internals/hubs.md). It is the same version as ProtocolPadded.
+	ProtocolHubs = ProtocolPadded
 	// ProtocolLatest is the newest version that this release supports on every network.
 	ProtocolLatest = ProtocolElected
 )
@@ -39,7 +41,9 @@ func (d Domain) NewestProtocol() Protocol {
 const (
 	protocolShift  = 8
 	reinstateShift = 24
-	flagsKnown     = FlagClosing | FlagPadded | 0xffff<<protocolShift | 0xffff<<reinstateShift
+	hubsShift      = 40
+	flagsKnown     = FlagClosing | FlagPadded | FlagHubs | 0xffff<<protocolShift | 0xffff<<reinstateShift |
+		0xffff<<hubsShift
 )
 
 // Protocol returns the version that the header proposes for the epoch after next, or zero if it proposes no change.
@@ -64,12 +68,24 @@ func (h *Header) FlagsKnown() bool { return h.Flags&^flagsKnown == 0 }
 type Ready struct {
 	Epoch    Epoch // Epoch in which the statement is signed.
 	Protocol Protocol
+	// HubsFrom is the committee size at which the signer agrees to start hubs, or zero if it agrees to no change.
+	HubsFrom uint16
 }
 
-var readyTypeHash = Keccak([]byte("Ready(uint64 epoch,uint64 protocol)"))
+var (
+	readyTypeHash     = Keccak([]byte("Ready(uint64 epoch,uint64 protocol)"))
+	readyHubsTypeHash = Keccak([]byte("Ready(uint64 epoch,uint64 protocol,uint64 hubsFrom)"))
+)
+
+// Ready returns the statement whose certificate a header that proposes a protocol version must carry.
+func (w *Words) Ready() Ready { return Ready{w.Slot.Epoch, w.Header.Protocol(), w.Header.HubsFrom()} }
 
 // StructHash implements Statement.
 func (r Ready) StructHash() Hash {
+	if r.HubsFrom != 0 {
+		return hashWords(readyHubsTypeHash, uintWord(uint64(r.Epoch)), uintWord(uint64(r.Protocol)),
+			uintWord(uint64(r.HubsFrom)))
+	}
 	return hashWords(readyTypeHash, uintWord(uint64(r.Epoch)), uintWord(uint64(r.Protocol)))
 }
 

@@ -74,6 +74,8 @@ func (r *Reader) message(k MessageKind) Message {
 		return &PartMsg{r.vote(), OperatorIndex(r.U32()), Part{r.Bitmap(), r.sig()}}
 	case KindVoteRequest:
 		return &VoteRequestMsg{r.Slot(), OperatorIndex(r.U32())}
+	case KindGroupVotes:
+		return r.groupVotesMsg()
 	case KindTimeoutPart:
 		return &TimeoutPartMsg{*r.TC()}
 	default:

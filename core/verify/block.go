@@ -71,6 +71,8 @@ func (c *check) da(b *types.Block) error {
 		return nil
 	case b.DA == nil:
 		return rejectf(BadDA, "the header has a DA certificate hash, but the certificate is missing")
+	case b.HasHubNote():
+		return c.hubNote(b)
 	case c.v.cfg.Mascarpone == nil:
 		return rejectf(BadDA, "this verifier has no DA committee")
 	}
@@ -87,6 +89,14 @@ func (c *check) da(b *types.Block) error {
 	}
 	statement := types.Availability{Epoch: b.DA.Epoch, Payload: b.DA.Payload}
 	c.claims = append(c.claims, Claim{com, b.DA.Signers, types.Digest(c.v.separator, statement), b.DA.Sig})
+	return nil
+}
+
+// hubNote checks the form of a note about hubs. Package hotshot checks its contents.
+func (c *check) hubNote(b *types.Block) error {
+	if !b.Padded() || b.HubNote() == (types.HubNote{}) || b.DA.Epoch != b.Slot.Epoch || b.DA.Hash() != b.Header.DACert {
+		return rejectf(BadDA, "the DA certificate has no signature, and is not a valid note about hubs")
+	}
 	return nil
 }
 

@@ -178,7 +178,7 @@ func TestHeaderFieldsAreAllowedOnlyAtTheirHeights(t *testing.T) {
 		"child of the root":    {12, func(*types.Block) {}, ""},
 		"beacon":               {13, withBeacon, ""},
 		"height of epoch 1":    {17, func(*types.Block) {}, verify.HeaderParent},
-		"flags":                {5, func(b *types.Block) { b.Header.Flags = 4 }, verify.HeaderFields},
+		"flags":                {5, func(b *types.Block) { b.Header.Flags = 8 }, verify.HeaderFields},
 		"fee":                  {5, func(b *types.Block) { b.Header.FeeGwei = 1 }, verify.HeaderFee},
 		"fee account":          {5, func(b *types.Block) { b.Header.FeeAccount[0] = 1 }, verify.HeaderFee},
 		"table not due":        {5, func(b *types.Block) { b.Header.NextTable[0] = 1 }, verify.HeaderFields},

@@ -7,6 +7,8 @@ import "github.com/espresso-avs/espresso/core/types"
 func (c *check) ready(b *types.Block) error {
 	p := b.Header.Protocol()
 	switch {
+	case b.Header.HubsFrom() != 0 && (p < types.ProtocolHubs || !b.Padded()):
+		return rejectf(HeaderFields, "hubs can only be selected while protocol %d is active", types.ProtocolHubs)
 	case p == 0 && b.Ready == nil:
 		return nil
 	case p == 0 || b.Ready == nil:
@@ -18,8 +20,7 @@ func (c *check) ready(b *types.Block) error {
 	if err != nil {
 		return err
 	}
-	return c.aggregate(com, ReadyWeight(com), types.Ready{Epoch: b.Slot.Epoch, Protocol: p}, b.Ready.Signers,
-		b.Ready.Sig)
+	return c.aggregate(com, ReadyWeight(com), b.Words.Ready(), b.Ready.Signers, b.Ready.Sig)
 }
 
 // ReadyWeight returns the stake that must support a protocol upgrade.

@@ -79,7 +79,7 @@ var explained = []Explained{
 	{ThirdProposal, "The leader has already sent two different blocks for this slot. Both are kept as evidence."},
 	{NotAsked, "This node did not request the block."},
 	{ForgedVote, "The peer sent a vote or an aggregate with an invalid signature."},
-	{OtherSubtree, "The peer sent an aggregate with votes from outside its subtree."},
+	{OtherSubtree, "The peer sent an aggregate with votes from outside its subtree or group."},
 	{OtherLanes, "A timeout or its certificate names other winners of fallback eras than this node knows."},
 	{HeaderParent, "The block's height or slot does not follow its parent's, or the height is outside its epoch."},
 	{HeaderTime, "The block's timestamp is before its parent's, or more than 12 s ahead of this node's clock."},

@@ -204,7 +204,7 @@ func (v *Verifier) Bytes(frame []byte) (m Verified[types.Message], claim *Claime
 		return m, nil, &Error{Malformed, fmt.Errorf("decode frame: %w", err)}
 	}
 	switch raw.(type) {
-	case *types.VoteMsg, *types.PartMsg, *types.VoteRequestMsg:
+	case *types.VoteMsg, *types.PartMsg, *types.GroupVotesMsg, *types.VoteRequestMsg:
 		claimed, err := v.Claim(raw)
 		if err != nil {
 			return m, nil, err

@@ -17,6 +17,10 @@ func (v *Verifier) Claim(m types.Message) (Claimed[types.Message], error) {
 		if err = c.claimed(m.Body, m.From); err == nil {
 			err = c.signers(m.Body.Slot.Epoch, m.Signers)
 		}
+	case *types.GroupVotesMsg:
+		if err = c.claimed(m.Body, m.From); err == nil {
+			err = c.signers(m.Body.Slot.Epoch, m.Signers)
+		}
 	case *types.VoteRequestMsg:
 		if err = c.shape(m.Slot); err == nil {
 			err = c.member(m.Slot.Epoch, m.From)

@@ -1,0 +1,167 @@
+package hotshot
+
+import (
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// In an epoch with hubs, a leaf only exchanges messages with the hubs of its group (docs/internals/hubs.md). This file
+// sends proposals, certificates and handovers down to the leaves. hubs_votes.go and hubs_timeouts.go send signatures
+// up, and hubs_header.go has the header fields.
+//
+// Safety does not depend on the hubs. They only forward messages and add up signatures, every receiver verifies those,
+// and every certificate needs a quorum of the whole stake. Each message goes through all hubs of a group, so a hub that
+// withholds messages is no worse than an offline one.
+//
+// Such an epoch has no fallback era, because every lane would send to all operators. Rule R7 does not apply, and the
+// chain progresses as long as groups with a quorum of the stake each have a working hub.
+
+// hubState is this node's part in an epoch with hubs. It is the zero value in other epochs.
+type hubState struct {
+	all    *committee.Hubs
+	isHub  bool                  // A hub also serves its leaves while it cannot sign.
+	groups []int                 // the groups that this node serves
+	leaves []types.OperatorIndex // the leaves of those groups
+	// forgers have sent a vote or an aggregate with an invalid signature in this epoch. Their votes are ignored, so
+	// each of them can make this node search for invalid signatures only once.
+	forgers  types.Bitmap
+	timeouts map[types.OperatorIndex]*types.TimeoutMsg // the highest timeout of each member of those groups
+	answerMs map[types.OperatorIndex]uint64            // when each lagging operator was last sent a certificate
+	view     hubView
+}
+
+// hubView is a hub's state for the current view.
+type hubView struct {
+	unserved  map[types.Hash]*types.ProposalMsg // proposals that wait for their payloads
+	served    []types.Hash                      // proposals that the leaves have been sent
+	announced bool                              // the leaves have been sent the certificate that started the view
+	gathering bool                              // TimerGather is set
+	timeouts  groupTimeouts
+}
+
+// joinHubs sets this node's role in the epoch that it has just opened.
+func (m *Machine) joinHubs(member bool) {
+	all := committee.HubsOf(m.committee)
+	if m.hubs = (hubState{all: all, isHub: member && all.Has(m.self)}); m.hubs.isHub {
+		m.hubs.groups, m.hubs.leaves = all.Serves(m.self), all.Leaves(m.self)
+		m.hubs.timeouts = map[types.OperatorIndex]*types.TimeoutMsg{}
+		m.hubs.answerMs = map[types.OperatorIndex]uint64{}
+	}
+}
+
+// usesHubs reports whether the current epoch has hubs.
+func (m *Machine) usesHubs() bool { return m.hubs.all != nil }
+
+// ownHubs returns the hubs of this node's group. The node must be a member.
+func (m *Machine) ownHubs() []types.OperatorIndex { return m.hubs.all.Of(m.hubs.all.GroupOf(m.self)) }
+
+// groupServing returns an operator's group, and whether this node serves it.
+func (h *hubState) groupServing(i types.OperatorIndex) (int, bool) {
+	if !h.isHub {
+		return 0, false
+	}
+	g := h.all.GroupOf(i)
+	return g, slices.Contains(h.groups, g)
+}
+
+// startHubView resets a hub's state for a new view. The leaves usually learn of the view from its proposal. Sending
+// them the certificate first would delay that proposal, so the hub only does so if the proposal is late.
+func (m *Machine) startHubView() {
+	if !m.hubs.isHub {
+		return
+	}
+	m.hubs.view = hubView{}
+	s, waitMs := m.slotOf(m.view), m.cfg.TauMs/4
+	if followsView(s, m.rec.HighQC.Slot) {
+		waitMs = m.cfg.TauMs / 2 // The proposal has probably arrived, and only its payload is missing.
+	}
+	m.out.add(SetTimer{Timer{TimerLeader, s}, waitMs})
+}
+
+// viewCertificate returns the certificate that started the current view, or nil in the first view of an epoch.
+func (m *Machine) viewCertificate() types.Message {
+	if viewAfter(m.rec.HighQC.Slot) == m.slotOf(m.view) && !m.rec.HighQC.Slot.IsHandOver() {
+		return &types.QCMsg{QC: m.rec.HighQC}
+	}
+	if tc := m.rec.HighTC; tc != nil {
+		return &types.TCMsg{TC: *tc}
+	}
+	return nil
+}
+
+// announceView sends the certificate that started the current view to this hub's leaves, unless they have been sent it
+// or a proposal. If no proposal has arrived, the leader gets it too, because a faulty hub may have left the leader out.
+func (m *Machine) announceView() {
+	v, cert := &m.hubs.view, m.viewCertificate()
+	if !m.hubs.isHub || cert == nil || v.announced || len(v.served) > 0 {
+		return
+	}
+	v.announced = true
+	if m.highestProposal < m.view {
+		m.sendToOthers(cert, []types.OperatorIndex{m.leaderOn(m.head(), m.slotOf(m.view))})
+	}
+	m.sendToOthers(cert, m.hubs.leaves)
+}
+
+// sendToHubs sends a message to the other hubs. The upload takes a while, so the given hub gets it first.
+func (m *Machine) sendToHubs(msg types.Message, first types.OperatorIndex) {
+	if to := m.hubsStartingAt(first); len(to) > 0 {
+		m.out.add(Send{to, msg})
+	}
+}
+
+// hubsStartingAt returns the other hubs, starting with first and wrapping around.
+func (m *Machine) hubsStartingAt(first types.OperatorIndex) []types.OperatorIndex {
+	all := m.others(m.hubs.all.All())
+	at, _ := slices.BinarySearch(all, first)
+	return slices.Concat(all[at:], all[:at])
+}
+
+// proposeToHubs sends this node's signed proposal to the other hubs, and then to its own leaves.
+func (m *Machine) proposeToHubs(p *types.ProposalMsg, hash types.Hash) {
+	m.out.add(Relay{To: m.hubsStartingAt(m.nextLeader(p.Block.Slot)), Proposal: p, First: true})
+	m.holdForLeaves(p, hash)
+}
+
+// holdForLeaves retains a proposal of the current view until this hub has its payload.
+func (m *Machine) holdForLeaves(p *types.ProposalMsg, hash types.Hash) {
+	v := &m.hubs.view
+	if !m.hubs.isHub || p.Block.Slot != m.slotOf(m.view) || slices.Contains(v.served, hash) || v.unserved[hash] != nil {
+		return
+	}
+	if v.unserved == nil {
+		v.unserved = map[types.Hash]*types.ProposalMsg{}
+	}
+	v.unserved[hash] = p
+}
+
+// serveGroups passes proposals down and votes up. It runs after each event.
+func (m *Machine) serveGroups() {
+	if !m.hubs.isHub {
+		return
+	}
+	v := &m.hubs.view
+	for _, n := range m.candidates {
+		if p := v.unserved[n.hash]; p != nil && n.isAvailable {
+			delete(v.unserved, n.hash)
+			if v.served = append(v.served, n.hash); len(m.hubs.leaves) > 0 {
+				m.out.add(ServeLeaves{To: m.hubs.leaves, Proposal: p, Hash: n.hash})
+			}
+		}
+	}
+	m.gatherVotes(false)
+}
+
+// handOverEffect returns the effect that passes a handover on. With hubs, the hub that completes it sends it to the
+// other hubs, and each hub sends it to its leaves. New members get it with the first proposal of their epoch.
+func (m *Machine) handOverEffect(from Peer, h *types.HandOverMsg) Effect {
+	switch {
+	case !m.usesHubs():
+		return Broadcast{h}
+	case m.hubs.isHub && from == "":
+		return PassHandOver{To: slices.Concat(m.hubsStartingAt(m.self), m.hubs.leaves), HandOver: h}
+	}
+	return PassHandOver{To: m.hubs.leaves, HandOver: h}
+}

@@ -1,0 +1,162 @@
+package hotshot
+
+import (
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+)
+
+// hubRoute sends each vote to all hubs of the voter's group (Rule R3). Each of them verifies the group's votes, and
+// sends its growing aggregate to the proposer and the next leader. A leader uses the heaviest aggregate of each group.
+// A hub also sends its own vote to both leaders, because that vote may end its suspension.
+type hubRoute struct{ directRoute }
+
+// gatherPart is the number of aggregates that a hub may send per view timeout and group.
+const gatherPart = 64
+
+func (hubRoute) send(m *Machine, v *types.VoteMsg) {
+	to := m.ownHubs()
+	if m.hubs.isHub {
+		to = slices.Concat(m.collectors(v.Body), to)
+	}
+	m.sendVoteTo(v, to...)
+}
+
+func (hubRoute) keeps(m *Machine, _ types.Slot, voter types.OperatorIndex) bool {
+	_, serves := m.hubs.groupServing(voter)
+	return serves
+}
+
+// groupVotes holds one group's votes for one block, at a hub of that group.
+type groupVotes struct {
+	voters    types.Bitmap // the operators whose votes have arrived
+	count     int          // the number of voters
+	sum       types.Part   // the heaviest verified aggregate
+	unchecked []types.Part // the votes that are not in sum
+	changed   bool         // the next aggregate would differ from the last one that was requested
+}
+
+// ignoresVotesOf reports whether this node drops the votes and aggregates that an operator sends.
+func (m *Machine) ignoresVotesOf(sender types.OperatorIndex) bool {
+	return m.usesHubs() && (!m.hubs.isHub || m.hubs.forgers.Has(sender))
+}
+
+// addToGroup adds a single vote to the aggregate of its group, if this node serves that group.
+func (m *Machine) addToGroup(t *tally, p *part) {
+	group, serves := m.hubs.groupServing(p.by)
+	if !serves {
+		return
+	}
+	if t.groups == nil {
+		t.groups = map[int]*groupVotes{}
+	}
+	if t.groups[group] == nil {
+		t.groups[group] = &groupVotes{}
+	}
+	if g := t.groups[group]; !g.voters.Has(p.by) {
+		g.voters, g.count, g.unchecked, g.changed = g.voters.With(p.by), g.count+1, append(g.unchecked, p.Part), true
+	}
+}
+
+// gatherVotes requests new aggregates for the proposals of the current view. Unless the wait is over, it only does so
+// for groups that have voted completely. Votes for other blocks cost no pairing, because anyone can invent them.
+func (m *Machine) gatherVotes(waitIsOver bool) {
+	b, v := m.ballots[m.slotOf(m.view)], &m.hubs.view
+	if b == nil {
+		return
+	}
+	for _, t := range b.tallies {
+		if !slices.ContainsFunc(m.candidates, func(n *blockNode) bool {
+			return n.hash == t.vote.Block && n.block.Words.Justify.Rank() == t.vote.Justify
+		}) {
+			continue
+		}
+		for _, group := range m.hubs.groups {
+			first, end := m.hubs.all.Members(group)
+			switch g := t.groups[group]; {
+			case g == nil || !g.changed:
+			case waitIsOver || g.count == int(end-first):
+				m.requestGroupSum(t.vote, g)
+			case !v.gathering:
+				v.gathering = true
+				m.out.add(SetTimer{Timer{TimerGather, t.vote.Slot}, max(1, m.cfg.TauMs/gatherPart)})
+			}
+		}
+	}
+}
+
+func (m *Machine) requestGroupSum(vote types.Vote, g *groupVotes) {
+	g.changed = false
+	if len(g.unchecked) == 0 {
+		return
+	}
+	parts := slices.Clone(g.unchecked)
+	if len(g.sum.Signers) > 0 {
+		parts = append(parts, g.sum)
+	}
+	m.out.add(Certify{Vote: vote, Parts: parts, Combine: true})
+}
+
+// onHubGatherTimer sends the votes that have arrived since the last aggregate.
+func (m *Machine) onHubGatherTimer(s types.Slot) {
+	if m.hubs.isHub && s == m.slotOf(m.view) {
+		m.hubs.view.gathering = false
+		m.gatherVotes(true)
+	}
+}
+
+// onGroupSum sends a verified aggregate to both leaders. If some votes were invalid, it drops them, and gatherVotes
+// then tries again.
+func (m *Machine) onGroupSum(t *tally, e Certified) {
+	if e.Part == nil {
+		m.dropParts(t, e.Bad)
+		for _, g := range t.groups {
+			before := len(g.unchecked)
+			g.unchecked = slices.DeleteFunc(g.unchecked, func(p types.Part) bool { return containsPart(e.Bad, p) })
+			g.changed = g.changed || len(g.unchecked) < before
+		}
+		return
+	}
+	group, _ := m.hubs.all.GroupOfAll(e.Part.Signers)
+	g := t.groups[group]
+	if g == nil || !g.sum.Signers.Within(e.Part.Signers) || e.Part.Signers.Within(g.sum.Signers) {
+		return // A later request has finished first.
+	}
+	g.sum = *e.Part
+	g.unchecked = slices.DeleteFunc(g.unchecked, func(p types.Part) bool { return p.Signers.Within(g.sum.Signers) })
+	if t.vote.Slot.View >= m.view {
+		m.sendToOthers(&types.GroupVotesMsg{Body: t.vote, From: m.self, Part: g.sum}, m.collectors(t.vote))
+	}
+}
+
+// onGroupVotes handles a hub's aggregate at a leader. It replaces that hub's earlier aggregate for the group. The
+// aggregates of the group's other hubs are retained, because this one is not verified yet.
+func (m *Machine) onGroupVotes(from Peer, msg *types.GroupVotesMsg) {
+	s := msg.Body.Slot
+	if !m.usesHubs() || m.ignoresVotesOf(msg.From) || !m.isTimely(from, s) || s.View+1 < m.view {
+		return
+	}
+	group, ok := m.hubs.all.GroupOfAll(msg.Signers)
+	if !ok || !slices.Contains(m.hubs.all.Of(group), msg.From) {
+		m.reject(from, verify.OtherSubtree)
+		return
+	}
+	t := m.tallyOf(msg.Body, msg.From)
+	if t == nil {
+		return
+	}
+	weight, _ := m.committee.Weight(msg.Signers) // The signers are in the committee.
+	p := part{Part: msg.Part, by: msg.From, from: from, size: msg.Signers.Count(), groupWeight: weight, group: group}
+	at := slices.IndexFunc(t.parts, func(o part) bool { return o.groupWeight > 0 && o.by == p.by && o.group == group })
+	switch {
+	case at < 0:
+		t.parts = append(t.parts, p)
+	case t.parts[at].groupWeight < weight:
+		t.parts[at] = p
+	default:
+		return
+	}
+	t.count(&p, m.weights)
+	m.certifyIfDue(t)
+}

@@ -1,0 +1,96 @@
+package types
+
+// FlagHubs is set in exactly the blocks of an epoch with hubs (docs/internals/hubs.md). A reader can tell from it that
+// the block may have no soundness certificate.
+const FlagHubs uint64 = 4
+
+// NoHubs is a committee size that no stake table reaches. A network selects it to stop using hubs.
+const NoHubs uint16 = 0xffff
+
+// WithHubs reports whether the block has FlagHubs.
+func (w *Words) WithHubs() bool { return w.Header.Flags&FlagHubs != 0 }
+
+// HubsFrom returns the committee size at which hubs start, if the header selects one for the epoch after next.
+// Otherwise it returns zero.
+func (h *Header) HubsFrom() uint16 { return uint16(h.Flags >> hubsShift) }
+
+// SelectHubs makes the header select hubs for committees of at least the given size. Zero selects nothing.
+func (h *Header) SelectHubs(from uint16) { h.Flags |= uint64(from) << hubsShift }
+
+// OperatorSet is an immutable Bitmap that can be compared with ==. The zero value is the empty set.
+type OperatorSet string
+
+// SetOf returns the set with the members of b.
+func SetOf(b Bitmap) OperatorSet { return OperatorSet(b.trim()) }
+
+// Bitmap returns the members of the set, or nil if it is empty.
+func (s OperatorSet) Bitmap() Bitmap {
+	if s == "" {
+		return nil
+	}
+	return Bitmap(s)
+}
+
+// HubNote holds what a block states about an epoch with hubs. It is encoded as an unsigned DA certificate, and
+// Header.DACert has its hash. Blocks therefore keep the format that released clients and the contracts read.
+type HubNote struct {
+	// Dialable is only set in an epoch root whose stake table will have hubs. It lists the members of that table that
+	// have registered a socket.
+	Dialable OperatorSet
+	// Schedule is only set in the first block of an epoch with hubs. It is the hash of that block's epoch schedule.
+	Schedule Hash
+}
+
+// HubNote returns the block's note, or the zero value if it has none.
+func (b *Block) HubNote() HubNote {
+	if !b.HasHubNote() {
+		return HubNote{}
+	}
+	return HubNote{SetOf(b.DA.Signers), b.DA.Payload}
+}
+
+// HasHubNote reports whether Block.DA holds a HubNote instead of a DA certificate.
+func (b *Block) HasHubNote() bool { return b.DA != nil && b.DA.Sig == Signature{} }
+
+// SetHubNote replaces the block's DA certificate with a note.
+func (b *Block) SetHubNote(n HubNote) {
+	b.DA = &AvailabilityCert{Epoch: b.Slot.Epoch, Payload: n.Schedule, Signers: n.Dialable.Bitmap()}
+	b.Header.DACert = b.DA.Hash()
+}
+
+// GroupVotesMsg carries the verified votes of one group from a hub to a leader. The operators of a group are
+// consecutive, so the encoding omits the leading zeros of the bitmap.
+type GroupVotesMsg struct {
+	Body Vote
+	From OperatorIndex
+	Part
+}
+
+// Kind implements Message.
+func (*GroupVotesMsg) Kind() MessageKind { return KindGroupVotes }
+
+// Epoch implements Message.
+func (m *GroupVotesMsg) Epoch() Epoch { return m.Body.Slot.Epoch }
+
+func (m *GroupVotesMsg) encode(w *Writer) {
+	w.vote(m.Body)
+	w.U32(uint32(m.From))
+	signers, zeros := m.Signers.trim(), 0
+	for zeros < len(signers) && signers[zeros] == 0 {
+		zeros++
+	}
+	w.U16(uint16(zeros))
+	w.Bitmap(signers[zeros:])
+	w.Raw(m.Sig[:])
+}
+
+func (r *Reader) groupVotesMsg() *GroupVotesMsg {
+	m := &GroupVotesMsg{Body: r.vote(), From: OperatorIndex(r.U32())}
+	zeros, rest := int(r.U16()), r.Bitmap()
+	if m.Sig = r.sig(); len(rest) == 0 || rest[0] == 0 || zeros+len(rest) > bitmapBytes {
+		r.Fail("the signers of a group are empty, start with a zero byte, or exceed %d operators", MaxOperators)
+		return m
+	}
+	m.Signers = append(make(Bitmap, zeros, zeros+len(rest)), rest...)
+	return m
+}
