@@ -237,6 +237,7 @@ func (n *Node) openConsensus() (err error) {
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
 			Protocol: n.deps.Start.protocol(), Newest: n.deps.Start.Domain.NewestProtocol(),
+			HubsFrom: n.deps.Start.HubsFrom, Dialable: n.deps.Start.Tables[0].Dialable(),
 			Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
 			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.membership.HasOtherKey},

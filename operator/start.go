@@ -3,6 +3,7 @@ package operator
 import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -17,9 +18,17 @@ type Start struct {
 	Sockets []string               // The sockets of the operators in those tables.
 	// Protocol is the protocol version of epochs 0 and 1. Zero means types.ProtocolBase.
 	Protocol types.Protocol
+	// HubsFrom is the committee size at which hubs start, if Tables already have committee.Terms.Dialable. Only tests set
+	// it. A deployed network starts without hubs, and selects them with a header.
+	HubsFrom uint16
 }
 
 func (s *Start) protocol() types.Protocol { return max(s.Protocol, types.ProtocolBase) }
+
+// firstSchedule returns the epoch schedule at block 0.
+func (s *Start) firstSchedule() hotshot.Agenda {
+	return hotshot.FirstAgenda(s.Genesis, s.protocol()).WithHubs(s.HubsFrom, s.Tables[0].Dialable())
+}
 
 // FromRegistry converts the initial state that was read and validated from L1. It returns an error if a stake table is
 // invalid.

@@ -32,7 +32,7 @@ func (n *Node) openStores() (err error) {
 			return err
 		}
 		tree := types.EmptyTree().Append(genesis.Hash())
-		agenda := hotshot.EncodeAgenda(hotshot.FirstAgenda(genesis, n.deps.Start.protocol()))
+		agenda := hotshot.EncodeAgenda(n.deps.Start.firstSchedule())
 		if err := n.disk.Decide([]store.Decided{{Block: genesis, Hash: genesis.Hash(), Tree: tree, Agenda: agenda}},
 			nil, types.QC{}); err != nil {
 			return err

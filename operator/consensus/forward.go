@@ -105,6 +105,9 @@ func (s *signedFrames) get(block types.Hash) []byte {
 // frame.
 func (ex *executor) relay(r hotshot.Relay) job {
 	b := r.Proposal.Block
+	if b.WithHubs() {
+		return ex.proposeToHubs(r)
+	}
 	if frame := ex.ingress.signed.get(b.Hash()); frame != nil {
 		ex.sendFrame(b.Slot.Epoch, r.To, p2p.ClassBulk, frame)
 		return nil

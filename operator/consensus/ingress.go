@@ -134,7 +134,7 @@ func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte)
 		// The leader's signature only covers the block's namespace table (the payload's index by rollup) indirectly,
 		// through the payload. A peer that relayed a proposal could change the table, and then no share of the payload
 		// would match.
-		if p, ok := e.Message.Value().(*types.ProposalMsg); ok {
+		if p, ok := e.Message.Value().(*types.ProposalMsg); ok && in.tables.Role(p.Epoch()) != epochs.RoleLeaf {
 			if err := in.checkSender(p.Epoch(), p.Block.Header.Proposer, from); err != nil {
 				return nil, err
 			}

@@ -53,6 +53,8 @@ type effectHandler interface {
 	send(to []types.OperatorIndex, m types.Message)
 	broadcast(m types.Message) (job, error) // Returns a nil job if the message has already been sent.
 	relay(hotshot.Relay) job
+	serveLeaves(hotshot.ServeLeaves) job
+	passHandOver(hotshot.PassHandOver) error
 	buildPayload(hotshot.BuildPayload)
 	preparePayload(hotshot.PreparePayload)
 	obtainShare(hotshot.ObtainShares) job
@@ -234,6 +236,10 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 		return err
 	case hotshot.Relay:
 		l.quick.add(l.executor.relay(e))
+	case hotshot.ServeLeaves:
+		l.slow.add(l.executor.serveLeaves(e))
+	case hotshot.PassHandOver:
+		return l.executor.passHandOver(e)
 	case hotshot.SetTimer:
 		l.timers.set(e.Timer, l.now().Add(time.Duration(e.AfterMs)*time.Millisecond))
 	case hotshot.BuildPayload:

@@ -211,7 +211,7 @@ func checkSchedule(schedule, record []byte, epoch types.Epoch, c *Checkpoint) er
 		return fmt.Errorf("decode the schedule of epoch %d: %w; this release may be too old", epoch, err)
 	}
 	want := epochRecord{table: a.Now.Table, seed: a.Seed, coinSeed: a.Now.CoinSeed, coin: a.Now.Coin, l1: a.Now.L1,
-		protocol: a.Now.Protocol}
+		protocol: a.Now.Protocol, dialable: a.Now.Dialable}
 	if a.Now.Epoch != epoch || a.Now.Table != c.Table || a.Next.Table != c.NextTable ||
 		!bytes.Equal(record, want.encode()) {
 		return fmt.Errorf("operators with more than one third of the stake sent a schedule for epoch %d that "+

@@ -46,7 +46,8 @@ type Epochs struct {
 
 	genesis   []*committee.Committee // The stake tables of epochs 0 and 1.
 	addMu     sync.Mutex             // Held while an epoch is opened or closed, which updates several components.
-	searching atomic.Bool            // Set while the proof that starts an epoch (a handover) is being fetched.
+	upcoming  upcomingCache
+	searching atomic.Bool // Set while the proof that starts an epoch (a handover) is being fetched.
 }
 
 // OpenEpoch returns the job that executes a hotshot.OpenEpoch effect. The job fetches the epoch's stake table and coin
@@ -65,7 +66,7 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 				}
 			}
 			begun := epochRecord{table: o.Plan.Table, seed: o.Seed, coinSeed: o.Plan.CoinSeed, coin: o.Plan.Coin,
-				l1: o.Plan.L1, protocol: o.Plan.Protocol}
+				l1: o.Plan.L1, protocol: o.Plan.Protocol, dialable: o.Plan.Dialable}
 			c, err := e.buildCommittee(o.Plan.Epoch, &begun, r)
 			if err != nil {
 				return nil, err
@@ -91,7 +92,7 @@ func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *tableRows)
 		return nil, fmt.Errorf("stake table of epoch %d: %w", epoch, err)
 	}
 	terms := committee.Terms{ReadAt: o.l1, Expires: o.l1.Number + e.window/2, CoinSeed: o.coinSeed,
-		Protocol: o.protocol}
+		Protocol: o.protocol, Dialable: o.dialable}
 	if !o.coin.IsZero() {
 		if terms.Coin, err = e.coins.Coin(epoch, r.members, o.coin); err != nil {
 			return nil, err

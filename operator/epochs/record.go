@@ -15,6 +15,7 @@ type epochRecord struct {
 	coin     types.Hash  // The hash of the epoch's jointly generated common coin, or zero if there is none.
 	l1       types.L1Ref // The L1 block at which the table was read.
 	protocol types.Protocol
+	dialable types.OperatorSet // The operators from which the hubs are drawn. It is empty without hubs.
 }
 
 // These are the format versions of an epochRecord. The older format is written whenever it is sufficient, so that
@@ -22,6 +23,7 @@ type epochRecord struct {
 const (
 	epochRecordBase     = 2 // This format has no protocol version field, and implies types.ProtocolBase.
 	epochRecordProtocol = 3
+	epochRecordHubs     = 4
 )
 
 func (e *epochRecord) encode() []byte {
@@ -30,6 +32,9 @@ func (e *epochRecord) encode() []byte {
 	if e.protocol > types.ProtocolBase {
 		version = epochRecordProtocol
 	}
+	if e.dialable != "" {
+		version = epochRecordHubs
+	}
 	w.U8(version)
 	w.Raw(e.table[:])
 	w.Raw(e.seed[:])
@@ -37,8 +42,11 @@ func (e *epochRecord) encode() []byte {
 	w.Raw(e.coin[:])
 	w.U64(e.l1.Number)
 	w.Raw(e.l1.Hash[:])
-	if version == epochRecordProtocol {
+	if version >= epochRecordProtocol {
 		w.U16(uint16(e.protocol))
+	}
+	if version >= epochRecordHubs {
+		w.Bitmap(e.dialable.Bitmap())
 	}
 	return w.Bytes()
 }
@@ -46,15 +54,18 @@ func (e *epochRecord) encode() []byte {
 func decodeEpochRecord(b []byte) (o epochRecord, err error) {
 	r := types.NewReader(b)
 	version := r.U8()
-	if version != epochRecordBase && version != epochRecordProtocol {
-		r.Fail("epoch record has version %d, but this release reads versions %d and %d", version, epochRecordBase,
-			epochRecordProtocol)
+	if version < epochRecordBase || version > epochRecordHubs {
+		r.Fail("epoch record has version %d, but this release reads versions %d to %d", version, epochRecordBase,
+			epochRecordHubs)
 	}
 	o.table, o.seed, o.coinSeed, o.coin = r.Hash(), r.Hash(), r.Hash(), r.Hash()
 	o.l1 = types.L1Ref{Number: r.U64(), Hash: r.Hash()}
 	o.protocol = types.ProtocolBase
-	if version == epochRecordProtocol {
+	if version >= epochRecordProtocol {
 		o.protocol = types.Protocol(r.U16())
+	}
+	if version >= epochRecordHubs {
+		o.dialable = types.SetOf(r.Bitmap())
 	}
 	return o, r.Finish()
 }

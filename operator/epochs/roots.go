@@ -64,7 +64,8 @@ func (e *Epochs) deriveTable(ctx context.Context, r hotshot.ReadTable, found []c
 	if err := e.storeTable(next.Commitment(), &tableRows{next.Members(), sockets}); err != nil {
 		return nil, err
 	}
-	return hotshot.TableRead{Epoch: r.Epoch, L1: r.L1, Table: next.Commitment()}, nil
+	return hotshot.TableRead{Epoch: r.Epoch, L1: r.L1, Table: next.Commitment(), Size: next.N(),
+		Dialable: committee.Dialable(sockets)}, nil
 }
 
 func (e *Epochs) agenda() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(e.disk.Tip().Agenda) }

@@ -63,7 +63,7 @@ func (t *Tables) add(c *committee.Committee) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.known[c.Epoch()], t.others[c.Epoch()] = c, others
-	if err == nil { // If the parameters allow no DA committee, proposals carry no DA certificate.
+	if err == nil && c.Dialable() == "" { // Hubs replace the DA committee, and the parameters may allow none.
 		t.daCommittees[c.Epoch()] = drawn
 	}
 }

@@ -113,7 +113,8 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *operator
 	w.apply(setup)
 	began := time.Now()
 	for slices.ContainsFunc(w.nodes, func(node *inspect.Node) bool {
-		return node != nil && (node.Network.Connected() < n-setup.down-1 || node.Progress.IndexedHeight() < 1)
+		return node != nil && (setup.hubsFrom == 0 && node.Network.Connected() < n-setup.down-1 ||
+			node.Progress.IndexedHeight() < 1)
 	}) {
 		if time.Sleep(50 * time.Millisecond); time.Since(began) > 2*time.Minute {
 			t.Fatal("the nodes did not connect and decide a block within two minutes")
@@ -137,6 +138,13 @@ func (w *wan) createGenesis() {
 func (w *wan) setGenesis(p types.Params, n int) {
 	w.start.Params, w.start.Window = p, operatortest.Window
 	w.start.Genesis, w.start.Tables = operatortest.Genesis(w.t, w.start.Protocol, w.members[:n])
+	if w.start.HubsFrom = uint16(w.setup.hubsFrom); w.start.HubsFrom > 0 {
+		dialable := committee.HubCandidates(w.start.HubsFrom, n, committee.Dialable(w.start.Sockets[:n]))
+		for e, c := range w.start.Tables {
+			w.start.Tables[e] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: c.Protocol(),
+				Dialable: dialable})
+		}
+	}
 }
 
 func (w *wan) must(err error) {
@@ -165,6 +173,9 @@ func (w *wan) addOperator(i int, host *simnet.Host) {
 	socket := fmt.Sprintf("/ip4/%s/tcp/9470", host.Addr())
 	if w.setup.bareSockets == 0 {
 		socket += "/p2p/" + id
+	}
+	if w.setup.amongLast(i, w.setup.closed) {
+		socket = ""
 	}
 	w.start.Sockets = append(w.start.Sockets, socket)
 }

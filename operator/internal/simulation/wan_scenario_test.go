@@ -27,6 +27,8 @@ type wanSettings struct {
 	bareSockets int     // If it is 1, the registered sockets have no peer ID, so a node may change its identity.
 	protocol    int     // The protocol version at genesis.
 	treeFrom    int     // See Dependencies.TreeFrom.
+	hubsFrom    int     // If it is not 0, the network starts with hubs, for committees of at least this size.
+	closed      int     // The number of operators that register no socket.
 	tls         int     // If it is 0, the bytes of TLS are counted but nothing is encrypted.
 	pairings    int     // If it is 0, signatures are created and aggregated but not verified.
 	logs        int     // The number of nodes that print their log.
@@ -72,7 +74,8 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"entry": &s.entryNodes, "mbit": &s.mbit, "slow": &s.slow, "slowmbit": &s.slowMbit, "down": &s.down,
 		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
 		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes, "near": &s.near,
-		"draws": &s.daDraws, "bare": &s.bareSockets, "downmbit": &s.downMbit,
+		"draws": &s.daDraws, "bare": &s.bareSockets, "downmbit": &s.downMbit, "hubs": &s.hubsFrom,
+		"closed": &s.closed,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")
