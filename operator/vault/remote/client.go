@@ -16,7 +16,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
@@ -65,12 +64,11 @@ type Client struct {
 	offline  atomic.Bool // Set if the last attempt to reach the signer has failed.
 	stopping atomic.Bool // Set by StopWaiting.
 
-	exchange sync.Mutex // Serializes requests, and guards the next four fields.
-	conn     net.Conn   // Nil while disconnected.
-	base     types.Hash // The hash of the last consensus state that the signer has confirmed storing.
-	pending  types.Hash // The hash of the last consensus state that was sent, which the signer may have stored.
-	// noReceipts is set if the connected signer is too old to sign the receipts for blobs.
-	noReceipts bool
+	exchange  sync.Mutex // Serializes requests, and guards the next four fields.
+	conn      net.Conn   // Nil while disconnected.
+	base      types.Hash // The hash of the last consensus state that the signer has confirmed storing.
+	pending   types.Hash // The hash of the last consensus state that was sent, which the signer may have stored.
+	lacksFrom uint8      // The first statement type that the connected signer has rejected as unknown, or 0.
 
 	mu         sync.Mutex // Guards the fields below.
 	public     *bls.PublicKey
@@ -179,18 +177,19 @@ func (c *Client) Sign(s types.Statement) (types.Signature, error) {
 	return *p.sig, nil
 }
 
-// requestSignature sends a statement to the signer. Version 0.3.0 closes the connection after a receipt for a blob,
-// which would delay the next vote. It therefore gets no further receipt until it restarts. The caller must hold
-// exchange.
+// requestSignature sends a statement to the signer. An older signer closes the connection after a type that it does
+// not support, which would delay the next vote. It therefore gets no further statement of that type, or of a newer one,
+// until it restarts. The caller must hold exchange.
 func (c *Client) requestSignature(s types.Statement) (*reply, error) {
-	_, receipt := s.(blob.Receipt)
-	if receipt && c.noReceipts {
+	kind := optionalKind(s)
+	if c.lacksFrom != 0 && kind >= c.lacksFrom {
 		return nil, ErrProtocol
 	}
 	p, err := c.roundTrip(&request{kind: requestSign, statements: []types.Statement{s}})
-	if receipt && errors.Is(err, ErrProtocol) {
-		c.disconnect()
-		c.noReceipts = c.connect(false) == nil
+	if kind != 0 && errors.Is(err, ErrProtocol) {
+		if c.disconnect(); c.connect(false) == nil {
+			c.lacksFrom = kind
+		}
 	}
 	return p, err
 }
@@ -302,7 +301,7 @@ func (c *Client) roundTripOnce(body []byte) (*reply, error) {
 func (c *Client) disconnect() {
 	if c.conn != nil {
 		_ = c.conn.Close() // The connection is being discarded.
-		c.conn, c.noReceipts = nil, false
+		c.conn, c.lacksFrom = nil, 0
 	}
 }
 

@@ -52,6 +52,7 @@ const (
 	// so its node does not report readiness for a protocol in which it could not sign.
 	kindElectedReady = 14
 	kindBlobReceipt  = 15
+	kindHubsReady    = 16 // A Ready statement that selects hubs.
 )
 
 const (
@@ -195,9 +196,7 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 		w.U64(uint64(s.Epoch))
 		w.Raw(s.Secret[:])
 	case types.Ready:
-		w.U8(readyKind(s))
-		w.U64(uint64(s.Epoch))
-		w.U64(uint64(s.Protocol))
+		writeReady(w, s)
 	case types.Resume:
 		w.U8(kindResume)
 		w.U64(uint64(s.Epoch))
@@ -219,10 +218,36 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 }
 
 func readyKind(s types.Ready) uint8 {
-	if s.Protocol < types.ProtocolElected {
+	switch {
+	case s.HubsFrom != 0:
+		return kindHubsReady
+	case s.Protocol < types.ProtocolElected:
 		return kindReady
 	}
 	return kindElectedReady
+}
+
+func writeReady(w *types.Writer, s types.Ready) {
+	w.U8(readyKind(s))
+	w.U64(uint64(s.Epoch))
+	w.U64(uint64(s.Protocol))
+	if s.HubsFrom != 0 {
+		w.U16(s.HubsFrom)
+	}
+}
+
+// optionalKind returns the type of a statement that a node can work without and that an older signer does not support.
+// It returns 0 for any other statement.
+func optionalKind(s types.Statement) uint8 {
+	switch s := s.(type) {
+	case blob.Receipt:
+		return kindBlobReceipt
+	case types.Ready:
+		if s.HubsFrom != 0 {
+			return kindHubsReady
+		}
+	}
+	return 0
 }
 
 func writeTimeout(w *types.Writer, t types.Timeout) {
@@ -283,8 +308,11 @@ func readStatement(r *types.Reader) types.Statement {
 		return types.Toss{Epoch: types.Epoch(r.U64()), Era: types.Era(r.U64())}
 	case kindDealing:
 		return types.Dealing{Epoch: types.Epoch(r.U64()), Secret: r.Hash()}
-	case kindReady, kindElectedReady:
+	case kindReady, kindElectedReady, kindHubsReady:
 		s := types.Ready{Epoch: types.Epoch(r.U64()), Protocol: types.Protocol(min(r.U64(), 1<<16-1))}
+		if k == kindHubsReady {
+			s.HubsFrom = r.U16()
+		}
 		if k != readyKind(s) {
 			r.Fail("statement type %d for protocol %d", k, s.Protocol)
 		}
