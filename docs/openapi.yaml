@@ -3556,6 +3556,16 @@ components:
             deadline: {type: string, format: date-time}
             uri: {type: string}
             protocol: {type: integer, description: 'The protocol version that may activate after the deadline, or 0 for no change'}
+        hubs:
+          type: object
+          description: 'Omitted unless a selection of hubs is announced or has been made. Each size is the committee size at which hubs start, 0 if there is no selection, or 65535 if hubs are turned off.'
+          required: [announced_size, size, next_size, from_epoch, active]
+          properties:
+            announced_size: {type: integer, description: The size in the announcement that is in force}
+            size: {type: integer, description: The size that applies to the current epoch}
+            next_size: {type: integer, description: The size that applies starting with from_epoch. It equals size if no change is scheduled.}
+            from_epoch: {type: integer}
+            active: {type: boolean, description: True if the current epoch has hubs}
         programs:
           type: array
           items:

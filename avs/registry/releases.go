@@ -38,6 +38,31 @@ func VersionWith(version string, p types.Protocol) string {
 	return version + protocolMark + strconv.Itoa(int(p))
 }
 
+// hubsMark precedes the committee size at which hubs start. It comes before protocolMark, because earlier releases
+// read everything after that mark as the protocol.
+const hubsMark = "+hubs."
+
+// VersionWithHubs is like VersionWith, but also selects hubs for committees of at least the given size. The size
+// types.NoHubs turns hubs off, and 0 selects nothing.
+func VersionWithHubs(version string, p types.Protocol, from uint16) string {
+	if from != 0 {
+		version += hubsMark + strconv.Itoa(int(from))
+	}
+	return VersionWith(version, p)
+}
+
+// HubsFrom returns the committee size at which the notice starts hubs, types.NoHubs if it turns them off, or 0 if it
+// selects nothing. A selection only counts together with a protocol that has hubs.
+func (r *Release) HubsFrom() uint16 {
+	version, _, _ := strings.Cut(r.Version, protocolMark)
+	_, mark, _ := strings.Cut(version, hubsMark)
+	n, err := strconv.ParseUint(mark, 10, 16)
+	if err != nil || r.Protocol < types.ProtocolHubs {
+		return 0
+	}
+	return uint16(n)
+}
+
 // protocolOf returns the protocol version in a string from VersionWith, or 0 if there is none.
 func protocolOf(version string) types.Protocol {
 	_, mark, _ := strings.Cut(version, protocolMark)

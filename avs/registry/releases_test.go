@@ -16,3 +16,17 @@ func TestProtocolOfParsesVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestReleaseSelectsHubsWithoutHidingItsProtocol(t *testing.T) {
+	for version, want := range map[string]uint16{
+		VersionWithHubs("v2", 5, 100): 100, VersionWithHubs("v2", 5, types.NoHubs): types.NoHubs,
+		VersionWithHubs("v2", 5, 0): 0, "v2+hubs.65536+protocol.5": 0, "v2+hubs.x+protocol.5": 0,
+	} {
+		if r := (Release{Version: version, Protocol: protocolOf(version)}); r.Protocol != 5 || r.HubsFrom() != want {
+			t.Errorf("%q names protocol %d and size %d, want 5 and %d", version, r.Protocol, r.HubsFrom(), want)
+		}
+	}
+	if r := (Release{Version: VersionWithHubs("v2", 4, 100), Protocol: 4}); r.HubsFrom() != 0 {
+		t.Error("a notice for protocol 4 selects hubs")
+	}
+}

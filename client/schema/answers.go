@@ -232,6 +232,18 @@ type Upgrade struct {
 	Outdated bool           `json:"outdated"` // this node does not support a scheduled or announced version
 	Release  *Release       `json:"release"`  // the newest release that the AVS announced on L1
 	Programs []Program      `json:"programs"` // the versions that operators have reported
+	// Hubs is omitted unless a selection of hubs is announced or has been made.
+	Hubs *HubSelection `json:"hubs,omitempty"`
+}
+
+// HubSelection describes whether the network uses hubs. Each size is the committee size at which hubs start. It is 0 if
+// there is no selection, and 65535 if hubs are turned off.
+type HubSelection struct {
+	Announced uint16      `json:"announced_size"` // in the announcement that is in force
+	Size      uint16      `json:"size"`           // applies to the current epoch
+	Next      uint16      `json:"next_size"`      // applies from epoch From; equals Size if no change is scheduled
+	From      types.Epoch `json:"from_epoch"`
+	Active    bool        `json:"active"` // the current epoch has hubs
 }
 
 // Release is an announced release of the software.

@@ -1,6 +1,9 @@
 package main
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // The AVS admin announces a software release and starts to eject an operator, which the operator then contests.
 func TestStewardAnnouncesAReleaseAndStartsAnEjection(t *testing.T) {
@@ -16,6 +19,13 @@ func TestStewardAnnouncesAReleaseAndStartsAnEjection(t *testing.T) {
 	s.refused(out+operator, "steward") // The operator's account is not the AVS admin.
 	s.prints(out+by, "announce release v1.2.3", "Nothing was sent")
 	s.must(out + " --broadcast" + by)
+	s.refused(out+" --hubs-from 0"+by, "invalid --hubs-from")
+	s.prints(out+" --hubs-from off"+by, "v1.2.3+hubs.65535+protocol.5")
+	plan, warnings, err := s.run(out + " --hubs-from 100 --json" + by)
+	if decode[any](t, plan); err != nil || !strings.Contains(plan, "v1.2.3+hubs.100+protocol.5") ||
+		strings.Count(warnings, hubsWarning) != 1 {
+		t.Errorf("the dry run that selects hubs printed %s and %q: %v", plan, warnings, err)
+	}
 
 	eject := "steward eject --broadcast --reason gone --operator " + member
 	s.prints(eject+by, "start the ejection")

@@ -1,11 +1,8 @@
 package main
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -13,9 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/avs/steward"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/txplan"
 )
 
@@ -44,6 +39,9 @@ func stewardCommand() *cli.Command {
 					&cli.UintFlag{Name: "protocol",
 						Usage: "Consensus protocol `VERSION` that the network can activate after the deadline, once " +
 							"90% of the stake supports it"},
+					&cli.StringFlag{Name: "hubs-from",
+						Usage: "Use hubs in committees of at least `N` operators, or \"off\" to stop using them " +
+							"(implies --protocol 5, which only a devnet can run)"},
 					&cli.PathFlag{Name: "file", Required: true, Usage: "Released `FILE`, whose SHA-256 hash is " +
 						"announced"},
 					&cli.StringFlag{Name: "deadline", Required: true, Usage: "Upgrade deadline as a `DATE` in UTC, " +
@@ -108,40 +106,6 @@ func day(c *cli.Context, flag string) (time.Time, error) {
 		return t, fmt.Errorf("invalid --%s %q: expected a date such as 2026-11-30", flag, c.String(flag))
 	}
 	return t, nil
-}
-
-func release(c *cli.Context) error {
-	deadline, err := day(c, "deadline")
-	if err != nil {
-		return err
-	}
-	if p := c.Uint("protocol"); p > uint(types.ProtocolLatest) {
-		return fmt.Errorf(
-			"--protocol %d is not supported: this binary supports up to %d; announce a release with that release's "+
-				"own binary", p,
-			types.ProtocolLatest)
-	}
-	digest, err := fileDigest(c.Path("file"))
-	if err != nil {
-		return err
-	}
-	return runAdminCommand(c, "", func(s *adminSession) ([]deploy.Step, error) {
-		version := registry.VersionWith(c.String("release"), types.Protocol(c.Uint("protocol")))
-		return steward.Release(s.d, version, digest, uint64(deadline.Unix()), c.String("uri"))
-	})
-}
-
-func fileDigest(path string) (digest types.Hash, err error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return digest, fmt.Errorf("open the released file: %w", err)
-	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return digest, fmt.Errorf("read the released file: %w", err)
-	}
-	return types.Hash(h.Sum(nil)), nil
 }
 
 func eject(c *cli.Context) error {

@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"sync"
@@ -136,6 +137,7 @@ func (c *Coordinator) checkElected(ctx context.Context) {
 
 // dueUpTo returns the statement of readiness for the announced protocol, or for limit if that is lower. It only returns
 // true if the announced protocol is supported, its deadline has passed, and no header has proposed the result yet.
+// A selection of hubs follows in a statement of its own, because a header may only name it once its protocol is active.
 func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 	c.mu.Lock()
 	r := c.announcement
@@ -144,10 +146,17 @@ func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 		return types.Ready{}, false
 	}
 	agenda, err := c.cfg.Agenda()
-	if err != nil || min(r.Protocol, limit) <= agenda.After.Protocol {
+	if err != nil {
 		return types.Ready{}, false
 	}
-	return types.Ready{Epoch: agenda.Now.Epoch, Protocol: min(r.Protocol, limit)}, true
+	switch p, from := min(r.Protocol, limit), r.HubsFrom(); {
+	case p > agenda.After.Protocol:
+		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: p}, true
+	case p == agenda.After.Protocol && agenda.Now.Protocol >= types.ProtocolHubs && from != 0 &&
+		from != cmp.Or(agenda.After.HubsFrom, types.NoHubs):
+		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: p, HubsFrom: from}, true
+	}
+	return types.Ready{}, false
 }
 
 // Run queries the other operators until ctx ends. It notifies the state machine once enough of them are ready.
@@ -285,6 +294,6 @@ func (c *Coordinator) certificate(want types.Ready) (hotshot.ProtocolReady, bool
 	if err != nil {
 		return hotshot.ProtocolReady{}, false
 	}
-	return hotshot.ProtocolReady{Epoch: want.Epoch, Protocol: want.Protocol, Cert: types.ReadyCert{Signers: signers,
-		Sig: sum}}, true
+	return hotshot.ProtocolReady{Epoch: want.Epoch, Protocol: want.Protocol, HubsFrom: want.HubsFrom,
+		Cert: types.ReadyCert{Signers: signers, Sig: sum}}, true
 }

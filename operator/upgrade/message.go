@@ -8,7 +8,7 @@ import (
 
 // These are the maximum sizes of a request, a version string and a response.
 const (
-	RequestBytes = 8 + 2
+	RequestBytes = 8 + 2 + 2
 	maxVersion   = 64
 	AnswerBytes  = 2 + 4 + maxVersion + 1 + len(types.Signature{})
 )
@@ -24,12 +24,18 @@ func encodeRequest(r types.Ready) []byte {
 	w := types.Writer{}
 	w.U64(uint64(r.Epoch))
 	w.U16(uint16(r.Protocol))
+	if r.HubsFrom != 0 { // Releases without hubs reject these bytes.
+		w.U16(r.HubsFrom)
+	}
 	return w.Bytes()
 }
 
 func decodeRequest(b []byte) (types.Ready, error) {
 	r := types.NewReader(b)
 	out := types.Ready{Epoch: types.Epoch(r.U64()), Protocol: types.Protocol(r.U16())}
+	if r.Len() > 0 {
+		out.HubsFrom = r.U16()
+	}
 	return out, r.Finish()
 }
 

@@ -22,6 +22,17 @@ type Status struct {
 	// Unsupported is set once the chain actually runs a protocol that this release does not support. It implies
 	// Outdated.
 	Unsupported bool
+	Hubs        HubsStatus
+}
+
+// HubsStatus describes the selection of hubs. Each size is the committee size at which hubs start. It is 0 if there is
+// no selection, and types.NoHubs if hubs are turned off.
+type HubsStatus struct {
+	Announced uint16      // The size in the announcement that is in force.
+	Size      uint16      // The size that applies to the current epoch.
+	Next      uint16      // The scheduled size, which equals Size if no change is scheduled.
+	From      types.Epoch // The epoch in which Next applies.
+	Active    bool        // The current epoch has hubs.
 }
 
 // Status returns the current upgrade status. It does not access the network.
@@ -34,10 +45,17 @@ func (c *Coordinator) Status() Status {
 		Outdated:    c.outdated != nil || c.announcement != nil && c.announcement.Protocol > c.cfg.Latest,
 		Unsupported: c.outdated != nil,
 	}
+	if c.announcement != nil {
+		s.Hubs.Announced = c.announcement.HubsFrom()
+	}
 	c.mu.Unlock()
 	agenda, err := c.cfg.Agenda()
 	if err != nil {
 		return s
+	}
+	s.Hubs.Size, s.Hubs.Next, s.Hubs.From = agenda.Now.HubsFrom, agenda.After.HubsFrom, agenda.After.Epoch
+	if s.Hubs.Active = agenda.Now.Dialable != ""; agenda.Next.HubsFrom == s.Hubs.Next {
+		s.Hubs.From = agenda.Next.Epoch
 	}
 	s.Protocol, s.Next, s.From = agenda.Now.Protocol, agenda.After.Protocol, agenda.After.Epoch
 	if agenda.Next.Protocol == s.Next {

@@ -699,6 +699,13 @@ export type Upgrade = {
     uri: string;
     protocol: Integer;
   };
+  hubs?: {
+    announced_size: Integer;
+    size: Integer;
+    next_size: Integer;
+    from_epoch: Integer;
+    active: boolean;
+  };
   programs: Array<{
     operator: string;
     version: string;

@@ -158,6 +158,10 @@ func upgradeStatus(s upgrade.Status) schema.Upgrade {
 		out.Release = &schema.Release{Version: r.Version, Digest: r.Digest, Deadline: r.Time().Format(time.RFC3339),
 			URI: r.URI, Protocol: r.Protocol}
 	}
+	if h := s.Hubs; h.Announced != 0 || h.Next != 0 {
+		out.Hubs = &schema.HubSelection{Announced: h.Announced, Size: h.Size, Next: h.Next, From: h.From,
+			Active: h.Active}
+	}
 	for operator, p := range s.Operators {
 		out.Programs = append(out.Programs, schema.Program{Operator: operator, Version: p.Version, Speaks: p.Latest})
 	}
