@@ -8,11 +8,16 @@ import (
 // Budget says how much an operator may send and accept. It is cheap to create, and reads its Meter on each call.
 type Budget struct {
 	meter     Meter
-	operators float64
+	operators float64 // The number of operators that exchange batches.
+	members   float64 // The size of the committee, which only differs from that if there are hubs.
+	leaves    float64 // The number of leaves of one hub.
+	hub       bool
 }
 
-// For returns the budget of one operator in a committee of the given size.
-func For(m Meter, operators int) Budget { return Budget{m, float64(max(operators, 1))} }
+// For returns the budget of one operator in a committee of the given size that has no hubs. See also In.
+func For(m Meter, operators int) Budget {
+	return Budget{meter: m, operators: float64(max(operators, 1)), members: float64(max(operators, 1))}
+}
 
 // speed returns the speed of the uplink. A node only measures that by filling the link. Until then, a link within a
 // data center is no limit, and any other has AssumedSpeed, or twice what it has carried if that is more.
@@ -32,9 +37,9 @@ func (b Budget) speed() float64 {
 // IsFast reports whether the links are so fast that saving processor time matters more than saving bytes.
 func (b Budget) IsFast() bool { return b.meter.RoundTrip() < NearRoundTrip && b.speed() >= fastSpeed }
 
-// Votes returns the bytes per second that are set aside for votes and certificates. On a link that is too slow for its
-// committee, they get half, because views take longer there.
-func (b Budget) Votes() float64 { return min(voteBytes*b.operators, Paced*b.speed()/2) }
+// Votes returns the bytes per second that are set aside for votes and certificates, and for a hub's leaves. On a link
+// that is too slow for its committee, they get half, because views take longer there.
+func (b Budget) Votes() float64 { return min(b.urgent(), Paced*b.speed()/2) }
 
 // bulk returns the bytes per second that the classes share.
 func (b Budget) bulk() float64 { return Paced*b.speed() - b.Votes() }
@@ -46,7 +51,7 @@ func (b Budget) Guaranteed(c Class) float64 { return c.Share() * b.bulk() }
 // each peer gets the whole batch from this node.
 func (b Budget) OrderRate(twoHops bool) int {
 	if twoHops {
-		return int(pieceContent * b.bulk() / pieceExpansion)
+		return int(pieceContent * b.bulk() / (pieceExpansion + b.leafExpansion()))
 	}
 	return int(b.bulk() / max(1, b.operators-1))
 }
@@ -65,16 +70,21 @@ func (b Budget) IsOverestimated() bool {
 // Reservable returns the bytes per second that this operator can promise, if blocks have the given size. It is 0 if the
 // link is too slow for the votes of its committee.
 func (b Budget) Reservable(blockBytes int) int {
-	if b.Votes() < voteBytes*b.operators {
+	return int(b.ReservableTotal(blockBytes) / b.members)
+}
+
+// ReservableTotal is like Reservable, for all operators together.
+func (b Budget) ReservableTotal(blockBytes int) float64 {
+	if b.Votes() < b.urgent() {
 		return 0
 	}
-	return int(reservedPart * float64(min(b.OrderRate(true), blocksPerSecond*blockBytes)) / b.operators)
+	return reservedPart * float64(min(b.OrderRate(true), blocksPerSecond*blockBytes))
 }
 
 // NewNamespaces returns the number of namespaces per second that free transactions may open at this operator. However
 // small such a transaction is, it adds a row to a proposal, which the leader uploads to every operator.
 func (b Budget) NewNamespaces() float64 {
-	return namespacePart * b.bulk() / (rowBytes * b.operators) / b.operators
+	return namespacePart * b.bulk() / (rowBytes * (b.operators + b.leaves)) / b.operators
 }
 
 // FreeLists returns the number of free lists per second that this operator may create, if the given number of operators
@@ -102,8 +112,12 @@ func (b Budget) SupplyBytes() int { return b.bytesIn(b.meter.RoundTrip() / 2) }
 // CopyBytes returns the most that a node sends as whole copies of one payload.
 func (b Budget) CopyBytes() int { return b.bytesIn(copiesBurst) }
 
-// PayloadBytes returns the size limit of a payload that the leader sends in shares.
+// PayloadBytes returns the size limit of a payload that the leader sends in shares. A leader with hubs sends the whole
+// payload to each of them instead.
 func (b Budget) PayloadBytes(viewTimeout time.Duration) int {
+	if b.hub {
+		return int(payloadPart * float64(b.bytesIn(viewTimeout)) / max(1, b.operators-1))
+	}
 	if b.IsFast() {
 		return math.MaxInt
 	}
