@@ -41,12 +41,13 @@ const backlogBlocks = 3
 
 // newBatches creates the batch exchange, which has a quorum store pending transactions in groups called batches.
 func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
+	holders := batches.NewHolders(n.tables)
 	x, err := batches.New(batches.Config{
-		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: n.deps.crypto(), Signer: n.signer,
+		Self: n.self, Domain: n.deps.Start.Domain, Committees: holders, Crypto: n.deps.crypto(), Signer: n.signer,
 		Pool: p, Filled: p.Aged(), Chain: decidedIndex{n.disk}, Peers: n.deps.batchPeers(n.network),
-		Network: batches.Link{Network: n.network, Operator: n.tables.Operator},
+		Network: batches.Link{Network: n.network, Operator: holders.Operator},
 		Blame: func(a batch.Author, err error) {
-			if operator, ok := n.tables.Operator(a.Epoch, a.Operator); ok && operator != n.self {
+			if operator, ok := holders.Operator(a.Epoch, a.Operator); ok && operator != n.self {
 				n.network.Cut(operator, p2p.Reason(verify.BadSignature), err.Error())
 			}
 		},
@@ -57,7 +58,7 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
 		Epoch:  n.tip.Slot.Epoch,
-	}, n.tables.Newest().N())
+	}, batches.Count(n.tables.Newest()))
 	if err != nil {
 		return nil, err
 	}

@@ -63,7 +63,7 @@ func (ex *Exchange) receiveRequest(from types.Address, h *twohop.Header, p twoho
 	// The author may enter an epoch a moment before this node does, so accept the next epoch too.
 	now, open := ex.current()
 	com, known := ex.cfg.Committees.Committee(h.Author.Epoch)
-	if !open || !known || h.Author.Epoch > now+1 || h.Author.Epoch+1 < now {
+	if !open || !known || h.Author.Epoch > now+1 || ex.hasExpired(h.Author.Epoch) {
 		return nil
 	}
 	if author, ok := com.Index(from); !ok || author != h.Author.Operator {
@@ -256,7 +256,7 @@ func (ex *Exchange) acceptHeld(from types.Address, encoded []byte) {
 }
 
 // expirePieces frees the pieces of batches that were not completed, until ctx ends. Those that have a certificate are
-// fetched whole.
+// fetched whole. It returns early if the disk fails.
 func (ex *Exchange) expirePieces(ctx context.Context) error {
 	ticker := time.NewTicker(expireInterval)
 	defer ticker.Stop()
@@ -265,6 +265,9 @@ func (ex *Exchange) expirePieces(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-ticker.C:
+		}
+		if err := ex.expireForHubs(); err != nil {
+			return err
 		}
 		ex.expireEarly()
 		for _, cert := range ex.buffers.Expire(time.Now()) {

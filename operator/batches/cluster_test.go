@@ -40,6 +40,9 @@ type cluster struct {
 	links      *slowLinks // if it is set, batches are sent in two hops
 	// firstProtocol is the protocol of epoch 0, or 0 for the latest one. The later epochs always run the latest one.
 	firstProtocol types.Protocol
+	hubs          [][]types.OperatorIndex // the hubs of the first epochs, or nil for an epoch without any
+	startEpoch    types.Epoch             // Config.Epoch
+	holders       *Holders
 
 	mu    sync.Mutex // guards fault
 	fault func(k Kind, from, to types.OperatorIndex, response []byte) ([]byte, error)
@@ -113,6 +116,12 @@ func (cl *cluster) start(epoch types.Epoch, stakes []types.Weight) {
 		w.tables = append(w.tables, first.WithEpoch(e, types.Hash{8}))
 		first = first.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
 	}
+	for e, hubs := range w.hubs {
+		if hubs != nil {
+			w.tables[e] = withHubs(w.tables[e].(*committee.Committee), hubs)
+		}
+	}
+	w.holders = NewHolders(w.tables)
 	for _, a := range w.nodes {
 		a.start(epoch)
 	}
@@ -123,8 +132,8 @@ func (r *replica) start(e types.Epoch) {
 	t := r.w.t
 	t.Helper()
 	r.pool, r.filled = mempool.New(mempool.DefaultLimits()), make(chan struct{}, 1)
-	x, err := New(Config{Self: address(r.i), Domain: domain, Committees: r.w.tables, Crypto: r, Signer: r, Network: r,
-		Pool: r, Filled: r.filled, Peers: r.peers(),
+	x, err := New(Config{Self: address(r.i), Domain: domain, Committees: r.w.holders, Crypto: r, Signer: r, Network: r,
+		Pool: r, Filled: r.filled, Peers: r.peers(), Epoch: r.w.startEpoch,
 		Chain: r, Dir: r.dir, Blame: r.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
 		Pause: time.Millisecond, Backlog: backlog, Bytes: r.w.batchBytes, Gather: r.w.gather}, len(r.w.nodes))
 	must(t, err)
@@ -148,8 +157,11 @@ func (r *replica) start(e types.Epoch) {
 }
 
 // Ask implements Network by calling the peer's Serve, and applies the injected faults.
-func (r *replica) Ask(ctx context.Context, k Kind, _ types.Epoch, to types.OperatorIndex,
+func (r *replica) Ask(ctx context.Context, k Kind, e types.Epoch, to types.OperatorIndex,
 	request []byte) ([]byte, error) {
+	if operator, ok := r.w.holders.Operator(e, to); ok {
+		to = types.OperatorIndex(operator[1])
+	}
 	r.w.mu.Lock()
 	other, hurt := r.w.nodes[to].x, r.w.fault
 	r.w.mu.Unlock()

@@ -28,6 +28,9 @@
 // still ordered once. If an author crashes, its batch may be certified without its knowledge, and leaders still order
 // it. After a restart, an author announces the certificates of its pending batches again.
 //
+// In an epoch with hubs, only they exchange batches, and more than half of them form a quorum (see Holders). Its
+// batches expire when it ends, and so do those of the epoch before it (standin.go).
+//
 // An Exchange is safe for concurrent use, and Run owns its goroutines. The caller provides the network, the mempool and
 // the chain.
 package batches

@@ -83,7 +83,7 @@ type Chain interface {
 type Config struct {
 	Self       types.Address
 	Domain     types.Domain
-	Committees verify.Committees
+	Committees verify.Committees // a *Holders, if an epoch may have hubs
 	Crypto     verify.Crypto
 	Signer     Signer
 	Network    Network
@@ -176,6 +176,8 @@ type Exchange struct {
 	mu        sync.Mutex // guards the fields below
 	pool      *batch.Pool
 	epoch     types.Epoch
+	first     types.Epoch // the oldest epoch whose batches are accepted
+	standIns  []standIn
 	open      bool
 	seq       uint64
 	early     earlyState
@@ -276,35 +278,25 @@ func (ex *Exchange) dropBatches(done []types.Hash) error {
 	return errors.Join(errs...)
 }
 
-// EnterEpoch sets the current epoch, which never decreases. Batches are accepted for this epoch and the previous one.
-// Unordered transactions from older batches return to the mempool, to be batched again.
+// EnterEpoch sets the current epoch, which never decreases. Batches are accepted for this epoch, and for the previous
+// one unless either has hubs. Unordered transactions from older batches return to the mempool, to be batched again.
 func (ex *Exchange) EnterEpoch(e types.Epoch) error {
 	ex.mu.Lock()
 	e = max(e, ex.epoch)
 	ex.epoch, ex.open = e, true
-	gone, orphans := ex.pool.Expire(e - min(e, 1))
+	var gone []batch.Expired
+	var orphans []payload.Transaction
+	if !ex.changesHubs(e) {
+		ex.first = max(ex.first, e-min(e, 1))
+		gone, orphans = ex.pool.Expire(ex.first)
+	}
 	waiting := ex.nextEpoch
 	ex.nextEpoch = nil
 	ex.mu.Unlock()
 	for _, a := range waiting {
 		ex.enqueue(a)
 	}
-	var errs []error
-	var expired []types.Hash
-	for _, g := range gone {
-		expired = append(expired, g.Batch.Hashes()...)
-		errs = append(errs, ex.disk.drop(g.Digest))
-	}
-	if pool, ok := ex.cfg.Pool.(Requeuer); ok {
-		pool.Requeue(e, expired, orphans)
-	} else {
-		ex.cfg.Pool.Reclaim(expired)
-		for _, tx := range orphans {
-			ex.cfg.Pool.Restore(tx)
-		}
-	}
-	notify(ex.freed)
-	return errors.Join(errs...)
+	return errors.Join(ex.requeue(e, gone, nil, orphans), ex.expireForHubs())
 }
 
 // current returns the epoch for new batches, or false if EnterEpoch has not been called.
@@ -317,14 +309,21 @@ func (ex *Exchange) current() (types.Epoch, bool) {
 // acceptingCommittee returns the committee of epoch e. The error wraps ErrEpoch if batches are not accepted for it.
 func (ex *Exchange) acceptingCommittee(e types.Epoch) (verify.Committee, error) {
 	now, ok := ex.current()
-	if !ok || e > now || e+1 < now {
+	if !ok || e > now || ex.hasExpired(e) {
 		return nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
 	com, ok := ex.cfg.Committees.Committee(e)
-	if !ok {
+	if !ok || ex.isLeaf(com) {
 		return nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
 	return com, nil
+}
+
+// hasExpired reports whether the batches of epoch e have been dropped.
+func (ex *Exchange) hasExpired(e types.Epoch) bool {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	return e < ex.first
 }
 
 // Watch returns a channel that is signaled when the transactions to propose may have changed. Call it before Run.

@@ -194,7 +194,10 @@ func (ex *Exchange) admit(digest types.Hash, b *batch.Batch, encoded []byte) err
 		return err
 	}
 	ex.mu.Lock()
-	err := ex.pool.Add(digest, b)
+	var err error = &batch.Refusal{Reason: batch.AuthorFull} // An epoch that has just expired has no quota.
+	if b.Author.Epoch >= ex.first {
+		err = ex.pool.Add(digest, b)
+	}
 	ex.mu.Unlock()
 	var refusal *batch.Refusal
 	// concurrent batches have used up the space meanwhile

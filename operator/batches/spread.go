@@ -63,11 +63,16 @@ func (ex *Exchange) usesTwoHops(com verify.Committee) bool {
 	if ex.cfg.Peers == nil || com.Protocol() < protocolTwoHop || com.N() < minTwoHopOperators {
 		return false
 	}
-	return !ex.budget(com).IsFast() // On fast links, sending a batch whole saves processor time.
+	// On fast links, sending a batch whole saves processor time. With hubs, all transactions go into batches, and their
+	// copies would fill even those links.
+	return isHubs(com) || !ex.budget(com).IsFast()
 }
 
 // budget returns this node's budget in a committee. Config.Peers must not be nil.
 func (ex *Exchange) budget(com verify.Committee) capacity.Budget {
+	if hubs, ok := com.(*hubCommittee); ok {
+		return capacity.In(ex.cfg.Peers, hubs.table)
+	}
 	return capacity.For(ex.cfg.Peers, com.N())
 }
 

@@ -1,0 +1,200 @@
+package batches
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
+)
+
+// hubTable returns a table of n operators with hubs, which are drawn from the given operators, or from all.
+func hubTable(t *testing.T, n int, dialable []types.OperatorIndex) *committee.Committee {
+	t.Helper()
+	members, random := make([]committee.Member, n), rand.NewChaCha8([32]byte{})
+	for i := range members {
+		key, err := bls.NewSecretKey(random)
+		must(t, err)
+		members[i] = committee.Member{Operator: types.Address{0xAA, byte(i), byte(i >> 8)}, Key: key.Public(), Weight: 1}
+	}
+	c, err := committee.New(0, types.Hash{7}, members)
+	must(t, err)
+	return withHubs(c, dialable)
+}
+
+func withHubs(c *committee.Committee, dialable []types.OperatorIndex) *committee.Committee {
+	var set types.Bitmap
+	for i := range types.OperatorIndex(c.N()) {
+		if dialable == nil || slices.Contains(dialable, i) {
+			set = set.With(i)
+		}
+	}
+	return c.WithTerms(committee.Terms{Protocol: types.ProtocolLatest, Dialable: types.SetOf(set)})
+}
+
+// span returns the operators from first to last.
+func span(first, last types.OperatorIndex) (list []types.OperatorIndex) {
+	for i := first; i <= last; i++ {
+		list = append(list, i)
+	}
+	return list
+}
+
+// newHubCluster returns 20 operators in epoch 0. hubs lists the hubs of the first epochs, or nil for a mesh.
+func newHubCluster(t *testing.T, stakes []types.Weight, alter func(from, to types.OperatorIndex, m *twohop.Message) bool,
+	hubs ...[]types.OperatorIndex) *cluster {
+	t.Helper()
+	w := &cluster{t: t, hubs: hubs, links: &slowLinks{alter: alter, uploaded: map[types.OperatorIndex]int{}}}
+	w.start(0, append(stakes, equalStakes(20-len(stakes))...))
+	return w
+}
+
+func TestHubsCertifyBatchWithMoreThanHalfOfThemWhateverTheirStake(t *testing.T) {
+	for online, certified := range map[types.OperatorIndex]bool{4: false, 5: true} {
+		synctest.Test(t, func(t *testing.T) {
+			stakes := append(equalStakes(19), 1000)
+			w := newHubCluster(t, stakes, func(_, to types.OperatorIndex, _ *twohop.Message) bool {
+				if to < 12 {
+					t.Errorf("leaf %d was sent a message", to)
+				}
+				return true
+			}, span(12, 19))
+			for _, r := range w.nodes[12+online:] {
+				r.stop()
+			}
+			must(t, w.nodes[0].submit(tx(1, "at a leaf")))
+			must(t, w.nodes[12].submit(tx(1, string(make([]byte, 60_000)))))
+			time.Sleep(10 * time.Second)
+			if waiting, err := w.nodes[13].x.Waiting(10); err != nil || len(waiting) > 1 || len(waiting) == 1 != certified {
+				t.Errorf("with %d of 8 hubs, %d transactions are certified: %v", online, len(waiting), err)
+			}
+			for _, leaf := range w.nodes[:12] {
+				if leaf.x.Bytes() > 0 {
+					t.Errorf("leaf %d holds a batch", leaf.i)
+				}
+			}
+		})
+	}
+}
+
+func TestHubFetchesMissingBatchFromProposerAndLeafDoesNot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newHubCluster(t, nil, func(_, to types.OperatorIndex, _ *twohop.Message) bool { return to != 19 },
+			span(12, 19))
+		must(t, w.nodes[14].submit(tx(1, "a")))
+		w.nodes[15].certified(1)
+		proposal, _, err := w.nodes[15].x.Propose(nil, 1000)
+		must(t, err)
+		w.faults(func(_ Kind, from, to types.OperatorIndex, response []byte) ([]byte, error) {
+			if from != 19 || to != 15 {
+				t.Errorf("operator %d sent a request to %d", from, to)
+			}
+			return response, nil
+		})
+		_, err = w.nodes[19].x.Resolve(t.Context(), 0, 15, proposal.Refs, 1000)
+		must(t, err)
+		if _, err := w.nodes[0].x.Resolve(t.Context(), 0, 15, proposal.Refs, 1000); !errors.Is(err, ErrEpoch) {
+			t.Errorf("a leaf resolved references with the result %v", err)
+		}
+	})
+}
+
+// changeHubs certifies a transaction at operator 0, and then starts epoch 1, in which operators 0 to 15 are leaves.
+func changeHubs(t *testing.T, before []types.OperatorIndex) *cluster {
+	t.Helper()
+	w := newHubCluster(t, nil, nil, before, span(16, 19))
+	must(t, w.nodes[0].submit(tx(1, "a")))
+	time.Sleep(time.Second)
+	w.nodes[15].certified(1)
+	for _, r := range w.nodes {
+		must(t, r.x.EnterEpoch(1))
+	}
+	return w
+}
+
+// copies returns the number of operators whose mempool has a transaction.
+func (cl *cluster) copies() (n int) {
+	for _, r := range cl.nodes {
+		r.mu.Lock()
+		n += r.pool.Len()
+		r.mu.Unlock()
+	}
+	return n
+}
+
+func TestChangeOfHubsReturnsTransactionsToAuthorAndThenToFewSigners(t *testing.T) {
+	for _, before := range [][]types.OperatorIndex{span(0, 15), nil} {
+		t.Run(fmt.Sprintf("%d hubs before", len(before)), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := changeHubs(t, before)
+				if w.nodes[0].waitingInPool() != 1 || w.copies() != 1 || w.nodes[15].x.Bytes() > 0 {
+					t.Fatalf("%d copies, want the author's alone and no batch", w.copies())
+				}
+				if time.Sleep(standInDelay + expireInterval); w.copies() != 2 {
+					t.Errorf("%d copies after the first delay, want 2", w.copies())
+				}
+				if time.Sleep(time.Minute); w.copies() != 1+standIns {
+					t.Errorf("%d copies in the end, want %d", w.copies(), 1+standIns)
+				}
+			})
+		})
+	}
+}
+
+// After a restart, only the author's batch has the transactions that it has accepted.
+func TestChangeOfHubsReturnsRestoredBatchWithoutCertificate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newHubCluster(t, nil, func(_, _ types.OperatorIndex, _ *twohop.Message) bool { return false },
+			span(0, 3), span(16, 19))
+		author := w.nodes[0]
+		must(t, author.submit(tx(1, "a")))
+		time.Sleep(linkDelay)
+		for _, r := range w.nodes[:4] {
+			r.stop()
+		}
+		author.start(0)
+		if must(t, author.x.EnterEpoch(1)); author.waitingInPool() != 1 {
+			t.Error("the transaction is lost")
+		}
+	})
+}
+
+// A leaf cannot tell whether those transactions have been ordered since.
+func TestLeafDropsRestoredBatchesOfEarlierHubs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newHubCluster(t, nil, nil, span(0, 3), span(16, 19))
+		author := w.nodes[0]
+		must(t, author.submit(tx(1, "a")))
+		author.certified(1)
+		author.stop()
+		w.startEpoch = 1
+		author.start(1)
+		if time.Sleep(time.Minute); author.waitingInPool() > 0 || author.x.Bytes() > 0 {
+			t.Error("the transaction was kept")
+		}
+	})
+}
+
+func TestHubRejectsBatchOfEarlierHubs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newHubCluster(t, nil, nil, span(0, 3), span(0, 3))
+		must(t, w.nodes[1].x.EnterEpoch(1))
+		late, err := makeBatch(batch.Author{}, 1, []payload.Transaction{tx(1, "a")})
+		must(t, err)
+		if _, err := w.nodes[1].x.Serve(t.Context(), Disperse, address(0), late.Encode()); !errors.Is(err, ErrEpoch) {
+			t.Errorf("got %v, want ErrEpoch", err)
+		}
+		if err := w.nodes[1].x.admit(late.Digest(), late, late.Encode()); err == nil || w.nodes[1].x.Bytes() > 0 {
+			t.Error("a batch that was checked before the change is pending")
+		}
+	})
+}

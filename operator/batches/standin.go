@@ -1,0 +1,142 @@
+package batches
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// This file expires batches when the hubs change. The new hubs do not have the batches of the previous epoch, so each
+// author submits its transactions again. In case it is offline, a few signers of the certificate do the same later.
+
+const (
+	// standIns is the number of signers that submit a batch's transactions again. It is not all of them, because a leaf
+	// does not see that the transactions are final, and so sends its copy in any case.
+	standIns = 8
+	// standInDelay is the time between two of them, and between the author and the first one.
+	standInDelay = 2 * time.Second
+)
+
+// standIn holds the transactions of another operator's expired batch.
+type standIn struct {
+	due time.Time
+	txs []payload.Transaction
+}
+
+// changesHubs reports whether epoch e or the one before it has hubs.
+func (ex *Exchange) changesHubs(e types.Epoch) bool {
+	now, _ := ex.cfg.Committees.Committee(e)
+	before, _ := ex.cfg.Committees.Committee(e - min(e, 1))
+	return isHubs(now) || isHubs(before)
+}
+
+// expireForHubs drops the batches of earlier epochs if the current one has changed the hubs, and returns the
+// transactions whose turn has come to the mempool. It is also called regularly, because a starting node enters its
+// epoch before it has loaded the stake table.
+func (ex *Exchange) expireForHubs() error {
+	e, _ := ex.current()
+	changes := ex.changesHubs(e)
+	ex.mu.Lock()
+	var gone []batch.Expired
+	if changes && ex.first < e {
+		ex.scheduleStandIns(e)
+		gone, _ = ex.pool.Expire(e)
+		ex.first, ex.awaitingSince = e, time.Time{}
+		ex.extraDelay.Store(0)
+	}
+	var due []payload.Transaction
+	ex.standIns = slices.DeleteFunc(ex.standIns, func(s standIn) bool {
+		if time.Now().Before(s.due) {
+			return false
+		}
+		due = append(due, s.txs...)
+		return true
+	})
+	ex.mu.Unlock()
+	if len(gone)+len(due) == 0 {
+		return nil
+	}
+	return ex.requeue(e, gone, payload.Hashes(due), due)
+}
+
+// scheduleStandIns keeps the transactions of the batches before epoch e that this node must submit again. The caller
+// must hold the mutex.
+func (ex *Exchange) scheduleStandIns(e types.Epoch) {
+	digests := ex.pool.Digests()
+	slices.SortStableFunc(digests, func(x, y types.Hash) int { // Keep each author's order.
+		a, _ := ex.pool.Get(x)
+		b, _ := ex.pool.Get(y)
+		return cmp.Compare(a.Seq, b.Seq)
+	})
+	for _, digest := range digests {
+		b, cert := ex.pool.Get(digest)
+		// A restart can restore batches that had already expired. Their transactions may be in blocks that this node
+		// has not indexed, because it was a leaf.
+		if b.Author.Epoch >= e || b.Author.Epoch < ex.cfg.Epoch && ex.changesHubs(ex.cfg.Epoch) {
+			continue
+		}
+		if turn, ok := ex.turnFor(b.Author, cert); ok {
+			ex.addStandIn(b, time.Duration(turn)*standInDelay)
+		}
+	}
+}
+
+// addStandIn keeps a batch's transactions that are not final for the given time. The caller must hold the mutex.
+func (ex *Exchange) addStandIn(b *batch.Batch, delay time.Duration) {
+	s := standIn{due: time.Now().Add(delay)}
+	for i, h := range b.Hashes() {
+		if !ex.pool.Ordered(nil, h) {
+			s.txs = append(s.txs, b.Transactions()[i])
+		}
+	}
+	ex.standIns = append(ex.standIns, s)
+}
+
+// turnFor returns 0 if this node is a batch's author, and otherwise its position among the signers after the author.
+// It returns false if this node is not one of the first standIns. The certificate may be nil.
+func (ex *Exchange) turnFor(author batch.Author, cert *types.AvailabilityCert) (turn int, ok bool) {
+	com, known := ex.cfg.Committees.Committee(author.Epoch)
+	if !known {
+		return 0, false
+	}
+	self, member := com.Index(ex.cfg.Self)
+	if !member || self == author.Operator || cert == nil {
+		return 0, member && self == author.Operator
+	}
+	for i := range othersAfter(com, author.Operator) {
+		if !cert.Signers.Has(i) {
+			continue
+		}
+		if turn++; i == self || turn == standIns {
+			return turn, i == self
+		}
+	}
+	return 0, false
+}
+
+// requeue deletes the batches that have expired in epoch e. It returns their transactions and those in more to the
+// mempool, which gets the orphans first.
+func (ex *Exchange) requeue(e types.Epoch, gone []batch.Expired, more []types.Hash,
+	orphans []payload.Transaction) error {
+	var errs []error
+	var expired []types.Hash
+	for _, g := range gone {
+		expired = append(expired, g.Batch.Hashes()...)
+		errs = append(errs, ex.disk.drop(g.Digest))
+	}
+	if pool, ok := ex.cfg.Pool.(Requeuer); ok {
+		pool.Requeue(e, append(expired, more...), orphans)
+	} else {
+		ex.cfg.Pool.Reclaim(expired)
+		for _, tx := range orphans {
+			ex.cfg.Pool.Restore(tx)
+		}
+	}
+	notify(ex.freed)
+	return errors.Join(errs...)
+}
