@@ -191,7 +191,7 @@ func (n *Node) openProposer() error {
 		MinInterval: timing.MinBlockInterval, ViewTimeout: timing.ViewTimeout, Tables: n.tables, Disk: n.disk,
 		Data: n.data, Batches: n.batches, Pool: n.pool, Buyer: buyer, Wrap: n.deps.wrapComposer(), Network: n.network,
 		Signer: n.signer, Silent: n.mustObserve, Progress: n.progress, Metrics: n.metrics, Now: n.deps.Now,
-		Seller: seller,
+		Seller: seller, Log: n.deps.Log,
 	})
 	return nil
 }

@@ -65,6 +65,7 @@ type payloadComposer struct {
 	ancestors func(context.Context, []hotshot.Store) (ancestorHashes []types.Hash, known bool, err error)
 	// shareLimit returns the size limit of a payload that is sent in shares, and whether the links are slow.
 	shareLimit func() (limit int, slow bool)
+	hasHubs    func(types.Epoch) bool // It may be nil.
 
 	sale sale // The last sale.
 }
@@ -78,6 +79,7 @@ type draft struct {
 	ancestors []types.Hash
 	limit     int  // The size limit, unless the payload consists of references.
 	batching  bool // Set if batches are pending on slow links, where uploading them in shares is expensive.
+	hubs      bool // Set if every hub needs a copy of a payload without references, so nothing may exceed the limit.
 
 	duties    int               // The number of duty transactions, which are the first in txs.
 	paid      int               // The bytes that were sold.
@@ -97,7 +99,8 @@ func (c *payloadComposer) Compose(ctx context.Context, r *hotshot.BuildPayload) 
 	}
 	limit, slow := c.shareLimit()
 	d := &draft{packer: newPacker(), c: c, request: r, priority: priorityOf(r.Slot), ancestors: ancestors,
-		limit: min(limit, c.limit), batching: slow && c.batches.Bytes() > 0}
+		limit: min(limit, c.limit), batching: slow && c.batches.Bytes() > 0,
+		hubs: c.hasHubs != nil && c.hasHubs(r.Slot.Epoch)}
 	for _, source := range []func(context.Context) (*Payload, error){
 		d.addDuties, d.sellSpace, d.selectBatches, d.favorForwarded, d.buyPayload, d.addBatches, d.addPending,
 	} {
@@ -211,7 +214,7 @@ func (d *draft) addPending(context.Context) (*Payload, error) {
 func (d *draft) packPending() error {
 	// Take even what exceeds d.limit, or the payload builder would keep asking for a payload with it.
 	pending, err := d.takePending(d.c.forwarded.take(d.request.Slot), d.c.limit-d.size)
-	mayExceed := d.priority == forwardedFirst || !d.request.Slot.Era.Steady()
+	mayExceed := d.priority == forwardedFirst && !d.hubs || !d.request.Slot.Era.Steady()
 	var small txList
 	for i, tx := range pending.txs {
 		switch {

@@ -42,6 +42,7 @@ type payloadDisperser struct {
 	sends       chan *availability.Prepared
 	// tagRecipients returns the operators that need the transaction tags of a view's payload, or nil for all.
 	tagRecipients func(types.Slot) []types.OperatorIndex
+	hasHubs       func(types.Epoch) bool // Nothing is sent in advance in such an epoch.
 }
 
 // Disperse implements disperser. When it returns, this node's shares are stored. If the payload is large, the other
@@ -59,7 +60,7 @@ func (pd *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	pd.layer.SetTransactions(slot.Epoch, p.Claim.Commitment, d.data, d.txs)
 	p.Annotate(d.note().Encode(), false)
 	p.LimitNote(pd.tagRecipients(slot))
-	if len(d.data) < largePayload || !slot.Era.Steady() {
+	if len(d.data) < largePayload || !slot.Era.Steady() || pd.hasHubs(slot.Epoch) {
 		return p.Claim.Commitment, nil, nil
 	}
 	select {

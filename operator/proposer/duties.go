@@ -245,7 +245,7 @@ func (p *Proposer) sendDuties(ctx context.Context) error {
 		sent := false
 		for ahead := range dutyLeaders {
 			_, leader, known := p.forwarder.leaderAhead(ahead)
-			if !known {
+			if !known || p.isLeaf() {
 				break
 			}
 			if txs := p.duties.unsent(p.cfg.Self, leader, p.isUndecided); len(txs) > 0 {

@@ -31,10 +31,22 @@ func (p *Pool) Requeue(e types.Epoch, expired []types.Hash, orphans []payload.Tr
 	p.notifyWatchers()
 }
 
+// releaseExpired records that all blocks before epoch e are indexed, so that Requeue does not wait for a block of e.
+func (p *Pool) releaseExpired(e types.Epoch) {
+	p.mu.Lock()
+	changed := p.readBefore < e
+	p.readBefore = max(p.readBefore, e)
+	p.reclaimExpired()
+	p.mu.Unlock()
+	if changed {
+		p.notifyWatchers()
+	}
+}
+
 // reclaimExpired releases the transactions that Requeue need no longer hold back. The caller must hold mu.
 func (p *Pool) reclaimExpired() {
 	for e, txs := range p.expired {
-		if e <= p.settledThrough.Epoch {
+		if e <= max(p.settledThrough.Epoch, p.readBefore) {
 			p.value.Reclaim(txs)
 			delete(p.expired, e)
 			notify(p.aged)

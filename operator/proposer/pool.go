@@ -36,6 +36,7 @@ type Pool struct {
 	ages           pendingAges
 	settledThrough types.Rank                   // The view of the latest indexed block.
 	expired        map[types.Epoch][]types.Hash // See Requeue.
+	readBefore     types.Epoch                  // See releaseExpired.
 }
 
 // poolTick records how many transactions had arrived and how many views had passed at one of the pool's periodic age

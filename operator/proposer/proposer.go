@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -48,6 +49,7 @@ type Config struct {
 	Progress    *progress.Progress
 	Metrics     *progress.Metrics
 	Now         func() time.Time
+	Log         zerolog.Logger
 }
 
 // Proposer builds this node's payloads, and forwards its pending transactions to leaders whose turn comes before its
@@ -75,7 +77,7 @@ func New(cfg Config) *Proposer {
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
 	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor,
-		link: capacity.Link{}}
+		link: capacity.Link{}, isLeaf: p.isLeaf}
 	if peers := cfg.Batches.Peers(); peers != nil {
 		p.resender.link = peers
 	}
@@ -88,14 +90,14 @@ func New(cfg Config) *Proposer {
 	p.own = &payloadComposer{limit: cfg.Limit, largest: int(cfg.Params.MaxPayload / hotshot.FullPart),
 		viewTimeout: cfg.ViewTimeout, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches, duties: p.duties,
 		buyer: cfg.Buyer, seller: cfg.Seller, past: &p.past, collect: p.router.collect, parts: p.Parts,
-		ancestors: ancestors.list, shareLimit: p.shareLimit}
+		ancestors: ancestors.list, shareLimit: p.shareLimit, hasHubs: p.hasHubs}
 	p.composer = p.own
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.composer)
 	}
 	dispatcher := p.newDispatcher()
 	p.disperser = &payloadDisperser{dispatcher: dispatcher, layer: cfg.Data, viewTimeout: cfg.ViewTimeout,
-		sends: make(chan *availability.Prepared, maxDispersals), tagRecipients: p.tagRecipients}
+		sends: make(chan *availability.Prepared, maxDispersals), tagRecipients: p.tagRecipients, hasHubs: p.hasHubs}
 	p.builder = newPayloadBuilder(cfg.Pool, cfg.Batches.Watch(), p.forwarded, p.composer, p.disperser, cfg.MinInterval,
 		cfg.Now)
 	p.builder.selectsLate, p.builder.viewTime = p.selectsLate, p.viewTime
@@ -110,8 +112,9 @@ func New(cfg Config) *Proposer {
 
 // twoHopCommittee implements router.committee.
 func (p *Proposer) twoHopCommittee() (com *committee.Committee, author bool) {
-	if _, author = p.batchState(); p.cfg.Batches.TwoHops() {
-		com, _ = p.cfg.Tables.Table(p.cfg.Progress.Epoch())
+	e := p.cfg.Progress.Epoch()
+	if _, author = p.batchState(); p.hasHubs(e) || p.cfg.Batches.TwoHops() {
+		com, _ = p.cfg.Tables.Table(e)
 	}
 	return com, author
 }
@@ -122,7 +125,7 @@ func (p *Proposer) shareLimit() (limit int, slow bool) {
 	if com == nil {
 		return p.cfg.Limit, false
 	}
-	return capacity.For(p.cfg.Batches.Peers(), com.N()).PayloadBytes(p.cfg.ViewTimeout), true
+	return capacity.In(p.cfg.Batches.Peers(), com).PayloadBytes(p.cfg.ViewTimeout), true
 }
 
 // viewTime implements payloadBuilder.viewTime. An operator that is a quorum alone waits for no vote, so it waits as
@@ -153,7 +156,7 @@ func (p *Proposer) newDispatcher() *availability.Dispatcher {
 		Mascarpone: p.cfg.Tables.Mascarpone,
 		LeadsSoon: func(slot types.Slot, from types.OperatorIndex) bool {
 			operator, ok := p.cfg.Tables.Operator(slot.Epoch, from)
-			return ok && p.forwarder.leads(slot, operator)
+			return ok && !p.hasHubs(slot.Epoch) && p.forwarder.leads(slot, operator)
 		},
 		Sync: func() error { return p.cfg.Disk.Sync() },
 	}, p.cfg.Data)
@@ -168,6 +171,7 @@ func (p *Proposer) Run(ctx context.Context, deliver func(context.Context, hotsho
 	group.Go(func() error { return p.resender.run(ctx) })
 	group.Go(func() error { return p.sendDuties(ctx) })
 	group.Go(func() error { return p.router.run(ctx) })
+	group.Go(func() error { return p.followHubs(ctx) })
 	group.Go(func() error { return p.cfg.Pool.run(ctx, p.cfg.ViewTimeout, p.cfg.Limit, p.batchState) })
 	group.Go(func() error { return p.reportWaiting(ctx, deliver) })
 	for range maxDispersals {

@@ -28,6 +28,7 @@ type resender struct {
 	// uncertifiedFor returns how long this node's batches have been getting no certificate.
 	uncertifiedFor func() time.Duration
 	link           capacity.Meter
+	isLeaf         func() bool // Reports whether this node only reaches its hubs. It may be nil.
 
 	// Only the goroutine of run accesses these fields.
 	lastSlot  types.Slot
@@ -56,7 +57,7 @@ func (r *resender) resend(ctx context.Context) {
 	pool, now := r.forwarder.pool, r.forwarder.now()
 	after := overdueAfter + r.uploadGrace()
 	before, found := pool.markOverdue(now, after, r.uncertifiedFor() >= after)
-	if !found {
+	if !found || r.isLeaf != nil && r.isLeaf() {
 		r.misses = 0
 		return
 	}

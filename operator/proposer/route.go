@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -24,6 +25,7 @@ const (
 	routeLeader    route = iota // To the next leader, and into a batch if they stay pending.
 	routeBatch                  // Into this node's next batch.
 	routeCollector              // To a collector, which is an operator that batches the transactions of other nodes.
+	routeHubs                   // To this leaf's hubs. The proposer takes no transactions.
 )
 
 const (
@@ -56,7 +58,7 @@ type router struct {
 	pool      *Pool
 	peers     batches.Peers
 	requester p2p.Requester
-	// committee returns the current committee, or nil unless this node's links are slow enough for batches in two hops.
+	// committee returns the current committee, or nil unless it has hubs or this node sends batches in two hops.
 	// The result author reports whether this node can create batches.
 	committee func() (com *committee.Committee, author bool)
 	limit     int           // The size of the pending transactions at which this node accepts none from peers.
@@ -90,7 +92,7 @@ func (r *router) run(ctx context.Context) error {
 			continue // The pool's route does not show that, because another goroutine may have updated it since.
 		}
 		if txs, hashes := r.pool.takeForCollector(busyBytes, maxForwardTxs, !author); len(txs) > 0 {
-			requests.Go(func() { r.sendToCollector(ctx, collector, txs, hashes, com.N(), author) })
+			requests.Go(func() { r.sendToCollector(ctx, collector, txs, hashes, batches.Count(com), author) })
 		}
 	}
 }
@@ -108,10 +110,12 @@ func (r *router) update(com *committee.Committee, author bool) (collector types.
 	switch {
 	case com == nil:
 		way = routeLeader
+	case epochs.RoleIn(com, r.self) == epochs.RoleLeaf:
+		way = routeHubs
 	case own || busy && author:
-	case !busy && r.peers.RoundTrip() < longRoundTrip:
+	case !busy && com.Hubs() == nil && r.peers.RoundTrip() < longRoundTrip:
 		way = routeLeader
-	case !author || r.isCrowded(com.N(), now):
+	case !author || r.isCrowded(batches.Count(com), now):
 		var ok bool
 		if collector, ok = r.collector(com, now); ok {
 			way = routeCollector
@@ -150,7 +154,7 @@ func (r *router) collector(com *committee.Committee, now time.Time) (types.Addre
 }
 
 // sendToCollector asks a collector to batch transactions. If it rejects them, or they are not final in time, they take
-// another route. A collector can therefore only delay a transaction. The committee has n operators.
+// another route. A collector can therefore only delay a transaction. There are n authors at most.
 func (r *router) sendToCollector(ctx context.Context, to types.Address, txs []payload.Transaction, hashes []types.Hash,
 	n int, author bool) {
 	timeout, pause := r.timeout, ownBatchTime

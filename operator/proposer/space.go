@@ -74,8 +74,10 @@ func (d *draft) sellSpace(ctx context.Context) (*Payload, error) {
 }
 
 // isForSale reports whether a builder may be charged for the view. It rejects the claim for a view that has been
-// decided, and would be banned for that.
-func (d *draft) isForSale() bool { return d.request.Slot.Era.Steady() && !d.c.past.has(d.request.Slot) }
+// decided, and would be banned for that. Builders do not work with hubs.
+func (d *draft) isForSale() bool {
+	return !d.hubs && d.request.Slot.Era.Steady() && !d.c.past.has(d.request.Slot)
+}
 
 // saleLimit returns the size limit for a payload with paid data. Its shares go before the pieces of batches, which
 // carry all reserved data. On full links, those pieces cannot catch up before the builders' next turn. The links count

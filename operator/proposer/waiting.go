@@ -10,11 +10,11 @@ import (
 )
 
 // batchState returns the number of views that this node has entered, and whether it may have a quorum store its pending
-// transactions in batches. Only a signing member of the current committee may. Any other node sends its
-// transactions to leaders or to collectors.
+// transactions in batches. Only a signing member of the current committee may, unless it is a leaf. Any other node
+// sends its transactions to leaders, to collectors or to its hubs.
 func (p *Proposer) batchState() (views uint64, member bool) {
 	epoch, views := p.cfg.Progress.EpochAndViews()
-	return views, p.cfg.Tables.Membership(epoch).Member && !p.cfg.Silent()
+	return views, p.cfg.Tables.Membership(epoch).Member && !p.cfg.Silent() && !p.isLeaf()
 }
 
 // reportWaiting tells the state machine which pending transactions a quorum has stored, so that it can detect

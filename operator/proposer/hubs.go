@@ -1,0 +1,42 @@
+package proposer
+
+import (
+	"context"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/epochs"
+)
+
+// This file holds what differs in an epoch with hubs (docs/internals/hubs.md#batches).
+
+// hubsInterval is the time between two checks of the indexer's epoch.
+const hubsInterval = 100 * time.Millisecond
+
+func (p *Proposer) hasHubs(e types.Epoch) bool { return p.cfg.Tables.Hubs(e) != nil }
+
+// isLeaf reports whether this node is a leaf in the current epoch. It then sends nothing to leaders or collectors.
+func (p *Proposer) isLeaf() bool { return p.cfg.Tables.Role(p.cfg.Progress.Epoch()) == epochs.RoleLeaf }
+
+// followHubs releases the transactions of the batches that a change of hubs has expired, until ctx ends. That only
+// waits for the last block of the old epoch, because all transactions that were in flight depend on it.
+func (p *Proposer) followHubs(ctx context.Context) error {
+	ticker := time.NewTicker(hubsInterval)
+	defer ticker.Stop()
+	for warned := false; ; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-ticker.C:
+		}
+		e := p.cfg.Progress.Epoch()
+		if e > 0 && (p.hasHubs(e) || p.hasHubs(e-1)) && p.cfg.Progress.IndexedHeight() >= p.cfg.Params.Last(e-1) {
+			p.cfg.Pool.releaseExpired(e)
+		}
+		if !warned && p.hasHubs(e) && (p.cfg.Buyer != nil || p.cfg.Seller != nil) {
+			warned = true
+			p.cfg.Log.Warn().Uint64("epoch", uint64(e)).
+				Msg("not using the configured block builders, because builders do not work in a network with hubs")
+		}
+	}
+}

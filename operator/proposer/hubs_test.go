@@ -1,0 +1,54 @@
+package proposer
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+func TestRouterWithHubsNeverSendsToLeaders(t *testing.T) {
+	for firstHub, want := range []route{routeBatch, routeHubs} {
+		r := testRouter(t, 8, time.Millisecond)
+		com, _ := r.committee()
+		sockets := slices.Repeat([]string{"socket"}, 8)
+		clear(sockets[:firstHub])
+		com = com.WithTerms(committee.Terms{Protocol: types.ProtocolLatest, Dialable: committee.Dialable(sockets)})
+		addAll(t, r.pool, numbered(0, 1, 100, false))
+		if collector := r.update(com, firstHub == 0); r.pool.route != want || collector != (types.Address{}) {
+			t.Errorf("route %d and collector %s, want route %d", r.pool.route, collector, want)
+		}
+	}
+}
+
+func TestComposerWithHubsBatchesWhatExceedsItsLimitAndUsesNoBuilder(t *testing.T) {
+	c, collected := composerWith(noBatches{}, &lyingBuyer{}), 0
+	c.shareLimit = func() (int, bool) { return 50, true }
+	c.hasHubs = func(types.Epoch) bool { return true }
+	c.collect = func(txs []payload.Transaction, _ []types.Hash) bool { collected += len(txs); return true }
+	for slot := (types.Slot{View: 1}); slot.View <= 8; slot.View++ {
+		c.forwarded.add(slot, numbered(1000, 1, 100, false))
+		if d, _, err := c.Compose(t.Context(), &hotshot.BuildPayload{Slot: slot}); d != nil || err != nil {
+			t.Errorf("view %d has a payload, or failed: %v", slot.View, err)
+		}
+	}
+	if collected != 8 {
+		t.Errorf("%d of 8 transactions went into a batch", collected)
+	}
+}
+
+func TestPoolReleasesExpiredTransactionsOnceEarlierEpochsAreIndexed(t *testing.T) {
+	p, txs := testPool(), numbered(0, 2, 100, false)
+	p.setRoute(routeBatch)
+	p.Requeue(5, payload.Hashes(txs), txs)
+	for e, want := range []int{4: 0, 5: 2} {
+		p.releaseExpired(types.Epoch(e))
+		if lent, _ := p.Lend(1000, 10); len(lent) != want {
+			t.Errorf("%d transactions are released before epoch %d, want %d", len(lent), e, want)
+		}
+	}
+}
