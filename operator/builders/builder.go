@@ -89,6 +89,7 @@ type Builder struct {
 	head     types.Slot       // slot of the last finalized block
 	height   types.Height     // height of the last finalized block, or 0 if unknown
 	leaders  committee.Observed
+	withHubs bool // whether the last finalized block belongs to an epoch with hubs
 	offered  map[types.Slot]*offeredPayload
 	unsold   int                  // consecutive payloads that a leader downloaded but that were not finalized
 	toReview chan *offeredPayload // unused payloads that ReviewUnsold must check for finalized transactions
@@ -107,7 +108,7 @@ func NewBuilder(cfg BuilderConfig) *Builder {
 // Add adds a transaction to the pool and returns its hash. If the pool rejects it, the error is a *mempool.Refusal.
 // It wraps market.ErrBundle if only operators may produce such a transaction.
 func (b *Builder) Add(tx payload.Transaction) (types.Hash, error) {
-	if err := rejectDuties(tx); err != nil {
+	if err := errors.Join(rejectDuties(tx), b.rejectWithHubs()); err != nil {
 		return tx.Hash(), err
 	}
 	b.mu.Lock()
@@ -123,7 +124,7 @@ func (o oversizedBundle) Unwrap() error { return o.error }
 
 // checkBundle returns an error that wraps market.ErrBundle if no payload may contain the bundle.
 func (b *Builder) checkBundle(bundle *market.Bundle) error {
-	err := errors.Join(bundle.Check(b.cfg.MaxBytes), rejectDuties(bundle.Transactions...))
+	err := errors.Join(bundle.Check(b.cfg.MaxBytes), rejectDuties(bundle.Transactions...), b.rejectWithHubs())
 	if err != nil && bundle.Size() > b.cfg.MaxBytes {
 		return oversizedBundle{err}
 	}
@@ -391,8 +392,8 @@ func (b *Builder) DropOrdered(txs []types.Hash) {
 func (b *Builder) NoteDecided(w *types.Words) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.head, b.height = w.Slot, w.Height
-	if com, ok := b.cfg.Tables.Committee(w.Slot.Epoch); ok {
+	b.head, b.height, b.withHubs = w.Slot, w.Height, w.WithHubs()
+	if com, ok := b.cfg.Tables.Committee(w.Slot.Epoch); ok && !b.withHubs {
 		b.leaders.Saw(com, w)
 		b.noteTable(com)
 	}
