@@ -155,13 +155,14 @@ func (n *Network) reserve(l *link) {
 	}
 }
 
-// connectThrough connects to an operator through one of the connected peers. It asks a few at random, so that a
+// connectThrough connects to an operator through a connected peer of its mesh. It asks a few at random, so that a
 // peer that drops relayed traffic is soon replaced, and an offline operator causes little work in a large committee.
 func (n *Network) connectThrough(ctx context.Context, t *target) error {
 	n.mu.Lock()
 	var carriers []*link
 	for _, l := range n.operators {
-		if l.operator != t.operator && !l.circuit && !l.live.overdue.Load() {
+		inMesh := n.known[l.operator].Peering == PeeringMesh
+		if inMesh && l.operator != t.operator && !l.circuit && !l.live.overdue.Load() {
 			carriers = append(carriers, l)
 		}
 	}

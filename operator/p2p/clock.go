@@ -32,7 +32,9 @@ func (n *Network) noteClock(operator types.Address, expiry uint64) time.Duration
 	// The expiry is truncated to whole seconds, so add half a second to center the estimate.
 	r := clockReading{time.Unix(int64(min(expiry, farFuture)), 0).Add(time.Second/2 - proofLife), time.Now()}
 	n.mu.Lock()
-	n.clocks[operator] = r
+	if !n.isGuest(operator) { // A few faulty guests would decide the median of a node with four peers.
+		n.clocks[operator] = r
+	}
 	n.mu.Unlock()
 	if off := n.ClockOffset(); off.Abs() > ClockTolerance {
 		n.clockWarning.Do(func() {

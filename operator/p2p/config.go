@@ -65,7 +65,7 @@ type Handler func(ctx context.Context, from types.Address, class Class, body []b
 
 // Config configures a Network. Limits that are zero take their default values.
 type Config struct {
-	Listen   []string       // Each is "host:port" or a multiaddr. Port 0 picks a free port.
+	Listen   []string       // Each is "host:port" or a multiaddr. Port 0 picks a free port. It may be empty.
 	Announce []string       // The public addresses, if they differ from Listen.
 	Identity crypto.PrivKey // The libp2p key, from LoadIdentity.
 	Domain   types.Domain   // Part of every protocol ID, which separates chains and AVSs.
@@ -193,9 +193,6 @@ func (l *Limits) timeLimit(n int) time.Duration {
 
 func (c *Config) validate() error {
 	var errs []error
-	if len(c.Listen) == 0 {
-		errs = append(errs, errors.New("no listen address"))
-	}
 	if c.Uplink < 0 {
 		errs = append(errs, errors.New("negative uplink speed"))
 	}

@@ -23,28 +23,27 @@ import (
 type target struct {
 	operator types.Address
 	text     string             // The socket as written in the stake table.
-	socket   Socket             // If Addr is nil, the socket is invalid and only the peer can dial.
+	socket   Socket             // If Addr is nil, the socket is missing or invalid.
+	circuits bool               // Set if the operator is dialed through other operators while its socket is unreachable.
 	stop     context.CancelFunc // Stops the goroutine.
 	knownID  peer.ID            // Set by confirmDead for the next dial. Only the goroutine uses it.
 	problem  string             // The error of the last dial. Guarded by Network.mu.
 }
 
-// target returns the existing target if its socket is unchanged, and creates one otherwise. The caller must hold mu.
-func (n *Network) target(operator types.Address, text string, socket Socket) *target {
-	if t := n.targets[operator]; t != nil && t.text == text {
+// target returns the existing target if it is unchanged, and creates one otherwise. The caller must hold mu.
+func (n *Network) target(p Peer, socket Socket, circuits bool) *target {
+	if t := n.targets[p.Operator]; t != nil && t.text == p.Socket && t.circuits == circuits {
 		return t
 	}
-	t := &target{operator: operator, text: text, socket: socket, stop: func() {}}
-	select {
-	case <-n.started:
+	t := &target{operator: p.Operator, text: p.Socket, socket: socket, circuits: circuits, stop: func() {}}
+	if n.isRunning() { // Otherwise Run starts dialing.
 		n.startDialing(t)
-	default: // Run will start dialing.
 	}
 	return t
 }
 
 func (n *Network) startDialing(t *target) {
-	if t.socket.Addr == nil || n.closing {
+	if t.socket.Addr == nil && !t.circuits {
 		return
 	}
 	ctx, cancel := context.WithCancel(n.ctx)
@@ -57,17 +56,17 @@ func (n *Network) startDialing(t *target) {
 }
 
 // keepConnected dials an operator until it is admitted, and again whenever the connection is lost. It uses exponential
-// backoff with jitter, so that a restarted network does not dial in lockstep. The operator with the lower address makes
-// its first attempt immediately, and the other waits, which avoids most simultaneous dials.
+// backoff with jitter, so that a restarted network does not dial in lockstep. In a mesh, the operator with the lower
+// address makes its first attempt immediately, and the other waits, which avoids most simultaneous dials.
 func (n *Network) keepConnected(ctx context.Context, t *target) {
 	limits := &n.cfg.Limits
 	losses := backoff.New(limits.Backoff, limits.BackoffTo)
 	var delay time.Duration
-	if bytes.Compare(n.cfg.Operator[:], t.operator[:]) >= 0 {
+	if t.circuits && bytes.Compare(n.cfg.Operator[:], t.operator[:]) >= 0 {
 		delay = limits.Backoff
 	}
 	for unreachable := false; clock.Sleep(ctx, jitter(delay)) == nil; {
-		if unreachable {
+		if unreachable && t.circuits {
 			_ = n.connectThrough(ctx, t) // If it fails, dialUntilLinked tries again and records the error.
 		}
 		l := n.dialUntilLinked(ctx, t)
@@ -92,7 +91,7 @@ func (n *Network) dialUntilLinked(ctx context.Context, t *target) *link {
 		resumed := n.dialsResumed()
 		err := n.connect(ctx, t)
 		unreachable := errors.As(err, new(*unreachableError))
-		if unreachable && !n.IsConnected(t.operator) {
+		if unreachable && t.circuits && !n.IsConnected(t.operator) {
 			err = errors.Join(err, n.connectThrough(ctx, t))
 		}
 		if !unreachable && !reached { // The backoff of an outage must not apply to the first failed handshake after it.
@@ -184,6 +183,9 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 	}
 	if n.cfg.Now().Before(until) {
 		return offense(ReasonBanned, "until %s", until.Format(time.TimeOnly))
+	}
+	if t.socket.Addr == nil {
+		return &unreachableError{t.socket, errors.New("the operator has no socket")}
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()

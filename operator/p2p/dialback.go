@@ -59,6 +59,9 @@ func (n *Network) witnesses(version int) (chosen []witness, majority int) {
 	defer n.mu.Unlock()
 	var others []witness
 	for operator, l := range n.operators {
+		if l.usage.guest.Load() {
+			continue // Guests choose this node, so a few faulty operators could be the majority.
+		}
 		able := version == 0 || !isCircuit(l.conn) && ipVersion(l.conn.RemoteMultiaddr()) == version
 		if t := n.targets[operator]; t != nil && ipVersion(t.socket.Addr) == version {
 			able = true

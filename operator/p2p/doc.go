@@ -12,6 +12,9 @@
 //
 // # Connections
 //
+// The caller decides which admitted operators are kept connected (peers.go). The others are dialed for requests, and
+// share a few places (guests.go).
+//
 // Sockets use BBR if the system allows it (wire.go). A connection that dies silently is replaced within seconds
 // (liveness.go), and so are all connections after an outage (outage.go). The node can ask its router to forward its
 // port (portmapping.go).

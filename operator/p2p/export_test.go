@@ -82,3 +82,6 @@ func (n *Network) CloseConnections() {
 		n.closeLink(l)
 	}
 }
+
+// MaxGuests is the number of places that guests share.
+const MaxGuests = maxGuests

@@ -145,7 +145,8 @@ func finishHandshake(s network.Stream, own []byte) error {
 		return fmt.Errorf("read verdict: %w", err)
 	}
 	if answer[0] != 1 {
-		return errors.New("the peer rejected this node: it does not know the key yet, or has banned it")
+		return errors.New("the peer rejected this node: it does not know the key yet, or has banned it, " +
+			"or has no free place")
 	}
 	return nil
 }

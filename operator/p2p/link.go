@@ -26,6 +26,7 @@ type link struct {
 	conn          network.Conn
 	circuit       bool // Set if the connection is relayed by another operator.
 	live          liveness
+	usage         usage
 	since         time.Time
 	queues        [allClasses]*queue
 	budgets       [allClasses]*budget
@@ -56,6 +57,10 @@ func (n *Network) expect(conn network.Conn, operator types.Address) (*link, erro
 		return nil, offense(ReasonBanned, "until %s", until.Format(time.TimeOnly))
 	}
 	delete(n.bans, operator)
+	needsPlace := n.isGuest(operator) && n.links[conn.RemotePeer()] == nil && !n.isDemanded(operator)
+	if needsPlace && !n.freePlaces(1, yieldsToPeer) {
+		return nil, offense(ReasonBusy, "all places for guests are in use")
+	}
 	l := n.newLink(conn, operator)
 	if old := n.links[l.id]; old != nil && old.operator == operator {
 		l.queues, l.budgets, l.requests, l.invalidGossip = old.queues, old.budgets, old.requests, old.invalidGossip
@@ -89,6 +94,7 @@ func (n *Network) admit(l *link) error {
 		return nil
 	}
 	n.links[l.id] = l
+	l.usage.guest.Store(n.isGuest(l.operator))
 	n.outage.ending = n.outage.ending || old == nil && n.isCutOff()
 	if old = n.place(old, l); old != nil {
 		old.end() // Its writers must not take any more frames from the queues.
@@ -143,6 +149,9 @@ func (n *Network) place(old, l *link) (gone *link) {
 	}
 	n.operators[l.operator] = l
 	if old == nil {
+		if n.targets[l.operator] != nil {
+			n.linkedTargets++
+		}
 		return nil
 	}
 	if first := old.older.Load(); first != nil || old.id == l.id {
@@ -191,9 +200,12 @@ func (n *Network) newLink(conn network.Conn, operator types.Address) *link {
 	l.idText = l.id.String()
 	l.circuit, l.live.wire, l.live.suspected = isCircuit(conn), wireOf(conn), make(chan struct{}, 1)
 	l.loopback = manet.IsIPLoopback(conn.RemoteMultiaddr())
-	if t := n.targets[operator]; t != nil {
-		l.sameMachine = l.loopback && manet.IsIPLoopback(t.socket.Addr)
+	if l.loopback {
+		socket, err := dialableSocket(n.known[operator].Socket)
+		l.sameMachine = err == nil && manet.IsIPLoopback(socket.Addr)
 	}
+	l.usage.opened, l.usage.demanded = time.Since(n.created), n.isDemanded(operator)
+	l.usage.guest.Store(n.isGuest(operator))
 	for c := range Class(allClasses) {
 		limits := n.cfg.Limits.of(c)
 		l.queues[c] = newQueue(limits.queue, limits.bytes)
@@ -240,7 +252,9 @@ func (n *Network) forget(l *link) {
 	case l.older.Load() != nil:
 		n.operators[l.operator] = l.older.Load()
 	default:
-		delete(n.operators, l.operator)
+		if delete(n.operators, l.operator); n.targets[l.operator] != nil {
+			n.linkedTargets--
+		}
 	}
 	n.metrics.connected.Set(float64(len(n.operators)))
 }

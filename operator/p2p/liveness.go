@@ -70,7 +70,7 @@ type linkWatch struct {
 	sinceAnswer time.Duration
 }
 
-// watchLinks replaces dead connections until ctx ends.
+// watchLinks replaces dead connections, and closes unused ones, until ctx ends.
 func (n *Network) watchLinks(ctx context.Context) {
 	ticker := time.NewTicker(checkInterval)
 	defer ticker.Stop()
@@ -94,6 +94,7 @@ func (n *Network) watchLinks(ctx context.Context) {
 			l.live.sample, w.sinceSample = true, 0
 		}
 		n.resumeDials()
+		n.dismissGuests()
 	}
 }
 
@@ -266,7 +267,7 @@ func (n *Network) confirmDead(ctx context.Context, t *target, l *link) (err erro
 			t.knownID = ""
 		}
 	}()
-	for l.live.overdue.Load() {
+	for t.socket.Addr != nil && l.live.overdue.Load() {
 		id, failed := n.identify(ctx, t.socket)
 		if ctx.Err() != nil {
 			break

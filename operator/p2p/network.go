@@ -22,12 +22,6 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
-// Peer is an operator to connect to, with its socket from the chain.
-type Peer struct {
-	Operator types.Address
-	Socket   string
-}
-
 // Network is a node's connection to the other operators. New starts listening, and Run serves until its context ends.
 type Network struct {
 	cfg        Config
@@ -59,6 +53,12 @@ type Network struct {
 	clocks    map[types.Address]clockReading
 	outage    outage
 
+	known         map[types.Address]Peer // All admitted operators. Only those that are kept connected have a target.
+	hasGuests     bool                   // Set if known has an operator with PeeringGuest.
+	linkedTargets int                    // The number of targets that are connected.
+	demands       map[types.Address]*demand
+	demanding     int // The number of demands that are still dialing.
+
 	carrier      *relay.Relay
 	clockWarning rate.Sometimes
 	registered   registeredSocket
@@ -88,7 +88,7 @@ func New(cfg Config) (*Network, error) {
 		bans: map[types.Address]time.Time{}, clients: map[peer.ID]*client{},
 		clocks: map[types.Address]clockReading{}, clockWarning: rate.Sometimes{Interval: time.Minute},
 		registered: registeredSocket{changed: make(chan struct{}, 1)}, created: time.Now(),
-		clientTurn: make(chan struct{}, 1),
+		clientTurn: make(chan struct{}, 1), demands: map[types.Address]*demand{},
 	}
 	n.uplink.Store(int64(cfg.Uplink))
 	n.pacer.setRate(capacity.Paced * float64(cfg.Uplink))
@@ -120,8 +120,8 @@ func (n *Network) Run(ctx context.Context) error {
 	for _, t := range n.targets {
 		n.startDialing(t)
 	}
-	n.mu.Unlock()
 	close(n.started)
+	n.mu.Unlock()
 	n.group.Go(func() error { n.watchRegistered(n.ctx); return nil })
 	n.group.Go(func() error { n.watchLinks(n.ctx); return nil })
 	if n.cfg.PortMapping && n.cfg.Simulation == nil {
@@ -140,6 +140,16 @@ func (n *Network) Run(ctx context.Context) error {
 	return n.group.Wait()
 }
 
+// isRunning reports whether goroutines may start in group. The caller must hold mu.
+func (n *Network) isRunning() bool {
+	select {
+	case <-n.started:
+		return !n.closing
+	default:
+		return false
+	}
+}
+
 // Close closes all connections. Run calls it, so it is only needed for a Network that was never run.
 func (n *Network) Close() error {
 	if n.carrier != nil {
@@ -156,56 +166,12 @@ func (n *Network) Close() error {
 // ID returns the node's libp2p peer ID.
 func (n *Network) ID() string { return n.host.ID().String() }
 
-// Socket returns the node's address and peer ID, in the format of the stake table.
+// Socket returns the node's address and peer ID, in the format of the stake table, or "" if it does not listen.
 func (n *Network) Socket() string {
 	for _, a := range n.host.Addrs() {
 		return Socket{a, n.host.ID()}.String()
 	}
 	return ""
-}
-
-// SetPeers replaces the set of operators to connect to, and disconnects all others. This node's own entry is used for
-// SocketProblem. It returns an error that lists the invalid sockets. Those operators can still connect to this node.
-func (n *Network) SetPeers(peers []Peer) error {
-	var errs []error
-	n.mu.Lock()
-	next := map[types.Address]*target{}
-	for _, p := range peers {
-		if p.Operator == n.cfg.Operator {
-			n.registered.set(p.Socket)
-			continue
-		}
-		socket, err := ParseSocket(p.Socket)
-		if err == nil {
-			err = socket.Dialable()
-		}
-		if err != nil {
-			errs, socket = append(errs, fmt.Errorf("operator %s: %w", p.Operator, err)), Socket{}
-		}
-		next[p.Operator] = n.target(p.Operator, p.Socket, socket)
-	}
-	for a, t := range n.targets {
-		if next[a] != t {
-			t.stop()
-		}
-	}
-	n.targets = next
-	expectPeers(n.host.Network().ResourceManager(), len(next))
-	maps.DeleteFunc(n.clocks, func(a types.Address, _ clockReading) bool { return next[a] == nil })
-	var left []*link
-	for a, l := range n.operators {
-		if next[a] == nil {
-			left = append(left, l)
-			if first := l.older.Load(); first != nil {
-				left = append(left, first)
-			}
-		}
-	}
-	n.mu.Unlock()
-	for _, l := range left {
-		n.cut(l, ReasonLeft, "no longer a peer", false)
-	}
-	return errors.Join(errs...)
 }
 
 // Send queues a frame for one operator without blocking, and reports whether it was queued. The caller must not modify
@@ -307,7 +273,7 @@ type Status struct {
 	Queued    int           `json:"queued"`            // The number of frames waiting to be sent.
 }
 
-// Peers returns the status of every configured or connected operator, sorted by address.
+// Peers returns the status of every operator that is connected or that this node keeps dialing, sorted by address.
 func (n *Network) Peers() []Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -320,9 +286,9 @@ func (n *Network) Peers() []Status {
 	slices.SortFunc(operators, func(a, b types.Address) int { return bytes.Compare(a[:], b[:]) })
 	out := slices.Grow([]Status(nil), len(operators))
 	for _, a := range operators {
-		s := Status{Operator: a}
+		s := Status{Operator: a, Socket: n.known[a].Socket}
 		if t := n.targets[a]; t != nil {
-			s.Socket, s.Problem = t.text, t.problem
+			s.Problem = t.problem
 		}
 		if l := n.operators[a]; l != nil {
 			s.ID, s.Name, s.Connected, s.Since, s.Problem = l.idText, n.nameOf(l.id), true, l.since, ""

@@ -2,7 +2,7 @@ package p2p
 
 import "time"
 
-// A node that cannot reach a third of the operators has probably lost its own line, and must notice quickly when the
+// A node that cannot reach a third of its targets has probably lost its own line, and must notice quickly when the
 // line returns. It then limits the backoff between dials, and retries all of them once any operator connects.
 const (
 	// The backoff grows to outageRedial, or to the time in which all missing operators are dialed at outageDialRate.
@@ -19,15 +19,15 @@ type outage struct {
 	resumedAt time.Time
 }
 
-// isCutOff reports whether at least a third of the operators are not connected. The caller must hold mu.
-func (n *Network) isCutOff() bool { return 3*(len(n.targets)-len(n.operators)) > len(n.targets) }
+// isCutOff reports whether at least a third of the targets are not connected. The caller must hold mu.
+func (n *Network) isCutOff() bool { return 3*(len(n.targets)-n.linkedTargets) > len(n.targets) }
 
 // longestRedial returns the longest backoff for an unreachable operator. The caller must hold mu.
 func (n *Network) longestRedial() time.Duration {
 	if !n.isCutOff() {
 		return n.cfg.Limits.BackoffTo
 	}
-	return max(outageRedial, time.Duration(len(n.targets)-len(n.operators))*time.Second/outageDialRate)
+	return max(outageRedial, time.Duration(len(n.targets)-n.linkedTargets)*time.Second/outageDialRate)
 }
 
 // dialsResumed returns a channel that is closed when an outage has ended. A dial that began before may fail afterward.

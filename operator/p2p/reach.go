@@ -153,16 +153,15 @@ func (n *Network) visitorSocket(text string, conn network.Conn) (Socket, error) 
 }
 
 // isRegistered reports whether text is the registered socket of the operator of l. If l is nil, the visitor is the
-// doctor, which cannot authenticate, and any socket that this node dials anyway counts.
+// doctor, which cannot authenticate, and the socket of any admitted operator counts.
 func (n *Network) isRegistered(text string, l *link) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if l != nil {
-		t := n.targets[l.operator]
-		return t != nil && t.text == text
+		return n.known[l.operator].Socket == text
 	}
-	for _, t := range n.targets {
-		if t.text == text {
+	for _, p := range n.known {
+		if p.Socket == text {
 			return true
 		}
 	}

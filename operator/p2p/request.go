@@ -142,6 +142,10 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, size
 		return string(reason), writeResponse(s, statusBusy, []byte(reason))
 	}
 	defer who.leave(p)
+	if l := n.linkOf(s.Conn().RemotePeer()); l != nil && p.Name != protoProbe.Name {
+		l.usage.serving.Add(1)
+		defer n.endRequest(l, &l.usage.serving)
+	}
 	place := slots.acquire(who, cancel)
 	if place == nil {
 		return string(ReasonBusy), writeResponse(s, statusBusy, []byte(ReasonBusy))
@@ -212,15 +216,14 @@ func (n *Network) allowClient(id peer.ID) bool {
 	return n.clients[id] != nil
 }
 
-// Request sends a request to an operator and returns the response. It fails with ErrNoPeer, ErrNotFound, ErrBusy,
-// ErrRefused or a connection error.
+// Request sends a request to an operator and returns the response. It dials an operator that has a socket and is not
+// kept connected (guests.go). It fails with ErrNoPeer, ErrNotFound, ErrBusy, ErrRefused or a connection error.
 func (n *Network) Request(ctx context.Context, to types.Address, p Protocol, request []byte) ([]byte, error) {
-	n.mu.Lock()
-	l := n.operators[to]
-	n.mu.Unlock()
-	if l == nil {
-		return nil, fmt.Errorf("request %s from %s: %w", p.Name, to, ErrNoPeer)
+	l, err := n.beginRequest(ctx, to)
+	if err != nil {
+		return nil, fmt.Errorf("request %s from %s: %w", p.Name, to, err)
 	}
+	defer n.endRequest(l, &l.usage.asking)
 	response, err := n.roundTrip(ctx, l, &p, request)
 	n.metrics.asked(p.Name, err)
 	if err != nil {

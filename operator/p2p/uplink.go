@@ -51,11 +51,11 @@ var _ capacity.Carrier = (*Network)(nil)
 // Carried returns the highest rate, in bytes per second, that the uplink has recently carried without a queue.
 func (n *Network) Carried() int { return int(n.carried.Load()) }
 
-// RoundTrip returns the median, over the connected operators, of the shortest round-trip time that each connection has
-// had. It returns 0 if there is no measurement yet.
+// RoundTrip returns the median, over the operators that are kept connected, of the shortest round-trip time that each
+// connection has had. It returns 0 if there is no measurement yet.
 func (n *Network) RoundTrip() time.Duration {
 	var times []time.Duration
-	for _, l := range n.activeLinks() {
+	for _, l := range n.dataLinks() {
 		if t := l.distance(); t > 0 {
 			times = append(times, t)
 		}
@@ -71,7 +71,7 @@ func (n *Network) Queued() time.Duration {
 		return time.Duration(n.probed.Load())
 	}
 	var sizes []int
-	for _, l := range n.activeLinks() {
+	for _, l := range n.dataLinks() {
 		sizes = append(sizes, l.queues[ClassPiece].size())
 	}
 	return min(maxQueued, n.pacer.backlog(median(sizes)*len(sizes)))
@@ -190,7 +190,7 @@ func (n *Network) runProbeRound(ctx context.Context, e *uplinkEstimate, history 
 // replaces silent ones, because a faulty minority could be most of the probed peers.
 func (n *Network) refillProbedPeers(peers []*probedPeer) []*probedPeer {
 	usable := func(l *link) bool {
-		return l.ctx.Err() == nil && !l.isLocal() && time.Now().After(l.probeAfter)
+		return l.ctx.Err() == nil && !l.isLocal() && !l.usage.guest.Load() && time.Now().After(l.probeAfter)
 	}
 	peers = slices.DeleteFunc(peers, func(p *probedPeer) bool {
 		return !usable(p.link) || p.silent && n.Connected() >= 2*probedPeers
