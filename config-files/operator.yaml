@@ -55,7 +55,7 @@ key:
 # Connections to other operators.
 p2p:
   # The multiaddrs on which the node accepts connections (TCP with TLS). The socket that you register on Ethereum must
-  # lead to one of them.
+  # lead to one of them. The list may be empty if you register no socket.
   listen:
     - /ip4/0.0.0.0/tcp/9470
   # The interval at which the node checks Ethereum for operators that have joined, left or changed their socket.

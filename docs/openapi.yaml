@@ -3519,6 +3519,7 @@ components:
         operator: {$ref: '#/components/schemas/Address'}
         index: {type: integer, description: 'The index in the stake table, if member is true'}
         member: {type: boolean, description: True if the operator is in the current stake table}
+        role: {type: string, enum: [mesh, hub, leaf], description: 'The node''s role in the current epoch. It is mesh if the epoch has no hubs'}
         epoch: {type: integer}
         era: {type: integer}
         view: {type: integer}

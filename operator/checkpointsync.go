@@ -101,6 +101,7 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 	log.Info().Msg("syncing from the latest checkpoint on Ethereum")
 	group, running := errgroup.WithContext(ctx)
 	group.Go(func() error { return n.network.Run(running) })
+	group.Go(func() error { return n.epochs.FollowTopology(running) })
 	group.Go(func() error {
 		for clock.Sleep(running, syncNotice) == nil {
 			log.Warn().Int("peers", len(n.connectedPeers())).Msg("still waiting for operators with more than one " +

@@ -207,7 +207,6 @@ func (c *Config) Validate() error {
 			"key.keystore: must be empty if a signer is configured, because two copies of the key risk double signing")
 	}
 	check(c.Key.Doppelganger >= 0, "key.doppelganger: must not be negative")
-	check(len(c.P2P.Listen) > 0, "p2p.listen: give at least one multiaddr such as /ip4/0.0.0.0/tcp/9470")
 	check(c.P2P.Refresh >= 100*time.Millisecond, "p2p.refresh: must be at least 100ms")
 	check(c.P2P.UplinkMbit == 0 || c.P2P.UplinkMbit >= 1 && c.P2P.UplinkMbit <= 1e6,
 		"p2p.uplink_mbit: give the upload speed in Mbit/s, from 1 to 1000000, or 0 to let the node estimate it")

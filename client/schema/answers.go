@@ -203,6 +203,7 @@ type Status struct {
 	Operator        types.Address       `json:"operator"`
 	Index           types.OperatorIndex `json:"index"`
 	Member          bool                `json:"member"`
+	Role            string              `json:"role,omitempty"` // mesh, hub or leaf
 	Epoch           types.Epoch         `json:"epoch"`
 	Era             types.Era           `json:"era"`
 	View            types.View          `json:"view"`

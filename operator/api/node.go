@@ -115,7 +115,8 @@ type Status struct {
 	Version      string
 	Operator     types.Address
 	Index        types.OperatorIndex
-	Member       bool // in the current committee, so that Index and Weight are valid
+	Member       bool   // in the current committee, so that Index and Weight are valid
+	Role         string // mesh, hub or leaf, in the current epoch
 	Weight       types.Weight
 	Domain       types.Domain
 	Params       types.Params // the chain's parameters

@@ -19,7 +19,7 @@ func (s *Server) status(*http.Request) (any, error) { return s.statusOf(s.node.S
 func (s *Server) statusOf(n Status) schema.Status {
 	out := schema.Status{
 		Name: n.Name, Version: n.Version, ChainID: n.Domain.ChainID, AVS: n.Domain.AVS, Operator: n.Operator,
-		Index: n.Index, Member: n.Member,
+		Index: n.Index, Member: n.Member, Role: n.Role,
 		Epoch: n.Rank.Epoch, Era: n.Rank.Era, View: n.Rank.View, Height: uint64(n.Height), Transactions: n.Transactions,
 		Bytes:   n.Bytes,
 		Pending: n.Pending, PendingBytes: n.PendingBytes, SinceLastDecide: s.seconds(n.LastDecide),

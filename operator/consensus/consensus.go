@@ -153,7 +153,7 @@ func (c *Consensus) Run(ctx context.Context) error {
 	work(epochWorkers, &c.loop.epochJobs)
 	work(epochWorkers, &c.loop.reads)
 	follower := &follower{disk: c.cfg.Disk, tables: c.cfg.Tables, progress: c.cfg.Progress, requester: c.cfg.Network,
-		peers: c.cfg.Peers, verifier: c.cfg.Verifier, deliver: c.inbox.deliverInput}
+		peers: c.cfg.Peers, verifier: c.cfg.Verifier, now: c.cfg.Now, deliver: c.inbox.deliverInput}
 	group.Go(func() error { return follower.run(ctx) })
 	group.Go(func() error { return c.evidence.run(ctx, c.cfg.Network) })
 	group.Go(func() error { return c.ingress.full.Run(ctx) })

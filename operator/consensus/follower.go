@@ -26,7 +26,7 @@ const followInterval = time.Second
 
 // follower keeps a node in sync while it is not in the committee. That applies to a new operator before its first
 // epoch, and to one that has left but still serves shares and its API. The follower has to poll, because consensus
-// messages are only sent to the committee.
+// messages are only sent to the committee. A member also polls until it has found its current hubs.
 type follower struct {
 	disk      *store.Store
 	tables    *epochs.Tables
@@ -34,6 +34,7 @@ type follower struct {
 	requester p2p.Requester
 	peers     func() []types.Address
 	verifier  *verify.Verifier
+	now       func() time.Time
 	deliver   func(context.Context, hotshot.Input) error
 }
 
@@ -43,7 +44,7 @@ func (f *follower) run(ctx context.Context) error {
 		if err := clock.Sleep(ctx, followInterval); err != nil {
 			return err
 		}
-		if f.tables.Membership(f.progress.Epoch()).Member && !f.progress.IsStale(4*followInterval) {
+		if f.tables.Membership(f.progress.Epoch()).Member && !f.isBehind() {
 			continue // An active member receives everything directly.
 		}
 		peers := f.sources()
@@ -54,6 +55,19 @@ func (f *follower) run(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// isBehind reports whether the node may lack the latest blocks. With hubs, that includes a node that is deciding old
+// blocks, because the hubs that it knows send it nothing.
+func (f *follower) isBehind() bool {
+	if f.progress.IsStale(4 * followInterval) {
+		return true
+	}
+	if f.tables.Hubs(f.progress.Epoch()) == nil {
+		return false
+	}
+	tip, err := f.disk.BlockAt(f.disk.Tip().Height)
+	return err != nil || f.now().Sub(time.UnixMilli(int64(tip.Header.TimestampMs))) >= 4*followInterval
 }
 
 // sources returns the connected members, because another follower's certificate is at least one poll old. It returns

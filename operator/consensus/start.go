@@ -16,21 +16,17 @@ const (
 	quorumGrace = 500 * time.Millisecond // The minimum wait if a quorum is connected but some operators are missing.
 )
 
-// awaitPeers returns when all operators in the table are connected, when a quorum is connected and quorumGrace has
-// passed, or after limit.
+// awaitPeers returns when all operators that this node dials in the table are connected, when it reaches a quorum and
+// quorumGrace has passed, or after limit.
 func awaitPeers(ctx context.Context, self types.Address, table *committee.Committee,
 	connected func() []types.Address, limit time.Duration) error {
 	ticker := time.NewTicker(peersPoll)
 	defer ticker.Stop()
 	began := time.Now()
 	for {
-		here := epochs.PresentMembers(table, append(connected(), self))
-		weight, err := table.Weight(here)
-		if err != nil {
-			return err
-		}
-		waited := time.Since(began)
-		if here.Count() == table.N() || weight >= table.Quorum() && waited >= quorumGrace || waited >= limit {
+		peers, waited := connected(), time.Since(began)
+		if epochs.ReachesAll(table, self, peers) || waited >= limit ||
+			waited >= quorumGrace && epochs.ReachesQuorum(table, self, peers) {
 			return nil
 		}
 		select {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -104,23 +103,16 @@ func (e *Epochs) decodeEpochStart(raw []byte, c *Checkpoint) (*types.Block, erro
 	return first, nil
 }
 
-// AdmitOnly makes the network dial and admit only the given operators. It prepares StartFrom, which must not accept the
-// keys of the genesis table. An operator's socket may be empty or missing.
+// AdmitOnly makes the network admit only the given operators. It prepares StartFrom, which must not accept the keys of
+// the genesis table. An operator's socket may be empty or missing. If there are many operators, the network only dials
+// those that FollowTopology selects, and those that get a request.
 func (e *Epochs) AdmitOnly(members []committee.Member, sockets []string) {
 	p := e.peerManager
 	p.learnSockets(members, sockets)
-	peers := map[types.Address]p2p.Peer{}
 	p.mu.Lock()
-	p.registered = members
-	for _, m := range members {
-		peers[m.Operator] = p2p.Peer{Operator: m.Operator, Socket: p.sockets[m.Operator]}
-	}
+	p.registered, p.registeredOnly = members, true
 	p.mu.Unlock()
-	p.admitted.Set()
-	p.admitted.Admit(members)
-	if err := p.network.SetPeers(slices.Collect(maps.Values(peers))); err != nil {
-		p.log.Warn().Err(err).Msg("cannot dial some operators; they can still connect to this node")
-	}
+	p.applyPeers()
 }
 
 // StartFrom fills an empty store with the first block of the checkpoint's epoch, and with everything that consensus

@@ -61,8 +61,9 @@ func New(cfg Config) (*Epochs, error) {
 		params: cfg.Params, window: cfg.Window, l1: cfg.L1, disk: cfg.Disk, tables: cfg.Tables, data: cfg.Data,
 		requester: cfg.Network, peers: cfg.Peers, verifier: cfg.Verifier, relays: cfg.Relays, keys: cfg.Keys,
 		peerManager: newPeerManager(cfg.Tables, cfg.Admitted, cfg.Network, cfg.L1, cfg.Refresh, cfg.Log),
-		log:         cfg.Log,
+		log:         cfg.Log, now: cfg.Now,
 	}
+	e.peerManager.active = e.activeTables
 	e.beacon = newBeaconEvaluator(cfg.Dir, beacon.Squarings(cfg.Params.BeaconSteps), e.isBeaconTurn, cfg.Now, cfg.Log)
 	e.coins = e.newDealer(&cfg)
 	e.peerManager.learnSockets(cfg.Genesis[0].Members(), cfg.Sockets)
@@ -87,6 +88,7 @@ func New(cfg Config) (*Epochs, error) {
 func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return e.peerManager.run(ctx, e.storeRegistrations) })
+	group.Go(func() error { return e.FollowTopology(ctx) })
 	group.Go(func() error { return e.beacon.run(ctx, deliver) })
 	group.Go(func() error { return e.coins.Run(ctx, deliver) })
 	return group.Wait()

@@ -42,6 +42,7 @@ type Epochs struct {
 	keys        *KeyCache
 	coins       *dealer.Dealer
 	beacon      *beaconEvaluator
+	now         func() time.Time
 	log         zerolog.Logger
 
 	genesis   []*committee.Committee // The stake tables of epochs 0 and 1.

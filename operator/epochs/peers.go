@@ -2,7 +2,6 @@ package epochs
 
 import (
 	"context"
-	"maps"
 	"math"
 	"slices"
 	"sync"
@@ -21,9 +20,9 @@ type peerSetter interface {
 	SetPeers([]p2p.Peer) error
 }
 
-// peerManager decides which operators the network dials and admits. These are the members of all epochs in memory, the
-// members of older epochs that still serve their payload shares, and all operators registered on L1. The last group
-// lets a new operator catch up before its stake becomes active.
+// peerManager decides which operators the network admits. These are the members of all epochs in memory, the members of
+// older epochs that still serve their payload shares, and all operators registered on L1. The last group lets a new
+// operator catch up before its stake becomes active. The topology decides which of them are kept connected.
 type peerManager struct {
 	tables   *Tables
 	admitted *p2p.Committees
@@ -31,6 +30,7 @@ type peerManager struct {
 	l1       TableSource
 	every    time.Duration // The minimum time between two reads of L1.
 	log      zerolog.Logger
+	active   func() []*committee.Committee // See Epochs.activeTables.
 
 	applyMu          sync.Mutex // Serializes applyPeers, so that the newest peer list is applied last.
 	mu               sync.Mutex // Guards the fields below.
@@ -39,7 +39,11 @@ type peerManager struct {
 	saved            []committee.Member // The operator set from before a restart, until L1 has been read.
 	former           map[types.Address]formerMember
 	finalized        types.L1Ref
-	finalizedChanged chan struct{} // Holds a token if finalized has changed.
+	finalizedChanged chan struct{}          // Holds a token if finalized has changed.
+	registeredOnly   bool                   // Set by AdmitOnly.
+	scouts           []types.Address        // The oldest is first.
+	applied          []*committee.Committee // The result of active in the last applyPeers.
+	sparse           bool                   // Set if the last applyPeers made guests.
 }
 
 // formerMember is a member of an old epoch that is no longer in memory. It remains a peer until the L1 block at which
@@ -52,17 +56,17 @@ type formerMember struct {
 func newPeerManager(t *Tables, admitted *p2p.Committees, network peerSetter, l1 TableSource, every time.Duration,
 	log zerolog.Logger) *peerManager {
 	return &peerManager{tables: t, admitted: admitted, network: network, l1: l1, every: every, log: log,
-		sockets: map[types.Address]string{},
-		former:  map[types.Address]formerMember{}, finalizedChanged: make(chan struct{}, 1)}
+		sockets: map[types.Address]string{}, active: func() []*committee.Committee { return nil },
+		former: map[types.Address]formerMember{}, finalizedChanged: make(chan struct{}, 1)}
 }
 
-// learnSockets records the operators' network addresses from a stake table. It does not replace known addresses, which
-// may be more recent.
+// learnSockets records the operators' network addresses from a stake table. It does not replace known or removed
+// addresses, which may be more recent.
 func (p *peerManager) learnSockets(members []committee.Member, sockets []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, m := range members {
-		if i < len(sockets) && sockets[i] != "" && p.sockets[m.Operator] == "" {
+		if _, known := p.sockets[m.Operator]; !known && i < len(sockets) && sockets[i] != "" {
 			p.sockets[m.Operator] = sockets[i]
 		}
 	}
@@ -107,10 +111,10 @@ func (p *peerManager) setSaved(rows *tableRows) {
 	p.replaceSockets(rows.members, rows.sockets)
 }
 
-// replaceSockets records the operators' network addresses. The caller must hold mu.
+// replaceSockets records the operators' network addresses, including their removal. The caller must hold mu.
 func (p *peerManager) replaceSockets(members []committee.Member, sockets []string) {
 	for i, m := range members {
-		if i < len(sockets) && sockets[i] != "" {
+		if i < len(sockets) {
 			p.sockets[m.Operator] = sockets[i]
 		}
 	}
@@ -127,39 +131,58 @@ func (p *peerManager) registeredMembers() []committee.Member {
 func (p *peerManager) applyPeers() {
 	p.applyMu.Lock()
 	defer p.applyMu.Unlock()
-	tables := p.tables.All()
-	all := map[types.Address]string{}
+	tables, active := p.tables.All(), p.active()
 	p.mu.Lock()
-	for _, t := range tables {
-		for _, m := range t.Members() {
-			all[m.Operator] = p.sockets[m.Operator]
-		}
+	p.applied = active
+	outside := p.outsiders()
+	if p.registeredOnly {
+		tables, active, outside = nil, nil, p.registered
 	}
-	// Collect the operators that may connect although no stake table in memory lists them. Registered ones come last,
-	// because an operator that registered again may have a new key.
-	var outside []committee.Member
+	all := p.socketsOf(tables, outside)
+	topology := newTopology(p.tables.self, active, len(all))
+	for _, a := range p.scouts {
+		topology.required[a] = min(p2p.PeeringDial, topology.peering(a))
+	}
+	p.sparse = topology.sparse
+	p.mu.Unlock()
+	p.admitted.Set(tables...)
+	// A former operator that has synced from a checkpoint is in none of these lists, but its peers still admit it.
+	p.admitted.Admit(append([]committee.Member{{Operator: p.tables.self}}, outside...))
+	peers := make([]p2p.Peer, 0, len(all))
+	for operator, socket := range all {
+		peers = append(peers, p2p.Peer{Operator: operator, Socket: socket, Peering: topology.peering(operator)})
+	}
+	if err := p.network.SetPeers(peers); err != nil {
+		p.log.Warn().Err(err).Msg("cannot dial some operators; they can still connect to this node")
+	}
+}
+
+// outsiders returns the operators that may connect even if no stake table in memory lists them. Registered ones come
+// last, because an operator that registered again may have a new key. The caller must hold mu.
+func (p *peerManager) outsiders() []committee.Member {
+	var former []committee.Member
 	for operator, f := range p.former {
 		if f.until < p.finalized.Number {
 			delete(p.former, operator)
 			continue
 		}
-		outside = append(outside, f.member)
+		former = append(former, f.member)
 	}
-	outside = slices.Concat(outside, p.saved, p.registered)
+	return slices.Concat(former, p.saved, p.registered)
+}
+
+// socketsOf returns the socket of each operator in the tables or in outside. The caller must hold mu.
+func (p *peerManager) socketsOf(tables []*committee.Committee, outside []committee.Member) map[types.Address]string {
+	all := make(map[types.Address]string, len(p.sockets))
+	for _, t := range tables {
+		for _, m := range t.Members() {
+			all[m.Operator] = p.sockets[m.Operator]
+		}
+	}
 	for _, m := range outside {
 		all[m.Operator] = p.sockets[m.Operator]
 	}
-	p.mu.Unlock()
-	p.admitted.Set(tables...)
-	// A former operator that has synced from a checkpoint is in none of these lists, but its peers still admit it.
-	p.admitted.Admit(append([]committee.Member{{Operator: p.tables.self}}, outside...))
-	var peers []p2p.Peer
-	for operator, socket := range maps.All(all) {
-		peers = append(peers, p2p.Peer{Operator: operator, Socket: socket})
-	}
-	if err := p.network.SetPeers(peers); err != nil {
-		p.log.Warn().Err(err).Msg("cannot dial some operators; they can still connect to this node")
-	}
+	return all
 }
 
 // noteFinalized records the latest finalized L1 block without blocking.

@@ -41,7 +41,7 @@ func RegisterStatus(reg prometheus.Registerer, status func() api.Status) error {
 			return value(status())
 		})
 	}
-	return register(reg, append(eigenMetrics(status),
+	return register(reg, append(append(eigenMetrics(status), roleMetrics(status)...),
 		health.Gauge(func() bool { return status().Health == api.Healthy }),
 		gauge("consensus_current_view", "Current consensus view.", func(s api.Status) float64 {
 			return float64(s.Rank.View)
@@ -95,6 +95,21 @@ func RegisterStatus(reg prometheus.Registerer, status func() api.Status) error {
 			return float64(s.Peers)
 		}),
 	)...)
+}
+
+// roleMetrics returns one gauge for each role.
+func roleMetrics(status func() api.Status) (gauges []prometheus.Collector) {
+	for _, role := range []string{"mesh", "hub", "leaf"} {
+		gauges = append(gauges, prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "consensus_role",
+			Help:        "1 for this node's role in the current epoch, which is mesh, hub or leaf, otherwise 0.",
+			ConstLabels: prometheus.Labels{"role": role}}, func() float64 {
+			if status().Role == role {
+				return 1
+			}
+			return 0
+		}))
+	}
+	return gauges
 }
 
 func register(reg prometheus.Registerer, all ...prometheus.Collector) error {

@@ -38,7 +38,7 @@ const (
 
 // Conditions holds the health inputs that come from other components.
 type Conditions struct {
-	Quorum   bool // The node is connected to a quorum of the stake.
+	Quorum   bool // The node is connected to a quorum of the stake, directly or through hubs.
 	Signing  bool
 	Protocol bool // This release supports the network's protocol version.
 	Member   bool // The node is in the current epoch's committee.

@@ -666,6 +666,7 @@ export type Status = {
   operator: Address;
   index: Integer;
   member: boolean;
+  role?: string;
   epoch: Integer;
   era: Integer;
   view: Integer;

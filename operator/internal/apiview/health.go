@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
-	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/operator/upgrade"
@@ -40,7 +40,7 @@ func (v *View) Status() api.Status {
 	v.cfg.Progress.NoteServices(s.Services)
 	v.cfg.Progress.FillStatus(&s)
 	membership := v.cfg.Tables.Membership(s.Rank.Epoch)
-	s.Index, s.Member = membership.Index, membership.Member
+	s.Index, s.Member, s.Role = membership.Index, membership.Member, string(v.cfg.Tables.Role(s.Rank.Epoch))
 	if table, ok := v.cfg.Tables.Table(s.Rank.Epoch); ok && membership.Member {
 		s.Weight = table.Member(membership.Index).Weight
 	}
@@ -54,7 +54,7 @@ func (v *View) conditions(e types.Epoch, outdated bool) progress.Conditions {
 	c := progress.Conditions{Signing: !v.cfg.Observing(), Protocol: !outdated,
 		Member: v.cfg.Tables.Membership(e).Member, TableLasts: true}
 	if com, ok := v.cfg.Tables.Table(e); ok {
-		c.Quorum = membership.FormQuorum(com, append(v.cfg.Peers(), v.cfg.Self))
+		c.Quorum = epochs.ReachesQuorum(com, v.cfg.Self, v.cfg.Peers())
 		c.TableLasts = v.cfg.Progress.Health.TableLasts(com)
 	}
 	for next := e + 1; !c.Member && c.JoinsIn == 0 && next <= e+TableLookahead; next++ {

@@ -6,8 +6,6 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
@@ -19,12 +17,6 @@ const (
 	quorumPolls = 4
 )
 
-// FormQuorum reports whether the operators hold a quorum of the committee's stake.
-func FormQuorum(com *committee.Committee, operators []types.Address) bool {
-	weight, err := com.Weight(epochs.PresentMembers(com, operators))
-	return err == nil && weight >= com.Quorum()
-}
-
 // WatchQuorum logs when the node loses and regains its connections to a quorum, until ctx ends.
 func (t *Tracker) WatchQuorum(ctx context.Context) error {
 	log := quorumLog{log: t.Log}
@@ -33,7 +25,7 @@ func (t *Tracker) WatchQuorum(ctx context.Context) error {
 			return err
 		}
 		if com, ok := t.Tables.Table(t.Progress.Epoch()); ok {
-			log.note(FormQuorum(com, append(t.Peers(), t.Self)))
+			log.note(epochs.ReachesQuorum(com, t.Self, t.Peers()))
 		}
 	}
 }

@@ -200,6 +200,9 @@ func (w *wan) config(i int) operator.Config {
 	cfg := newOperatorConfig()
 	cfg.DataDir, cfg.Key.Vault, cfg.Key.Doppelganger = w.dirs[i], filepath.Join(w.dirs[i], "vault"), 0
 	cfg.P2P.Listen, cfg.API.Listen = []string{w.hosts[i].Addr().String() + ":9470"}, "127.0.0.1:0"
+	if w.setup.amongLast(i, w.setup.closed) {
+		cfg.P2P.Listen = nil
+	}
 	cfg.Storage.CacheMB, cfg.Consensus.L1Delay = 4, 2*time.Second // The simulated L1 has a block every second.
 	if w.setup.relayMbit > 0 {
 		cfg.Relays = []string{wanRelayURL}

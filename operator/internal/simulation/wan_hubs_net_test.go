@@ -1,0 +1,67 @@
+package simulation
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/progress"
+)
+
+// followsTopology reports whether node i has exactly the connections of its current and its next epoch. It returns
+// false until the next epoch is known.
+func (w *wan) followsTopology(i int) bool {
+	node := w.nodes[i]
+	current, _ := node.Tables.Table(node.Progress.Epoch())
+	next, _, err := node.Epochs.Upcoming()
+	if err != nil || next.Epoch() != current.Epoch()+1 {
+		return false
+	}
+	want := map[types.OperatorIndex]bool{}
+	own := types.OperatorIndex(i)
+	for _, peer := range slices.Concat(current.Hubs().Peers(own), next.Hubs().Peers(own)) {
+		if want[peer] = true; !node.Network.IsConnected(w.members[peer].Operator) {
+			return false
+		}
+	}
+	return node.Network.Connected() == len(want)
+}
+
+// The last four operators have no socket, and do not listen.
+func TestWideAreaHubsConnectByTopology(t *testing.T) {
+	testsize.Slow(t)
+	t.Parallel()
+	runWAN(t, "n=16,hubs=1,closed=4,epoch=24,kB=1,tx=200", func(t *testing.T, w *wan) {
+		const leaf = 15
+		epoch := w.nodes[0].Progress.Epoch
+		for i := range w.nodes {
+			w.loadUntil("the connections of the topology", func() bool { return w.followsTopology(i) })
+			if network := w.service(i, progress.Network); network.Status != api.Up {
+				t.Errorf("node %d: %s", i, network.Reason)
+			}
+		}
+		if s := w.views[leaf].Status(); s.Role != string(epochs.RoleLeaf) || s.Peers > 8 {
+			t.Errorf("the node has the role %q, and %d peers", s.Role, s.Peers)
+		}
+
+		w.stop(leaf)
+		back := epoch() + 3
+		w.loadUntil("three more epochs", func() bool { return epoch() >= back })
+		w.run(leaf)
+		began := time.Now()
+		w.loadUntil("the leaf to vote", func() bool {
+			return w.nodes[leaf].Progress.Epoch() >= back && w.hasVoted(leaf)
+		})
+		t.Logf("the leaf voted %s after its restart, in epoch %d", time.Since(began), epoch())
+		w.loadUntil("the leaf to drop its scouts", func() bool { return w.followsTopology(leaf) })
+	})
+}
+
+// hasVoted reports whether the certificate that made node 0's newest block final has the vote of operator i.
+func (w *wan) hasVoted(i int) bool {
+	return w.nodes[0].Disk.Tip().Cert.Signers.Has(types.OperatorIndex(i))
+}
