@@ -128,7 +128,7 @@ func (d *Dispatcher) Prepare(ctx context.Context, slot types.Slot, data []byte,
 func (d *Dispatcher) Send(ctx context.Context, p *Prepared) error {
 	defer p.finish(nil)
 	com, ok := d.cfg.Committees.Committee(p.Epoch)
-	if !ok || p.Claim.Empty() {
+	if !ok || p.Claim.Empty() || d.layer.hubs(p.Epoch) != nil { // Hubs get the payload with its proposal.
 		return nil
 	}
 	upload, stop := context.WithCancel(ctx)

@@ -25,6 +25,7 @@ type Dispersal struct {
 	params     *savoiardi.Params
 	shards     sharer // nil for the empty payload
 	whole      []byte // the encoded form of a small payload, or nil to send shares
+	data       *Data  // the payload, or nil if it is empty
 
 	// guards the fields below
 	mu  sync.Mutex
@@ -205,7 +206,7 @@ func (l *Layer) encodeShares(ctx context.Context, e *epoch, d *Dispersal, data [
 			return err
 		}
 		kept.Roots = enc.ShardRoots()
-		d.params, d.shards = e.params, enc.Detach()
+		d.params, d.shards, d.data = e.params, enc.Detach(), kept
 		if len(data)*(e.params.Operators()-1) <= attachedPayloads {
 			d.whole = encodePayload(kept)
 		}
@@ -228,13 +229,20 @@ func (l *Layer) storeData(k key, d *Data, share []byte, member bool) error {
 	return nil
 }
 
-// rememberDispersal caches the payloads that this node most recently erasure-coded as a leader, to resend proposals and
-// to serve shares.
+// rememberDispersal caches the payloads that this node most recently erasure-coded as a leader or a hub, to resend
+// proposals and to serve shares.
 func (l *Layer) rememberDispersal(d *Dispersal) {
+	limit, isHub := l.cfg.Dispersals, l.isHub(d.Epoch)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if isHub { // The proposals of other leaders must neither evict this hub's prepared payload nor hide its note.
+		limit *= 2
+		l.dispersals = slices.DeleteFunc(l.dispersals, func(old *Dispersal) bool {
+			return old.Epoch == d.Epoch && old.Claim == d.Claim
+		})
+	}
 	l.dispersals = append(l.dispersals, d)
-	if n := len(l.dispersals) - l.cfg.Dispersals; n > 0 {
+	if n := len(l.dispersals) - limit; n > 0 {
 		l.dispersals = append([]*Dispersal(nil), l.dispersals[n:]...)
 	}
 }

@@ -21,6 +21,9 @@
 // A node that is catching up calls RetrieveRange, which requests the payloads of many blocks at once. A node that keeps
 // only its shares calls Reduce before it deletes a payload, and reads deleted payloads through a Reader.
 //
+// In an epoch with hubs, only the hubs have whole payloads, and requests follow the topology (see hubs.go, hubfetch.go
+// and hubrecover.go).
+//
 // While the committee is slow, the operators outside it download from each other (see upstream.go).
 //
 // A peer that sent invalid data is tried last for 1 second, and one that was too slow for 250 ms. The penalty doubles

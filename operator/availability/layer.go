@@ -71,6 +71,8 @@ type Config struct {
 	Uplink func() int
 	// Link measures this node's links. It is implemented by *p2p.Network, and may be nil.
 	Link capacity.Meter
+	// Topology is needed in epochs with hubs, whose hubs replace DACommittee. It may be nil.
+	Topology Topology
 }
 
 func (c Config) withDefaults() Config {
@@ -240,6 +242,15 @@ func (l *Layer) epoch(e types.Epoch) (*epoch, error) {
 	return nil, fmt.Errorf("%w: %d", ErrUnknownEpoch, e)
 }
 
+// reopen is like epoch, but opens a past epoch again if necessary.
+func (l *Layer) reopen(number types.Epoch) (*epoch, error) {
+	e, err := l.epoch(number)
+	if err != nil && l.cfg.Reopen != nil && l.cfg.Reopen(number) {
+		return l.epoch(number)
+	}
+	return e, err
+}
+
 // Check validates a block's payload size, commitment and namespace table, without the payload itself. Invalid input
 // results in a *Refusal.
 func (l *Layer) Check(b *types.Block) error {
@@ -357,10 +368,7 @@ func (l *Layer) ownShare(ctx context.Context, k key, of types.OperatorIndex) (sh
 	if err != nil || d == nil || !d.Sound {
 		return nil, err
 	}
-	e, err := l.epoch(k.Epoch)
-	if err != nil && l.cfg.Reopen != nil && l.cfg.Reopen(k.Epoch) {
-		e, err = l.epoch(k.Epoch)
-	}
+	e, err := l.reopen(k.Epoch)
 	if err != nil || !e.self.Member || e.self.Index != of {
 		return nil, nil //nolint:nilerr // the epoch is closed, and other operators have the data
 	}

@@ -19,7 +19,7 @@ var _ linker = store.Unsynced{}
 
 // DisperseLinked prepares a leader's payload like Disperse, when its bytes are already on disk in the given parts of
 // the mempool's batch files. Voters rebuild it from their own copies of the batches, so erasure-coded shares are only
-// computed if one is requested.
+// computed if one is requested, or if this node is a hub.
 func (l *Layer) DisperseLinked(ctx context.Context, ep types.Epoch, data []byte, table []types.Namespace,
 	parts []store.Part) (*Dispersal, error) {
 	disk, ok := l.store.(linker)
@@ -31,17 +31,28 @@ func (l *Layer) DisperseLinked(ctx context.Context, ep types.Epoch, data []byte,
 		return nil, err
 	}
 	kept := &Data{Payload: data, Namespaces: table, Sound: true}
-	if err := withEncoder(ctx, l.leading, e, func(enc *savoiardi.Encoder) (err error) {
-		d.Claim, err = l.encode(ctx, enc, data, d.Claim.Table, e.params.KeepNone(), nil)
-		kept.Roots = enc.ShardRoots()
-		return err
-	}); err != nil {
+	var own []byte
+	if l.isHub(ep) {
+		kept, err = l.encodeShares(ctx, e, d, data)
+		own = d.Share(e.self.Index)
+	} else {
+		d.params, d.shards, d.data = e.params, newLazyShards(e.params, data, d.Claim.Table), kept
+		err = withEncoder(ctx, l.leading, e, func(enc *savoiardi.Encoder) (err error) {
+			d.Claim, err = l.encode(ctx, enc, data, d.Claim.Table, e.params.KeepNone(), nil)
+			kept.Roots = enc.ShardRoots()
+			return err
+		})
+	}
+	if err != nil {
 		return nil, fmt.Errorf("disperse %d bytes in epoch %d: %w", len(data), ep, err)
 	}
-	if err := l.storeLinked(disk, key{ep, d.Claim.Commitment}, kept, parts); err != nil {
+	k := key{ep, d.Claim.Commitment}
+	if err := l.storeShare(k, own); err != nil {
 		return nil, err
 	}
-	d.params, d.shards = e.params, newLazyShards(e.params, data, d.Claim.Table)
+	if err := l.storeLinked(disk, k, kept, parts); err != nil {
+		return nil, err
+	}
 	l.rememberDispersal(d)
 	return d, nil
 }

@@ -135,9 +135,8 @@ func (l *Layer) fetchRange(ctx context.Context, blocks []*types.Block, out []*Da
 	if l.fetchFromUpstream(ctx, e, blocks, out, why); !slices.Contains(out, nil) {
 		return
 	}
-	outsiders := l.outsiders(number, e, int(blocks[0].Header.Payload[0]))
-	for _, from := range append(l.chooseRangeSources(number, e), outsiders[:min(len(outsiders), rangeSources)]...) {
-		at, began := source{number, from}, time.Now()
+	for _, at := range l.sourcesOfRange(blocks[0], e) {
+		began := time.Now()
 		err := l.fetchRangeFrom(ctx, fetcher, e, at, blocks, out, why)
 		switch l.reportRefusal(at, err); {
 		case err != nil && !errors.Is(ctx.Err(), context.Canceled):
@@ -153,6 +152,19 @@ func (l *Layer) fetchRange(ctx context.Context, blocks []*types.Block, out []*Da
 	}
 }
 
+// sourcesOfRange returns the operators to ask for a range that starts with b.
+func (l *Layer) sourcesOfRange(b *types.Block, e *epoch) (list []source) {
+	number := b.Slot.Epoch
+	if l.hubs(l.current(number)) != nil {
+		return l.hubSources(b, false)
+	}
+	outsiders := l.outsiders(number, e, int(b.Header.Payload[0]))
+	for _, from := range append(l.chooseRangeSources(number, e), outsiders[:min(len(outsiders), rangeSources)]...) {
+		list = append(list, source{number, from})
+	}
+	return list
+}
+
 // reportRefusal reports a source if err shows that it has sent invalid data.
 func (l *Layer) reportRefusal(from source, err error) {
 	var refusal *Refusal
@@ -165,7 +177,7 @@ func (l *Layer) reportRefusal(from source, err error) {
 // is no such committee. Penalized operators come last.
 func (l *Layer) chooseRangeSources(number types.Epoch, e *epoch) []types.OperatorIndex {
 	isSelf := func(i types.OperatorIndex) bool { return e.self.Member && i == e.self.Index }
-	list := slices.DeleteFunc(slices.Clone(l.cfg.DACommittee(number)), isSelf)
+	list := slices.DeleteFunc(slices.Clone(l.holders(number)), isSelf)
 	if len(list) == 0 {
 		for i := range e.params.Operators() {
 			list = append(list, types.OperatorIndex(i))
@@ -194,7 +206,7 @@ func (l *Layer) fetchRangeFrom(ctx context.Context, fetcher RangeFetcher, e *epo
 	}
 	w, limit := types.Writer{}, 0
 	w.U8(wireVersion)
-	w.U64(uint64(from.epoch))
+	w.U64(uint64(blocks[0].Slot.Epoch))
 	w.U32(uint32(len(missing)))
 	for _, i := range missing {
 		size := blocks[i].Header.PayloadSize

@@ -18,7 +18,7 @@ func (d *Dispatcher) Receive(ctx context.Context, from types.Address, raw []byte
 		return nil, reject(err)
 	}
 	com, ok := d.cfg.Committees.Committee(m.Slot.Epoch)
-	if !ok {
+	if !ok || d.layer.hubs(m.Slot.Epoch) != nil {
 		return encodePushResponse(false, nil), nil
 	}
 	index, ok := com.Index(from)

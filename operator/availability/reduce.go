@@ -11,7 +11,7 @@ import (
 
 // keepsWhole reports whether this node retains the whole payloads of an epoch for the retention period.
 func (l *Layer) keepsWhole(number types.Epoch, e *epoch) bool {
-	return !l.cfg.SharesOnly || e.self.Member && slices.Contains(l.cfg.DACommittee(number), e.self.Index)
+	return !l.cfg.SharesOnly || e.self.Member && slices.Contains(l.holders(number), e.self.Index)
 }
 
 // Reduce returns what this node must keep of an old payload. If that is its share and only the payload is stored,

@@ -149,6 +149,13 @@ func (l *Layer) retrieve(ctx context.Context, e *epoch, b *types.Block, why purp
 			return d, err
 		}
 	}
+	if l.hubs(l.current(k.Epoch)) != nil {
+		got, err := l.retrieveFromHubs(ctx, e, b, why)
+		if err != nil {
+			return nil, fmt.Errorf("retrieve payload %s: %w", k.Commitment.Short(), err)
+		}
+		return got.data, l.storeResult(e, k, got, why)
+	}
 	if out := make([]*Data, 1); why == newPayload {
 		if l.fetchFromUpstream(ctx, e, []*types.Block{b}, out, why); out[0] != nil {
 			return out[0], nil
@@ -203,7 +210,8 @@ func (l *Layer) BadEncoding(e types.Epoch, commitment types.Hash) ([]byte, error
 }
 
 // Obtain fetches this node's share of a proposed block if the proposal had no valid one. It requests the share from the
-// proposer, and falls back to retrieving the whole payload. If it returns nil, the node may vote for the block.
+// proposer, and falls back to retrieving the whole payload. A hub always fetches the payload, and a leaf never does. If
+// Obtain returns nil, the node may vote for the block.
 func (l *Layer) Obtain(ctx context.Context, b *types.Block) error {
 	e, err := l.admit(b)
 	if err != nil {
@@ -211,6 +219,9 @@ func (l *Layer) Obtain(ctx context.Context, b *types.Block) error {
 	}
 	if !e.self.Member && b.Header.PayloadSize > 0 {
 		return ErrNotMember
+	}
+	if l.hubs(b.Slot.Epoch) != nil {
+		return l.obtainFromHubs(ctx, e, b)
 	}
 	if holds, err := l.Holds(b); err != nil || holds {
 		return err

@@ -86,12 +86,17 @@ func encodeRequest(q request) []byte {
 	return w.Bytes()
 }
 
-func decodeRequest(b []byte) (request, error) {
-	r := types.NewReader(b)
+func readRequest(r *types.Reader) request {
 	if v := r.U8(); v != wireVersion {
 		r.Fail("request version %d", v)
 	}
-	q := request{Kind: requestKind(r.U8()), key: key{types.Epoch(r.U64()), r.Hash()}, Of: types.OperatorIndex(r.U32())}
+	return request{Kind: requestKind(r.U8()), key: key{types.Epoch(r.U64()), r.Hash()},
+		Of: types.OperatorIndex(r.U32())}
+}
+
+func decodeRequest(b []byte) (request, error) {
+	r := types.NewReader(b)
+	q := readRequest(r)
 	if q.Kind < kindShare || q.Kind > kindBadEncoding {
 		r.Fail("request kind %d", q.Kind)
 	}
