@@ -98,7 +98,7 @@ func New(cfg Config) (*Consensus, error) {
 		verifier: newBatchVerifier(cfg.Verifier), tables: cfg.Tables, inbox: c.inbox, proposer: cfg.Proposer,
 		shares: newReceivedShares(), batches: cfg.Batches, soundness: cfg.Soundness, doppelganger: cfg.Doppelganger,
 		future: newFutureFrames(cfg.Tip.Slot.Epoch), metrics: cfg.Metrics, isSignedBy: cfg.Network.IsSignedBy,
-		full: newFullCollector(&cfg),
+		full: newFullCollector(&cfg), data: cfg.Data,
 	}
 	c.loop = newLoop(c.inbox, machine, cfg.Signer, c.newExecutor(), cfg.Now)
 	cfg.Network.Handle(protoBlocks, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
@@ -152,6 +152,7 @@ func (c *Consensus) Run(ctx context.Context) error {
 	work(slowWorkers, &c.loop.slow)
 	work(epochWorkers, &c.loop.epochJobs)
 	work(epochWorkers, &c.loop.reads)
+	group.Go(func() error { return c.loop.runUrgent(ctx) })
 	follower := &follower{disk: c.cfg.Disk, tables: c.cfg.Tables, progress: c.cfg.Progress, requester: c.cfg.Network,
 		peers: c.cfg.Peers, verifier: c.cfg.Verifier, now: c.cfg.Now, deliver: c.inbox.deliverInput}
 	group.Go(func() error { return follower.run(ctx) })

@@ -76,16 +76,9 @@ func (s *signedFrames) put(from types.Address, block types.Hash, frame []byte) {
 	if slices.ContainsFunc(s.recent, func(f signedFrame) bool { return f.from == from && f.block == block }) {
 		return
 	}
-	if s.recent = append(s.recent, signedFrame{from, block, frame}); len(s.recent) <= maxSignedFrames {
-		return
+	if s.recent = append(s.recent, signedFrame{from, block, frame}); len(s.recent) > maxSignedFrames {
+		s.recent = dropFromLargest(s.recent, func(f signedFrame) types.Address { return f.from })
 	}
-	counts, most := map[types.Address]int{}, 0
-	for _, f := range s.recent {
-		counts[f.from]++
-		most = max(most, counts[f.from])
-	}
-	i := slices.IndexFunc(s.recent, func(f signedFrame) bool { return counts[f.from] == most })
-	s.recent = slices.Delete(s.recent, i, i+1)
 }
 
 // get returns the signed frame for a block, or nil.
@@ -186,6 +179,9 @@ func (in *ingress) receiveSignedFrame(ctx context.Context, from types.Address, f
 	}
 	switch m := e.Message.Value().(type) {
 	case *types.ProposalMsg:
+		if in.tables.Hubs(m.Epoch()) != nil {
+			return &verify.Error{Reason: verify.NotItsSigner, Detail: errors.New("an epoch with hubs has no tree")}
+		}
 		proposer := in.operatorAt(m.Epoch(), m.Block.Header.Proposer)
 		if !in.isSignedBy(proposer, body, sig) {
 			// The sender may be honest, because it may know a network key of the proposer that this node does not.

@@ -8,40 +8,44 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// This file sends proposals and handovers in an epoch with hubs (docs/internals/hubs.md).
-
-// sendWithShares sends a proposal whose payload this node holds to some operators, each with its own part of it.
-func (ex *executor) sendWithShares(ctx context.Context, to []types.OperatorIndex, m *types.ProposalMsg) {
-	shares, err := ex.data.Dispersed(ctx, m.Block)
-	if err != nil {
-		ex.log.Debug().Err(err).Stringer("slot", m.Block.Slot).Msg("cannot send a proposal without its payload")
-		return
-	}
-	message := types.EncodeMessage(m)
-	for _, i := range to {
-		ex.sendFrame(m.Epoch(), []types.OperatorIndex{i}, p2p.ClassBulk, shares.EncodeProposal(message, i))
-	}
-}
+// This file sends proposals and handovers in an epoch with hubs (docs/internals/hubs.md). Proposals use ClassBulk,
+// which does not wait for the upload limit of batches.
 
 // proposeToHubs returns a job that sends this node's proposal to the other hubs.
 func (ex *executor) proposeToHubs(r hotshot.Relay) job {
-	ex.noteOwnProposal(r.Proposal.Block)
+	m := r.Proposal
+	ex.noteOwnProposal(m.Block)
 	return func(ctx context.Context) (hotshot.Event, error) {
-		ex.sendWithShares(ctx, r.To, r.Proposal)
-		return nil, ctx.Err()
+		encoded, err := ex.data.Dispersed(ctx, m.Block)
+		if err != nil {
+			ex.log.Warn().Err(err).Stringer("slot", m.Block.Slot).Msg(
+				"cannot send this node's block proposal without its payload")
+			return nil, ctx.Err()
+		}
+		frameFor := encoded.ProposalsForHubs(types.EncodeMessage(m))
+		for _, hub := range r.To {
+			ex.sendFrame(m.Epoch(), []types.OperatorIndex{hub}, p2p.ClassBulk, frameFor(hub))
+		}
+		return nil, nil
 	}
 }
 
 // serveLeaves returns a job that sends a proposal to this hub's leaves, each with its share.
 func (ex *executor) serveLeaves(r hotshot.ServeLeaves) job {
 	return func(ctx context.Context) (hotshot.Event, error) {
-		if b := r.Proposal.Block; b.Header.PayloadSize > 0 {
-			if _, err := ex.data.Retrieve(ctx, b); err != nil {
-				return nil, ctx.Err() // The leaves get the proposal from their other hubs.
-			}
+		m, b := *r.Proposal, *r.Proposal.Block
+		encoded, err := ex.data.ForLeaves(ctx, &b)
+		if err != nil {
+			ex.log.Debug().Err(err).Stringer("slot", b.Slot).Msg("cannot send a proposal to this hub's leaves")
+			return nil, ctx.Err() // The leaves get the proposal from their other hubs.
 		}
-		ex.sendWithShares(ctx, r.To, r.Proposal)
-		return nil, ctx.Err()
+		// A leaf would blame this hub for a wrong namespace table from the proposer.
+		m.Block, b.Namespaces = &b, encoded.Namespaces
+		message := types.EncodeMessage(&m)
+		for _, leaf := range r.To {
+			ex.sendFrame(m.Epoch(), []types.OperatorIndex{leaf}, p2p.ClassBulk, encoded.ProposalForLeaf(message, leaf))
+		}
+		return nil, nil
 	}
 }
 

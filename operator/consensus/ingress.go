@@ -34,7 +34,10 @@ type ingress struct {
 	future       *futureFrames
 	metrics      *progress.Metrics
 	full         *fullcert.Collector
+	data         *availability.Layer
 	signed       signedFrames
+	copies       verifiedCopies
+	observed     observedCertificates
 	isSignedBy   func(operator types.Address, body, sig []byte) bool // Checks a signature by a network key.
 }
 
@@ -134,12 +137,19 @@ func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte)
 		// The leader's signature only covers the block's namespace table (the payload's index by rollup) indirectly,
 		// through the payload. A peer that relayed a proposal could change the table, and then no share of the payload
 		// would match.
-		if p, ok := e.Message.Value().(*types.ProposalMsg); ok && in.tables.Role(p.Epoch()) != epochs.RoleLeaf {
+		m := e.Message.Value()
+		if p, ok := m.(*types.ProposalMsg); ok {
+			if in.tables.Role(p.Epoch()) == epochs.RoleLeaf {
+				return nil, errNotFromHub
+			}
 			if err := in.checkSender(p.Epoch(), p.Block.Header.Proposer, from); err != nil {
 				return nil, err
 			}
 		}
-		in.doppelganger.Observe(e.Message.Value(), frame, from)
+		if in.tables.Hubs(m.Epoch()) != nil {
+			m = in.observed.withoutRepeats(m)
+		}
+		in.doppelganger.Observe(m, frame, from)
 	}
 	return event, nil
 }
@@ -173,11 +183,16 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 	if err != nil {
 		return err
 	}
-	event, err := in.decode(ctx, from, p.Message)
+	b := proposedBlock(p.Message)
+	event, err := in.decodeProposal(ctx, from, b, p)
 	if err != nil {
 		return err
 	}
-	in.future.add(epochOf(event, p.Message), from, futureFrame{p2p.ClassBulk, body})
+	if frame := (futureFrame{p2p.ClassBulk, body}); b != nil && b.WithHubs() {
+		in.future.addLarge(epochOf(event, p.Message), from, frame)
+	} else {
+		in.future.add(epochOf(event, p.Message), from, frame)
+	}
 	if e, ok := event.(hotshot.Received); ok {
 		switch m := e.Message.Value().(type) {
 		case *types.ProposalMsg:
@@ -193,20 +208,23 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 	return in.deliver(ctx, from, event)
 }
 
-// noteProposal records a verified proposal, and buffers the payload data that its proposer sent with it.
-func (in *ingress) noteProposal(b *types.Block, proposer types.Address, p availability.ProposalWithShare) error {
+// noteProposal records a verified proposal, and buffers the payload data that a peer sent with it.
+func (in *ingress) noteProposal(b *types.Block, from types.Address, p availability.ProposalWithShare) error {
 	// Only note the proposal if it comes from the expected leader. For any other proposer, the state machine decides
 	// who leads, because it knows the parent block.
-	if in.proposer.Leads(b.Slot, proposer) {
+	if in.proposer.Leads(b.Slot, in.operatorAt(b.Slot.Epoch, b.Header.Proposer)) {
 		in.proposer.NoteProposal(b.Slot)
 	}
-	return in.keepShare(b, p)
+	return in.keepShare(b, from, p)
 }
 
 // keepShare buffers the payload data that came with a proposal: this node's erasure-coded share, or references to
 // transaction batches.
-func (in *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) error {
+func (in *ingress) keepShare(b *types.Block, from types.Address, p availability.ProposalWithShare) error {
 	hash, own := b.Hash(), receivedShare{share: p.Share, whole: p.Whole}
+	if !p.Whole && in.tables.Role(b.Slot.Epoch) == epochs.RoleHub {
+		own.share = nil // A hub needs the whole payload for its leaves.
+	}
 	if len(p.Note) > 0 {
 		note, err := batch.DecodeNote(p.Note)
 		if err != nil {
@@ -218,6 +236,6 @@ func (in *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) e
 		own.refs = note.Refs
 		in.batches.NoteReferences(hash, note.Refs)
 	}
-	in.shares.put(hash, own)
+	in.shares.put(from, hash, own)
 	return nil
 }

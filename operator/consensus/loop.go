@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,7 +42,10 @@ type loop struct {
 	epochJobs jobQueue // Work that starts an epoch. It has its own queue so that other jobs cannot block it.
 	// reads holds the reads of stake tables from L1. They block during an L1 outage, and must not delay fetching the
 	// proofs that start new epochs (handovers).
-	reads         jobQueue
+	reads jobQueue
+	// urgent holds the jobs that pass a proposal through the hubs. Each gets its own goroutine, because a whole group
+	// waits for it.
+	urgent        jobQueue
 	timers        timers
 	pendingBlocks []hotshot.Store // The blocks to store with the next Persist.
 }
@@ -79,7 +83,8 @@ type effectHandler interface {
 func newLoop(in inbox, m *hotshot.Machine, s persistingSigner, sh effectHandler, now func() time.Time) *loop {
 	return &loop{machine: m, signer: s, executor: sh, now: now, inbox: in,
 		quick: jobQueue{jobs: make(chan job)}, slow: jobQueue{jobs: make(chan job)},
-		epochJobs: jobQueue{jobs: make(chan job)}, reads: jobQueue{jobs: make(chan job)}, timers: timers{}}
+		epochJobs: jobQueue{jobs: make(chan job)}, reads: jobQueue{jobs: make(chan job)},
+		urgent: jobQueue{jobs: make(chan job)}, timers: timers{}}
 }
 
 // run drives the state machine until ctx ends. The recovery argument is set if the node's saved voting state was lost.
@@ -101,6 +106,7 @@ func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error 
 		slow, slowJobs := l.slow.next()
 		epochJob, epochQueue := l.epochJobs.next()
 		read, readJobs := l.reads.next()
+		urgent, urgentJobs := l.urgent.next()
 		var err error
 		select {
 		case <-ctx.Done():
@@ -117,6 +123,8 @@ func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error 
 			l.epochJobs.taken()
 		case readJobs <- read:
 			l.reads.taken()
+		case urgentJobs <- urgent:
+			l.urgent.taken()
 		case <-timer.C:
 			for _, t := range l.timers.due(l.now()) {
 				if err = l.step(hotshot.Input{Event: hotshot.TimerFired{Timer: t}}); err != nil {
@@ -138,15 +146,41 @@ func (l *loop) worker(ctx context.Context, jobs <-chan job) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case j := <-jobs:
-			event, err := j(ctx)
-			if err != nil {
-				return err
-			}
-			if err := l.deliverEvent(ctx, event); err != nil {
+			if err := l.runJob(ctx, j); err != nil {
 				return err
 			}
 		}
 	}
+}
+
+func (l *loop) runJob(ctx context.Context, j job) error {
+	event, err := j(ctx)
+	if err != nil {
+		return err
+	}
+	return l.deliverEvent(ctx, event)
+}
+
+// runUrgent starts each urgent job at once, until ctx ends or a job fails. A view has at most two proposals, and every
+// request for a payload has a timeout, so few jobs run at a time.
+func (l *loop) runUrgent(ctx context.Context) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for {
+		select {
+		case <-ctx.Done():
+			return cmp.Or(group.Wait(), ctx.Err())
+		case j := <-l.urgent.jobs:
+			group.Go(func() error { return l.runJob(ctx, j) })
+		}
+	}
+}
+
+// queueFor returns the queue for a job that a block's proposal or vote waits for.
+func (l *loop) queueFor(b *types.Block, usual *jobQueue) *jobQueue {
+	if b.WithHubs() {
+		return &l.urgent
+	}
+	return usual
 }
 
 // step feeds one input to the state machine, followed by the signatures that it requests as a result.
@@ -235,9 +269,9 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 		l.quick.add(j)
 		return err
 	case hotshot.Relay:
-		l.quick.add(l.executor.relay(e))
+		l.queueFor(e.Proposal.Block, &l.quick).add(l.executor.relay(e))
 	case hotshot.ServeLeaves:
-		l.slow.add(l.executor.serveLeaves(e))
+		l.urgent.add(l.executor.serveLeaves(e))
 	case hotshot.PassHandOver:
 		return l.executor.passHandOver(e)
 	case hotshot.SetTimer:
@@ -247,7 +281,7 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.PreparePayload:
 		l.executor.preparePayload(e)
 	case hotshot.ObtainShares:
-		l.slow.add(l.slow.retrying(l.executor.obtainShare(e)))
+		l.queueFor(e.Block, &l.slow).add(l.slow.retrying(l.executor.obtainShare(e)))
 	case hotshot.Certify:
 		l.quick.add(l.executor.certify(e))
 	case hotshot.FetchBlock:

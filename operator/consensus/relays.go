@@ -49,7 +49,7 @@ func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	if !ok {
 		return &verify.Error{Reason: verify.Malformed, Detail: fmt.Errorf("message of kind %d", raw.Kind())}
 	}
-	if s.proposals.HasProposal(m.Block.Slot) {
+	if m.Block.WithHubs() || s.proposals.HasProposal(m.Block.Slot) { // With hubs, proposals only follow the topology.
 		return nil
 	}
 	tableUnverified := s.proposals.IsDue(m.Block.Slot) && !s.data.HasMatchingShare(ctx, m.Block)

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
@@ -19,43 +20,51 @@ type receivedShare struct {
 	refs  []batch.Ref
 }
 
-// receivedShares buffers the payload data of the most recent proposals by block hash. The mutex guards the other
-// fields.
+// receivedShares buffers the payload data of the most recent proposals. A peer that sends many proposals only displaces
+// its own.
 type receivedShares struct {
-	mu      sync.Mutex
-	byBlock map[types.Hash]receivedShare
-	order   []types.Hash
+	mu     sync.Mutex      // Guards recent.
+	recent []bufferedShare // Oldest first.
 }
 
-func newReceivedShares() *receivedShares {
-	return &receivedShares{byBlock: map[types.Hash]receivedShare{}}
+type bufferedShare struct {
+	from  types.Address
+	block types.Hash
+	receivedShare
 }
 
-func (r *receivedShares) put(block types.Hash, one receivedShare) {
+func newReceivedShares() *receivedShares { return &receivedShares{} }
+
+func (r *receivedShares) put(from types.Address, block types.Hash, one receivedShare) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, twice := r.byBlock[block]; twice {
+	if slices.ContainsFunc(r.recent, func(s bufferedShare) bool { return s.from == from && s.block == block }) {
 		return
 	}
-	r.byBlock[block] = one
-	r.order = append(r.order, block)
-	if len(r.order) > maxReceivedShares {
-		delete(r.byBlock, r.order[0])
-		r.order = append([]types.Hash(nil), r.order[1:]...)
+	if r.recent = append(r.recent, bufferedShare{from, block, one}); len(r.recent) > maxReceivedShares {
+		r.recent = dropFromLargest(r.recent, func(s bufferedShare) types.Address { return s.from })
 	}
 }
 
-// take removes and returns the share for a block. It returns the zero value if there is none.
-func (r *receivedShares) take(block types.Hash) receivedShare {
+// take removes all copies of the share for a block, and returns the first. It returns the zero value if there is none.
+func (r *receivedShares) take(block types.Hash) (first receivedShare) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	one := r.byBlock[block]
-	delete(r.byBlock, block)
-	for i, h := range r.order {
-		if h == block {
-			r.order = append(r.order[:i:i], r.order[i+1:]...)
-			break
-		}
+	matches := func(s bufferedShare) bool { return s.block == block }
+	if i := slices.IndexFunc(r.recent, matches); i >= 0 {
+		first = r.recent[i].receivedShare
 	}
-	return one
+	r.recent = slices.DeleteFunc(r.recent, matches)
+	return first
+}
+
+// dropFromLargest removes the first entry of the peer that has the most entries. The list must not be empty.
+func dropFromLargest[T any](list []T, peer func(T) types.Address) []T {
+	counts, most := map[types.Address]int{}, 0
+	for _, entry := range list {
+		counts[peer(entry)]++
+		most = max(most, counts[peer(entry)])
+	}
+	i := slices.IndexFunc(list, func(entry T) bool { return counts[peer(entry)] == most })
+	return slices.Delete(list, i, i+1)
 }
