@@ -116,8 +116,8 @@ func (f *follower) fetchFrom(ctx context.Context, s *source, entries []archive.E
 	return err
 }
 
-// fetchParts fetches the retained namespaces with their proofs. If a block is no longer new and still has no soundness
-// certificate, it retains the whole payload instead, because readers cannot verify the proofs without one of the two.
+// fetchParts fetches the retained namespaces with their proofs. If a block has no soundness certificate and none is
+// expected, it retains the whole payload instead, because readers cannot verify the proofs without one of the two.
 func (f *follower) fetchParts(ctx context.Context, s *source, entries []archive.Entry) error {
 	var blocks client.Blocks
 	for i := range entries {
@@ -133,7 +133,7 @@ func (f *follower) fetchParts(ctx context.Context, s *source, entries []archive.
 		if p.Soundness != nil {
 			entries[i].Soundness = p.Soundness
 		}
-		if entries[i].Soundness == nil && p.Payload != nil && !isNew(entries[i].Block, f.now()) {
+		if entries[i].Soundness == nil && p.Payload != nil && !expectsSoundness(entries[i].Block, f.now()) {
 			entries[i].Data = &archive.Data{Raw: p.Payload}
 		}
 	}

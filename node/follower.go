@@ -237,7 +237,8 @@ func (f *follower) append(ctx context.Context, entries []archive.Entry, final *t
 		return &archiveError{err}
 	}
 	for i := range entries {
-		if b := entries[i].Block; b.Header.PayloadSize > 0 && entries[i].Soundness == nil && entries[i].Data != nil {
+		b := entries[i].Block
+		if b.Header.PayloadSize > 0 && !b.WithHubs() && entries[i].Soundness == nil && entries[i].Data != nil {
 			f.late = append(f.late, b)
 		}
 	}

@@ -22,6 +22,10 @@ func isNew(b *types.Block, now time.Time) bool {
 	return now.Sub(time.UnixMilli(int64(b.Header.TimestampMs))).Abs() < newBlockAge
 }
 
+// expectsSoundness reports whether a block's missing soundness certificate is likely to arrive. An epoch with hubs may
+// have none, and the source has already waited if it has any.
+func expectsSoundness(b *types.Block, now time.Time) bool { return !b.WithHubs() && isNew(b, now) }
+
 // inspection describes what one stored block lacks.
 type inspection struct {
 	gap
@@ -76,7 +80,7 @@ func (i *inventory) inspectSoundness(ctx context.Context, got *inspection, store
 	cert, err := i.view.archive.Soundness(ctx, b.Slot.Epoch, b.Header.Payload)
 	if err == nil && cert == nil {
 		got.Payloads, got.Except = true, nil
-		got.uncertified, got.downloading = true, isNew(b, i.now())
+		got.uncertified, got.downloading = true, expectsSoundness(b, i.now())
 	}
 	return err
 }

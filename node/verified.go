@@ -253,7 +253,7 @@ func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
 // proposes. It returns an empty certificate if that one is missing or invalid.
 func verifiedReady(domain types.Domain, members *committee.Committee, b *types.Block) *types.ReadyCert {
 	if cert := b.Ready; cert != nil {
-		digest := domain.Digest(types.Ready{Epoch: b.Slot.Epoch, Protocol: b.Header.Protocol()})
+		digest := domain.Digest(b.Words.Ready())
 		weight, err := members.Weight(cert.Signers)
 		if err == nil && weight >= verify.ReadyWeight(members) &&
 			members.VerifyAggregate(cert.Signers, digest, cert.Sig) == nil {

@@ -129,7 +129,7 @@ func (n *Node) openData() (err error) {
 	}
 	n.data, err = availability.New(availability.Config{Relay: relay, MaxPayload: n.deps.Start.Params.MaxPayload,
 		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: n.reopenEpoch, DACommittee: n.daCommittee,
-		SharesOnly: n.cfg.Storage.sharesOnly(), Link: n.network,
+		SharesOnly: n.cfg.Storage.sharesOnly(), Link: n.network, Topology: dataTopology{n},
 		Rebuild: func(ctx context.Context, b *types.Block) { n.proposer.RebuildPayload(ctx, b) }},
 		store.Unsynced{Store: n.disk}, dataFetcher{n.links(), n.connectedPeers, n.self})
 	if err != nil {
@@ -141,6 +141,7 @@ func (n *Node) openData() (err error) {
 	n.network.Handle(protoRanges, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.data.ServeRange(ctx, b)
 	})
+	n.serveHubData()
 	return n.openPayloadReader()
 }
 
@@ -280,6 +281,7 @@ func (n *Node) openAPI() (err error) {
 		return err
 	}
 	n.server.PaceHistory(n.network.ClientWriter)
+	n.server.ExpectSoundness(n.soundness.Expects)
 	n.server.ServeReservations(n.reservations)
 	n.server.NameNamespaces(n.cfg.API.NamespaceNames)
 	if n.cfg.API.EigenServices == "object" {

@@ -31,13 +31,18 @@ type soundnessWaiter struct {
 	node    Node
 	now     func() time.Time
 	longest time.Duration
-	polls   singleflight.Group // lets all readers of a block share one poll
+	expects func(types.Epoch) bool // see Server.ExpectSoundness; it may be nil
+	polls   singleflight.Group     // lets all readers of a block share one poll
 
 	mu       sync.Mutex   // guards the fields below
 	timedOut types.Height // the highest block for which a wait has timed out
 	probe    *types.Block // while it is not nil, no request waits; its certificate ends that state
 	probedAt time.Time
 }
+
+// ExpectSoundness sets the function that reports whether the node obtains the soundness certificates of an epoch. No
+// request waits for those of other epochs. It must be called before the server starts.
+func (s *Server) ExpectSoundness(expects func(types.Epoch) bool) { s.sound.expects = expects }
 
 // soundnessPending is the error with which a handler gives up its heavy slot to wait for a certificate. inHeavySlot
 // then calls the handler again.
@@ -94,6 +99,9 @@ func (w *soundnessWaiter) timeout(b *types.Block) time.Duration {
 // shouldWait reports whether b lacks a certificate that is expected soon. A full node never waits, because it has
 // already waited when it requested the block from its source.
 func (w *soundnessWaiter) shouldWait(ctx context.Context, b *types.Block) bool {
+	if w.expects != nil && !w.expects(b.Slot.Epoch) {
+		return false
+	}
 	_, fullNode := w.node.(LazyVerifier)
 	age := w.now().Sub(time.UnixMilli(int64(b.Header.TimestampMs)))
 	if fullNode || b.Header.PayloadSize == 0 || age > maxAwaitedAge || !w.isMissing(ctx, b) {

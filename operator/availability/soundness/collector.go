@@ -11,6 +11,7 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/internal/clock"
@@ -134,8 +135,11 @@ func New(cfg Config) (*Collector, error) {
 }
 
 // MarkSound records that this node has re-encoded a payload and found it correct. It returns once that is written to
-// the store. Run then signs the statement and obtains the certificate.
+// the store. Run then signs the statement and obtains the certificate. It does nothing unless Expects is true.
 func (c *Collector) MarkSound(a types.Availability) error {
+	if !c.Expects(a.Epoch) {
+		return nil
+	}
 	known, err := c.cfg.Store.Soundness(a.Epoch, a.Payload)
 	if err != nil || known != nil {
 		return err
@@ -194,6 +198,9 @@ func (c *Collector) Add(from types.Address, m *types.AvailabilityMsg) error {
 	if i, ok := com.Index(from); !ok || i != m.Signer {
 		return &availability.Refusal{Reason: availability.WrongSigner,
 			Err: fmt.Errorf("signature of operator %d of epoch %d sent by %s", m.Signer, m.Body.Epoch, from)}
+	}
+	if hubs := committee.HubsOf(com); hubs != nil && (!hubs.Has(m.Signer) || !c.Expects(m.Body.Epoch)) {
+		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

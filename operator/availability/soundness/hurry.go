@@ -41,7 +41,8 @@ func (c *Collector) hurry(ctx context.Context) error {
 				defer c.endHurried(at)
 				return c.round(ctx, map[target][]types.Availability{at: list})
 			})
-			_ = clock.Sleep(ctx, hurryInterval*time.Duration(max(1, com.N()/steadyUpTo))) // The loop checks ctx.
+			// The loop checks ctx.
+			_ = clock.Sleep(ctx, hurryInterval*time.Duration(max(1, signersOf(com).count/steadyUpTo)))
 		}
 	}
 	if err := group.Wait(); err != nil {

@@ -76,7 +76,7 @@ func (c *Collector) refill() error {
 		c.reopened, c.reopenedEpoch = time.Now(), list[opened].Epoch
 	}
 	for _, a := range list[:count] {
-		if _, ok := c.cfg.Committees.Committee(a.Epoch); ok {
+		if _, ok := c.cfg.Committees.Committee(a.Epoch); ok && c.Expects(a.Epoch) {
 			c.want(a)
 		}
 		c.loaded = a
@@ -150,7 +150,8 @@ func (c *Collector) due() map[target][]types.Availability {
 			c.queue(a, t)
 		}
 		to, ok := c.next(com, a, t, self, member)
-		all := min(c.cfg.Collectors, com.N()) + com.N()
+		n := signersOf(com).count
+		all := min(c.cfg.Collectors, n) + n
 		t.next = now.Add(backoff.Delay(c.cfg.Pause, c.cfg.Pause<<maxDoubling, t.tries/all))
 		if at := (target{a.Epoch, to}); ok && len(out[at]) < maxBatch {
 			out[at] = append(out[at], a)
@@ -164,11 +165,12 @@ func (c *Collector) due() map[target][]types.Availability {
 // operators whose signature it already has. The caller holds mu.
 func (c *Collector) next(com verify.Committee, a types.Availability, t *tally, self types.OperatorIndex,
 	member bool) (types.OperatorIndex, bool) {
-	n, collectors := com.N(), min(c.cfg.Collectors, com.N())
+	all := signersOf(com)
+	n, collectors := all.count, min(c.cfg.Collectors, all.count)
 	for range collectors + n {
 		k := t.tries % (collectors + n)
 		t.tries++
-		to := types.OperatorIndex((int(self) + 1 + k - collectors + n) % n)
+		to := all.at(int(self) + 1 + k - collectors + n)
 		if k < collectors {
 			to = collector(com, a, k)
 		}

@@ -23,9 +23,10 @@ const (
 // certificates with the same signers share a pairing. The others change with every payload, so that a few operators
 // cannot stall a whole epoch.
 func collector(com verify.Committee, a types.Availability, k int) types.OperatorIndex {
-	n, draw := uint64(com.N()), binary.BigEndian.Uint64(a.Payload[:])
-	if com.Protocol() < types.ProtocolSuspension || n > steadyUpTo {
-		return types.OperatorIndex((draw%n + uint64(k)) % n)
+	all := signersOf(com)
+	n, draw := uint64(all.count), binary.BigEndian.Uint64(a.Payload[:])
+	if com.Protocol() < types.ProtocolSuspension || n > steadyUpTo || all.hubs != nil {
+		return all.at(int(draw%n) + k)
 	}
 	first := uint64(a.Epoch) % n
 	if k < steady {
@@ -36,8 +37,12 @@ func collector(com verify.Committee, a types.Availability, k int) types.Operator
 
 // signsFirst reports whether an operator signs for a payload immediately. Only a quorum does so, counted in index order
 // from the first operator that collects the signatures. Its honest members have the required one third of the stake and
-// more, so the others are only needed if the collecting operators fail or many operators are offline.
+// more, so the others are only needed if the collecting operators fail or many operators are offline. Hubs all sign
+// immediately, because they may have little more than the required stake.
 func signsFirst(com verify.Committee, a types.Availability, self types.OperatorIndex) bool {
+	if signersOf(com).hubs != nil {
+		return true
+	}
 	weights, before := com.Weights(), types.Weight(0)
 	for i := collector(com, a, 0); i != self; i = (i + 1) % types.OperatorIndex(com.N()) {
 		if before += weights[i]; before >= com.Quorum() {

@@ -94,7 +94,7 @@ func (c *Collector) send(m *types.AvailabilityMsg) {
 	if !ok {
 		return
 	}
-	for k := range min(c.cfg.Collectors, com.N()) {
+	for k := range min(c.cfg.Collectors, signersOf(com).count) {
 		if to := collector(com, m.Body, k); to != m.Signer {
 			c.cfg.Network.Send(to, m)
 		}
