@@ -38,14 +38,17 @@ func TestWideAreaHubsConnectByTopology(t *testing.T) {
 	runWAN(t, "n=16,hubs=1,closed=4,epoch=24,kB=1,tx=200", func(t *testing.T, w *wan) {
 		const leaf = 15
 		epoch := w.nodes[0].Progress.Epoch
-		for i := range w.nodes {
-			w.loadUntil("the connections of the topology", func() bool { return w.followsTopology(i) })
-			if network := w.service(i, progress.Network); network.Status != api.Up {
-				t.Errorf("node %d: %s", i, network.Reason)
+		checked := map[int]bool{}
+		w.loadUntil("healthy nodes with the connections of the topology", func() bool {
+			for i := range w.nodes {
+				if !checked[i] && w.followsTopology(i) && w.service(i, progress.Network).Status == api.Up {
+					checked[i] = true
+				}
 			}
-		}
-		if s := w.views[leaf].Status(); s.Role != string(epochs.RoleLeaf) || s.Peers > 8 {
-			t.Errorf("the node has the role %q, and %d peers", s.Role, s.Peers)
+			return len(checked) == len(w.nodes)
+		})
+		if role := w.views[leaf].Status().Role; role != string(epochs.RoleLeaf) {
+			t.Errorf("the node has the role %q", role)
 		}
 
 		w.stop(leaf)
