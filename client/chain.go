@@ -12,7 +12,6 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/keycache"
 )
 
 // A Chain that can evict stake tables caches those of the largest range that Client.Blocks fetches, and spareTables
@@ -30,7 +29,6 @@ type Chain struct {
 	domain types.Domain
 	params types.Params
 	anchor *anchorState // nil if the chain starts from the genesis table
-	keys   keycache.Cache
 
 	mu          sync.Mutex // guards the fields below
 	commitments map[types.Epoch]types.Hash
@@ -205,7 +203,7 @@ func (c *Chain) fetchTable(ctx context.Context, from source, e types.Epoch, comm
 	if err := from.get(ctx, &rows, "/v0/node/stake-table/%d", e); err != nil {
 		return err
 	}
-	table, err := rows.CommitteeWith(c.keys.Parse)
+	table, err := rows.Committee()
 	if err != nil {
 		return unproven("stake table: %w", err)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/keycache"
 	"github.com/espresso-avs/espresso/node/archive"
 )
 
@@ -27,7 +26,6 @@ type stakeTables struct {
 	genesis client.Tables
 	archive archive.Archive
 	cache   *lru.Cache[types.Epoch, *committee.Committee]
-	keys    keycache.Cache
 }
 
 func newStakeTables(trust Trust, kept archive.Archive) *stakeTables {
@@ -72,7 +70,7 @@ func (t *stakeTables) read(ctx context.Context, e types.Epoch) (*committee.Commi
 	var rows schema.StakeTable
 	var table *committee.Committee
 	if err = json.Unmarshal(raw, &rows); err == nil {
-		table, err = rows.CommitteeWith(t.keys.Parse)
+		table, err = rows.Committee()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("stake table of epoch %d: %w", e, err)

@@ -6,6 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/keycache"
 )
 
 // StakeTable lists an epoch's operators in index order, and the domain of their signatures. It is the only input that a
@@ -50,9 +51,15 @@ func NewStakeTable(d types.Domain, p types.Params, c *committee.Committee) Stake
 func (t *StakeTable) Domain() types.Domain { return types.Domain{ChainID: t.ChainID, AVS: t.AVS} }
 
 // Committee builds the committee from t.Members. It returns an error that wraps ErrForm if a key is invalid, or if the
-// root, commitment, total or quorum does not match the members.
+// root, commitment, total or quorum does not match the members. Each key is only validated once per process.
 func (t *StakeTable) Committee() (*committee.Committee, error) {
-	return t.CommitteeWith(bls.ParsePublicKey)
+	keys := make([]keycache.Points, len(t.Members))
+	for i, m := range t.Members {
+		copy(keys[i].G1[:], m.G1)
+		copy(keys[i].G2[:], m.G2)
+	}
+	keycache.Prepare(keys)
+	return t.CommitteeWith(keycache.Parse)
 }
 
 // CommitteeWith is like Committee, but validates the keys with parse, which can be a cached bls.ParsePublicKey.
