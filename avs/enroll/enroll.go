@@ -16,6 +16,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/core/bls"
 	core "github.com/espresso-avs/espresso/core/types"
@@ -27,6 +28,10 @@ const FullMagnitude uint64 = 1e18
 
 // MaxSocket is the maximum length of an operator's host:port address in EspressoAVS, in bytes.
 const MaxSocket = 255
+
+// NoSocket is the value of Config.Socket for a node that accepts no connections. Such an operator has an empty socket
+// in the stake table. It is a member like any other, so it earns rewards and can be slashed.
+const NoSocket = deployment.NoSocket
 
 // Chain is the part of an Ethereum client that this package needs. *ethclient.Client implements it.
 type Chain interface {
@@ -72,7 +77,7 @@ type Config struct {
 	// ReplaceKey permanently deregisters a different key that the operator has registered. The operator must have left
 	// the set.
 	ReplaceKey bool
-	Socket     string // The address at which peers reach the node, in at most MaxSocket bytes.
+	Socket     string // The address at which peers reach the node, in at most MaxSocket bytes, or NoSocket.
 	// Set is the operator set whose stake an operation acts on. Every operator joins set 0. Set 1 is optional, and its
 	// slashed stake pays the reporters of offenses.
 	Set uint32
