@@ -8,8 +8,11 @@
 // package never sends transactions.
 //
 // ReadTable and Reader read a stake table in chunks of 48 operators, through Multicall3 or in JSON-RPC batches. A
-// Reader caches tables by block hash, and resumes a read that an outage interrupted. A member of the operator set is
-// left out of the table in these cases:
+// Reader caches tables by block hash, and resumes a read that an outage interrupted. For later tables, it requests one
+// digest of each operator's data, and only downloads the operators whose digest has changed. The digests cover
+// everything that a full read returns, so the result is the same, and does not depend on logs.
+//
+// A member of the operator set is left out of the table in these cases:
 //
 //   - EspressoAVS reports a weight of zero for it, or the weight overflows 64 bits of gwei.
 //   - KeyRegistrar has no key for it, or the key is not a valid pair of G1 and G2 points with the same secret.

@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/keycache"
 )
 
 // Start describes the genesis of a chain. It holds the values that all nodes must agree on, and the network addresses
@@ -214,7 +215,7 @@ func Snapshot(rows []*bindings.LightClientMemberRead, id *big.Int) ([]committee.
 // publicKey converts the contract's points to a validated BLS key.
 func publicKey(g1 bindings.G1Point, g2 bindings.G2Point) (*bls.PublicKey, error) {
 	a, b := pointBytes(g1, g2)
-	return bls.ParsePublicKey(a, b)
+	return keycache.Parse(a, b)
 }
 
 // pointBytes serializes the points. The contract's G2 coordinates have the imaginary part first, as do the EVM
@@ -326,22 +327,29 @@ func parameters(ctx context.Context, r *contracts) (types.Params, error) {
 
 // sockets reads the members' network addresses from EspressoAVS.
 func sockets(ctx context.Context, r *contracts, members []committee.Member) ([]string, error) {
-	calls := make([]contractCall, len(members))
-	for i, m := range members {
-		calls[i] = contractCall{r.d.EspressoAVS, bindings.EspressoAVSMetaData, "socketOf",
-			[]any{common.Address(m.Operator)}}
+	call, err := newOperatorCall(r.d.EspressoAVS, bindings.EspressoAVSMetaData, "socketOf", anyOperator)
+	if err != nil {
+		return nil, err
 	}
-	values, reverts, err := callAll(ctx, r.view, calls)
-	if err = errors.Join(append(reverts, err)...); err != nil {
+	operators := make([]common.Address, len(members))
+	for i, m := range members {
+		operators[i] = common.Address(m.Operator)
+	}
+	results, err := callForEach(ctx, r.view, operators, call)
+	if err != nil {
 		return nil, fmt.Errorf("read the sockets of operators: %w", err)
 	}
 	out := make([]string, len(members))
-	for i := range members {
-		socket, ok := values[i][0].(string)
+	for i, result := range results {
+		values, err := call.decode(result)
+		if err != nil {
+			return nil, fmt.Errorf("read the sockets of operators: %w", err)
+		}
+		socket, ok := values[0].(string)
 		if !ok {
 			return nil, fmt.Errorf("%w: a socket is not a string", ErrMismatch)
 		}
-		out[i] = socket
+		out[i] = dialable(socket)
 	}
 	return out, nil
 }

@@ -104,6 +104,7 @@ func readStakes(ctx context.Context, r *contracts, manager *AllocationManager.Al
 	if o.Socket, err = r.avs.SocketOf(opts, operator); err != nil {
 		return fmt.Errorf("read the socket: %w", err)
 	}
+	o.Socket = dialable(o.Socket)
 	key, err := r.avs.CurrentKey(opts, operator)
 	if err != nil {
 		return fmt.Errorf("read the key: %w", err)

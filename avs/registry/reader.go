@@ -3,6 +3,7 @@ package registry
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -11,48 +12,64 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deployment"
-	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // Limits of a Reader.
 const (
-	// chunkMembers is the number of operators that are read together. Reading their weights fits in the gas limit of
-	// one call, even with eight strategies.
+	// chunkMembers is the number of operators that are confirmed in one call. That stays far below the gas limit of
+	// providers, even with eight strategies.
 	chunkMembers = 48
 	chunksAtOnce = 2
 	// tablesKept is the number of cached stake tables. It covers the two that are needed to vote on an epoch root (the
 	// block that fixes a future stake table), and those of reorged or competing roots.
-	tablesKept    = 6
-	maxKeysCached = 2 * types.MaxOperators
+	tablesKept = 6
 )
 
-// Reader reads stake tables and caches them by block hash. If an RPC fails, the next attempt continues where the failed
-// one stopped. It is safe for concurrent use, and concurrent requests for the same table share the work.
+// Reader reads stake tables and caches them by block hash. After its first table, it only downloads the operators that
+// have changed. If an RPC fails, the next attempt continues where the failed one stopped. It is safe for concurrent
+// use, and concurrent requests for the same table share the work.
 type Reader struct {
-	chain *chain.Chain
-	d     *deployment.Deployment
+	chain     *chain.Chain
+	d         *deployment.Deployment
+	maxListed int
 
 	mu       sync.Mutex      // Guards the fields below.
 	readings []*tableReading // At most tablesKept, oldest first.
-	keys     map[types.Hash]*bls.PublicKey
+	latest   memberRows      // The rows of the table that was completed last.
 }
 
-// tableReading is the progress of reading one stake table.
+// memberRows are the rows of all members of the operator set at one block. They are immutable.
+type memberRows struct {
+	block uint64
+	rows  map[common.Address]row
+}
+
+func (m memberRows) operators() []common.Address { return slices.Collect(maps.Keys(m.rows)) }
+
+// tableReading is one stake table, or the progress of reading it.
 type tableReading struct {
 	at types.L1Ref
 
-	busy    chan struct{} // Holds a token while the table is being read, which guards the fields below.
-	members []common.Address
-	window  uint64
-	chunks  [][]row // A chunk is nil until it has been read.
-	table   *Table
+	busy  chan struct{} // Holds a token while the table is being read, which guards the fields below.
+	table *Table
+	*progress
+}
+
+// progress is what has been read of an incomplete table.
+type progress struct {
+	window   uint64
+	size     int // The number of members of the operator set.
+	calls    *rowCalls
+	previous memberRows
+	wanted   []common.Address // The operators whose rows are needed, sorted by address.
+	rows     map[common.Address]row
+	skipLogs bool
 }
 
 // NewReader returns a Reader with an empty cache. It makes no requests.
 func NewReader(c *chain.Chain, d *deployment.Deployment) *Reader {
-	return &Reader{chain: c, d: d, keys: make(map[types.Hash]*bls.PublicKey)}
+	return &Reader{chain: c, d: d, maxListed: maxListed, latest: memberRows{block: d.DeployedAtBlock}}
 }
 
 // Table returns the stake table at an L1 block. ReadTable describes the errors.
@@ -90,35 +107,24 @@ func (r *Reader) readingAt(at types.L1Ref) *tableReading {
 
 // read fetches the parts of the table that have not been read yet.
 func (r *Reader) read(ctx context.Context, w *tableReading) error {
-	if w.chunks == nil {
-		if err := r.readMembers(ctx, w); err != nil {
+	if w.progress == nil {
+		if err := r.begin(ctx, w); err != nil {
 			return err
 		}
 	}
-	view := r.chain.At(w.at)
-	group, inner := errgroup.WithContext(ctx)
-	group.SetLimit(chunksAtOnce)
-	for i, members := range slices.Collect(slices.Chunk(w.members, chunkMembers)) {
-		if w.chunks[i] != nil {
-			continue
-		}
-		group.Go(func() error {
-			rows, err := r.rows(inner, view, members)
-			if err == nil {
-				w.chunks[i] = rows
-			}
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
+	if err := r.readMembers(ctx, w); err != nil {
 		return err
 	}
-	w.table = assemble(w.at, w.window, slices.Concat(w.chunks...))
+	maps.DeleteFunc(w.rows, func(_ common.Address, o row) bool { return !o.isMember })
+	r.mu.Lock()
+	r.latest = memberRows{w.at.Number, w.rows}
+	r.mu.Unlock()
+	w.table, w.progress = assemble(w.at, w.window, w.rows), nil
 	return nil
 }
 
-// readMembers reads the slashable window and the members of the operator set.
-func (r *Reader) readMembers(ctx context.Context, w *tableReading) error {
+// begin reads the slashable window and the size of the operator set.
+func (r *Reader) begin(ctx context.Context, w *tableReading) error {
 	if r.chain.ChainID() != r.d.ChainID {
 		return fmt.Errorf(
 			"the deployment file is for chain %d, but the RPCs serve chain %d: use a file and RPCs for the same chain",
@@ -136,35 +142,85 @@ func (r *Reader) readMembers(ctx context.Context, w *tableReading) error {
 	if err := view.Require(ctx, "espresso_avs", r.d.EspressoAVS); err != nil {
 		return err
 	}
-	if w.window, err = window(ctx, view, r.d); err != nil {
+	p := &progress{rows: make(map[common.Address]row)}
+	if p.window, err = window(ctx, view, r.d); err != nil {
 		return err
 	}
-	if w.members, err = membersOf(ctx, view, r.d); err != nil {
+	if p.size, err = memberCount(ctx, view, r.d); err != nil {
 		return err
 	}
-	w.chunks = make([][]row, (len(w.members)+chunkMembers-1)/chunkMembers)
-	return nil
-}
-
-// key validates a key's points and caches the result, because most operators have the same key in the next table.
-func (r *Reader) key(g1 bindings.G1Point, g2 bindings.G2Point) (*bls.PublicKey, error) {
-	a, b := pointBytes(g1, g2)
-	name := types.Keccak(a[:], b[:])
-	r.mu.Lock()
-	key := r.keys[name]
-	r.mu.Unlock()
-	if key != nil {
-		return key, nil
-	}
-	key, err := bls.ParsePublicKey(a, b)
-	if err != nil {
-		return nil, err
+	if p.calls, err = newRowCalls(r.d); err != nil {
+		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.keys) >= maxKeysCached {
-		clear(r.keys)
+	p.previous, w.progress = r.latest, p
+	return nil
+}
+
+// readRows adds the rows of the given operators to w, and those that an earlier attempt failed to read.
+func (r *Reader) readRows(ctx context.Context, w *tableReading, operators []common.Address) error {
+	w.wanted = append(w.wanted, operators...)
+	slices.SortFunc(w.wanted, common.Address.Cmp)
+	w.wanted = slices.DeleteFunc(slices.Compact(w.wanted), func(o common.Address) bool {
+		_, done := w.rows[o]
+		return done
+	})
+	var mu sync.Mutex // Guards w.rows.
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(chunksAtOnce)
+	for chunk := range slices.Chunk(w.wanted, chunkMembers) {
+		group.Go(func() error {
+			rows, err := w.readChunk(ctx, r.chain.At(w.at), chunk)
+			mu.Lock()
+			defer mu.Unlock()
+			maps.Copy(w.rows, rows)
+			return err
+		})
 	}
-	r.keys[name] = key
-	return key, nil
+	return group.Wait()
+}
+
+// readChunk returns the rows of the given operators, or some of them and an error.
+func (p *progress) readChunk(ctx context.Context, v chain.View,
+	operators []common.Address) (map[common.Address]row, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	rows := p.unchanged(ctx, v, operators)
+	changed := slices.DeleteFunc(slices.Clone(operators), func(o common.Address) bool {
+		_, confirmed := rows[o]
+		return confirmed
+	})
+	results, err := callForEach(ctx, v, changed, p.calls[:]...)
+	if err != nil {
+		return rows, fmt.Errorf("read weights, keys and sockets: %w", err)
+	}
+	for i, operator := range changed {
+		o, err := p.calls.row(operator, results[i*callsPerRow:][:callsPerRow])
+		if err != nil {
+			return rows, fmt.Errorf("operator %s: %w", operator, err)
+		}
+		rows[operator] = o
+	}
+	return rows, nil
+}
+
+// unchanged returns those rows of the previous table that are still true for the given operators. It makes one call,
+// and returns no rows if that fails.
+func (p *progress) unchanged(ctx context.Context, v chain.View, operators []common.Address) map[common.Address]row {
+	known := slices.DeleteFunc(slices.Clone(operators), func(o common.Address) bool {
+		return p.previous.rows[o].digest == common.Hash{}
+	})
+	rows := make(map[common.Address]row, len(operators))
+	digests, err := v.Digests(ctx, p.calls.templates(), known)
+	if err != nil {
+		return rows
+	}
+	for i, operator := range known {
+		if o := p.previous.rows[operator]; o.digest == digests[i] {
+			rows[operator] = o
+		}
+	}
+	return rows
 }

@@ -20,7 +20,7 @@ type node struct {
 	*registry.Reader
 }
 
-func newNode(t *testing.T, d *deploy.Deployment, cfg chain.Config) *node {
+func newNode(t testing.TB, d *deploy.Deployment, cfg chain.Config) *node {
 	t.Helper()
 	cfg.ChainID = d.ChainID
 	if cfg.Timeout == 0 {

@@ -1,177 +1,124 @@
 package registry
 
 import (
-	"context"
+	"errors"
 	"fmt"
 
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/KeyRegistrar"
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// row is the data of one member of the operator set. leftOutBecause is empty if the member belongs in the stake table.
+// row is the data of one operator. It only depends on the results of the operator's rowCalls, so it is true for every
+// block at which those have the same digest.
 type row struct {
+	digest         common.Hash // Zero if a call reverted.
+	isMember       bool        // Whether the operator is in operator set 0. If it is not, the fields below are empty.
 	member         committee.Member
 	socket         string
-	leftOutBecause string
+	leftOutBecause string // Empty if the member belongs in the stake table.
 }
 
-// contractCall is a call to a contract method, before ABI encoding.
-type contractCall struct {
-	to     common.Address
-	meta   *bind.MetaData
-	method string
-	args   []any
+// The positions of the calls in rowCalls.
+const (
+	membershipCall = iota
+	weightCall
+	keyCall
+	keyHashCall
+	socketCall
+	callsPerRow
+)
+
+// rowCalls are the calls that read one operator.
+type rowCalls [callsPerRow]operatorCall
+
+func newRowCalls(d *deployment.Deployment) (*rowCalls, error) {
+	var calls rowCalls
+	var errs [callsPerRow]error
+	set := func(i int, to common.Address, meta *bind.MetaData, method string, args ...any) {
+		calls[i], errs[i] = newOperatorCall(to, meta, method, args...)
+	}
+	set(membershipCall, d.AllocationManager, AllocationManager.AllocationManagerMetaData, "isMemberOfOperatorSet",
+		anyOperator, AllocationManager.OperatorSet{Avs: d.EspressoAVS})
+	set(weightCall, d.EspressoAVS, bindings.EspressoAVSMetaData, "weights", []common.Address{anyOperator})
+	set(keyCall, d.KeyRegistrar, KeyRegistrar.KeyRegistrarMetaData, "getBN254Key",
+		KeyRegistrar.OperatorSet{Avs: d.EspressoAVS}, anyOperator)
+	set(keyHashCall, d.EspressoAVS, bindings.EspressoAVSMetaData, "currentKey", anyOperator)
+	set(socketCall, d.EspressoAVS, bindings.EspressoAVSMetaData, "socketOf", anyOperator)
+	return &calls, errors.Join(errs[:]...)
 }
 
-// callAll encodes the calls, executes them in batches and decodes the results. If a call reverts with data, the revert
-// is returned at its index in the second result.
-func callAll(ctx context.Context, v chain.View, calls []contractCall) ([][]any, []error, error) {
-	raw := make([]chain.Call, len(calls))
-	parsed := make([]*abi.ABI, len(calls))
-	for i, q := range calls {
+func (c *rowCalls) templates() []chain.Template {
+	templates := make([]chain.Template, len(c))
+	for i := range c {
+		templates[i] = c[i].Template
+	}
+	return templates
+}
+
+// row builds an operator's row from the results of its calls. If a contract reverts for a member, that member is left
+// out of the stake table.
+func (c *rowCalls) row(operator common.Address, results []chain.Result) (row, error) {
+	o := row{digest: chain.Digest(results), member: committee.Member{Operator: types.Address(operator)}}
+	var values [callsPerRow][]any
+	for i, result := range results {
 		var err error
-		if parsed[i], err = q.meta.GetAbi(); err != nil {
-			return nil, nil, err
-		}
-		data, err := parsed[i].Pack(q.method, q.args...)
-		if err != nil {
-			return nil, nil, fmt.Errorf("encode %s: %w", q.method, err)
-		}
-		raw[i] = chain.Call{To: q.to, Data: data}
-	}
-	results, err := v.CallAll(ctx, raw)
-	if err != nil {
-		return nil, nil, err
-	}
-	values, reverts := make([][]any, len(calls)), make([]error, len(calls))
-	for i, r := range results {
-		if _, reverted := chain.Reverted(r.Err); reverted {
-			reverts[i] = r.Err
-			continue
-		}
-		if r.Err != nil {
-			return nil, nil, fmt.Errorf("call %s of %s: %w", calls[i].method, calls[i].to, r.Err)
-		}
-		if values[i], err = parsed[i].Unpack(calls[i].method, r.Data); err != nil {
-			return nil, nil, fmt.Errorf("decode the result of %s from %s: %w", calls[i].method, calls[i].to, err)
+		switch _, reverted := chain.Reverted(result.Err); {
+		case !reverted || i == membershipCall:
+			if values[i], err = c[i].decode(result); err != nil {
+				return row{}, err
+			}
+		case i == weightCall:
+			o.leftOutBecause = "its weight cannot be computed: " + result.Err.Error()
+		case o.leftOutBecause == "":
+			o.leftOutBecause = "a contract call for the operator reverted: " + result.Err.Error()
 		}
 	}
-	return values, reverts, nil
+	if o.isMember = values[membershipCall][0] == true; !o.isMember || o.leftOutBecause != "" {
+		return o, nil
+	}
+	err := o.complete(&values)
+	return o, err
 }
 
-// rows reads the weight, BLS key and network address of each of the given operators.
-func (r *Reader) rows(ctx context.Context, v chain.View, members []common.Address) ([]row, error) {
-	weights, err := r.weights(ctx, v, members)
-	if err != nil {
-		return nil, fmt.Errorf("read weights: %w", err)
-	}
-	set := KeyRegistrar.OperatorSet{Avs: r.d.EspressoAVS}
-	var calls []contractCall
-	for _, m := range members {
-		calls = append(calls,
-			contractCall{r.d.KeyRegistrar, KeyRegistrar.KeyRegistrarMetaData, "getBN254Key", []any{set, m}},
-			contractCall{r.d.EspressoAVS, bindings.EspressoAVSMetaData, "currentKey", []any{m}},
-			contractCall{r.d.EspressoAVS, bindings.EspressoAVSMetaData, "socketOf", []any{m}})
-	}
-	values, reverts, err := callAll(ctx, v, calls)
-	if err != nil {
-		return nil, fmt.Errorf("read keys and sockets: %w", err)
-	}
-	out := make([]row, len(members))
-	for i, m := range members {
-		out[i] = row{member: committee.Member{Operator: types.Address(m), Weight: types.Weight(weights[i].gwei)},
-			leftOutBecause: weights[i].leftOutBecause}
-		if err := r.completeRow(&out[i], values[3*i:3*i+3], reverts[3*i:3*i+3]); err != nil {
-			return nil, fmt.Errorf("operator %s: %w", m, err)
-		}
-	}
-	return out, nil
-}
-
-// completeRow fills in an operator's BLS key and network address, or sets the reason to leave it out of the stake
-// table. An operator needs stake and a valid key. That key must be the current one in EspressoAVS, because the operator
+// complete fills in a member's weight, BLS key and network address, or sets the reason to leave it out of the stake
+// table. A member needs stake and a valid key. That key must be the current one in EspressoAVS, because the operator
 // could not be slashed otherwise. All nodes reach the same result, because these rules only depend on one block.
-func (r *Reader) completeRow(o *row, values [][]any, reverts []error) error {
-	for _, revert := range reverts {
-		if revert != nil && o.leftOutBecause == "" {
-			o.leftOutBecause = "a contract call for the operator reverted: " + revert.Error()
-		}
+func (o *row) complete(values *[callsPerRow][]any) error {
+	g1 := *abi.ConvertType(values[keyCall][0], new(bindings.G1Point)).(*bindings.G1Point) //nolint:forcetypeassert // ConvertType returns its argument's type
+	g2 := *abi.ConvertType(values[keyCall][1], new(bindings.G2Point)).(*bindings.G2Point) //nolint:forcetypeassert // ConvertType returns its argument's type
+	gwei, _ := values[weightCall][0].([]uint64)
+	known, isHash := values[keyHashCall][0].([32]byte)
+	socket, isText := values[socketCall][0].(string)
+	if len(gwei) != 1 || !isHash || !isText {
+		return fmt.Errorf("%w: a weight, a key hash or a socket has an unexpected type", ErrMismatch)
 	}
-	if o.leftOutBecause != "" {
-		return nil
-	}
-	g1 := *abi.ConvertType(values[0][0], new(bindings.G1Point)).(*bindings.G1Point) //nolint:forcetypeassert // ConvertType returns its argument's type
-	g2 := *abi.ConvertType(values[0][1], new(bindings.G2Point)).(*bindings.G2Point) //nolint:forcetypeassert // ConvertType returns its argument's type
-	known, ok := values[1][0].([32]byte)
-	socket, isText := values[2][0].(string)
-	if !ok || !isText {
-		return fmt.Errorf("%w: a key hash or a socket has an unexpected type", ErrMismatch)
-	}
-	key, err := r.key(g1, g2)
+	key, err := publicKey(g1, g2)
 	switch {
 	case err != nil:
 		o.leftOutBecause = "it has no usable BLS key: " + err.Error()
 	case key.Hash() != types.Hash(known):
 		o.leftOutBecause = "its BLS key is not the one it joined with"
-	case o.member.Weight == 0:
+	case gwei[0] == 0:
 		o.leftOutBecause = "it has no stake"
 	default:
-		o.member.Key, o.socket = key, socket
+		o.member.Weight, o.member.Key, o.socket = types.Weight(gwei[0]), key, dialable(socket)
 	}
 	return nil
 }
 
-// memberWeight is the weight of one member.
-type memberWeight struct {
-	gwei           uint64
-	leftOutBecause string
-}
-
-// weights reads the members' weights from EspressoAVS in one call. If that reverts because one weight overflows, it
-// reads each weight separately.
-func (r *Reader) weights(ctx context.Context, v chain.View, members []common.Address) ([]memberWeight, error) {
-	ask := func(m []common.Address) contractCall {
-		return contractCall{r.d.EspressoAVS, bindings.EspressoAVSMetaData, "weights", []any{m}}
+// dialable returns a registered socket, or an empty string if the operator has registered without one.
+func dialable(socket string) string {
+	if socket == deployment.NoSocket {
+		return ""
 	}
-	values, reverts, err := callAll(ctx, v, []contractCall{ask(members)})
-	if err != nil {
-		return nil, err
-	}
-	out := make([]memberWeight, len(members))
-	if reverts[0] == nil {
-		gwei, ok := values[0][0].([]uint64)
-		if !ok || len(gwei) != len(members) {
-			return nil, fmt.Errorf("%w: the number of weights differs from the number of operators", ErrMismatch)
-		}
-		for i := range out {
-			out[i].gwei = gwei[i]
-		}
-		return out, nil
-	}
-	var each []contractCall
-	for _, m := range members {
-		each = append(each, ask([]common.Address{m}))
-	}
-	if values, reverts, err = callAll(ctx, v, each); err != nil {
-		return nil, err
-	}
-	for i := range out {
-		if reverts[i] != nil {
-			out[i].leftOutBecause = "its weight cannot be computed: " + reverts[i].Error()
-			continue
-		}
-		gwei, ok := values[i][0].([]uint64)
-		if !ok || len(gwei) != 1 {
-			return nil, fmt.Errorf("%w: the number of weights differs from the number of operators", ErrMismatch)
-		}
-		out[i].gwei = gwei[0]
-	}
-	return out, nil
+	return socket
 }

@@ -94,8 +94,8 @@ func (o operatorAction) apply(s operatorState) operatorState {
 	return s
 }
 
-// poolSize is the total number of operators. A simulated chain uses some of them.
-const poolSize = 300
+// The simulated chains use some of largeSet operators. The first poolSize of them have distinct keys.
+const poolSize, largeSet = 300, 14_000
 
 var simKeys = sync.OnceValue(func() []*bls.PublicKey {
 	out := make([]*bls.PublicKey, 2*poolSize)
@@ -110,12 +110,12 @@ var simKeys = sync.OnceValue(func() []*bls.PublicKey {
 })
 
 // simKey returns the operator's first or second key.
-func simKey(operator, which int) *bls.PublicKey { return simKeys()[2*operator+which] }
+func simKey(operator, which int) *bls.PublicKey { return simKeys()[2*(operator%poolSize)+which] }
 
 // simPool returns the operators' unsorted addresses, and the index of each address.
 var simPool = sync.OnceValues(func() (of []common.Address, who map[common.Address]int) {
-	who = make(map[common.Address]int, poolSize)
-	for i := range poolSize {
+	who = make(map[common.Address]int, largeSet)
+	for i := range largeSet {
 		of = append(of, common.BytesToAddress(crypto.Keccak256(binary.BigEndian.AppendUint64(nil, uint64(i)))))
 		who[of[i]] = i
 	}
@@ -261,7 +261,7 @@ func (sb *simBlock) expected() ([]committee.Member, []string) {
 }
 
 // simDeployment returns the contract addresses of the simulated chain.
-func simDeployment(t *testing.T) *deploy.Deployment {
+func simDeployment(t testing.TB) *deploy.Deployment {
 	t.Helper()
 	d := &deploy.Deployment{ChainID: 31337, EspressoAVS: common.Address{1}, LightClient: common.Address{2},
 		Slasher:    common.Address{3},

@@ -43,9 +43,11 @@ type fault struct {
 	answer  func(method string, out []any) ([]any, error)           // Alter the result of a contract call.
 	result  func(method string, raw []byte) []byte                  // Alter a JSON-RPC result.
 	whole   func(w http.ResponseWriter, body []byte) (handled bool) // Replace the HTTP response.
+
+	noCreations bool // Reject an eth_call without a recipient.
 }
 
-func newSimRPC(t *testing.T, d *deploy.Deployment, from *simChain) *simRPC {
+func newSimRPC(t testing.TB, d *deploy.Deployment, from *simChain) *simRPC {
 	t.Helper()
 	s := &simRPC{d: d, from: from}
 	s.Server = httptest.NewServer(http.HandlerFunc(s.serve))
@@ -143,6 +145,8 @@ func (s *simRPC) result(bad *fault, q simRequest) (any, error) {
 			return nil, nil //nolint:nilnil // JSON-RPC's answer for no such block
 		}
 		return b.header, nil
+	case "eth_getLogs":
+		return nil, errors.New("pruned history unavailable")
 	case "eth_getBlockByHash":
 		var hash common.Hash
 		if err := json.Unmarshal(q.Params[0], &hash); err != nil {
@@ -160,14 +164,24 @@ func (s *simRPC) result(bad *fault, q simRequest) (any, error) {
 	if q.Method == "eth_getCode" {
 		return "0x60", nil
 	}
+	return s.ethCall(block, q.Params[0], bad)
+}
+
+func (s *simRPC) ethCall(b *simBlock, params json.RawMessage, bad *fault) (any, error) {
 	var call struct {
-		To    common.Address
+		To    *common.Address
 		Input hexutil.Bytes
 	}
-	if err := json.Unmarshal(q.Params[0], &call); err != nil {
+	switch err := json.Unmarshal(params, &call); {
+	case err != nil:
 		return nil, err
+	case call.To != nil:
+		return s.call(b, *call.To, call.Input, bad)
+	case bad.noCreations:
+		return nil, errors.New("missing value for required argument to")
+	default:
+		return s.create(b, call.Input, bad)
 	}
-	return s.call(block, call.To, call.Input, bad)
 }
 
 // tagged resolves a block tag or number as a node would that lags by back blocks.
@@ -249,6 +263,10 @@ func (sb *simBlock) view(method string, in []any) ([]any, error) {
 	switch method {
 	case "getMembers":
 		return []any{sb.members()}, nil
+	case "getMemberCount":
+		return []any{big.NewInt(int64(len(sb.members())))}, nil
+	case "isMemberOfOperatorSet":
+		return []any{operator(in[0]).member}, nil
 	case "DEALLOCATION_DELAY":
 		return []any{uint32(400)}, nil
 	case "minWithdrawalDelayBlocks":

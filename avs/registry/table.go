@@ -1,9 +1,9 @@
 package registry
 
 import (
-	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
@@ -22,7 +22,7 @@ type Table struct {
 	L1 types.L1Ref
 	// Members is sorted by operator address. If it is empty, committee.Successor reuses the previous epoch's table.
 	Members []committee.Member
-	Sockets []string  // Each member's network address, of up to 255 bytes, chosen by the operator.
+	Sockets []string  // Each member's network address, of up to 255 bytes, or empty if it has none.
 	Window  uint64    // Slashable window in L1 blocks. The table is valid until L1.Number + Window/2.
 	LeftOut []LeftOut // Members of the operator set that are not in the table, sorted by address.
 }
@@ -61,34 +61,12 @@ func window(ctx context.Context, v chain.View, d *deployment.Deployment) (uint64
 	return uint64(min(deallocation, withdrawal)), nil
 }
 
-// membersOf returns the members of operator set 0, sorted by address.
-func membersOf(ctx context.Context, v chain.View, d *deployment.Deployment) ([]common.Address, error) {
-	am, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, v)
-	if err != nil {
-		return nil, err
-	}
-	members, err := am.GetMembers(options(ctx), AllocationManager.OperatorSet{Avs: d.EspressoAVS})
-	if err != nil {
-		return nil, fmt.Errorf("read the members of operator set 0: %w", err)
-	}
-	if len(members) > types.MaxOperators {
-		return nil, fmt.Errorf("operator set 0 has %d members, but a committee can have at most %d", len(members),
-			types.MaxOperators)
-	}
-	slices.SortFunc(members, func(a, b common.Address) int { return bytes.Compare(a[:], b[:]) })
-	for i := 1; i < len(members); i++ {
-		if members[i] == members[i-1] {
-			return nil, fmt.Errorf("%w: operator %s is a member twice", ErrMismatch, members[i])
-		}
-	}
-	return members, nil
-}
-
-// assemble builds a stake table from rows that are sorted by address.
-func assemble(at types.L1Ref, window uint64, rows []row) *Table {
+// assemble builds a stake table from the rows of the members of the operator set.
+func assemble(at types.L1Ref, window uint64, rows map[common.Address]row) *Table {
 	t := &Table{L1: at, Window: window}
 	keys := make(map[types.Hash]bool, len(rows))
-	for _, r := range rows {
+	for _, operator := range slices.SortedFunc(maps.Keys(rows), common.Address.Cmp) {
+		r := rows[operator]
 		if r.leftOutBecause == "" && keys[r.member.Key.Hash()] { // KeyRegistrar should make this impossible.
 			r.leftOutBecause = "an earlier entry has the same key"
 		}

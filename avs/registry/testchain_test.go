@@ -95,7 +95,7 @@ func (t *testChain) head() types.L1Ref {
 	return at
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

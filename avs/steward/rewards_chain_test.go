@@ -123,9 +123,12 @@ func (c *rewardsChain) operator(account, set int) *enroll.Operator {
 	c.Helper()
 	key, err := bls.SecretKeyFromBytes(big.NewInt(int64(account + 1)).FillBytes(make([]byte, 32)))
 	c.must(err)
+	socket := fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+account)
+	if account == 3 { // An operator without a socket earns the same rewards.
+		socket = enroll.NoSocket
+	}
 	op, err := enroll.New(c.l1.Client(), enroll.Config{Deployment: c.d, Set: uint32(set), BLS: key,
-		Strategy: c.strategy(set), Wallet: enroll.FromKey(c.l1.Account(account).Key),
-		Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+account)})
+		Strategy: c.strategy(set), Wallet: enroll.FromKey(c.l1.Account(account).Key), Socket: socket})
 	c.must(err)
 	return op
 }

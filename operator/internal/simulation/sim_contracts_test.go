@@ -131,6 +131,11 @@ func (e *simEthereum) results(b *simL1State, function string, args []any) []any 
 		return []any{types.Hash{}}
 	case "getMembers":
 		return []any{slices.Collect(maps.Keys(b.members))}
+	case "getMemberCount":
+		return []any{big.NewInt(int64(len(b.members)))}
+	case "isMemberOfOperatorSet":
+		_, isMember := b.members[args[0].(common.Address)]
+		return []any{isMember}
 	case "weights":
 		var weights []uint64
 		for _, operator := range args[0].([]common.Address) {
