@@ -679,7 +679,7 @@ paths:
       operationId: explorer_live
       parameters:
         - {name: after, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: The latest height that the client has. At most 256 blocks are returned.}
+           description: 'The latest height that the client has. At most 256 blocks are returned, with at most 262,144 signers in total.'}
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Live'}}}}
         '400': {$ref: '#/components/responses/Error'}
@@ -691,8 +691,16 @@ paths:
       tags: [explorer]
       summary: 'Get statistics on operators, namespaces and L1 checkpoints for recent blocks'
       operationId: explorer_totals
+      parameters:
+        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'List this many operators, at most 1,000, in descending order of stake. The default is all, in index order.'}
+        - {name: offset, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'With limit, the number of operators to skip'}
+        - {name: operator, in: query, required: false, schema: {$ref: '#/components/schemas/Address'},
+           description: 'With limit, an operator to append if it is not on the page. The parameter can be repeated.'}
       responses:
         '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Totals'}}}}
+        '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}
@@ -747,6 +755,8 @@ paths:
            description: The first height (inclusive)}
         - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'},
            description: The end of the range (exclusive)}
+        - {name: operator, in: query, required: false, schema: {$ref: '#/components/schemas/Address'},
+           description: Leave all other operators out of the lists of signers}
       responses:
         '200': {description: Success, content: {application/json: {schema:
           {type: array, items: {$ref: '#/components/schemas/BlockSummary'}}}}}
@@ -3104,7 +3114,7 @@ components:
         from: {type: integer, description: The height of the first counted block}
         blocks: {type: integer, description: 'The number of counted blocks, at most 10,000'}
         operators: {type: array, items: {$ref: '#/components/schemas/OperatorTotals'},
-          description: 'The operators of the current stake table, in index order'}
+          description: 'The operators of the current stake table in index order, or the requested page of them'}
         namespaces: {type: array, items: {$ref: '#/components/schemas/NamespaceTotals'},
           description: The 100 namespaces with the most transactions}
         num_namespaces: {type: integer, description: The number of namespaces with transactions}

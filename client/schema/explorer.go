@@ -46,7 +46,7 @@ type Second struct {
 type Totals struct {
 	From        uint64            `json:"from"` // height of the first block
 	Blocks      uint64            `json:"blocks"`
-	Operators   []OperatorTotals  `json:"operators"`      // in the order of the current stake table
+	Operators   []OperatorTotals  `json:"operators"`      // all in the order of the stake table, or one page
 	Namespaces  []NamespaceTotals `json:"namespaces"`     // the 100 with the most transactions
 	Spaces      uint64            `json:"num_namespaces"` // number of namespaces with transactions
 	Checkpoints []L1Checkpoint    `json:"checkpoints"`    // the latest ones on finalized L1, oldest first

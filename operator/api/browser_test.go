@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,8 +17,10 @@ import (
 	"github.com/ethereum/go-ethereum/rlp"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
@@ -109,5 +112,24 @@ func TestExplorerInBrowser(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestExplorerInBrowserPaginatesOperators(t *testing.T) {
+	testsize.Slow(t)
+	chain := apitest.NewChain(t, 1, slices.Repeat([]types.Weight{5}, 300)...)
+	for range 3 {
+		chain.Append()
+	}
+	w := start(t, limits(), func(api.Node) api.Node { return apitest.NewNode(chain, mempool.Limits{}) })
+	last := chain.Committee.Operator(299).String()
+	for _, path := range []string{"operators", "block/1"} {
+		dom := renderPage(t, w.base+"/#/"+path)
+		if !strings.Contains(dom, "1 to 250 of 300") || strings.Contains(dom, last) {
+			t.Errorf("%s does not show the first page only:\n%.3000s", path, dom)
+		}
+	}
+	if dom := renderPage(t, w.base+"/#/operator/"+last); !strings.Contains(dom, "0 of the last 1 block") {
+		t.Errorf("the totals of an operator on the second page are missing:\n%s", dom)
 	}
 }

@@ -65,12 +65,39 @@ func (s *Server) live(r *http.Request) (any, error) {
 	return encoded(snapshot.Live(from)), nil
 }
 
+// totals returns the totals of recent blocks. With the query parameter limit, it only lists one page of operators.
 func (s *Server) totals(r *http.Request) (any, error) {
+	var p explorer.Page
+	var err error
+	if p.Offset, err = query(r, "offset", 0); err != nil {
+		return nil, err
+	}
+	if p.Limit, err = query(r, "limit", 0); err != nil {
+		return nil, err
+	}
+	if p.Also, err = queriedOperators(r); err != nil {
+		return nil, err
+	}
 	snapshot, err := s.recent.Snapshot(r.Context())
 	if err != nil {
 		return nil, err
 	}
-	return encoded(snapshot.Totals()), nil
+	if r.URL.Query().Get("limit") == "" {
+		return encoded(snapshot.Totals()), nil
+	}
+	return encoded(snapshot.TotalsPage(p)), nil
+}
+
+// queriedOperators returns the addresses in the query parameter operator, which may be repeated.
+func queriedOperators(r *http.Request) ([]types.Address, error) {
+	texts := r.URL.Query()["operator"]
+	out := make([]types.Address, len(texts))
+	for i, text := range texts {
+		if err := out[i].UnmarshalText([]byte(text)); err != nil {
+			return nil, badRequest("Use an address: 0x and 40 hex digits.", "%q is not a valid address", clip(text))
+		}
+	}
+	return out, nil
 }
 
 // spans are the periods for which clients can ask how often an operator signed and proposed. There are only a few, so
@@ -92,9 +119,13 @@ func (s *Server) attendance(r *http.Request) (any, error) {
 	return s.recent.Attendance(r.Context(), operator, last)
 }
 
-// summaries returns the summaries of a range of blocks.
+// summaries returns the summaries of a range of blocks. With the query parameter operator, they list no other signer.
 func (s *Server) summaries(r *http.Request) (any, error) {
 	from, until, err := s.span(r, s.limits.Headers)
+	if err != nil {
+		return nil, err
+	}
+	summarize, err := s.summarizer(r)
 	if err != nil {
 		return nil, err
 	}
@@ -111,10 +142,24 @@ func (s *Server) summaries(r *http.Request) (any, error) {
 		if h < s.node.Tip() {
 			child, err = s.node.Block(r.Context(), h+1)
 		}
-		out = append(out, explorer.Summary(b, child))
+		out = append(out, summarize(b, child))
 		b = child
 	}
 	return out, err
+}
+
+func (s *Server) summarizer(r *http.Request) (func(b, child *types.Block) schema.BlockSummary, error) {
+	only, err := queriedOperators(r)
+	if err != nil || len(only) == 0 {
+		return explorer.Summary, err
+	}
+	return func(b, child *types.Block) schema.BlockSummary {
+		table, err := s.node.Committee(r.Context(), b.Slot.Epoch)
+		if err != nil {
+			return explorer.Summary(b, child)
+		}
+		return explorer.SummaryFor(table, only[0], b, child)
+	}, nil
 }
 
 // contents returns the first namespaces and transactions of a block.

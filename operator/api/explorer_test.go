@@ -154,3 +154,27 @@ func TestExplorerSummarizesBlocks(t *testing.T) {
 		t.Errorf("evidence %+v", cases)
 	}
 }
+
+func TestExplorerReturnsOnlyRequestedOperators(t *testing.T) {
+	w := start(t, limits())
+	var all, one []schema.BlockSummary
+	var totals, first schema.Totals
+	w.get("/v0/explorer/blocks/1/3", &all)
+	w.get("/v0/explorer/totals", &totals)
+	for i, o := range totals.Operators {
+		w.get("/v0/explorer/blocks/1/3?operator="+o.Operator.String(), &one)
+		want := slices.DeleteFunc(slices.Clone(all[0].Signers), func(s uint32) bool { return s != uint32(i) })
+		if !slices.Equal(one[0].Signers, want) {
+			t.Errorf("operator %d: signers %v, want %v", i, one[0].Signers, want)
+		}
+		w.get("/v0/explorer/totals?limit=0&operator="+o.Operator.String(), &first)
+		if len(first.Operators) != 1 || first.Operators[0] != o {
+			t.Errorf("operator %d: totals %+v", i, first.Operators)
+		}
+	}
+	for _, path := range []string{"totals?limit=x", "totals?offset=-1", "totals?operator=0x", "blocks/1/3?operator=1"} {
+		if status, _, _ := w.call(http.MethodGet, "/v0/explorer/"+path, "", ""); status != http.StatusBadRequest {
+			t.Errorf("%s: status %d", path, status)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -12,8 +13,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// liveBlocks is the largest number of blocks in one live update.
-const liveBlocks = 256
+// The largest number of blocks in one live update, and of their signers, which take about 6 bytes each.
+const (
+	liveBlocks  = 256
+	liveSigners = 1 << 18
+)
 
 // snapshotTTL is how long a snapshot is reused.
 const snapshotTTL = time.Second
@@ -64,8 +68,11 @@ type Snapshot struct {
 	moment  []byte // the node's status as JSON, without the closing brace so that fields can be appended
 	blocks  *list
 	seconds *list
-	totals  []byte
 	entries []entry
+
+	totals    schema.Totals // without the operators
+	operators operatorList
+	allTotals func() []byte // encodes the totals of all operators on its first call
 }
 
 // Snapshot returns the cached snapshot, or builds a new one if that is a second old. Concurrent callers wait for the
@@ -119,31 +126,34 @@ func (e *Explorer) buildSnapshot(ctx context.Context) (*Snapshot, error) {
 		return nil, err
 	}
 	spaces, news := namespaces(s.entries), e.cfg.News()
-	totals := schema.Totals{
+	counted := e.window.tally.update(ctx, e.cfg.Chain, s.entries)
+	s.operators = newOperatorList(ctx, e.cfg.Chain, counted, moment.Status.Epoch, e.cfg.Peers())
+	s.totals = schema.Totals{
 		Blocks:     uint64(len(s.entries)),
-		Operators:  operators(ctx, e.cfg.Chain, s.entries, moment.Status.Epoch, e.cfg.Peers()),
 		Namespaces: spaces[:min(maxListedNamespaces, len(spaces))], Spaces: uint64(len(spaces)),
 		Checkpoints: append([]schema.L1Checkpoint{}, news.Checkpoints...), Ejection: news.Ejection,
 		NoL1: news.NoL1,
 	}
 	if e.cfg.Names != nil {
-		totals.Names = e.cfg.Names()
+		s.totals.Names = e.cfg.Names()
 	}
 	if len(s.entries) > 0 {
-		totals.From = s.entries[0].Height
+		s.totals.From = s.entries[0].Height
 	}
-	if s.totals, err = json.Marshal(totals); err != nil {
-		return nil, fmt.Errorf("encode explorer data: %w", err)
-	}
+	s.allTotals = sync.OnceValue(func() []byte { return s.encodeTotals(s.operators.totals) })
 	return s, nil
 }
 
 // latestCertified returns the newest blocks whose certificates are known.
 func latestCertified(entries []entry) []schema.BlockSummary {
 	out := []schema.BlockSummary{}
-	for i := max(0, len(entries)-1-liveBlocks); i < len(entries)-1; i++ {
+	for i, signers := len(entries)-2, 0; i >= 0 && len(out) < liveBlocks; i-- {
+		if signers += entries[i+1].certifies.Count(); signers > liveSigners {
+			break
+		}
 		out = append(out, entries[i].certified(entries[i+1].certifies))
 	}
+	slices.Reverse(out)
 	return out
 }
 
@@ -165,9 +175,6 @@ func (s *Snapshot) timestampOf(height uint64) uint64 {
 	first := s.entries[0].Height
 	return s.entries[min(max(height, first)-first, uint64(len(s.entries)-1))].Timestamp
 }
-
-// Totals returns an encoded schema.Totals.
-func (s *Snapshot) Totals() []byte { return s.totals }
 
 // Namespace returns a namespace's totals in the snapshot's recent blocks, and up to limit of the newest heights that
 // contain it.

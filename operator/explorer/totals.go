@@ -2,11 +2,9 @@ package explorer
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"github.com/espresso-avs/espresso/client/schema"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -20,86 +18,6 @@ const (
 type Peer struct {
 	Name, Version string
 	Connected     bool
-}
-
-// record counts the activity of an epoch's operators, by their index in the stake table.
-type record struct {
-	members     *committee.Committee // nil if the node does not have the stake table
-	blocks      uint64
-	first       uint64 // the timestamp of the first counted block
-	signed, led []uint64
-	last        []uint64 // per operator, the timestamp of the last block it signed
-}
-
-// records counts the certified blocks by epoch. If an epoch's stake table is missing, its blocks are not attributed to
-// any operator.
-func records(ctx context.Context, chain Chain, entries []entry) map[types.Epoch]*record {
-	out := map[types.Epoch]*record{}
-	for i := range len(entries) - 1 {
-		e := &entries[i]
-		r := out[e.Epoch]
-		if r == nil {
-			c, err := chain.Committee(ctx, e.Epoch)
-			if err != nil {
-				c = nil
-			}
-			r = newRecord(c)
-			out[e.Epoch] = r
-		}
-		r.add(e, entries[i+1].certifies)
-	}
-	return out
-}
-
-func newRecord(members *committee.Committee) *record {
-	if members == nil {
-		return &record{}
-	}
-	n := members.N()
-	return &record{members: members, signed: make([]uint64, n), led: make([]uint64, n), last: make([]uint64, n)}
-}
-
-func (r *record) add(e *entry, signers types.Bitmap) {
-	if r.blocks == 0 {
-		r.first = e.Timestamp
-	}
-	r.blocks++
-	if int(e.Proposer) < len(r.led) {
-		r.led[e.Proposer]++
-	}
-	for i := range signers.All() {
-		if int(i) < len(r.signed) {
-			r.signed[i]++
-			r.last[i] = max(r.last[i], e.Timestamp)
-		}
-	}
-}
-
-// operators returns the totals of each operator in an epoch's stake table.
-func operators(
-	ctx context.Context, chain Chain, entries []entry, now types.Epoch, peers map[types.Address]Peer,
-) []schema.OperatorTotals {
-	out := []schema.OperatorTotals{}
-	table, err := chain.Committee(ctx, now)
-	if err != nil {
-		return out
-	}
-	all := records(ctx, chain, entries)
-	for _, m := range table.Members() {
-		p := peers[m.Operator]
-		t := schema.OperatorTotals{Operator: m.Operator, Name: p.Name, Version: p.Version, Connected: p.Connected}
-		for _, r := range all {
-			if r.members == nil {
-				continue
-			}
-			if i, ok := r.members.Index(m.Operator); ok {
-				t.Blocks, t.Signed, t.Led = t.Blocks+r.blocks, t.Signed+r.signed[i], t.Led+r.led[i]
-				t.LastSigned = max(t.LastSigned, r.last[i])
-			}
-		}
-		out = append(out, t)
-	}
-	return out
 }
 
 // sum adds the block's namespaces to their totals. It skips those for which totals returns nil.

@@ -66,6 +66,7 @@ func (e *entry) certified(signers types.Bitmap) schema.BlockSummary {
 type window struct {
 	entries    []entry
 	namespaces int // the total number of rows in the blocks' namespace tables
+	tally      tally
 }
 
 // update reads the blocks decided since the previous call. If the window has spare capacity, it also reads some older

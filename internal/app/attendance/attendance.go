@@ -56,16 +56,16 @@ func Read(ctx context.Context, node *client.Client, operator types.Address, sinc
 	if err != nil {
 		return nil, err
 	}
-	first, err := firstSince(ctx, node, uint64(since.UnixMilli()), tip)
+	r := &Report{Operator: operator, Epochs: []Epoch{}}
+	first, err := r.firstSince(ctx, node, uint64(since.UnixMilli()), tip)
 	if err != nil {
 		return nil, err
 	}
-	r := &Report{Operator: operator, Epochs: []Epoch{}}
 	size := types.Height(max(1, limits.Headers))
 	step := size * max(1, (tip-first)/(size*maxRequests)+1)
 	// The newest block is skipped, because the certificate that shows its signers only appears in the next block.
 	for from := first; from < tip; from += step {
-		blocks, err := summaries(ctx, node, from, min(from+size, tip))
+		blocks, err := r.summaries(ctx, node, from, min(from+size, tip))
 		if err != nil {
 			return nil, err
 		}
@@ -113,19 +113,22 @@ func (r *Report) countFull(ctx context.Context, node *client.Client, first, last
 	return nil
 }
 
-func summaries(ctx context.Context, node *client.Client, from, until types.Height) ([]schema.BlockSummary, error) {
+// summaries requests blocks without their other signers. A node of an earlier release lists all of them.
+func (r *Report) summaries(ctx context.Context, node *client.Client,
+	from, until types.Height) ([]schema.BlockSummary, error) {
 	var out []schema.BlockSummary
-	err := node.Get(ctx, fmt.Sprintf("/v0/explorer/blocks/%d/%d", from, until), &out)
+	err := node.Get(ctx, fmt.Sprintf("/v0/explorer/blocks/%d/%d?operator=%s", from, until, r.Operator), &out)
 	return out, err
 }
 
 // firstSince returns the lowest height whose block is available and has a timestamp of at least since, in Unix
 // milliseconds. It returns tip if there is none.
-func firstSince(ctx context.Context, node *client.Client, since uint64, tip types.Height) (types.Height, error) {
+func (r *Report) firstSince(ctx context.Context, node *client.Client, since uint64,
+	tip types.Height) (types.Height, error) {
 	low, high := types.Height(1), tip
 	for low < high {
 		middle := low + (high-low)/2
-		blocks, err := summaries(ctx, node, middle, middle+1)
+		blocks, err := r.summaries(ctx, node, middle, middle+1)
 		if err != nil && !isPruned(err) {
 			return 0, err
 		}

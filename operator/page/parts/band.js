@@ -3,8 +3,9 @@
 const bandTop = 46
 const reducedMotion = matchMedia('(prefers-reduced-motion:reduce)')
 const rowOf = n => n < 13 ? 24 : n < 31 ? 12 : 7
-const order = () => members().map((m, index) => ({ ...m, index })).sort((a, b) =>
-  (b.operator === node.status.operator) - (a.operator === node.status.operator) || b.stake_gwei - a.stake_gwei)
+// order returns the operators that have a row: the node's own, and then the largest ones.
+const order = (own = memberOf(node.status?.operator)) =>
+  [own, ...ranked().slice(0, pageSize).filter(m => m !== own)].filter(Boolean)
 
 function band () {
   const s = {
@@ -24,7 +25,7 @@ function band () {
   let frame = 0
   let drawn = 0
   const loop = t => {
-    if (t - drawn > 45 + members().length * 2) { // a large committee is slow to draw
+    if (t - drawn > 45 + order().length * 2) { // a large committee is slow to draw
       drawn = t
       drawBand(s)
     }
@@ -71,7 +72,7 @@ function cell (g, color, b, index, x, y, w, h) {
   if (b.proposer === index) {
     g.fillStyle = color.acc
     g.fillRect(x, y - 1, w, h + 2)
-  } else if (b.signers.includes(index)) {
+  } else if (hasSigned(b, index)) {
     g.fillStyle = color.cell
     g.fillRect(x, y, w, h)
   } else {
@@ -170,7 +171,8 @@ function updateBand (s) {
   const b = node.blocks.at(-1)
   if (b) {
     s.canvas.setAttribute('aria-label', `The latest blocks and their signers. Block ${num(b.height)}: ` +
-      `${b.signers.length} of ${rows.length} operators. Use the arrow keys to select a block, and Enter to open it.`)
+      `${b.signers.length} of ${members().length} operators. ` +
+      'Use the arrow keys to select a block, and Enter to open it.')
   }
   if (reducedMotion.matches) drawBand(s)
 }

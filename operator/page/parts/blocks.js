@@ -5,7 +5,7 @@ const signedBy = b => b.signers.length
 
 views.blocks = root => {
   const page = 25
-  const scanSize = 500 // blocks in one request
+  const scanSize = () => Math.max(page, Math.min(500, 2 ** 18 / members().length | 0)) // blocks in one request
   let list = []
   let next = 0 // the highest height that has not been read
   let top = Infinity // the node's height when the newest page was loaded
@@ -28,7 +28,7 @@ views.blocks = root => {
     const found = []
     let until = from + 1
     for (let step = 0; step < 8 && until > 0 && found.length < page; step++) {
-      const low = Math.max(0, until - (only.checked ? scanSize : page))
+      const low = Math.max(0, until - (only.checked ? scanSize() : page))
       const range = await blockRange(low, until)
       found.push(...range.reverse().filter(b => !only.checked || b.num_transactions || b.pruned))
       until = low
@@ -84,7 +84,8 @@ views.block = (root, id) => {
     ['Operator', '', m => operatorLink(m.operator)],
     ['Stake, ETH', 'r', m => ether(m.stake_gwei)],
     ['', 'r', m => b.proposer === m.index ? 'proposed'
-      : b.signers.includes(m.index) ? 'signed' : el('span.mut', 'not included')]])
+      : hasSigned(b, m.index) ? 'signed' : el('span.mut', 'not included')]])
+  const pages = pager(() => update())
   const load = async () => {
     const path = /^\d+$/.test(id) ? id : 'hash/' + encodeURIComponent(id)
     const { hash, header: { fields: f } } = await request('v0/availability/leaf/' + path)
@@ -102,7 +103,7 @@ views.block = (root, id) => {
         f.height > 0 && link('block/' + (f.height - 1), 'Previous'), link('block/' + (f.height + 1), 'Next'))),
       el('p.lead.id.wrap', copyable(hash)), rail,
       section(b.pruned ? 'Transactions' : plural(b.num_transactions, 'transaction'), contentOf(b, inside)),
-      el('div.pair', section('Certificate', signers.root), section('Namespaces',
+      el('div.pair', section('Certificate', signers.root, pages.root), section('Namespaces',
         b.pruned ? el('p.mut', 'This node no longer stores the payload.') : spacesOf(inside.namespaces))),
       el('section', facts([
         ['Parent', copyable(f.parent, link('block/' + f.parent, mono(f.parent)))],
@@ -120,7 +121,7 @@ views.block = (root, id) => {
     withSigners(b).then(x => { b = x })
     replace(rail, steps([[true, 'Proposed', 'By ', operatorAt(b.epoch, b.proposer)],
       [true, 'Final', signedBy(b)], checkpointStep(b)]))
-    signers.show(members(b.epoch).map((m, index) => ({ ...m, index })))
+    signers.show(pages.slice(members(b.epoch)))
   }
   const start = () => {
     ahead = false

@@ -2,8 +2,10 @@
 const node = {
   status: null, services: [], reasons: {}, blocks: [], seconds: [],
   totals: { blocks: 0, operators: [], namespaces: [], checkpoints: [] }, operators: {}, totalsTime: 0,
-  tables: {}, members: [], skew: 0, lastResponse: 0, offline: false
+  tables: {}, members: [], skew: 0, lastResponse: 0, offline: false,
+  offset: 0, viewed: '' // the totals cover one page of operators, the one that is viewed, and the node's own
 }
+const pageSize = 250
 const now = () => Date.now() + node.skew
 
 class RequestError extends Error {
@@ -27,7 +29,8 @@ function stakeTable (epoch) {
   if (node.tables[epoch] === undefined) {
     node.tables[epoch] = null
     request('v0/node/stake-table/' + epoch).then(t => {
-      node.tables[epoch] = { operators: t.stake_table, stake: Number(t.total), blocks: t.epoch_blocks }
+      const operators = t.stake_table.map(({ operator, stake_gwei }, index) => ({ operator, stake_gwei, index }))
+      node.tables[epoch] = { operators, stake: Number(t.total), blocks: t.epoch_blocks }
       render()
     }, () => setTimeout(() => delete node.tables[epoch], 2000))
   }
@@ -38,7 +41,20 @@ const members = (epoch = node.status?.epoch) =>
 const stake = list => list.reduce((sum, m) => sum + Number(m.stake_gwei), 0)
 const shareOf = (epoch, indexes) => {
   const all = members(epoch)
-  return all.length ? stake(all.filter((m, i) => indexes.includes(i))) / stake(all) : 0
+  return all.length ? stake(indexes.map(i => all[i]).filter(Boolean)) / stake(all) : 0
+}
+// ranked returns the members in descending order of stake. Like memberOf, it computes its result once per table.
+const ranked = (all = members()) => all.ranked ??= [...all].sort((a, b) => b.stake_gwei - a.stake_gwei)
+const memberOf = (operator, all = members()) => (all.byAddress ??= new Map(all.map(m => [m.operator, m]))).get(operator)
+// hasSigned searches a block's signers, which are in ascending order.
+const hasSigned = ({ signers }, index) => {
+  let low = 0
+  for (let high = signers.length; low < high;) {
+    const middle = (low + high) >> 1
+    if (signers[middle] < index) low = middle + 1
+    else high = middle
+  }
+  return low < signers.length && signers[low] === index
 }
 const stakeShares = () => {
   const parts = shares(members().map(m => m.stake_gwei))
@@ -72,7 +88,8 @@ async function fetchLive () {
   node.members = members()
 }
 async function fetchTotals () {
-  node.totals = await request('v0/explorer/totals')
+  const also = [node.viewed, node.status?.operator].filter(o => /^0x[\da-f]{40}$/.test(o)).map(o => '&operator=' + o)
+  node.totals = await request(`v0/explorer/totals?limit=${pageSize}&offset=${node.offset}${also.join('')}`)
   node.operators = Object.fromEntries(node.totals.operators.map(o => [o.operator, o]))
   node.totalsTime = node.blocks.at(-1)?.timestamp_millis ?? 0
 }

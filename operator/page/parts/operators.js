@@ -18,8 +18,12 @@ views.operators = root => {
     ['Proposed', 'r w', m => ratio(record(m.operator).led, record(m.operator).blocks)],
     ['Last signed', 'r w', m => el(silent(m.operator) ? 'b.bad' : 'span', ago(record(m.operator).last_signed_millis))],
     ['Version', 'r w', m => el('bdi', record(m.operator).version || '–')]], m => 'operator/' + m.operator)
+  const pages = pager(offset => {
+    node.offset = offset
+    fetchTotals().then(update, update)
+  })
   put(root, head('Operators'), lead, el('section',
-    el('div.marks', el('span', '⅓ can halt'), el('span', '⅔ can finalize')), bars), el('section', rows.root))
+    el('div.marks', el('span', '⅓ can halt'), el('span', '⅔ can finalize')), bars), el('section', rows.root, pages.root))
 
   const bar = m => {
     const a = el('a', { href: '#/operator/' + m.operator, title: name(m.operator) },
@@ -29,20 +33,21 @@ views.operators = root => {
     return a
   }
   const update = () => {
-    const all = [...members()].sort((a, b) => b.stake_gwei - a.stake_gwei)
+    const all = ranked()
     if (!all.length) return
     sum = stake(all)
     parts = stakeShares()
-    const fewest = share => 1 + all.findIndex((m, i) => stake(all.slice(0, i + 1)) > sum * share)
+    const fewest = (share, reached = 0) => 1 + all.findIndex(m => (reached += Number(m.stake_gwei)) > sum * share)
     setText(lead, `${plural(all.length, 'operator')} with ${ether(sum)} ETH at stake. It takes at least ` +
       `${fewest(1 / 3)} of them to halt the chain, and ${fewest(2 / 3)} to finalize a block. ` +
       `The largest has ${parts[all[0].operator]} of the stake.`)
-    rows.show(all)
-    const now = all.map(m => m.operator + m.stake_gwei + name(m.operator)).join()
-    if (now !== drawn) fill(bars, all.map(bar))
+    rows.show(pages.slice(all))
+    const largest = all.slice(0, pageSize)
+    const now = sum + largest.map(m => m.operator + m.stake_gwei + name(m.operator)).join()
+    if (now !== drawn) fill(bars, largest.map(bar))
     drawn = now
   }
-  return { update }
+  return { update, close: () => { node.offset = 0 } }
 }
 
 // attendance shows how often an operator signed in each epoch, like `espresso operator report`.
@@ -76,7 +81,7 @@ views.operator = (root, id) => {
   const lead = el('p.lead')
   const info = el('div')
   let cases = []
-  const index = () => members().findIndex(m => m.operator === id)
+  node.viewed = id
   // The share of certificates that include the operator. It is averaged over ten seconds, because an idle chain only
   // has one or two per second.
   const share = () => {
@@ -84,7 +89,7 @@ views.operator = (root, id) => {
     for (const b of node.blocks) {
       const s = by[Math.floor(b.timestamp_millis / 1000)] ??= [0, 0]
       s[0]++
-      if (b.signers.some(i => members(b.epoch)[i]?.operator === id)) s[1]++
+      if (hasSigned(b, memberOf(id, members(b.epoch))?.index)) s[1]++
     }
     const recent = (t, k) => Array.from({ length: 10 }, (_, i) => by[t - i]?.[k] ?? 0).reduce((a, b) => a + b)
     return Object.keys(by).map(t => [t * 1000, recent(t, 1) / recent(t, 0)])
@@ -108,7 +113,7 @@ views.operator = (root, id) => {
 
   const update = () => {
     const all = members()
-    const m = all[index()]
+    const m = memberOf(id)
     const o = record(id)
     setText(title, name(id))
     own.update()
@@ -130,5 +135,5 @@ views.operator = (root, id) => {
         ['Offenses', mine ? el('a.bad', { href: '#/evidence' }, plural(mine, 'case')) : 'none known']]]))
   }
   const known = request('v0/explorer/evidence').then(x => { cases = x }, () => {})
-  return { ready: Promise.all([known, attended.ready]), update }
+  return { ready: Promise.all([known, attended.ready, fetchTotals().catch(() => {})]), update }
 }

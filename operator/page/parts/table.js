@@ -23,6 +23,23 @@ function grid (columns, to, even) {
   return { root, show }
 }
 
+// pager splits a long list into pages. It calls turned with the offset of the page that the user has chosen.
+function pager (turned) {
+  let offset = 0
+  const turn = (text, by) => button(text, () => turned(offset += by))
+  const [range, previous, next] = [el('span.mut.sm'), turn('Previous', -pageSize), turn('Next', pageSize)]
+  const root = el('div.pager', range, previous, next)
+  const slice = list => {
+    const page = list.slice(offset, offset + pageSize)
+    previous.hidden = !offset
+    next.hidden = offset + pageSize >= list.length
+    root.hidden = previous.hidden && next.hidden
+    setText(range, `${num(offset + 1)} to ${num(offset + page.length)} of ${num(list.length)}`)
+    return page
+  }
+  return { root, slice }
+}
+
 const meter = part => {
   const bar = el('i')
   bar.style.transform = `scaleX(${Math.min(1, part)})`
