@@ -2,7 +2,7 @@
 import { bn254 } from "@noble/curves/bn254";
 import { shake256 } from "@noble/hashes/sha3";
 import { concat, equal, FormError, fromHex, Reader, toBigInt, toHex, uint } from "./bytes.js";
-import { parseG1, parseG2 } from "./committee.js";
+import { parseG1, parseG2 } from "./keys.js";
 
 const g1 = bn254.G1.ProjectivePoint.BASE;
 const g2 = bn254.G2.ProjectivePoint.BASE;
