@@ -17,7 +17,7 @@ func (n *Node) holdsTransactions() bool {
 // watchAbsence records when the node has no peer, until ctx ends or the store fails.
 func (n *Node) watchAbsence(ctx context.Context) error {
 	return n.indexer.WatchAbsence(ctx, n.deps.Now, n.clockError, func() bool { return n.network.Connected() > 0 },
-		n.holdsTransactions)
+		func() bool { return !n.isLeafNow() && n.holdsTransactions() }) // A leaf checks its own (package viahubs).
 }
 
 // clockError returns how far the node's clock is ahead of its peers' clocks. It returns 0 within the tolerance, because

@@ -18,6 +18,7 @@ func (n *Node) openAdmission() error {
 		Traces:            n.progress.Traces,
 		IsMember:          func() bool { return n.tables.Membership(n.progress.Epoch()).Member },
 		IsRecent:          func() bool { return n.isRecent(n.progress.IndexedHeight()) },
+		IsFinal:           n.viaHubs.IsFinal,
 		Epoch:             n.progress.Epoch,
 		Peers:             n.connectedPeers,
 		Ordered:           n.progress.NewBytes,

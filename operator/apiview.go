@@ -18,6 +18,8 @@ func (n *Node) newAPIView() *apiview.View {
 		Dir:             n.cfg.DataDir,
 		Retain:          n.retain,
 		IsMissing:       n.indexer.IsMissing,
+		LastOmitted:     n.indexer.LastOmitted,
+		FindAtHubs:      n.viaHubs.Find,
 		Now:             n.deps.Now,
 		Data:            n.data,
 		ReadPayload:     n.readPayload,

@@ -34,6 +34,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/recovery"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 	"github.com/espresso-avs/espresso/operator/internal/resumption"
+	"github.com/espresso-avs/espresso/operator/internal/viahubs"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -48,7 +49,8 @@ import (
 //   - the traces read checkpoints from l1Events;
 //   - the network delivers messages to consensus, and evidence to the guard;
 //   - the data layer has the proposer rebuild payloads;
-//   - the proposer asks recovery whether the node may sign;
+//   - the proposer asks recovery whether the node may sign, and the indexer whether it knows the latest blocks;
+//   - a hub passes the transactions of its leaves to admission;
 //   - the indexer reports to fairOrder, and asks history which payloads to retain;
 //   - the API's view reads the health of blobs.
 type Node struct {
@@ -103,6 +105,7 @@ type Node struct {
 	halted          atomic.Bool // Set once a commit on another branch has stopped consensus.
 
 	reservations *reservations.Book // Nil if the node offers no reservations.
+	viaHubs      *viahubs.Service
 	admission    *admission.Gate
 	resumption   *resumption.Service
 
@@ -120,7 +123,7 @@ func New(cfg Config, deps Dependencies) (_ *Node, err error) {
 		n.deps.wrapKeyCheck(n.checkStop), n.chooseRetention, n.openStores, n.findOperator, n.openTables, n.openNetwork,
 		n.openBatches, n.openData, n.openEpochs, n.openGuard, n.openSoundness, n.openProposer, n.openDecryption,
 		n.openIndexer, n.openFairOrder, n.openL1Readers, n.openMembership, n.openRecovery, n.openConsensus,
-		n.openReservations, n.openAdmission, n.openResumption, n.openAPI,
+		n.openReservations, n.openViaHubs, n.openAdmission, n.openResumption, n.openAPI,
 	} {
 		if err := open(); err != nil {
 			return nil, errors.Join(err, n.close())
@@ -145,6 +148,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.history.Repair, n.history.TrimPayloads, n.fairOrder.Run,
 		n.decryption.Run, n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.Run,
+		n.viaHubs.Run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

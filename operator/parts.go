@@ -189,6 +189,7 @@ func (n *Node) openProposer() error {
 	timing := &n.cfg.Consensus
 	n.proposer = proposer.New(proposer.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Params: n.deps.Start.Params, Limit: limit,
+		KnowsWindow: func(parent types.Height) bool { return n.indexer.KnowsWindow(parent) },
 		MinInterval: timing.MinBlockInterval, ViewTimeout: timing.ViewTimeout, Tables: n.tables, Disk: n.disk,
 		Data: n.data, Batches: n.batches, Pool: n.pool, Buyer: buyer, Wrap: n.deps.wrapComposer(), Network: n.network,
 		Signer: n.signer, Silent: n.mustObserve, Progress: n.progress, Metrics: n.metrics, Now: n.deps.Now,
@@ -203,7 +204,7 @@ func (n *Node) openIndexer() (err error) {
 		n.retain, n.deps.Log); err != nil {
 		return err
 	}
-	n.indexer.RefetchBlock = n.blocks.Refetch
+	n.indexer.RefetchBlock, n.indexer.IsLeaf, n.indexer.Params = n.blocks.Refetch, n.isLeafIn, n.deps.Start.Params
 	height, transactions, bytes := n.indexer.Position()
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, height, transactions, bytes)
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {

@@ -101,9 +101,16 @@ func (n *Node) rateIn(table *committee.Committee, own capacity.Meter) uint64 {
 	if _, member := table.Index(n.self); !member {
 		return 0
 	}
-	link := capacity.Slower(own, capacity.HomeLink(n.cfg.Reservations.NetworkMbit))
-	block := min(n.cfg.Payload.MaxBytes, int(n.deps.Start.Params.MaxPayload))
-	return uint64(capacity.For(link, table.N()).Reservable(block) / 1000)
+	link := capacity.HomeLink(n.cfg.Reservations.NetworkMbit)
+	if table.Hubs() == nil { // Otherwise the rate must not depend on this node's role, which changes with every epoch.
+		link = capacity.Slower(own, link)
+	}
+	return uint64(n.reservable(table, link) / 1000)
+}
+
+// reservable returns the bytes per second that each member may promise, if batches travel over the given links.
+func (n *Node) reservable(table *committee.Committee, link capacity.Meter) int {
+	return capacity.In(link, table).Reservable(min(n.cfg.Payload.MaxBytes, int(n.deps.Start.Params.MaxPayload)))
 }
 
 // sellableRate returns the rate in kB/s that this operator can deliver in all epochs whose stake table is known. The
@@ -113,7 +120,8 @@ func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee
 		return 0
 	}
 	epoch, uplink := n.progress.Epoch(), capacity.Meter(n.network)
-	if table, known := n.tables.Table(epoch); known && table.Protocol() < types.ProtocolKeptTable {
+	current, known := n.tables.Table(epoch)
+	if known && current.Protocol() < types.ProtocolKeptTable {
 		return 0 // The model of the capacity assumes that batches travel in two hops.
 	}
 	if renewal {
@@ -127,6 +135,7 @@ func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee
 			if table, err = n.epochs.PlannedCommittee(e); err != nil {
 				continue // That table is not fixed yet.
 			}
+			table = withHubsLike(table, current)
 			planned.Add(e, table)
 		}
 		rate = min(rate, n.rateIn(table, uplink))

@@ -1,6 +1,8 @@
 package operator
 
 import (
+	"context"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -27,15 +29,20 @@ func (n *Node) daCommittee(e types.Epoch) []types.OperatorIndex {
 	return com.Members()
 }
 
-// openPayloadReader sets how the API reads payloads. A node that deletes payloads fetches them within limits, and does
-// not store them again.
+// openPayloadReader sets how the API reads payloads. A node that deletes or omits payloads fetches them within limits,
+// and does not store them.
 func (n *Node) openPayloadReader() error {
-	fetched := func() float64 { return 0 }
-	n.readPayload = n.data.Retrieve
-	if n.cfg.Storage.sharesOnly() {
-		reader := availability.NewReader(n.data, n.cfg.Storage.FetchMBPerSec<<20, n.retainedBlock)
-		n.readPayload, fetched = reader.Read, func() float64 { return float64(reader.Fetched()) }
+	reader := availability.NewReader(n.data, max(1, n.cfg.Storage.FetchMBPerSec)<<20, n.retainedBlock)
+	n.readPayload = func(ctx context.Context, b *types.Block) (*availability.Data, error) {
+		switch {
+		case b.WithHubs() && !n.retain.Archive:
+			return n.indexer.ReadOmitted(ctx, b, reader.Read)
+		case n.cfg.Storage.sharesOnly():
+			return reader.Read(ctx, b)
+		}
+		return n.data.Retrieve(ctx, b)
 	}
+	fetched := func() float64 { return float64(reader.Fetched()) }
 	return n.registry.Register(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "espresso_store_fetched_bytes_total",
 		Help: "Bytes of deleted payloads that were fetched from peers for API requests (storage.shares_only).",

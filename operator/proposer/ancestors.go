@@ -25,6 +25,7 @@ type undecidedAncestors struct {
 	progress    *progress.Progress
 	batches     *batches.Exchange
 	readTimeout time.Duration // The time limit for reading payloads whose contents are not known yet.
+	knowsWindow func(parent types.Height) bool
 }
 
 // list returns the hashes of the proposal's ancestors that are not indexed yet. The result known is false if their
@@ -33,7 +34,11 @@ type undecidedAncestors struct {
 func (u *undecidedAncestors) list(ctx context.Context,
 	undecided []hotshot.Store) (ancestorHashes []types.Hash, known bool, err error) {
 	from, tip := u.progress.IndexedHeight(), u.disk.Tip().Height
-	if tip > from+maxUnindexed {
+	parent := tip
+	for _, s := range undecided {
+		parent = max(parent, s.Block.Height)
+	}
+	if tip > from+maxUnindexed || u.knowsWindow != nil && !u.knowsWindow(parent) {
 		return nil, false, nil
 	}
 	for h := from + 1; h <= tip; h++ {

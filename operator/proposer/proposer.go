@@ -46,6 +46,8 @@ type Config struct {
 	Network     Network
 	Signer      availability.Signer
 	Silent      func() bool // Reports whether the node must not sign votes, proposals or timeouts.
+	// KnowsWindow reports whether the index has the blocks up to a parent that a former leaf needs. It may be nil.
+	KnowsWindow func(parent types.Height) bool
 	Progress    *progress.Progress
 	Metrics     *progress.Metrics
 	Now         func() time.Time
@@ -82,7 +84,7 @@ func New(cfg Config) *Proposer {
 		p.resender.link = peers
 	}
 	ancestors := &undecidedAncestors{disk: cfg.Disk, data: cfg.Data, progress: cfg.Progress, batches: cfg.Batches,
-		readTimeout: cfg.ViewTimeout / 8}
+		readTimeout: cfg.ViewTimeout / 8, knowsWindow: cfg.KnowsWindow}
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
 		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now,
 		view: p.forwarder.currentView, authors: cfg.Batches.Authors}

@@ -42,6 +42,9 @@ type Config struct {
 	IsMember func() bool // Reports whether the node is in the committee.
 	IsRecent func() bool // Reports whether its newest indexed block is recent.
 
+	// IsFinal reports whether a leaf knows that a transaction is final, although it is not in the index. It may be nil.
+	IsFinal func(types.Hash) bool
+
 	Epoch   func() types.Epoch     // Returns the current epoch.
 	Peers   func() []types.Address // Returns the connected operators.
 	Ordered func() uint64          // Returns the total size of the new payloads.
@@ -54,6 +57,7 @@ type Gate struct {
 	backlog    backlog
 	sole       soleBacklog
 	namespaces *places.Table
+	leaves     leaves
 }
 
 // New returns a Gate.
@@ -69,8 +73,9 @@ func New(cfg Config) *Gate {
 // submission describes a valid transaction or blob.
 type submission struct {
 	namespace types.NamespaceID
-	size      int // The bytes that the chain has to order.
-	cost      int // The bytes of a reservation that it uses.
+	size      int   // The bytes that the chain has to order.
+	cost      int   // The bytes of a reservation that it uses.
+	payer     payer // If it is nil, the request's reservation pays.
 	// limitsNamespaces is set if accept has a stricter limit on new namespaces than the Gate.
 	limitsNamespaces bool
 	// check returns an error that the client must get even if the node is busy.
@@ -78,6 +83,13 @@ type submission struct {
 	// accept passes the submission to its service. If the lane is zero, it applies that service's limits on free
 	// submissions. The result used is true if the submission has caused work for other operators, even if it failed.
 	accept func(lane mempool.Lane) (used bool, err error)
+}
+
+// payer meters a reserved rate. It is implemented by *reservations.Claim.
+type payer interface {
+	Charge(bytes int) bool
+	Refund()
+	Lane() mempool.Lane
 }
 
 // admit charges a submission to the request's reservation, and passes it on. Without a reservation, or beyond its rate,
@@ -88,7 +100,10 @@ func (g *Gate) admit(ctx context.Context, s submission) error {
 		return err
 	}
 	var opening places.Opening
-	claim, used := reservations.ClaimOf(ctx), false
+	claim, used := s.payer, false
+	if claim == nil {
+		claim = reservations.ClaimOf(ctx)
+	}
 	reserved := claim.Charge(s.cost)
 	err := s.check(reserved)
 	if err == nil && !reserved {

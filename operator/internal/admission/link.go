@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -9,6 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
+
+// leafTransit is the time that a leaf needs to send a transaction to its hub, and to verify that it is final.
+const leafTransit = 500 * time.Millisecond
 
 // link holds what the uplink and the size of the committee allow.
 type link struct {
@@ -27,15 +31,18 @@ type link struct {
 }
 
 func (c Config) readLink() link {
-	budget := capacity.For(c.Meter, c.Tables.Newest().N())
+	budget := capacity.In(c.Meter, c.Tables.Newest())
 	l := link{
 		orderRate:     budget.OrderRate(c.Batches.TwoHops()),
 		newNamespaces: budget.NewNamespaces(),
 		transit:       c.Batches.ExtraDelay(),
 	}
 	com, known := c.Tables.Table(c.Epoch())
+	if known && epochs.RoleIn(com, c.Self) == epochs.RoleLeaf {
+		l.orderRate, l.transit = budget.OrderRate(true), l.transit+leafTransit
+	}
 	if !c.IsMember() {
-		return l.outsideCommittee(c.IsRecent(), known && includeHonestMember(com, c.Peers()))
+		return l.outsideCommittee(c.IsRecent(), known && c.reachesLeaders(com))
 	}
 	if known && epochs.IsQuorumAlone(com, c.Self) && !budget.IsFast() {
 		if peers := c.Peers(); len(peers) > 0 {
@@ -51,6 +58,17 @@ func (c Config) readLink() link {
 func (l link) outsideCommittee(recent, connected bool) link {
 	l.orderRate, l.behind, l.cutOff = 0, !recent, !connected
 	return l
+}
+
+// reachesLeaders reports whether a node outside the committee has a peer that passes on its transactions. The hubs of
+// the previous epoch count too, because the node may still be connecting to the new ones.
+func (c Config) reachesLeaders(com *committee.Committee) bool {
+	peers := c.Peers()
+	if com.Hubs() == nil {
+		return includeHonestMember(com, peers)
+	}
+	hubs := append(c.Tables.OwnHubs(com.Epoch()), c.Tables.OwnHubs(max(com.Epoch(), 1)-1)...)
+	return slices.ContainsFunc(hubs, func(hub types.Address) bool { return slices.Contains(peers, hub) })
 }
 
 // includeHonestMember reports whether the peers hold more than a third of the committee's stake. Recent blocks do not

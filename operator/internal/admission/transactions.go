@@ -32,11 +32,11 @@ func (g *Gate) submitToPool(ctx context.Context, tx payload.Transaction, h types
 		namespace: tx.Namespace,
 		size:      len(tx.Data),
 		cost:      len(tx.Data) + mempool.Overhead + g.keyCost(tx.Data),
-		check: func(reserved bool) error {
-			// A reservation may pay for a pending transaction, which then moves to its lane.
-			return duplicateIf(g.cfg.Batches.HasCertified(h) || !reserved && g.cfg.Pool.Waits(h))
-		},
+		check:     func(reserved bool) error { return duplicateIf(g.isPending(h, reserved)) },
 		accept: func(lane mempool.Lane) (bool, error) {
+			if g.cfg.IsFinal != nil && g.cfg.IsFinal(h) {
+				return false, &mempool.Refusal{Reason: mempool.Decided}
+			}
 			if err := g.limitCiphertext(tx, false, lane); err != nil {
 				return false, err
 			}
@@ -47,6 +47,12 @@ func (g *Gate) submitToPool(ctx context.Context, tx payload.Transaction, h types
 			return true, nil
 		},
 	})
+}
+
+// isPending reports whether a submission is a duplicate. A reservation may pay for a transaction in the pool, which
+// then moves to its lane.
+func (g *Gate) isPending(h types.Hash, reserved bool) bool {
+	return g.cfg.Batches.HasCertified(h) || !reserved && g.cfg.Pool.Waits(h)
 }
 
 func (g *Gate) submitFair(ctx context.Context, tx payload.Transaction) error {

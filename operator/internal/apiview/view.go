@@ -50,6 +50,8 @@ type Config struct {
 	Dir             string // The data directory.
 	Retain          store.Retention
 	IsMissing       func(*types.Block) (bool, error)
+	LastOmitted     func() types.Height
+	FindAtHubs      func(context.Context, types.Hash) (store.Location, error)
 	Now             func() time.Time
 	Data            *availability.Layer
 	ReadPayload     func(context.Context, *types.Block) (*availability.Data, error)
@@ -201,8 +203,11 @@ func (v *View) BadEncoding(_ context.Context, e types.Epoch, commitment types.Ha
 }
 
 // Transaction implements api.Node.
-func (v *View) Transaction(_ context.Context, tx types.Hash) (*api.Location, error) {
+func (v *View) Transaction(ctx context.Context, tx types.Hash) (*api.Location, error) {
 	p, err := v.cfg.Disk.Transaction(tx)
+	if errors.Is(err, store.ErrNotFound) {
+		p, err = v.findOmitted(ctx, tx)
+	}
 	if err != nil {
 		return nil, WrapError(err)
 	}

@@ -150,7 +150,7 @@ func (f *gapFiller) nextRanges(top types.Height) (ranges [][]*types.Block, h typ
 			return nil, 0, fmt.Errorf("index height %d: %w", h, err)
 		}
 		expired, expiredErr := f.disk.Expired(b, f.retain)
-		missing, err := f.IsMissing(b)
+		missing, err := f.needsPayload(b)
 		switch last := len(ranges) - 1; {
 		case err != nil || expiredErr != nil:
 			return nil, 0, errors.Join(err, expiredErr)
@@ -232,7 +232,10 @@ func (f *gapFiller) index(b *types.Block, data *availability.Data) error {
 	} else if counted { // Only the whole payload was missing.
 		return f.savePosition(func(*indexPosition) { f.gaps.Remove(b.Height, b.Height) })
 	}
-	f.pool.SettleSlots(hashes, types.Rank{}) // The node may have accepted one of these transactions again.
+	f.pool.SettleSlots(hashes, types.Rank{})                         // The node may have accepted one of these transactions again.
+	if b.WithHubs() && f.IsLeaf(b.Slot.Epoch) && !f.retain.Archive { // indexFromHeader has probably counted it.
+		return f.savePosition(func(*indexPosition) { f.gaps.Remove(b.Height, b.Height) })
+	}
 	f.progress.NoteBackfilled(uint64(len(hashes)), b.Header.PayloadSize)
 	return f.savePosition(func(at *indexPosition) {
 		f.gaps.Remove(b.Height, b.Height)

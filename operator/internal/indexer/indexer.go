@@ -36,7 +36,8 @@ var errSkipped = errors.New("no peer provides the payload")
 // If it is behind the decided chain, it retrieves the payloads of later blocks in parallel (see prefetchQueue).
 //
 // Batches, proposals, decryption and fair ordering all wait for the indexer. It therefore skips old blocks (see
-// skipahead.go), and records them as gaps for the gapFiller. Neither retrieves old payloads that have expired.
+// skipahead.go), and records them as gaps for the gapFiller. Neither retrieves old payloads that have expired. A leaf
+// omits most payloads (see leaf.go).
 type Indexer struct {
 	disk      *store.Store
 	data      *availability.Layer
@@ -58,12 +59,18 @@ type Indexer struct {
 	OnSkipped func(types.Height)
 	// BeforeIndex lets a simulation delay the indexing of a block.
 	BeforeIndex func(context.Context, *types.Block)
-	absence     atomic.Pointer[absence]
-	gaps        *GapSet
-	skipped     chan struct{} // Holds a token if there is a new gap.
+	// IsLeaf reports whether the node is a leaf in an epoch. It is only called for networks with hubs.
+	IsLeaf  func(types.Epoch) bool
+	Params  types.Params
+	absence atomic.Pointer[absence]
+	gaps    *GapSet
+	skipped chan struct{} // Holds a token if there is a new gap.
 
 	positionMu sync.Mutex
 	position   indexPosition // As last written to the store. Guarded by positionMu.
+
+	omittedMu sync.Mutex    // Orders the changes of omitted. It is locked before positionMu.
+	omitted   atomic.Uint64 // See LastOmitted.
 
 	// Only the indexer's goroutine uses these fields.
 	ahead    prefetchQueue
@@ -81,7 +88,7 @@ func New(disk *store.Store, data *availability.Layer, sound *soundness.Collector
 		IsPastRecent: func(*types.Block) bool { return false }, OnSkipped: func(types.Height) {},
 		BeforeIndex: func(context.Context, *types.Block) {}, gaps: &GapSet{}, skipped: make(chan struct{}, 1)}
 	x.absence.Store(&absence{})
-	return x, x.loadPosition()
+	return x, errors.Join(x.loadPosition(), x.loadOmitted())
 }
 
 // Wake makes Run look for newly decided blocks.
@@ -96,8 +103,11 @@ func (i *Indexer) Wake() {
 func (i *Indexer) Run(ctx context.Context) error {
 	defer i.ahead.reset()
 	for {
+		if err := i.reclaimWindow(); err != nil {
+			return err
+		}
 		for ctx.Err() == nil && i.progress.IndexedHeight() < i.disk.Tip().Height {
-			if err := i.skipToWindow(); err != nil {
+			if err := errors.Join(i.reclaimWindow(), i.skipToWindow()); err != nil {
 				return err
 			}
 			if err := i.indexNext(ctx); err != nil {
@@ -119,6 +129,9 @@ func (i *Indexer) indexNext(ctx context.Context) error {
 		return fmt.Errorf("index height %d: %w", h, err)
 	}
 	i.BeforeIndex(ctx, b)
+	if i.omits(b) {
+		return i.indexFromHeader(b)
+	}
 	data, err := i.nextPayload(ctx, b)
 	if errors.Is(err, errSkipped) {
 		return i.skipUnavailable(h)

@@ -152,7 +152,7 @@ func (i *Indexer) nextRange(first *types.Block, tip types.Height) (blocks []*typ
 		if b.Slot.Epoch > first.Slot.Epoch+1 {
 			break
 		}
-		if b.Header.PayloadSize == 0 {
+		if b.Header.PayloadSize == 0 || i.omits(b) {
 			continue
 		}
 		if len(blocks) > 0 && isNew(b, tip) || !availability.FitsRange(blocks, b) {

@@ -139,8 +139,13 @@ func (i *Indexer) wakeFiller() {
 }
 
 // IsMissing reports whether a block has a payload that was skipped, and has not been indexed since. For an archive,
-// a payload that an earlier setting has deleted is missing too.
+// a payload that an earlier setting has deleted is missing too. One that a leaf omits is not.
 func (i *Indexer) IsMissing(b *types.Block) (bool, error) {
+	missing, err := i.isUnindexed(b)
+	return missing && !i.omits(b), err
+}
+
+func (i *Indexer) isUnindexed(b *types.Block) (bool, error) {
 	if b.Header.PayloadSize == 0 || i.gaps.Last(b.Height) != b.Height {
 		return false, nil
 	}

@@ -144,12 +144,19 @@ func (w *wan) collectSamples() {
 		if w.nodes[s.entry] == nil {
 			return false
 		}
-		_, err := w.nodes[s.entry].Disk.Transaction(s.hash)
-		if err == nil {
+		final := w.knowsFinal(w.nodes[s.entry], s.hash)
+		if final {
 			w.load.waits = append(w.load.waits, time.Since(s.at).Seconds())
 		}
-		return err == nil
+		return final
 	})
+}
+
+// knowsFinal reports whether a node has seen that a transaction is final. With hubs, the node must have accepted the
+// transaction and not restarted since, because a leaf has no index and only removes the transaction from its pool.
+func (w *wan) knowsFinal(node *inspect.Node, tx types.Hash) bool {
+	_, err := node.Disk.Transaction(tx)
+	return err == nil || w.setup.hubsFrom > 0 && !node.Pool.Waits(tx)
 }
 
 func (l *wanLoad) summarize(r *wanResult, seconds float64) {

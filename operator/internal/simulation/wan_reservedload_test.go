@@ -154,7 +154,7 @@ func (w *wan) runTenant(t *wanTenant, length time.Duration, r *tenantResults) {
 		}
 		height = t.observer.Progress.IndexedHeight()
 		for hash, at := range pending {
-			if _, err := t.observer.Disk.Transaction(hash); err == nil {
+			if w.knowsFinal(t.observer, hash) {
 				r.addWait(time.Since(at).Seconds())
 				delete(pending, hash)
 			}

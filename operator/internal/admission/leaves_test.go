@@ -1,0 +1,48 @@
+package admission
+
+import (
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+func TestLeafChargeLimitsALeafToItsRate(t *testing.T) {
+	l, now := &leaf{}, time.Unix(1000, 0)
+	charge := func(bytes int) *leafCharge {
+		c := &leafCharge{leaf: l, now: now, lane: mempool.Lane{Rate: 1000}}
+		if c.Charge(bytes) != (c.Lane().Rate > 0) {
+			t.Fatal("the lane does not match the charge")
+		}
+		return c
+	}
+	if charge(1000 * leafBurstSeconds).Refund(); charge(1000*(leafBurstSeconds+1)).Lane().Rate == 0 {
+		t.Error("a refunded charge still counts, or a large transaction cannot be reserved")
+	}
+	if charge(1).Lane().Rate > 0 {
+		t.Error("a transaction beyond the burst is reserved")
+	}
+	if now = now.Add(2 * time.Second); charge(1).Lane().Rate == 0 {
+		t.Error("the rate has not paid for the burst")
+	}
+}
+
+func TestLeavesShareTheBacklogOnlyWhileTheyCompete(t *testing.T) {
+	var s leaves
+	now, a, b := time.Unix(1000, 0), types.Address{1}, types.Address{2}
+	flooder, other := s.get(a, now), s.get(b, now)
+	flooder.addPending(types.Hash{1}, 9000)
+	if s.noteBusy(a, now, 9000); flooder.checkShare(s.share(now)) != nil {
+		t.Error("a single leaf cannot use the whole backlog")
+	}
+	if s.noteBusy(b, now, 9000); flooder.checkShare(s.share(now)) == nil || other.checkShare(s.share(now)) != nil {
+		t.Error("the flooding leaf does not leave space for the other one")
+	}
+	if flooder.forgetSettled(now, func(types.Hash) bool { return false }); flooder.checkShare(s.share(now)) != nil {
+		t.Error("final transactions still count")
+	}
+	if s.share(now.Add(2*contentionTime)) != 0 {
+		t.Error("the limit outlasts the competition")
+	}
+}

@@ -1,0 +1,108 @@
+package indexer
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/progress"
+	"github.com/espresso-avs/espresso/operator/proposer"
+	"github.com/espresso-avs/espresso/operator/store"
+	"github.com/espresso-avs/espresso/operator/store/storetest"
+)
+
+const leafEpochBlocks = 300
+
+// chainWithHubs returns a store with one epoch of blocks that have payloads.
+func chainWithHubs(t *testing.T) *store.Store {
+	disk, tree, parent := storetest.New(t), types.EmptyTree(), types.Hash{}
+	var blocks []store.Decided
+	for h := range types.Height(leafEpochBlocks + 1) {
+		b := &types.Block{Words: types.Words{Height: h, Parent: parent, Header: types.Header{Flags: types.FlagHubs,
+			Payload: types.Hash{1, byte(h), byte(h >> 8)}, PayloadSize: 5}},
+			Namespaces: []types.Namespace{{ID: 1, End: 5, Count: 1}}}
+		parent = b.Hash()
+		tree = tree.Append(parent)
+		blocks = append(blocks, store.Decided{Block: b, Hash: parent, Tree: tree})
+	}
+	if err := disk.Decide(blocks, nil, types.QC{}); err != nil {
+		t.Fatal(err)
+	}
+	return disk
+}
+
+// openLeaf returns an indexer without a data layer, so that any retrieval fails the test.
+func openLeaf(t *testing.T, disk *store.Store, isLeaf func(types.Epoch) bool) *Indexer {
+	s := progress.New(time.Now)
+	x, err := New(disk, nil, nil, nil, proposer.NewPool(mempool.Limits{}, nil),
+		func(types.Hash, []types.Hash) error { return nil }, s, store.Retention{L1Blocks: 50}, zerolog.Nop())
+	if err != nil {
+		t.Fatal(err)
+	}
+	height, transactions, bytes := x.Position()
+	s.Restore(0, leafEpochBlocks, height, transactions, bytes)
+	x.IsLeaf, x.Params = isLeaf, types.Params{EpochBlocks: leafEpochBlocks}
+	return x
+}
+
+func alwaysLeaf(types.Epoch) bool { return true }
+func hubNext(e types.Epoch) bool  { return e == 0 }
+
+func TestIndexerOmitsPayloadsAtALeafAndCatchesUpIfItLearnsItsRoleLate(t *testing.T) {
+	disk := chainWithHubs(t)
+	x := openLeaf(t, disk, alwaysLeaf)
+	for range leafEpochBlocks {
+		if err := x.indexNext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if h, transactions, _ := x.Position(); h != leafEpochBlocks || transactions != uint64(h) || x.Gaps().Size() > 0 {
+		t.Fatalf("height %d, %d transactions, gaps %v", h, transactions, x.Gaps().List())
+	}
+	x = openLeaf(t, disk, hubNext)
+	if x.KnowsWindow(leafEpochBlocks) {
+		t.Error("the restarted node may propose although it has omitted the window")
+	}
+	if err := x.reclaimWindow(); err != nil {
+		t.Fatal(err)
+	}
+	want := []Gap{{leafEpochBlocks - WindowBlocks + 1, leafEpochBlocks}}
+	if !slices.Equal(x.Gaps().List(), want) || x.KnowsWindow(leafEpochBlocks) {
+		t.Errorf("the gaps are %v, want %v and no proposals", x.Gaps().List(), want)
+	}
+	if x.gaps.Remove(want[0].From, want[0].To); !x.KnowsWindow(leafEpochBlocks) || x.CompleteFrom() != want[0].From {
+		t.Errorf("the node may not propose after it has filled the gap, or is complete from %d", x.CompleteFrom())
+	}
+}
+
+func TestIndexerOmitsOnlyWhatTheNodeDoesNotNeed(t *testing.T) {
+	x := openLeaf(t, chainWithHubs(t), hubNext)
+	omits := func(h types.Height) bool {
+		b, err := x.disk.BlockAt(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return x.omits(b)
+	}
+	if last := types.Height(leafEpochBlocks - WindowBlocks); !omits(last) || omits(last+1) {
+		t.Errorf("a future hub must omit exactly the blocks up to %d", last)
+	}
+	if x.retain.Archive = true; omits(1) {
+		t.Error("an archive omits a payload")
+	}
+}
+
+func TestGapFillerDoesNotRetrieveThePayloadsOfALeaf(t *testing.T) {
+	x := openLeaf(t, chainWithHubs(t), alwaysLeaf)
+	if err := x.skip(leafEpochBlocks); err != nil {
+		t.Fatal(err)
+	}
+	ranges, _, err := (&gapFiller{Indexer: x, budget: maxFillBytes}).nextRanges(leafEpochBlocks)
+	if err != nil || len(ranges) > 0 || x.Gaps().Size() > 0 || x.LastOmitted() != leafEpochBlocks {
+		t.Errorf("%d ranges, gaps %v, omitted up to %d: %v", len(ranges), x.Gaps().List(), x.LastOmitted(), err)
+	}
+}

@@ -1,0 +1,121 @@
+package viahubs
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+)
+
+const (
+	// requestBytes is the size of a request, unless it has a single transaction that is larger.
+	requestBytes = 256 << 10
+	// sendInterval is the least time between the starts of two requests.
+	sendInterval = 20 * time.Millisecond
+	// rejectBackoff is the time between a rejection and the next request.
+	rejectBackoff = 250 * time.Millisecond
+	// resendBackoff applies to an overdue transaction that was rejected. It is longer, so that new ones get a turn.
+	resendBackoff = 3 * rejectBackoff
+	maxDoublings  = 2
+)
+
+// sender sends either the free or the reserved transactions, one request at a time. There are two senders, so that a
+// flood does not delay reserved data.
+type sender struct {
+	*Service
+	isReserved  bool
+	poolChanged <-chan struct{}
+	overdue     chan struct{} // Holds a token if transfers must be sent again.
+}
+
+func (s *sender) run(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-s.poolChanged:
+		case <-s.overdue:
+		}
+		for {
+			epoch, leaf, hubs := s.cfg.Hubs()
+			if !leaf {
+				break
+			}
+			list, began := s.next(), s.cfg.Now()
+			if len(list) == 0 {
+				break
+			}
+			hub, wait := s.currentHub(hubs), rejectBackoff
+			if s.send(ctx, epoch, hub, list) {
+				wait = min(sendInterval, sendInterval-s.cfg.Now().Sub(began))
+			} else {
+				s.avoid(hub, hubs)
+			}
+			if err := clock.Sleep(ctx, max(wait, 0)); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// next returns the transfers of the next request. Overdue ones go first.
+func (s *sender) next() (list []*transfer) {
+	_, indexed := s.cfg.Chain.Indexed()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	size := 0
+	for _, t := range s.pending {
+		if t.state != resend || t.reserved != s.isReserved {
+			continue
+		}
+		if size += t.tx.Size(); len(list) == maxTxs || len(list) > 0 && size > requestBytes {
+			break
+		}
+		t.state, list = sending, append(list, t)
+	}
+	if len(list) > 0 {
+		return list
+	}
+	txs, hashes := s.cfg.Pool.LendToHub(s.isReserved, requestBytes, maxTxs)
+	for i, tx := range txs {
+		list = append(list, &transfer{tx: tx, hash: hashes[i], reserved: s.isReserved, checked: indexed})
+	}
+	s.pending = append(s.pending, list...)
+	return list
+}
+
+// send makes one request, and reports whether the hub accepted all transactions. One that no hub has ever held returns
+// to the pool, where the transactions of other namespaces can overtake it.
+func (s *sender) send(ctx context.Context, e types.Epoch, hub types.Address, list []*transfer) (all bool) {
+	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, encodeSubmit(list, s.isReserved))
+	responded := err == nil && len(response) == len(list)
+	now, all := s.cfg.Now(), responded
+	var back []types.Hash
+	s.mu.Lock()
+	for i, t := range list {
+		switch {
+		case !responded:
+			t.state, t.epoch, t.hub, t.due = waiting, e, types.Address{}, now
+		case response[i] == 1:
+			t.state, t.epoch, t.hub = waiting, e, hub
+			t.due = now.Add(s.cfg.Timeout << min(t.attempts, maxDoublings))
+			t.attempts++
+		case t.due.IsZero():
+			all, back = false, append(back, t.hash)
+		default:
+			all, t.state, t.epoch, t.hub, t.due = false, waiting, e, types.Address{}, now.Add(resendBackoff)
+		}
+	}
+	if len(back) > 0 {
+		s.pending = slices.DeleteFunc(s.pending, func(t *transfer) bool {
+			return t.state == sending && t.reserved == s.isReserved
+		})
+	}
+	s.mu.Unlock()
+	if notify(s.handed); len(back) > 0 {
+		s.cfg.Pool.Reclaim(back)
+	}
+	return all
+}

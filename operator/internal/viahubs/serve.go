@@ -1,0 +1,69 @@
+package viahubs
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+// indexWait is how long a hub waits until it has indexed the newest block of a leaf.
+const indexWait = 250 * time.Millisecond
+
+var errNotHub = errors.New("this node is not a hub in its current epoch")
+
+// Handle registers the requests that a hub serves.
+func (s *Service) Handle(r p2p.Registrar) {
+	r.Handle(protoSubmit, s.serveSubmit)
+	r.Handle(protoLocate, s.serveLocate)
+}
+
+func (s *Service) serveSubmit(ctx context.Context, from p2p.Caller, body []byte) ([]byte, error) {
+	txs, reserved, err := decodeSubmit(body)
+	if err != nil {
+		return nil, err
+	}
+	results := s.cfg.Accept(ctx, from.Operator, txs, reserved)
+	if len(results) != len(txs) {
+		return nil, errNotHub
+	}
+	response := make([]byte, len(txs))
+	for i, err := range results {
+		r, refused := errors.AsType[*mempool.Refusal](err)
+		if err == nil || refused && (r.Reason == mempool.Duplicate || r.Reason == mempool.Decided) {
+			response[i] = 1
+		}
+	}
+	return response, nil
+}
+
+func (s *Service) serveLocate(ctx context.Context, _ p2p.Caller, body []byte) ([]byte, error) {
+	q, err := decodeQuery(body)
+	if err != nil {
+		return nil, err
+	}
+	short, cancel := context.WithTimeout(ctx, indexWait)
+	_ = s.cfg.Chain.Await(short, q.tip) // The response states how far the index reaches.
+	cancel()
+	l := &locations{heights: make([]types.Height, len(q.hashes))}
+	l.from, l.through = s.cfg.Chain.Indexed()
+	provable := map[types.Height][]int{}
+	for k, hash := range q.hashes {
+		at, err := s.cfg.Chain.Transaction(hash)
+		if errors.Is(err, store.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if l.heights[k] = at.Height; q.prove && at.Height <= q.tip {
+			provable[at.Height] = append(provable[at.Height], k)
+		}
+	}
+	l.proofs = s.prove(ctx, q.hashes, provable)
+	return l.encode(), nil
+}

@@ -1,0 +1,152 @@
+// Package viahubs gets the transactions of a leaf ordered through its hubs (docs/internals/hubs.md).
+//
+// A leaf sends the transactions of its pool to one hub (send.go), and keeps them until it has evidence that they are
+// final (settle.go, proof.go). Every node also serves those requests, because it can become a hub (serve.go).
+package viahubs
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common/lru"
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/time/rate"
+
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/proposer"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+const (
+	// rememberedFinal is the number of its own final transactions that a leaf remembers.
+	rememberedFinal = 1 << 16
+	// lookupRate is the number of clients' lookups per second that a leaf passes to its hubs. It leaves most of
+	// protoLocate's rate to the leaf's own transactions.
+	lookupRate = 20
+)
+
+// Chain is this node's view of the decided chain.
+type Chain interface {
+	// Indexed returns the range of heights whose transactions are all in the index. It is empty on a leaf.
+	Indexed() (from, through types.Height)
+	Await(ctx context.Context, h types.Height) error // Waits until height h is indexed.
+	IsRecent(h types.Height) bool                    // Reports whether a block was proposed in the last seconds.
+	// Block returns store.ErrNotFound if the block is not stored, or if its payload has expired.
+	Block(h types.Height) (*types.Block, error)
+	Payload(ctx context.Context, b *types.Block) (*availability.Data, error)
+	Transaction(tx types.Hash) (store.Location, error)
+	Weights(e types.Epoch) []types.Weight // Returns nil if the epoch's stake table is unknown.
+}
+
+// Config holds the dependencies of a Service.
+type Config struct {
+	Pool      *proposer.Pool
+	Chain     Chain
+	Requester p2p.Requester
+	// Hubs returns the current epoch, whether the node is a leaf in it, and those of its hubs that are connected.
+	Hubs func() (e types.Epoch, leaf bool, hubs []types.Address)
+	// Accept passes the transactions of a leaf to this hub's admission gate, and returns one result for each. It
+	// returns nil if this node is not a hub.
+	Accept func(ctx context.Context, from types.Address, txs []payload.Transaction, reserved bool) []error
+	// Timeout is how long a hub has to get a transaction ordered. It doubles with each attempt, up to maxDoublings.
+	Timeout time.Duration
+	Spread  int // Selects the first hub, and should differ between leaves.
+	Now     func() time.Time
+}
+
+// Service is both the leaf's and the hub's side of the path. It is safe for concurrent use.
+type Service struct {
+	cfg      Config
+	final    *lru.Cache[types.Hash, types.Height]
+	codes    *lru.Cache[types.Epoch, savoiardi.Code]
+	proving  chan struct{} // Holds a token while proofs are built, so that leaves cannot occupy more than one core.
+	lookups  *rate.Limiter
+	free     sender
+	reserved sender
+	handed   chan struct{} // Holds a token if transactions were handed to a hub.
+
+	mu      sync.Mutex  // Guards the fields below, and those of the transfers.
+	pending []*transfer // Oldest first.
+	turn    int         // Selects the current hub.
+}
+
+// transfer is a transaction that a hub may have received. It stays lent in the pool.
+type transfer struct {
+	tx       payload.Transaction
+	hash     types.Hash
+	reserved bool
+
+	epoch    types.Epoch   // The epoch of the last attempt.
+	hub      types.Address // The hub of the last attempt. It is zero if that hub did not accept the transaction.
+	attempts int           // The number of times that a hub has accepted it.
+	due      time.Time     // When it may be sent again.
+	checked  types.Height  // No block up to this height has ordered it since it entered the pool.
+	state    state
+}
+
+type state uint8
+
+const (
+	sending state = iota // A sender owns the transfer.
+	waiting              // It is being checked for finality.
+	resend               // It is overdue, and was not final a moment ago.
+)
+
+// New returns a Service.
+func New(cfg Config) *Service {
+	s := &Service{
+		cfg:     cfg,
+		final:   lru.NewCache[types.Hash, types.Height](rememberedFinal),
+		codes:   lru.NewCache[types.Epoch, savoiardi.Code](4),
+		proving: make(chan struct{}, 1),
+		lookups: rate.NewLimiter(lookupRate, lookupRate),
+		handed:  make(chan struct{}, 1),
+		turn:    cfg.Spread,
+	}
+	s.free = sender{s, false, cfg.Pool.Watch(), make(chan struct{}, 1)}
+	s.reserved = sender{s, true, cfg.Pool.Watch(), make(chan struct{}, 1)}
+	return s
+}
+
+// Run sends and settles this node's transactions whenever it is a leaf, until ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	group, ctx := errgroup.WithContext(ctx)
+	for _, run := range []func(context.Context) error{s.free.run, s.reserved.run, s.runSettling} {
+		group.Go(func() error { return run(ctx) })
+	}
+	return group.Wait()
+}
+
+// IsFinal reports whether a transaction recently left this leaf's pool because it is final.
+func (s *Service) IsFinal(tx types.Hash) bool { return s.final.Contains(tx) }
+
+// currentHub returns the hub that gets this leaf's requests. It returns the zero address if there is none.
+func (s *Service) currentHub(hubs []types.Address) types.Address {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(hubs) == 0 {
+		return types.Address{}
+	}
+	return hubs[s.turn%len(hubs)]
+}
+
+// avoid selects the next hub, unless an earlier failure has already done so.
+func (s *Service) avoid(hub types.Address, hubs []types.Address) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(hubs) > 0 && hubs[s.turn%len(hubs)] == hub {
+		s.turn++
+	}
+}
+
+func notify(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

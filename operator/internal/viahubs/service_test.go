@@ -1,0 +1,298 @@
+package viahubs
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/proposer"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+const testTimeout = 4 * time.Second
+
+var testWeights = []types.Weight{1, 1, 1, 1}
+
+// world is a leaf and three hubs that share one chain. Hubs order nothing until the test calls decide.
+type world struct {
+	t    *testing.T
+	pool *proposer.Pool
+	leaf *Service
+	hubs []*Service
+
+	mu       sync.Mutex // Guards the fields below.
+	blocks   []*types.Block
+	data     []*availability.Data
+	epoch    types.Epoch
+	isHub    bool // Set once the leaf has become a hub.
+	offline  bool
+	from     types.Height // The start of every index.
+	rejects  int          // The hubs with a lower number reject all transactions.
+	received []receipt
+	reads    int // The payloads that the leaf has read.
+	forge    func(hub int, response []byte) []byte
+}
+
+type receipt struct {
+	hub      int
+	reserved bool
+}
+
+type emptyIndex struct{}
+
+func (emptyIndex) Decided([]types.Hash) ([]types.Hash, error) { return nil, nil }
+
+func runWorld(t *testing.T, test func(w *world)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{t: t, pool: proposer.NewPool(mempool.DefaultLimits(), emptyIndex{}), from: 1,
+			blocks: []*types.Block{{}}, data: []*availability.Data{{Sound: true}}}
+		for i := range 3 {
+			w.hubs = append(w.hubs, New(Config{Pool: proposer.NewPool(mempool.Limits{}, nil), Chain: chain{w, false},
+				Accept: func(_ context.Context, _ types.Address, txs []payload.Transaction, reserved bool) []error {
+					return w.accept(receipt{i, reserved}, len(txs))
+				}}))
+		}
+		w.leaf = New(Config{Pool: w.pool, Chain: chain{w, true}, Requester: w, Hubs: w.ownHubs, Timeout: testTimeout,
+			Now: time.Now})
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		running.Go(func() { _ = w.leaf.Run(ctx) })
+		defer running.Wait()
+		defer cancel()
+		test(w)
+	})
+}
+
+// change modifies the world, and then lets the leaf run for the given time.
+func (w *world) change(d time.Duration, f func()) {
+	w.mu.Lock()
+	f()
+	w.mu.Unlock()
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func (w *world) submit(tx payload.Transaction, lane mempool.Lane) {
+	if err := w.pool.AddReserved(tx, tx.Hash(), lane); err != nil {
+		w.t.Fatal(err)
+	}
+	w.change(time.Second, func() {})
+}
+
+// decide appends a block. The caller must hold mu.
+func (w *world) decide(txs ...payload.Transaction) {
+	data, table, buildErr := payload.Build(txs, 1<<20)
+	params, paramsErr := savoiardi.NewParams(testWeights)
+	encoder, encoderErr := savoiardi.NewEncoder(params)
+	claim, err := encoder.Encode(data, payload.HashTable(table), params.KeepNone())
+	if err := errors.Join(buildErr, paramsErr, encoderErr, err); err != nil {
+		w.t.Fatal(err)
+	}
+	w.blocks = append(w.blocks, &types.Block{Namespaces: table, Words: types.Words{Height: types.Height(len(w.blocks)),
+		Header: types.Header{Payload: claim.Commitment, PayloadSize: claim.Size}}})
+	w.data = append(w.data, &availability.Data{Payload: data, Namespaces: table, Roots: encoder.ShardRoots(),
+		Sound: true})
+}
+
+func (w *world) expect(pending, reads int, received ...receipt) {
+	w.t.Helper()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if count, _ := w.pool.Size(); count != pending || w.reads != reads || !slices.Equal(w.received, received) {
+		w.t.Fatalf("%d pending, %d reads, hubs received %v; want %d, %d, %v", count, w.reads, w.received, pending,
+			reads, received)
+	}
+}
+
+func (w *world) accept(r receipt, count int) []error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if r.hub < w.rejects {
+		return slices.Repeat([]error{&mempool.Refusal{Reason: mempool.Busy}}, count)
+	}
+	w.received = append(w.received, r)
+	return make([]error, count)
+}
+
+func (w *world) ownHubs() (types.Epoch, bool, []types.Address) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.offline {
+		return w.epoch, !w.isHub, nil
+	}
+	return w.epoch, !w.isHub, []types.Address{{1}, {2}, {3}}
+}
+
+func (w *world) Request(ctx context.Context, to types.Address, p p2p.Protocol, body []byte) ([]byte, error) {
+	if to[0] == 0 {
+		return nil, p2p.ErrNoPeer
+	}
+	if p.Name == protoSubmit.Name {
+		return w.hubs[to[0]-1].serveSubmit(ctx, p2p.Caller{}, body)
+	}
+	response, err := w.hubs[to[0]-1].serveLocate(ctx, p2p.Caller{}, body)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.forge != nil {
+		response = w.forge(int(to[0]-1), response)
+	}
+	return response, err
+}
+
+// chain implements Chain.
+type chain struct {
+	*world
+	ofLeaf bool
+}
+
+func (c chain) Indexed() (from, through types.Height) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.from, types.Height(len(c.blocks) - 1)
+}
+
+func (c chain) Await(ctx context.Context, h types.Height) (err error) {
+	for _, tip := c.Indexed(); tip < h && err == nil; _, tip = c.Indexed() {
+		err = clock.Sleep(ctx, 50*time.Millisecond)
+	}
+	return err
+}
+
+func (chain) IsRecent(types.Height) bool         { return true }
+func (chain) Weights(types.Epoch) []types.Weight { return testWeights }
+
+func (c chain) Block(h types.Height) (*types.Block, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if int(h) >= len(c.blocks) {
+		return nil, store.ErrNotFound
+	}
+	return c.blocks[h], nil
+}
+
+func (c chain) Payload(_ context.Context, b *types.Block) (*availability.Data, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ofLeaf {
+		c.reads++
+	}
+	return c.data[b.Height], nil
+}
+
+func (c chain) Transaction(tx types.Hash) (store.Location, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for h := c.from; int(h) < len(c.data); h++ {
+		if slices.Contains(c.data[h].Transactions(), tx) {
+			return store.Location{Height: h}, nil
+		}
+	}
+	return store.Location{}, store.ErrNotFound
+}
+
+func testTx(ns types.NamespaceID, serial int) payload.Transaction {
+	return payload.Transaction{Namespace: ns, Data: fmt.Appendf(nil, "%700d", serial)}
+}
+
+func TestLeafSettlesByProofsWithoutReadingPayloads(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.submit(testTx(1, 1), mempool.Lane{})
+		w.submit(testTx(1, 2), mempool.Lane{Rate: 1000})
+		w.submit(testTx(2, 3), mempool.Lane{})
+		w.expect(3, 0, receipt{0, false}, receipt{0, true}, receipt{0, false})
+		w.change(time.Second/2, func() { w.decide(testTx(1, 1), testTx(1, 9), testTx(1, 2), testTx(2, 3)) })
+		w.expect(0, 0, receipt{0, false}, receipt{0, true}, receipt{0, false})
+		if !w.leaf.IsFinal(testTx(1, 2).Hash()) {
+			t.Error("the leaf would accept a final transaction again")
+		}
+	})
+}
+
+func TestLeafTriesAnotherHubAfterARejectionATimeoutAndAChangeOfHubs(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.change(0, func() { w.rejects = 1 })
+		w.submit(testTx(1, 1), mempool.Lane{})
+		w.expect(1, 0, receipt{hub: 1})
+		w.change(testTimeout, func() {})
+		w.expect(1, 0, receipt{hub: 1}, receipt{hub: 2})
+		w.change(time.Second, func() { w.epoch, w.rejects = 1, 0 })
+		w.expect(1, 0, receipt{hub: 1}, receipt{hub: 2}, receipt{hub: 0})
+	})
+}
+
+// The first hub proves bytes that look like the transaction, but are part of a larger one.
+func TestLeafKeepsATransactionWhoseProofIsDisputed(t *testing.T) {
+	runWorld(t, func(w *world) {
+		tx := testTx(1, 1)
+		w.submit(tx, mempool.Lane{})
+		w.change(time.Second, func() {
+			inner := append(binary.BigEndian.AppendUint32(nil, uint32(len(tx.Data))), tx.Data...)
+			w.decide(payload.Transaction{Namespace: 1, Data: inner})
+			params, _ := savoiardi.NewParams(testWeights)
+			proof, err := params.ProveRange(w.data[1].Payload, w.data[1].Roots, 4, uint32(4+len(inner)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			w.forge = func(hub int, response []byte) []byte {
+				if hub > 0 {
+					return response
+				}
+				return (&locations{1, 1, []types.Height{1}, []inclusion{{4, []int{0}, *proof}}}).encode()
+			}
+		})
+		w.expect(1, 1, receipt{hub: 0})
+	})
+}
+
+// No index has the block of the first transaction when the leaf returns. Only the second one may be ordered now.
+func TestLeafReadsTheBlocksThatNoIndexCoversBeforeItSendsAgain(t *testing.T) {
+	for _, isHub := range []bool{false, true} {
+		runWorld(t, func(w *world) {
+			w.submit(testTx(1, 1), mempool.Lane{})
+			w.submit(testTx(1, 2), mempool.Lane{})
+			w.change(time.Minute, func() {
+				w.decide(testTx(1, 1))
+				w.decide(testTx(7, 7))
+				w.offline, w.from, w.received = true, 3, nil
+			})
+			w.change(time.Second, func() { w.offline, w.isHub = false, isHub })
+			if !isHub {
+				w.expect(1, 1, receipt{hub: 1})
+				return
+			}
+			w.expect(1, 1)
+			if _, own := w.pool.LendToHub(false, 1<<20, 9); !slices.Equal(own, []types.Hash{testTx(1, 2).Hash()}) {
+				t.Errorf("the pool offers %v for the node's own batches", own)
+			}
+		})
+	}
+}
+
+func TestFindVerifiesTheHeightThatAHubNames(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.change(0, func() { w.decide(testTx(1, 1), testTx(2, 2), testTx(2, 3)) })
+		at, err := w.leaf.Find(w.t.Context(), testTx(2, 3).Hash())
+		if want := (store.Location{Height: 1, Namespace: 2, Index: 1}); err != nil || at != want {
+			t.Errorf("found %v, want %v: %v", at, want, err)
+		}
+		w.change(0, func() {
+			w.forge = func(int, []byte) []byte { return (&locations{heights: []types.Height{1}}).encode() }
+		})
+		if _, err := w.leaf.Find(w.t.Context(), testTx(2, 4).Hash()); !errors.Is(err, store.ErrNotFound) {
+			t.Errorf("a false height gives %v", err)
+		}
+	})
+}
