@@ -174,7 +174,7 @@ storage:
   shares_only: true
   # With shares_only, how long whole payloads are kept.
   recent_payloads: 10m
-  # With shares_only, the most that API requests can make the node fetch from its peers, in MiB per second.
+  # With shares_only or hubs, the most that API requests can make the node fetch from its peers, in MiB per second.
   fetch_mb_per_second: 8
 
 # Blobs, which are large data outside blocks (docs/operators/blobs.md). A value of 0 selects the default.
