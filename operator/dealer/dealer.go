@@ -97,6 +97,10 @@ func (d *Dealer) Deal(order hotshot.DealCoin) {
 	d.rounds <- order
 }
 
+// Stop cancels the current setup, and rejects all dealings until the next call of Deal. It must not be called
+// concurrently with Deal.
+func (d *Dealer) Stop() { d.Deal(hotshot.DealCoin{}) }
+
 // Run sets up common coins and fetches missing ones until ctx ends, or until the store or the signer fails.
 func (d *Dealer) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
@@ -145,6 +149,12 @@ func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
 // contributions when it is its turn, and publishes the coin.
 func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 	deliver func(context.Context, hotshot.Event) error) error {
+	if order == (hotshot.DealCoin{}) {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.round = nil
+		return nil
+	}
 	// Wait briefly, so that a syncing node does not set up common coins for epochs that it only passes through.
 	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil {
 		return err

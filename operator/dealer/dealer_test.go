@@ -374,3 +374,17 @@ func keysOf(members []committee.Member) (out []*bls.PublicKey) {
 	}
 	return out
 }
+
+func TestDealerRejectsDealingsAfterStop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newCluster(t, 4)
+		h.replica(1).down, h.replica(2).down, h.replica(3).down = true, true, true
+		d := h.replica(0).dealer
+		time.AfterFunc(time.Second, d.Stop)
+		h.deal(4, 2*time.Second)
+		epoch := []byte{0, 0, 0, 0, 0, 0, 0, 4}
+		if err := d.Receive(t.Context(), h.replica(1).at, epoch); !errors.Is(err, dealer.ErrNoRound) {
+			t.Errorf("got %v, want %v", err, dealer.ErrNoRound)
+		}
+	})
+}
