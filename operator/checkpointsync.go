@@ -105,8 +105,8 @@ func (n *Node) syncCheckpoint(ctx context.Context, a *registry.Anchor) error {
 	group.Go(func() error {
 		for clock.Sleep(running, syncNotice) == nil {
 			log.Warn().Int("peers", len(n.connectedPeers())).Msg("still waiting for operators with more than one " +
-				"third of the stake to confirm the state at the checkpoint; check that this node can reach them, or " +
-				"see docs/running/troubleshooting.md")
+				"third of the stake to confirm the state at the checkpoint (with hubs, one operator is enough); " +
+				"check that this node can reach them, or see docs/running/troubleshooting.md")
 		}
 		return nil
 	})

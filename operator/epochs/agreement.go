@@ -1,6 +1,7 @@
 package epochs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -16,9 +17,10 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// No header commits to the suspended leaders, and they can depend on the whole chain. The same holds for a seed that no
-// beacon output determined. A node that lacks the old blocks therefore accepts these values if operators with more than
-// one third of the stake send the same bytes, because at least one of them is honest (docs/operators/syncing.md).
+// In an epoch without hubs, no header commits to the suspended leaders, and they can depend on the whole chain. The
+// same holds for a seed that no beacon output determined. A node that lacks the old blocks therefore accepts these
+// values if operators with more than one third of the stake send the same bytes, because at least one of them is honest
+// (docs/operators/syncing.md).
 
 // The responses of these protocols are lists of byte strings. An empty list means that the peer lacks the data.
 var (
@@ -34,6 +36,8 @@ const (
 	maxListBytes = 256 << 10
 	maxRecords   = 256 // The maximum number of records in a response.
 	askAtOnce    = 16  // The number of peers that are asked concurrently.
+	// maxDialed limits the operators that are dialed for one request. It covers any committee that can form a mesh.
+	maxDialed = 1024
 )
 
 func (e *Epochs) serveSchedule(body []byte) ([]byte, error) {
@@ -42,7 +46,7 @@ func (e *Epochs) serveSchedule(body []byte) ([]byte, error) {
 	if err := r.Finish(); err != nil {
 		return nil, err
 	}
-	schedule, err := e.disk.Schedule(epoch)
+	schedule, err := e.storedSchedule(epoch)
 	if err != nil {
 		return orEmpty(nil, err)
 	}
@@ -65,6 +69,9 @@ func (e *Epochs) serveRecords(body []byte) ([]byte, error) {
 		}
 		if err != nil {
 			return nil, err
+		}
+		if len(w.Bytes())+4+len(record) > maxListBytes { // The record of an epoch with hubs can have 2 kB.
+			break
 		}
 		w.Var(record)
 	}
@@ -103,16 +110,20 @@ func (r responses) lacking(table *committee.Committee) (weight types.Weight) {
 }
 
 // askMembers sends a request to the connected members of table, until they agree on the wanted number of items or all
-// have been asked.
+// have been asked. If dial is set, it then continues with members that are not connected.
 func (e *Epochs) askMembers(ctx context.Context, table *committee.Committee, p p2p.Protocol, body []byte,
-	wanted int) responses {
+	wanted int, dial bool) responses {
 	members := slices.DeleteFunc(ShuffledPeers("", e.peers()), func(a types.Address) bool {
 		_, member := table.Index(a)
 		return !member
 	})
+	groups := slices.Collect(slices.Chunk(members, askAtOnce))
+	if dial {
+		groups = slices.AppendSeq(groups, slices.Chunk(e.heaviestDialable(table, members), askAtOnce))
+	}
 	got := responses{}
 	var mu sync.Mutex // Guards got.
-	for group := range slices.Chunk(members, askAtOnce) {
+	for _, group := range groups {
 		var requests sync.WaitGroup
 		for _, to := range group {
 			requests.Go(func() {
@@ -128,6 +139,21 @@ func (e *Epochs) askMembers(ctx context.Context, table *committee.Committee, p p
 		}
 	}
 	return got
+}
+
+// heaviestDialable returns up to maxDialed other members of table that have a socket, with the largest stake first.
+func (e *Epochs) heaviestDialable(table *committee.Committee, except []types.Address) (operators []types.Address) {
+	skipped, members := PresentMembers(table, append(slices.Clone(except), e.tables.self)), table.Members()
+	slices.SortStableFunc(members, func(a, b committee.Member) int { return cmp.Compare(b.Weight, a.Weight) })
+	p := e.peerManager
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, m := range members {
+		if i, _ := table.Index(m.Operator); !skipped.Has(i) && p.sockets[m.Operator] != "" {
+			operators = append(operators, m.Operator)
+		}
+	}
+	return operators[:min(len(operators), maxDialed)]
 }
 
 // requestList returns at most limit items from one peer, or false if the peer gave no valid response. A release that
@@ -146,16 +172,17 @@ func (e *Epochs) requestList(ctx context.Context, to types.Address, p p2p.Protoc
 }
 
 // agreedRecords returns up to count encoded epoch records that the members of table agree on, starting with that of
-// epoch last and going back in time.
-func (e *Epochs) agreedRecords(ctx context.Context, table *committee.Committee, last types.Epoch, count int) [][]byte {
+// epoch last and going back in time. For dial, see askMembers.
+func (e *Epochs) agreedRecords(ctx context.Context, table *committee.Committee, last types.Epoch, count int,
+	dial bool) [][]byte {
 	w := types.Writer{}
 	count = min(count, int(last)-1) // Epochs 0 and 1 have no record.
 	w.U64(uint64(last))
 	w.U32(uint32(count))
-	return e.askMembers(ctx, table, protoRecords, w.Bytes(), count).agreed(table)
+	return e.askMembers(ctx, table, protoRecords, w.Bytes(), count, dial).agreed(table)
 }
 
-// adoptRecord stores an agreed epoch record, after it has fetched the stake table and the coin that the record names.
+// adoptRecord stores a verified epoch record, after it has fetched the stake table and the coin that the record names.
 func (e *Epochs) adoptRecord(ctx context.Context, epoch types.Epoch, raw []byte) error {
 	record, err := decodeEpochRecord(raw)
 	if err != nil {

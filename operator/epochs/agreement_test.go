@@ -58,7 +58,7 @@ func TestScheduleNeedsMoreThanAThirdOfTheStake(t *testing.T) {
 			}}
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
-			got, _, err := e.awaitSchedule(ctx, table)
+			got, _, err := e.awaitSchedule(ctx, table, &Checkpoint{})
 			if string(got) != c.want || !errors.Is(err, c.err) {
 				t.Errorf("%s: got %q, %v; want %q, %v", name, got, err, c.want, c.err)
 			}

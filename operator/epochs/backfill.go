@@ -28,26 +28,36 @@ func (e *Epochs) serveTree(body []byte) ([]byte, error) {
 	return orEmpty(types.EncodeTree(tree), err)
 }
 
-// fetchValid requests the object with the given number from one peer after another, until decode accepts a response or
-// ctx ends.
+// fetchValid repeats requestValid until it succeeds or ctx ends.
 func fetchValid[T any](ctx context.Context, e *Epochs, p p2p.Protocol, number uint64,
-	decode func([]byte) (T, error)) (value T, err error) {
-	w := types.Writer{}
-	w.U64(number)
+	decode func([]byte) (T, error)) (none T, err error) {
 	for retry := backoff.New(requestInterval, maxRequestInterval); err == nil; err = retry.Wait(ctx) {
-		for _, to := range ShuffledPeers("", e.peers()) {
-			raw, err := e.requester.Request(ctx, to, p, w.Bytes())
-			if err != nil || len(raw) == 0 {
-				continue
-			}
-			if value, err = decode(raw); err == nil {
-				return value, nil
-			}
-			e.log.Warn().Err(err).Stringer("operator", to).Str("request", p.Name).
-				Msg("a peer sent invalid data while this node syncs from a checkpoint; requesting it from another peer")
+		if value, found := requestValid(ctx, e, p, number, decode); found {
+			return value, nil
 		}
 	}
-	return value, err
+	return none, err
+}
+
+// requestValid requests the object with the given number from one peer after another, until decode accepts a response.
+// It returns false if no connected peer has sent a valid one.
+func requestValid[T any](ctx context.Context, e *Epochs, p p2p.Protocol, number uint64,
+	decode func([]byte) (T, error)) (none T, found bool) {
+	w := types.Writer{}
+	w.U64(number)
+	for _, to := range ShuffledPeers("", e.peers()) {
+		raw, err := e.requester.Request(ctx, to, p, w.Bytes())
+		if err != nil || len(raw) == 0 {
+			continue
+		}
+		value, err := decode(raw)
+		if err == nil {
+			return value, true
+		}
+		e.log.Warn().Err(err).Stringer("operator", to).Str("request", p.Name).
+			Msg("a peer sent invalid data while this node syncs from a checkpoint; requesting it from another peer")
+	}
+	return none, false
 }
 
 // fetchTree returns the frontier of the block tree before a verified block.
@@ -112,7 +122,7 @@ func (e *Epochs) NewBackfill(blocks AncestorFetcher) *Backfill {
 func (b *Backfill) Step(ctx context.Context, oldest *types.Block) error {
 	e := b.epochs
 	epoch := e.params.EpochOf(oldest.Height - 1)
-	if err := b.storeRecord(ctx, epoch); err != nil {
+	if err := b.storeRecord(ctx, oldest); err != nil {
 		return err
 	}
 	e.tables.TableOrStored(epoch)
@@ -123,7 +133,7 @@ func (b *Backfill) Step(ctx context.Context, oldest *types.Block) error {
 	}
 	slices.Reverse(blocks)
 	if epoch > 0 && blocks[0].Height == e.params.First(epoch) {
-		if err := b.storeRecord(ctx, epoch-1); err != nil {
+		if err := b.storeRecord(ctx, blocks[0]); err != nil {
 			return err
 		}
 		if err := e.fetchOpeningHandOver(ctx, blocks[0]); err != nil {
@@ -137,17 +147,23 @@ func (b *Backfill) Step(ctx context.Context, oldest *types.Block) error {
 	return e.disk.Prepend(before, blocks)
 }
 
-// storeRecord fetches and stores the record of an old epoch, unless the store has it.
-func (b *Backfill) storeRecord(ctx context.Context, epoch types.Epoch) error {
-	e := b.epochs
+// storeRecord fetches and stores the record of the epoch that contains child's parent, unless the store has it.
+func (b *Backfill) storeRecord(ctx context.Context, child *types.Block) error {
+	e, epoch := b.epochs, b.epochs.params.EpochOf(child.Height-1)
 	if _, err := e.disk.Table(epoch); epoch < 2 || err == nil {
 		return nil
 	} else if !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
+	if b.records[epoch] == nil && e.tables.knowsHubs() {
+		var err error
+		if b.records[epoch], err = e.requestRecord(ctx, e.tables.Newest(), child); err != nil {
+			return err
+		}
+	}
 	for _, table := range []*committee.Committee{e.tables.Newest(), b.started} {
 		if b.records[epoch] == nil {
-			for i, record := range e.agreedRecords(ctx, table, epoch, b.page) {
+			for i, record := range e.agreedRecords(ctx, table, epoch, b.page, false) {
 				b.records[epoch-types.Epoch(i)] = record
 			}
 			b.page = min(2*b.page, maxRecords)

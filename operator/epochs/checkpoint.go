@@ -80,8 +80,9 @@ func (e *Epochs) serveEpochStart(body []byte) ([]byte, error) {
 	return w.Bytes(), nil
 }
 
-// decodeEpochStart returns the first block of the checkpoint's epoch from a response of protoEpochStart.
-func (e *Epochs) decodeEpochStart(raw []byte, c *Checkpoint) (*types.Block, error) {
+// decodeFirstBlock returns the first block of a trusted block's epoch from a response of protoEpochStart. It needs no
+// stake table, because it only verifies the block's hashed fields and its hub note.
+func (e *Epochs) decodeFirstBlock(raw []byte, trusted types.Hash) (*types.Block, error) {
 	r := types.NewReader(raw)
 	top, topErr := types.DecodeBlock(r.Var(types.MaxMessage))
 	first, firstErr := types.DecodeBlock(r.Var(types.MaxMessage))
@@ -93,14 +94,25 @@ func (e *Epochs) decodeEpochStart(raw []byte, c *Checkpoint) (*types.Block, erro
 		return nil, err
 	}
 	hash := first.Hash()
-	if top.Hash() != c.Block || first.Height != e.params.First(top.Slot.Epoch) || hash != c.Block &&
+	if top.Hash() != trusted || first.Height != e.params.First(top.Slot.Epoch) || hash != trusted &&
 		!types.VerifyTree(top.Header.TreeRoot, uint64(top.Height), uint64(first.Height), hash, path) {
 		return nil, errors.New("the block is not an ancestor of the checkpoint on Ethereum")
 	}
-	if _, err := e.verifier.Block(first); err != nil {
-		return nil, err
+	if first.WithHubs() && first.Height > 0 && (!first.HasHubNote() || first.DA.Hash() != first.Header.DACert) {
+		return nil, errors.New("the note about hubs does not match the header")
 	}
 	return first, nil
+}
+
+// fetchFirstBlock returns the fully verified first block of the checkpoint's epoch, which must be open.
+func (e *Epochs) fetchFirstBlock(ctx context.Context, c *Checkpoint) (*types.Block, error) {
+	return fetchValid(ctx, e, protoEpochStart, uint64(c.Height), func(raw []byte) (*types.Block, error) {
+		first, err := e.decodeFirstBlock(raw, c.Block)
+		if err == nil {
+			_, err = e.verifier.Block(first)
+		}
+		return first, err
+	})
 }
 
 // AdmitOnly makes the network admit only the given operators. It prepares StartFrom, which must not accept the keys of
@@ -124,14 +136,17 @@ func (e *Epochs) StartFrom(ctx context.Context, c *Checkpoint) error {
 	if err != nil {
 		return err
 	}
-	table, err := committee.New(epoch, types.Hash{}, rows.members)
+	table, err := rows.committee(epoch, types.Hash{})
 	if err != nil {
-		return fmt.Errorf("stake table of epoch %d: %w", epoch, err)
+		return err
 	}
 	registered := e.RegisteredMembers()
 	e.peerManager.learnSockets(rows.members, rows.sockets)
 	e.AdmitOnly(slices.Concat(rows.members, registered), nil)
-	schedule, records, err := e.awaitSchedule(ctx, table)
+	schedule, records, err := e.awaitSchedule(ctx, table, c)
+	if errors.Is(err, errCommitted) {
+		schedule, records, err = e.awaitCommitted(ctx, table, c)
+	}
 	if err != nil {
 		return err
 	}
@@ -146,9 +161,7 @@ func (e *Epochs) StartFrom(ctx context.Context, c *Checkpoint) error {
 			return err
 		}
 	}
-	first, err := fetchValid(ctx, e, protoEpochStart, uint64(c.Height), func(raw []byte) (*types.Block, error) {
-		return e.decodeEpochStart(raw, c)
-	})
+	first, err := e.fetchFirstBlock(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -166,17 +179,26 @@ func (e *Epochs) StartFrom(ctx context.Context, c *Checkpoint) error {
 
 // awaitSchedule returns the agreed schedule at the first block of table's epoch, and the records of that epoch and the
 // previous one. It returns ErrNoSchedule only if operators with more than one third of the stake lack the schedule, so
-// that dishonest operators cannot force a sync from genesis.
-func (e *Epochs) awaitSchedule(ctx context.Context, table *committee.Committee) (schedule []byte, records [][]byte,
-	err error) {
+// that dishonest operators cannot force a sync from genesis. It returns errCommitted if the epoch has hubs.
+func (e *Epochs) awaitSchedule(ctx context.Context, table *committee.Committee, c *Checkpoint) (schedule []byte,
+	records [][]byte, err error) {
+	var first *types.Block
 	w := types.Writer{}
 	w.U64(uint64(table.Epoch()))
 	timeout := time.NewTimer(scheduleTimeout)
 	defer timeout.Stop()
 	for retry, timedOut := backoff.New(requestInterval, maxRequestInterval), false; ; {
-		got := e.askMembers(ctx, table, protoSchedule, w.Bytes(), 1)
+		if first == nil {
+			first = e.requestFirstBlock(ctx, c.Height, c.Block)
+		}
+		if first != nil && first.WithHubs() {
+			return nil, nil, errCommitted
+		}
+		dial := first != nil // The network may have hubs by now, and this node may be connected to only a few members.
+		got := e.askMembers(ctx, table, protoSchedule, w.Bytes(), 1, dial)
 		if agreed := got.agreed(table); len(agreed) > 0 {
-			if records = e.agreedRecords(ctx, table, table.Epoch(), 2); len(records) == min(2, int(table.Epoch())-1) {
+			records = e.agreedRecords(ctx, table, table.Epoch(), 2, dial)
+			if len(records) == min(2, int(table.Epoch())-1) {
 				return agreed[0], records, nil
 			}
 		}
@@ -198,16 +220,28 @@ func (e *Epochs) awaitSchedule(ctx context.Context, table *committee.Committee) 
 
 // checkSchedule compares an agreed schedule with the light client's stake tables, and with the epoch's record.
 func checkSchedule(schedule, record []byte, epoch types.Epoch, c *Checkpoint) error {
-	a, err := hotshot.DecodeAgenda(schedule)
+	a, err := decodeSchedule(schedule, epoch)
 	if err != nil {
-		return fmt.Errorf("decode the schedule of epoch %d: %w; this release may be too old", epoch, err)
+		return err
 	}
-	want := epochRecord{table: a.Now.Table, seed: a.Seed, coinSeed: a.Now.CoinSeed, coin: a.Now.Coin, l1: a.Now.L1,
-		protocol: a.Now.Protocol, dialable: a.Now.Dialable}
 	if a.Now.Epoch != epoch || a.Now.Table != c.Table || a.Next.Table != c.NextTable ||
-		!bytes.Equal(record, want.encode()) {
+		!bytes.Equal(record, recordOf(&a).encode()) {
 		return fmt.Errorf("operators with more than one third of the stake sent a schedule for epoch %d that "+
 			"contradicts the light client on Ethereum", epoch)
 	}
 	return nil
+}
+
+func decodeSchedule(schedule []byte, epoch types.Epoch) (hotshot.Agenda, error) {
+	a, err := hotshot.DecodeAgenda(schedule)
+	if err != nil {
+		return a, fmt.Errorf("decode the schedule of epoch %d: %w; this release may be too old", epoch, err)
+	}
+	return a, nil
+}
+
+// recordOf returns the record of a schedule's current epoch.
+func recordOf(a *hotshot.Agenda) *epochRecord {
+	return &epochRecord{table: a.Now.Table, seed: a.Seed, coinSeed: a.Now.CoinSeed, coin: a.Now.Coin, l1: a.Now.L1,
+		protocol: a.Now.Protocol, dialable: a.Now.Dialable}
 }

@@ -3,7 +3,6 @@ package epochs
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -55,6 +54,9 @@ type Epochs struct {
 // if necessary, stores them durably, and makes the committee available.
 func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.Event, error) {
 	e.beacon.dropThrough(o.Plan.Epoch)
+	if o.Plan.Dialable != "" {
+		e.coins.Stop() // No later round would end an unfinished one.
+	}
 	return func(ctx context.Context) (hotshot.Event, error) {
 		if _, known := e.tables.Table(o.Plan.Epoch); !known {
 			r, err := e.findTable(ctx, o.Plan.Table)
@@ -87,10 +89,10 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 
 // buildCommittee returns an epoch's committee. Its table expires after half the slashable window, so that no vote stays
 // valid for longer than its stake is slashable.
-func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *tableRows) (*committee.Committee, error) {
-	c, err := committee.New(epoch, o.seed, r.members)
+func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *decodedTable) (*committee.Committee, error) {
+	c, err := r.committee(epoch, o.seed)
 	if err != nil {
-		return nil, fmt.Errorf("stake table of epoch %d: %w", epoch, err)
+		return nil, err
 	}
 	terms := committee.Terms{ReadAt: o.l1, Expires: o.l1.Number + e.window/2, CoinSeed: o.coinSeed,
 		Protocol: o.protocol, Dialable: o.dialable}

@@ -72,7 +72,7 @@ func decodeEpochRecord(b []byte) (o epochRecord, err error) {
 
 // readEpochRecord loads an epoch's parameters and stake table. It returns store.ErrNotFound if this node never opened
 // the epoch.
-func readEpochRecord(disk *store.Store, n types.Epoch, keys *KeyCache) (*epochRecord, *tableRows, error) {
+func readEpochRecord(disk *store.Store, n types.Epoch, keys *KeyCache) (*epochRecord, *decodedTable, error) {
 	raw, err := disk.Table(n)
 	if err != nil {
 		return nil, nil, err
@@ -81,11 +81,7 @@ func readEpochRecord(disk *store.Store, n types.Epoch, keys *KeyCache) (*epochRe
 	if err != nil {
 		return nil, nil, fmt.Errorf("epoch %d on disk: %w", n, err)
 	}
-	rows, err := disk.Meta(tableKey(o.table))
-	if err != nil {
-		return nil, nil, fmt.Errorf("stake table of epoch %d on disk: %w", n, err)
-	}
-	r, err := decodeTableRows(rows, keys)
+	r, err := loadTable(disk, o.table, keys)
 	if err != nil {
 		return nil, nil, fmt.Errorf("stake table of epoch %d on disk: %w", n, err)
 	}

@@ -110,3 +110,23 @@ func (e *Epochs) Upcoming() (next *committee.Committee, blocksLeft uint64, err e
 	e.upcoming.table = c
 	return c, blocksLeft, nil
 }
+
+// HubsWithin reports whether the block after the newest decided one has hubs, or the block at the given distance from
+// it. It returns false for an epoch whose stake table is not fixed yet.
+func (e *Epochs) HubsWithin(blocks types.Height) bool {
+	tip := e.disk.Tip()
+	if tip == nil {
+		return false
+	}
+	for _, h := range []types.Height{tip.Height + 1, tip.Height + 1 + blocks} {
+		epoch := e.params.EpochOf(h)
+		if c, open := e.tables.Table(epoch); open {
+			if c.Dialable() != "" {
+				return true
+			}
+		} else if p, err := e.plan(epoch); err == nil && p.Dialable != "" {
+			return true
+		}
+	}
+	return false
+}

@@ -51,9 +51,9 @@ func (e *Epochs) deriveTable(ctx context.Context, r hotshot.ReadTable, found []c
 	if err != nil {
 		return nil, err
 	}
-	before, err := committee.New(plan.Epoch, types.Hash{}, rows.members)
+	before, err := rows.committee(plan.Epoch, types.Hash{})
 	if err != nil {
-		return nil, fmt.Errorf("stake table of epoch %d: %w", plan.Epoch, err)
+		return nil, err
 	}
 	next, kept := committee.Successor(before, found, e.params.MinWeight)
 	if kept {
@@ -61,7 +61,7 @@ func (e *Epochs) deriveTable(ctx context.Context, r hotshot.ReadTable, found []c
 			Msg("too little stake on L1; the epoch keeps the previous stake table")
 		return hotshot.TableRead{Epoch: r.Epoch, L1: r.L1}, nil
 	}
-	if err := e.storeTable(next.Commitment(), &tableRows{next.Members(), sockets}); err != nil {
+	if err := e.storeReadTable(next.Commitment(), &tableRows{next.Members(), sockets}); err != nil {
 		return nil, err
 	}
 	return hotshot.TableRead{Epoch: r.Epoch, L1: r.L1, Table: next.Commitment(), Size: next.N(),
@@ -96,11 +96,7 @@ func (e *Epochs) PlannedCommittee(epoch types.Epoch) (*committee.Committee, erro
 	if err != nil {
 		return nil, err
 	}
-	c, err := committee.New(epoch, types.Hash{}, r.members)
-	if err != nil {
-		return nil, fmt.Errorf("stake table of epoch %d: %w", epoch, err)
-	}
-	return c, nil
+	return r.committee(epoch, types.Hash{})
 }
 
 // TableSource reads the operator set at a finalized L1 block.

@@ -12,7 +12,7 @@ import (
 
 // storedEpoch is an epoch's stake table in the store.
 type storedEpoch struct {
-	*tableRows
+	*decodedTable
 	epoch  types.Epoch
 	readAt uint64 // The L1 block at which the table was read.
 }
@@ -62,10 +62,12 @@ func (e *Epochs) LastMembership(tip types.Epoch) (types.Epoch, bool) {
 // restorePeers recalls the peers that are in no open stake table: the saved operator set, and the former members that
 // still store shares.
 func (e *Epochs) restorePeers(tip types.Epoch) {
+	var last *decodedTable
 	for table := range storedEpochs(e.disk, tip, e.keys) {
-		if !e.recallMembers(table) {
+		if table.decodedTable != last && !e.recallMembers(table) { // A later epoch with that table keeps them longer.
 			break
 		}
+		last = table.decodedTable
 	}
 	_, saved := loadRegistrations(e.disk, e.keys)
 	e.peerManager.setSaved(saved)

@@ -4,9 +4,9 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"time"
 
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -31,39 +31,67 @@ func (e *Epochs) storeTable(commitment types.Hash, r *tableRows) error {
 	return err
 }
 
-// storedTable loads a stake table by its commitment, or returns store.ErrNotFound.
-func (e *Epochs) storedTable(commitment types.Hash) (*tableRows, error) {
-	raw, err := e.disk.Meta(tableKey(commitment))
+// storeReadTable is like storeTable for a table that was read from L1. The commitment does not cover the sockets, so it
+// replaces those of a stored copy. An operator that has just registered its socket may be drawn as a hub.
+func (e *Epochs) storeReadTable(commitment types.Hash, r *tableRows) error {
+	old, err := e.storedTable(commitment)
 	if err != nil {
-		return nil, err
+		return e.storeTable(commitment, r)
 	}
-	return decodeTableRows(raw, e.keys)
+	sockets := slices.Clone(old.sockets)
+	for i, socket := range r.sockets[:min(len(r.sockets), len(sockets))] {
+		if socket != "" && len(socket) <= maxSocket { // An earlier epoch with this table may need a removed socket.
+			sockets[i] = socket
+		}
+	}
+	if slices.Equal(sockets, old.sockets) {
+		return nil
+	}
+	rows := &tableRows{old.members, sockets}
+	if err := e.disk.PutMeta(tableKey(commitment), rows.encode()); err != nil {
+		return err
+	}
+	e.keys.tables.entries().Add(storedTableID{e.disk, commitment}, &decodedTable{rows, old.build})
+	return nil
+}
+
+// storedTable loads a stake table by its commitment, or returns store.ErrNotFound.
+func (e *Epochs) storedTable(commitment types.Hash) (*decodedTable, error) {
+	return loadTable(e.disk, commitment, e.keys)
 }
 
 // findTable returns the stake table with the given commitment from the store, or else from a peer. It retries until it
 // succeeds, which is possible because a certified block commits to the table, so honest operators have it.
-func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*tableRows, error) {
+func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*decodedTable, error) {
+	if t, err := e.storedTable(commitment); !errors.Is(err, store.ErrNotFound) {
+		return t, err
+	}
+	// The saved operator set is often the same table. All leaves of a hub could otherwise download it at once.
+	_, saved := loadRegistrations(e.disk, e.keys)
+	if t := newDecodedTable(saved); t.matches(commitment) {
+		return t, e.storeTable(commitment, saved)
+	}
 	for {
-		r, err := e.storedTable(commitment)
-		if !errors.Is(err, store.ErrNotFound) {
-			return r, err
-		}
 		for _, to := range ShuffledPeers("", e.peers()) {
 			raw, err := e.requester.Request(ctx, to, protoTable, commitment[:])
 			if err != nil {
 				continue
 			}
-			if r, err = decodeTableRows(raw, e.keys); err != nil {
+			rows, err := decodeTableRows(raw, e.keys)
+			if err != nil {
 				continue
 			}
-			if c, err := committee.New(0, types.Hash{}, r.members); err == nil && c.Commitment() == commitment {
-				return r, e.storeTable(commitment, r)
+			if t := newDecodedTable(rows); t.matches(commitment) {
+				return t, e.storeTable(commitment, rows)
 			}
 			e.log.Warn().Stringer("operator", to).Msg(
 				"peer sent a stake table that does not match the requested commitment")
 		}
 		if err := clock.Sleep(ctx, requestInterval); err != nil {
 			return nil, err
+		}
+		if t, err := e.storedTable(commitment); !errors.Is(err, store.ErrNotFound) {
+			return t, err
 		}
 	}
 }

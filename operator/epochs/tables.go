@@ -59,11 +59,15 @@ func (t *Tables) add(c *committee.Committee) {
 			others = append(others, m.Operator)
 		}
 	}
-	drawn, err := t.draw(c)
+	var drawn *mascarpone.Committee
+	var err error
+	if c.Dialable() == "" { // Hubs replace the DA committee, and the parameters may allow none.
+		drawn, err = t.draw(c)
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.known[c.Epoch()], t.others[c.Epoch()] = c, others
-	if err == nil && c.Dialable() == "" { // Hubs replace the DA committee, and the parameters may allow none.
+	if err == nil && c.Dialable() == "" {
 		t.daCommittees[c.Epoch()] = drawn
 	}
 }

@@ -23,8 +23,8 @@ func (e *Epochs) isBeaconTurn(epoch types.Epoch) bool {
 // package beacon). A silent, slow or dishonest operator therefore only causes a delay.
 func isBeaconTurn(p *types.Params, host *committee.Committee, operator types.Address, next types.Height) bool {
 	i, member := host.Index(operator)
-	if !member {
-		return false // A non-member proposes no header that could carry the VDF output.
+	if !member || RoleIn(host, operator) == RoleLeaf {
+		return false // Neither a non-member nor a leaf proposes a header that could carry the VDF output.
 	}
 	return uint64(next) >= uint64(p.First(host.Epoch()))+p.EpochBlocks*beaconShift(host, i)/beaconShifts
 }
