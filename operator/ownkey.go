@@ -52,7 +52,7 @@ func (n *Node) openRecovery() error {
 		Self: n.self, Domain: n.deps.Start.Domain, Signer: n.signer, Listen: n.cfg.Key.Doppelganger,
 		ViewTimeout: n.cfg.Consensus.ViewTimeout, Tables: n.tables, Epochs: n.epochs, Epoch: n.progress.Epoch,
 		Membership: n.membership, Verifier: n.verifier, Network: n.network, Peers: n.connectedPeers, Now: n.deps.Now,
-		Log: n.deps.Log,
+		Log: n.deps.Log, Tip: n.newestBlock, Finalized: n.l1Events.Finalized, CheckpointHasHubs: n.checkpointHasHubs,
 	})
 	n.doppelganger = n.recovery.Detector()
 	return nil

@@ -23,7 +23,14 @@ type Check struct {
 	// operator, so those of such an epoch are ignored. It may be nil.
 	PrecedesKey func(types.Epoch) bool
 	Patience    time.Duration // How long to wait for connected peers that do not respond. The default is 20 s.
+	// WithHubs reports whether the network has hubs, so that this node cannot reach a quorum. It may be nil.
+	WithHubs func() bool
+	// Witnessed reports whether these operators include enough of the hubs that receive this node's votes.
+	Witnessed func([]types.Address) bool
 }
+
+// hubPatience replaces Check.Patience in a network with hubs, where one working hub must be enough to vote.
+const hubPatience = 2 * time.Second
 
 // Run reports whether the saved voting state is outdated, as soon as a quorum has responded or one message proves it.
 // After Patience, it accepts the state if no peer has contradicted it. Time without any connected peer does not count.
@@ -42,7 +49,11 @@ func (c *Check) Run(ctx context.Context) (outdated bool, err error) {
 		if err := c.queryRound(ctx, t, every); err != nil {
 			return false, err
 		}
-		if outdated, sure := c.verdict(t, spent >= timeout); sure {
+		verdict, late := c.verdict, spent >= timeout
+		if c.WithHubs != nil && c.WithHubs() {
+			verdict, late = c.verdictWithHubs, spent >= min(timeout, hubPatience)
+		}
+		if outdated, sure := verdict(t, late); sure {
 			return outdated, nil
 		}
 		c.Log.Info().Int("answers", len(t.seen)).
@@ -73,13 +84,7 @@ func (c *Check) queryRound(ctx context.Context, t *Tally, limit time.Duration) e
 // state lacks is enough. Claims without such proof need more than one third of the stake, so that Byzantine peers
 // cannot stop an operator from signing.
 func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
-	var all, newer []types.Address
-	for a, saw := range t.seen {
-		all = append(all, a)
-		if saw != nil && !c.Own.Reaches(*saw) && (c.PrecedesKey == nil || !c.PrecedesKey(saw.Epoch)) {
-			newer = append(newer, a)
-		}
-	}
+	all, newer := c.claims(t)
 	switch {
 	case c.Proven() || c.Blocking(newer):
 		return true, true
@@ -91,4 +96,34 @@ func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 		return false, true
 	}
 	return false, false
+}
+
+// verdictWithHubs is like verdict for a node that only reaches a few hubs. Their unproven claims never make it discard
+// its state. It keeps waiting while all responses have such a claim, because an old copy may lack the stake table to
+// verify the proof. That gives a dishonest hub no power, because the node needs an honest one to vote anyway.
+func (c *Check) verdictWithHubs(t *Tally, late bool) (outdated, sure bool) {
+	all, newer := c.claims(t)
+	switch {
+	case c.Proven() || c.Blocking(newer):
+		return true, true
+	case len(newer) == len(all) && len(all) > 0:
+		if late {
+			c.Log.Error().Any("operators", newer).Msg("not signing, because all peers report later signatures from " +
+				"this key, without a proof that this node can verify; if its record is an old copy, follow " +
+				"\"An old copy of the record\" in docs/operators/keys.md")
+		}
+		return false, false
+	}
+	return false, c.Quorum(all) || len(all) > 0 && (late || c.Witnessed(all))
+}
+
+// claims returns the peers that have responded, and those that report a signature which the saved voting state lacks.
+func (c *Check) claims(t *Tally) (all, newer []types.Address) {
+	for a, saw := range t.seen {
+		all = append(all, a)
+		if saw != nil && !c.Own.Reaches(*saw) && (c.PrecedesKey == nil || !c.PrecedesKey(saw.Epoch)) {
+			newer = append(newer, a)
+		}
+	}
+	return all, newer
 }

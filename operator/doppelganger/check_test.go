@@ -168,3 +168,30 @@ func TestDetectorIgnoresSightingsBeforeSettle(t *testing.T) {
 		t.Errorf("ended with %v", err)
 	}
 }
+
+// In this test, the three peers are hubs with almost no stake.
+func TestCheckWithHubsOnlyTrustsProofs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		newer := &types.Rank{View: 6}
+		for name, c := range map[string]struct {
+			responses       others
+			proven, blocked bool
+		}{
+			"one hub works":                {responses: others{{3}: nil}},
+			"all but one hub lie":          {responses: others{{1}: newer, {2}: newer, {3}: nil}},
+			"one hub has a proof":          {responses: others{{1}: newer, {2}: nil}, proven: true},
+			"all hubs report a later vote": {responses: others{{1}: newer, {2}: newer, {3}: newer}, blocked: true},
+			"no hub responds":              {responses: others{}, blocked: true},
+		} {
+			check, never := c.responses.check(t, protection(t)), func([]types.Address) bool { return false }
+			check.Quorum, check.Blocking, check.Witnessed = never, never, never
+			check.WithHubs, check.Proven = func() bool { return true }, func() bool { return c.proven }
+			check.Every, check.Patience = time.Second, 0
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			if outdated, err := check.Run(ctx); outdated != c.proven || (err != nil) != c.blocked {
+				t.Errorf("%s: outdated %v, %v", name, outdated, err)
+			}
+			cancel()
+		}
+	})
+}

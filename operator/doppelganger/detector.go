@@ -15,7 +15,7 @@ import (
 type Config struct {
 	Listen time.Duration // How long to watch for another instance before signing. Zero disables the wait.
 	Now    func() time.Time
-	// Reports whether a quorum of the stake is connected.
+	// Reports whether a quorum of the stake is connected, or a hub if the network has hubs.
 	Connected func() bool
 	// Returns this node's index in an epoch's committee.
 	Index  func(types.Epoch) (types.OperatorIndex, bool)
@@ -65,7 +65,7 @@ func New(cfg Config) *Detector {
 func (d *Detector) Observe(m types.Message, frame []byte, from types.Address) {
 	list := provenStatements(m)
 	d.seen.observe(list, frame, d.cfg.Member)
-	d.listen(list, frame, from)
+	d.listen(list, frame, from, d.cfg.Index)
 }
 
 // Remember records the signers of a message that this node verified before it restarted.
@@ -79,18 +79,30 @@ func (d *Detector) HearVote(m *types.VoteMsg, frame []byte) {
 
 // HearOwnVote inspects a vote that has a valid signature from this node's key.
 func (d *Detector) HearOwnVote(m *types.VoteMsg, frame []byte, from types.Address) {
-	d.listen(voted(m), frame, from)
+	d.hearOwn(m.Body, frame, from)
+}
+
+// HearOwnTimeout inspects a timeout that has a valid signature from this node's key. Like HearOwnVote, it needs no
+// stake table.
+func (d *Detector) HearOwnTimeout(m *types.TimeoutMsg, frame []byte, from types.Address) {
+	d.hearOwn(m.Body, frame, from)
+}
+
+func (d *Detector) hearOwn(s types.Statement, frame []byte, from types.Address) {
+	own := func(types.Epoch) (types.OperatorIndex, bool) { return 0, true }
+	d.listen([]provenStatement{{statement: s, signers: types.NewBitmap(0)}}, frame, from, own)
 }
 
 func voted(m *types.VoteMsg) []provenStatement {
 	return []provenStatement{{m.Body, m.Body.Slot.Rank(), types.NewBitmap(m.Signer)}}
 }
 
-func (d *Detector) listen(list []provenStatement, frame []byte, from types.Address) {
+func (d *Detector) listen(list []provenStatement, frame []byte, from types.Address,
+	index func(types.Epoch) (types.OperatorIndex, bool)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	before, _ := d.listener.Verdict()
-	d.listener = d.listener.observe(list, frame, from, d.cfg.Index, d.known())
+	d.listener = d.listener.observe(list, frame, from, index, d.known())
 	if now, sighting := d.listener.Verdict(); now == Alarm && before != Alarm && !d.checkingRecord {
 		d.alarm <- sighting
 	}

@@ -21,6 +21,9 @@ type Recovery struct {
 	Table func(types.Epoch) (Committee, bool) // Returns the stake table of a certified epoch.
 	Every time.Duration                       // The time between two rounds. The default is 1 s.
 	Log   zerolog.Logger
+	// Fresh replaces the responses of a quorum in a network with hubs. It returns the rank of a final block that was
+	// certified after Run was called, or false if it knows of none. It may be nil.
+	Fresh func() (types.Rank, bool)
 }
 
 // maxQuestions is the maximum number of concurrent requests.
@@ -46,9 +49,16 @@ func (r *Recovery) Run(ctx context.Context) (types.Rank, error) {
 				"record was lost")
 			return m, nil
 		}
+		if r.Fresh != nil {
+			if m, ok := r.Fresh(); ok {
+				r.Log.Info().Stringer("highest", m).
+					Msg("a new block shows how far this key can have signed before its record was lost")
+				return m, nil
+			}
+		}
 		r.Log.Warn().Int("answers",
 			len(t.answers)).Msg("the slashing protection record is lost; waiting until a quorum reports its latest " +
-			"views")
+			"views, or with hubs, until a block refers to a newly finalized Ethereum block")
 		timer.Reset(every)
 		select {
 		case <-ctx.Done():

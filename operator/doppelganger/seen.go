@@ -22,8 +22,9 @@ type seenRank struct {
 // SeenRanks records the highest rank (epoch, era and view) at which each operator's signature was seen, with the signed
 // message as proof. It is not persisted.
 type SeenRanks struct {
-	mu    sync.Mutex // Guards ranks.
+	mu    sync.Mutex // Guards the fields below.
 	ranks map[types.Address]seenRank
+	last  provenStatement // The last certificate. With hubs, many messages repeat it, and it has thousands of signers.
 }
 
 // NewSeenRanks returns an empty SeenRanks.
@@ -41,6 +42,12 @@ func (sr *SeenRanks) observe(list []provenStatement, frame []byte,
 	defer sr.mu.Unlock()
 	var proof []byte // All signers share one copy, which is needed because the frame's buffer may be reused.
 	for _, s := range list {
+		if s.rank == sr.last.rank && s.signers.Within(sr.last.signers) {
+			continue
+		}
+		if s.signers.Count() > 1 {
+			sr.last = s
+		}
 		for i := range s.signers.All() {
 			a, ok := member(s.rank.Epoch, i)
 			if !ok || !sr.higher(a, s.rank) {

@@ -5,6 +5,8 @@ package recovery
 import (
 	"context"
 	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -58,12 +60,20 @@ type Config struct {
 	Peers       func() []types.Address // Returns the connected operators.
 	Now         func() time.Time
 	Log         zerolog.Logger
+
+	Tip       func() (*types.Block, error) // Returns the newest decided block.
+	Finalized func() types.L1Ref           // Returns the latest finalized L1 block, or zero if it is not known yet.
+	// CheckpointHasHubs reports whether a peer proves that the latest checkpoint on L1 is in an epoch with hubs.
+	CheckpointHasHubs func(context.Context) bool
 }
 
 // Service checks and recovers the safety record of one node.
 type Service struct {
 	cfg      Config
 	detector *doppelganger.Detector
+	// hubsProven is set if the network has hubs, although this node's stake tables are too old to show that.
+	hubsProven atomic.Bool
+	registered registeredCache
 }
 
 // New returns a service, and registers its protocols with the network.
@@ -87,7 +97,7 @@ func (s *Service) newDetector(t *epochs.Tables) *doppelganger.Detector {
 	return doppelganger.New(doppelganger.Config{
 		Listen: s.cfg.Listen, Now: s.cfg.Now, Protection: s.cfg.Signer.Protection, Asks: true,
 		Log:       s.cfg.Log,
-		Connected: func() bool { return s.reachesQuorum(t, s.cfg.Epoch()) },
+		Connected: func() bool { return s.reachesHub() || s.reachesQuorum(t, s.cfg.Epoch()) },
 		Index: func(e types.Epoch) (types.OperatorIndex, bool) {
 			entry := t.Membership(e)
 			if !entry.Member {
@@ -109,7 +119,7 @@ func (s *Service) reachesQuorum(t *epochs.Tables, e types.Epoch) bool {
 			return true
 		}
 	}
-	com, err := committee.New(e, types.Hash{}, s.cfg.Epochs.RegisteredMembers())
+	com, err := s.registered.committee(s.cfg.Epochs.RegisteredMembers())
 	if err != nil {
 		return false
 	}
@@ -120,7 +130,7 @@ func (s *Service) reachesQuorum(t *epochs.Tables, e types.Epoch) bool {
 // newRecovery returns the component that asks peers how far this node's key may have signed.
 func (s *Service) newRecovery(t *epochs.Tables) doppelganger.Recovery {
 	return doppelganger.Recovery{
-		Self: s.cfg.Self, Peers: s.cfg.Peers, Log: s.cfg.Log, Ask: s.queryKeyHistory,
+		Self: s.cfg.Self, Peers: s.peersToAsk, Log: s.cfg.Log, Ask: s.queryKeyHistory,
 		Table: func(e types.Epoch) (doppelganger.Committee, bool) {
 			if com, ok := t.Table(e); ok {
 				return com, true
@@ -152,15 +162,29 @@ func (s *Service) verifyProof(frame []byte, from types.Address) {
 	m, claim, err := s.cfg.Verifier.Bytes(frame)
 	switch {
 	case err != nil:
+		s.verifyOwnMessage(frame, from) // The message may be from an epoch that this node does not know yet.
 		s.cfg.Log.Debug().Err(err).Stringer("operator", from).Msg(
 			"peer sent an invalid proof of a signature by this key")
 	case claim == nil:
 		s.detector.Observe(m.Value(), frame, from)
 	default:
-		if v, ok := claim.Value().(*types.VoteMsg); ok &&
-			bls.Verify(s.cfg.Signer.Public(), s.cfg.Domain.Digest(v.Body), v.Sig) == nil {
-			s.detector.HearOwnVote(v, frame, from)
-		}
+		s.verifyOwnMessage(frame, from)
+	}
+}
+
+// verifyOwnMessage passes a vote or a timeout to the detector if this node's key has signed it.
+func (s *Service) verifyOwnMessage(frame []byte, from types.Address) {
+	isOwn := func(body types.Statement, sig types.Signature) bool {
+		return bls.Verify(s.cfg.Signer.Public(), s.cfg.Domain.Digest(body), sig) == nil
+	}
+	m, err := types.DecodeMessage(frame)
+	if err != nil {
+		return
+	}
+	if v, ok := m.(*types.VoteMsg); ok && isOwn(v.Body, v.Sig) {
+		s.detector.HearOwnVote(v, frame, from)
+	} else if t, ok := m.(*types.TimeoutMsg); ok && isOwn(t.Body, t.Sig) {
+		s.detector.HearOwnTimeout(t, frame, from)
 	}
 }
 
@@ -180,6 +204,7 @@ func (s *Service) CheckRecord(ctx context.Context) (outdated bool, err error) {
 		Blocking: func(who []types.Address) bool { return s.meetsThreshold(t, who, (*committee.Committee).Blocking) },
 	}
 	check.Every, check.PrecedesKey = recordCheckInterval, s.cfg.Membership.PrecedesKey
+	check.WithHubs, check.Witnessed = s.usesHubs, s.includeWitnesses
 	if outdated, err = check.Run(ctx); err != nil {
 		return false, err
 	}
@@ -207,7 +232,7 @@ func (s *Service) meetsThreshold(t *epochs.Tables, operators []types.Address,
 	if enough(t.Newest()) {
 		return true
 	}
-	com, err := committee.New(t.Newest().Epoch(), types.Hash{}, s.cfg.Epochs.RegisteredMembers())
+	com, err := s.registered.committee(s.cfg.Epochs.RegisteredMembers())
 	return err == nil && enough(com)
 }
 
@@ -215,6 +240,19 @@ func (s *Service) meetsThreshold(t *epochs.Tables, operators []types.Address,
 // (docs/internals/protocol.md, section 7). It asks peers how far the key may have signed, and passes the result to the
 // signer and then to the state machine. The node does not vote until enough peers have responded.
 func (s *Service) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
+	var background sync.WaitGroup
+	defer background.Wait()
+	watch, stop := context.WithCancel(ctx)
+	defer stop()
+	background.Go(func() { s.watchCheckpoint(watch) })
+	if err := s.recoverRecord(ctx, deliver); err != nil {
+		return err
+	}
+	background.Wait()
+	return nil
+}
+
+func (s *Service) recoverRecord(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
@@ -243,6 +281,7 @@ func (s *Service) Run(ctx context.Context, deliver func(context.Context, hotshot
 // remote signer only does so after a restart with --comeback. Each attempt asks the peers again.
 func (s *Service) startRecovery(ctx context.Context, c *doppelganger.Recovery) (types.Rank, error) {
 	for {
+		c.Fresh = s.newFreshBound()
 		highest, err := c.Run(ctx)
 		if err != nil {
 			return highest, err
