@@ -105,6 +105,8 @@ type Namespace struct {
 	Namespaces int
 	// Padded is true if the block has types.FlagPadded, which selects the rules for decryption and fair ordering.
 	Padded bool
+	// WithHubs is true if the block has types.FlagHubs. Its payload may then have no soundness certificate.
+	WithHubs bool
 }
 
 // Finality verifies that a block is final, and returns its hashed fields. Use the result only if the error is nil. The
@@ -193,7 +195,8 @@ func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 		return nil, unproven("the block is at height %d, not %d", block.Height, p.Height)
 	}
 	out := &Namespace{Height: block.Height, Block: block.Hash(), TimestampMs: block.Header.TimestampMs,
-		L1: block.Header.L1, ID: types.NamespaceID(p.Namespace), Epoch: block.Slot.Epoch, Padded: block.Padded()}
+		L1: block.Header.L1, ID: types.NamespaceID(p.Namespace), Epoch: block.Slot.Epoch, Padded: block.Padded(),
+		WithHubs: block.WithHubs()}
 	if p.BadEncoding != nil {
 		if err := v.checkBadEncoding(block, checkpoint, p); err != nil {
 			return nil, err

@@ -33,6 +33,9 @@ const (
 var (
 	errNoRound = fmt.Errorf("%w: it has no open round for this rollup", preconf.ErrUnavailable)
 	errStale   = fmt.Errorf("%w: it has not received a recent sequencer block", preconf.ErrUnavailable)
+	// With hubs, a block may have no soundness certificate. Without it, the preconfer cannot answer a false challenge.
+	errHubs = fmt.Errorf("%w: the sequencer has hubs, so it could not prove that it kept a promise",
+		preconf.ErrUnavailable)
 	// errNotYet marks the reasons that usually end with the next sequencer block.
 	errNotYet    = fmt.Errorf("%w at this moment", preconf.ErrUnavailable)
 	errLossLimit = fmt.Errorf("%w: another cover would exceed its limit on losses", errNotYet)
@@ -246,6 +249,9 @@ func (p *Preconfer) check(lot *soldDeriver, txs []payload.Transaction) error {
 
 // openRound returns the round to which a promise can be appended now, such that it executes at the end of lot's draft.
 func (p *Preconfer) openRound(lot *soldDeriver) (*ownRound, error) {
+	if lot.d.blocks.withHubs.Load() {
+		return nil, errHubs
+	}
 	if lot.stream == nil || p.settings.Now().Sub(time.Unix(int64(lot.stream.Now()), 0)) > maxDraftAge {
 		return nil, errStale
 	}

@@ -142,6 +142,9 @@ func (p *Preconfer) pending() (out []*market.Preconfirmation) {
 // announce queues an announcement for each coming round that the account holds and that has none yet.
 func (p *Preconfer) announce(ctx context.Context) error {
 	for _, lot := range p.lots {
+		if lot.d.blocks.withHubs.Load() {
+			return errHubs // The health check reports it.
+		}
 		now, rounds := lot.unannounced()
 		if p.settings.Now().Sub(time.Unix(int64(now), 0)) > maxDraftAge {
 			continue // an announcement would come too late, or the rollup could not be served

@@ -15,6 +15,7 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
 
+	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -223,5 +224,19 @@ func TestGenesisCommitsToTheSale(t *testing.T) {
 	p.Terms.Submitters = []common.Address{{1}}
 	if _, err := BuildGenesis(p); !strings.Contains(fmt.Sprint(err), "cannot be combined with submitters") {
 		t.Errorf("a sale with submitters: %v", err)
+	}
+}
+
+func TestPreconferPromisesNothingWithHubs(t *testing.T) {
+	s := newOpenRound(t)
+	n := s.nodes[0]
+	b := s.marketNamespace(s.sequencer.tip())
+	b.WithHubs = true
+	ok(t, n.blocks.put([]*client.Namespace{b}))
+	if _, err := s.try(s.transfer(0, 21_000)); !errors.Is(err, errHubs) {
+		t.Errorf("got %v, want %v", err, errHubs)
+	}
+	if err := s.preconfer.announce(t.Context()); !errors.Is(err, errHubs) {
+		t.Errorf("announce: got %v, want %v", err, errHubs)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
+	"sync/atomic"
 
 	"github.com/ethereum/go-ethereum/ethdb"
 	"github.com/ethereum/go-ethereum/rlp"
@@ -25,6 +27,7 @@ type sequencerStore struct {
 	from, to types.Height // the heights from <= h < to are known to be stored
 	pruned   types.Height // no lower height is stored
 	sale     *derive.Sale // if it is set, the marketplace's namespace is stored too
+	withHubs atomic.Bool  // whether the block that was last passed to put is in an epoch with hubs
 }
 
 // storedNamespace is one namespace of a sequencer block.
@@ -43,6 +46,7 @@ func sequencerKey(height types.Height, namespace types.NamespaceID) []byte {
 
 // put stores all namespaces of one sequencer block atomically.
 func (s *sequencerStore) put(namespaces []*client.Namespace) error {
+	s.withHubs.Store(slices.ContainsFunc(namespaces, func(b *client.Namespace) bool { return b.WithHubs }))
 	batch := s.db.NewBatch()
 	defer batch.Close()
 	for _, b := range namespaces {
