@@ -37,9 +37,12 @@ func (v *Verifier) scope(ns types.NamespaceID, fair bool) encrypted.Scope {
 // current epoch, and also in the next one if that epoch's key is already final. If it is ordered later than that,
 // readers drop it and it stays secret. The error wraps ErrNoEncryptionKey if the current epoch has no key.
 func (e *Encrypter) Encrypt(ctx context.Context, plaintext []byte) ([]byte, error) {
-	epoch, err := e.currentEpoch(ctx)
+	epoch, hubs, err := e.currentEpoch(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("find the current epoch: %w", err)
+	}
+	if hubs {
+		return nil, fmt.Errorf("%w: a network with hubs does not support encrypted transactions", ErrNoEncryptionKey)
 	}
 	current, err := e.nodes.EncryptionKey(ctx, e.verifier, epoch)
 	if err != nil {
@@ -53,8 +56,8 @@ func (e *Encrypter) Encrypt(ctx context.Context, plaintext []byte) ([]byte, erro
 	return encrypted.Encrypt(rand.Reader, e.scope, plaintext, keys...)
 }
 
-// currentEpoch returns the epoch of the block after the latest final one.
-func (e *Encrypter) currentEpoch(ctx context.Context) (epoch types.Epoch, err error) {
+// currentEpoch returns the epoch of the block after the latest final one, and whether the latter has hubs.
+func (e *Encrypter) currentEpoch(ctx context.Context) (epoch types.Epoch, hubs bool, err error) {
 	err = e.nodes.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
 		block, err := provenBlock(ctx, source{e.nodes, base}, e.verifier, "latest")
 		if err != nil {
@@ -65,12 +68,12 @@ func (e *Encrypter) currentEpoch(ctx context.Context) (epoch types.Epoch, err er
 				"machine's clock", base, age.Round(time.Second))
 		}
 		e.nodes.noteBlock(block.Padded())
-		if epoch = block.Slot.Epoch; e.verifier.chain != nil {
+		if epoch, hubs = block.Slot.Epoch, block.WithHubs(); e.verifier.chain != nil {
 			epoch = e.verifier.chain.params.EpochOf(block.Height + 1)
 		}
 		return nil
 	})
-	return epoch, err
+	return epoch, hubs, err
 }
 
 // SubmitEncrypted encrypts a transaction for a namespace without fair ordering, submits it, and returns the hash of the

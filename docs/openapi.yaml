@@ -3475,6 +3475,7 @@ components:
         height: {$ref: '#/components/schemas/Number',
           description: The block of the previous epoch whose coin_seed is the keccak256 hash of the dealing}
         dealing: {$ref: '#/components/schemas/Base64'}
+        reason: {type: string, description: Only present if the epoch has no dealing because of hubs}
     Decryption:
       type: object
       required: [state, reason, key_height, delay_millis, plaintext]

@@ -15,6 +15,9 @@ func (n *Node) blobService() api.Service {
 	s := api.Service{ID: string(progress.Blobs), Name: "Blobs", Status: api.Up,
 		Description: fmt.Sprintf("this node signs receipts and has its shares of blobs (%d shares are missing, and "+
 			"%d older blocks are not checked yet)", n.blobs.Missing(), n.blobScan.Unchecked())}
+	if n.hasHubs() {
+		s.Description = "a network with hubs accepts no blobs; this node still serves its shares of earlier ones"
+	}
 	var problems []string
 	if err := n.receiptProblem(); err != nil {
 		problems = append(problems, "this node signs no receipts for blobs: "+err.Error())

@@ -66,6 +66,8 @@ func (n *Node) openBlobs(v *apiview.View) error {
 		Network:      n.network,
 		Reservations: n.reservations != nil,
 		Log:          n.deps.Log,
+		HubsDue:      n.hubsAreDue,
+		HasHubs:      n.hasHubs,
 	}
 	if n.relays != nil {
 		cfg.Upload = n.uploadBlob

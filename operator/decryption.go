@@ -26,6 +26,7 @@ func (n *Node) openDecryption() error {
 		Self: n.self, Separator: n.deps.Start.Domain.Separator(), Params: n.deps.Start.Params, Chain: finalBlocks{n},
 		Network: shareNetwork{n.network}, Committee: n.tables.TableOrStored, DecryptShare: n.decryptShare,
 		Submit: n.proposer.SubmitDuty, Workers: runtime.GOMAXPROCS(0) / 2, Now: n.deps.Now, Log: n.deps.Log,
+		HubsDue: n.hubsAreDue,
 	}
 	if change := n.deps.simulation.Decryption; change != nil {
 		change(n.parts(), &cfg)

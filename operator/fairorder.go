@@ -34,6 +34,7 @@ func (n *Node) openFairOrder() error {
 		IsPending:   n.pool.Waits,
 		IsCertified: n.batches.HasCertified,
 		Release:     n.decryption.Release,
+		HubsDue:     n.hubsAreDue,
 		Now:         n.deps.Now,
 		Log:         n.deps.Log,
 	})

@@ -9,6 +9,8 @@ type Dealing struct {
 	// Height is that of the block in the previous epoch whose coin_seed is the keccak256 hash of Bytes.
 	Height uint64 `json:"height"`
 	Bytes  []byte `json:"dealing"`
+	// Reason explains why the epoch has no dealing, if hubs are the cause.
+	Reason string `json:"reason,omitempty"`
 }
 
 // Decryption is the state of a final transaction that may be encrypted.

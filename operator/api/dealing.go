@@ -93,6 +93,10 @@ func (s *Server) dealing(r *http.Request) (any, error) {
 
 func (s *Server) dealingOf(ctx context.Context, e types.Epoch) (*schema.Dealing, error) {
 	hash, height, err := s.dealings.Find(ctx, e)
+	if errors.Is(err, ErrNotFound) && s.hasHubsAt(ctx, s.node.Tip()) {
+		return nil, notFound("Submit transactions without encryption.",
+			"the dealing of epoch %d is not final, and %s", e, noKeyWithHubs)
+	}
 	if errors.Is(err, ErrNotFound) {
 		return nil, notFound("The operators generate it during the previous epoch. Retry later.",
 			"the dealing of epoch %d is not final yet", e)
@@ -101,7 +105,11 @@ func (s *Server) dealingOf(ctx context.Context, e types.Epoch) (*schema.Dealing,
 		return nil, err
 	}
 	out := &schema.Dealing{Epoch: e, Height: uint64(height), Bytes: []byte{}}
-	if hash.IsZero() {
+	if hash.IsZero() { // This is not an error, because readers need the response to drop the epoch's ciphertexts.
+		params := s.node.Status().Params
+		if s.hasHubsAt(ctx, params.First(e)) || e > 0 && s.hasHubsAt(ctx, params.Last(e-1)) {
+			out.Reason = noKeyWithHubs
+		}
 		return out, nil
 	}
 	store, ok := s.node.(DealingStore)
@@ -110,6 +118,14 @@ func (s *Server) dealingOf(ctx context.Context, e types.Epoch) (*schema.Dealing,
 	}
 	out.Bytes, err = store.Dealing(ctx, e, hash)
 	return out, err
+}
+
+const noKeyWithHubs = "a network with hubs generates no encryption keys"
+
+// hasHubsAt reports whether the node has the block at height h, and that block is in an epoch with hubs.
+func (s *Server) hasHubsAt(ctx context.Context, h types.Height) bool {
+	b, err := s.node.Block(ctx, h)
+	return err == nil && b.WithHubs()
 }
 
 // Overloaded returns the 503 error for a request that the node rejects because of a backlog.

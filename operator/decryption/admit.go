@@ -25,6 +25,9 @@ const maxJobsAhead = 64
 // ErrBacklog means that this node is too far behind with decryption to accept another ciphertext.
 var ErrBacklog = errors.New("the node is behind with decrypting transactions")
 
+// ErrHubs means that the network has hubs, or is about to, and therefore has no encryption key.
+var ErrHubs = errors.New("a network with hubs does not support encrypted transactions; submit the plaintext instead")
+
 // Cost returns the bytes of a reservation that a transaction uses in addition to its size. A ciphertext may need a key
 // transaction of its own, and its key shares count as much again. The result does not include the padded
 // copy of that transaction in types.ProtocolPadded.
@@ -70,6 +73,9 @@ func (s *Service) Check(ns types.NamespaceID, tx []byte, fair bool) error {
 		return nil
 	}
 	com, ok := s.nextCommittee()
+	if ok && com.Hubs() != nil || s.cfg.HubsDue != nil && s.cfg.HubsDue() {
+		return ErrHubs
+	}
 	if !ok {
 		return ErrBacklog
 	}

@@ -83,9 +83,13 @@ func (s *Service) queueSend(r *run) {
 // send makes one attempt. It computes the key shares each time, because keeping them would take much more memory than
 // the run.
 func (s *Service) send(ctx context.Context, r *run) {
-	message, tip := s.keyShares(r), s.cfg.Chain.Tip()
+	tip := s.cfg.Chain.Tip()
 	// A collector must be able to submit transactions, so retries go to the operators of the current epoch.
 	current, ok := s.cfg.Committee(s.cfg.Params.EpochOf(tip))
+	var message []byte
+	if !ok || current.Hubs() == nil { // With hubs, no collector is reachable for enough operators, so the run expires.
+		message = s.keyShares(r)
+	}
 	s.mu.Lock()
 	r.queued, r.unsent, r.sentAt, r.sentTip = false, false, s.cfg.Now(), tip
 	var collectors []types.Address

@@ -36,6 +36,8 @@ type Config struct {
 	Workers int // The number of cores that the queue may use.
 	Now     func() time.Time
 	Log     zerolog.Logger
+	// HubsDue reports whether a submission might be handled in an epoch with hubs. It may be nil.
+	HubsDue func() bool
 }
 
 // Chain provides the final blocks. Secrecy depends on it: the service releases the key of every ciphertext in them.

@@ -277,7 +277,7 @@ func TestAdmitRejectsCiphertextsThatWouldNotBeDecrypted(t *testing.T) {
 		}
 	}
 	for want, terms := range map[string]committee.Terms{"need protocol version 3": {Coin: w.Coin, Protocol: 2},
-		"has no encryption key": {Protocol: 3}} {
+		"has no encryption key": {Protocol: 3}, "with hubs": {Protocol: 5, Dialable: "\x01"}} {
 		w.table = w.table.WithTerms(terms)
 		if err := s.Admit(42, tx, false); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

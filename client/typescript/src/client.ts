@@ -209,7 +209,7 @@ export class Client {
    * is experimental (docs/rollups/encryption.md).
    */
   async encrypt(v: Verifier, namespace: Integer | bigint, plaintext: Uint8Array): Promise<Uint8Array> {
-    const epoch = await this.ask(async (url) => {
+    const { epoch, hubs } = await this.ask(async (url) => {
       const { fields } = await finalHeader(v, "latest", <T>(path: string) => this.do<T>(url, path));
       const { maxAgeMs } = this.options;
       if (maxAgeMs > 0 && Date.now() - Number(fields.timestamp_millis) > maxAgeMs) {
@@ -217,8 +217,9 @@ export class Client {
           `${redact(url)}: the node's latest block is too old; use a node that is in sync, and check the clock`,
         );
       }
-      return v.epochOf(Number(fields.height) + 1);
+      return { epoch: v.epochOf(Number(fields.height) + 1), hubs: (BigInt(fields.flags) & 4n) === 4n };
     });
+    if (hubs) throw new NoEncryptionKeyError("a network with hubs does not support encrypted transactions");
     const current = await this.encryptionKey(v, epoch);
     if (!current) {
       const why = epoch < firstKeyEpoch ? `the first key is for epoch ${firstKeyEpoch}` : "it was generated too late";

@@ -623,6 +623,7 @@ export type Dealing = {
   epoch: Number;
   height: Number;
   dealing: Base64;
+  reason?: string;
 };
 
 export type Decryption = {

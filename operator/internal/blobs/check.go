@@ -39,8 +39,11 @@ func (s *Service) CheckBlock(ctx context.Context, h types.Height) (int, error) {
 
 // listMissing does the work of CheckBlock, and returns the receipts of the shares that are stored or listed.
 func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []blob.Receipt, size int, _ error) {
-	if e := s.Params.EpochOf(h); s.hasNoShares(ctx, e) && (e == 0 || s.hasNoShares(ctx, e-1)) {
+	if e := s.Params.EpochOf(h); s.hadHubs(ctx, e) || s.hasNoShares(ctx, e) && (e == 0 || s.hasNoShares(ctx, e-1)) {
 		return nil, 0, nil
+	}
+	if s.isPaused() {
+		return nil, 0, errPaused
 	}
 	references, size, err := s.readReferences(ctx, h)
 	if err != nil {
@@ -83,7 +86,7 @@ func (s *Service) hasNoShares(ctx context.Context, e types.Epoch) bool {
 
 func (s *Service) holdsShares(com *committee.Committee) bool {
 	_, member := com.Index(s.Self)
-	return member && com.Protocol() >= blob.Protocol
+	return member && com.Protocol() >= blob.Protocol && com.Hubs() == nil
 }
 
 // Position returns a reader of what SavePosition has saved. The reader has failed if the file is missing or damaged.

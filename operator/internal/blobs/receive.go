@@ -91,6 +91,9 @@ func (s *Service) committeeOf(ctx context.Context, e types.Epoch,
 		return nil, 0, fmt.Errorf("%w: they need protocol %d, and the network still runs protocol %d", api.ErrBlobsOff,
 			blob.Protocol, com.Protocol())
 	}
+	if com.Hubs() != nil {
+		return nil, 0, errHubs
+	}
 	index, member := com.Index(author)
 	if !member {
 		return nil, 0, fmt.Errorf("%w: operator %s is not in the stake table of epoch %d", api.ErrBlobsOff, author, e)

@@ -57,6 +57,10 @@ type Config struct {
 	// Reservations is set if this node offers reservations. Free blobs then only get half of its quota.
 	Reservations bool
 	Log          zerolog.Logger
+	// HubsDue reports whether a submission might be handled in an epoch with hubs. It may be nil.
+	HubsDue func() bool
+	// HasHubs reports whether the next block is in an epoch with hubs. It may be nil.
+	HasHubs func() bool
 }
 
 // Service disperses, stores and serves blobs. It is safe for concurrent use.

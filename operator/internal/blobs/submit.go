@@ -70,6 +70,9 @@ func (s *Service) Submit(ctx context.Context, sub Submission) (ordered schema.Or
 
 // attempt disperses a blob for the next heights, and orders its reference.
 func (s *Service) attempt(ctx context.Context, sub Submission, r blob.Receipt) (none schema.OrderedBlob, err error) {
+	if s.HubsDue != nil && s.HubsDue() {
+		return none, errHubs
+	}
 	release, err := s.admit(ctx, sub)
 	if err != nil {
 		return none, err

@@ -32,7 +32,7 @@ func (s *Service) listCapacity(com verify.Committee) int {
 
 // Check returns those errors of Submit that do not depend on the load.
 func (s *Service) Check(data []byte) error {
-	com, err := s.committee(s.cfg.Epoch())
+	com, err := s.acceptingCommittee()
 	if err != nil {
 		return err
 	}
@@ -56,10 +56,10 @@ func (s *Service) IsPending(id types.NamespaceID, data []byte) bool {
 }
 
 // Submit accepts a transaction for fair ordering, and keeps it until a cut-off has delivered it. The error is
-// ErrInactive, or a *mempool.Refusal if the transaction is too large, is already pending, or exceeds the limits. If
-// the lane is not zero, its reservation has paid Cost, and the limits on free transactions do not apply.
+// ErrInactive, ErrHubs, or a *mempool.Refusal if the transaction is too large, is already pending, or exceeds the
+// limits. If the lane is not zero, its reservation has paid Cost, and the limits on free transactions do not apply.
 func (s *Service) Submit(id types.NamespaceID, data []byte, lane mempool.Lane) error {
-	com, err := s.committee(s.cfg.Epoch())
+	com, err := s.acceptingCommittee()
 	if err != nil {
 		return err
 	}
@@ -142,15 +142,20 @@ func (s *Service) timestamp(ctx context.Context, id types.NamespaceID, com verif
 func (s *Service) noteDelivered(ns *namespace, stamp fair.Stamp) {
 	now := s.nowMs()
 	for _, tx := range ns.own[stamp] {
-		delete(ns.accepted, tx.hash)
-		if tx.isFree() {
-			ns.ownBytes, s.ownBytes = ns.ownBytes-tx.size(), s.ownBytes-tx.size()
-		} else if s.reserved[tx.lane.Account].bytes -= tx.size(); s.reserved[tx.lane.Account].bytes == 0 {
-			delete(s.reserved, tx.lane.Account)
-		}
+		s.forget(ns, tx)
 		s.metrics.delivery.Observe(float64(now-min(now, tx.timeMs)) / 1000)
 	}
 	delete(ns.own, stamp)
+}
+
+// forget stops counting an accepted transaction. The caller must hold s.mu.
+func (s *Service) forget(ns *namespace, tx *accepted) {
+	delete(ns.accepted, tx.hash)
+	if tx.isFree() {
+		ns.ownBytes, s.ownBytes = ns.ownBytes-tx.size(), s.ownBytes-tx.size()
+	} else if s.reserved[tx.lane.Account].bytes -= tx.size(); s.reserved[tx.lane.Account].bytes == 0 {
+		delete(s.reserved, tx.lane.Account)
+	}
 }
 
 // requeueLost puts the transactions of this operator's late and expired lists back into the queue. The caller must hold

@@ -79,6 +79,9 @@ func (s *Service) follow(ctx context.Context) {
 			h = last
 			continue
 		}
+		if s.suspend(h) {
+			continue
+		}
 		for _, ns := range s.beginBlock(h) {
 			for err := s.advance(ctx, ns, h); err != nil; err = s.advance(ctx, ns, h) {
 				if clock.Sleep(ctx, time.Second) != nil {

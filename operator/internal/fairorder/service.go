@@ -64,6 +64,9 @@ type Config struct {
 	// can be decrypted. It may receive the same block again.
 	Release func(b *types.Block, namespace types.NamespaceID, txs [][]byte)
 
+	// HubsDue reports whether a submission might be handled in an epoch with hubs. It may be nil.
+	HubsDue func() bool
+
 	Now func() time.Time
 	Log zerolog.Logger
 }
@@ -179,6 +182,9 @@ func (s *Service) committee(e types.Epoch) (verify.Committee, error) {
 	now := s.cfg.Epoch()
 	if max(e, now)-min(e, now) > 1 {
 		return nil, fmt.Errorf("epoch %d is too far from the current epoch %d", e, now)
+	}
+	if s.hasHubs(e) || s.hasHubs(now) {
+		return nil, ErrHubs
 	}
 	com, known := s.cfg.Committee(e)
 	if !known {

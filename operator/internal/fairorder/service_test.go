@@ -42,6 +42,7 @@ type chain struct {
 	paused    atomic.Bool   // whether Await holds back the blocks
 	congested atomic.Bool   // whether the blocks have no space for the pending transactions
 	stuck     atomic.Bool   // whether the mempool keeps transactions that are final
+	hubs      atomic.Bool   // whether the epoch has hubs
 
 	mu       sync.Mutex // guards the fields below
 	blocks   map[types.Height][][]byte
@@ -73,11 +74,17 @@ func newChain(t *testing.T, first types.Height) *chain {
 		t.Fatal(err)
 	}
 	table = table.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
+	withHubs := table.WithTerms(committee.Terms{Protocol: table.Protocol(), Dialable: types.SetOf(types.NewBitmap(0))})
 	c := &chain{t: t, first: first, tip: first - 1, grown: make(chan struct{}), seen: map[string]bool{},
 		blocks: map[types.Height][][]byte{}}
 	c.service = New(Config{Self: self, Crypto: verify.BLS{}, MaxBytes: 1 << 20, Height: c.tip, Chain: c,
-		Epoch:     func() types.Epoch { return 0 },
-		Committee: func(types.Epoch) (verify.Committee, bool) { return table, true },
+		Epoch: func() types.Epoch { return 0 },
+		Committee: func(types.Epoch) (verify.Committee, bool) {
+			if c.hubs.Load() {
+				return withHubs, true
+			}
+			return table, true
+		},
 		Sign: func(s types.Statement) (types.Signature, error) {
 			return key.Sign(types.Digest(types.Hash{}, s)), nil
 		},
