@@ -190,6 +190,7 @@ func (m *Machine) onOtherEpoch(from Peer, msg types.Message) error {
 // per view timeout.
 func (m *Machine) sendHandOverToLaggingPeer(from Peer, msg types.Message) {
 	to, known := senderOf(msg)
+	known = known && !m.cameThroughHub(from, msg.Epoch(), to)
 	if last, told := m.epochChange.answeredMs[to]; !known || m.rec.HandOver == nil || told && m.nowMs >= last &&
 		m.nowMs < last+m.cfg.TauMs {
 		m.reject(from, verify.OtherEra)

@@ -23,7 +23,7 @@ type hubState struct {
 	all    *committee.Hubs
 	isHub  bool                  // A hub also serves its leaves while it cannot sign.
 	groups []int                 // the groups that this node serves
-	leaves []types.OperatorIndex // the leaves of those groups
+	leaves []types.OperatorIndex // the leaves of those groups, in the order in which they are served
 	// forgers have sent a vote or an aggregate with an invalid signature in this epoch. Their votes are ignored, so
 	// each of them can make this node search for invalid signatures only once.
 	forgers  types.Bitmap
@@ -41,11 +41,18 @@ type hubView struct {
 	timeouts  groupTimeouts
 }
 
+// firstQuarter is the quarter of its leaves that the hub in each seat of a group serves first. The upload is slow, so
+// the hubs start with different leaves. The first seat gets the proposal first, and has time for two quarters.
+var firstQuarter = [committee.HubsPerGroup]int{0, 2, 3, 1}
+
 // joinHubs sets this node's role in the epoch that it has just opened.
 func (m *Machine) joinHubs(member bool) {
 	all := committee.HubsOf(m.committee)
 	if m.hubs = (hubState{all: all, isHub: member && all.Has(m.self)}); m.hubs.isHub {
 		m.hubs.groups, m.hubs.leaves = all.Serves(m.self), all.Leaves(m.self)
+		seat := slices.Index(all.Of(m.hubs.groups[0]), m.self)
+		at := firstQuarter[seat] * len(m.hubs.leaves) / committee.HubsPerGroup
+		m.hubs.leaves = slices.Concat(m.hubs.leaves[at:], m.hubs.leaves[:at])
 		m.hubs.timeouts = map[types.OperatorIndex]*types.TimeoutMsg{}
 		m.hubs.answerMs = map[types.OperatorIndex]uint64{}
 	}
@@ -112,11 +119,22 @@ func (m *Machine) sendToHubs(msg types.Message, first types.OperatorIndex) {
 	}
 }
 
-// hubsStartingAt returns the other hubs, starting with first and wrapping around.
-func (m *Machine) hubsStartingAt(first types.OperatorIndex) []types.OperatorIndex {
-	all := m.others(m.hubs.all.All())
-	at, _ := slices.BinarySearch(all, first)
-	return slices.Concat(all[at:], all[:at])
+// hubsStartingAt returns the other hubs, starting with first. The rest are ordered by seat, so that the first quarter
+// of an upload reaches every group.
+func (m *Machine) hubsStartingAt(first types.OperatorIndex) (to []types.OperatorIndex) {
+	all, listed := m.hubs.all, types.NewBitmap(m.self)
+	add := func(i types.OperatorIndex) {
+		if !listed.Has(i) {
+			to, listed = append(to, i), listed.With(i)
+		}
+	}
+	add(first)
+	for seat := range all.Of(0) {
+		for g := range all.Groups() {
+			add(all.Of((int(first) + g) % all.Groups())[seat])
+		}
+	}
+	return to
 }
 
 // proposeToHubs sends this node's signed proposal to the other hubs, and then to its own leaves.
@@ -152,6 +170,13 @@ func (m *Machine) serveGroups() {
 		}
 	}
 	m.gatherVotes(false)
+}
+
+// cameThroughHub reports whether a peer has forwarded another operator's message in an epoch with hubs. This node may
+// then have no connection to the author.
+func (m *Machine) cameThroughHub(from Peer, e types.Epoch, author types.OperatorIndex) bool {
+	com, known := m.committeeOf(e)
+	return known && committee.HubsOf(com) != nil && from != PeerOf(com.Operator(author))
 }
 
 // handOverEffect returns the effect that passes a handover on. With hubs, the hub that completes it sends it to the

@@ -34,6 +34,17 @@ func (m *Machine) mayKeepTable(s, justify types.Slot) bool {
 	return m.usesHubs() && s.View > justify.View+keptTableViews
 }
 
+// mayKeepL1 reports whether a block in slot s may name its parent's L1 block, however old that is. That is so if an
+// epoch with hubs has committed nothing for keptTableViews views. The operators' views of Ethereum may then be too
+// far apart for any L1 block to get a quorum, and no fallback era can end that.
+func (m *Machine) mayKeepL1(s types.Slot) bool {
+	var committed types.View
+	if tip := m.forks.tip.block.Slot; tip.Epoch == s.Epoch {
+		committed = tip.View
+	}
+	return m.usesHubs() && s.View > committed+keptTableViews
+}
+
 // hubsFromAt returns the committee size at which hubs start in the epoch that the root b fixes, or zero.
 func hubsFromAt(b *types.Block, parent *blockNode) uint16 {
 	return cmp.Or(b.Header.HubsFrom(), parent.agendaFor(b.Slot.Epoch).After.HubsFrom)

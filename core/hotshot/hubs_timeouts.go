@@ -23,6 +23,7 @@ type groupTimeouts struct {
 	sent     map[int]int // the number of signers in the last aggregate of each group that this node serves
 	best     map[int]weighedTimeouts
 	weight   types.Weight // the stake of best
+	omitted  types.Bitmap // signers that the certificate could not include, and whose stake no longer counts
 	waiting  bool         // TimerPart is set
 	expiries int          // how often the view's timer has expired
 }
@@ -34,13 +35,17 @@ type weighedTimeouts struct {
 }
 
 // sendTimeoutToHubs sends this node's timeout to the hubs of its group. The first copy omits the attachments for
-// lagging receivers, which would triple the download of every hub.
+// lagging receivers, which would triple the download of every hub. A hub sends further copies to its silent leaves too,
+// because a new member may not know that the epoch has started.
 func (m *Machine) sendTimeoutToHubs(again bool) {
-	t := m.ownTimeout
+	t, silent := m.ownTimeout, []types.OperatorIndex(nil)
 	if again {
 		t = m.timeoutMessage()
+		silent = slices.DeleteFunc(slices.Clone(m.hubs.leaves), func(i types.OperatorIndex) bool {
+			return m.hubs.timeouts[i] != nil
+		})
 	}
-	m.sendToOthers(t, m.ownHubs())
+	m.sendToOthers(t, m.ownHubs(), silent)
 	m.addGroupTimeout(t)
 }
 
@@ -180,6 +185,10 @@ func (m *Machine) onGroupTimeouts(from Peer, part *types.TC) error {
 // keepGroupTimeouts retains an aggregate if it is the heaviest of its group.
 func (m *Machine) keepGroupTimeouts(group int, part *types.TC) {
 	v, weight := &m.hubs.view.timeouts, m.weightOf(part)
+	for i := range part.Groups {
+		omitted, _ := m.committee.Weight(part.Groups[i].Signers.And(v.omitted)) // The signers are in the committee.
+		weight -= omitted
+	}
 	if v.best == nil {
 		v.best = map[int]weighedTimeouts{}
 	}
@@ -203,8 +212,30 @@ func (m *Machine) formTCFromGroups() error {
 	if err := m.certifyTimeouts(&sum, view); err != nil || !m.epochOpen {
 		return err
 	}
+	if m.view == view {
+		return m.discountOmittedSigners(&sum)
+	}
 	if tc := m.rec.HighTC; tc != nil && tc.View == view {
 		m.sendToHubs(&types.TCMsg{TC: *tc}, m.leaderOn(m.head(), m.slotOf(m.view)))
 	}
 	return nil
+}
+
+// discountOmittedSigners handles aggregates that have a quorum, but whose certificate has none. Faulty signers can
+// cause that with signatures that cancel out, or with too many different ranks (see aggregateTimeouts). They could
+// otherwise displace honest aggregates forever. The hubs resend their aggregates after the next view timeout.
+func (m *Machine) discountOmittedSigners(sum *timeoutSum) error {
+	tc, err := m.aggregateTimeouts(sum, m.view)
+	var included timeoutSum
+	if tc != nil {
+		included.addPart(tc)
+	}
+	v := &m.hubs.view.timeouts
+	for i := range sum.signers.All() {
+		if !included.signers.Has(i) {
+			v.omitted = v.omitted.With(i)
+		}
+	}
+	v.best, v.weight = nil, 0
+	return err
 }

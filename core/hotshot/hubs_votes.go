@@ -37,9 +37,22 @@ type groupVotes struct {
 	changed   bool         // the next aggregate would differ from the last one that was requested
 }
 
-// ignoresVotesOf reports whether this node drops the votes and aggregates that an operator sends.
+// ignoresVotesOf reports whether this node drops the votes and aggregates that an operator sends. A hub only accepts
+// those of other hubs and of its own groups, so its memory for votes does not grow with the whole committee.
 func (m *Machine) ignoresVotesOf(sender types.OperatorIndex) bool {
-	return m.usesHubs() && (!m.hubs.isHub || m.hubs.forgers.Has(sender))
+	h := &m.hubs
+	_, serves := h.groupServing(sender)
+	return m.usesHubs() && (!h.isHub || !serves && !h.all.Has(sender) || h.forgers.Has(sender))
+}
+
+// noteForgers records the senders of invalid parts of a requested certificate. The tally may no longer hold those
+// parts, because a hub can replace its aggregate while the certificate is being verified.
+func (m *Machine) noteForgers(t *tally, bad []types.Part) {
+	for _, p := range t.asked {
+		if containsPart(bad, p.Part) {
+			m.hubs.forgers = m.hubs.forgers.With(p.by)
+		}
+	}
 }
 
 // addToGroup adds a single vote to the aggregate of its group, if this node serves that group.

@@ -36,6 +36,7 @@ type tally struct {
 	broadcast   bool         // broadcast is set if the certificate must be broadcast once it is built (Rule R3).
 	subtree     subtreeProgress
 	groups      map[int]*groupVotes // the votes of each group that this hub serves
+	asked       []part              // parts at the time of the last Certify effect, in an epoch with hubs
 }
 
 // part is a single vote, or several votes that a node of the aggregation tree has combined.
@@ -246,7 +247,9 @@ func (m *Machine) requestQC(t *tally) {
 		return
 	}
 	if parts, sum := t.disjoint(m.weights); sum.weight >= m.committee.Quorum() {
-		t.certifying, t.askedMs = true, m.nowMs
+		if t.certifying, t.askedMs = true, m.nowMs; m.usesHubs() {
+			t.asked = slices.Clone(t.parts)
+		}
 		m.out.add(Certify{Vote: t.vote, Parts: parts})
 	}
 }
@@ -310,6 +313,7 @@ func (m *Machine) onCertified(e Certified) error {
 }
 
 func (m *Machine) dropForged(t *tally, bad []types.Part) {
+	m.noteForgers(t, bad)
 	m.dropParts(t, bad)
 	switch {
 	case len(bad) == 0:
@@ -322,11 +326,12 @@ func (m *Machine) dropForged(t *tally, bad []types.Part) {
 	}
 }
 
-// dropParts removes the votes and aggregates with invalid signatures, and reports the peers that sent them.
+// dropParts removes the votes and aggregates with invalid signatures, and reports the peers that sent them. With hubs,
+// it also removes everything else that those peers have sent.
 func (m *Machine) dropParts(t *tally, bad []types.Part) {
 	kept := t.parts[:0]
 	for _, p := range t.parts {
-		if containsPart(bad, p.Part) {
+		if containsPart(bad, p.Part) || m.ignoresVotesOf(p.by) {
 			m.hubs.forgers = m.hubs.forgers.With(p.by)
 			m.reject(p.from, verify.ForgedVote)
 		} else {
