@@ -9,7 +9,7 @@ BENCH ?= .
 ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
-.PHONY: bench-blobs bench-repair
+.PHONY: bench-blobs bench-repair bench-hubs
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
@@ -56,6 +56,7 @@ lint: ## check formatting, coding conventions and import rules
 LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos \
   core/sim:TooManyTwins core/sim:CrashAtEvery core/sim:ChainStaysLive core/sim:FallbackErasCommit \
   core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed core/sim:ProviderFaults \
+  core/sim:HubsUnderChaos \
   core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:ReplayUnderReorgs \
   avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation cmd/espresso:OperatorLifeCycle \
   internal/evidencesource/branches:SimulatedFork contracts:SimulatedForks
@@ -117,6 +118,9 @@ vulncheck: ## report known vulnerabilities in the Go code that this module calls
 bench: ## run the benchmarks for docs/internals/performance.md; select them with BENCH=regexp
 	go test -run '^$$' -bench '$(BENCH)' -benchtime 2s ./core/... ./operator/... ./avs/enroll ./avs/deploy
 	go test -run '^$$' -bench Gas -benchtime 1x ./contracts
+
+bench-hubs: ## model up to 14,000 operators with hubs (10 minutes, 4 GB); select scenarios with HUBS=regexp
+	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
 
 bench-rivals: ## benchmark the data availability layer against comparable Go modules
 	cd bench/rivals && go test -run '^$$' -bench . -benchtime 1s -cpu 1 -timeout 20m

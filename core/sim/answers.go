@@ -16,6 +16,10 @@ const beaconSteps = 1
 
 func (r *replica) answerBuildPayload(e hotshot.BuildPayload) {
 	w := r.w
+	if w.links != nil {
+		w.links.buildPayload(r, e)
+		return
+	}
 	p := hotshot.Payload{Slot: e.Slot, Parent: e.Parent, Commitment: w.genesis.Header.Payload}
 	if w.rng.Float64() < w.load && !(w.cfg.Censoring && e.Slot.Era.Steady()) {
 		p.Size = 1 + w.rng.Uint64N(1000)
@@ -31,6 +35,10 @@ func (r *replica) answerBuildPayload(e hotshot.BuildPayload) {
 // one view timeout.
 func (r *replica) answerObtainShares(e hotshot.ObtainShares) {
 	w := r.w
+	if w.links != nil {
+		w.links.obtainShare(r, e)
+		return
+	}
 	wait := w.delay() / 2
 	for w.loss > 0 && w.rng.Float64() < w.loss/2 {
 		wait += w.cfg.TauMs

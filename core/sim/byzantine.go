@@ -14,7 +14,7 @@ type ByzantineReplica struct {
 // Sign signs any statement, without slashing protection.
 func (b *ByzantineReplica) Sign(s types.Statement) types.Signature { return b.r.signUnguarded(s) }
 
-// Broadcast sends m to all operators.
+// Broadcast sends m to all operators that the replica is connected to.
 func (b *ByzantineReplica) Broadcast(m types.Message) { b.r.w.broadcast(b.r, m) }
 
 // misbehave performs a Byzantine replica's additional actions when it receives a message.

@@ -52,6 +52,14 @@ type Config struct {
 	UndealtCoins bool   // No coin is generated jointly, so fallback winners are predictable.
 	WindowL1     uint64 // L1 blocks until a stake table expires, or 0 for never.
 
+	// HubsFrom makes the network start with hubs if it has at least this many operators (docs/internals/hubs.md).
+	// SelectHubs gives the size that the operators select in each epoch, which applies two epochs later. Both replace
+	// Protocol with types.ProtocolHubs.
+	HubsFrom   uint16
+	SelectHubs map[types.Epoch]uint16
+	NoSocket   []types.OperatorIndex // Operators that cannot be drawn as hubs.
+	Links      *Links                // Models the links of a large committee with hubs, instead of UplinkKB.
+
 	// Providers gives operators a faulty Ethereum endpoint. If DrawProviders is set, the seed draws one for every
 	// operator instead. Both require EpochBlocks.
 	Providers     map[types.OperatorIndex]Provider
@@ -161,4 +169,7 @@ type Result struct {
 	Expired   int   `json:"-"`        // Blocks made after their stake table expired.
 	Observed  int   `json:"observed"` // Number of times that a node started without its safety record.
 	Returned  int   `json:"returned"` // Number of times that a node resumed signing after losing its safety record.
+	// Excused is set if the chain stalled because the working operators, or their hubs, had lost the quorum.
+	Excused bool        `json:"-"`
+	Links   *LinkResult `json:"-"` // Set if Config.Links is.
 }

@@ -112,6 +112,9 @@ func (r *replica) addWork(as Role, ns uint64) uint64 {
 		return 0
 	}
 	r.w.res.Work[as].CPU += ns
+	if l := r.w.res.Links; l != nil {
+		l.Nodes[r.op].CPU += ns
+	}
 	return r.addWait(ns)
 }
 

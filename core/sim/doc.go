@@ -15,6 +15,8 @@
 //   - Leaders are delayed indefinitely or censor transactions, so that only fallback eras make progress.
 //   - Each operator has its own Ethereum provider, which can go offline at any height, lag, and prune state and logs
 //     (see Provider). Starting with protocol 3, the chain must continue even while all providers are offline.
+//   - With hubs, messages only travel along the epoch's topology, and twins can be drawn as hubs. A network can select
+//     hubs, and return to the mesh.
 //
 // After the global stabilization time (GST), the network is stable and every honest operator must finalize new blocks.
 //
@@ -32,7 +34,9 @@
 //   - Every message from an honest replica verifies, and no honest operator is ever accused.
 //   - Every relayed timeout certificate has a quorum of distinct signers.
 //   - No payload is ordered after its stake table has expired.
-//   - The chain makes progress after GST.
+//   - An epoch has hubs exactly if they were selected for its size. An honest replica then only sends to its peers.
+//   - The chain makes progress after GST. With hubs, that assumes that groups with a quorum each have a working hub,
+//     and that a working hub is among the leaders.
 //
 // A run ends at its first violation, and its seed reproduces it. If twins hold more than one third of the stake, a fork
 // is expected. The messages that honest replicas received must then prove offenses by more than one third of the stake,

@@ -10,6 +10,10 @@ import (
 
 // send sends a message to the given members of its epoch's committee.
 func (si *Simulation) send(from *replica, m types.Message, members []types.OperatorIndex) {
+	if si.links != nil {
+		si.links.send(from, m, members)
+		return
+	}
 	e := si.epochs[m.Epoch()]
 	si.enqueue(from, m, func(op types.OperatorIndex) bool {
 		return e.isMember[op] &&
@@ -36,7 +40,7 @@ func (si *Simulation) enqueue(from *replica, m types.Message, to func(types.Oper
 	// The message is verified once for all receivers. The result is the same for every receiver that knows the epoch.
 	var l *wireMessage
 	for _, r := range si.replicas {
-		if r == from || r.op == from.op || !to(r.op) {
+		if r == from || r.op == from.op || !to(r.op) || !si.mayReach(from, r, m) {
 			continue
 		}
 		si.res.Messages++
@@ -162,7 +166,8 @@ func (si *Simulation) delay() uint64 {
 func (si *Simulation) pickPeer(asker *replica, from hotshot.Peer, has func(*replica) bool) *replica {
 	var out []*replica
 	for _, r := range si.replicas {
-		if r != asker && r.machine != nil && r.part == asker.part && (from == "" || from == r.peer) && has(r) {
+		if r != asker && r.machine != nil && r.part == asker.part && (from == "" || from == r.peer) &&
+			asker.mayRequest(r) && has(r) {
 			out = append(out, r)
 		}
 	}
@@ -199,7 +204,7 @@ func (si *Simulation) fetch(asker *replica, f hotshot.FetchBlock) {
 		chain = append(chain, v)
 		hash = b.Parent
 	}
-	si.after(2*si.delay(), func() {
+	si.after(2*si.delay()+si.links.roundTrip(asker, server), func() {
 		if asker.machine != nil {
 			asker.step(server.peer, hotshot.BlocksFetched{Blocks: chain})
 		}

@@ -30,13 +30,15 @@ type oracle struct {
 	tooManyTwins bool   // Twins hold more than one third of the stake.
 	last         *types.Words
 	lead         committee.Leaders // Suspended leaders after the last finalized block.
+	hubs         hubOracle
+	behind       int // The replica that was last found below the goal. It is checked first.
 }
 
 func newOracle(w *Simulation) oracle {
 	o := oracle{w: w, chain: []types.Hash{w.genesis.Hash()}, top: map[int]types.Height{},
 		proven: map[types.Hash]types.Slot{}, fallbackEras: map[types.Rank]bool{}, verdicts: map[types.Message]error{},
 		lastMs: w.gstMs}
-	o.last = &w.genesis.Words
+	o.last, o.hubs = &w.genesis.Words, newHubOracle(w)
 	o.lastEra = make([]types.Rank, len(w.cfg.Operators.members))
 	o.received, o.signedLog = newStatementLog(w), newStatementLog(w)
 	bad, err := w.epochs[0].com.Weight(types.NewBitmap(w.cfg.Twins...))
@@ -96,6 +98,7 @@ func (o *oracle) onDecided(r *replica, e hotshot.Decide) {
 	w := o.w
 	for _, d := range e.Blocks {
 		o.checkDecided(r, &d)
+		w.links.noteFinal(&d)
 	}
 	r.reportCommitted(e)
 	if !o.marked && w.cfg.ChaosMs == 0 {
@@ -181,6 +184,7 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 	case !b.Header.NextTable.IsZero():
 		w.violate("height %d commits to a stake table, but is not an epoch root", b.Height)
 	}
+	o.hubs.check(b)
 }
 
 // checkLeader checks that a finalized block has the right proposer, and that it only ends a leader's suspension if that
@@ -201,6 +205,9 @@ func (o *oracle) checkLeader(b *types.Block) {
 
 // onEraEntered records the leaderless (fallback) eras between two commits.
 func (o *oracle) onEraEntered(at types.Rank) {
+	if at.Era > 0 && o.w.epochs[at.Epoch].table.Hubs() != nil {
+		o.w.violate("epoch %d has hubs, but entered era %d", at.Epoch, at.Era)
+	}
 	if !at.Era.Steady() {
 		o.fallbackEras[types.Rank{Epoch: at.Epoch, Era: at.Era}] = true
 	}
@@ -275,7 +282,7 @@ func (o *oracle) noteGST() { o.goal, o.marked, o.lastMs = o.highest(), true, o.w
 func (o *oracle) highest() types.Height { return types.Height(len(o.chain) - 1) }
 
 // satisfied reports whether every honest member of the newest committee has finalized the given number of blocks beyond
-// the height at GST.
+// the height at GST. Leaves without a working hub are exempt.
 func (o *oracle) satisfied(blocks int) bool {
 	goal := o.goal + types.Height(blocks)
 	if o.fork != "" || !o.marked || o.highest() < goal ||
@@ -283,10 +290,12 @@ func (o *oracle) satisfied(blocks int) bool {
 		return false
 	}
 	now := o.w.epochs[o.w.res.Epoch]
-	for _, r := range o.w.replicas {
-		if !r.twin && !r.away && now.isMember[r.op] && o.top[r.id] < goal {
+	for range o.w.replicas {
+		r := o.w.replicas[o.behind]
+		if !r.twin && !r.away && now.isMember[r.op] && o.top[r.id] < goal && !o.w.isCutOff(now, r) {
 			return false
 		}
+		o.behind = (o.behind + 1) % len(o.w.replicas)
 	}
 	return true
 }

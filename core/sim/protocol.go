@@ -17,7 +17,26 @@ func (r *replica) showReady() {
 	if e == nil || e.com.Protocol() >= types.ProtocolLatest {
 		return
 	}
-	said := types.Ready{Epoch: e.com.Epoch(), Protocol: types.ProtocolLatest}
+	r.passReady(e, types.Ready{Epoch: e.com.Epoch(), Protocol: types.ProtocolLatest})
+	r.afterMs(w.cfg.TauMs, r.showReady)
+}
+
+// selectHubs passes a node the certificate for Config.SelectHubs in its current epoch, ten times per view timeout.
+func (r *replica) selectHubs() {
+	w := r.w
+	if w.cfg.SelectHubs == nil || r.machine == nil {
+		return
+	}
+	at := r.machine.Rank().Epoch
+	if e, size := w.epochs[at], w.cfg.SelectHubs[at]; e != nil && size != 0 {
+		r.passReady(e, types.Ready{Epoch: at, Protocol: types.ProtocolHubs, HubsFrom: size})
+	}
+	r.afterMs(w.cfg.TauMs/10, r.selectHubs)
+}
+
+// passReady passes a node the certificate for a statement, if the operators that have seen the notice can create it.
+func (r *replica) passReady(e *epoch, said types.Ready) {
+	w := r.w
 	var sigs []types.Signature
 	var signers types.Bitmap
 	for index, op := range e.operatorOf {
@@ -26,7 +45,6 @@ func (r *replica) showReady() {
 		}
 	}
 	if weight, err := e.com.Weight(signers); err != nil || weight < types.ReadyWeight(e.table.Total()) {
-		r.afterMs(w.cfg.TauMs, r.showReady)
 		return
 	}
 	sum, err := w.scheme.Aggregate(sigs)
@@ -34,7 +52,6 @@ func (r *replica) showReady() {
 		w.violate("aggregate readiness signatures: %v", err)
 		return
 	}
-	r.step("", hotshot.ProtocolReady{Epoch: said.Epoch, Protocol: said.Protocol, Cert: types.ReadyCert{Signers: signers,
-		Sig: sum}})
-	r.afterMs(w.cfg.TauMs, r.showReady)
+	r.step("", hotshot.ProtocolReady{Epoch: said.Epoch, Protocol: said.Protocol, HubsFrom: said.HubsFrom,
+		Cert: types.ReadyCert{Signers: signers, Sig: sum}})
 }

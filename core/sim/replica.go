@@ -30,7 +30,7 @@ type replica struct {
 	signedFalsely map[types.Statement]bool
 	count         int    // Number of effects so far at which a crash can be scheduled.
 	busy          uint64 // Time in nanoseconds until which it is busy, if Config.Costs is set.
-	sending       uint64 // Time in microseconds until which its uplink is busy, if Config.UplinkKB is set.
+	sending       uint64 // Time in microseconds until which its uplink is busy, if its speed is limited.
 }
 
 // boot starts the machine from its disk.
@@ -47,7 +47,8 @@ func (r *replica) boot() {
 	cfg := hotshot.Config{Operator: w.cfg.Operators.members[r.op].Operator, Genesis: w.genesis, Params: w.params,
 		Protocol:   w.protocol,
 		Committees: replicaCommittees{r}, Crypto: w.scheme, TauMs: w.cfg.TauMs, L1DelayMs: 2 * l1Ms,
-		TreeFrom: w.cfg.TreeFrom, ExchangeUpTo: w.cfg.Exchange}
+		TreeFrom: w.cfg.TreeFrom, ExchangeUpTo: w.cfg.Exchange,
+		Newest: w.protocol, HubsFrom: w.cfg.HubsFrom, Dialable: w.epochs[0].table.Dialable()}
 	if w.cfg.TauOf != nil {
 		cfg.TauMs = w.cfg.TauOf(r.op)
 	}
@@ -75,6 +76,7 @@ func (r *replica) boot() {
 	r.sendFinalizedL1()
 	r.sendWaiting()
 	r.showReady()
+	r.selectHubs()
 	if found.Record == nil && r.machine != nil {
 		w.res.Observed++
 		r.askForRecordRecovery()
@@ -127,7 +129,8 @@ func (r *replica) tearRecord() {
 }
 
 // hasQuorumWithout reports whether a quorum remains in all current epochs without r, and without the operators that are
-// Byzantine, offline or missing their safety record. r may be nil.
+// Byzantine, offline or missing their safety record. With hubs, the leaves that this cuts off do not count either. r
+// may be nil.
 func (si *Simulation) hasQuorumWithout(r *replica) bool {
 	for e := si.res.Epoch; si.epochs[e] != nil; e++ {
 		at := si.epochs[e]
@@ -142,7 +145,7 @@ func (si *Simulation) hasQuorumWithout(r *replica) bool {
 				lost = lost.With(at.indexOf[p.op])
 			}
 		}
-		if weight, err := at.com.Weight(lost); err != nil || at.table.Total()-weight < at.com.Quorum() {
+		if weight, err := at.com.Weight(at.withCutOff(lost)); err != nil || at.table.Total()-weight < at.com.Quorum() {
 			return false
 		}
 	}
@@ -258,7 +261,8 @@ func (r *replica) reportCommitted(e hotshot.Decide) {
 // planned counts the effects at which a crash can be scheduled, and reports whether the scheduled crash is due.
 func (r *replica) planned(e hotshot.Effect, after bool) bool {
 	switch e.(type) {
-	case hotshot.Persist, hotshot.Sign, hotshot.Send, hotshot.Broadcast, hotshot.Relay:
+	case hotshot.Persist, hotshot.Sign, hotshot.Send, hotshot.Broadcast, hotshot.Relay, hotshot.ServeLeaves,
+		hotshot.PassHandOver:
 	default:
 		return false
 	}
@@ -289,6 +293,10 @@ func (r *replica) do(e hotshot.Effect) {
 		w.broadcast(r, e.Message)
 	case hotshot.Relay:
 		w.send(r, e.Proposal, e.To)
+	case hotshot.ServeLeaves:
+		w.send(r, e.Proposal, e.To)
+	case hotshot.PassHandOver:
+		w.send(r, e.HandOver, e.To)
 	case hotshot.SetTimer:
 		r.setTimer(e)
 	case hotshot.BuildPayload:
@@ -319,13 +327,16 @@ func (r *replica) do(e hotshot.Effect) {
 		if !r.twin {
 			w.oracle.onAccused(r, e)
 		}
-	case hotshot.Reject:
 	case hotshot.EnteredView:
-		if !r.twin {
-			w.res.Era = max(w.res.Era, e.Rank.Era)
-			w.oracle.onEraEntered(e.Rank)
-			w.onViewEntered(e.Rank)
-		}
+		r.onEnteredView(e.Rank)
+	}
+}
+
+func (r *replica) onEnteredView(at types.Rank) {
+	if w := r.w; !r.twin {
+		w.res.Era = max(w.res.Era, at.Era)
+		w.oracle.onEraEntered(at)
+		w.onViewEntered(at)
 	}
 }
 

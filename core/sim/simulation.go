@@ -50,7 +50,8 @@ type Simulation struct {
 	crash     float64
 	slowMs    uint64
 	chaos     chaos
-	load      float64 // Fraction of payload requests that find transactions.
+	load      float64    // Fraction of payload requests that find transactions.
+	links     *linkModel // Nil unless Config.Links is set.
 	oracle    oracle
 	trace     trace
 	res       Result
@@ -83,6 +84,9 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 	}
 	if cfg.GapTau == 0 {
 		cfg.GapTau = 60
+	}
+	if cfg.HubsFrom != 0 || cfg.SelectHubs != nil {
+		cfg.Protocol = types.ProtocolHubs
 	}
 	if cfg.DrawProviders && cfg.EpochBlocks > 0 {
 		cfg.Providers = drawProviders(seed, len(cfg.Operators.members), cfg.EpochBlocks)
@@ -119,17 +123,22 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 		Crypto: w.scheme, Params: w.params}
 	w.verifier = newVerifier(w.checks)
 	w.gstMs = startMs + cfg.ChaosMs
-	switch {
-	case cfg.Quiet:
-	case cfg.Busy:
-		w.load = 1
-	default:
-		w.load = pick(w.rng, 0.1, 0.3, 0.8)
-	}
+	w.load = w.drawLoad()
 	w.chaos.clocks = rand.New(rand.NewPCG(seed, 0x636c6f636b73))
 	w.oracle = newOracle(w)
 	w.startReplicas()
-	return w, nil
+	return w, w.startLinks()
+}
+
+// drawLoad returns the fraction of payload requests that find transactions.
+func (si *Simulation) drawLoad() float64 {
+	switch {
+	case si.cfg.Quiet:
+		return 0
+	case si.cfg.Busy:
+		return 1
+	}
+	return pick(si.rng, 0.1, 0.3, 0.8)
 }
 
 // makeGenesis creates the genesis block, the stake tables of epochs 0 and 1, and the stake changes on L1.
@@ -156,10 +165,11 @@ func (si *Simulation) makeGenesis(seed uint64) error {
 		// generated common coin.
 		si.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2]
 	}
-	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: si.protocol}
+	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: si.protocol,
+		Dialable: committee.HubCandidates(cfg.HubsFrom, table.N(), si.dialable(table))}
 	// Production has no jointly generated common coin in epoch 0. Odd seeds get one anyway, because most runs never
 	// leave that epoch.
-	if seed%2 == 1 && !cfg.UndealtCoins {
+	if seed%2 == 1 && !cfg.UndealtCoins && terms.Dialable == "" {
 		if _, terms.Coin, err = si.newCoin(table, 0, 0); err != nil {
 			return fmt.Errorf("deal the first coin: %w", err)
 		}
@@ -248,8 +258,8 @@ func (si *Simulation) runEvents() {
 	for si.res.Violation == "" && si.res.Steps < si.maxEvents() {
 		e, ok := si.queue.pop()
 		if !ok || e.at > si.oracle.deadline() {
-			if !si.hasQuorumWithout(nil) {
-				return // Stake changes have left the online operators without a quorum.
+			if si.res.Excused = !si.hasQuorumWithout(nil); si.res.Excused {
+				return // Stake changes or the draw of hubs have left the working operators without a quorum.
 			}
 			si.violate("liveness: no new block within %d view timeouts after GST: %s", si.cfg.GapTau,
 				si.oracle.heights())

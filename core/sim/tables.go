@@ -76,8 +76,8 @@ func (r *replica) answerReadTable(e hotshot.ReadTable) {
 		r.w.violate("replica %s: read table: %v", r.name, err)
 		return
 	}
-	r.answerAfter(1+r.w.rng.Uint64N(50), hotshot.TableRead{Epoch: e.Epoch, L1: e.L1, Table: r.w.tableFieldOf(e.Epoch,
-		e.L1, table)})
+	r.answerAfter(1+r.w.rng.Uint64N(50), hotshot.TableRead{Epoch: e.Epoch, L1: e.L1,
+		Table: r.w.tableFieldOf(e.Epoch, e.L1, table), Size: table.N(), Dialable: r.w.dialable(table)})
 }
 
 // successor returns the stake table of epoch e as read at an L1 block. The previous epoch's table must be known,
@@ -113,7 +113,9 @@ func (si *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committ
 // records the table for epoch e+2.
 func (si *Simulation) decidedRoot(b *types.Block) {
 	e := b.Slot.Epoch + 2
-	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // Rule R13: a fallback block may keep the current table
+	// A fallback block may keep the current table (Rule R13). With hubs, so may a block that follows many failed views.
+	mayKeep := b.Slot.Lane != 0 || b.WithHubs() && b.Slot.View > b.Words.Justify.View+keptTableViews
+	if mayKeep && b.Header.NextTable.IsZero() {
 		si.planned[e] = si.planned[e-1].WithEpoch(e, types.Hash{})
 		return
 	}
@@ -147,7 +149,7 @@ func (r *replica) answerOpenEpoch(o hotshot.OpenEpoch) {
 		return
 	}
 	next := table.WithEpoch(e, o.Seed).WithTerms(committee.Terms{ReadAt: o.Plan.L1, Expires: expires,
-		CoinSeed: o.Plan.CoinSeed, Coin: coin, Protocol: o.Plan.Protocol})
+		CoinSeed: o.Plan.CoinSeed, Coin: coin, Protocol: o.Plan.Protocol, Dialable: o.Plan.Dialable})
 	first := w.epochs[e]
 	switch {
 	case first == nil:

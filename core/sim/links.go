@@ -1,0 +1,263 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+)
+
+// Links models the network of a large committee with hubs (docs/internals/hubs-performance.md). Each node has one queue
+// for its uplink, one for its downlink and one for its processor. Packets are never lost, and there is no slow start.
+// Payloads and batches are only sizes.
+//
+// It requires Config.Costs, Config.DelayMs and a single epoch with hubs. The only faults are offline operators.
+type Links struct {
+	KB        uint64 // The speed of every node's link in each direction, in kB/s.
+	BatchKB   uint64 // The part of KB that batches occupy at a hub.
+	LoadKB    uint64 // The transactions that are submitted, in kB/s.
+	NoteBytes int    // The size of the batch references that hubs receive with a proposal.
+	EncodeNs  uint64 // The time in which a hub builds and encodes a payload.
+	// FailedView takes the leader of that view offline. The hubs in Config.Down fail no view, because they are
+	// suspended from the start.
+	FailedView types.View
+}
+
+// LinkResult holds the measurements of a run with Links.
+type LinkResult struct {
+	Blocks      []BlockTimes // The finalized blocks, starting at height 1.
+	Nodes       []NodeLoad   // The totals of each operator.
+	OfflineHubs int
+}
+
+// BlockTimes holds the times of a block, in milliseconds since the start.
+type BlockTimes struct {
+	View    types.View
+	BuiltMs uint64   // When the leader selected the transactions.
+	FinalMs []uint64 // When each node finalized the block, in ascending order.
+	Bytes   uint64   // The bytes that all nodes had sent by BuiltMs, excluding batches.
+}
+
+// NodeLoad is the work of one node, excluding batches.
+type NodeLoad struct {
+	Hub      bool
+	Up, Down uint64 // Bytes on the wire.
+	CPU      uint64 // Nanoseconds.
+}
+
+// Each packet carries up to packetBytes of a frame, and adds packetOverhead for IP, TCP, TLS and multiplexing.
+const (
+	packetBytes    = 1400
+	packetOverhead = 100
+)
+
+// shareFrameBytes is what the frame of a proposal adds to the message, the note and the share.
+const shareFrameBytes = 10
+
+// linkModel is the state of a run with Links. Its methods for hooks do nothing if it is nil.
+type linkModel struct {
+	Links
+	w         *Simulation
+	code      *savoiardi.Params
+	decoded   map[types.Hash]*wireMessage // Proposals and certificates, which many hubs send.
+	verified  [][4]*wireMessage           // The last of those that each operator has verified.
+	receiving []uint64                    // The time in microseconds until which each operator's downlink is busy.
+	built     map[types.View]BlockTimes
+	sent      uint64
+}
+
+// startLinks sets up the model, if the configuration has one.
+func (si *Simulation) startLinks() error {
+	cfg, e := &si.cfg, si.epochs[0]
+	if cfg.Links == nil {
+		return nil
+	}
+	if cfg.Costs == nil || cfg.DelayMs == 0 || cfg.EpochBlocks != 0 || e.table.Hubs() == nil ||
+		cfg.Links.BatchKB >= cfg.Links.KB {
+		return errors.New("the link model needs costs, a fixed delay, one epoch with hubs, and KB above BatchKB")
+	}
+	code, err := savoiardi.NewParams(e.table.Weights())
+	if err != nil {
+		return fmt.Errorf("compute the sizes of shares: %w", err)
+	}
+	n := len(cfg.Operators.members)
+	si.links = &linkModel{Links: *cfg.Links, w: si, code: code, decoded: map[types.Hash]*wireMessage{},
+		verified: make([][4]*wireMessage, n), receiving: make([]uint64, n), built: map[types.View]BlockTimes{}}
+	si.res.Links = &LinkResult{Nodes: make([]NodeLoad, n)}
+	for _, i := range e.table.Hubs().All() {
+		si.res.Links.Nodes[e.operatorOf[i]].Hub = true
+	}
+	e.com = sharedWeights{e.table, e.table.Weights()}
+	si.links.suspendOfflineHubs()
+	return nil
+}
+
+// sharedWeights lets all machines share one list of weights, which saves 1.5 GB with 14,000 of them.
+type sharedWeights struct {
+	*committee.Committee
+	weights []types.Weight
+}
+
+// Weights implements verify.Committee.
+func (s sharedWeights) Weights() []types.Weight { return s.weights }
+
+// suspendOfflineHubs starts all replicas with the schedule that they would have after each offline hub failed a view.
+func (l *linkModel) suspendOfflineHubs() {
+	w, e := l.w, l.w.epochs[0]
+	lead := committee.Leaders{ClockMs: startMs}
+	for _, i := range e.table.Hubs().All() {
+		if w.replicaOf(e.operatorOf[i]) == nil {
+			s := committee.Suspension{Operator: e.table.Operator(i), SinceMs: startMs}
+			lead.Suspended = append(lead.Suspended, s)
+		}
+	}
+	hash := w.genesis.Hash()
+	tip := &hotshot.Decided{Block: w.genesis, Hash: hash, Tree: types.EmptyTree().Append(hash),
+		Agenda: hotshot.FirstAgenda(w.genesis, w.protocol).WithHubs(w.cfg.HubsFrom, e.table.Dialable())}
+	tip.Agenda.Leaders, w.oracle.lead, w.res.Links.OfflineHubs = &lead, lead, len(lead.Suspended)
+	for _, r := range w.replicas {
+		r.disk.tip = tip
+	}
+	if l.FailedView > 0 {
+		if r := w.replicaOf(e.operatorOf[lead.Of(e.com, types.Slot{View: l.FailedView})]); r != nil {
+			r.away = true
+		}
+	}
+}
+
+// send uploads a message to each recipient in turn. Offline recipients cost nothing, because they are not connected.
+func (l *linkModel) send(from *replica, m types.Message, members []types.OperatorIndex) {
+	w, e := l.w, l.w.epochs[0]
+	msg, shared := l.decode(from, m)
+	for _, i := range members {
+		to := w.replicaOf(e.operatorOf[i])
+		if msg == nil || to == nil || to.away || !w.mayReach(from, to, m) {
+			continue
+		}
+		size := msg.size
+		if p, ok := m.(*types.ProposalMsg); ok && e.isHub(to.op) {
+			size += shareFrameBytes + l.NoteBytes
+		} else if ok {
+			size += shareFrameBytes + l.code.ShareLen(i, p.Block.Header.PayloadSize)
+		}
+		l.transmit(from, to, size, func() { l.process(from, to, msg, size, shared) })
+	}
+}
+
+// decode verifies a message once for all of its receivers. A proposal or certificate is shared, which means that all
+// hubs that forward it get the same result. Its cost includes all of its certificates. Timeouts only pay for their own
+// signatures, because their receivers have cached the certificate.
+func (l *linkModel) decode(from *replica, m types.Message) (msg *wireMessage, shared bool) {
+	w, v := l.w, l.w.verifier
+	w.frame = types.AppendMessage(w.frame[:0], m)
+	msg = &wireMessage{msg: m, size: len(w.frame)}
+	switch m.(type) {
+	case *types.ProposalMsg, *types.QCMsg, *types.TCMsg:
+		id := types.Keccak(w.frame)
+		if known := l.decoded[id]; known != nil {
+			return known, true
+		}
+		l.decoded[id], v, shared = msg, verify.New(w.checks), true
+	}
+	var err error
+	if msg.check = w.measure(func() { msg.event, err = hotshot.Decode(v, w.frame) }); err != nil {
+		w.violate("honest replica %s sent an invalid message: %v", from.name, err)
+		return nil, false
+	}
+	return msg, shared
+}
+
+// transmit passes a frame through the sender's processor and uplink and the receiver's downlink, and then calls done.
+func (l *linkModel) transmit(from, to *replica, size int, done func()) {
+	w, bytes := l.w, uint64(size+packetOverhead*(1+size/packetBytes))
+	w.res.Links.Nodes[from.op].Up += bytes
+	w.res.Links.Nodes[to.op].Down += bytes
+	w.res.Messages, l.sent = w.res.Messages+1, l.sent+bytes
+	from.addWork(Voting, w.costs.costs.frame(size))
+	from.sending = max(from.sending, from.busy/1000) + l.micros(from, bytes)
+	w.after((from.sending+999)/1000-w.nowMs+w.cfg.DelayMs+w.linkDelay(from, to), func() {
+		busy := &l.receiving[to.op]
+		*busy = max(*busy, w.nowMs*1000) + l.micros(to, bytes)
+		l.after(*busy/1000-w.nowMs, done)
+	})
+}
+
+// micros returns the time for which the bytes occupy one direction of a replica's link.
+func (l *linkModel) micros(r *replica, bytes uint64) uint64 {
+	if l.w.res.Links.Nodes[r.op].Hub {
+		return bytes * 1000 / (l.KB - l.BatchKB)
+	}
+	return bytes * 1000 / l.KB
+}
+
+// process charges for a received message and delivers it. A further copy of a shared message costs one signature check.
+func (l *linkModel) process(from, to *replica, msg *wireMessage, size int, shared bool) {
+	costs, check, seen := &l.w.costs.costs, msg.check, &l.verified[to.op]
+	if shared && slices.Contains(seen[:], msg) {
+		check = costs.Check
+	} else if shared {
+		copy(seen[1:], seen[:])
+		seen[0] = msg
+	}
+	l.after(to.addWork(Voting, costs.frame(size)+check), func() { to.receive(from, msg) })
+}
+
+// after is like Simulation.after, but saves the event if there is no delay.
+func (l *linkModel) after(ms uint64, do func()) {
+	if ms == 0 {
+		do()
+		return
+	}
+	l.w.after(ms, do)
+}
+
+// roundTrip returns the latency that the two links add to a request. Requests are rare, and use no bandwidth.
+func (l *linkModel) roundTrip(a, b *replica) uint64 {
+	if l == nil {
+		return 0
+	}
+	return 2 * l.w.linkDelay(a, b)
+}
+
+// buildPayload responds with the load that has been submitted since the previous block was built.
+func (l *linkModel) buildPayload(r *replica, e hotshot.BuildPayload) {
+	w, sinceMs := l.w, uint64(0)
+	if len(e.Undecided) > 0 {
+		sinceMs = l.built[e.Undecided[0].Block.Slot.View].BuiltMs
+	}
+	atMs := w.nowMs - startMs
+	l.built[e.Slot.View] = BlockTimes{View: e.Slot.View, BuiltMs: atMs, Bytes: l.sent}
+	size := min(max(1, l.LoadKB*(atMs-sinceMs)), w.params.MaxPayload)
+	r.addWork(Leading, l.EncodeNs)
+	r.addWait(w.costs.costs.Record)
+	r.answerAfter(0, hotshot.Payload{Slot: e.Slot, Parent: e.Parent, Size: size,
+		Commitment: types.Keccak(fmt.Append(nil, e.Slot)),
+		Namespaces: []types.Namespace{{ID: 1, End: uint32(size), Count: 1}}})
+}
+
+// obtainShare syncs a share to disk. A hub first computes it from the batches, and a leaf got it with the proposal.
+func (l *linkModel) obtainShare(r *replica, e hotshot.ObtainShares) {
+	if l.w.res.Links.Nodes[r.op].Hub {
+		r.addWork(Gathering, l.EncodeNs)
+	}
+	r.addWait(l.w.costs.costs.Record)
+	r.answerAfter(0, hotshot.SharesAvailable{Block: e.Hash})
+}
+
+// noteFinal records that one more replica has finalized a block.
+func (l *linkModel) noteFinal(d *hotshot.Decided) {
+	if l == nil {
+		return
+	}
+	res := l.w.res.Links
+	if int(d.Block.Height) > len(res.Blocks) {
+		res.Blocks = append(res.Blocks, l.built[d.Block.Slot.View])
+	}
+	b := &res.Blocks[d.Block.Height-1]
+	b.FinalMs = append(b.FinalMs, l.w.nowMs-startMs)
+}
