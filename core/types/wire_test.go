@@ -157,6 +157,10 @@ func (f filler) message(k types.MessageKind) types.Message {
 	case types.KindPart:
 		return &types.PartMsg{Body: types.Vote{Slot: f.slot(), Block: f.hash(), Justify: f.rank()}, From: signer,
 			Part: types.Part{Signers: f.bitmap(), Sig: f.sig()}}
+	case types.KindGroupVotes:
+		first := types.OperatorIndex(f.IntN(types.MaxOperators - 200))
+		return &types.GroupVotesMsg{Body: types.Vote{Slot: f.slot(), Block: f.hash(), Justify: f.rank()}, From: signer,
+			Part: types.Part{Signers: types.NewBitmap(first, first+199), Sig: f.sig()}}
 	case types.KindTimeoutPart:
 		return &types.TimeoutPartMsg{Part: *f.tc()}
 	case types.KindVoteRequest:
@@ -169,7 +173,7 @@ func (f filler) message(k types.MessageKind) types.Message {
 
 func TestMessageEncodingRoundTrips(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(1, 2))}
-	for k := types.KindProposal; k <= types.KindTimeoutPart; k++ {
+	for k := types.KindProposal; k <= types.KindGroupVotes; k++ {
 		for range testsize.Choose(50, 5) {
 			m := f.message(k)
 			b := types.EncodeMessage(m)
@@ -227,7 +231,7 @@ func TestDecodeBlockRejectsOversizedBeacon(t *testing.T) {
 
 func FuzzDecodeMessage(f *testing.F) {
 	fill := filler{rand.New(rand.NewPCG(3, 4))}
-	for k := types.KindProposal; k <= types.KindTimeoutPart; k++ {
+	for k := types.KindProposal; k <= types.KindGroupVotes; k++ {
 		f.Add(types.EncodeMessage(fill.message(k)))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
