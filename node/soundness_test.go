@@ -46,6 +46,26 @@ func TestFullNodeStoresOldPayloadsThatHaveNoCertificate(t *testing.T) {
 	checkWhole(t, url, map[types.Height]bool{1: false, 2: true})
 }
 
+// An epoch with hubs may have no certificates, so a new block must be readable at once.
+func TestFullNodeStoresNewPayloadsOfHubsThatHaveNoCertificate(t *testing.T) {
+	t.Parallel()
+	c, op := operators(t, 1)
+	c.Wait(time.Since(op.Status().LastDecide))
+	c.Amend = func(b *types.Block) {
+		b.Header.Flags |= types.FlagHubs
+		b.SetHubNote(types.HubNote{Schedule: types.Hash{1}})
+	}
+	b := c.Append(tx(42, "new"))
+	c.Append()
+	c.Append()
+	op.Sound = func(commitment types.Hash) bool { return commitment != b.Header.Payload }
+	url, _ := start(t, c, disk(t), node.Keep{Namespaces: namespaces(42)}, serveWithoutWaiting(t, op))
+	v := client.Trust(c.Domain, c.Epochs, c.Table(0))
+	if _, err := await(t, url, c.Tip()).Verified(t.Context(), v, b.Height, 42); err != nil {
+		t.Error(err)
+	}
+}
+
 // Three new blocks are stored without a certificate. One gets it while the node is stopped, one never gets it, and one
 // does not contain the node's namespace.
 func TestFullNodeMakesUncertifiedNamespacesVerifiable(t *testing.T) {

@@ -222,7 +222,8 @@ func addCertificates(t *testing.T, c *apitest.Chain, b *types.Block) {
 	h.DACert = b.DA.Hash()
 
 	h.Propose(types.ProtocolLatest)
-	b.Ready = &types.ReadyCert{Signers: c.Everybody(), Sig: c.Sign(types.Ready{Protocol: h.Protocol()}, c.Everybody())}
+	h.SelectHubs(100)
+	b.Ready = &types.ReadyCert{Signers: c.Everybody(), Sig: c.Sign(b.Words.Ready(), c.Everybody())}
 	h.Reinstate(1)
 	vote := b.Cert.Vote()
 	b.Alive = &types.Signed[types.Vote]{Body: vote, Signer: 1, Sig: c.Sign(vote, types.NewBitmap(1))}
