@@ -49,7 +49,7 @@ func (n *Node) runIndexer(ctx context.Context) error {
 	fillGaps := func(ctx context.Context) error { return n.indexer.FillGaps(ctx, headers) }
 	group, ctx := errgroup.WithContext(ctx)
 	for _, run := range []func(context.Context) error{n.indexer.Run, fillGaps, n.watchAbsence, n.history.PruneData,
-		n.archive.Run} {
+		n.archive.Run, n.history.RestoreShares} {
 		group.Go(func() error { return run(ctx) })
 	}
 	return group.Wait()

@@ -34,7 +34,7 @@ func (t dataTopology) FetchFromHub(ctx context.Context, e types.Epoch, to types.
 
 // serveHubData registers the handler of protoHubData.
 func (n *Node) serveHubData() {
-	server := availability.NewHubServer(n.data, n.cfg.Storage.FetchMBPerSec<<20, n.retainedBlock)
+	server := availability.NewHubServer(n.data, max(1, n.cfg.Storage.FetchMBPerSec)<<20, n.retainedBlock)
 	n.network.Handle(protoHubData, func(ctx context.Context, from p2p.Caller, b []byte) ([]byte, error) {
 		return server.Serve(ctx, from.Operator, b)
 	})

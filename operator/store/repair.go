@@ -74,12 +74,31 @@ func (s *Store) dropDamaged(key, row []byte, cause error) error {
 		return nil
 	}
 	s.log.Warn().Err(cause).Hex("payload", key[1+8:]).Msg("stored data is damaged; fetching it again from peers")
-	s.repairs.waiting.Add(1)
 	s.repairs.total.Add(1)
+	s.repairs.noteQueued()
+	return nil
+}
+
+func (q *repairQueue) noteQueued() {
+	q.waiting.Add(1)
 	select {
-	case s.repairs.found <- struct{}{}:
+	case q.found <- struct{}{}:
 	default:
 	}
+}
+
+// QueueRepair queues a payload for repair whose share is missing, although nothing was damaged.
+func (s *Store) QueueRepair(e types.Epoch, commitment types.Hash) error {
+	s.use.Lock()
+	defer s.use.Unlock()
+	key := repairKey(dataKey(kindShare, e, commitment))
+	if queued, err := s.has(key); err != nil || queued {
+		return err
+	}
+	if err := s.db.Set(key, nil, pebble.NoSync); err != nil {
+		return fmt.Errorf("queue payload %s for repair: %w", commitment, err)
+	}
+	s.repairs.noteQueued()
 	return nil
 }
 

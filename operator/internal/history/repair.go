@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/backoff"
-	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -57,9 +56,8 @@ func (k *Keeper) repairPayload(ctx context.Context, r *store.Repair) error {
 	}
 	expired, err := k.cfg.Disk.Expired(r.Block, k.cfg.Retain)
 	if err == nil && !expired {
-		k.cfg.Tables.TableOrStored(r.Epoch) // reopens an old epoch
-		if k.cfg.Tables.Role(r.Epoch) == epochs.RoleLeaf && !k.cfg.Retain.Archive {
-			_, err = k.cfg.Data.RestoreShare(ctx, r.Block)
+		if k.keepsOnlyShares(r.Epoch) { // This also reopens an old epoch.
+			err = k.restoreShare(ctx, r.Block)
 		} else {
 			err = k.cfg.Data.Repair(ctx, r.Block)
 		}
