@@ -96,8 +96,9 @@ func (c *cluster) claim1(rng *rand.Rand, block int) {
 	document := encodePayload(&Data{Payload: data, Namespaces: b.Namespaces})
 	c.relay.set(c.fault(rng, func(context.Context, []byte) ([]byte, error) { return document, nil }))
 	if rng.IntN(2) == 0 { // the signers of the DA certificate may not have the payload
-		b.DA = &types.AvailabilityCert{Signers: types.NewBitmap(types.OperatorIndex(rng.IntN(len(c.layers))),
-			types.OperatorIndex(rng.IntN(len(c.layers))))}
+		b.DA = &types.AvailabilityCert{Sig: types.Signature{1},
+			Signers: types.NewBitmap(types.OperatorIndex(rng.IntN(len(c.layers))),
+				types.OperatorIndex(rng.IntN(len(c.layers))))}
 	}
 	retrieve := func(i int) {
 		got, err := c.layers[i].Retrieve(c.t.Context(), b)

@@ -94,8 +94,8 @@ func (l *Layer) retrieveFromHubs(ctx context.Context, e *epoch, b *types.Block, 
 	if !l.isHub(now) {
 		return r.firstOf(ctx, attempts)
 	}
-	recovery := attempt{run: func(ctx context.Context) (*retrievalResult, error) { return r.recoverFromGroups(ctx, now) }}
-	got, err := r.firstOf(ctx, append(attempts, recovery))
+	recovery := func(ctx context.Context) (*retrievalResult, error) { return r.recoverFromGroups(ctx, now) }
+	got, err := r.firstOf(ctx, append(attempts, attempt{run: recovery}))
 	if !errors.Is(err, ErrUnavailable) {
 		return got, err
 	}

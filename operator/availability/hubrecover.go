@@ -36,7 +36,8 @@ func (r hubRetrieval) recoverFromGroups(ctx context.Context, now types.Epoch) (g
 	for k := 0; k < committee.HubsPerGroup*hubs.Groups() && asking.Err() == nil; k++ {
 		group, round := (r.e.turn+k)%hubs.Groups(), k/hubs.Groups()
 		if seats := hubs.Of(group); round < len(seats) {
-			q := hubRequest{request: request{kindGroup, r.key, types.OperatorIndex(group)}, Now: now, Size: r.claim.Size}
+			q := hubRequest{request: request{kindGroup, r.key, types.OperatorIndex(group)}, Now: now,
+				Size: r.claim.Size}
 			requests.Go(func() error {
 				found.addAll(asking, r.fetchGroup(asking, source{now, seats[(r.e.turn+round)%len(seats)]}, q))
 				return nil

@@ -147,7 +147,8 @@ func TestRetrievePrefersCommitteeOverShares(t *testing.T) {
 		}
 		certified := *b
 		// A forged certificate can contain an index that is out of range.
-		certified.DA = &types.AvailabilityCert{Signers: types.NewBitmap(members...).With(200)}
+		certified.DA = &types.AvailabilityCert{Signers: types.NewBitmap(members...).With(200),
+			Sig: types.Signature{1}}
 		served := map[types.OperatorIndex]int{}
 		for i := 6; i < 16; i++ {
 			w.asked = nil
