@@ -28,7 +28,8 @@ func TestTotalsPageListsOperatorsByStake(t *testing.T) {
 		{explorer.Page{Offset: 1<<64 - 1, Limit: 5}, nil},
 	} {
 		got := decode[schema.Totals](t, s.TotalsPage(x.page)).Operators
-		if got == nil || !slices.EqualFunc(got, x.want, func(o schema.OperatorTotals, i int) bool { return o == all[i] }) {
+		same := slices.EqualFunc(got, x.want, func(o schema.OperatorTotals, i int) bool { return o == all[i] })
+		if got == nil || !same {
 			t.Errorf("%+v has %+v, want the operators %v", x.page, got, x.want)
 		}
 	}
