@@ -56,7 +56,7 @@ type Config struct {
 // New loads the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
 // serve stake tables, the proofs that start epochs (handovers) and the data of common coins (dealings).
 func New(cfg Config) (*Epochs, error) {
-	cfg.L1 = savedSource{cfg.L1, cfg.Disk, cfg.Keys}
+	cfg.L1 = savedSource{cfg.L1, cfg.Disk}
 	e := &Epochs{
 		params: cfg.Params, window: cfg.Window, l1: cfg.L1, disk: cfg.Disk, tables: cfg.Tables, data: cfg.Data,
 		requester: cfg.Network, peers: cfg.Peers, verifier: cfg.Verifier, relays: cfg.Relays, keys: cfg.Keys,

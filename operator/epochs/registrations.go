@@ -14,9 +14,9 @@ const registeredKey = "registered-operators"
 
 // loadRegistrations returns the saved operator set and its L1 block. The set is empty if it cannot be read, because it
 // is only a cache.
-func loadRegistrations(disk *store.Store, keys *KeyCache) (at types.Hash, _ *tableRows) {
+func loadRegistrations(disk *store.Store) (at types.Hash, _ *tableRows) {
 	if raw, err := disk.Meta(registeredKey); err == nil && len(raw) > len(at) {
-		if rows, err := decodeTableRows(raw[len(at):], keys); err == nil {
+		if rows, err := decodeTableRows(raw[len(at):]); err == nil {
 			return types.Hash(raw), rows
 		}
 	}
@@ -40,14 +40,13 @@ func (e *Epochs) LastRegisteredMembers() []committee.Member {
 type savedSource struct {
 	l1   TableSource
 	disk *store.Store
-	keys *KeyCache
 }
 
 // Table implements TableSource.
 func (s savedSource) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
 	members, sockets, err := s.l1.Table(ctx, at)
 	if err != nil {
-		if saved, rows := loadRegistrations(s.disk, s.keys); saved == at.Hash && !saved.IsZero() {
+		if saved, rows := loadRegistrations(s.disk); saved == at.Hash && !saved.IsZero() {
 			return rows.members, rows.sockets, nil
 		}
 	}

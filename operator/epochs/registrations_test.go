@@ -28,7 +28,7 @@ func TestSavedRegistrationsOnlyServeTheirL1Block(t *testing.T) {
 	if err := (&Epochs{disk: disk}).storeRegistrations(types.Hash{7}, want); err != nil {
 		t.Fatal(err)
 	}
-	source := savedSource{statelessL1{}, disk, NewKeyCache()}
+	source := savedSource{statelessL1{}, disk}
 	members, sockets, err := source.Table(t.Context(), types.L1Ref{Hash: types.Hash{7}})
 	if got := (&tableRows{members, sockets}); err != nil || !slices.Equal(got.encode(), want.encode()) {
 		t.Errorf("the saved block has %+v (%v)", got, err)
@@ -36,7 +36,7 @@ func TestSavedRegistrationsOnlyServeTheirL1Block(t *testing.T) {
 	if _, _, err := source.Table(t.Context(), types.L1Ref{Hash: types.Hash{8}}); err == nil {
 		t.Error("the saved operator set was returned for a different block")
 	}
-	if owner, _ := StoredOwner(disk, 0, want.members[1].Key.Hash(), source.keys); owner != want.members[1].Operator {
+	if owner, _ := StoredOwner(disk, 0, want.members[1].Key.Hash(), NewKeyCache()); owner != want.members[1].Operator {
 		t.Errorf("the key of a registered operator belongs to %s", owner)
 	}
 }

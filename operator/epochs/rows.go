@@ -6,6 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/keycache"
 )
 
 // tableRows is a stake table as it is stored and sent to peers. It holds the members in table order, and their sockets
@@ -44,7 +45,7 @@ func (r *tableRows) encode() []byte {
 }
 
 // decodeTableRows decodes a stake table, and validates every public key.
-func decodeTableRows(b []byte, keys *KeyCache) (*tableRows, error) {
+func decodeTableRows(b []byte) (*tableRows, error) {
 	if len(b) > maxTableBytes {
 		return nil, fmt.Errorf("%w: %d bytes", errTable, len(b))
 	}
@@ -65,7 +66,7 @@ func decodeTableRows(b []byte, keys *KeyCache) (*tableRows, error) {
 		if rd.Err() != nil {
 			break
 		}
-		key, err := keys.cache.Parse(g1, g2)
+		key, err := keycache.Parse(g1, g2)
 		if err != nil {
 			return nil, fmt.Errorf("%w: key of operator %s: %w", errTable, m.Operator, err)
 		}

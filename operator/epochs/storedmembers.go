@@ -34,7 +34,7 @@ func storedEpochs(disk *store.Store, newest types.Epoch, keys *KeyCache) iter.Se
 // stake table up to epoch tip.
 func StoredOwner(disk *store.Store, tip types.Epoch, key types.Hash, keys *KeyCache) (types.Address, bool) {
 	hasKey := func(m committee.Member) bool { return m.Key.Hash() == key }
-	_, saved := loadRegistrations(disk, keys)
+	_, saved := loadRegistrations(disk)
 	registered := saved.members
 	if i := slices.IndexFunc(registered, hasKey); i >= 0 {
 		return registered[i].Operator, true
@@ -69,7 +69,7 @@ func (e *Epochs) restorePeers(tip types.Epoch) {
 		}
 		last = table.decodedTable
 	}
-	_, saved := loadRegistrations(e.disk, e.keys)
+	_, saved := loadRegistrations(e.disk)
 	e.peerManager.setSaved(saved)
 }
 

@@ -67,7 +67,7 @@ func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*decoded
 		return t, err
 	}
 	// The saved operator set is often the same table. All leaves of a hub could otherwise download it at once.
-	_, saved := loadRegistrations(e.disk, e.keys)
+	_, saved := loadRegistrations(e.disk)
 	if t := newDecodedTable(saved); t.matches(commitment) {
 		return t, e.storeTable(commitment, saved)
 	}
@@ -77,7 +77,7 @@ func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*decoded
 			if err != nil {
 				continue
 			}
-			rows, err := decodeTableRows(raw, e.keys)
+			rows, err := decodeTableRows(raw)
 			if err != nil {
 				continue
 			}

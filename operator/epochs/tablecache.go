@@ -68,7 +68,7 @@ func loadTable(disk *store.Store, commitment types.Hash, keys *KeyCache) (*decod
 	if err != nil {
 		return nil, err
 	}
-	rows, err := decodeTableRows(raw, keys)
+	rows, err := decodeTableRows(raw)
 	if err != nil {
 		return nil, err
 	}

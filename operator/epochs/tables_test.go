@@ -16,7 +16,7 @@ func TestTableRowsRoundTripKeepsCommitment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back, err := decodeTableRows(r.encode(), NewKeyCache())
+	back, err := decodeTableRows(r.encode())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,25 +31,25 @@ func TestTableRowsRoundTripKeepsCommitment(t *testing.T) {
 	}
 	raw := r.encode()
 	for cut := range raw {
-		if _, err := decodeTableRows(raw[:cut], NewKeyCache()); !errors.Is(err, errTable) {
+		if _, err := decodeTableRows(raw[:cut]); !errors.Is(err, errTable) {
 			t.Fatalf("cut at %d: %v", cut, err)
 		}
 	}
 	raw[5+20+8+64+3] ^= 1 // Corrupt the first G2 point.
-	if _, err := decodeTableRows(raw, NewKeyCache()); !errors.Is(err, errTable) {
+	if _, err := decodeTableRows(raw); !errors.Is(err, errTable) {
 		t.Errorf("a point off the curve: %v", err)
 	}
 }
 
 // Any API client can request old stake tables repeatedly, and validating a few hundred keys takes a second.
 func TestKeyCacheValidatesEachKeyOnce(t *testing.T) {
-	keys, members := NewKeyCache(), epochstest.Members(t, 3)
-	first, err := decodeTableRows((&tableRows{members: members}).encode(), keys)
+	members := epochstest.Members(t, 3)
+	first, err := decodeTableRows((&tableRows{members: members}).encode())
 	if err != nil {
 		t.Fatal(err)
 	}
 	members[1].Weight++
-	next, err := decodeTableRows((&tableRows{members: members}).encode(), keys)
+	next, err := decodeTableRows((&tableRows{members: members}).encode())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestKeyCacheValidatesEachKeyOnce(t *testing.T) {
 	}
 	raw := (&tableRows{members: members}).encode()
 	copy(raw[5+20+8:], raw[5+20+8+64+128+4+20+8:][:64]) // Give the first operator the second one's G1 point.
-	if _, err := decodeTableRows(raw, keys); !errors.Is(err, errTable) {
+	if _, err := decodeTableRows(raw); !errors.Is(err, errTable) {
 		t.Errorf("two halves of known keys: %v", err)
 	}
 }
@@ -70,7 +70,7 @@ func FuzzTableRows(f *testing.F) {
 	f.Add(one.encode())
 	f.Add((&tableRows{}).encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
-		r, err := decodeTableRows(b, NewKeyCache())
+		r, err := decodeTableRows(b)
 		if err != nil {
 			return
 		}
