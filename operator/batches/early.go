@@ -104,10 +104,11 @@ func (ex *Exchange) expireEarly() {
 }
 
 // earlyRoundTrip returns the round-trip time, or 0 if batches are not proposed early in an epoch. On short links that
-// would save little. In a large committee, even a timely view takes more than two round trips.
+// would save little. In a large committee, even a timely view takes more than two round trips. With hubs, each of
+// them needs the whole payload, so an author that sent its batch to the leader alone would make the view fail.
 func (ex *Exchange) earlyRoundTrip(e types.Epoch) time.Duration {
 	com, ok := ex.cfg.Committees.Committee(e)
-	if !ok || com.N() > committee.ExchangeUpTo || !ex.usesTwoHops(com) {
+	if !ok || isHubs(com) || com.N() > committee.ExchangeUpTo || !ex.usesTwoHops(com) {
 		return 0
 	}
 	if roundTrip := ex.cfg.Peers.RoundTrip(); roundTrip >= capacity.NearRoundTrip {

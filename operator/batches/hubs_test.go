@@ -24,7 +24,8 @@ func hubTable(t *testing.T, n int, dialable []types.OperatorIndex) *committee.Co
 	for i := range members {
 		key, err := bls.NewSecretKey(random)
 		must(t, err)
-		members[i] = committee.Member{Operator: types.Address{0xAA, byte(i), byte(i >> 8)}, Key: key.Public(), Weight: 1}
+		members[i] = committee.Member{Operator: types.Address{0xAA, byte(i), byte(i >> 8)}, Key: key.Public(),
+			Weight: 1}
 	}
 	c, err := committee.New(0, types.Hash{7}, members)
 	must(t, err)
@@ -50,8 +51,8 @@ func span(first, last types.OperatorIndex) (list []types.OperatorIndex) {
 }
 
 // newHubCluster returns 20 operators in epoch 0. hubs lists the hubs of the first epochs, or nil for a mesh.
-func newHubCluster(t *testing.T, stakes []types.Weight, alter func(from, to types.OperatorIndex, m *twohop.Message) bool,
-	hubs ...[]types.OperatorIndex) *cluster {
+func newHubCluster(t *testing.T, stakes []types.Weight,
+	alter func(from, to types.OperatorIndex, m *twohop.Message) bool, hubs ...[]types.OperatorIndex) *cluster {
 	t.Helper()
 	w := &cluster{t: t, hubs: hubs, links: &slowLinks{alter: alter, uploaded: map[types.OperatorIndex]int{}}}
 	w.start(0, append(stakes, equalStakes(20-len(stakes))...))
@@ -74,7 +75,8 @@ func TestHubsCertifyBatchWithMoreThanHalfOfThemWhateverTheirStake(t *testing.T) 
 			must(t, w.nodes[0].submit(tx(1, "at a leaf")))
 			must(t, w.nodes[12].submit(tx(1, string(make([]byte, 60_000)))))
 			time.Sleep(10 * time.Second)
-			if waiting, err := w.nodes[13].x.Waiting(10); err != nil || len(waiting) > 1 || len(waiting) == 1 != certified {
+			waiting, err := w.nodes[13].x.Waiting(10)
+			if err != nil || len(waiting) > 1 || len(waiting) == 1 != certified {
 				t.Errorf("with %d of 8 hubs, %d transactions are certified: %v", online, len(waiting), err)
 			}
 			for _, leaf := range w.nodes[:12] {
@@ -195,6 +197,19 @@ func TestHubRejectsBatchOfEarlierHubs(t *testing.T) {
 		}
 		if err := w.nodes[1].x.admit(late.Digest(), late, late.Encode()); err == nil || w.nodes[1].x.Bytes() > 0 {
 			t.Error("a batch that was checked before the change is pending")
+		}
+	})
+}
+
+func TestLeaderWithHubsOnlyProposesCertifiedBatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newHubCluster(t, nil, func(_, to types.OperatorIndex, _ *twohop.Message) bool { return to == 1 },
+			span(0, 7))
+		must(t, w.nodes[0].submit(tx(1, "a")))
+		time.Sleep(2 * linkDelay)
+		proposal, _, err := w.nodes[1].x.Propose(nil, 1000)
+		if proposal != nil || err != nil || w.nodes[1].x.Bytes() == 0 {
+			t.Errorf("the leader proposed the batch, or does not have it: %v", err)
 		}
 	})
 }

@@ -3,6 +3,7 @@ package batches
 import (
 	"context"
 	"encoding/binary"
+	"math/rand/v2"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -111,7 +112,7 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	ex.window.Sent(len(encoded))
 	ex.occupyQueue(com, len(encoded))
 	group.Go(func() error { return ex.certifyInTwoHops(ctx, com, b, digest, encoded) })
-	return true, ex.scheduleBatch(com.N(), b), nil
+	return true, ex.scheduleBatch(com, b), nil
 }
 
 // mayAddFree reports whether the window and an upload queue of the given length have room for free data. This node has
@@ -131,10 +132,14 @@ func (ex *Exchange) occupyQueue(com verify.Committee, size int) {
 	ex.queueShares.Add(ex.cfg.Self, ex.budget(com).TwoHopTime(size)/2, ex.cfg.Peers.Queued(), time.Now())
 }
 
-// scheduleBatch sets and returns the time from this node's latest batch to its next one, among n operators.
-func (ex *Exchange) scheduleBatch(n int, latest *batch.Batch) time.Duration {
+// scheduleBatch sets and returns the time from this node's latest batch to its next one.
+func (ex *Exchange) scheduleBatch(com verify.Committee, latest *batch.Batch) time.Duration {
+	n := com.N()
 	ex.extraDelay.Store(int64(twohop.ExtraDelay(n)))
 	authors := ex.Authors(n)
+	if isHubs(com) { // A leaf adds its own delay, and a batch needs fewer signatures.
+		n /= 2
+	}
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	interval := twohop.Interval(n, authors)
@@ -265,6 +270,11 @@ func (ex *Exchange) forwarders(t *tally) (list []types.OperatorIndex) {
 		if i != t.self && ex.cfg.Peers.IsConnected(t.com.Operator(i)) {
 			list = append(list, i)
 		}
+	}
+	// Many hubs need 0.1 s to forward one piece. If two batches had neighboring ranges of forwarders, most pieces of
+	// the second one would wait. With scattered forwarders, the spare pieces make up for the busy ones.
+	if isHubs(t.com) {
+		rand.New(rand.NewChaCha8(t.digest)).Shuffle(len(list), func(a, b int) { list[a], list[b] = list[b], list[a] })
 	}
 	return list
 }
