@@ -24,7 +24,7 @@ type hubScenario struct {
 
 // The costs of batches, which the model does not simulate. The environment variables in the benchmark override them.
 const (
-	batchMs   = 590     // From the submission of a transaction until a leader can select its batch.
+	batchMs   = 602     // From the submission of a transaction until a leader can select its batch.
 	batchKB   = 2300    // The traffic on each hub's link.
 	noteBytes = 28 * 36 // The references in a proposal, if the hubs create batches at their highest rate.
 )
