@@ -60,6 +60,9 @@ func (s *sim) awaitOccasion(e simEvent) {
 		return !slices.ContainsFunc(e.Nodes, func(i int) bool { return !holds(s.operators[i]) })
 	}
 	s.sleepUntil(func() bool {
+		if s.active["hubs-on"] > 0 && e.Do != "join" {
+			return false
+		}
 		switch e.Do {
 		case "leave", "rotate-key", "bad-batches", "junk":
 			return all((*simOperator).isMember)

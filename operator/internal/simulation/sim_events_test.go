@@ -31,6 +31,8 @@ var simActions = map[string]func(*sim, simEvent){
 	"slow-indexer":     onEachNode(func(o *simOperator, e simEvent) { o.s.during(e, o.slow.Store) }),
 	"full-disk":        onEachNode(func(o *simOperator, e simEvent) { o.s.during(e, o.diskFull.Store) }),
 	"upgrade":          (*sim).upgrade,
+	"hubs-on":          (*sim).turnHubsOn,
+	"hubs-off":         (*sim).turnHubsOff,
 	"no-checkpoints":   func(s *sim, e simEvent) { s.sleepSeconds(e.For) },
 	"l1-stall":         (*sim).impairEthereum,
 	"l1-unreachable":   (*sim).impairEthereum,

@@ -67,7 +67,7 @@ func (s *sim) stakeOf(table *committee.Committee, zone int, counts func(*simOper
 	for _, o := range s.operators {
 		i, in := table.Index(o.member.Operator)
 		if in && o.works() && !o.recordLost && o.zone == zone && table.Member(i).Key.Equal(o.key.Public()) &&
-			counts(o) {
+			counts(o) && o.hasHub(table, counts) {
 			weight += table.Member(i).Weight
 		}
 	}
@@ -115,6 +115,7 @@ func (s *sim) updateExcuses() {
 			o.cutOff = time.Now()
 		}
 		affected := !o.works() || !o.hasRegisteredKey() || !o.canSync() || !s.hasQuorum(o.zone, (*simOperator).canSync)
+		affected = affected || !o.hasHub(s.currentTable(), (*simOperator).canSync)
 		var voted, served time.Time
 		if p := o.serving(); p != nil {
 			voted, served = time.Unix(p.voted.Load(), 0), s.blocks[min(p.view.Tip(), s.height())].at

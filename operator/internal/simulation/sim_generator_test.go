@@ -58,8 +58,12 @@ func (g *simGenerator) hasEpochs() bool { return g.epochBlocks < simLongEpoch }
 
 func newSimScenario(seed uint64) *simScenario {
 	g := &simGenerator{Rand: rand.New(rand.NewPCG(seed, 1)), simScenario: simScenario{Seed: seed}}
-	g.chooseNetwork()
-	g.chooseTraffic()
+	if g.hasHubs() {
+		g.chooseHubs()
+	} else {
+		g.chooseNetwork()
+		g.chooseTraffic()
+	}
 	g.addMembershipChanges()
 	g.addFaults()
 	g.addOutages(rand.New(rand.NewPCG(seed, 3)))
@@ -73,7 +77,9 @@ func newSimScenario(seed uint64) *simScenario {
 	}
 	g.chooseSettings()
 	g.chooseDataCenter()
-	g.addJunk(rand.New(rand.NewPCG(seed, 57)))
+	if !g.hasHubs() {
+		g.addJunk(rand.New(rand.NewPCG(seed, 57)))
+	}
 	g.addDiskLosses(rand.New(rand.NewPCG(seed, 11)))
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
@@ -134,7 +140,7 @@ func (g *simGenerator) addMembershipChanges() {
 	g.staying = g.Perm(n)
 	switch {
 	case !g.hasEpochs():
-	case g.chance(20): // The whole genesis committee is replaced, and one more operator joins afterward.
+	case g.chance(20) && !g.hasHubs(): // The whole genesis committee is replaced, and one more operator joins afterward.
 		g.Joiners, g.faultsAt = n-1-g.IntN(n-3), g.faultsAt+4*g.epochBlocks
 		for i := range n {
 			switch {
@@ -321,7 +327,7 @@ func (g *simGenerator) addLoad() {
 			Namespaces: pickOne(g.Rand, 1, 4096, 4096)})
 	}
 	flood := simEvent{At: pickOne(g.Rand, 10, 10, g.faultsAt), Do: "flood", For: 20, Rate: 250, Bytes: 16,
-		Namespaces: pickOne(g.Rand, 1, 64, 4096), Fair: g.chance(35)}
+		Namespaces: pickOne(g.Rand, 1, 64, 4096), Fair: g.chance(35) && !g.hasHubs()}
 	if flood.Fair {
 		flood.For, flood.Rate = 10, 100
 	} else if g.mbit <= 10 { // Only slow links are cheap to fill.
@@ -335,7 +341,7 @@ func (g *simGenerator) addLoad() {
 // addFaultyAuthors adds operators that send their batches or blobs wrongly. The faults of batches only affect those
 // that travel in two hops.
 func (g *simGenerator) addFaultyAuthors() {
-	if g.chance(40) && g.final >= 3 && len(g.staying) >= 4 {
+	if g.chance(40) && g.final >= 3 && len(g.staying) >= 4 && !g.hasHubs() {
 		e := simEvent{At: 5 + g.IntN(g.faultsAt), Do: "bad-batches", For: 40,
 			Nodes: g.someOf(g.staying, (g.operators-1)/3)}
 		g.add(e)
@@ -350,7 +356,7 @@ func (g *simGenerator) chooseSettings() {
 	// A low retention period stands for a short window. All operators would have to share it to retain blobs.
 	lowRetention := g.chance(40) && !g.hasBlobs() && g.Window == 0
 	prunes := lowRetention || g.Window > 0
-	sharesOnly, relay := g.chance(60) && g.hasEpochs(), g.chance(40) && g.hasBlobs()
+	sharesOnly, relay := g.chance(60) && g.hasEpochs() && !g.hasHubs(), g.chance(40) && g.hasBlobs()
 	if sharesOnly {
 		g.DADraws = 3 // By default, all these operators are on the DA committee, and so keep whole payloads.
 	}

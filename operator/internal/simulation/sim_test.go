@@ -183,7 +183,7 @@ func runSimProcess(t *testing.T) {
 // A printed scenario must describe the same run when it is read again, and the fixed seeds must use every event.
 func TestSimScenariosRoundTripAndCoverAllEvents(t *testing.T) {
 	unused := maps.Clone(simActions)
-	for _, seed := range simFixedSeeds {
+	for _, seed := range slices.Concat(simFixedSeeds, []uint64{simFirstHubSeed, simFirstHubSeed + 1}) {
 		want, got := newSimScenario(seed), &simScenario{}
 		if err := decodeKnownYAML(want.String(), got); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("seed %d: got %+v (%v), want %+v", seed, *got, err, *want)

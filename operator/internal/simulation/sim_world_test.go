@@ -74,7 +74,9 @@ func newSim(t *testing.T, scenario *simScenario) *sim {
 	httpx.DialContext, httpx.ListenTCP = s.dialSocket, s.listenSocket
 	httpx.SharedTransport = httpx.NewClient(httpx.ClientOptions{}).Transport
 	for i, host := range s.hosts { // A socket does not have to name the network key, which changes with the machine.
-		s.start.Sockets[i] = host.Addr().String() + ":9470"
+		if !s.setup.amongLast(i, s.setup.closed) {
+			s.start.Sockets[i] = host.Addr().String() + ":9470"
+		}
 	}
 	s.ethereum = newSimEthereum(s.wan, scenario)
 	go func() { _ = http.Serve(s.listenLocally(simL1Address), s.ethereum) }()
