@@ -18,7 +18,13 @@ import (
 
 const (
 	verifiedVersion = 1
-	maxVerifiedSize = 16 << 20
+	// maxMemberJSON bounds the bytes of one operator in a saved stake table.
+	maxMemberJSON = 512
+	// maxSavedTables is twice the number of retained stake tables, because new ones are saved before old ones are
+	// evicted.
+	maxSavedTables = 2 * (tablesBefore + 3)
+	// maxVerifiedSize fits the largest value, which is the stake tables of a relay or builder.
+	maxVerifiedSize = maxSavedTables * types.MaxOperators * maxMemberJSON
 )
 
 // verifiedFile stores a value that a service has verified against Ethereum, so that the service can restart without
