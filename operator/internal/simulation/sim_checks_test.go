@@ -98,6 +98,9 @@ func (s *sim) checkOperator(o *simOperator) {
 		return
 	}
 	o.answered = time.Now()
+	if table := s.currentTable(); o.isLeaf(table) && o.hasHub(table, (*simOperator).isOn) {
+		p.quorate = time.Now() // A leaf is healthy with one of its hubs.
+	}
 	o.checkOutageIsReported(p)
 	if tip := p.view.Tip(); tip != p.tip {
 		p.tip, p.advanced = tip, time.Now()

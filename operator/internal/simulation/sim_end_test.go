@@ -171,7 +171,7 @@ func (s *sim) findTransactions(p *simProcess, first types.Height) error {
 		if h < first || h > p.view.Tip() {
 			continue
 		}
-		if _, err := p.view.Transaction(s.t.Context(), hash); err != nil {
+		if _, err := p.view.Transaction(s.t.Context(), hash); err != nil && !s.isUnindexed(err, h) {
 			return fmt.Errorf("a transaction of height %d is not found: %w", h, err)
 		}
 		if remaining--; remaining == 0 {

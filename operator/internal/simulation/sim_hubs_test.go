@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,10 +81,19 @@ func (s *sim) turnHubsOff(simEvent) {
 	s.sleepUntil(func() bool { return !s.hasHubs() })
 }
 
+func (o *simOperator) isLeaf(table *committee.Committee) bool {
+	return epochs.RoleIn(table, o.member.Operator) == epochs.RoleLeaf
+}
+
+// isUnindexed reports whether a lookup failed because the node does not index the blocks from its time as a leaf.
+func (s *sim) isUnindexed(err error, h types.Height) bool {
+	return s.blocks[h].WithHubs() && !s.hasHubs() && strings.Contains(err.Error(), "this node was a leaf")
+}
+
 // hasHub reports whether the operator is no leaf in the table's epoch, or can reach one of its hubs for which counts
 // returns true.
 func (o *simOperator) hasHub(table *committee.Committee, counts func(*simOperator) bool) bool {
-	if epochs.RoleIn(table, o.member.Operator) != epochs.RoleLeaf {
+	if !o.isLeaf(table) {
 		return true
 	}
 	hubs := epochs.HubsIn(table, o.member.Operator)
@@ -93,16 +103,14 @@ func (o *simOperator) hasHub(table *committee.Committee, counts func(*simOperato
 	})
 }
 
-// checkLeaves runs at the end. If hubs are on, each node must reject fair ordering. An operator without a socket is
-// always a leaf, so it must only be connected to hubs, and must not store their payloads.
+// checkLeaves runs at the end. If hubs are on, an operator without a socket is a leaf. It must then only be connected
+// to hubs, and must not store their payloads.
 func (s *sim) checkLeaves(running []*simOperator) {
 	if !s.hasHubs() {
 		return
 	}
 	for _, o := range running {
-		if s.submitTo(o, s.newTx(simFair, simNamespaces[simFair], 100)) == nil {
-			s.failf("node %d accepts a fair transaction in an epoch with hubs", o.index)
-		}
+		s.checkFeaturesAreOff(o)
 		if !s.setup.amongLast(o.index, s.setup.closed) || o.cfg.Storage.Archive {
 			continue
 		}
@@ -114,6 +122,18 @@ func (s *sim) checkLeaves(running []*simOperator) {
 			if b := s.blocks[h]; b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
 				s.failf("leaf %d stores the payload of %v", o.index, b)
 			}
+		}
+	}
+}
+
+// checkFeaturesAreOff fails unless the node rejects a fair transaction and a blob, and names hubs as the reason.
+func (s *sim) checkFeaturesAreOff(o *simOperator) {
+	nodes, errs := s.newClient(o.url()), make([]error, 2)
+	errs[0] = s.submitTo(o, s.newTx(simFair, simNamespaces[simFair], 100))
+	s.withoutTurn(func() { _, errs[1] = nodes.SubmitBlob(s.t.Context(), nil, simNamespaces[simBlobs], [][]byte{{1}}) })
+	for i, kind := range []string{simFair, simBlobs} {
+		if errs[i] == nil || !strings.Contains(errs[i].Error(), "hubs") {
+			s.failf("node %d does not reject %s traffic because of hubs: %v", o.index, kind, errs[i])
 		}
 	}
 }
