@@ -107,6 +107,10 @@ func voteOf(m types.Message) (types.Vote, bool) {
 		return m.Body, true
 	case *types.QCMsg:
 		return m.Vote(), m.Coin == nil
+	case *types.PartMsg:
+		return m.Body, true
+	case *types.GroupVotesMsg:
+		return m.Body, true
 	}
 	return types.Vote{}, false
 }
@@ -132,6 +136,10 @@ func (c *Collector) Run(ctx context.Context) error {
 func (c *Collector) Step() error {
 	c.openRounds()
 	for _, in := range c.takePending() {
+		if in.round.hubs != nil {
+			c.receiveWithHubs(in.round, in.from, in.message)
+			continue
+		}
 		switch m := in.message.(type) {
 		case *types.VoteMsg:
 			in.round.addVote(in.from, m)
@@ -140,7 +148,11 @@ func (c *Collector) Step() error {
 		}
 	}
 	for _, r := range c.rounds {
-		c.publishIfDue(r)
+		if r.hubs != nil {
+			c.stepWithHubs(r)
+		} else {
+			c.publishIfDue(r)
+		}
 		if r.changed {
 			if err := c.save(r); err != nil {
 				return err
@@ -172,7 +184,11 @@ func (c *Collector) openRounds() {
 		if table, ok := c.cfg.Table(checkpoint.Cert.Slot.Epoch); ok && table.Protocol() >= types.ProtocolKeptTable {
 			r := newRound(table, c.next, &checkpoint.Cert, c.cfg.Now().Add(c.cfg.Wait))
 			c.rounds = append(c.rounds[max(0, len(c.rounds)+1-maxRounds):], r)
-			c.sendOwnVote(r)
+			if table.Hubs() != nil {
+				c.openWithHubs(r)
+			} else {
+				c.sendOwnVote(r)
+			}
 		}
 	}
 }

@@ -10,5 +10,7 @@
 // No collector is trusted. A node verifies every certificate, and retains each one that has a signer that the others
 // lack. An operator is therefore only left out if all four collectors leave it out.
 //
+// In an epoch with hubs, the collectors are hubs, and votes and results pass through each group's hubs (see hubRound).
+//
 // Nothing new is signed. The votes are those that the operators cast during the block's view.
 package fullcert

@@ -17,6 +17,8 @@ const (
 	collectors = 4
 	// maxResults is the number of certificates that a collector may send for one height, as more votes arrive.
 	maxResults = 3
+	// purpose separates the draw of the collectors from other draws.
+	purpose = "full certificate"
 )
 
 // round is the collection for one height.
@@ -25,8 +27,9 @@ type round struct {
 	height     types.Height
 	base       *types.QC // the certificate that consensus built
 	collectors []types.Address
+	hubs       *hubRound // nil in an epoch without hubs
 
-	// The following fields are only used if this node is a collector.
+	// The following fields are only used if this node is a collector. A hub also uses heard.
 	collecting bool
 	heard      types.Bitmap // operators that have sent a vote, valid or not
 	votes      []types.Part // unverified votes that this node's last result lacks
@@ -42,10 +45,16 @@ func newRound(table *committee.Committee, h types.Height, base *types.QC, due ti
 		results: map[types.Address]*types.QC{}, counts: map[types.Address]int{}}
 }
 
-// collectorsOf draws the collectors for a height by stake. The draw does not depend on the block, so a leader cannot
-// choose them. If a few operators hold nearly all the stake, there may be fewer than usual.
+// collectorsOf draws the collectors for a height by stake, or among the hubs. The draw does not depend on the block, so
+// a leader cannot choose them. If a few operators hold nearly all the stake, there may be fewer than usual.
 func collectorsOf(table *committee.Committee, h types.Height) (out []types.Address) {
-	seed, input := table.Seed(), binary.BigEndian.AppendUint64([]byte("full certificate"), uint64(h))
+	if hubs := table.Hubs(); hubs != nil {
+		for _, i := range hubs.Collectors(purpose, uint64(h), collectors) {
+			out = append(out, table.Operator(i))
+		}
+		return out
+	}
+	seed, input := table.Seed(), binary.BigEndian.AppendUint64([]byte(purpose), uint64(h))
 	for draw := byte(0); draw < 16*collectors && len(out) < collectors; draw++ {
 		if a := table.Operator(table.Sample(types.Keccak(seed[:], input, []byte{draw}))); !slices.Contains(out, a) {
 			out = append(out, a)
@@ -115,12 +124,16 @@ func (c *Collector) extend(r *round, q *types.QC) *types.QC {
 	return q
 }
 
-// addCertificate retains a collector's certificate if it is valid, and no single retained one has all of its signers.
-// The collectors usually send the same certificate, which is then verified only once.
+// addCertificate handles a certificate in an epoch without hubs.
 func (c *Collector) addCertificate(r *round, from types.Address, q *types.QC) {
-	if !slices.Contains(r.collectors, from) || r.counts[from] == maxResults {
-		return
+	if slices.Contains(r.collectors, from) && r.counts[from] < maxResults {
+		c.retainCertificate(r, from, q)
 	}
+}
+
+// retainCertificate retains a collector's certificate if it is valid, and no single retained one has all of its
+// signers. The collectors usually send the same certificate, which is then verified only once.
+func (c *Collector) retainCertificate(r *round, from types.Address, q *types.QC) {
 	r.counts[from]++
 	for _, held := range r.results {
 		if q.Signers.Within(held.Signers) {
@@ -129,24 +142,36 @@ func (c *Collector) addCertificate(r *round, from types.Address, q *types.QC) {
 			return
 		}
 	}
-	if _, err := c.cfg.Verifier.QC(q); err != nil {
-		if verify.ReasonOf(err) != verify.UnknownEpoch {
-			c.cfg.Forged(from)
-		}
-		return
+	if c.isValid(from, q) {
+		r.results[from], r.changed = q, true
 	}
-	r.results[from], r.changed = q, true
+}
+
+// isValid verifies a certificate, and reports the sender of an invalid one.
+func (c *Collector) isValid(from types.Address, q *types.QC) bool {
+	_, err := c.cfg.Verifier.QC(q)
+	if err != nil && verify.ReasonOf(err) != verify.UnknownEpoch {
+		c.cfg.Forged(from)
+	}
+	return err == nil
 }
 
 // best returns the retained certificates, most signers first, without those whose signers another one has too.
 func (r *round) best() (out []*types.QC) {
-	all := slices.SortedFunc(maps.Values(r.results), func(a, b *types.QC) int {
-		return b.Signers.Count() - a.Signers.Count()
-	})
+	all := slices.Collect(maps.Values(r.results))
+	if r.hubs != nil {
+		all = append(all, r.hubs.allFromHubs()...)
+	}
+	slices.SortFunc(all, func(a, b *types.QC) int { return b.Signers.Count() - a.Signers.Count() })
 	for _, q := range all {
-		if !slices.ContainsFunc(out, func(o *types.QC) bool { return q.Signers.Within(o.Signers) }) {
+		if !isCovered(q, out) {
 			out = append(out, q)
 		}
 	}
 	return out
+}
+
+// isCovered reports whether one of the certificates in a list has all signers of q.
+func isCovered(q *types.QC, list []*types.QC) bool {
+	return slices.ContainsFunc(list, func(o *types.QC) bool { return q.Signers.Within(o.Signers) })
 }
