@@ -3568,6 +3568,7 @@ components:
             deadline: {type: string, format: date-time}
             uri: {type: string}
             protocol: {type: integer, description: 'The protocol version that may activate after the deadline, or 0 for no change'}
+        ready: {type: integer, description: The number of operators that are known to have signed for the change that is due. It is omitted if no change is due. A leaf only counts itself.}
         hubs:
           type: object
           description: 'Omitted unless a selection of hubs is announced or has been made. Each size is the committee size at which hubs start, 0 if there is no selection, or 65535 if hubs are turned off.'

@@ -19,6 +19,7 @@ var protoUpgrade = p2p.Protocol{Name: "upgrade", MaxRequest: upgrade.RequestByte
 // joinUpgrades creates the components that take part in protocol upgrades.
 func (n *Node) joinUpgrades() {
 	n.electedGate = l1reader.NewElectedGate(n.deps.L1, n.signer, n.deps.Log)
+	every := max(n.cfg.Consensus.ViewTimeout, time.Second)
 	n.upgrade = upgrade.New(upgrade.Config{
 		Self: n.self, Version: n.deps.Version, Latest: n.deps.Start.Domain.NewestProtocol(), Signer: n.signer,
 		CheckElected: n.electedGate.Check,
@@ -27,7 +28,7 @@ func (n *Node) joinUpgrades() {
 		Ask: func(ctx context.Context, to types.Address, request []byte) ([]byte, error) {
 			return n.network.Request(ctx, to, protoUpgrade, request)
 		},
-		Every: max(n.cfg.Consensus.ViewTimeout, time.Second), Now: n.deps.Now, Log: n.deps.Log,
+		Gather: n.gatherReady(every / 2), Every: every, Now: n.deps.Now, Log: n.deps.Log,
 	})
 	n.releases = l1reader.NewReleases(n.deps.L1, n.disk, n.upgrade.NoteRelease, n.deps.Log)
 	n.network.Handle(protoUpgrade, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {

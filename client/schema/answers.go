@@ -233,6 +233,9 @@ type Upgrade struct {
 	Outdated bool           `json:"outdated"` // this node does not support a scheduled or announced version
 	Release  *Release       `json:"release"`  // the newest release that the AVS announced on L1
 	Programs []Program      `json:"programs"` // the versions that operators have reported
+	// Ready is the number of operators that are known to have signed for the change that is due. It is omitted if no
+	// change is due. A leaf only counts itself.
+	Ready int `json:"ready,omitempty"`
 	// Hubs is omitted unless a selection of hubs is announced or has been made.
 	Hubs *HubSelection `json:"hubs,omitempty"`
 }

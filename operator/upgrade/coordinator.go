@@ -3,13 +3,13 @@ package upgrade
 import (
 	"cmp"
 	"context"
-	"maps"
 	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -39,9 +39,11 @@ type Config struct {
 	Verifier   *verify.Verifier
 	Peers      func() []types.Address // Returns the connected operators.
 	Ask        func(ctx context.Context, to types.Address, request []byte) ([]byte, error)
-	Every      time.Duration // The time between two rounds of requests.
-	Now        func() time.Time
-	Log        zerolog.Logger
+	// Gather returns the verified sum of the signatures on a statement. It replaces Ask in an epoch with hubs.
+	Gather func(context.Context, types.Ready) (types.Part, error)
+	Every  time.Duration // The time between two rounds of requests.
+	Now    func() time.Time
+	Log    zerolog.Logger
 }
 
 // Peer holds the release and the highest protocol version that an operator has reported.
@@ -62,6 +64,7 @@ type Coordinator struct {
 	asked        map[types.Address]time.Time
 	collecting   types.Ready // The statement that the collected signatures sign.
 	signed       map[types.OperatorIndex]types.Signature
+	gathered     types.Part     // The result of Config.Gather, which replaces signed.
 	warned       types.Protocol // The last unsupported protocol version that was logged.
 	mayElect     bool           // The last call of Config.CheckElected succeeded.
 	outdated     *hotshot.UnsupportedProtocol
@@ -106,7 +109,7 @@ func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 		return nil, err
 	}
 	out := response{latest: c.cfg.Latest, version: c.cfg.Version}
-	if want, ok := c.wanted(); ok && want == asked {
+	if want, ok := c.Due(); ok && want == asked {
 		if sig, err := c.cfg.Signer.Sign(asked); err == nil {
 			out.ready = &sig
 		}
@@ -114,9 +117,9 @@ func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 	return out.encode(), nil
 }
 
-// wanted returns the statement of readiness for a protocol upgrade that this node signs and collects signatures for. It
-// is for protocol 3 at most, until Config.CheckElected succeeds.
-func (c *Coordinator) wanted() (types.Ready, bool) {
+// Due returns the statement of readiness for a protocol upgrade that this node signs and collects signatures for. It is
+// for protocol 3 at most, until Config.CheckElected succeeds.
+func (c *Coordinator) Due() (types.Ready, bool) {
 	c.mu.Lock()
 	mayElect := c.mayElect || c.cfg.CheckElected == nil
 	c.mu.Unlock()
@@ -129,7 +132,8 @@ func (c *Coordinator) wanted() (types.Ready, bool) {
 // checkElected calls Config.CheckElected if an upgrade depends on it.
 func (c *Coordinator) checkElected(ctx context.Context) {
 	due, _ := c.dueUpTo(c.cfg.Latest)
-	ok := due.Protocol >= types.ProtocolElected && c.cfg.CheckElected != nil && c.cfg.CheckElected(ctx) == nil
+	ok := due.Protocol >= types.ProtocolElected && due.HubsFrom == 0 && c.cfg.CheckElected != nil &&
+		c.cfg.CheckElected(ctx) == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mayElect = ok
@@ -138,6 +142,7 @@ func (c *Coordinator) checkElected(ctx context.Context) {
 // dueUpTo returns the statement of readiness for the announced protocol, or for limit if that is lower. It only returns
 // true if the announced protocol is supported, its deadline has passed, and no header has proposed the result yet.
 // A selection of hubs follows in a statement of its own, because a header may only name it once its protocol is active.
+// The limit does not apply to that statement.
 func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 	c.mu.Lock()
 	r := c.announcement
@@ -152,9 +157,9 @@ func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 	switch p, from := min(r.Protocol, limit), r.HubsFrom(); {
 	case p > agenda.After.Protocol:
 		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: p}, true
-	case p == agenda.After.Protocol && agenda.Now.Protocol >= types.ProtocolHubs && from != 0 &&
+	case r.Protocol == agenda.After.Protocol && agenda.Now.Protocol >= types.ProtocolHubs && from != 0 &&
 		from != cmp.Or(agenda.After.HubsFrom, types.NoHubs):
-		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: p, HubsFrom: from}, true
+		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: r.Protocol, HubsFrom: from}, true
 	}
 	return types.Ready{}, false
 }
@@ -165,7 +170,7 @@ func (c *Coordinator) Run(ctx context.Context, deliver func(context.Context, hot
 	defer ticker.Stop()
 	for {
 		c.checkElected(ctx)
-		want, wanted := c.wanted()
+		want, wanted := c.Due()
 		c.warn()
 		c.round(ctx, want, wanted)
 		if ready, ok := c.certificate(want); wanted && ok {
@@ -191,6 +196,11 @@ func (c *Coordinator) round(ctx context.Context, want types.Ready, wanted bool) 
 		c.startCollecting(want, com)
 	}
 	var all sync.WaitGroup
+	if wanted && committee.HubsOf(com) != nil {
+		statement := want
+		all.Go(func() { c.gather(ctx, statement) })
+		want, wanted = types.Ready{}, false // The requests below are only for the versions of the peers.
+	}
 	for _, to := range c.cfg.Peers() {
 		if c.due(to, com, wanted) {
 			all.Go(func() { c.queryPeer(ctx, to, want, com) })
@@ -199,12 +209,24 @@ func (c *Coordinator) round(ctx context.Context, want types.Ready, wanted bool) 
 	all.Wait()
 }
 
+// gather collects the signatures on a statement through the hubs.
+func (c *Coordinator) gather(ctx context.Context, want types.Ready) {
+	sum, err := c.cfg.Gather(ctx, want)
+	if err != nil {
+		c.cfg.Log.Debug().Err(err).Msg("failed to collect the signatures for an upgrade through the hubs")
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.gathered = sum
+}
+
 // startCollecting starts collecting signatures for a statement, beginning with this node's own.
 func (c *Coordinator) startCollecting(want types.Ready, com verify.Committee) {
 	c.mu.Lock()
 	fresh := c.collecting != want
 	if fresh {
-		c.collecting, c.signed = want, map[types.OperatorIndex]types.Signature{}
+		c.collecting, c.signed, c.gathered = want, map[types.OperatorIndex]types.Signature{}, types.Part{}
 	}
 	c.mu.Unlock()
 	self, member := com.Index(c.cfg.Self)
@@ -273,22 +295,14 @@ func (c *Coordinator) queryPeer(ctx context.Context, to types.Address, want type
 func (c *Coordinator) certificate(want types.Ready) (hotshot.ProtocolReady, bool) {
 	com, ok := c.cfg.Committees.Committee(want.Epoch)
 	c.mu.Lock()
-	signed := maps.Clone(c.signed)
+	signers, sigs := c.signatures()
 	ok = ok && c.collecting == want
 	c.mu.Unlock()
 	if !ok {
 		return hotshot.ProtocolReady{}, false
 	}
-	var signers types.Bitmap
-	for i := range signed {
-		signers = signers.With(i)
-	}
 	if weight, err := com.Weight(signers); err != nil || weight < verify.ReadyWeight(com) {
 		return hotshot.ProtocolReady{}, false
-	}
-	sigs := make([]types.Signature, 0, len(signed))
-	for i := range signers.All() {
-		sigs = append(sigs, signed[i])
 	}
 	sum, err := verify.BLS{}.Aggregate(sigs)
 	if err != nil {
@@ -296,4 +310,16 @@ func (c *Coordinator) certificate(want types.Ready) (hotshot.ProtocolReady, bool
 	}
 	return hotshot.ProtocolReady{Epoch: want.Epoch, Protocol: want.Protocol, HubsFrom: want.HubsFrom,
 		Cert: types.ReadyCert{Signers: signers, Sig: sum}}, true
+}
+
+// signatures returns the operators that are known to be ready, and signatures that add up to theirs. The caller must
+// hold mu.
+func (c *Coordinator) signatures() (signers types.Bitmap, sigs []types.Signature) {
+	if c.gathered.Signers != nil {
+		return c.gathered.Signers, []types.Signature{c.gathered.Sig}
+	}
+	for i, sig := range c.signed {
+		signers, sigs = signers.With(i), append(sigs, sig)
+	}
+	return signers, sigs
 }

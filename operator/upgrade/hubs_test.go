@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"context"
 	"testing"
 
 	"github.com/espresso-avs/espresso/avs/registry"
@@ -28,6 +29,7 @@ func TestCoordinatorSelectsHubsOnceTheirProtocolIsActive(t *testing.T) {
 	n.agenda.After.Protocol = 5
 	expect(types.Ready{})
 	n.agenda.Now.Protocol, n.agenda.Next.Protocol = 5, 5
+	n.nodes[0].cfg.CheckElected = func(context.Context) error { return errOffline } // It only delays a protocol.
 	expect(types.Ready{Protocol: 5, HubsFrom: 100})
 	n.selectHubs(types.NoHubs) // This cancels the selection, and there are no hubs to turn off.
 	expect(types.Ready{})
@@ -36,6 +38,9 @@ func TestCoordinatorSelectsHubsOnceTheirProtocolIsActive(t *testing.T) {
 	want := HubsStatus{Announced: types.NoHubs, Next: 100, From: n.agenda.After.Epoch}
 	if got := n.nodes[0].Status().Hubs; got != want {
 		t.Errorf("the status is %+v, want %+v", got, want)
+	}
+	if got := n.nodes[0].Status().Ready; got != 2 {
+		t.Errorf("%d operators are ready, want 2", got)
 	}
 	n.selectHubs(100)
 	expect(types.Ready{})

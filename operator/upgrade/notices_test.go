@@ -18,7 +18,7 @@ func TestProtocolAnnouncementSurvivesALaterNoticeWithoutProtocol(t *testing.T) {
 			n.nodes[0].NoteRelease(notice)
 			n.nodes[1].NoteRelease(notice)
 		}
-		if ready, ok := n.nodes[0].wanted(); !ok || ready.Protocol != 2 {
+		if ready, ok := n.nodes[0].Due(); !ok || ready.Protocol != 2 {
 			t.Errorf("%s: the upgraded node is not ready for protocol 2: %+v", name, ready)
 		}
 		if s := n.nodes[1].Status(); !s.Outdated || s.Unsupported || s.Release.Version != bugFix.Version {
@@ -33,7 +33,7 @@ func TestProtocolAnnouncementIsCanceledByNamingTheCurrentProtocol(t *testing.T) 
 		node.NoteRelease(registry.Release{Protocol: 2, L1Block: 10})
 		node.NoteRelease(registry.Release{Protocol: 1, L1Block: 20})
 	}
-	if _, ok := n.nodes[0].wanted(); ok || n.nodes[1].Status().Outdated {
+	if _, ok := n.nodes[0].Due(); ok || n.nodes[1].Status().Outdated {
 		t.Error("the canceled announcement is still in force")
 	}
 }

@@ -23,6 +23,9 @@ type Status struct {
 	// Outdated.
 	Unsupported bool
 	Hubs        HubsStatus
+	// Ready is the number of operators that are known to have signed for the change that is due. A leaf only counts
+	// itself.
+	Ready int
 }
 
 // HubsStatus describes the selection of hubs. Each size is the committee size at which hubs start. It is 0 if there is
@@ -37,6 +40,7 @@ type HubsStatus struct {
 
 // Status returns the current upgrade status. It does not access the network.
 func (c *Coordinator) Status() Status {
+	due, isDue := c.Due()
 	c.mu.Lock()
 	s := Status{
 		Latest:      c.cfg.Latest,
@@ -44,6 +48,10 @@ func (c *Coordinator) Status() Status {
 		Operators:   maps.Clone(c.peers),
 		Outdated:    c.outdated != nil || c.announcement != nil && c.announcement.Protocol > c.cfg.Latest,
 		Unsupported: c.outdated != nil,
+	}
+	if isDue && due == c.collecting {
+		signers, _ := c.signatures()
+		s.Ready = signers.Count()
 	}
 	if c.announcement != nil {
 		s.Hubs.Announced = c.announcement.HubsFrom()

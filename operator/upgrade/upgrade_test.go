@@ -90,7 +90,7 @@ func (cl *cluster) round(t *testing.T, i int) (hotshot.ProtocolReady, bool) {
 	t.Helper()
 	cl.now = cl.now.Add(time.Second)
 	cl.nodes[i].checkElected(t.Context())
-	want, _ := cl.nodes[i].wanted()
+	want, _ := cl.nodes[i].Due()
 	cl.nodes[i].round(t.Context(), want, want != types.Ready{})
 	return cl.nodes[i].certificate(want)
 }
@@ -140,7 +140,7 @@ func TestUpgradeStatusReportsOutdatedNode(t *testing.T) {
 		t.Fatalf("%+v, %+v", old, next)
 	}
 	n.now = n.now.Add(48 * time.Hour)
-	if want, ok := n.nodes[0].wanted(); ok {
+	if want, ok := n.nodes[0].Due(); ok {
 		t.Fatalf("the older program wants %+v", want)
 	}
 	n.round(t, 1)
@@ -171,11 +171,11 @@ func TestCoordinatorHoldsBackProtocol4UntilItsCheckPasses(t *testing.T) {
 			t.Fatalf("node %d certified %+v", i, ready)
 		}
 	}
-	if want, _ := n.nodes[1].wanted(); want.Protocol != 3 {
+	if want, _ := n.nodes[1].Due(); want.Protocol != 3 {
 		t.Fatalf("the blocked node is ready for protocol %d, want 3", want.Protocol)
 	}
 	n.agenda.After.Protocol = 3
-	if want, ok := n.nodes[1].wanted(); ok {
+	if want, ok := n.nodes[1].Due(); ok {
 		t.Fatalf("the blocked node is ready for %+v", want)
 	}
 	blocked = nil

@@ -701,6 +701,7 @@ export type Upgrade = {
     uri: string;
     protocol: Integer;
   };
+  ready?: Integer;
   hubs?: {
     announced_size: Integer;
     size: Integer;

@@ -153,7 +153,7 @@ func markProtocolAdvisory(services []api.Service, s upgrade.Status) {
 // upgradeStatus converts the upgrade status to its JSON form, with the operators sorted by address.
 func upgradeStatus(s upgrade.Status) schema.Upgrade {
 	out := schema.Upgrade{Protocol: s.Protocol, Speaks: s.Latest, Next: s.Next, From: s.From, Outdated: s.Outdated,
-		Programs: []schema.Program{}}
+		Programs: []schema.Program{}, Ready: s.Ready}
 	if r := s.Release; r != nil {
 		out.Release = &schema.Release{Version: r.Version, Digest: r.Digest, Deadline: r.Time().Format(time.RFC3339),
 			URI: r.URI, Protocol: r.Protocol}

@@ -5,15 +5,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/internal/gather"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -49,6 +52,8 @@ type Config struct {
 	Finalized    func() *types.L1Ref // Returns nil until a finalized L1 block is known.
 	Requester    p2p.Requester
 	Peers        func() []types.Address // Returns the connected operators.
+	Hubs         func(types.Epoch) *committee.Hubs
+	Gather       *gather.Service // Collects the signatures in an epoch with hubs.
 	Log          zerolog.Logger
 }
 
@@ -61,9 +66,9 @@ func New(cfg Config) *Service {
 // errOtherEpoch is returned if a peer requests a different epoch than this node's current one.
 var errOtherEpoch = errors.New("this node is in another epoch")
 
-// statement returns the message that authorizes restarting the L1 light client, for the epoch of the newest decided
+// Statement returns the message that authorizes restarting the L1 light client, for the epoch of the newest decided
 // block.
-func (r *Service) statement(ctx context.Context) (types.Resume, error) {
+func (r *Service) Statement(ctx context.Context) (types.Resume, error) {
 	agenda, err := hotshot.DecodeAgenda(r.cfg.Disk.Tip().Agenda)
 	if err != nil {
 		return types.Resume{}, err
@@ -111,7 +116,7 @@ func (r *Service) Serve(ctx context.Context, body []byte) ([]byte, error) {
 	if err := rd.Finish(); err != nil {
 		return nil, err
 	}
-	s, err := r.statement(ctx)
+	s, err := r.Statement(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -123,10 +128,10 @@ func (r *Service) Serve(ctx context.Context, body []byte) ([]byte, error) {
 }
 
 // Collect signs the current statement for restarting the L1 light client, requests the same signature from every
-// connected operator, and returns the signatures that it received. It does not verify them. The submitter must verify
-// them against the current stake.
+// connected operator or through the hubs, and returns the signatures that it received. It does not verify them. The
+// submitter must verify them against the current stake.
 func (r *Service) Collect(ctx context.Context) (*api.Resumption, error) {
-	s, err := r.statement(ctx)
+	s, err := r.Statement(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -138,9 +143,24 @@ func (r *Service) Collect(ctx context.Context) (*api.Resumption, error) {
 		r.cfg.Log.Warn().Err(err).Uint64("epoch", uint64(s.Epoch)).
 			Msg("failed to sign the statement that restarts the expired light client on Ethereum")
 	}
+	if r.cfg.Hubs(s.Epoch) == nil {
+		r.requestFromPeers(ctx, s.Epoch, out.Signatures)
+		return out, nil
+	}
+	gathered, err := r.cfg.Gather.Each(ctx, s, s.Epoch)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(gathered, out.Signatures)
+	out.Signatures = gathered
+	return out, nil
+}
+
+// requestFromPeers adds the signatures of the connected operators to sigs.
+func (r *Service) requestFromPeers(ctx context.Context, epoch types.Epoch, sigs map[types.Address]types.Signature) {
 	w := types.Writer{}
-	w.U64(uint64(s.Epoch))
-	var mu sync.Mutex // Guards out.Signatures.
+	w.U64(uint64(epoch))
+	var mu sync.Mutex // Guards sigs.
 	var all sync.WaitGroup
 	for _, to := range r.cfg.Peers() {
 		all.Go(func() {
@@ -152,9 +172,8 @@ func (r *Service) Collect(ctx context.Context) (*api.Resumption, error) {
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			out.Signatures[to] = types.Signature(answer)
+			sigs[to] = types.Signature(answer)
 		})
 	}
 	all.Wait()
-	return out, nil
 }
