@@ -36,7 +36,9 @@ func (c *checker) checkBandwidth(ctx context.Context, visitor *p2p.Visitor, reac
 		}
 		up, down, err = visitor.Bandwidth(ctx, peers)
 	}
-	c.reportBandwidth(up, down, err)
+	if c.reportBandwidth(up, down, err); c.hubs && !c.hasNoSocket() && err == nil {
+		c.reportHubLink(up)
+	}
 }
 
 // reportBandwidth checks that the node has the recommended uplink, or could upload a full block within half a view
@@ -62,6 +64,9 @@ func (c *checker) reportBandwidth(up, down float64, err error) {
 	case down > 0 && down < slowDownlink: // This also slows the upload, whose acknowledgments wait in the downlink.
 		c.record(check, Warning, found,
 			"the download is too slow: stop other downloads on this line, or use a faster connection")
+		return
+	case c.hubs: // No node uploads whole blocks to all others, and reportHubLink covers the upload of a hub.
+		c.ok(check, found)
 		return
 	case up < homeUplink && block > up*c.cfg.Consensus.ViewTimeout.Seconds()/2:
 		if grade = Warning; down == 0 {

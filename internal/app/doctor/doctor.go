@@ -43,7 +43,8 @@ type checker struct {
 	key         *bls.PublicKey
 	status      *enroll.Status // The status of the operator that registered key.
 	members     []committee.Member
-	sockets     []string        // The p2p address of each registered operator.
+	sockets     []string        // The p2p address of each registered operator, or "" if it has none.
+	hubs        bool            // The network has selected hubs.
 	ahead       []time.Duration // How far the local clock is ahead of each peer's.
 	internet    bool            // An Ethereum endpoint outside the local network has responded.
 	silent      bool            // An Ethereum endpoint has failed as it would if the line were down.
@@ -87,6 +88,7 @@ func (c *checker) steps() []step {
 		{"key", (*checker).checkKey, remoteTimeout, ""},
 		{"evidence", (*checker).checkEvidence, localTimeout, filepath.Dir(cmp.Or(c.cfg.EvidenceFile, c.cfg.DataDir))},
 		{"registration", (*checker).checkRegistration, remoteTimeout, ""},
+		{"role", (*checker).checkRole, remoteTimeout, ""},
 		{"peers", (*checker).checkPeers, remoteTimeout, ""},
 		{"clock", (*checker).checkClock, remoteTimeout, ""},
 		{"view timeout", (*checker).checkTiming, remoteTimeout, ""},

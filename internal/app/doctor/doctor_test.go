@@ -164,6 +164,19 @@ func take(t *testing.T, address string) {
 	t.Cleanup(func() { _ = l.Close() })
 }
 
+func TestRunVisitsPeersWithoutAListener(t *testing.T) {
+	p := newFixture(t)
+	r := p.runDoctor(t, fmt.Sprintf("bls.json, password_file: password, vault: vault}\np2p: {listen: [%q]}", p.own),
+		"stranger.json, password_file: password, vault: vault}\np2p: {listen: [], socket: none}", nil)
+	grades := map[string]doctor.Grade{}
+	for _, f := range r.Findings {
+		grades[f.Check] = f.Grade
+	}
+	if grades["peers"] != doctor.OK || grades["role"] != doctor.Fault || grades["reachable"] != "" {
+		t.Errorf("got %v", r.Findings)
+	}
+}
+
 // Each injected fault must be reported with its remedy, and no other check may report a fault.
 func TestRunReportsEachInjectedFaultWithItsRemedy(t *testing.T) {
 	p := newFixture(t)

@@ -20,7 +20,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-const maxVisits = 8
+const (
+	// maxVisits is the number of operators that are probed at once. That usually suffices.
+	maxVisits = 8
+	// maxCandidates limits the search for an operator with this machine's IP version.
+	maxCandidates = 256
+)
 
 // visit is the result of probing one other operator.
 type visit struct {
@@ -82,7 +87,8 @@ func (c *checker) reportNoPeers() {
 	c.record("peers", Fault, "the node has no peers, and no Ethereum endpoint responds", lineRemedy)
 }
 
-// hasQuorum reports whether the node is running, and connected to a quorum of the stake.
+// hasQuorum reports whether the node is running, and has the peers that its role needs. In a mesh, those are a
+// quorum of the stake.
 func (c *checker) hasQuorum(ctx context.Context) bool {
 	if c.node == nil {
 		return false
@@ -126,16 +132,16 @@ func (c *checker) identity(v *p2p.Visitor) string {
 	return id
 }
 
-// peersToVisit returns the other operators in random order.
+// peersToVisit returns a random sample of the other operators that have a socket.
 func (c *checker) peersToVisit() []p2p.Peer {
 	var out []p2p.Peer
 	for i, m := range c.members {
-		if !c.isSelf(m.Operator) {
+		if c.sockets[i] != "" && !c.isSelf(m.Operator) {
 			out = append(out, p2p.Peer{Operator: m.Operator, Socket: c.sockets[i]})
 		}
 	}
 	rand.Shuffle(len(out), func(i, j int) { out[i], out[j] = out[j], out[i] })
-	return out
+	return out[:min(len(out), maxCandidates)]
 }
 
 func (c *checker) isSelf(operator types.Address) bool {

@@ -17,7 +17,8 @@ import (
 type ownSocket struct {
 	name string // How a finding refers to it.
 	text string
-	// targets are the addresses that peers are asked to dial. There is at least one.
+	// targets are the addresses that peers are asked to dial. There is at least one, which is empty for a
+	// node without a socket.
 	targets []string
 	// setting tells the user where to correct the address.
 	setting string
@@ -28,12 +29,15 @@ type ownSocket struct {
 // findOwnSocket returns the socket that is registered on Ethereum, or else p2p.socket. Without either, it returns the
 // first listen address, for which a peer dials the IP address that this machine connects from.
 func (c *checker) findOwnSocket(ctx context.Context) ownSocket {
-	listen, socket := c.cfg.P2P.Listen[0], strings.TrimSpace(c.cfg.P2P.Socket)
+	socket := strings.TrimSpace(c.cfg.P2P.Socket)
 	switch {
+	case c.hasNoSocket():
+		return ownSocket{targets: []string{""}}
 	case c.status != nil && c.status.Socket != "":
 		return ownSocket{name: c.status.Socket, text: c.status.Socket, targets: []string{c.status.Socket},
 			setting: "register this machine's public address with `espresso operator socket`"}
 	case socket == "":
+		listen := c.cfg.P2P.Listen[0]
 		return ownSocket{name: "the port of p2p.listen (" + listen + "; p2p.socket is not set)", text: listen,
 			targets: []string{listen}, setting: "correct p2p.listen"}
 	}
@@ -74,7 +78,14 @@ func resolve(ctx context.Context, text string) (targets []string, err error) {
 // is unknown. The operators dial from outside, so the result does not depend on a router's support for hairpin NAT.
 func (c *checker) reportReachability(visits []visit, own ownSocket, want string) {
 	const check = "reachable"
-	if own.invalid != nil {
+	switch {
+	case c.hasNoSocket():
+		return
+	case len(c.cfg.P2P.Listen) == 0:
+		c.record(check, Fault, "the operator's socket is "+own.name+", but p2p.listen is empty",
+			"set p2p.listen, or remove the socket with `espresso operator socket --socket none`")
+		return
+	case own.invalid != nil:
 		c.record(check, Fault, fmt.Sprintf("p2p.socket %s leads nowhere: %v", own.name, own.invalid), own.setting)
 		return
 	}

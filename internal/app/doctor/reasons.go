@@ -35,7 +35,7 @@ func (c *checker) adviceFor(r schema.CheckReason, all []schema.CheckReason) stri
 				"doctor again"
 		}
 	}
-	if network && len(c.ahead) > 0 {
+	if network && len(c.ahead) > 0 && (c.node == nil || !hasHubs(c.node.Role)) {
 		return "this machine reaches other operators, but the node is not connected to more than two thirds of the " +
 			"stake: wait if it has just started, and otherwise ask the other operators whether they are online"
 	}

@@ -18,8 +18,8 @@ import (
 // timingPeers is the number of operators whose settings are compared.
 const timingPeers = 16
 
-// NetworkTiming queries the largest operators other than self for their consensus settings. It returns the values that
-// more than half of their stake reports. A field is zero if there is no such value.
+// NetworkTiming queries the largest operators with a socket, other than self, for their consensus settings. It returns
+// the values that more than half of their stake reports. A field is zero if there is no such value.
 func NetworkTiming(ctx context.Context, domain types.Domain, members []committee.Member, sockets []string,
 	self types.Address) (p2p.Timing, error) {
 	visitor, err := p2p.NewVisitor(nil, domain, members, time.Now)
@@ -29,7 +29,7 @@ func NetworkTiming(ctx context.Context, domain types.Domain, members []committee
 	defer func() { _ = visitor.Close() }() // It has no state to lose.
 	var largest []int
 	for i, m := range members {
-		if m.Operator != self {
+		if m.Operator != self && sockets[i] != "" {
 			largest = append(largest, i)
 		}
 	}
