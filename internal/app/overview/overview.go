@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/eth/position/nextsteps"
 	"github.com/espresso-avs/espresso/operator"
+	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
@@ -34,6 +35,7 @@ type Overview struct {
 type Node struct {
 	Running  bool                 `json:"running"`
 	Voting   bool                 `json:"voting"`
+	Role     string               `json:"role,omitempty"` // mesh, hub or leaf
 	Epoch    types.Epoch          `json:"epoch"`
 	Height   uint64               `json:"height"`
 	Problems []schema.CheckReason `json:"problems,omitempty"`
@@ -82,6 +84,7 @@ func readNode(ctx context.Context, listen string, domain types.Domain, self type
 	n := &Node{
 		Running:  true,
 		Voting:   status.Member && !slices.ContainsFunc(health.Reasons, preventsVoting),
+		Role:     status.Role,
 		Epoch:    status.Epoch,
 		Height:   status.Height,
 		Problems: health.Reasons,
@@ -95,6 +98,13 @@ func readNode(ctx context.Context, listen string, domain types.Domain, self type
 func preventsVoting(r schema.CheckReason) bool {
 	return slices.Contains([]progress.Reason{progress.Network, progress.Signing, progress.Membership, progress.Era,
 		progress.Chain}, progress.Reason(r.Reason))
+}
+
+// roleNotes holds the text that follows each role.
+var roleNotes = map[epochs.Role]string{
+	epochs.RoleMesh: ", because this epoch has no hubs",
+	epochs.RoleHub:  ", which serves leaves and stores whole payloads in this epoch",
+	epochs.RoleLeaf: ", which only connects to its hubs in this epoch",
 }
 
 // String formats the overview with one fact per line.
@@ -113,6 +123,9 @@ func (o *Overview) String() string {
 		line("node", "running, but not voting")
 	default:
 		line("node", "not running, or not responding at api.listen")
+	}
+	if o.Node != nil && o.Node.Role != "" {
+		line("role", o.Node.Role+roleNotes[epochs.Role(o.Node.Role)])
 	}
 	for _, step := range o.Next {
 		line("next", step)

@@ -28,6 +28,8 @@ func TestReadReportsTheNodeAndTheNextStep(t *testing.T) {
 	}{
 		"voting": {schema.Status{Operator: self, Member: true, Epoch: 5}, "",
 			[]string{"since epoch 5", "voting in epoch 5", "nothing to do"}},
+		"leaf": {schema.Status{Operator: self, Member: true, Epoch: 5, Role: "leaf"}, "",
+			[]string{"role         leaf, which"}},
 		"waiting": {schema.Status{Operator: self, Epoch: 4}, "membership",
 			[]string{"from epoch 5 on", "not voting", "nothing to do"}},
 		"lost record": {schema.Status{Operator: self, Member: true, Epoch: 5}, "signing",

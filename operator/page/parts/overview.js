@@ -134,7 +134,8 @@ function operatorStatus () {
     statusTitle(signing && !servicesDown().length, operatorLink(s.operator), state),
     el('p.mut.sm', s.member && o
       ? ['Last signature in a certificate: ' + ago(o.last_signed_millis), el('br'),
-          `Connected to ${num(s.peers)} of ${plural(members().length - 1, 'other operator')}`]
+          s.role === 'hub' || s.role === 'leaf' ? `A ${s.role} in this epoch, with ${plural(s.peers, 'peer')}`
+            : `Connected to ${num(s.peers)} of ${plural(members().length - 1, 'other operator')}`]
       : 'Not in the stake table of this epoch')]
 }
 
