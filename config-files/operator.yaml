@@ -68,6 +68,7 @@ p2p:
   # (docs/operators/node.md).
   port_mapping: false
   # The public address with which `espresso operator register` joins. `espresso operator socket` changes it later.
+  # On a network with hubs, "none" registers no socket.
   # socket: node.example.org:9470
 
 # The URLs of Cocoa relays, in order of preference (docs/services/cocoa.md). They save upload bandwidth when this node

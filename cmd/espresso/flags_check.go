@@ -10,6 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
 
@@ -109,7 +110,9 @@ func textCheckOf(f cli.Flag) textCheck {
 		})
 	case kind == "RIGHT": // A name, or ADDRESS:SELECTOR.
 		return trimmed(func(text string) error { return parse.Checksum(strings.Split(text, ":")[0]) })
-	case kind == "HOST:PORT" && (name == "socket" || name == "p2p-listen"):
+	case kind == "HOST:PORT" && name == "socket":
+		return trimmed(checkSocketSyntax)
+	case kind == "HOST:PORT" && name == "p2p-listen":
 		return trimmed(parse.Socket)
 	case kind == "HOST:PORT":
 		return trimmed(parse.HostPort)
@@ -117,6 +120,13 @@ func textCheckOf(f cli.Flag) textCheck {
 		return trimmed(parse.PublicURI)
 	}
 	return nil
+}
+
+func checkSocketSyntax(text string) error {
+	if text == enroll.NoSocket {
+		return nil
+	}
+	return parse.Socket(text)
 }
 
 func errorOf[T any](_ T, err error) error { return err }

@@ -62,7 +62,7 @@ func changeCommands() []*cli.Command {
 				"The new key needs its own "+
 				"slashing protection database. Keep the old database until the delay has passed.\n\n"+attesterWarning,
 			rotateKey, blsFlag(), blsPasswordFlag(), proofFlag(), &cli.StringFlag{Name: "socket", Required: true,
-				Usage: "`HOST:PORT` or TCP multiaddr at which peers reach the node with the new key"}),
+				Usage: "`HOST:PORT` or TCP multiaddr at which peers reach the node with the new key, or \"none\""}),
 	}
 }
 
@@ -149,7 +149,9 @@ func changeSocket(c *cli.Context) error {
 	}
 	return runOperatorAction(c, (*enroll.Operator).Update, "nothing to do: this socket is already registered",
 		func(e *operatorSession) error {
-			e.cfg.Socket = strings.TrimSpace(c.String("socket"))
+			if e.cfg.Socket = strings.TrimSpace(c.String("socket")); e.cfg.Socket == enroll.NoSocket {
+				return e.checkChosenSocket(c)
+			}
 			return nil
 		})
 }

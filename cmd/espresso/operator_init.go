@@ -28,6 +28,8 @@ and repeats a question if the answer is not valid.
   espresso operator init --deployment deployment.json --l1-rpc http://127.0.0.1:8545 \
       --socket node.example.org:9470 --operator 0x…
 
+On a network with hubs, --socket none sets up a node that needs no open port.
+
 It also writes proof.json, with which "espresso operator register --proof" registers the key from a
 different machine. If the Ethereum key is on this machine, pass --ecdsa-keystore instead of --operator.
 

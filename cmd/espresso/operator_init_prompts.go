@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/internal/configfile/parse"
 )
@@ -18,27 +19,56 @@ import (
 type initQuestion struct {
 	flag, label string
 	check       textCheck
+	hint        func() string // If it is not nil, it returns text to print before the question.
 }
 
 // initQuestions returns the questions in order. A check may rely on the answers before it.
 func initQuestions(c *cli.Context) []initQuestion {
 	questions := []initQuestion{
-		{"deployment", "Path of the network's deployment file", func(text string) (string, error) {
+		{flag: "deployment", label: "Path of the network's deployment file", check: func(text string) (string, error) {
 			path, err := parse.Path(text)
 			if err == nil {
 				_, err = deploy.Load(path)
 			}
 			return path, err
 		}},
-		{"rpc", "Ethereum JSON-RPC URLs, separated by commas", trimmed(func(text string) error {
+		{flag: "rpc", label: "Ethereum JSON-RPC URLs, separated by commas", check: trimmed(func(text string) error {
 			return onboard.CheckEndpoints(c.Context, c.Path("deployment"), strings.Split(text, ","))
 		})},
-		{"socket", "Public HOST:PORT of this machine, such as node.example.org:9470", trimmed(onboard.CheckSocket)},
-		{"operator", "Address of the operator's Ethereum account", trimmed(onboard.CheckOperator)},
+		socketQuestion(c),
+		{flag: "operator", label: "Address of the operator's Ethereum account", check: trimmed(onboard.CheckOperator)},
 	}
 	return slices.DeleteFunc(questions, func(q initQuestion) bool {
 		return q.flag == "operator" && c.IsSet("ecdsa-keystore")
 	})
+}
+
+// socketQuestion returns the question for the socket. It offers the answer "none" if the network allows that.
+func socketQuestion(c *cli.Context) initQuestion {
+	checkNone := func() error {
+		d, err := deploy.Load(c.Path("deployment"))
+		if err != nil {
+			return err
+		}
+		return onboard.CheckNoSocket(c.Context, d, c.StringSlice("rpc"))
+	}
+	return initQuestion{
+		flag:  "socket",
+		label: "Public HOST:PORT of this machine, such as node.example.org:9470",
+		check: trimmed(func(text string) error {
+			if text == enroll.NoSocket {
+				return checkNone()
+			}
+			return onboard.CheckSocket(text)
+		}),
+		hint: func() string {
+			if checkNone() != nil {
+				return ""
+			}
+			return "This network has selected hubs. Answer \"none\" to run without an open port. With an address, " +
+				"the node\ncan be drawn as a hub, which needs more bandwidth (docs/operators/requirements.md).\n"
+		},
+	}
 }
 
 // promptForMissingFlags sets the required flags that are missing to answers from the terminal. It returns an error if
@@ -82,6 +112,9 @@ func (q initQuestion) checkFlag(c *cli.Context) error {
 
 // prompt repeats the question until the answer is valid, the input ends or the command is interrupted.
 func (q initQuestion) prompt(c *cli.Context, terminal *bufio.Reader) error {
+	if q.hint != nil {
+		note(c, "%s", q.hint())
+	}
 	for {
 		note(c, "%s: ", q.label)
 		line, err := readInitAnswer(c, terminal)

@@ -49,7 +49,8 @@ machine, pass the node's proof.json instead of the BLS key:
   espresso operator register --magnitude 1 --deposit 40 --proof proof.json \
       --ecdsa-keystore keys/ethereum.json --deployment deployment.json --l1-rpc https://…`
 
-const socketUsage = "`HOST:PORT` at which peers reach the node, or a TCP multiaddr with an optional /p2p/<id>"
+const socketUsage = "`HOST:PORT` at which peers reach the node, or a TCP multiaddr with an optional /p2p/<id>; " +
+	"\"none\" if the node accepts no connections, which requires a network with hubs"
 
 // registerCommands returns the operator commands that read or change the operator's state on Ethereum.
 func registerCommands() []*cli.Command {

@@ -10,7 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/internal/configfile/parse"
+	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
@@ -75,7 +75,23 @@ func (e *operatorSession) identity(c *cli.Context) error {
 		}
 	}
 	e.cfg.Socket, e.cfg.ReplaceKey = strings.TrimSpace(c.String("socket")), c.Bool("replace-key")
-	return checkSocket(c)
+	return e.checkChosenSocket(c)
+}
+
+// checkChosenSocket checks --socket. The value "none" requires a network with hubs, unless a member already has it.
+func (e *operatorSession) checkChosenSocket(c *cli.Context) error {
+	if e.cfg.Socket != enroll.NoSocket {
+		return checkSocket(c)
+	}
+	p, err := e.position(c.Context)
+	if err != nil || p.Sets[0].Member && p.Socket == enroll.NoSocket {
+		return err
+	}
+	if err := onboard.CheckNoSocket(c.Context, e.cfg.Deployment, c.StringSlice("rpc")); err != nil {
+		return fmt.Errorf("--socket none: %w", err)
+	}
+	note(c, "the operator will have no socket, so its node needs no open port and is never a hub\n")
+	return nil
 }
 
 // configuredSocket returns the socket in operator.yaml, or "" if that file is for a different operator. It returns an
@@ -135,15 +151,18 @@ func (e *operatorSession) defaultSocket(c *cli.Context, saved string) error {
 	if saved == "" {
 		return errors.New("--socket is required to join operator set 0")
 	}
-	if err := parse.Socket(saved); err != nil && !p.Sets[0].Member {
+	if err := checkSocketSyntax(saved); err != nil && !p.Sets[0].Member {
 		return fmt.Errorf("the saved socket is not valid, so pass --socket: %w", err)
 	}
 	return c.Set("socket", saved)
 }
 
 // checkSocket rejects a --socket that peers cannot dial, because an unreachable operator counts toward the total stake
-// without helping to reach a quorum. It warns about loopback and private addresses.
+// without helping to reach a quorum. It warns about loopback and private addresses. It accepts "none".
 func checkSocket(c *cli.Context) error {
+	if strings.TrimSpace(c.String("socket")) == enroll.NoSocket {
+		return nil
+	}
 	socket, err := p2p.ParseSocket(c.String("socket"))
 	if err == nil {
 		err = socket.Dialable()

@@ -14,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"gopkg.in/yaml.v3"
 
+	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/configfile/parse"
@@ -38,16 +39,32 @@ func (o Options) config() (c operator.Config, err error) {
 			return c, fmt.Errorf("invalid URL of the beacon node: %w", err)
 		}
 	}
-	socket, err := parseSocket(c.P2P.Socket)
-	if err != nil {
+	if c.P2P.Listen, err = listenAddresses(c.P2P.Socket, o.P2PListen); err != nil {
 		return c, err
 	}
-	listen, err := p2p.ParseSocket(cmp.Or(o.P2PListen, listenAddress(socket)))
-	c.P2P.Listen = []string{listen.String()}
-	return c, errors.Join(err, c.Validate())
+	return c, c.Validate()
 }
 
-// CheckSocket returns an error if Init would reject the socket.
+// listenAddresses returns the value of p2p.listen. Unless the user has chosen one, it follows from the socket.
+func listenAddresses(socket, chosen string) ([]string, error) {
+	if socket != enroll.NoSocket {
+		public, err := parseSocket(socket)
+		if err != nil {
+			return nil, err
+		}
+		chosen = cmp.Or(chosen, listenAddress(public))
+	}
+	if chosen == "" {
+		return nil, nil
+	}
+	listen, err := p2p.ParseSocket(chosen)
+	if err != nil {
+		return nil, err
+	}
+	return []string{listen.String()}, nil
+}
+
+// CheckSocket returns an error if Init would reject the address as a socket.
 func CheckSocket(text string) error {
 	_, err := parseSocket(text)
 	return err

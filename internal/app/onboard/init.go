@@ -4,6 +4,7 @@ package onboard
 import (
 	"context"
 
+	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -14,7 +15,7 @@ type Options struct {
 	Layout     Layout
 	Deployment string // The path of the network's deployment file.
 	L1RPC      []string
-	Socket     string           // The address at which other operators reach the node.
+	Socket     string           // The address at which other operators reach the node, or enroll.NoSocket.
 	Account    operator.Account // It needs an address or a keystore.
 
 	// The remaining settings are optional.
@@ -53,6 +54,11 @@ func Init(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	defer n.client.Close()
+	if cfg.P2P.Socket == enroll.NoSocket {
+		if err := CheckNoSocket(ctx, n.deployment, o.L1RPC); err != nil {
+			return nil, err
+		}
+	}
 	l := o.Layout
 	lock, err := l.lock()
 	if err != nil {
