@@ -93,6 +93,10 @@ front_run: false
 # payload_bytes with 64 KiB, and min_block_interval with 250ms.
 flood: false
 
+# Select hubs, and register half of the operators without a socket (docs/start/devnet.md). This raises operators to at
+# least 8, and shortens an epoch to 16 blocks, or to 256 under load. Hubs are not released.
+hubs: false
+
 # Start a second EVM chain with a light client, a checkpoint fund and an aggregator, and verify a namespace proof on it.
 # Without load, this shortens an epoch to 16 blocks.
 second_chain: false

@@ -71,6 +71,9 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.PathFlag{Name: "until-file", Usage: "Stop as soon as `FILE` exists, and verify the run"},
 		&cli.StringFlag{Name: "data-dir", Usage: "Store all files in `DIR`, and resume the network in it"},
 		&cli.BoolFlag{Name: "processes", Usage: "Run each service in a separate process"},
+		&cli.BoolFlag{Name: "hubs",
+			Usage: "Select hubs, run half of the operators as leaves without an open port, and print the roles in " +
+				"each epoch; the default is then 8 operators (hubs are not released)"},
 		&cli.BoolFlag{Name: "cocoa", Usage: "Run a Cocoa relay, which distributes large payloads"},
 		&cli.StringFlag{Name: "builder", Usage: "Let the operators use the block builder that you run at `URL`"},
 		&cli.Uint64Flag{Name: "data-price", Usage: "Price that the operators charge builders for each KiB, in `GWEI`"},
@@ -163,6 +166,9 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	if cfg.UpgradeFrom != "" || c.IsSet("upgrade-from") {
 		cfg.PrepareUpgrade()
 	}
+	if cfg.Hubs || c.Bool("hubs") {
+		cfg.PrepareHubs()
+	}
 	applyDevnetFlags(c, &cfg)
 	return cfg, errors.Join(cfg.Validate(), cfg.CheckMachine(runtime.NumCPU()))
 }
@@ -188,6 +194,7 @@ func applyDevnetFlags(c *cli.Context, cfg *devnet.Config) {
 	set("until-file", func() { cfg.UntilFile = c.Path("until-file") })
 	set("data-dir", func() { cfg.DataDir = c.String("data-dir") })
 	set("processes", func() { cfg.Processes = c.Bool("processes") })
+	set("hubs", func() { cfg.Hubs = c.Bool("hubs") })
 	set("cocoa", func() { cfg.Cocoa = c.Bool("cocoa") })
 	set("builder", func() { cfg.Builder = c.String("builder") })
 	set("data-price", func() { cfg.DataPrice = c.Uint64("data-price") })

@@ -42,6 +42,7 @@ type Config struct {
 	FairOrder  bool          `yaml:"fair_order"`
 	FrontRun   bool          `yaml:"front_run"`
 	Flood      bool          `yaml:"flood"`
+	Hubs       bool          `yaml:"hubs"`
 	Signers    bool          `yaml:"signers"`
 	KillEvery  time.Duration `yaml:"kill_every"`
 	DoubleSign bool          `yaml:"double_sign"`
@@ -77,6 +78,8 @@ type Config struct {
 	DemoAttesters bool `yaml:"-"`
 	// BeaconSteps replaces beaconSteps unless it is 0. It saves CPU time in tests, whose epochs are very short.
 	BeaconSteps uint64 `yaml:"-"`
+	// Seed selects the accounts, and therefore their order in the stake table. Tests use it to vary the network.
+	Seed string `yaml:"-"`
 	// RollupPort is the rollup node's port, if that is free. Only ChoosePorts sets it, so that the devnets of parallel
 	// tests do not compete for one port.
 	RollupPort int `yaml:"-"`
@@ -186,11 +189,11 @@ func (c *Config) params() types.Params {
 	switch {
 	case c.Epoch > 0:
 		p.EpochBlocks = c.Epoch
-	case c.Churn && c.Load > 0, c.UpgradeFrom != "", (c.Encrypted || c.FrontRun) && c.Load > 0:
+	case (c.Churn || c.Hubs) && c.Load > 0, c.UpgradeFrom != "", (c.Encrypted || c.FrontRun) && c.Load > 0:
 		p.EpochBlocks = churnLoadedEpoch
 	case c.Encrypted || c.FrontRun:
 		p.EpochBlocks = encryptedEpoch
-	case c.Churn:
+	case c.Churn || c.Hubs:
 		p.EpochBlocks = churnIdleEpoch
 	case c.SecondChain && c.Load == 0:
 		p.EpochBlocks = secondChainEpoch

@@ -18,6 +18,24 @@ func TestSampleConfigHasTheDefaults(t *testing.T) {
 	}
 }
 
+func TestValidateRejectsWhatHubsDoNotSupport(t *testing.T) {
+	for want, change := range map[string]func(*Config){
+		"--encrypted or --front-run, because": func(c *Config) { c.Rollup, c.Encrypted = true, true },
+		"--fair-order, because":               func(c *Config) { c.Rollup, c.FairOrder = true, true },
+		"--market, because":                   func(c *Config) { c.Market = true },
+		"has no DA committee":                 func(c *Config) { c.Processes, c.For, c.Kill = true, 1, killCommittee },
+	} {
+		cfg := DefaultConfig()
+		if change(&cfg); cfg.Validate() != nil {
+			t.Fatal(cfg.Validate())
+		}
+		cfg.Hubs = true
+		if err := cfg.Validate(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
 func TestChoosePortsRejectsPortsInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

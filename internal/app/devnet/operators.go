@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/internal/atomicfile"
@@ -100,9 +101,13 @@ func (d *Network) sockets() ([]string, error) {
 		if err := json.Unmarshal(raw, &out); err != nil {
 			return nil, fmt.Errorf("read %s: %w", file, err)
 		}
-		return out, nil
+		return out, d.cfg.checkStoredSockets(d.dir, out)
 	}
-	for range d.cfg.operatorDirs() {
+	for i := range d.cfg.operatorDirs() {
+		if !d.cfg.hasSocket(i) {
+			out = append(out, enroll.NoSocket)
+			continue
+		}
 		a, err := p2p.Loopback()
 		if err != nil {
 			return nil, err
@@ -166,7 +171,7 @@ func (o *Operator) configure(d *Network, api string) error {
 		}
 		c.Key, c.Signer = operator.KeyFiles{}, files
 	}
-	c.P2P.Listen, c.P2P.Refresh = []string{o.socket}, max(d.cfg.BlockTime, 500*time.Millisecond)
+	c.P2P.Listen, c.P2P.Refresh = o.listen(), max(d.cfg.BlockTime, 500*time.Millisecond)
 	c.API.Listen, c.API.RatePerSec, c.API.Burst = api, 20_000, 40_000 // all requests come from one IP address
 	c.API.EigenServices = "object"
 	c.Consensus = operator.Timing{ViewTimeout: d.cfg.Timeout, MinBlockInterval: d.cfg.Interval,
@@ -198,6 +203,14 @@ func (o *Operator) configure(d *Network, api string) error {
 	var err error
 	o.cfg, err = operator.LoadConfig(file)
 	return err
+}
+
+// listen returns the addresses on which the operator accepts peers.
+func (o *Operator) listen() []string {
+	if o.socket == enroll.NoSocket {
+		return nil
+	}
+	return []string{o.socket}
 }
 
 // stakeOf returns operator i's stake weight, in wei. The stakes differ, so that the devnet exercises weighted voting.

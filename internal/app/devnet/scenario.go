@@ -40,6 +40,7 @@ type step func(*session, context.Context) error
 // scenarios lists all scenarios, in the order in which their steps run.
 var scenarios = []*scenario{
 	&forkScenario,
+	&hubsScenario,
 	&doubleSignScenario,
 	&upgradeScenario,
 	&builderScenario,

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/espresso-avs/espresso/core/types"
 )
 
 // session is one run of the selected scenarios on a network.
@@ -17,6 +19,7 @@ type session struct {
 	load      *load
 	joined    chan struct{} // closed when the operator that joins with --churn is ready to vote
 	ending    chan struct{} // closed when the run has reached its end
+	hubsSince types.Epoch   // the first epoch with hubs in this run
 }
 
 // runScenarios waits for the first block, and then runs the selected scenarios.

@@ -120,7 +120,7 @@ func setUp(
 	var err error
 	d.l1, err = devl1.Start(ctx, devl1.Config{BlockTime: cfg.BlockTime, Finality: cfg.Finality, Fast: true,
 		Port: uint16(cfg.L1Port), Amsterdam: cfg.Amsterdam, SlotSeconds: cfg.slotSeconds(), Prune: cfg.L1Prune,
-		DataDir: filepath.Join(dir, "l1"), Age: cfg.l1Age(),
+		DataDir: filepath.Join(dir, "l1"), Age: cfg.l1Age(), Seed: cfg.Seed,
 		Accounts: accountOperators + cfg.operatorDirs() + 1}) // the last account is the builder's
 	if err != nil {
 		return d, err
@@ -141,6 +141,9 @@ func setUp(
 		return d, err
 	}
 	if err := errors.Join(d.writeSpareKeys(), d.writeSpareDeposit(ctx)); err != nil {
+		return d, err
+	}
+	if err := d.selectHubs(ctx); err != nil {
 		return d, err
 	}
 	if err := d.enroll(ctx); err != nil {

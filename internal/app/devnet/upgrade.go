@@ -187,6 +187,11 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 
 // announceProtocol announces this release with a protocol version that may activate immediately.
 func (d *Network) announceProtocol(ctx context.Context, p types.Protocol) error {
+	return d.announce(ctx, p, 0)
+}
+
+// announce is like announceProtocol, and also selects hubs for committees of at least hubsFrom, unless that is 0.
+func (d *Network) announce(ctx context.Context, p types.Protocol, hubsFrom uint16) error {
 	avs, err := bindings.NewEspressoAVS(d.deployment.EspressoAVS, d.l1.Client())
 	if err != nil {
 		return err
@@ -196,7 +201,7 @@ func (d *Network) announceProtocol(ctx context.Context, p types.Protocol) error 
 		return err
 	}
 	signer.Context = ctx
-	announced := registry.VersionWith(daemon.Version(), p)
+	announced := registry.VersionWithHubs(daemon.Version(), p, hubsFrom)
 	tx, err := avs.AnnounceRelease(signer, announced, types.Keccak([]byte(announced)), uint64(time.Now().Unix()), "")
 	if err != nil {
 		return fmt.Errorf("announce the release: %w", err)
