@@ -98,3 +98,20 @@ func (w *wan) checkHoldsNoPayload(node *inspect.Node) {
 		}
 	}
 }
+
+// A leaf sells a rate, and every node is flooded with free data.
+func TestWideAreaReservationAtALeafSurvivesAFlood(t *testing.T) {
+	testsize.FullOnly(t)
+	t.Parallel()
+	runWAN(t, "n=8,hubs=1,closed=3,epoch=24,mbit=10,reservations.network_mbit=10,"+wanSelling,
+		func(t *testing.T, w *wan) {
+			time.Sleep(time.Second)
+			tenant, results := w.openAPIs().newTenant(1, 12, 7), &tenantResults{}
+			w.floodNodes(3000, 16384, 4, false)
+			time.Sleep(3 * time.Second)
+			w.runTenant(tenant, 10*time.Second, results)
+			if t.Log(results); !results.meets(6) {
+				t.Error("want every reserved transaction to be final within 6 s")
+			}
+		})
+}
