@@ -99,7 +99,7 @@ func (n Node) Final(ctx context.Context, height types.Height) (*Proof, error) {
 
 // Resumption requests GET /v0/checkpoint/resume.
 func (n Node) Resumption(ctx context.Context) (types.Resume, map[types.Address]types.Signature, error) {
-	body, err := n.Get(ctx, "/v0/checkpoint/resume", operatorapi.MaxCheckpoint)
+	body, err := n.Get(ctx, "/v0/checkpoint/resume", operatorapi.MaxTable) // It has one signature per operator.
 	if err != nil {
 		return types.Resume{}, nil, err
 	}

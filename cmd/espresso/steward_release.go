@@ -18,6 +18,7 @@ import (
 )
 
 const hubsWarning = `warning: encryption, fair ordering, blobs and preconfirmations do not work in an epoch with hubs
+warning: builders do not work either, and preconfers can lose the covers of promises that are pending when hubs start
 warning: any operator that has registered a socket may become a hub, and then needs more bandwidth and storage
 `
 

@@ -18,13 +18,15 @@ const (
 	// connectLead is the number of blocks before an epoch's end at which a node connects for the next epoch. That is
 	// about half a minute in a large network. It is counted in blocks, so that both ends of a connection agree.
 	connectLead = 64
-	// dropDelay is the number of an epoch's blocks after which a node drops the connections of the previous epoch.
-	dropDelay = 4
 	// maxBystanders is the most operators outside a mesh that a node still keeps connected. Bystanders are registered
 	// or former operators. If there are more, all of them become guests.
 	maxBystanders = 256
 	topologyPoll  = 250 * time.Millisecond
 )
+
+// dropDelay returns the number of an epoch's blocks after which a node drops the connections of the previous epoch.
+// The full certificate of that epoch's root is still being collected over them, which takes several view timeouts.
+func dropDelay(epochBlocks uint64) types.Height { return types.Height(min(connectLead, max(4, epochBlocks/6))) }
 
 // activeTables returns the committees whose connections this node needs now, in order of their epochs. It returns none
 // before the genesis block is stored.
@@ -34,7 +36,7 @@ func (e *Epochs) activeTables() (tables []*committee.Committee) {
 		return nil
 	}
 	epoch := e.params.EpochOf(tip.Height)
-	if epoch > 0 && tip.Height < e.params.First(epoch)+dropDelay {
+	if epoch > 0 && tip.Height < e.params.First(epoch)+dropDelay(e.params.EpochBlocks) {
 		if previous, ok := e.tables.Table(epoch - 1); ok {
 			tables = append(tables, previous)
 		}

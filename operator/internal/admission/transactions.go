@@ -136,6 +136,9 @@ func ciphertextError(err error) error {
 	if errors.Is(err, decryption.ErrBacklog) {
 		return api.Overloaded("Slow down and retry, or use another node.", "%v", err)
 	}
+	if errors.Is(err, decryption.ErrHubs) {
+		return api.BadRequest("See docs/internals/hubs.md for the features that are off.", "%v", err)
+	}
 	return api.BadRequest("Encrypt the transaction again for this network and namespace (docs/rollups/encryption.md).",
 		"%v", err)
 }
