@@ -43,8 +43,9 @@ type forks struct {
 
 func newForks(cfg *Config, genesis types.Hash, tip *Decided) forks {
 	if tip == nil {
+		first := FirstAgenda(cfg.Genesis, max(cfg.Protocol, types.ProtocolBase))
 		tip = &Decided{Block: cfg.Genesis, Hash: genesis, Tree: types.EmptyTree().Append(genesis),
-			Agenda: FirstAgenda(cfg.Genesis, max(cfg.Protocol, types.ProtocolBase)).WithHubs(cfg.HubsFrom, cfg.Dialable)}
+			Agenda: first.WithHubs(cfg.HubsFrom, cfg.Dialable)}
 	}
 	n := &blockNode{block: tip.Block, hash: tip.Hash, tree: tip.Tree, agenda: tip.Agenda, finalHeight: tip.Block.Height}
 	return forks{

@@ -35,7 +35,7 @@ func (c *check) block(b *types.Block) error {
 	if err := c.justify(b); err != nil {
 		return err
 	}
-	if b.Padded() != (com.Protocol() >= types.ProtocolPadded) {
+	if b.Padded() != (com.Protocol() >= types.ProtocolPadded) || b.WithHubs() && !b.Padded() {
 		return rejectf(HeaderFields, "flags %d do not match protocol %d", b.Header.Flags, com.Protocol())
 	}
 	if err := c.header(b); err != nil {

@@ -98,7 +98,7 @@ func (s *signedFrames) get(block types.Hash) []byte {
 // frame.
 func (ex *executor) relay(r hotshot.Relay) job {
 	b := r.Proposal.Block
-	if b.WithHubs() {
+	if ex.tables.Hubs(b.Slot.Epoch) != nil { // The block's own flag may be false, if it is another leader's.
 		return ex.proposeToHubs(r)
 	}
 	if frame := ex.ingress.signed.get(b.Hash()); frame != nil {
