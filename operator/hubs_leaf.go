@@ -47,7 +47,9 @@ func (n *Node) openViaHubs() error {
 		Spread:    int(n.self[len(n.self)-1]),
 		Now:       n.deps.Now,
 	})
-	n.viaHubs.Handle(n.network)
+	if n.deps.Start.allowsHubs() {
+		n.viaHubs.Handle(n.network)
+	}
 	return nil
 }
 

@@ -70,6 +70,10 @@ func (n *Node) openTables() (err error) {
 
 // openNetwork starts listening for other operators. No peer is served before Run.
 func (n *Node) openNetwork() error {
+	if len(n.cfg.P2P.Listen) == 0 && !n.deps.Start.allowsHubs() {
+		return errors.New("p2p.listen: give at least one multiaddr such as /ip4/0.0.0.0/tcp/9470, because this " +
+			"network cannot have hubs")
+	}
 	identity, err := p2p.LoadIdentity(filepath.Join(n.cfg.DataDir, "identity"))
 	if err != nil {
 		return err
@@ -141,7 +145,9 @@ func (n *Node) openData() (err error) {
 	n.network.Handle(protoRanges, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.data.ServeRange(ctx, b)
 	})
-	n.serveHubData()
+	if n.deps.Start.allowsHubs() {
+		n.serveHubData()
+	}
 	return n.openPayloadReader()
 }
 
@@ -157,6 +163,7 @@ func (n *Node) openEpochs() (err error) {
 		Disk: n.disk, Data: n.data, Relays: n.relays, Network: n.network, Admitted: n.admitted,
 		Peers: n.connectedPeers, Verifier: n.verifier, Sign: n.signer.Sign, Dir: n.cfg.DataDir,
 		Retry: n.cfg.Consensus.ViewTimeout, Refresh: n.cfg.P2P.Refresh, Now: n.deps.Now, Log: n.deps.Log,
+		MeshOnly: !start.allowsHubs(),
 	})
 	return err
 }

@@ -18,12 +18,15 @@ type Start struct {
 	Sockets []string               // The sockets of the operators in those tables.
 	// Protocol is the protocol version of epochs 0 and 1. Zero means types.ProtocolBase.
 	Protocol types.Protocol
-	// HubsFrom is the committee size at which hubs start, if Tables already have committee.Terms.Dialable. Only tests set
-	// it. A deployed network starts without hubs, and selects them with a header.
+	// HubsFrom is the committee size at which hubs start, if Tables already have committee.Terms.Dialable. Only tests
+	// set it. A deployed network starts without hubs, and selects them with a header.
 	HubsFrom uint16
 }
 
 func (s *Start) protocol() types.Protocol { return max(s.Protocol, types.ProtocolBase) }
+
+// allowsHubs reports whether this release lets the network select hubs.
+func (s *Start) allowsHubs() bool { return s.Domain.NewestProtocol() >= types.ProtocolHubs }
 
 // firstSchedule returns the epoch schedule at block 0.
 func (s *Start) firstSchedule() hotshot.Agenda {

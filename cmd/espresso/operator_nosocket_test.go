@@ -8,6 +8,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/devl1"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -31,16 +32,7 @@ func TestOperatorNeedsNoSocketOnlyWhileHubsAreSelected(t *testing.T) {
 	l1 := s.chainFor("eth.json")
 	d, err := deploy.Load(s.path("deployment.json"))
 	check(err)
-	selectHubs := func(from uint16) {
-		avs, err := bindings.NewEspressoAVS(d.EspressoAVS, l1.Client())
-		check(err)
-		tx, err := avs.AnnounceRelease(signerOf(t, l1, 0), registry.VersionWithHubs("v9", types.ProtocolHubs, from),
-			types.Hash{1}, 1<<32, "")
-		check(err)
-		_, err = bind.WaitMined(t.Context(), l1.Client(), tx)
-		check(err)
-		check(l1.Mine(int(l1.Finality()) + 1))
-	}
+	selectHubs := func(from uint16) { announceHubs(t, l1, d, from) }
 	const cause = "has not selected hubs"
 	flags := "--view-timeout 2s --l1-delay 1s --dir " + s.path("node") + " --deployment " + s.path("deployment.json") +
 		" --rpc " + l1.HTTP() + " --ecdsa-keystore " + s.path("eth.json") + " --ecdsa-password-file " +
@@ -74,21 +66,43 @@ func TestOperatorNeedsNoSocketOnlyWhileHubsAreSelected(t *testing.T) {
 	if got := decode[enroll.Status](t, s.must("operator status --json"+on)); !got.Member || got.Socket != "none" {
 		t.Fatalf("the status is %+v", got)
 	}
-	expectRole := func(want doctor.Grade) {
-		t.Helper()
-		report := doctor.Run(t.Context(), doctor.Options{Config: files.Config, Machine: doctor.ThisMachine()})
-		if !slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool {
-			return f.Check == "role" && f.Grade == want
-		}) {
-			t.Errorf("the role is not graded %s: %v", want, report.Findings)
-		}
-	}
-	expectRole(doctor.OK)
+	expectRole(t, files.Config, doctor.OK)
 	selectHubs(types.NoHubs)
-	expectRole(doctor.Fault)
+	expectRole(t, files.Config, doctor.Fault)
 	s.prints("operator register"+on, "nothing to do")
 	s.must("operator socket --socket 127.0.0.1:9470 --broadcast" + on)
 	s.refused("operator socket --socket none"+on, cause)
 	selectHubs(100)
 	s.prints("operator socket --socket none"+on, `to "none"`)
+}
+
+// expectRole checks the grade of the doctor's finding about the node's role.
+func expectRole(t *testing.T, config string, want doctor.Grade) {
+	t.Helper()
+	report := doctor.Run(t.Context(), doctor.Options{Config: config, Machine: doctor.ThisMachine()})
+	if !slices.ContainsFunc(report.Findings, func(f doctor.Finding) bool {
+		return f.Check == "role" && f.Grade == want
+	}) {
+		t.Errorf("the role is not graded %s: %v", want, report.Findings)
+	}
+}
+
+// announceHubs selects hubs as the AVS admin, and finalizes that notice.
+func announceHubs(t *testing.T, l1 *devl1.L1, d *deploy.Deployment, from uint16) {
+	t.Helper()
+	avs, err := bindings.NewEspressoAVS(d.EspressoAVS, l1.Client())
+	if err != nil {
+		t.Fatal(err)
+	}
+	tx, err := avs.AnnounceRelease(signerOf(t, l1, 0), registry.VersionWithHubs("v9", types.ProtocolHubs, from),
+		types.Hash{1}, 1<<32, "")
+	if err == nil {
+		_, err = bind.WaitMined(t.Context(), l1.Client(), tx)
+	}
+	if err == nil {
+		err = l1.Mine(int(l1.Finality()) + 1)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }

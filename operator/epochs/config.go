@@ -51,6 +51,9 @@ type Config struct {
 	Refresh   time.Duration // How often the operator set is read from L1.
 	Now       func() time.Time
 	Log       zerolog.Logger
+	// MeshOnly is set if the network cannot select hubs. The node then connects to all operators, however many there
+	// are, because its checks at startup need a quorum.
+	MeshOnly bool
 }
 
 // New loads the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
@@ -63,7 +66,7 @@ func New(cfg Config) (*Epochs, error) {
 		peerManager: newPeerManager(cfg.Tables, cfg.Admitted, cfg.Network, cfg.L1, cfg.Refresh, cfg.Log),
 		log:         cfg.Log, now: cfg.Now,
 	}
-	e.peerManager.active = e.activeTables
+	e.peerManager.active, e.peerManager.meshOnly = e.activeTables, cfg.MeshOnly
 	e.beacon = newBeaconEvaluator(cfg.Dir, beacon.Squarings(cfg.Params.BeaconSteps), e.isBeaconTurn, cfg.Now, cfg.Log)
 	e.coins = e.newDealer(&cfg)
 	e.peerManager.learnSockets(cfg.Genesis[0].Members(), cfg.Sockets)

@@ -30,6 +30,7 @@ type peerManager struct {
 	l1       TableSource
 	every    time.Duration // The minimum time between two reads of L1.
 	log      zerolog.Logger
+	meshOnly bool                          // See Config.MeshOnly.
 	active   func() []*committee.Committee // See Epochs.activeTables.
 
 	applyMu          sync.Mutex // Serializes applyPeers, so that the newest peer list is applied last.
@@ -139,7 +140,10 @@ func (p *peerManager) applyPeers() {
 		tables, active, outside = nil, nil, p.registered
 	}
 	all := p.socketsOf(tables, outside)
-	topology := newTopology(p.tables.self, active, len(all))
+	topology := topology{required: map[types.Address]p2p.Peering{}}
+	if !p.meshOnly {
+		topology = newTopology(p.tables.self, active, len(all))
+	}
 	for _, a := range p.scouts {
 		topology.required[a] = min(p2p.PeeringDial, topology.peering(a))
 	}

@@ -26,7 +26,9 @@ const (
 
 // dropDelay returns the number of an epoch's blocks after which a node drops the connections of the previous epoch.
 // The full certificate of that epoch's root is still being collected over them, which takes several view timeouts.
-func dropDelay(epochBlocks uint64) types.Height { return types.Height(min(connectLead, max(4, epochBlocks/6))) }
+func dropDelay(epochBlocks uint64) types.Height {
+	return types.Height(min(connectLead, max(4, epochBlocks/6)))
+}
 
 // activeTables returns the committees whose connections this node needs now, in order of their epochs. It returns none
 // before the genesis block is stored.

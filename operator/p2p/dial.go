@@ -24,7 +24,7 @@ type target struct {
 	operator types.Address
 	text     string             // The socket as written in the stake table.
 	socket   Socket             // If Addr is nil, the socket is missing or invalid.
-	circuits bool               // Set if the operator is dialed through other operators while its socket is unreachable.
+	circuits bool               // Set if the operator is dialed through others while its socket is unreachable.
 	stop     context.CancelFunc // Stops the goroutine.
 	knownID  peer.ID            // Set by confirmDead for the next dial. Only the goroutine uses it.
 	problem  string             // The error of the last dial. Guarded by Network.mu.

@@ -232,7 +232,8 @@ func (f *gapFiller) index(b *types.Block, data *availability.Data) error {
 	} else if counted { // Only the whole payload was missing.
 		return f.savePosition(func(*indexPosition) { f.gaps.Remove(b.Height, b.Height) })
 	}
-	f.pool.SettleSlots(hashes, types.Rank{})                         // The node may have accepted one of these transactions again.
+	// The node may have accepted one of these transactions again.
+	f.pool.SettleSlots(hashes, types.Rank{})
 	if b.WithHubs() && f.IsLeaf(b.Slot.Epoch) && !f.retain.Archive { // indexFromHeader has probably counted it.
 		return f.savePosition(func(*indexPosition) { f.gaps.Remove(b.Height, b.Height) })
 	}

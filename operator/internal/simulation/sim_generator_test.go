@@ -140,7 +140,7 @@ func (g *simGenerator) addMembershipChanges() {
 	g.staying = g.Perm(n)
 	switch {
 	case !g.hasEpochs():
-	case g.chance(20) && !g.hasHubs(): // The whole genesis committee is replaced, and one more operator joins afterward.
+	case g.chance(20) && !g.hasHubs(): // The whole genesis committee is replaced, and one more operator joins later.
 		g.Joiners, g.faultsAt = n-1-g.IntN(n-3), g.faultsAt+4*g.epochBlocks
 		for i := range n {
 			switch {
