@@ -17,6 +17,7 @@ func (n *Node) openHistory() error {
 		ArchiveFrom: types.Height(storage.ArchiveFrom), SharesOnly: storage.sharesOnly(),
 		RecentPayloads: storage.RecentPayloads, Disk: n.disk, Data: n.data, Tables: n.tables, Progress: n.progress,
 		Gaps: n.indexer.Gaps(), Reindex: n.indexer.Reindex, Now: n.deps.Now, Log: n.deps.Log,
+		IsLeaf: n.isLeafIn, LastOmitted: n.indexer.LastOmitted,
 	}
 	n.history, n.archive = history.NewKeeper(cfg), history.NewArchive(cfg)
 	n.indexer.IsPastRecent = n.history.IsPastRecent

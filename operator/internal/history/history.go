@@ -42,6 +42,9 @@ type Config struct {
 	Reindex  func(indexer.Gap) error // Adds a gap, which the indexer then fills.
 	Now      func() time.Time
 	Log      zerolog.Logger
+
+	IsLeaf      func(types.Epoch) bool // See Indexer.IsLeaf. It reopens an old epoch.
+	LastOmitted func() types.Height    // See Indexer.LastOmitted.
 }
 
 // Keeper prunes and repairs the stored chain. The node runs each of its tasks in a separate goroutine.

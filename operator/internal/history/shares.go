@@ -10,7 +10,6 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/availability"
-	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -29,7 +28,7 @@ const (
 )
 
 // checkedShares is the range of heights whose shares are stored, queued for repair or not needed. It grows upward with
-// the chain, and downward with the blocks that a new store downloads. The zero value means that no block had hubs yet.
+// the chain, and downward with the blocks that a new store downloads. It is zero until a block with hubs is found.
 type checkedShares struct{ from, until types.Height }
 
 // RestoreShares fetches this node's missing shares of the blocks in which it was a leaf, until ctx ends or the store
@@ -73,10 +72,13 @@ func (k *Keeper) checkShares(ctx context.Context, c *checkedShares) error {
 	if err != nil {
 		return err
 	}
-	if c.until == 0 || c.until < first {
-		if b, err := k.cfg.Disk.BlockAt(tip); err != nil || c.until == 0 && !b.WithHubs() {
+	// A former leaf with a new store may never have a tip with hubs. It only finds such blocks by omitting them.
+	if c.until == 0 && k.cfg.LastOmitted() == 0 {
+		if b, err := k.cfg.Disk.BlockAt(tip); err != nil || !b.WithHubs() {
 			return err
 		}
+	}
+	if c.until == 0 || c.until < first {
 		c.from, c.until = tip, tip
 	}
 	for end := min(tip+1, c.until+sharesPerStep); c.until < end; c.until++ {
@@ -128,8 +130,7 @@ func (k *Keeper) checkShare(ctx context.Context, h types.Height) (retained bool,
 
 // keepsOnlyShares reports whether this node never needs the whole payloads of an epoch. It reopens an old epoch.
 func (k *Keeper) keepsOnlyShares(e types.Epoch) bool {
-	k.cfg.Tables.TableOrStored(e)
-	return k.cfg.Tables.Role(e) == epochs.RoleLeaf && !k.cfg.Retain.Archive
+	return k.cfg.IsLeaf(e) && !k.cfg.Retain.Archive
 }
 
 // restoreShare fetches this node's share. It also corrects the namespace table of a block that a peer has changed,
