@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/simnet"
@@ -135,17 +136,23 @@ func (o *simOperator) checkOutageIsReported(p *simProcess) {
 	}
 }
 
-// canReachQuorum reports whether the network allows connections to a quorum of the node's own epoch.
+// canReachQuorum reports whether the network allows connections to a quorum of the node's own epoch. For a hub, each
+// other hub counts for the groups that it serves.
 func (o *simOperator) canReachQuorum(p *simProcess) bool {
 	table, known := p.node.Tables.Table(p.node.Progress.Epoch())
 	if !known {
 		return true
 	}
-	missing := table.Quorum()
-	for _, peer := range o.s.operators {
-		i, in := table.Index(peer.member.Operator)
-		if in && (peer == o || peer.process != nil && peer.zone == o.zone &&
-			peer.outages.Load()+o.outages.Load() == 0) {
+	reaches := func(i types.OperatorIndex) bool {
+		return slices.ContainsFunc(o.s.operators, func(peer *simOperator) bool {
+			return peer != o && peer.member.Operator == table.Operator(i) && peer.process != nil &&
+				peer.zone == o.zone && peer.outages.Load()+o.outages.Load() == 0
+		})
+	}
+	missing, hubs := table.Quorum(), table.Hubs()
+	for i := range types.OperatorIndex(table.N()) {
+		if table.Operator(i) == o.member.Operator || reaches(i) ||
+			hubs != nil && !o.isLeaf(table) && slices.ContainsFunc(hubs.Of(hubs.GroupOf(i)), reaches) {
 			missing -= min(missing, table.Member(i).Weight)
 		}
 	}
