@@ -58,9 +58,14 @@ func (c *Committee) Hubs() *Hubs {
 // Dialable returns Terms.Dialable.
 func (c *Committee) Dialable() types.OperatorSet { return c.terms.Dialable }
 
+// hubTable is a Table that can have hubs.
+type hubTable interface{ Hubs() *Hubs }
+
+var _ hubTable = (*Committee)(nil)
+
 // HubsOf returns the hubs of a committee that is held in an interface, or nil if it has none.
 func HubsOf(table Table) *Hubs {
-	if c, ok := table.(interface{ Hubs() *Hubs }); ok {
+	if c, ok := table.(hubTable); ok {
 		return c.Hubs()
 	}
 	return nil
