@@ -26,6 +26,8 @@ const (
 	KindVoteRequest  MessageKind = 12
 	KindTimeoutPart  MessageKind = 13
 	KindGroupVotes   MessageKind = 14
+
+	kindPackedProposal MessageKind = 15 // replaces KindProposal on the wire if the block has FlagHubs
 )
 
 // Message is a consensus message between operators. It is implemented by pointers to the message types in this file.

@@ -21,6 +21,12 @@ func EncodeMessage(m Message) []byte { return AppendMessage(make([]byte, 0, 1024
 func AppendMessage(b []byte, m Message) []byte {
 	w := Writer{b: b}
 	w.U8(WireVersion)
+	if isPacked(m) {
+		var raw Writer
+		m.encode(&raw)
+		w.U8(uint8(kindPackedProposal))
+		return appendPacked(w.Bytes(), raw.Bytes())
+	}
 	w.U8(uint8(m.Kind()))
 	m.encode(&w)
 	return w.Bytes()
@@ -50,8 +56,8 @@ func (r *Reader) Version() {
 
 func (r *Reader) message(k MessageKind) Message {
 	switch k {
-	case KindProposal:
-		return &ProposalMsg{Block: r.Block(), Sig: r.sig(), HandOver: option(r, r.handOver)}
+	case KindProposal, kindPackedProposal:
+		return r.proposalMsg(k == kindPackedProposal)
 	case KindVote:
 		return &VoteMsg{signed(r, r.vote)}
 	case KindTimeout:
