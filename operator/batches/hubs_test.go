@@ -152,6 +152,19 @@ func TestChangeOfHubsReturnsTransactionsToAuthorAndThenToFewSigners(t *testing.T
 	}
 }
 
+// The hubs of a later epoch could not tell that the transactions are final.
+func TestSignersReturnExpiredTransactionsWhenTheNextEpochBegins(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := changeHubs(t, span(0, 15))
+		for _, r := range w.nodes {
+			must(t, r.x.EnterEpoch(2))
+		}
+		if w.copies() != 1+standIns {
+			t.Errorf("%d copies, want %d", w.copies(), 1+standIns)
+		}
+	})
+}
+
 // After a restart, only the author's batch has the transactions that it has accepted.
 func TestChangeOfHubsReturnsRestoredBatchWithoutCertificate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

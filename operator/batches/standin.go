@@ -44,6 +44,9 @@ func (ex *Exchange) expireForHubs() error {
 	ex.mu.Lock()
 	var gone []batch.Expired
 	if changes && ex.first < e {
+		for i := range ex.standIns { // Later hubs would not know which of these transactions are final.
+			ex.standIns[i].due = time.Time{}
+		}
 		ex.scheduleStandIns(e)
 		gone, _ = ex.pool.Expire(e)
 		ex.first, ex.awaitingSince = e, time.Time{}
