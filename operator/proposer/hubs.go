@@ -2,16 +2,20 @@ package proposer
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 // This file holds what differs in an epoch with hubs (docs/internals/hubs.md#batches).
 
 // hubsInterval is the time between two checks of the indexer's epoch.
 const hubsInterval = 100 * time.Millisecond
+
+var errFromLeaf = errors.New("a leaf must send its transactions with the protocol leaf-submit")
 
 func (p *Proposer) hasHubs(e types.Epoch) bool { return p.cfg.Tables.Hubs(e) != nil }
 
@@ -38,5 +42,16 @@ func (p *Proposer) followHubs(ctx context.Context) error {
 			p.cfg.Log.Warn().Uint64("epoch", uint64(e)).
 				Msg("not using the configured block builders, because builders do not work in a network with hubs")
 		}
+	}
+}
+
+// exceptLeaves returns a handler that rejects the requests of leaves. Their transactions must pass a hub's admission
+// gate, which divides the backlog among them.
+func (r *router) exceptLeaves(serve p2p.Serve) p2p.Serve {
+	return func(ctx context.Context, from p2p.Caller, body []byte) ([]byte, error) {
+		if com, _ := r.committee(); com != nil && epochs.RoleIn(com, from.Operator) == epochs.RoleLeaf {
+			return nil, errFromLeaf
+		}
+		return serve(ctx, from, body)
 	}
 }

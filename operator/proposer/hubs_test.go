@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
 func TestRouterWithHubsNeverSendsToLeaders(t *testing.T) {
@@ -49,6 +50,23 @@ func TestPoolReleasesExpiredTransactionsOnceEarlierEpochsAreIndexed(t *testing.T
 		p.releaseExpired(types.Epoch(e))
 		if lent, _ := p.Lend(1000, 10); len(lent) != want {
 			t.Errorf("%d transactions are released before epoch %d, want %d", len(lent), e, want)
+		}
+	}
+}
+
+// A leaf could otherwise take more than its part of a hub's backlog.
+func TestCollectorAcceptsTransactionsFromHubsButNotFromLeaves(t *testing.T) {
+	r := testRouter(t, 8, time.Second)
+	com, _ := r.committee()
+	sockets := []string{"a", "b", "c", "d", "", "", "", ""}
+	com = com.WithTerms(committee.Terms{Protocol: types.ProtocolLatest, Dialable: committee.Dialable(sockets)})
+	r.committee = func() (*committee.Committee, bool) { return com, true }
+	for caller, isHub := range map[types.Address]bool{com.Operator(1): true, com.Operator(7): false, {9}: false} {
+		txs := numbered(int(caller[1]), 1, 100, false)
+		_, err := r.exceptLeaves(r.serveCollect)(t.Context(), p2p.Caller{Operator: caller},
+			encodeForward(types.Slot{}, txs))
+		if r.pool.Waits(txs[0].Hash()) != isHub {
+			t.Errorf("%s is a hub: %t, but the result is %v", caller, isHub, err)
 		}
 	}
 }

@@ -103,11 +103,12 @@ func New(cfg Config) *Proposer {
 	p.builder = newPayloadBuilder(cfg.Pool, cfg.Batches.Watch(), p.forwarded, p.composer, p.disperser, cfg.MinInterval,
 		cfg.Now)
 	p.builder.selectsLate, p.builder.viewTime = p.selectsLate, p.viewTime
-	cfg.Network.Handle(protoForward, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
+	serveForward := func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return p.forwarded.serveForward(func(s types.Slot) bool { return p.forwarder.leads(s, cfg.Self) }, b)
-	})
-	cfg.Network.Handle(protoDuties, p.serveDuties)
-	cfg.Network.Handle(protoCollect, p.router.serveCollect)
+	}
+	cfg.Network.Handle(protoForward, p.router.exceptLeaves(serveForward))
+	cfg.Network.Handle(protoDuties, p.router.exceptLeaves(p.serveDuties))
+	cfg.Network.Handle(protoCollect, p.router.exceptLeaves(p.router.serveCollect))
 	cfg.Network.Handle(protoPush(cfg.Params), servePush(dispatcher, cfg.Metrics))
 	return p
 }
