@@ -72,7 +72,7 @@ func (n *Node) acceptFromLeaf(ctx context.Context, from types.Address, txs []pay
 		return nil
 	}
 	rate := 0
-	if _, member := table.Index(from); member && reserved {
+	if reserved && capacity.MaySell(table, from) {
 		rate = max(n.reservable(table, capacity.HomeLink(n.cfg.Reservations.NetworkMbit)),
 			n.reservable(table, n.network))
 	}

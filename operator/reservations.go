@@ -98,7 +98,7 @@ func (n *Node) deliverableRate(own capacity.Meter) uint64 {
 }
 
 func (n *Node) rateIn(table *committee.Committee, own capacity.Meter) uint64 {
-	if _, member := table.Index(n.self); !member {
+	if !capacity.MaySell(table, n.self) {
 		return 0
 	}
 	link := capacity.HomeLink(n.cfg.Reservations.NetworkMbit)
@@ -108,7 +108,7 @@ func (n *Node) rateIn(table *committee.Committee, own capacity.Meter) uint64 {
 	return uint64(n.reservable(table, link) / 1000)
 }
 
-// reservable returns the bytes per second that each member may promise, if batches travel over the given links.
+// reservable returns the bytes per second that each seller may promise, if batches travel over the given links.
 func (n *Node) reservable(table *committee.Committee, link capacity.Meter) int {
 	return capacity.In(link, table).Reservable(min(n.cfg.Payload.MaxBytes, int(n.deps.Start.Params.MaxPayload)))
 }

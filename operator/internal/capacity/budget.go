@@ -67,10 +67,10 @@ func (b Budget) IsOverestimated() bool {
 	return b.meter.Uplink() == 0 && b.meter.Queued() > disprovingQueue
 }
 
-// Reservable returns the bytes per second that this operator can promise, if blocks have the given size. It is 0 if the
-// link is too slow for the votes of its committee.
+// Reservable returns the bytes per second that a seller can promise (see MaySell), if blocks have the given size. It is
+// 0 if the link is too slow for the votes of its committee.
 func (b Budget) Reservable(blockBytes int) int {
-	return int(b.ReservableTotal(blockBytes) / b.members)
+	return int(b.ReservableTotal(blockBytes) / b.sellers())
 }
 
 // ReservableTotal is like Reservable, for all operators together.

@@ -1,6 +1,16 @@
 package capacity
 
-import "github.com/espresso-avs/espresso/core/committee"
+import (
+	"bytes"
+	"cmp"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// maxSellers is the number of operators that may promise a rate in a committee with hubs. An equal part for each of
+// 14,000 operators would be 80 bytes per second, which is less than the overhead of one transaction.
+const maxSellers = 256
 
 // These are a hub's costs, in bytes per second (docs/internals/hubs.md).
 const (
@@ -19,6 +29,33 @@ func In(m Meter, c committee.Table) Budget {
 		return For(m, c.N())
 	}
 	return forHub(m, len(h.All()), c.N())
+}
+
+// MaySell reports whether an operator may promise the rate Budget.Reservable. With hubs, only the maxSellers members
+// with the most stake may. Unlike the hubs, they stay the same from one epoch to the next, as a reservation requires.
+func MaySell(c *committee.Committee, operator types.Address) bool {
+	self, member := c.Index(operator)
+	if !member || c.Hubs() == nil {
+		return member
+	}
+	// Equal stakes are ordered by the end of the address. The order of the table would put all sellers in a few groups.
+	own, ahead := c.Member(self), 0
+	for i := types.OperatorIndex(0); int(i) < c.N() && ahead < maxSellers; i++ {
+		m := c.Member(i)
+		if cmp.Or(cmp.Compare(own.Weight, m.Weight), bytes.Compare(m.Operator[10:], own.Operator[10:]),
+			cmp.Compare(i, self)) < 0 {
+			ahead++
+		}
+	}
+	return ahead < maxSellers
+}
+
+// sellers returns the number of operators for which MaySell is true.
+func (b Budget) sellers() float64 {
+	if b.hub {
+		return min(b.members, maxSellers)
+	}
+	return b.members
 }
 
 // forHub returns the budget of one of the given number of hubs, in a committee of n operators.
