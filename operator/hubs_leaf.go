@@ -53,10 +53,14 @@ func (n *Node) openViaHubs() error {
 	return nil
 }
 
-// hubsForSubmissions implements viahubs.Config.Hubs.
+// hubsForSubmissions implements viahubs.Config.Hubs. It returns no hubs while this node's index ends before theirs
+// starts, because the blocks in between may contain a pending transaction.
 func (n *Node) hubsForSubmissions() (e types.Epoch, leaf bool, hubs []types.Address) {
 	if e = n.progress.Epoch(); n.tables.Role(e) != epochs.RoleLeaf {
 		return e, false, nil
+	}
+	if n.progress.IndexedHeight()+1 < n.indexer.WindowStart(e) {
+		return e, true, nil
 	}
 	return e, true, slices.DeleteFunc(n.tables.OwnHubs(e), func(a types.Address) bool {
 		return !n.network.IsConnected(a)
@@ -96,6 +100,9 @@ func (c leafChain) Indexed() (from, through types.Height) {
 	through = c.n.progress.IndexedHeight()
 	return c.n.indexer.CompleteFrom(), through
 }
+
+// LastExchange implements viahubs.Chain.
+func (c leafChain) LastExchange() (types.Height, bool) { return c.n.indexer.LastExchange() }
 
 // Await implements viahubs.Chain.
 func (c leafChain) Await(ctx context.Context, h types.Height) error {

@@ -18,8 +18,8 @@ import (
 // omittedKey stores the result of LastOmitted.
 const omittedKey = "omitted"
 
-// windowStart returns the first block that a node must index if it stops being a leaf when epoch e begins.
-func (i *Indexer) windowStart(e types.Epoch) types.Height {
+// WindowStart returns the first block that a node must index if it stops being a leaf when epoch e begins.
+func (i *Indexer) WindowStart(e types.Epoch) types.Height {
 	first := i.Params.First(e)
 	return first - min(first-1, i.windowSize())
 }
@@ -34,7 +34,7 @@ func (i *Indexer) omits(b *types.Block) bool {
 		return false
 	}
 	e := b.Slot.Epoch
-	return i.IsLeaf(e) && (b.Height < i.windowStart(e+1) || i.IsLeaf(e+1)) && !i.MayContainHeld(b)
+	return i.IsLeaf(e) && (b.Height < i.WindowStart(e+1) || i.IsLeaf(e+1)) && !i.MayContainHeld(b)
 }
 
 // indexFromHeader completes the next block without its payload. The totals include it, so that all nodes report the
@@ -81,7 +81,7 @@ func (i *Indexer) reclaimWindow() error {
 	}
 	e, from := i.Params.EpochOf(last)+1, types.Height(1)
 	if !i.retain.Archive {
-		if from = i.windowStart(e); last < from || i.precedesOwnWindow(last) || i.IsLeaf(e) {
+		if from = i.WindowStart(e); last < from || i.precedesOwnWindow(last) || i.IsLeaf(e) {
 			return nil
 		}
 	}
@@ -93,7 +93,7 @@ func (i *Indexer) reclaimWindow() error {
 
 // precedesOwnWindow reports whether height h is before the window of the epoch that the indexer has reached.
 func (i *Indexer) precedesOwnWindow(h types.Height) bool {
-	return h < i.windowStart(i.Params.EpochOf(i.progress.IndexedHeight()+1))
+	return h < i.WindowStart(i.Params.EpochOf(i.progress.IndexedHeight()+1))
 }
 
 // KnowsWindow reports whether the node may propose transactions in a child of the block at the given height. It returns
@@ -110,6 +110,18 @@ func (i *Indexer) KnowsWindow(parent types.Height) bool {
 		}
 	}
 	return !inWindow(i.LastOmitted()) // The gap filler may have omitted a block in the meantime.
+}
+
+// LastExchange returns the last indexed height at which the node was not a leaf, and so exchanged batches. It returns
+// false if that was more than a window ago. Until then, other operators may order the transactions that it held.
+func (i *Indexer) LastExchange() (types.Height, bool) {
+	at := i.progress.IndexedHeight()
+	for _, h := range []types.Height{at + 1, at + 1 - min(at, i.windowSize())} {
+		if e := i.Params.EpochOf(h); !i.IsLeaf(e) {
+			return min(at, i.Params.Last(e)), true
+		}
+	}
+	return 0, false
 }
 
 // LastOmitted returns an upper bound on the heights whose payloads the node omitted as a leaf, or 0 if there are none.

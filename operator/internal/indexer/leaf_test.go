@@ -106,3 +106,15 @@ func TestGapFillerDoesNotRetrieveThePayloadsOfALeaf(t *testing.T) {
 		t.Errorf("%d ranges, gaps %v, omitted up to %d: %v", len(ranges), x.Gaps().List(), x.LastOmitted(), err)
 	}
 }
+
+func TestIndexerReportsTheLastExchangeForOneWindow(t *testing.T) {
+	x := openLeaf(t, storetest.New(t), func(e types.Epoch) bool { return e > 0 })
+	const last = leafEpochBlocks
+	for at, want := range map[types.Height]types.Height{9: 9, last: last, last + WindowBlocks - 1: last,
+		last + WindowBlocks: 0} {
+		x.progress.Restore(0, at, at, 0, 0)
+		if got, ok := x.LastExchange(); got != want || ok != (want > 0) {
+			t.Errorf("at height %d, the last exchange was at %d (%t), want %d", at, got, ok, want)
+		}
+	}
+}

@@ -34,10 +34,6 @@ func (s *Service) prove(ctx context.Context, hashes []types.Hash, wanted map[typ
 	ctx, cancel := context.WithTimeout(ctx, proveTimeout)
 	defer cancel()
 	for _, h := range slices.Sorted(maps.Keys(wanted)) {
-		b, data, err := s.read(ctx, h)
-		if err != nil {
-			continue
-		}
 		positions := map[types.Hash]int{}
 		for _, k := range wanted[h] {
 			positions[hashes[k]] = k
@@ -47,7 +43,9 @@ func (s *Service) prove(ctx context.Context, hashes []types.Hash, wanted map[typ
 		case <-ctx.Done():
 			return out
 		}
-		out = append(out, s.proveInBlock(b, data, positions, maxProofs-len(out))...)
+		if b, data, err := s.read(ctx, h); err == nil {
+			out = append(out, s.proveInBlock(b, data, positions, maxProofs-len(out))...)
+		}
 		if <-s.proving; len(out) == maxProofs || ctx.Err() != nil {
 			break
 		}

@@ -43,7 +43,7 @@ func (s *sender) run(ctx context.Context) error {
 			if !leaf {
 				break
 			}
-			list, began := s.next(), s.cfg.Now()
+			list, began := s.next(len(hubs) > 0), s.cfg.Now()
 			if len(list) == 0 {
 				break
 			}
@@ -60,9 +60,15 @@ func (s *sender) run(ctx context.Context) error {
 	}
 }
 
-// next returns the transfers of the next request. Overdue ones go first.
-func (s *sender) next() (list []*transfer) {
-	_, indexed := s.cfg.Chain.Indexed()
+// next returns the transfers of the next request. Overdue ones go first. If the leaf is not connected, transactions
+// that no other operator holds stay in the pool, so that it need not search the blocks that it misses.
+func (s *sender) next(connected bool) (list []*transfer) {
+	fresh := transfer{reserved: s.isReserved}
+	_, fresh.checked = s.cfg.Chain.Indexed()
+	since, shared := s.cfg.Chain.LastExchange()
+	if shared {
+		fresh.checked, fresh.due = since, s.cfg.Now()
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	size := 0
@@ -75,19 +81,21 @@ func (s *sender) next() (list []*transfer) {
 		}
 		t.state, list = sending, append(list, t)
 	}
-	if len(list) > 0 {
+	if len(list) > 0 || !connected && !shared {
 		return list
 	}
 	txs, hashes := s.cfg.Pool.LendToHub(s.isReserved, requestBytes, maxTxs)
 	for i, tx := range txs {
-		list = append(list, &transfer{tx: tx, hash: hashes[i], reserved: s.isReserved, checked: indexed})
+		t := fresh
+		t.tx, t.hash = tx, hashes[i]
+		list = append(list, &t)
 	}
 	s.pending = append(s.pending, list...)
 	return list
 }
 
-// send makes one request, and reports whether the hub accepted all transactions. One that no hub has ever held returns
-// to the pool, where the transactions of other namespaces can overtake it.
+// send makes one request, and reports whether the hub accepted all transactions. One that no other operator has held
+// returns to the pool, where the transactions of other namespaces can overtake it.
 func (s *sender) send(ctx context.Context, e types.Epoch, hub types.Address, list []*transfer) (all bool) {
 	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, encodeSubmit(list, s.isReserved))
 	responded := err == nil && len(response) == len(list)

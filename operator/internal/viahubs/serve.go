@@ -14,8 +14,6 @@ import (
 // indexWait is how long a hub waits until it has indexed the newest block of a leaf.
 const indexWait = 250 * time.Millisecond
 
-var errNotHub = errors.New("this node is not a hub in its current epoch")
-
 // Handle registers the requests that a hub serves.
 func (s *Service) Handle(r p2p.Registrar) {
 	r.Handle(protoSubmit, s.serveSubmit)
@@ -27,12 +25,8 @@ func (s *Service) serveSubmit(ctx context.Context, from p2p.Caller, body []byte)
 	if err != nil {
 		return nil, err
 	}
-	results := s.cfg.Accept(ctx, from.Operator, txs, reserved)
-	if len(results) != len(txs) {
-		return nil, errNotHub
-	}
-	response := make([]byte, len(txs))
-	for i, err := range results {
+	response := make([]byte, len(txs)) // A node that is not a hub rejects all of them.
+	for i, err := range s.cfg.Accept(ctx, from.Operator, txs, reserved) {
 		r, refused := errors.AsType[*mempool.Refusal](err)
 		if err == nil || refused && (r.Reason == mempool.Duplicate || r.Reason == mempool.Decided) {
 			response[i] = 1

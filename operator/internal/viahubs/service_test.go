@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -44,6 +45,9 @@ type world struct {
 	received []receipt
 	reads    int // The payloads that the leaf has read.
 	forge    func(hub int, response []byte) []byte
+	wasHub   bool // Set if the leaf was a hub up to height 0.
+	demoted  bool // Set if the hubs have become leaves.
+	alone    bool // Set if the leaf is only connected to its first hub.
 }
 
 type receipt struct {
@@ -120,6 +124,9 @@ func (w *world) expect(pending, reads int, received ...receipt) {
 func (w *world) accept(r receipt, count int) []error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.demoted {
+		return nil
+	}
 	if r.hub < w.rejects {
 		return slices.Repeat([]error{&mempool.Refusal{Reason: mempool.Busy}}, count)
 	}
@@ -132,6 +139,9 @@ func (w *world) ownHubs() (types.Epoch, bool, []types.Address) {
 	defer w.mu.Unlock()
 	if w.offline {
 		return w.epoch, !w.isHub, nil
+	}
+	if w.alone {
+		return w.epoch, !w.isHub, []types.Address{{1}}
 	}
 	return w.epoch, !w.isHub, []types.Address{{1}, {2}, {3}}
 }
@@ -162,6 +172,12 @@ func (c chain) Indexed() (from, through types.Height) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.from, types.Height(len(c.blocks) - 1)
+}
+
+func (c chain) LastExchange() (types.Height, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return 0, c.wasHub
 }
 
 func (c chain) Await(ctx context.Context, h types.Height) (err error) {
@@ -233,27 +249,153 @@ func TestLeafTriesAnotherHubAfterARejectionATimeoutAndAChangeOfHubs(t *testing.T
 	})
 }
 
-// The first hub proves bytes that look like the transaction, but are part of a larger one.
+// forgeProof decides a larger transaction that contains the bytes of tx, and makes the first hub prove those. The
+// caller must hold mu.
+func (w *world) forgeProof(tx payload.Transaction, othersRespond bool) {
+	inner := append(binary.BigEndian.AppendUint32(nil, uint32(len(tx.Data))), tx.Data...)
+	w.decide(payload.Transaction{Namespace: tx.Namespace, Data: inner})
+	params, _ := savoiardi.NewParams(testWeights)
+	proof, err := params.ProveRange(w.data[1].Payload, w.data[1].Roots, 4, uint32(4+len(inner)))
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.forge = func(hub int, response []byte) []byte {
+		if hub == 0 {
+			return (&locations{1, 1, []types.Height{1}, []inclusion{{4, []int{0}, *proof}}}).encode()
+		}
+		if !othersRespond {
+			return nil
+		}
+		return response
+	}
+}
+
 func TestLeafKeepsATransactionWhoseProofIsDisputed(t *testing.T) {
 	runWorld(t, func(w *world) {
-		tx := testTx(1, 1)
-		w.submit(tx, mempool.Lane{})
-		w.change(time.Second, func() {
-			inner := append(binary.BigEndian.AppendUint32(nil, uint32(len(tx.Data))), tx.Data...)
-			w.decide(payload.Transaction{Namespace: 1, Data: inner})
-			params, _ := savoiardi.NewParams(testWeights)
-			proof, err := params.ProveRange(w.data[1].Payload, w.data[1].Roots, 4, uint32(4+len(inner)))
-			if err != nil {
-				t.Fatal(err)
+		w.submit(testTx(1, 1), mempool.Lane{})
+		w.change(time.Second, func() { w.forgeProof(testTx(1, 1), true) })
+		w.expect(1, 1, receipt{hub: 0})
+	})
+}
+
+func TestLeafKeepsATransactionWhoseProofNoOtherHubConfirms(t *testing.T) {
+	for _, alone := range []bool{false, true} {
+		runWorld(t, func(w *world) {
+			w.submit(testTx(1, 1), mempool.Lane{})
+			w.change(2*testTimeout, func() {
+				w.forgeProof(testTx(1, 1), false)
+				w.alone = alone
+			})
+			if !w.pool.Waits(testTx(1, 1).Hash()) {
+				t.Errorf("the transaction is lost (only one hub is connected: %t)", alone)
 			}
+		})
+	}
+}
+
+func TestLeafReadsThePayloadOnlyIfAHubStaysSilent(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.submit(testTx(1, 1), mempool.Lane{})
+		w.change(time.Second, func() {
+			w.decide(testTx(1, 1))
+			w.forge = func(hub int, response []byte) []byte {
+				if hub == 2 {
+					return nil
+				}
+				return response
+			}
+		})
+		w.expect(1, 0, receipt{hub: 0})
+		w.change(testTimeout, func() {})
+		w.expect(0, 1, receipt{hub: 0})
+	})
+}
+
+func TestLeafStopsReadingTheBlocksThatAHubNamesAfterAFalseOne(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.submit(testTx(1, 1), mempool.Lane{})
+		w.submit(testTx(1, 2), mempool.Lane{})
+		w.change(time.Second/4, func() {
+			w.epoch = 1 // Both transactions are now overdue.
+			w.decide(testTx(1, 8))
+			w.decide(testTx(1, 9))
 			w.forge = func(hub int, response []byte) []byte {
 				if hub > 0 {
 					return response
 				}
-				return (&locations{1, 1, []types.Height{1}, []inclusion{{4, []int{0}, *proof}}}).encode()
+				return (&locations{from: 1, through: 2, heights: []types.Height{1, 2}}).encode()
 			}
 		})
-		w.expect(1, 1, receipt{hub: 0})
+		w.expect(2, 1, receipt{hub: 0}, receipt{hub: 0})
+	})
+}
+
+// The transaction is from an expired batch, and another operator has had it ordered before it enters the pool.
+func TestFormerHubReadsTheBlocksSinceItsEpochBeforeItSendsAgain(t *testing.T) {
+	for _, offline := range []bool{true, false} {
+		runWorld(t, func(w *world) {
+			w.change(0, func() {
+				w.decide(testTx(1, 1))
+				w.wasHub, w.offline, w.rejects = true, offline, 3
+			})
+			w.submit(testTx(1, 1), mempool.Lane{})
+			w.change(time.Minute, func() { w.wasHub, w.offline = false, true })
+			w.change(2*time.Second, func() { w.offline, w.rejects, w.from = false, 0, 2 })
+			if count, _ := w.pool.Size(); count > 0 || len(w.received) > 0 {
+				t.Errorf("offline %t: %d pending, and hubs received %v", offline, count, w.received)
+			}
+		})
+	}
+}
+
+// A leaf that is far behind has no hubs, or only former ones.
+func TestLeafReadsNoBlocksForATransactionThatNoHubHasReceived(t *testing.T) {
+	for _, offline := range []bool{true, false} {
+		runWorld(t, func(w *world) {
+			w.change(0, func() { w.offline, w.demoted = offline, true })
+			w.submit(testTx(1, 1), mempool.Lane{})
+			w.change(time.Second, func() {
+				w.decide(testTx(1, 2))
+				w.from = 2
+			})
+			w.change(0, func() { w.offline, w.demoted = false, false })
+			w.pool.SettleSlots(nil, types.Rank{}) // The indexer does this for each block.
+			if w.change(time.Second, func() {}); w.reads > 0 || len(w.received) != 1 {
+				t.Errorf("offline %t: %d reads, and hubs received %v", offline, w.reads, w.received)
+			}
+		})
+	}
+}
+
+// slowChain counts the payloads that are being read.
+type slowChain struct {
+	chain
+	reading atomic.Int32
+}
+
+func (c *slowChain) Payload(ctx context.Context, b *types.Block) (*availability.Data, error) {
+	if c.reading.Add(1) > 1 {
+		c.t.Error("two requests hold a payload at once")
+	}
+	defer c.reading.Add(-1)
+	time.Sleep(time.Millisecond)
+	return c.chain.Payload(ctx, b)
+}
+
+func TestHubReadsOnePayloadAtATimeForProofs(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.change(0, func() { w.decide(testTx(1, 1)) })
+		hub := New(Config{Pool: proposer.NewPool(mempool.Limits{}, nil), Chain: &slowChain{chain: chain{w, false}}})
+		var requests sync.WaitGroup
+		for range 2 {
+			requests.Go(func() {
+				hashes := []types.Hash{testTx(1, 1).Hash()}
+				if len(hub.prove(w.t.Context(), hashes, map[types.Height][]int{1: {0}})) != 1 {
+					t.Error("a proof is missing")
+				}
+			})
+		}
+		requests.Wait()
 	})
 }
 

@@ -18,7 +18,7 @@ const (
 	// so once per maxCheckInterval.
 	minCheckInterval = 50 * time.Millisecond
 	maxCheckInterval = 500 * time.Millisecond
-	// objectionTimeout is how long the other hubs have to dispute a proof.
+	// objectionTimeout is how long the other hubs have to confirm or dispute a proof.
 	objectionTimeout = indexWait + 500*time.Millisecond
 	// maxHubLag is the number of blocks by which a hub's index may be behind, if it shows that a transaction is late.
 	maxHubLag = 8
@@ -87,12 +87,16 @@ func (s *Service) check(ctx context.Context, e types.Epoch, hubs []types.Address
 		if h := found.heights[k]; h == 0 {
 			absent = append(absent, t)
 		} else if late, _ := s.isLate(t, e); late && !again && s.cfg.Pool.Waits(t.hash) {
-			doubts[h], suspect = true, true // The hub names a height, but does not prove it.
+			doubts[h], suspect = true, true // The hub names a height, but that is not proven and confirmed.
 		}
 	}
 	for _, h := range slices.Sorted(maps.Keys(doubts)) {
-		if h <= tip {
-			_ = s.settleBlock(ctx, h, list) // After a failure, the transactions stay, and the next check retries.
+		if h > tip {
+			break
+		}
+		// After an error, the transactions stay, and the next check retries.
+		if present, err := s.settleBlock(ctx, h, list); err == nil && !present {
+			break // The hub has named a false height, and could name thousands.
 		}
 	}
 	if s.readUpTo(ctx, min(found.from, tip+1), absent) && found.from <= tip+1 {
@@ -128,9 +132,9 @@ func (s *Service) markOverdue(e types.Epoch, hub types.Address, list []*transfer
 	return failed
 }
 
-// settleProven removes the transactions that have a valid proof, and returns their number. It also returns the heights
-// for which the proof is invalid, or is disputed by another hub. A proof alone is not conclusive, because the bytes
-// could be part of a larger transaction, or of a payload that was encoded incorrectly.
+// settleProven removes the transactions that have a valid proof which all other hubs confirm, and returns their number.
+// It also returns the heights for which the proof is invalid or disputed, or which no hub can confirm. A proof alone is
+// not conclusive, because the bytes could be part of a larger transaction, or of a payload with a wrong encoding.
 func (s *Service) settleProven(ctx context.Context, others []types.Address, found *locations,
 	list []*transfer) (doubts map[types.Height]bool, settled int) {
 	doubts = map[types.Height]bool{}
@@ -138,7 +142,7 @@ func (s *Service) settleProven(ctx context.Context, others []types.Address, foun
 	var heights []types.Height
 	for _, p := range found.proofs {
 		h := found.heights[p.txs[0]]
-		if s.verify(h, &p, list) != nil {
+		if len(others) == 0 || s.verify(h, &p, list) != nil {
 			doubts[h] = true
 			continue
 		}
@@ -149,16 +153,19 @@ func (s *Service) settleProven(ctx context.Context, others []types.Address, foun
 	if len(hashes) == 0 {
 		return doubts, 0
 	}
+	confirmed := make([]int, len(hashes))
 	for _, l := range s.locateAll(ctx, others, &query{false, slices.Max(heights), hashes}) {
 		for k, h := range heights {
-			if l.heights[k] == 0 && l.from <= h && h <= l.through {
+			if l.heights[k] > 0 {
+				confirmed[k]++
+			} else if l.from <= h && h <= l.through {
 				doubts[h] = true
 			}
 		}
 	}
 	var final []types.Hash
 	for k, h := range heights {
-		if !doubts[h] {
+		if confirmed[k] == len(others) {
 			s.final.Add(hashes[k], h)
 			final = append(final, hashes[k])
 		}
@@ -167,11 +174,12 @@ func (s *Service) settleProven(ctx context.Context, others []types.Address, foun
 	return doubts, len(final)
 }
 
-// settleBlock reads the whole payload at height h, and removes those of the transfers that it contains.
-func (s *Service) settleBlock(ctx context.Context, h types.Height, list []*transfer) error {
+// settleBlock reads the whole payload at height h, and removes those of the transfers that it contains. It reports
+// whether there were any.
+func (s *Service) settleBlock(ctx context.Context, h types.Height, list []*transfer) (present bool, err error) {
 	_, data, err := s.read(ctx, h)
 	if err != nil || !data.Sound {
-		return err
+		return false, err
 	}
 	wanted := make(map[types.Hash]bool, len(list))
 	for _, t := range list {
@@ -180,10 +188,11 @@ func (s *Service) settleBlock(ctx context.Context, h types.Height, list []*trans
 	for _, hash := range data.Transactions() {
 		if wanted[hash] {
 			s.final.Add(hash, h)
+			present = true
 		}
 	}
 	s.cfg.Pool.SettleSlots(data.Transactions(), types.Rank{})
-	return nil
+	return present, nil
 }
 
 // readUpTo reads the blocks before height end that may contain one of the transfers, and that no index has covered.
@@ -199,7 +208,7 @@ func (s *Service) readUpTo(ctx context.Context, end types.Height, list []*transf
 			_, _, present := payload.Find(b.Namespaces, t.tx.Namespace)
 			return present && t.checked < h && s.cfg.Pool.Waits(t.hash)
 		}) {
-			err = s.settleBlock(ctx, h, list)
+			_, err = s.settleBlock(ctx, h, list)
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return false
