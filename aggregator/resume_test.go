@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/internal/testutil/avstest"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -103,7 +104,8 @@ func TestRecoveryResumesAPlainLightClient(t *testing.T) {
 	defer p.kill()
 	w.Mine(t, window/2)
 	w.growTo(t, params.First(2)+1)
-	w.recover(t, p, &aggregator.Recovery{Deployment: w.Deployment, L1: w.L1.Client(), Poster: p.poster,
+	capped := chaintest.CappedClient{Client: w.L1.Client()} // The recovery must also work without getMembers.
+	w.recover(t, p, &aggregator.Recovery{Deployment: w.Deployment, L1: capped, Poster: p.poster,
 		Sources: []aggregator.Endorser{struct{ aggregator.Endorser }{&honestOperator{t: t, w: w}}},
 		Now:     func(context.Context) (*committee.Committee, error) { return w.Start.Committee(0) }})
 	w.wantFinal(t, params.First(2))

@@ -8,12 +8,10 @@ import (
 	"math/big"
 	"slices"
 
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -22,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
+	"github.com/espresso-avs/espresso/internal/eth/operatorset"
 )
 
 const (
@@ -36,17 +35,11 @@ const (
 	snapshotLogBlocks = 16
 	// queuedChunks is the number of chunks that are submitted together. The transaction manager queues at most 256.
 	queuedChunks = 64
-	// parallelChecks is the number of concurrent requests that check which operators a snapshot still needs.
-	parallelChecks = 16
 )
 
 // takeSnapshot makes the light client record the current operators, in chunks, and returns them in the snapshot's
 // order. It reuses a recent snapshot if there is one.
 func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, error) {
-	manager, err := AllocationManager.NewAllocationManagerCaller(r.Deployment.AllocationManager, r.L1)
-	if err != nil {
-		return nil, fmt.Errorf("bind allocation manager: %w", err)
-	}
 	// seen collects the operators of all attempts. It includes those that have since left the operator set, because the
 	// snapshot must process them too.
 	var seen []common.Address
@@ -54,15 +47,14 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		if table, err := r.sealedSnapshot(ctx); table != nil || err != nil {
 			return table, err
 		}
-		members, err := manager.GetMembers(&bind.CallOpts{Context: ctx},
-			AllocationManager.OperatorSet{Avs: r.Deployment.EspressoAVS})
+		members, err := operatorset.NewLister(r.L1, r.Deployment).Members(ctx, 0, nil)
 		if err != nil {
-			return nil, fmt.Errorf("read the members of operator set 0: %w", err)
+			return nil, err
 		}
 		seen = append(seen, members...)
 		slices.SortFunc(seen, func(a, b common.Address) int { return bytes.Compare(a[:], b[:]) })
 		seen = slices.Compact(seen)
-		left, err := r.unmarked(ctx, seen)
+		left, err := deploy.Unmarked(ctx, r.L1, r.Deployment.LightClient, seen)
 		if err != nil {
 			return nil, err
 		}
@@ -82,20 +74,6 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		}
 	}
 	return nil, errors.New("the operator set changed too often to complete a snapshot: try again")
-}
-
-// unmarked is like deploy.Unmarked, but checks several operators at once.
-func (r *Recovery) unmarked(ctx context.Context, members []common.Address) ([]common.Address, error) {
-	group, ctx := errgroup.WithContext(ctx)
-	left := slices.Collect(slices.Chunk(members, len(members)/parallelChecks+1))
-	for i := range left {
-		group.Go(func() (err error) {
-			left[i], err = deploy.Unmarked(ctx, r.L1, r.Deployment.LightClient, left[i])
-			return err
-		})
-	}
-	err := group.Wait()
-	return slices.Concat(left...), err
 }
 
 // postChunks adds chunks of operators to the snapshot. It submits them together, because a large snapshot would expire

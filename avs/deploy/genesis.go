@@ -1,26 +1,30 @@
 package deploy
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/params"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/eth/gaslimit"
+	"github.com/espresso-avs/espresso/internal/eth/operatorset"
 )
 
-// maxChunk is the highest number of operators in one call to a contract.
-const maxChunk = 128
+const (
+	// maxChunk is the highest number of operators in one call to a contract.
+	maxChunk = 128
+	// parallelChecks is the number of concurrent requests that check which operators a snapshot still needs.
+	parallelChecks = 16
+)
 
 var errNoMembers = errors.New("operator set 0 has no members yet: register operators first")
 
@@ -110,24 +114,24 @@ func SnapshotChunks(ctx context.Context, l1 bind.ContractCaller, head *types.Hea
 	return chunks, nil
 }
 
+// firstMembers returns the members of operator set 0, sorted by address. It returns an error if there are none.
+func firstMembers(ctx context.Context, backend Backend, d *Deployment) ([]common.Address, error) {
+	members, err := operatorset.NewLister(backend, d).Members(ctx, 0, nil)
+	if err == nil && len(members) == 0 {
+		return nil, errNoMembers
+	}
+	return members, err
+}
+
 // membersLeft returns the members of operator set 0 that the light client's unfinished stake snapshot does not include
 // yet, sorted by address.
 func membersLeft(ctx context.Context, backend Backend, client *bindings.LightClientCaller,
 	d *Deployment) ([]common.Address, error) {
-	opts := &bind.CallOpts{Context: ctx}
-	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend)
+	members, err := firstMembers(ctx, backend, d)
 	if err != nil {
 		return nil, err
 	}
-	members, err := manager.GetMembers(opts, AllocationManager.OperatorSet{Avs: d.EspressoAVS})
-	if err != nil {
-		return nil, fmt.Errorf("read the members of operator set 0: %w", err)
-	}
-	if len(members) == 0 {
-		return nil, errNoMembers
-	}
-	slices.SortFunc(members, func(a, b common.Address) int { return bytes.Compare(a[:], b[:]) })
-	open, err := client.OpenSnapshotState(opts)
+	open, err := client.OpenSnapshotState(&bind.CallOpts{Context: ctx})
 	if err != nil {
 		return nil, fmt.Errorf("read the open snapshot: %w", err)
 	}
@@ -139,8 +143,24 @@ func membersLeft(ctx context.Context, backend Backend, client *bindings.LightCli
 
 // Unmarked returns the members that the light client's unfinished stake snapshot does not include yet. Any account may
 // have added members in any order, and the contract has no getter for them, so Unmarked simulates a call for each
-// member.
+// member. It makes several of those calls at once.
 func Unmarked(ctx context.Context, l1 bind.ContractCaller, light common.Address,
+	members []common.Address) (left []common.Address, err error) {
+	group, ctx := errgroup.WithContext(ctx)
+	parts := slices.Collect(slices.Chunk(members, len(members)/parallelChecks+1))
+	for i := range parts {
+		group.Go(func() (err error) {
+			parts[i], err = unmarkedInTurn(ctx, l1, light, parts[i])
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	return slices.Concat(parts...), nil
+}
+
+func unmarkedInTurn(ctx context.Context, l1 bind.ContractCaller, light common.Address,
 	members []common.Address) (left []common.Address, err error) {
 	for _, m := range members {
 		data, err := pack(bindings.LightClientMetaData, "snapshot", []common.Address{m})
@@ -161,24 +181,16 @@ func Unmarked(ctx context.Context, l1 bind.ContractCaller, light common.Address,
 
 // Registered returns the number of members of operator set 0, and their total weight in gwei.
 func Registered(ctx context.Context, backend Backend, d *Deployment) (members int, weight uint64, err error) {
-	opts := &bind.CallOpts{Context: ctx}
-	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend)
+	list, err := firstMembers(ctx, backend, d)
 	if err != nil {
 		return 0, 0, err
-	}
-	list, err := manager.GetMembers(opts, AllocationManager.OperatorSet{Avs: d.EspressoAVS})
-	if err != nil {
-		return 0, 0, fmt.Errorf("read the members of operator set 0: %w", err)
-	}
-	if len(list) == 0 {
-		return 0, 0, errNoMembers
 	}
 	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, backend)
 	if err != nil {
 		return 0, 0, err
 	}
 	for chunk := range slices.Chunk(list, maxChunk) {
-		weights, err := avs.Weights(opts, chunk)
+		weights, err := avs.Weights(&bind.CallOpts{Context: ctx}, chunk)
 		if err != nil {
 			return 0, 0, fmt.Errorf("read the weights of operators: %w", err)
 		}

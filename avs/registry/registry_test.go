@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 )
 
 // The subtests only read, so they share one chain.
@@ -122,7 +123,7 @@ func TestGenesisWaitsForTheStartToBeFinal(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "StakeTooLow") {
 		t.Fatalf("too little stake: %v", err)
 	}
-	must(t, deploy.Genesis(t.Context(), w.Client(), w.owner, w.d, 1))
+	must(t, deploy.Genesis(t.Context(), chaintest.CappedClient{Client: w.Client()}, w.owner, w.d, 1))
 	if _, err := registry.Genesis(t.Context(), w.chain, w.d); !errors.Is(err, registry.ErrNotStarted) {
 		t.Fatalf("started, but not final: %v", err)
 	}

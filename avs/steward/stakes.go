@@ -15,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/eth/operatorset"
 	"github.com/espresso-avs/espresso/internal/eth/position"
 )
 
@@ -44,7 +45,7 @@ type Stakes [operatorSets]SetStake
 // other stake in any of the blocks, because that operator must be paid for what it signed before the retirement.
 func ReadStakes(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, operators []common.Address,
 	blocks []uint64) (*Stakes, error) {
-	r := setReader{set: AllocationManager.OperatorSet{Avs: d.EspressoAVS}}
+	r := setReader{set: AllocationManager.OperatorSet{Avs: d.EspressoAVS}, lister: operatorset.NewLister(backend, d)}
 	var err error
 	if r.manager, err = AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend); err != nil {
 		return nil, err
@@ -137,6 +138,7 @@ func (s *Stakes) totalOf(operator common.Address) *big.Int {
 type setReader struct {
 	manager *AllocationManager.AllocationManagerCaller
 	avs     *bindings.EspressoAVSCaller
+	lister  *operatorset.Lister
 	set     AllocationManager.OperatorSet
 	at      *bind.CallOpts
 
@@ -170,7 +172,7 @@ func (r setReader) addTo(total SetStake, operators []common.Address, until uint3
 			return err
 		}
 	}
-	members, err := r.manager.GetMembers(r.at, r.set)
+	members, err := r.lister.Members(r.at.Context, r.set.Id, r.at.BlockNumber)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/testutil/chaintest"
 	"github.com/espresso-avs/espresso/internal/testutil/released"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
@@ -42,6 +43,18 @@ func TestPayoutLeavesOutStakeThatIsBeingDeallocated(t *testing.T) {
 		if sets := want[s.Operator]; s.Sets[0].Cmp(tokens(sets[0])) != 0 || s.Sets[1].Cmp(tokens(sets[1])) != 0 {
 			t.Errorf("%s gets %v, want %v tokens", s.Operator, s.Sets, sets)
 		}
+	}
+}
+
+func TestReadStakesWorksWithoutGetMembers(t *testing.T) {
+	w := newRewardsChain(t)
+	w.join(1, 0, 60)
+	w.join(1, 1, 40)
+	stakes, err := w.lastDay(tokens(1), w.address(1)).CurrentStakes(t.Context(),
+		chaintest.CappedClient{Client: w.l1.Client()}, w.d)
+	w.must(err)
+	if len(stakes[0].Weights) != 1 || len(stakes[1].Weights) != 1 {
+		t.Errorf("the stakes are %v", stakes)
 	}
 }
 
