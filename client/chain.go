@@ -14,12 +14,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A Chain that can evict stake tables caches those of the largest range that Client.Blocks fetches, and spareTables
-// more for concurrent callers.
+// A Chain caches at least the stake tables of the largest range that Client.Blocks fetches, and spareTables more for
+// concurrent callers.
 const (
 	maxRangeBlocks = 500
 	spareTables    = 32
 )
+
+// maxCachedRows limits the operators in all cached stake tables together, unless the Chain needs more tables for a
+// range of blocks. That is 37 tables of 14,000 operators, or 5,000 tables of 100.
+const maxCachedRows = 1 << 19
 
 // Chain provides the verified stake table of every epoch, starting from a trusted genesis table (NewChain) or from a
 // checkpoint on Ethereum (NewChainAt). A block near the end of epoch e (the epoch root), which is verified with the
@@ -36,8 +40,9 @@ type Chain struct {
 	next        types.Epoch // the first epoch whose table has to be derived from an epoch root
 }
 
-// NewChain returns a Chain that trusts the genesis table, which is used for epochs 0 and 1. It keeps every table in
-// memory. Prefer NewChainAt, which is faster, and does not trust keys whose stake was withdrawn long ago.
+// NewChain returns a Chain that trusts the genesis table, which is used for epochs 0 and 1. It keeps tables with
+// about 500,000 operators in total, and then evicts the least recently used ones. Prefer NewChainAt, which is faster,
+// and does not trust keys whose stake was withdrawn long ago.
 func NewChain(domain types.Domain, params types.Params, genesis *committee.Committee) *Chain {
 	c := &Chain{domain: domain, params: params, commitments: map[types.Epoch]types.Hash{}, next: 2,
 		tables: lru.NewBasicLRU[types.Epoch, *committee.Committee](math.MaxInt)}
@@ -47,14 +52,20 @@ func NewChain(domain types.Domain, params types.Params, genesis *committee.Commi
 }
 
 func newTableCache(p types.Params) lru.BasicLRU[types.Epoch, *committee.Committee] {
-	return lru.NewBasicLRU[types.Epoch, *committee.Committee](spareTables +
-		int(maxRangeBlocks/max(p.EpochBlocks, types.MinEpochBlocks)))
+	return lru.NewBasicLRU[types.Epoch, *committee.Committee](neededTables(p))
+}
+
+func neededTables(p types.Params) int {
+	return spareTables + int(maxRangeBlocks/max(p.EpochBlocks, types.MinEpochBlocks))
 }
 
 // put records a verified table. The caller must hold c.mu.
 func (c *Chain) put(e types.Epoch, table *committee.Committee) {
 	c.commitments[e] = table.Commitment()
 	c.tables.Add(e, table.WithEpoch(e, table.Seed()))
+	for c.tables.Len() > max(neededTables(c.params), maxCachedRows/table.N()) {
+		c.tables.RemoveOldest()
+	}
 	if e == c.next {
 		c.next++
 	}

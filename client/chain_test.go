@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -73,6 +74,30 @@ func TestChainDerivesTablesFromEpochRoots(t *testing.T) {
 	fixed := client.NewVerifier(c.Domain, client.FixedTable(c.Table(0)))
 	if _, err := node.Verified(t.Context(), fixed, last, 42); !errors.Is(err, client.ErrTable) {
 		t.Errorf("verified epoch 3 with the genesis table alone: %v", err)
+	}
+}
+
+func TestChainEvictsTablesOfALargeCommitteeAndFetchesThemAgain(t *testing.T) {
+	c := epochs(t)
+	node, tables := dial(t, serve(t, node(c)).URL), client.NewChain(c.Domain, c.Epochs, c.Table(0))
+	if err := tables.Reach(t.Context(), node, 3); err != nil {
+		t.Fatal(err)
+	}
+	large := apitest.NewChain(t, 1, slices.Repeat([]types.Weight{1}, 256)...).Committee
+	for e := types.Epoch(4); e < 2100; e++ {
+		tables.Add(e, large)
+	}
+	if _, err := tables.Table(0); !errors.Is(err, client.ErrTable) {
+		t.Fatalf("the oldest table was not evicted: %v", err)
+	}
+	if _, err := tables.Table(100); err != nil {
+		t.Errorf("too many tables were evicted: %v", err)
+	}
+	for e := range types.Epoch(4) {
+		table, err := tables.Reached(t.Context(), node, e)
+		if err != nil || table.Commitment() != c.Table(e).Commitment() {
+			t.Errorf("epoch %d: %v", e, err)
+		}
 	}
 }
 

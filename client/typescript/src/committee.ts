@@ -28,6 +28,7 @@ interface Member extends Key {
 export class Committee {
   readonly total: bigint;
   private allKeys?: Point2; // the sum of the members' keys
+  private hash?: Uint8Array; // the result of commitment
   private constructor(private readonly members: Member[]) {
     this.total = members.reduce((sum, m) => sum + m.weight, 0n);
   }
@@ -50,6 +51,11 @@ export class Committee {
     return out;
   }
 
+  /** The number of operators. */
+  get size(): number {
+    return this.members.length;
+  }
+
   get weights(): bigint[] {
     return this.members.map((m) => m.weight);
   }
@@ -66,6 +72,10 @@ export class Committee {
 
   /** Returns the commitment that the LightClient contract and epoch roots store. */
   commitment(): Uint8Array {
+    return (this.hash ??= this.computeCommitment()).slice();
+  }
+
+  private computeCommitment(): Uint8Array {
     const sum = this.members.reduce((p, m) => p.add(m.g1), G1.ZERO).toAffine();
     return keccak(this.root(), uint(this.members.length, 32), uint(this.total, 32), uint(sum.x, 32), uint(sum.y, 32));
   }

@@ -6,6 +6,7 @@ import { checkBadEncoding, checkPayload } from "./encoding.js";
 import type { TrustedCheckpoint } from "./ethereum.js";
 import { History, type Get } from "./history.js";
 import { Claim, sharesOf } from "./payload.js";
+import { Tables } from "./tables.js";
 import type { Finality, Header, NamespaceProof, Slot, Soundness, StakeTable } from "./types.js";
 
 /** Thrown for invalid data. The node that sent it is faulty, so try another one. */
@@ -39,7 +40,7 @@ export function must(ok: boolean, what: string): asserts ok {
 export class Verifier {
   readonly domain: Domain;
   readonly epochBlocks: number;
-  private readonly tables = new Map<number, Committee>();
+  private readonly tables = new Tables();
   private readonly history?: History; // undefined if the verifier starts from a stake table
   private next: number; // the first epoch whose table has to be derived from an epoch root
 
@@ -93,8 +94,9 @@ export class Verifier {
       if (!/[1-9a-f]/i.test(root.header.fields.next_stake_table_hash)) await this.reach(e - 1, get);
       await this.learn(e, root, () => rows(e));
     }
-    if (!this.history || this.tables.has(epoch)) return;
-    const commitment = await this.history.commitment(epoch, get);
+    if (this.tables.get(epoch)) return;
+    const commitment = this.tables.commitment(epoch) ?? (await this.history?.commitment(epoch, get));
+    if (!commitment) return;
     const table = Committee.from(await rows(epoch));
     must(equal(table.commitment(), commitment), `the chain commits to a different table for epoch ${epoch}`);
     this.tables.set(epoch, table);
@@ -105,7 +107,7 @@ export class Verifier {
    * both to `learn`.
    */
   missing(epoch: number): { epoch: number; root: number } | undefined {
-    while (this.tables.has(this.next)) this.next++;
+    while (this.tables.commitment(this.next)) this.next++;
     return this.next > epoch ? undefined : { epoch: this.next, root: (this.next - 1) * this.epochBlocks - 5 };
   }
 

@@ -56,6 +56,17 @@ test("finds what the Go client finds, through all epochs", async () => {
   }
 });
 
+test("fetches an evicted stake table again, and compares it with its commitment", async () => {
+  const verifier = new Verifier(vectors.table);
+  Object.assign(verifier.tables, { maxRows: 0, minTables: 3 });
+  const get = async (path) => vectors.answers[path];
+  await verifier.committee(3, get);
+  assert.throws(() => verifier.namespace(proofAt(1, 42)), /no stake table for epoch 0/);
+  await assert.rejects(verifier.committee(0, () => get("/v0/node/stake-table/3")), /a different table/);
+  await verifier.committee(0, async () => vectors.table);
+  assert.equal(verifier.namespace(proofAt(1, 42)).height, 1);
+});
+
 test("a modified proof is rejected or gives the same result", () => {
   const verifier = new Verifier(vectors.table);
   const truth = verifier.namespace(proofAt(1, 42));
