@@ -466,8 +466,12 @@ paths:
       tags: [finality]
       summary: List the slashing evidence that this node has
       operationId: evidence
+      parameters:
+        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'List only this many of the newest cases. The default is all.'}
       responses:
         '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Evidence'}}}}}
+        '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Unexpected'}
   /v0/evidence/certificates/{height}/{era}/{view}/{lane}:

@@ -99,7 +99,7 @@ func (r *evidenceReader) poll(ctx context.Context) error {
 	defer cancel()
 	began := time.Now()
 	var list []schema.Evidence
-	if err := r.from.nodes.Get(ctx, "/v0/evidence", &list); err != nil {
+	if err := r.from.nodes.Get(ctx, fmt.Sprintf("/v0/evidence?limit=%d", maxRelayed), &list); err != nil {
 		return err
 	}
 	var unverified error

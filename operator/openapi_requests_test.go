@@ -51,7 +51,8 @@ func (v apiValues) path(route apiRoute) string {
 
 var (
 	// malformedValues cannot be parsed.
-	malformedValues = apiValues{"": "x", "?after": "x", "?before": "x", "?last": "x", "?group": "x", "?offset": "x"}
+	malformedValues = apiValues{"": "x", "?after": "x", "?before": "x", "?last": "x", "?group": "x", "?offset": "x",
+		"?limit": "x"}
 	// unknownValues name data that no node has.
 	unknownValues = apiValues{"": 1 << 40, "until": 1<<40 + 1, "anchor": 1<<40 + 1, "root": 1<<40 + 1, "limit": 1,
 		"TxHash": types.Hash{1}, "BlockHash": types.Hash{1}, "PayloadHash": types.Hash{1}, "commit": types.Hash{1},

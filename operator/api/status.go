@@ -1,6 +1,7 @@
 package api
 
 import (
+	"math"
 	"net/http"
 	"time"
 
@@ -94,12 +95,16 @@ func (s *Server) tableOf(r *http.Request, epoch types.Epoch) (any, error) {
 }
 
 func (s *Server) evidence(r *http.Request) (any, error) {
+	limit, err := query(r, "limit", math.MaxUint64)
+	if err != nil {
+		return nil, err
+	}
 	cases, err := s.node.Evidence(r.Context())
 	if err != nil {
 		return nil, err
 	}
 	out := []schema.Evidence{}
-	for _, e := range cases {
+	for _, e := range cases[len(cases)-int(min(limit, uint64(len(cases)))):] {
 		out = append(out, e.schema())
 	}
 	return out, nil

@@ -51,10 +51,10 @@ const (
 // Node implements Source with an operator's REST API.
 type Node struct{ *operatorapi.Node }
 
-// Evidence requests GET /v0/evidence. It only uses the binary encoding of each piece of evidence in the response, and
-// ignores the other JSON fields.
+// Evidence requests the newest cases from GET /v0/evidence. It only uses the binary encoding of each piece of evidence
+// in the response, and ignores the other JSON fields.
 func (n Node) Evidence(ctx context.Context) ([]*evidence.Evidence, error) {
-	body, err := n.Get(ctx, "/v0/evidence", maxResponseBytes)
+	body, err := n.Get(ctx, fmt.Sprintf("/v0/evidence?limit=%d", maxCases), maxCases*maxLine)
 	if err != nil {
 		return nil, err
 	}
