@@ -28,7 +28,7 @@ export function complete(code: Code, shards: readonly (Uint8Array | undefined)[]
  */
 class Field {
   readonly order: number; // the order of the multiplicative group
-  readonly log: Uint16Array; // each element's logarithm, which is undefined for 0
+  readonly log: Uint16Array; // each element's logarithm, and zero for 0
   readonly exp: Uint16Array;
 
   constructor(
@@ -62,13 +62,35 @@ class Field {
     }
   }
 
-  /** For each x below `size`, the logarithm of the product of x - y over all other y. */
+  /**
+   * For each x below `size`, the logarithm of the product of x - y over all other y. The sums of logarithms are a
+   * convolution over XOR, which takes three Walsh-Hadamard transforms instead of billions of steps for a large code.
+   */
   differences(size: number, ys: number[]): Int32Array {
-    return Int32Array.from({ length: size }, (_, x) => {
-      let sum = 0;
-      for (const y of ys) if (y !== x) sum += this.log[x ^ y]!;
-      return sum % this.order;
-    });
+    const points = 2 ** Math.ceil(Math.log2(size));
+    const logs = Int32Array.from(this.log.subarray(0, points)); // log[0] is zero, which leaves out y = x
+    const sums = new Int32Array(points);
+    for (const y of ys) sums[y] = 1;
+    this.hadamard(logs);
+    this.hadamard(sums);
+    const inverse = (this.order + 1) / points; // of points, modulo the order
+    for (let i = 0; i < points; i++) sums[i] = (sums[i]! * logs[i]! * inverse) % this.order;
+    this.hadamard(sums);
+    return sums;
+  }
+
+  // Applies the Walsh-Hadamard transform modulo the order. Applying it twice multiplies the values by their number.
+  private hadamard(values: Int32Array): void {
+    for (let half = 1; half < values.length; half *= 2) {
+      for (let from = 0; from < values.length; from += 2 * half) {
+        for (let i = from; i < from + half; i++) {
+          const a = values[i]!;
+          const b = values[i + half]!;
+          values[i] = (a + b) % this.order;
+          values[i + half] = (a - b + this.order) % this.order;
+        }
+      }
+    }
   }
 }
 
