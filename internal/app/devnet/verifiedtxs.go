@@ -1,9 +1,11 @@
 package devnet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"sync"
 	"time"
@@ -119,21 +121,24 @@ func (v *verifiedTxs) read(ctx context.Context, from, tip types.Height) error {
 	steady := v.d.stableOperators()
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(8)
-	for i, h := range full {
-		group.Go(func() error { return v.block(ctx, verifier, steady[i%len(steady)], h) })
+	for i, b := range full {
+		group.Go(func() error { return v.block(ctx, verifier, steady[i%len(steady)], b) })
 	}
 	return group.Wait()
 }
 
 // block counts the transactions of one block. It retries while the operator is behind or restarting, but returns an
-// error immediately if a proof is invalid.
-func (v *verifiedTxs) block(ctx context.Context, verifier *client.Verifier, node *client.Client, h types.Height) error {
+// error immediately if a proof is invalid. If the operator has pruned an old block, it reads that from the archive.
+func (v *verifiedTxs) block(ctx context.Context, verifier *client.Verifier, node *client.Client, b fullBlock) error {
 	var txs []payload.Transaction
 	var last error
 	err := waitUntil(ctx, waitTimeout, func() (bool, error) {
 		var rejected *client.Error
 		var unreachable *url.Error
-		txs, last = Transactions(ctx, verifier, node, h)
+		txs, last = Transactions(ctx, verifier, node, b.height)
+		if errors.As(last, &rejected) && rejected.Status == http.StatusGone && v.d.cfg.mayBePruned(b.proposed) {
+			node = v.d.nodes[0]
+		}
 		if errors.As(last, &rejected) || errors.As(last, &unreachable) {
 			return false, nil
 		}
@@ -167,14 +172,27 @@ func Transactions(ctx context.Context, verifier *client.Verifier, node *client.C
 	return all, nil
 }
 
-// fullBlocks returns the heights from from to tip whose blocks contain transactions.
-func (d *Network) fullBlocks(ctx context.Context, from, tip types.Height) ([]types.Height, error) {
-	var full []types.Height
+// mayBePruned reports whether an operator may have pruned a block that was proposed at the given time. It allows that
+// after half of the retention period, because operators count that period in L1 blocks and not in time.
+func (c *Config) mayBePruned(proposed time.Time) bool {
+	retention := cmp.Or(c.Retention, uint64(c.chain().Delays.Withdrawal))
+	return time.Since(proposed) > time.Duration(retention)*c.BlockTime/2
+}
+
+// fullBlock is a block that contains transactions.
+type fullBlock struct {
+	height   types.Height
+	proposed time.Time
+}
+
+// fullBlocks returns the blocks from from to tip that contain transactions.
+func (d *Network) fullBlocks(ctx context.Context, from, tip types.Height) ([]fullBlock, error) {
+	var full []fullBlock
 	errEnd := errors.New("reached the last header")
 	err := d.stableOperators()[0].Headers(ctx, from, func(h *schema.Header) error {
 		words := h.Words()
 		if words.Header.PayloadSize > 0 {
-			full = append(full, words.Height)
+			full = append(full, fullBlock{words.Height, time.UnixMilli(int64(words.Header.TimestampMs))})
 		}
 		if words.Height >= tip {
 			return errEnd
