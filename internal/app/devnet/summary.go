@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
 )
 
@@ -30,7 +31,7 @@ func (d *Network) watch(ctx context.Context, end <-chan time.Time, load *load) e
 			if d.selling.Load() && !d.cfg.JSON {
 				continue // a line per second would hide the steps of the marketplace's scenario
 			}
-			now, err := d.takeSnapshot(ctx)
+			now, err := d.takeSnapshot(ctx, &last)
 			if err != nil {
 				continue // a node may be restarting, so try again at the next tick
 			}
@@ -53,11 +54,13 @@ type snapshot struct {
 	l1         uint64
 	status     *schema.Status
 	checkpoint aggregator.Stats
+	final      types.L1Ref // the L1 block at which operators was read
 	operators  []registry.Operator
 }
 
-// takeSnapshot queries the first operator that responds, the aggregator and L1.
-func (d *Network) takeSnapshot(ctx context.Context) (*snapshot, error) {
+// takeSnapshot queries the first operator that responds, the aggregator and L1. The earlier snapshot last may be
+// nil.
+func (d *Network) takeSnapshot(ctx context.Context, last *snapshot) (*snapshot, error) {
 	s := &snapshot{at: time.Now()}
 	var err error
 	for _, node := range d.nodes {
@@ -80,6 +83,10 @@ func (d *Network) takeSnapshot(ctx context.Context) (*snapshot, error) {
 	at, err := d.chain.Finalized(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if s.final = at; last != nil && last.final == at { // Reading the operators takes many calls for each of them.
+		s.operators = last.operators
+		return s, nil
 	}
 	s.operators, err = registry.Operators(ctx, d.chain, d.deployment, at)
 	return s, err

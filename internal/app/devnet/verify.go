@@ -81,7 +81,7 @@ func (d *Network) verifyRun(ctx context.Context, from chainStart, l *load) error
 	if err := d.checkNoFalseEvidence(ctx); err != nil {
 		return err
 	}
-	now, err := d.takeSnapshot(ctx)
+	now, err := d.takeSnapshot(ctx, nil)
 	if err != nil {
 		return err
 	}
