@@ -37,6 +37,9 @@ func clientSubmitEncrypted(c *cli.Context, node *client.Client, data []byte) err
 	ns := types.NamespaceID(c.Uint64("namespace"))
 	hash, err := node.SubmitEncrypted(c.Context, v, ns, data)
 	if errors.Is(err, client.ErrNoEncryptionKey) {
+		if s, failed := node.Status(c.Context); failed == nil && s.Upgrade.Hubs != nil && s.Upgrade.Hubs.Active {
+			return clientRefused("cannot encrypt: %w", err) // A later epoch has no key either.
+		}
 		return clientRefused("cannot encrypt: %w; retry in a later epoch", err)
 	} else if err != nil {
 		return clientExit(err)

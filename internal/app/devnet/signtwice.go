@@ -148,6 +148,10 @@ func (d *Network) newCompromisedKey(ctx context.Context, t DoubleSignConfig) (*c
 		out.operator == out.peer.Operator {
 		return nil, errors.New("the key must belong to a registered operator, and the API to a different one")
 	}
+	if out.peer.Socket == "" {
+		return nil, fmt.Errorf("the operator at %s has no socket, so it cannot receive the votes; pass the API of "+
+			"another operator", t.API)
+	}
 	return out, nil
 }
 
