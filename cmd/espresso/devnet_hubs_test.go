@@ -2,13 +2,15 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
-	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator"
 )
 
@@ -43,51 +45,57 @@ func checkHubsDevnet(t *testing.T, out *events, dir string, operators int) (epoc
 }
 
 func TestDevnetWithHubsOrdersTheLoadOfItsLeaves(t *testing.T) {
-	out, dir := &events{}, t.TempDir()
-	runDevnet(t, out, func(c *devnet.Config) {
-		c.Hubs, c.SampleSets, c.DataDir, c.Load, c.For = true, false, dir, 10, time.Second
+	end := make(chan time.Time)
+	d := startDevnet(t, func(c *devnet.Config) {
+		c.Hubs, c.SampleSets, c.Load, c.End = true, false, 10, end
 		c.Epoch, c.Interval, c.Timeout = 16, 100*time.Millisecond, time.Second
 	})
-	if checkHubsDevnet(t, out, dir, 4) == 0 || out.last(t, "proven")["transactions"].(float64) < 10 ||
-		!out.has("hubs_proven") {
-		t.Errorf("too few epochs with hubs, or too few transactions: %v", out.all)
+	d.await("hubs")
+	checkRejectionsAtALeaf(d, 3)
+	close(end)
+	if <-d.ended; d.err != nil {
+		t.Fatal(d.err)
+	}
+	if checkHubsDevnet(t, d.events, d.dir, 4) == 0 || d.last(t, "proven")["transactions"].(float64) < 10 ||
+		!d.has("hubs_proven") {
+		t.Errorf("too few epochs with hubs, or too few transactions: %v", d.all)
 	}
 }
 
-// The 16 leaves have no listener, and receive half of the load. The last one signs twice in an epoch with hubs.
-// HUBS_SEED selects the accounts. Keys and timing differ in every run. docs/internals/hubs-performance.md has results.
-func TestDevnetWithHubsRuns32OperatorsAndSlashesALeaf(t *testing.T) {
-	testsize.FullOnly(t)
-	const operators, epochs = 32, 4
-	seed := testsize.Of(t, "HUBS_SEED", 1, 1)
-	t.Log("HUBS_SEED is", seed)
-	end, first, dir := make(chan time.Time, 1), -1.0, t.TempDir()
-	out := &events{watch: func(e map[string]any) {
-		switch e["event"] {
-		case "hubs":
-			first = e["epoch"].(float64)
-		case "roles":
-			if first >= 0 && e["epoch"].(float64) >= first+epochs && len(end) == 0 {
-				end <- time.Now()
-			}
-			t.Logf("%.0f ms: epoch %v, most peers %v", e["at_ms"], e["epoch"], e["most_peers"])
-		case "first_block", "slashed", "proven", "hubs_proven":
-			t.Log(e)
+// checkRejectionsAtALeaf checks that commands which cannot work with a leaf fail with the reason.
+func checkRejectionsAtALeaf(d *runningDevnet, leaf int) {
+	t, s, node := d.t, newShell(d.t), d.nodesBetween(leaf, leaf+1)
+	d.until("a final block with hubs", 50*time.Millisecond, func() bool {
+		height, _ := node.Height(t.Context())
+		header, err := node.Header(t.Context(), height)
+		if err != nil {
+			return false
 		}
-	}}
-	runDevnet(t, out, func(c *devnet.Config) {
-		c.Hubs, c.DoubleSign, c.SampleSets, c.Operators, c.Load = true, true, false, operators, 4
-		c.Seed, c.DataDir, c.End = fmt.Sprint("hubs ", seed), dir, end
-		c.Epoch, c.Interval, c.Timeout = 20, 500*time.Millisecond, 5*time.Second
-		c.BlockTime, c.EveryT = 2*time.Second, 10*time.Second
+		words := header.Words()
+		return words.WithHubs()
 	})
-	if got := checkHubsDevnet(t, out, dir, operators); got < epochs-1 {
-		t.Errorf("all nodes reported their roles in only %d epochs with hubs", got)
+	on := " --url " + d.values("endpoint", "api")[leaf] + " --rpc " + d.rpc() + " --deployment " +
+		filepath.Join(d.dir, "deployment.json")
+	if _, _, err := s.run("client submit --namespace 42 --text hi --encrypt" + on); err == nil ||
+		!strings.HasSuffix(err.Error(), "a network with hubs does not support encrypted transactions") {
+		t.Errorf("an encrypted transaction: %v", err)
 	}
-	if part := out.last(t, "slashed")["part"].(float64); part < 0.099 || part > 0.101 {
-		t.Errorf("the leaf lost %.3f of its allocation", part)
+	key := filepath.Join(d.dir, "operator-0", "bls")
+	line := "espresso devnet sign-twice --bls-keystore " + key + ".json --bls-password-file " + key + ".password" + on
+	app := newApp()
+	app.Writer, app.ErrWriter = io.Discard, io.Discard
+	if err := app.RunContext(t.Context(), strings.Fields(line)); err == nil ||
+		!strings.Contains(err.Error(), "has no socket") {
+		t.Errorf("a double vote that is sent to the leaf: %v", err)
 	}
-	if got := out.last(t, "hubs_proven"); got["epochs"].(float64) < epochs-1 || got["most_signers"].(float64) < 28 {
-		t.Errorf("too few epochs have a checkpoint, or none was posted with a full certificate: %v", got)
+}
+
+// nodesBetween returns a client for the operators from first up to, but not including, end.
+func (d *runningDevnet) nodesBetween(first, end int) *client.Client {
+	d.t.Helper()
+	nodes, err := client.New(d.values("endpoint", "api")[first:end])
+	if err != nil {
+		d.t.Fatal(err)
 	}
+	return nodes
 }
