@@ -37,7 +37,7 @@ func TestDevnetWithHubsRuns32OperatorsAndSlashesALeaf(t *testing.T) {
 	cfg := testDevnet(func(c *devnet.Config) {
 		c.Hubs, c.DoubleSign, c.SampleSets, c.Operators, c.Load = true, true, false, largeOperators, 1
 		c.Seed, c.DataDir, c.End = fmt.Sprint("hubs ", seed), dir, end
-		// The network is slow, so that all nodes and their Ethereum need less than one core.
+		// The network is slow, because all nodes and their Ethereum share one machine.
 		c.Epoch, c.Interval, c.Timeout = largeEpoch, 1500*time.Millisecond, 8*time.Second
 		c.BlockTime, c.EveryT = 8*time.Second, 16*time.Second
 	})
