@@ -46,8 +46,9 @@ type Relay struct {
 	First bool
 }
 
-// ServeLeaves asks a hub to send a proposal to its leaves, each with its own share of the payload. The hub has verified
-// its own share, and must retrieve the whole payload first if it has nothing else. The caller must not modify To.
+// ServeLeaves asks a hub to send a proposal to some of its leaves, each with its own share of the payload. The hub has
+// verified its own share, and must retrieve the whole payload first if it has nothing else. The caller must not modify
+// To.
 type ServeLeaves struct {
 	To       []types.OperatorIndex
 	Proposal *types.ProposalMsg
@@ -84,6 +85,7 @@ const (
 	TimerLeader // a node that has seen no proposal sends the last timeout certificate to the leader (Rule R1)
 	TimerPart   // an inner node of the tree sends the timeouts that it has collected (Rule R4)
 	TimerRetry  // a node whose timeout has not ended the view sends it to all inner nodes (Rule R4)
+	TimerServe  // a hub sends a proposal to the next portion of its leaves (Rule R2)
 )
 
 // Timer is a timer's kind and the slot for which it was set. The machine ignores it if that slot has ended.

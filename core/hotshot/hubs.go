@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -35,7 +36,8 @@ type hubState struct {
 // hubView is a hub's state for the current view.
 type hubView struct {
 	unserved  map[types.Hash]*types.ProposalMsg // proposals that wait for their payloads
-	served    []types.Hash                      // proposals that the leaves have been sent
+	served    []types.Hash                      // proposals that the leaves are being sent, or have been sent
+	upload    ServeLeaves                       // the last of those, with the leaves that still wait for it
 	announced bool                              // the leaves have been sent the certificate that started the view
 	gathering bool                              // TimerGather is set
 	timeouts  groupTimeouts
@@ -45,6 +47,13 @@ type hubView struct {
 // the hubs start with different leaves. The first seat gets the proposal first, and has time for two quarters.
 var firstQuarter = [committee.HubsPerGroup]int{0, 2, 3, 1}
 
+// A hub sends a proposal to leavesPerPortion leaves at a time, up to portionsPerTau times per view timeout. With the
+// default timeout and 14,000 operators, that just fills an uplink of 50 Mbit/s.
+const (
+	leavesPerPortion = 64
+	portionsPerTau   = 48
+)
+
 // joinHubs sets this node's role in the epoch that it has just opened.
 func (m *Machine) joinHubs(member bool) {
 	all := committee.HubsOf(m.committee)
@@ -53,9 +62,19 @@ func (m *Machine) joinHubs(member bool) {
 		seat := slices.Index(all.Of(m.hubs.groups[0]), m.self)
 		at := firstQuarter[seat] * len(m.hubs.leaves) / committee.HubsPerGroup
 		m.hubs.leaves = slices.Concat(m.hubs.leaves[at:], m.hubs.leaves[:at])
+		m.serveLargeStakesFirst()
 		m.hubs.timeouts = map[types.OperatorIndex]*types.TimeoutMsg{}
 		m.hubs.answerMs = map[types.OperatorIndex]uint64{}
 	}
+}
+
+// serveLargeStakesFirst moves the leaves with at least twice the average stake to the front, because a quorum needs
+// them most. The other leaves keep their order, which differs between the hubs of a group.
+func (m *Machine) serveLargeStakesFirst() {
+	step := 3 * max(1, m.committee.Quorum()/types.Weight(len(m.weights))) // A quorum is two thirds of the stake.
+	slices.SortStableFunc(m.hubs.leaves, func(a, b types.OperatorIndex) int {
+		return cmp.Compare(m.weights[b]/step, m.weights[a]/step)
+	})
 }
 
 // usesHubs reports whether the current epoch has hubs.
@@ -79,6 +98,7 @@ func (m *Machine) startHubView() {
 	if !m.hubs.isHub {
 		return
 	}
+	m.serveLeaves(len(m.hubs.leaves)) // A leaf needs the last view's block and share, even if it is too late to vote.
 	m.hubs.view = hubView{}
 	s, waitMs := m.slotOf(m.view), m.cfg.TauMs/4
 	if followsView(s, m.rec.HighQC.Slot) {
@@ -164,12 +184,29 @@ func (m *Machine) serveGroups() {
 	for _, n := range m.candidates {
 		if p := v.unserved[n.hash]; p != nil && n.isAvailable {
 			delete(v.unserved, n.hash)
-			if v.served = append(v.served, n.hash); len(m.hubs.leaves) > 0 {
-				m.out.add(ServeLeaves{To: m.hubs.leaves, Proposal: p, Hash: n.hash})
-			}
+			m.serveLeaves(len(m.hubs.leaves)) // Finish the upload of the view's other proposal, if it has one.
+			v.served = append(v.served, n.hash)
+			v.upload = ServeLeaves{To: slices.Clone(m.hubs.leaves), Proposal: p, Hash: n.hash}
+			m.serveLeaves(leavesPerPortion)
 		}
 	}
 	m.gatherVotes(false)
+}
+
+// serveLeaves sends the proposal that is being uploaded to at most limit further leaves, and schedules the others. It
+// skips the leaves that have voted for it in the meantime, because those have it from another hub.
+func (m *Machine) serveLeaves(limit int) {
+	u := &m.hubs.view.upload
+	u.To = slices.DeleteFunc(u.To, func(i types.OperatorIndex) bool {
+		return m.hasVoteOf(i, u.Proposal.Block.Slot, u.Hash)
+	})
+	if n := min(limit, len(u.To)); n > 0 {
+		m.out.add(ServeLeaves{To: u.To[:n:n], Proposal: u.Proposal, Hash: u.Hash})
+		u.To = u.To[n:]
+	}
+	if len(u.To) > 0 {
+		m.out.add(SetTimer{Timer{TimerServe, u.Proposal.Block.Slot}, max(1, m.cfg.TauMs/portionsPerTau)})
+	}
 }
 
 // cameThroughHub reports whether a peer has forwarded another operator's message in an epoch with hubs. This node may

@@ -23,7 +23,12 @@ type hubMachine struct {
 
 // newHubMachine starts the leader of the given view.
 func newHubMachine(t *testing.T, leads types.View) (*hubMachine, []hotshot.Effect) {
-	cl, dialable := newCluster(t, 16), committee.Dialable(slices.Repeat([]string{"socket"}, 16))
+	return newHubMachineIn(t, newCluster(t, 16), 16, leads)
+}
+
+// newHubMachineIn is like newHubMachine for a cluster's committee, in which only the first operators have a socket.
+func newHubMachineIn(t *testing.T, cl *cluster, sockets int, leads types.View) (*hubMachine, []hotshot.Effect) {
+	dialable := committee.Dialable(slices.Repeat([]string{"socket"}, sockets))
 	com := cl.table(0).WithTerms(committee.Terms{Expires: 1 << 62, Protocol: types.ProtocolHubs, Dialable: dialable})
 	cfg := cl.cfg
 	cfg.Protocol, cfg.HubsFrom, cfg.Dialable = types.ProtocolHubs, 1, dialable

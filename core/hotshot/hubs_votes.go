@@ -72,6 +72,16 @@ func (m *Machine) addToGroup(t *tally, p *part) {
 	}
 }
 
+// hasVoteOf reports whether a member of a served group has itself sent this hub a vote for a block. The signers of
+// other hubs' aggregates do not count, because they are not verified.
+func (m *Machine) hasVoteOf(i types.OperatorIndex, s types.Slot, block types.Hash) bool {
+	b := m.ballots[s]
+	return b != nil && slices.ContainsFunc(b.tallies, func(t *tally) bool {
+		g := t.groups[m.hubs.all.GroupOf(i)]
+		return t.vote.Block == block && g != nil && g.voters.Has(i)
+	})
+}
+
 // gatherVotes requests new aggregates for the proposals of the current view. Unless the wait is over, it only does so
 // for groups that have voted completely. Votes for other blocks cost no pairing, because anyone can invent them.
 func (m *Machine) gatherVotes(waitIsOver bool) {

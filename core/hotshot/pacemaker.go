@@ -128,6 +128,8 @@ func (m *Machine) onTimer(t Timer) error {
 		// Ignore the timer, because the view for which it was set has ended.
 	case t.Kind == TimerView:
 		return m.onViewTimer()
+	case t.Kind == TimerServe:
+		m.serveLeaves(leavesPerPortion)
 	case t.Kind == TimerRepair:
 		m.onRepairTimer(t.Slot)
 	case t.Kind == TimerLeader && m.usesHubs():

@@ -1,0 +1,73 @@
+package hotshot_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// firstProposal returns the proposal that the leader of view 1 makes after it has started with the given effects.
+func firstProposal(leader *hubMachine, started []hotshot.Effect) *types.ProposalMsg {
+	build := effectsOfType[hotshot.BuildPayload](started)[0]
+	stores := effectsOfType[hotshot.Store](leader.step("", hotshot.Payload{Slot: build.Slot, Parent: build.Parent,
+		Commitment: types.Hash{5}}))
+	return &types.ProposalMsg{Block: stores[0].Block, Sig: types.Signature{1}}
+}
+
+func voteFor(b *types.Block) types.Vote {
+	return types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Words.Justify.Rank()}
+}
+
+func (h *hubMachine) receiveVote(from types.OperatorIndex, v types.Vote, sig types.Signature) []hotshot.Effect {
+	return h.receive(from, &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: v, Signer: from, Sig: sig}})
+}
+
+func (h *hubMachine) fire(kind hotshot.TimerKind) []hotshot.Effect {
+	return h.step("", hotshot.TimerFired{Timer: hotshot.Timer{Kind: kind, Slot: types.Slot{View: h.Rank().View}}})
+}
+
+func servedLeaves(effects []hotshot.Effect) (to []types.OperatorIndex) {
+	for _, s := range effectsOfType[hotshot.ServeLeaves](effects) {
+		to = append(to, s.To...)
+	}
+	return to
+}
+
+// Two hubs serve all 72 leaves, of which the last has a large stake.
+func TestHubServesLeavesInPortionsAndSkipsVoters(t *testing.T) {
+	cl := newCluster(t, 74)
+	cl.members[73].Weight = 10
+	p := firstProposal(newHubMachineIn(t, cl, 2, 1))
+	vote := voteFor(p.Block)
+	for name, resume := range map[string]func(*hubMachine) []hotshot.Effect{
+		"timer": func(h *hubMachine) []hotshot.Effect { return h.fire(hotshot.TimerServe) },
+		"next view": func(h *hubMachine) []hotshot.Effect {
+			return h.receive(0, &types.QCMsg{QC: types.QC{Slot: vote.Slot, Block: vote.Block, Justify: vote.Justify,
+				Signers: operatorRange(0, 74), Sig: types.Signature{1}}})
+		},
+	} {
+		h, _ := newHubMachineIn(t, cl, 2, 1)
+		effects := h.receive(p.Block.Header.Proposer, p)
+		first := servedLeaves(effects)
+		if len(first) != 64 || first[0] != 73 {
+			t.Fatalf("the first portion is %v", first)
+		}
+		if _, ok := effects[1].(hotshot.ServeLeaves); !ok || len(effectsOfType[hotshot.Persist](effects[2:])) != 1 {
+			t.Errorf("the leaves wait for the hub's disk: %T", effects[1])
+		}
+		rest := slices.DeleteFunc(slices.Collect(operatorRange(2, 74).All()), types.NewBitmap(first...).Has)
+		h.receiveVote(rest[0], vote, types.Signature{1})
+		h.receiveVote(rest[1], types.Vote{Slot: vote.Slot, Block: types.Hash{9}}, types.Signature{1})
+		other := 1 - p.Block.Header.Proposer // It claims that a leaf has voted.
+		h.receive(other, &types.GroupVotesMsg{Body: vote, From: other,
+			Part: types.Part{Signers: types.NewBitmap(rest[2]), Sig: badSig}})
+		if got := servedLeaves(resume(h)); !slices.Equal(got, rest[1:]) {
+			t.Errorf("%s: served %v, want %v", name, got, rest[1:])
+		}
+		if got := servedLeaves(h.fire(hotshot.TimerServe)); len(got) > 0 {
+			t.Errorf("%s: served %v again", name, got)
+		}
+	}
+}
