@@ -1,6 +1,8 @@
 package hotshot
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -17,6 +19,11 @@ import (
 
 // timeoutCollectors is the number of hubs that build the timeout certificate of a view.
 const timeoutCollectors = 8
+
+// usualRanks is the number of high QC ranks that a timeout certificate may have, unless its view has timed out twice.
+// Each rank adds a bitmap of the whole committee to the next proposal. A few dozen faulty leaves could otherwise report
+// different ranks, and make every such proposal too large to upload within its view.
+const usualRanks = 4
 
 // groupTimeouts is a hub's state for the timeouts of the current view.
 type groupTimeouts struct {
@@ -154,6 +161,7 @@ func (m *Machine) repeatGroupTimeouts() error {
 		return nil
 	}
 	clear(v.sent)
+	m.timeoutsChanged = true // The limit of usualRanks has ended.
 	return m.sendGroupTimeouts(true)
 }
 
@@ -184,10 +192,9 @@ func (m *Machine) onGroupTimeouts(from Peer, part *types.TC) error {
 
 // keepGroupTimeouts retains an aggregate if it is the heaviest of its group.
 func (m *Machine) keepGroupTimeouts(group int, part *types.TC) {
-	v, weight := &m.hubs.view.timeouts, m.weightOf(part)
+	v, weight := &m.hubs.view.timeouts, types.Weight(0)
 	for i := range part.Groups {
-		omitted, _ := m.committee.Weight(part.Groups[i].Signers.And(v.omitted)) // The signers are in the committee.
-		weight -= omitted
+		weight += m.countedStake(part.Groups[i].Signers)
 	}
 	if v.best == nil {
 		v.best = map[int]weighedTimeouts{}
@@ -195,6 +202,16 @@ func (m *Machine) keepGroupTimeouts(group int, part *types.TC) {
 	if old := v.best[group].weight; old < weight {
 		v.best[group], v.weight, m.timeoutsChanged = weighedTimeouts{part, weight}, v.weight+weight-old, true
 	}
+}
+
+// countedStake returns the stake of the signers of verified timeouts, except for those that have been omitted.
+func (m *Machine) countedStake(signers types.Bitmap) (stake types.Weight) {
+	for i := range signers.All() {
+		if !m.hubs.view.timeouts.omitted.Has(i) {
+			stake += m.weights[i]
+		}
+	}
+	return stake
 }
 
 // formTCFromGroups ends the current view if the aggregates have a quorum, and sends the certificate to the other hubs.
@@ -209,6 +226,9 @@ func (m *Machine) formTCFromGroups() error {
 			sum.addPart(part)
 		}
 	}
+	if m.dropRareRanks(&sum, v.weight-m.committee.Quorum()); len(sum.groups) > usualRanks && v.expiries < 2 {
+		return nil
+	}
 	if err := m.certifyTimeouts(&sum, view); err != nil || !m.epochOpen {
 		return err
 	}
@@ -219,6 +239,25 @@ func (m *Machine) formTCFromGroups() error {
 		m.sendToHubs(&types.TCMsg{TC: *tc}, m.leaderOn(m.head(), m.slotOf(m.view)))
 	}
 	return nil
+}
+
+// dropRareRanks removes the ranks with the least stake from a sum, until usualRanks are left or the spare stake is used
+// up. It keeps the highest rank, whose certificate is known. Any quorum of timeouts forms a valid TC.
+func (m *Machine) dropRareRanks(sum *timeoutSum, spare types.Weight) {
+	ranks, stakes := slices.SortedFunc(maps.Keys(sum.groups), types.Rank.Compare), map[types.Rank]types.Weight{}
+	ranks = ranks[:len(ranks)-1]
+	for _, r := range ranks {
+		stakes[r] = m.countedStake(sum.groups[r].signers)
+	}
+	slices.SortStableFunc(ranks, func(a, b types.Rank) int { return cmp.Compare(stakes[a], stakes[b]) })
+	for ; len(sum.groups) > usualRanks && stakes[ranks[0]] <= spare; ranks = ranks[1:] {
+		spare -= stakes[ranks[0]]
+		delete(sum.groups, ranks[0])
+	}
+	sum.signers = nil
+	for _, g := range sum.groups {
+		sum.signers = sum.signers.Or(g.signers)
+	}
 }
 
 // discountOmittedSigners handles aggregates that have a quorum, but whose certificate has none. Faulty signers can

@@ -244,7 +244,9 @@ func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 	if err := m.onCoin(from, t.Coin, nil); err != nil || !m.epochOpen {
 		return err
 	}
-	m.evidence.addTimeout(m, t)
+	if !m.ignoresVotesOf(t.Signer) { // With hubs, the retained timeouts must not grow with the whole committee.
+		m.evidence.addTimeout(m, t)
+	}
 	if t.Body.Era < m.rec.Era {
 		m.sendCoinToLaggingPeer(from, t, t.Body.Era)
 		return nil

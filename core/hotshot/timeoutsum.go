@@ -23,7 +23,8 @@ type timeoutSum struct {
 type timeoutGroup struct {
 	signers types.Bitmap
 	sigs    []types.Signature
-	cert    *types.QC // certificate of that rank, or nil if only the lower groups of aggregates have reported it
+	first   types.Bitmap // the signers of sigs[0]
+	cert    *types.QC    // certificate of that rank, or nil if only the lower groups of aggregates have reported it
 }
 
 func (s *timeoutSum) group(high types.Rank) *timeoutGroup {
@@ -43,6 +44,9 @@ func (s *timeoutSum) addTimeout(t *types.TimeoutMsg) {
 	if g.cert == nil {
 		g.cert = &t.Cert
 	}
+	if len(g.sigs) == 0 {
+		g.first = types.NewBitmap(t.Signer)
+	}
 	g.signers, g.sigs, s.signers = g.signers.With(t.Signer), append(g.sigs, t.Sig), s.signers.With(t.Signer)
 }
 
@@ -52,6 +56,9 @@ func (s *timeoutSum) addPart(part *types.TC) {
 		g := s.group(from.High)
 		if g.cert == nil && i == len(part.Groups)-1 {
 			g.cert = &part.Highest
+		}
+		if len(g.sigs) == 0 {
+			g.first = from.Signers
 		}
 		g.signers, g.sigs, s.signers = g.signers.Or(from.Signers), append(g.sigs, from.Sig), s.signers.Or(from.Signers)
 	}
@@ -73,10 +80,15 @@ func (m *Machine) aggregateTimeouts(s *timeoutSum, v types.View) (*types.TC, err
 		}
 		// Byzantine keys can be chosen to sum to zero, and their aggregate never verifies. Omit such a group, because
 		// it would invalidate the whole certificate. It cannot contain an honest signer.
+		signers := g.signers
 		if sig == (types.Signature{}) {
-			continue
+			if !m.usesHubs() || high != ranks[len(ranks)-1] {
+				continue
+			}
+			// A hub only gets aggregates, so it may lack the certificates of all lower ranks.
+			signers, sig = g.first, g.sigs[0]
 		}
-		tc.Groups, highest = append(tc.Groups, types.TCGroup{High: high, Signers: g.signers, Sig: sig}), g.cert
+		tc.Groups, highest = append(tc.Groups, types.TCGroup{High: high, Signers: signers, Sig: sig}), g.cert
 	}
 	if highest == nil {
 		return nil, nil

@@ -309,6 +309,9 @@ func (m *Machine) onCertified(e Certified) error {
 	if t.broadcast {
 		m.sendQC(q)
 	}
+	if len(t.parts) == 0 { // With hubs, their senders may have been found to be forgers in the meantime.
+		return m.onQC("", q)
+	}
 	return m.onQC(t.parts[0].from, q)
 }
 
