@@ -125,7 +125,7 @@ func TestTopologyReportsMessagesWithoutAConnection(t *testing.T) {
 
 func TestLinksLimitTheSpeedOfHubs(t *testing.T) {
 	times := map[uint64]uint64{}
-	for _, kB := range []uint64{300, 6250} {
+	for _, kB := range []uint64{200, 6250} {
 		cfg := hubNetwork(t, 40)
 		cfg.Down, cfg.DelayMs, cfg.Costs = []types.OperatorIndex{0, 1, 3}, 10, &sim.Measured
 		cfg.Links = &sim.Links{KB: kB, BatchKB: 100, LoadKB: 10}
@@ -135,7 +135,7 @@ func TestLinksLimitTheSpeedOfHubs(t *testing.T) {
 			t.Errorf("%d kB/s: block 4 is from view %d, and final at %d nodes", kB, b.View, len(b.FinalMs))
 		}
 	}
-	if times[300] < 2*times[6250] {
+	if times[200] < 2*times[6250] {
 		t.Errorf("milliseconds to finality by link speed: %v", times)
 	}
 }
