@@ -122,6 +122,11 @@ bench: ## run the benchmarks for docs/internals/performance.md; select them with
 bench-hubs: ## model up to 14,000 operators with hubs (10 minutes, 4 GB); select scenarios with HUBS=regexp
 	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
 
+.PHONY: hub-certificates-test
+hub-certificates-test: ## verify certificates of 14,000 operators on Ethereum and in both clients, for three seeds
+	test -d client/typescript/node_modules || npm ci --prefix client/typescript
+	TEST_SIZE=full HUB_CERTIFICATE_SEEDS=3 go test -count 1 -v -timeout 30m -run HubCertificatesOf14000 ./aggregator
+
 bench-rivals: ## benchmark the data availability layer against comparable Go modules
 	cd bench/rivals && go test -run '^$$' -bench . -benchtime 1s -cpu 1 -timeout 20m
 

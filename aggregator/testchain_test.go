@@ -242,6 +242,7 @@ type process struct {
 	account    int
 	wire       *flakyClient
 	sources    []aggregator.Source
+	tables     operatorapi.TableSource
 	set        aggregator.Settings
 	budget     *big.Int       // Fee budget of one checkpoint in wei, or nil for the default.
 	remote     common.Address // The light client on a second chain, or zero.
@@ -255,7 +256,7 @@ func (tc *testChain) newProcess(t testing.TB, sources ...aggregator.Source) *pro
 	t.Helper()
 	p := &process{
 		t: t, w: tc, dir: t.TempDir(), account: tc.Payer(), wire: &flakyClient{Client: tc.L1.Client()},
-		sources: sources,
+		sources: sources, tables: &honestOperator{t: t, w: tc},
 		set: aggregator.Settings{Policy: aggregator.Policy{Blocks: 10, Time: 12 * time.Second}, Poll: time.Millisecond,
 			Timeout: time.Minute},
 	}
@@ -284,7 +285,7 @@ func (p *process) start() {
 	p.set.State = filepath.Join(p.dir, "state.json")
 	p.aggregator, err = aggregator.New(p.set, aggregator.Deps{
 		Domain: p.w.Start.Domain, Genesis: p.w.Start.Committee,
-		Tables: []operatorapi.TableSource{&honestOperator{t: p.t, w: p.w}}, Sources: p.sources,
+		Tables: []operatorapi.TableSource{p.tables}, Sources: p.sources,
 		L1: p.wire, LightClient: cmp.Or(p.remote, p.w.Deployment.LightClient), Remote: p.remote != common.Address{},
 		Poster: posts, Log: zerolog.Nop(),
 		Metrics: aggregator.NewMetrics(), TableCheck: p.checker,
