@@ -38,6 +38,9 @@ type simBlobLog struct {
 // supports reports whether the chain's protocol has this kind of traffic.
 func (s *sim) supports(kind string) bool {
 	table, _ := s.simLedger.Committee(s.start.Params.EpochOf(s.height() - min(s.height(), 8))) // Nodes may lag.
+	if isOffWithHubs(kind) && (s.active["hubs-on"] > 0 || s.hasHubs() || table.Hubs() != nil) {
+		return false
+	}
 	return (kind != simBlobs || table.Protocol() >= blob.Protocol) &&
 		(kind != simFair && kind != simReserved || table.Protocol() >= fair.Protocol)
 }

@@ -58,6 +58,8 @@ func (s *sim) checkProgress() {
 	for hash, tx := range s.pending {
 		if tx.process != nil && tx.process.stopping.Load() {
 			delete(s.pending, hash) // The mempool is only in memory.
+		} else if isOffWithHubs(tx.kind) && s.hasHubs() {
+			delete(s.pending, hash)
 		} else {
 			s.checkPending(tx)
 		}

@@ -158,20 +158,20 @@ func (s *sim) checkIdleOperator(o *simOperator) error {
 		return fmt.Errorf("node %d after the last event: %w", o.index, err)
 	}
 	first := s.firstRetained(o.retention())
-	if err := s.findTransactions(p, first); err != nil {
+	if err := o.findTransactions(p, first); err != nil {
 		return fmt.Errorf("node %d: %w", o.index, err)
 	}
 	return s.readPayloads(o.url(), first, 16)
 }
 
 // findTransactions looks up a sample of the transactions since height first by their hashes.
-func (s *sim) findTransactions(p *simProcess, first types.Height) error {
-	remaining := 32
+func (o *simOperator) findTransactions(p *simProcess, first types.Height) error {
+	s, remaining := o.s, 32
 	for hash, h := range s.ordered {
 		if h < first || h > p.view.Tip() {
 			continue
 		}
-		if _, err := p.view.Transaction(s.t.Context(), hash); err != nil && !s.isUnindexed(err, h) {
+		if _, err := p.view.Transaction(s.t.Context(), hash); err != nil && !o.isUnindexed(err, h) {
 			return fmt.Errorf("a transaction of height %d is not found: %w", h, err)
 		}
 		if remaining--; remaining == 0 {

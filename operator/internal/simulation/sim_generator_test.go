@@ -77,9 +77,7 @@ func newSimScenario(seed uint64) *simScenario {
 	}
 	g.chooseSettings()
 	g.chooseDataCenter()
-	if !g.hasHubs() {
-		g.addJunk(rand.New(rand.NewPCG(seed, 57)))
-	}
+	g.addJunk(rand.New(rand.NewPCG(seed, 57)))
 	g.addDiskLosses(rand.New(rand.NewPCG(seed, 11)))
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
@@ -341,9 +339,8 @@ func (g *simGenerator) addLoad() {
 // addFaultyAuthors adds operators that send their batches or blobs wrongly. The faults of batches only affect those
 // that travel in two hops.
 func (g *simGenerator) addFaultyAuthors() {
-	if g.chance(40) && g.final >= 3 && len(g.staying) >= 4 && !g.hasHubs() {
-		e := simEvent{At: 5 + g.IntN(g.faultsAt), Do: "bad-batches", For: 40,
-			Nodes: g.someOf(g.staying, (g.operators-1)/3)}
+	if g.chance(40) && g.final >= 3 && len(g.staying) >= 4 {
+		e := simEvent{At: 5 + g.IntN(g.faultsAt), Do: "bad-batches", For: 40, Nodes: g.badAuthors()}
 		g.add(e)
 		g.add(simEvent{At: e.At, Do: "load", For: 10, Nodes: e.Nodes, Rate: 3, Bytes: pickOne(g.Rand, 200, 20_000)})
 	}

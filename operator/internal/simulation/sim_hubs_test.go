@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/encrypted"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -19,8 +20,15 @@ import (
 
 // This file has the scenarios, the events and the checks for hubs.
 
-// simFirstHubSeed is the first seed whose scenario has hubs. All later seeds have them too.
-const simFirstHubSeed = 1_000_000_000_000_000
+const (
+	// simFirstNewSeed is the lowest seed at which a hunt starts. A quarter of the seeds from here have hubs. The lower
+	// ones have none, so that the fixed seeds keep their scenarios.
+	simFirstNewSeed = 1_000_000_000_000
+	// simFirstHubSeed is the seed from which all scenarios have hubs.
+	simFirstHubSeed = 1_000_000_000_000_000
+)
+
+const simReservedAtLeaves = "reserved transactions at leaves" // An entry of sim.counts.
 
 // A running network selects hubs. Its last two operators have no socket, so they become leaves.
 func TestWholeNodeSimulationPassesCrashesOfAHubAndALeaf(t *testing.T) {
@@ -40,23 +48,50 @@ func TestWholeNodeSimulationPassesCrashesOfAHubAndALeaf(t *testing.T) {
 	}
 }
 
-func (g *simGenerator) hasHubs() bool { return g.Seed >= simFirstHubSeed }
+// The roles change in both seeds. The first turns hubs off again, and the second has a flood and bad batches.
+func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
+	runSimIfRequested(t)
+	testsize.FullOnly(t)
+	t.Parallel()
+	runSimSeeds(t, simFirstHubSeed+5, simFirstHubSeed+6)
+}
+
+func (g *simGenerator) hasHubs() bool {
+	return g.Seed >= simFirstHubSeed || g.Seed >= simFirstNewSeed && g.Seed%8 < 2
+}
 
 // chooseHubs chooses a network that selects hubs, and its traffic. With an odd seed, it turns them off again.
 func (g *simGenerator) chooseHubs() {
 	r := g.Rand
-	g.wanSettings = wanSettings{operators: pickOne(r, 5, 6, 6, 7), epochBlocks: pickOne(r, 24, 32),
+	g.wanSettings = wanSettings{operators: pickOne(r, 5, 6, 6, 7), closed: 2, epochBlocks: pickOne(r, 24, 32),
 		mbit: pickOne(r, 10.0, 50), stakeSkew: pickOne(r, 0, 0, 0.3, -0.3)}
+	if g.chance(40) { // There are more dialable operators than the eight seats, so the roles change with the epoch.
+		g.operators, g.closed = 10, r.IntN(2)
+	}
 	g.final, g.faultsAt = types.ProtocolHubs, 20+r.IntN(60)
 	g.Checkpoint, g.PrunedL1 = pickOne(r, 5, 20, 60), g.chance(70)
-	g.Network = fmt.Sprintf("n=%d,closed=2,epoch=%d,protocol=%d,skew=%v,mbit=%v,far=%d", g.operators, g.epochBlocks,
-		g.final, g.stakeSkew, g.mbit, r.IntN(2))
+	g.Network = fmt.Sprintf("n=%d,closed=%d,epoch=%d,protocol=%d,skew=%v,mbit=%v,far=%d", g.operators, g.closed,
+		g.epochBlocks, g.final, g.stakeSkew, g.mbit, r.IntN(2))
 	if g.Traffic = []string{simOrdinary}; g.chance(50) {
 		g.Traffic = append(g.Traffic, simReserved)
 	}
 	if g.add(simEvent{Do: "hubs-on"}); g.Seed%2 == 1 {
 		g.add(simEvent{At: g.faultsAt + r.IntN(60), Do: "hubs-off"})
+		for _, kind := range []string{simFair, simEncrypted} {
+			if g.chance(40) {
+				g.Traffic = append(g.Traffic, kind)
+			}
+		}
 	}
+}
+
+// badAuthors chooses the operators of a bad-batches event. A leaf sends no batches, and hubs count by their number.
+func (g *simGenerator) badAuthors() []int {
+	if !g.hasHubs() {
+		return g.someOf(g.staying, (g.operators-1)/3)
+	}
+	dialable := slices.DeleteFunc(slices.Clone(g.staying), func(i int) bool { return g.amongLast(i, g.closed) })
+	return g.someOf(dialable, max(1, (len(dialable)-1)/3))
 }
 
 // announceHubs posts the admin's release notice with the committee size at which hubs start.
@@ -73,21 +108,37 @@ func (s *sim) hasHubs() bool { return s.blocks[s.height()].WithHubs() }
 func (s *sim) turnHubsOn(simEvent) {
 	s.announceHubs(1)
 	s.sleepUntil(s.hasHubs)
+	s.sleep(time.Second)
+	for _, o := range s.operators {
+		if p := o.serving(); p != nil && o.synced && s.blocks[min(p.view.Tip(), s.height())].WithHubs() {
+			s.checkFeaturesAreOff(o)
+		}
+	}
 }
 
 func (s *sim) turnHubsOff(simEvent) {
 	s.sleepUntil(s.hasHubs)
 	s.announceHubs(types.NoHubs)
 	s.sleepUntil(func() bool { return !s.hasHubs() })
+	for _, kind := range s.scenario.Traffic {
+		delete(s.counts, kind+" transactions") // checkCoverage then requires each kind to work after hubs.
+	}
 }
+
+// isOffWithHubs reports whether a network with hubs rejects a kind of traffic, and drops what is pending of it.
+func isOffWithHubs(kind string) bool { return kind == simFair || kind == simEncrypted }
 
 func (o *simOperator) isLeaf(table *committee.Committee) bool {
 	return epochs.RoleIn(table, o.member.Operator) == epochs.RoleLeaf
 }
 
-// isUnindexed reports whether a lookup failed because the node does not index the blocks from its time as a leaf.
-func (s *sim) isUnindexed(err error, h types.Height) bool {
-	return s.blocks[h].WithHubs() && !s.hasHubs() && strings.Contains(err.Error(), "this node was a leaf")
+// isUnindexed reports whether a lookup failed because the node was a leaf at height h, and has no hub now that has
+// indexed that block.
+func (o *simOperator) isUnindexed(err error, h types.Height) bool {
+	then, _ := o.s.simLedger.Committee(o.s.blocks[h].Slot.Epoch)
+	now := o.s.currentTable()
+	canAsk := o.isLeaf(now) && o.hasHub(now, func(hub *simOperator) bool { return !hub.isLeaf(then) })
+	return o.isLeaf(then) && !canAsk && strings.Contains(err.Error(), "this node was a leaf")
 }
 
 // hasHub reports whether the operator is no leaf in the table's epoch, or can reach one of its hubs for which counts
@@ -114,10 +165,7 @@ func (s *sim) checkLeaves(running []*simOperator) {
 		if !s.setup.amongLast(o.index, s.setup.closed) || o.cfg.Storage.Archive {
 			continue
 		}
-		s.expect(simRecoveryLimit, func() error {
-			peers := o.process.node.Network.Connected()
-			return errorIf(peers > 4, "leaf %d has %d peers, want at most its four hubs", o.index, peers)
-		})
+		s.expect(simRecoveryLimit, o.checkPeersAreHubs)
 		for a, h := range s.payloads {
 			if b := s.blocks[h]; b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
 				s.failf("leaf %d stores the payload of %v", o.index, b)
@@ -126,12 +174,34 @@ func (s *sim) checkLeaves(running []*simOperator) {
 	}
 }
 
-// checkFeaturesAreOff fails unless the node rejects a fair transaction and a blob, and names hubs as the reason.
+// checkPeersAreHubs returns an error if a leaf has a peer that is not its hub in the current or the next epoch. These
+// epochs are so short that a node always connects for the next one.
+func (o *simOperator) checkPeersAreHubs() error {
+	node := o.process.node
+	hubs := node.Tables.OwnHubs(node.Progress.Epoch())
+	if next, _, err := node.Epochs.Upcoming(); err == nil {
+		for _, i := range epochs.HubsIn(next, node.Self) {
+			hubs = append(hubs, next.Operator(i))
+		}
+	}
+	for _, peer := range o.s.operators {
+		if node.Network.IsConnected(peer.member.Operator) && !slices.Contains(hubs, peer.member.Operator) {
+			return fmt.Errorf("leaf %d is connected to node %d, which is not one of its hubs", o.index, peer.index)
+		}
+	}
+	return nil
+}
+
+// checkFeaturesAreOff fails unless the node rejects a fair transaction, a ciphertext and a blob, and names hubs as the
+// reason.
 func (s *sim) checkFeaturesAreOff(o *simOperator) {
-	nodes, errs := s.newClient(o.url()), make([]error, 2)
+	nodes, errs := s.newClient(o.url()), make([]error, 3)
 	errs[0] = s.submitTo(o, s.newTx(simFair, simNamespaces[simFair], 100))
-	s.withoutTurn(func() { _, errs[1] = nodes.SubmitBlob(s.t.Context(), nil, simNamespaces[simBlobs], [][]byte{{1}}) })
-	for i, kind := range []string{simFair, simBlobs} {
+	ciphertext := s.newTx(simEncrypted, simNamespaces[simEncrypted], encrypted.MinBytes)
+	copy(ciphertext.Data, "espresso/cipher\x01")
+	errs[1] = s.submitTo(o, ciphertext)
+	s.withoutTurn(func() { _, errs[2] = nodes.SubmitBlob(s.t.Context(), nil, simNamespaces[simBlobs], [][]byte{{1}}) })
+	for i, kind := range []string{simFair, simEncrypted, simBlobs} {
 		if errs[i] == nil || !strings.Contains(errs[i].Error(), "hubs") {
 			s.failf("node %d does not reject %s traffic because of hubs: %v", o.index, kind, errs[i])
 		}

@@ -41,7 +41,9 @@ type simBuyer struct {
 // startReservedTraffic submits within the reserved rate, and restarts the buyer now and then.
 func (s *sim) startReservedTraffic() {
 	b := &simBuyer{s: s, sellers: []*simOperator{s.operators[0], s.operators[len(s.operators)-1]}}
-	s.buyer = b
+	if s.buyer = b; s.setup.closed > 0 {
+		slices.Reverse(b.sellers) // The buyer prefers its first seller, which is then a leaf.
+	}
 	// No server has this address, so a submission cannot succeed as free data.
 	nodes, err := client.New([]string{"http://" + s.userAddress(1)}, client.WithReservation(b))
 	s.must(err)
@@ -136,6 +138,9 @@ func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
 	case tx.entry.serving() != nil:
 		tx.process = tx.entry.serving()
 		s.accept(tx)
+		if tx.entry.isLeaf(s.currentTable()) {
+			s.counts[simReservedAtLeaves]++
+		}
 		if s.active["flood"] > 0 && tx.entry.isUndisturbed() {
 			s.counts[simReservedInFlood]++
 		}

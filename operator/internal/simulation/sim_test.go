@@ -74,7 +74,7 @@ func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	t.Parallel()
-	for _, seed := range []uint64{
+	runSimSeeds(t,
 		8, 22, 261859992440, 578949111863, // Free traffic saturates slow uplinks, also next to a reservation.
 		454339436066, 726258764969, // Nodes join during an overload.
 		726258764961, // Tiny fair submissions become padded lists.
@@ -82,7 +82,11 @@ func TestWholeNodeSimulationPassesEarlierFailures(t *testing.T) {
 		266583823573, // Ethereum fails before the members have read a new operator's registration.
 		266583823556, // An operator that is a quorum alone is the only source for three other nodes.
 		904780753769, // Clients download the history through slow uplinks.
-	} {
+	)
+}
+
+func runSimSeeds(t *testing.T, seeds ...uint64) {
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if f := runSim(t, newSimScenario(seed)).Failure; f != nil {
 				t.Errorf("FAULT %s", f.Text)
@@ -130,7 +134,7 @@ func simSeeds(t *testing.T) (_ iter.Seq[uint64], fixed bool) {
 	case os.Getenv(simScenarioVariable) != "":
 		seeds = []uint64{0}
 	case os.Getenv("HUNT_FOR") != "":
-		seeds = []uint64{rand.Uint64N(1e12)}
+		seeds = []uint64{simFirstNewSeed + rand.Uint64N(1e12)}
 	default:
 		seeds, fixed = simFixedSeeds[:testsize.Choose(len(simFixedSeeds), simQuickSeeds)], true
 	}
