@@ -94,3 +94,35 @@ func TestHubsRejectForgedVotesRepliesAndCertificates(t *testing.T) {
 		t.Errorf("reported %v, want the hub %s and operator 9", got, liar)
 	}
 }
+
+// Three hubs of a group reply with one vote at a time, which overlaps the reply of the hub in the second seat. That hub
+// has priority for the second result, which must therefore be complete.
+func TestHubsTakeTurnsAtHavingPriority(t *testing.T) {
+	w, hubs := newHubNetwork(t)
+	seats, vote, collector := hubs.Of(1), w.checkpoint.Cert.Vote(), w.nodes[0]
+	collector.cfg.Send = func([]types.Address, []byte) {}
+	collector.openRounds()
+	r := collector.rounds[0]
+	offer := func(hub types.OperatorIndex, signers ...types.OperatorIndex) {
+		set := types.NewBitmap(signers...)
+		r.hubs.offers[seat{1, hub}] = types.Part{Signers: set, Sig: w.chain.Sign(vote, set)}
+	}
+	for turn, want := range []int{operators - 2, operators} {
+		lacking := []types.OperatorIndex{9, 10, 11}[turn:]
+		for _, hub := range seats {
+			offer(hub, lacking[0])
+		}
+		offer(seats[1], lacking...)
+		if collector.publishToHubs(r, turn); r.hubs.published.Signers.Count() != want {
+			t.Fatalf("result %d has %d signers, want %d", turn+1, r.hubs.published.Signers.Count(), want)
+		}
+	}
+	for _, hub := range seats {
+		offer(hub, 11)
+	}
+	for turn := range maxHubResults {
+		if _, chosen := r.hubs.chooseOffers(r.base, turn); !slices.Equal(chosen, []seat{{1, seats[turn]}}) {
+			t.Errorf("result %d uses the replies of %v", turn+1, chosen)
+		}
+	}
+}
