@@ -154,6 +154,9 @@ const MaxWaiting = 64
 // at a rank that its key cannot have reached.
 type RecordRecovery struct{ Max types.Rank }
 
+// RecordChecked makes the machine call Config.RecordCheck without waiting for another event.
+type RecordChecked struct{}
+
 func (Start) event()               {}
 func (Received) event()            {}
 func (Voted) event()               {}
@@ -172,6 +175,7 @@ func (Behind) event()              {}
 func (BeaconEvaluated) event()     {}
 func (WaitingTransactions) event() {}
 func (RecordRecovery) event()      {}
+func (RecordChecked) event()       {}
 
 // Decode verifies a frame from the network and returns it as a Received or Voted event. For a message from an unknown
 // epoch, it returns the end-of-epoch proof (handover) that the message carries, or else Behind. Errors are of type

@@ -26,7 +26,8 @@ func mayRecover(r *Record, m types.Rank) bool {
 // tryRecovery lets a node that lost its safety record resume signing, once it is past anything that its key can have
 // signed (see mayRecover).
 func (m *Machine) tryRecovery() {
-	if !m.recordLost || m.heldRecord != nil || m.recoveryRank == nil || !m.rules.mayRecover(&m.rec, *m.recoveryRank) {
+	if !m.recordLost || m.heldRecord != nil || m.cfg.RecordCheck != nil || m.recoveryRank == nil ||
+		!m.rules.mayRecover(&m.rec, *m.recoveryRank) {
 		return
 	}
 	m.recordLost = false
@@ -46,6 +47,7 @@ func (m *Machine) onRecordRecovery(r types.Rank) {
 // holdRecord sets an intact safety record aside if the store was replaced, and lacks the stake tables that lead to the
 // record's epoch. The node follows the chain as an observer meanwhile, so it neither signs nor overwrites the record.
 func (m *Machine) holdRecord() {
+	m.awaitRecordCheck()
 	if m.rec.Epoch <= m.forks.tip.block.Slot.Epoch+1 || m.rec.HandOver == nil {
 		return
 	}
@@ -58,10 +60,50 @@ func (m *Machine) holdRecord() {
 // releaseRecord continues from the held safety record once the node has opened the epoch before it. The state is then
 // the same as after a restart at that point. The record contains the handover, which peers may not have received.
 func (m *Machine) releaseRecord() error {
+	if err := m.finishRecordCheck(); err != nil {
+		return err
+	}
 	if m.heldRecord == nil || !m.epochOpen || m.rec.Epoch+1 != m.heldRecord.Epoch {
 		return nil
 	}
-	m.rec, m.heldRecord, m.recordLost = *m.heldRecord, nil, false
+	m.rec, m.heldRecord, m.recordLost = *m.heldRecord, nil, m.cfg.RecordCheck != nil
 	m.resetEpoch()
 	return m.decideLastBlock("")
+}
+
+// awaitRecordCheck makes the node an observer while Config.RecordCheck has no result.
+func (m *Machine) awaitRecordCheck() {
+	check := m.cfg.RecordCheck
+	if check != nil && m.recordLost { // No result makes a lost record usable.
+		m.cfg.RecordCheck = func() (done, outdated bool) { done, _ = check(); return done, true }
+	}
+	m.recordLost = m.recordLost || check != nil
+}
+
+// finishRecordCheck applies the result of Config.RecordCheck. An outdated record stays lost. With a current one, the
+// state is the same as after a restart in the view that the node has reached.
+func (m *Machine) finishRecordCheck() error {
+	if m.cfg.RecordCheck == nil {
+		return nil
+	}
+	done, outdated := m.cfg.RecordCheck()
+	if !done {
+		return nil
+	}
+	if m.cfg.RecordCheck = nil; outdated {
+		m.heldRecord = nil
+	}
+	if m.recordLost = outdated || m.heldRecord != nil; m.recordLost || !m.epochOpen {
+		return nil
+	}
+	if _, m.canSign = m.membership(); !m.canSign {
+		return nil
+	}
+	for _, n := range m.candidates {
+		if !n.isAvailable && !m.hubs.isHub && m.mayVote(n.block.Slot) {
+			m.out.add(ObtainShares{n.block, n.hash, n.from})
+		}
+	}
+	m.out.add(SetTimer{Timer{TimerView, m.slotOf(m.view)}, m.cfg.TauMs})
+	return m.resumeSigning()
 }
