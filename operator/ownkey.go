@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
@@ -53,6 +54,7 @@ func (n *Node) openRecovery() error {
 		ViewTimeout: n.cfg.Consensus.ViewTimeout, Tables: n.tables, Epochs: n.epochs, Epoch: n.progress.Epoch,
 		Membership: n.membership, Verifier: n.verifier, Network: n.network, Peers: n.connectedPeers, Now: n.deps.Now,
 		Log: n.deps.Log, Tip: n.newestBlock, Finalized: n.l1Events.Finalized, CheckpointHasHubs: n.checkpointHasHubs,
+		SigningEpoch: func() types.Epoch { return n.consensus.Epoch() },
 	})
 	n.doppelganger = n.recovery.Detector()
 	return nil

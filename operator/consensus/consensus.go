@@ -142,7 +142,9 @@ const (
 // stop and keep its data.
 func (c *Consensus) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return c.runMachine(ctx) })
+	checks := &startupChecks{done: make(chan struct{})}
+	group.Go(func() error { return c.runChecks(ctx, checks) })
+	group.Go(func() error { return c.runMachine(ctx, checks) })
 	work := func(workers int, queue *jobQueue) {
 		for range workers {
 			group.Go(func() error { return c.loop.worker(ctx, queue.jobs) })
@@ -165,33 +167,6 @@ func (c *Consensus) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// runMachine starts the state machine once peers are connected, the saved voting state has been checked against them,
-// and no other process has been seen signing with this key.
-func (c *Consensus) runMachine(ctx context.Context) error {
-	table, ok := c.cfg.Tables.Table(c.cfg.Tip.Slot.Epoch)
-	if !ok {
-		table = c.cfg.Tables.Newest()
-	}
-	if err := awaitPeers(ctx, c.cfg.Machine.Operator, table, c.cfg.Peers, c.cfg.ViewTimeout); err != nil {
-		return err
-	}
-	outdated, err := c.cfg.CheckRecord(ctx)
-	if err != nil {
-		return err
-	}
-	if outdated {
-		if c.loop.machine, err = c.newMachine(); err != nil {
-			return err
-		}
-	}
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-c.cfg.Doppelganger.Cleared():
-	}
-	return c.loop.run(ctx, c.recovery)
-}
-
 func (c *Consensus) newRelaySink() relaySink {
 	return relaySink{
 		data: c.cfg.Data, verifier: c.cfg.Verifier, proposals: c.cfg.Proposer, deliver: c.inbox.deliverInput,
@@ -199,6 +174,11 @@ func (c *Consensus) newRelaySink() relaySink {
 		awaitLeader:  func(ctx context.Context) error { return clock.Sleep(ctx, c.cfg.ViewTimeout/8) },
 		shareTimeout: c.cfg.ViewTimeout / 2,
 	}
+}
+
+// Epoch returns the state machine's epoch, whose stake table may not be known yet.
+func (c *Consensus) Epoch() types.Epoch {
+	return max(c.cfg.Tip.Slot.Epoch, types.Epoch(c.loop.epoch.Load()))
 }
 
 // Deliver passes a locally produced event to the state machine. It ignores a nil event.

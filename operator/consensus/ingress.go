@@ -105,15 +105,16 @@ func epochOf(event hotshot.Event, message []byte) types.Epoch {
 	return 0
 }
 
-// deliver passes an event to the state machine. It drops the event while the starting node still listens for another
-// process with its key, because the state machine is not running yet.
+// deliver passes an event to the state machine. It drops the event while the state machine waits for the checks at
+// startup.
 func (in *ingress) deliver(ctx context.Context, from types.Address, event hotshot.Event) error {
 	select {
 	case <-in.doppelganger.Cleared():
-		return in.inbox.deliverInput(ctx, hotshot.Input{From: hotshot.PeerOf(from), Event: event})
+	case <-in.doppelganger.Following():
 	default:
 		return nil
 	}
+	return in.inbox.deliverInput(ctx, hotshot.Input{From: hotshot.PeerOf(from), Event: event})
 }
 
 // decode verifies a frame and returns its event. For a message from an unknown epoch, the event is the proof that

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -48,6 +49,7 @@ type loop struct {
 	urgent        jobQueue
 	timers        timers
 	pendingBlocks []hotshot.Store // The blocks to store with the next Persist.
+	epoch         atomic.Uint64   // The machine's epoch, for other goroutines.
 }
 
 // effectHandler carries out the state machine's requests (effects) that involve other components. None of its methods
@@ -191,6 +193,7 @@ func (l *loop) step(in hotshot.Input) error {
 		if err != nil {
 			return errors.Join(fmt.Errorf("consensus state machine: %w", err), l.storeEvidence(effects))
 		}
+		l.epoch.Store(uint64(l.machine.Rank().Epoch))
 		for len(effects) > 0 {
 			signatures := leadingStatements(effects)
 			results, err := l.sign(signatures)

@@ -2,6 +2,7 @@ package doppelganger
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -23,14 +24,20 @@ type Check struct {
 	// operator, so those of such an epoch are ignored. It may be nil.
 	PrecedesKey func(types.Epoch) bool
 	Patience    time.Duration // How long to wait for connected peers that do not respond. The default is 20 s.
-	// WithHubs reports whether the network has hubs, so that this node cannot reach a quorum. It may be nil.
-	WithHubs func() bool
-	// Witnessed reports whether these operators include enough of the hubs that receive this node's votes.
-	Witnessed func([]types.Address) bool
+	// Follows reports whether this node cannot expect to reach a quorum, and follows the chain to find the peers that
+	// receive its votes. It may be nil.
+	Follows func() bool
+	// Confirms replaces Quorum and Patience for such a node. It reports whether the responses so far are enough, given
+	// the operators that have reported no later signature.
+	Confirms func([]types.Address) bool
 }
 
-// hubPatience replaces Check.Patience in a network with hubs, where one working hub must be enough to vote.
-const hubPatience = 2 * time.Second
+const (
+	// followerTimeout is the minimum timeout of a round if Check.Follows is true, because that check needs a response.
+	followerTimeout = 2 * time.Second
+	// followerLogRounds is the number of rounds per log message in that case, because catching up can take hours.
+	followerLogRounds = 60
+)
 
 // Run reports whether the saved voting state is outdated, as soon as a quorum has responded or one message proves it.
 // After Patience, it accepts the state if no peer has contradicted it. Time without any connected peer does not count.
@@ -45,19 +52,23 @@ func (c *Check) Run(ctx context.Context) (outdated bool, err error) {
 	t, spent := NewTally(c.Self), time.Duration(0)
 	timer := time.NewTimer(every)
 	defer timer.Stop()
-	for {
-		if err := c.queryRound(ctx, t, every); err != nil {
+	for round := 0; ; round++ {
+		follows, limit := c.Follows != nil && c.Follows(), every
+		if follows {
+			limit = max(every, followerTimeout)
+		}
+		if err := c.queryRound(ctx, t, limit); err != nil {
 			return false, err
 		}
-		verdict, late := c.verdict, spent >= timeout
-		if c.WithHubs != nil && c.WithHubs() {
-			verdict, late = c.verdictWithHubs, spent >= min(timeout, hubPatience)
-		}
-		if outdated, sure := verdict(t, late); sure {
+		outdated, sure := c.verdict(t, follows, spent >= timeout)
+		if sure {
 			return outdated, nil
 		}
-		c.Log.Info().Int("answers", len(t.seen)).
-			Msg("before signing, asking peers whether the slashing protection record is up to date")
+		if !follows || round%followerLogRounds == 0 {
+			_, newer := c.claims(t)
+			c.Log.Info().Int("answers", len(t.seen)).Int("unproven_claims", len(newer)).
+				Msg("before signing, asking peers whether the slashing protection record is up to date")
+		}
 		timer.Reset(every)
 		select {
 		case <-ctx.Done():
@@ -83,11 +94,14 @@ func (c *Check) queryRound(ctx context.Context, t *Tally, limit time.Duration) e
 // verdict decides from the responses so far whether the saved voting state is outdated. One signed message that the
 // state lacks is enough. Claims without such proof need more than one third of the stake, so that Byzantine peers
 // cannot stop an operator from signing.
-func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
+func (c *Check) verdict(t *Tally, follows, late bool) (outdated, sure bool) {
 	all, newer := c.claims(t)
 	switch {
 	case c.Proven() || c.Blocking(newer):
 		return true, true
+	case follows:
+		hasClaim := func(a types.Address) bool { return slices.Contains(newer, a) }
+		return false, c.Confirms(slices.DeleteFunc(all, hasClaim))
 	case c.Quorum(all) || late && len(newer) == 0:
 		if len(newer) > 0 {
 			c.Log.Warn().Any("operators",
@@ -96,25 +110,6 @@ func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 		return false, true
 	}
 	return false, false
-}
-
-// verdictWithHubs is like verdict for a node that only reaches a few hubs. Their unproven claims never make it discard
-// its state. It keeps waiting while all responses have such a claim, because an old copy may lack the stake table to
-// verify the proof. That gives a dishonest hub no power, because the node needs an honest one to vote anyway.
-func (c *Check) verdictWithHubs(t *Tally, late bool) (outdated, sure bool) {
-	all, newer := c.claims(t)
-	switch {
-	case c.Proven() || c.Blocking(newer):
-		return true, true
-	case len(newer) == len(all) && len(all) > 0:
-		if late {
-			c.Log.Error().Any("operators", newer).Msg("not signing, because all peers report later signatures from " +
-				"this key, without a proof that this node can verify; if its record is an old copy, follow " +
-				"\"An old copy of the record\" in docs/operators/keys.md")
-		}
-		return false, false
-	}
-	return false, c.Quorum(all) || len(all) > 0 && (late || c.Witnessed(all))
 }
 
 // claims returns the peers that have responded, and those that report a signature which the saved voting state lacks.

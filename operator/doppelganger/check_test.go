@@ -184,8 +184,8 @@ func TestCheckWithHubsOnlyTrustsProofs(t *testing.T) {
 			"no hub responds":              {responses: others{}, blocked: true},
 		} {
 			check, never := c.responses.check(t, protection(t)), func([]types.Address) bool { return false }
-			check.Quorum, check.Blocking, check.Witnessed = never, never, never
-			check.WithHubs, check.Proven = func() bool { return true }, func() bool { return c.proven }
+			check.Blocking, check.Confirms = never, func(operators []types.Address) bool { return len(operators) > 0 }
+			check.Follows, check.Proven = func() bool { return true }, func() bool { return c.proven }
 			check.Every, check.Patience = time.Second, 0
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			if outdated, err := check.Run(ctx); outdated != c.proven || (err != nil) != c.blocked {

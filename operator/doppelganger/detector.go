@@ -15,7 +15,7 @@ import (
 type Config struct {
 	Listen time.Duration // How long to watch for another instance before signing. Zero disables the wait.
 	Now    func() time.Time
-	// Reports whether a quorum of the stake is connected, or a hub if the network has hubs.
+	// Reports whether the node is connected to peers that would see the votes of another instance.
 	Connected func() bool
 	// Returns this node's index in an epoch's committee.
 	Index  func(types.Epoch) (types.OperatorIndex, bool)
@@ -36,6 +36,7 @@ type Detector struct {
 	seen    *SeenRanks
 	cleared chan struct{}
 	settled chan struct{}
+	follow  chan struct{}
 	wake    chan struct{} // Holds a token to trigger an immediate poll.
 
 	mu       sync.Mutex // Guards the fields below.
@@ -45,6 +46,7 @@ type Detector struct {
 	// this node's own, because that state may be an old copy.
 	checkingRecord bool
 	outdated       bool
+	following      bool // Set once follow is closed.
 }
 
 // New returns a detector that has not observed any message yet.
@@ -54,7 +56,7 @@ func New(cfg Config) *Detector {
 	}
 	g := &Detector{cfg: cfg, seen: NewSeenRanks(), cleared: make(chan struct{}), settled: make(chan struct{}),
 		wake: make(chan struct{}, 1), listener: Listen(uint64(cfg.Listen.Milliseconds())),
-		alarm: make(chan *Sighting, 1), checkingRecord: cfg.Asks}
+		alarm: make(chan *Sighting, 1), checkingRecord: cfg.Asks, follow: make(chan struct{})}
 	if !cfg.Asks {
 		close(g.settled)
 	}
@@ -197,6 +199,19 @@ func DecodeProven(b []byte) (answer, proof []byte, err error) {
 // Cleared returns a channel that is closed when the node has listened for Config.Listen without detecting another
 // instance with its key. The node may sign from then on.
 func (d *Detector) Cleared() <-chan struct{} { return d.cleared }
+
+// Follow requests that the node follows the chain before it is cleared to sign. It can be called repeatedly.
+func (d *Detector) Follow() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.following {
+		d.following = true
+		close(d.follow)
+	}
+}
+
+// Following returns a channel that Follow closes.
+func (d *Detector) Following() <-chan struct{} { return d.follow }
 
 // Run runs the detector until ctx ends. It returns a *Sighting as soon as another instance signs with this node's key,
 // even after the listening period.

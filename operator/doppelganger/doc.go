@@ -15,11 +15,12 @@
 // from a quorum in the previous epoch. The answers of a quorum therefore bound the key's last era (see Tally.Max).
 // Peers that have lost their own record do not count.
 //
-// In a network with hubs, a node cannot reach a quorum. The Check then relies on the proofs of its hubs, and a block
-// that was certified after the loss replaces the answers (docs/internals/hubs.md).
-//
 // The vault then rejects everything up to that bound. The key resumes signing in era 2 or later of the next epoch, or
 // in the epoch after that.
+//
+// In a network with hubs, a node cannot reach a quorum. It first follows the chain to find its current hubs, and the
+// Check relies on their proofs. A block that was certified after the loss of a record replaces the answers
+// (docs/internals/hubs.md).
 //
 // The package only receives verified messages, and takes no action itself. The node either stops, or passes the result
 // to the vault and the state machine. Listener and Tally are not safe for concurrent use. Detector and SeenRanks are.

@@ -50,8 +50,8 @@ type Listener struct {
 // time. That should be at least two view timeouts. Zero disables the wait.
 func Listen(forMs uint64) Listener { return Listener{leftMs: forMs} }
 
-// Tick advances the listener to the current time. Only time with a connected quorum counts, because an isolated node
-// cannot detect a doppelganger.
+// Tick advances the listener to the current time. Only connected time counts, because an isolated node cannot detect a
+// doppelganger.
 func (l Listener) Tick(nowMs uint64, connected bool) Listener {
 	if l.ticked && connected && nowMs > l.lastMs {
 		l.leftMs -= min(l.leftMs, nowMs-l.lastMs, maxTickMs)

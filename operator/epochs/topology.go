@@ -137,6 +137,13 @@ func (e *Epochs) FollowTopology(ctx context.Context) error {
 	}
 }
 
+// HasGuests reports whether the node keeps only some of the admitted operators connected.
+func (e *Epochs) HasGuests() bool {
+	e.peerManager.mu.Lock()
+	defer e.peerManager.mu.Unlock()
+	return e.peerManager.sparse
+}
+
 // ReachesQuorum reports whether a node's connections let it take part in an epoch. A leaf needs one of its hubs. Any
 // other node needs a quorum of the stake, in which a connected hub counts for the groups that it serves.
 func ReachesQuorum(c *committee.Committee, self types.Address, connected []types.Address) bool {

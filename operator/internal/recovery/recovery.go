@@ -63,6 +63,8 @@ type Config struct {
 
 	Tip       func() (*types.Block, error) // Returns the newest decided block.
 	Finalized func() types.L1Ref           // Returns the latest finalized L1 block, or zero if it is not known yet.
+	// SigningEpoch returns the state machine's epoch. Unlike Epoch, it advances as soon as an epoch has ended.
+	SigningEpoch func() types.Epoch
 	// CheckpointHasHubs reports whether a peer proves that the latest checkpoint on L1 is in an epoch with hubs.
 	CheckpointHasHubs func(context.Context) bool
 }
@@ -74,6 +76,7 @@ type Service struct {
 	// hubsProven is set if the network has hubs, although this node's stake tables are too old to show that.
 	hubsProven atomic.Bool
 	registered registeredCache
+	witnesses  witnessLog
 }
 
 // New returns a service, and registers its protocols with the network.
@@ -97,7 +100,7 @@ func (s *Service) newDetector(t *epochs.Tables) *doppelganger.Detector {
 	return doppelganger.New(doppelganger.Config{
 		Listen: s.cfg.Listen, Now: s.cfg.Now, Protection: s.cfg.Signer.Protection, Asks: true,
 		Log:       s.cfg.Log,
-		Connected: func() bool { return s.reachesHub() || s.reachesQuorum(t, s.cfg.Epoch()) },
+		Connected: s.wouldSeeDuplicate,
 		Index: func(e types.Epoch) (types.OperatorIndex, bool) {
 			entry := t.Membership(e)
 			if !entry.Member {
@@ -108,6 +111,14 @@ func (s *Service) newDetector(t *epochs.Tables) *doppelganger.Detector {
 		},
 		Member: t.Operator, Retired: s.cfg.Membership.IsKeyRetired,
 	})
+}
+
+// wouldSeeDuplicate reports whether this node would notice the votes of another instance with its key.
+func (s *Service) wouldSeeDuplicate() bool {
+	if s.follows() {
+		return s.hasWitness()
+	}
+	return s.reachesQuorum(s.cfg.Tables, s.cfg.Epoch())
 }
 
 // reachesQuorum reports whether this node is connected to a quorum of the stake. It accepts either the epoch's stake
@@ -130,7 +141,7 @@ func (s *Service) reachesQuorum(t *epochs.Tables, e types.Epoch) bool {
 // newRecovery returns the component that asks peers how far this node's key may have signed.
 func (s *Service) newRecovery(t *epochs.Tables) doppelganger.Recovery {
 	return doppelganger.Recovery{
-		Self: s.cfg.Self, Peers: s.peersToAsk, Log: s.cfg.Log, Ask: s.queryKeyHistory,
+		Self: s.cfg.Self, Peers: s.peersToAsk, Log: s.cfg.Log, Ask: s.ask,
 		Table: func(e types.Epoch) (doppelganger.Committee, bool) {
 			if com, ok := t.Table(e); ok {
 				return com, true
@@ -203,8 +214,11 @@ func (s *Service) CheckRecord(ctx context.Context) (outdated bool, err error) {
 		},
 		Blocking: func(who []types.Address) bool { return s.meetsThreshold(t, who, (*committee.Committee).Blocking) },
 	}
-	check.Every, check.PrecedesKey = recordCheckInterval, s.cfg.Membership.PrecedesKey
-	check.WithHubs, check.Witnessed = s.usesHubs, s.includeWitnesses
+	check.Every, check.Peers, check.Follows, check.Confirms = recordCheckInterval, s.peersToCheck, s.follows, s.confirms
+	check.PrecedesKey = func(e types.Epoch) bool {
+		// A node that follows the chain never signs in an epoch that it has left, and may have evicted its stake table.
+		return s.follows() && e < s.cfg.SigningEpoch() || s.cfg.Membership.PrecedesKey(e)
+	}
 	if outdated, err = check.Run(ctx); err != nil {
 		return false, err
 	}
@@ -245,6 +259,7 @@ func (s *Service) Run(ctx context.Context, deliver func(context.Context, hotshot
 	watch, stop := context.WithCancel(ctx)
 	defer stop()
 	background.Go(func() { s.watchCheckpoint(watch) })
+	background.Go(func() { s.pollWitnesses(watch) })
 	if err := s.recoverRecord(ctx, deliver); err != nil {
 		return err
 	}
