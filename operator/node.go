@@ -50,7 +50,7 @@ import (
 //   - the network delivers messages to consensus, and evidence to the guard;
 //   - the data layer has the proposer rebuild payloads;
 //   - the proposer asks recovery whether the node may sign, and the indexer whether it knows the latest blocks;
-//   - recovery reads the epoch from consensus;
+//   - recovery reads the epoch from consensus, and delivers events to it;
 //   - a hub passes the transactions of its leaves to admission;
 //   - the indexer reports to fairOrder, and asks history which payloads to retain;
 //   - the API's view reads the health of blobs.
@@ -149,12 +149,12 @@ func (n *Node) Run(ctx context.Context) error {
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.history.Repair, n.history.TrimPayloads, n.fairOrder.Run,
 		n.decryption.Run, n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.Run,
-		n.viaHubs.Run,
+		n.viaHubs.Run, n.recovery.Run,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}
 	for _, run := range []func(context.Context, func(context.Context, hotshot.Event) error) error{
-		n.proposer.Run, n.epochs.Run, n.upgrade.Run, n.recovery.Run,
+		n.proposer.Run, n.epochs.Run, n.upgrade.Run,
 	} {
 		group.Go(func() error { return run(ctx, n.consensus.Deliver) })
 	}

@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/health/incident"
 	"github.com/espresso-avs/espresso/operator/internal/keyguard"
@@ -55,6 +56,7 @@ func (n *Node) openRecovery() error {
 		Membership: n.membership, Verifier: n.verifier, Network: n.network, Peers: n.connectedPeers, Now: n.deps.Now,
 		Log: n.deps.Log, Tip: n.newestBlock, Finalized: n.l1Events.Finalized, CheckpointHasHubs: n.checkpointHasHubs,
 		SigningEpoch: func() types.Epoch { return n.consensus.Epoch() },
+		Deliver:      func(ctx context.Context, e hotshot.Event) error { return n.consensus.Deliver(ctx, e) },
 	})
 	n.doppelganger = n.recovery.Detector()
 	return nil

@@ -65,6 +65,7 @@ type Config struct {
 	Finalized func() types.L1Ref           // Returns the latest finalized L1 block, or zero if it is not known yet.
 	// SigningEpoch returns the state machine's epoch. Unlike Epoch, it advances as soon as an epoch has ended.
 	SigningEpoch func() types.Epoch
+	Deliver      func(context.Context, hotshot.Event) error // Passes an event to the state machine.
 	// CheckpointHasHubs reports whether a peer proves that the latest checkpoint on L1 is in an epoch with hubs.
 	CheckpointHasHubs func(context.Context) bool
 }
@@ -253,21 +254,21 @@ func (s *Service) meetsThreshold(t *epochs.Tables, operators []types.Address,
 // Run recovers from a lost or outdated safety record, which is the saved voting state
 // (docs/internals/protocol.md, section 7). It asks peers how far the key may have signed, and passes the result to the
 // signer and then to the state machine. The node does not vote until enough peers have responded.
-func (s *Service) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
+func (s *Service) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()
 	watch, stop := context.WithCancel(ctx)
 	defer stop()
 	background.Go(func() { s.watchCheckpoint(watch) })
 	background.Go(func() { s.pollWitnesses(watch) })
-	if err := s.recoverRecord(ctx, deliver); err != nil {
+	if err := s.recoverRecord(ctx); err != nil {
 		return err
 	}
 	background.Wait()
 	return nil
 }
 
-func (s *Service) recoverRecord(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
+func (s *Service) recoverRecord(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
@@ -285,7 +286,7 @@ func (s *Service) recoverRecord(ctx context.Context, deliver func(context.Contex
 	if m, back := s.cfg.Signer.Protection().Comeback(); back {
 		highest = m // Even an outdated safety record may show later signatures than the peers reported.
 	}
-	if err := deliver(ctx, hotshot.RecordRecovery{Max: highest}); err != nil {
+	if err := s.cfg.Deliver(ctx, hotshot.RecordRecovery{Max: highest}); err != nil {
 		return err
 	}
 	c.Every = duplicateCheckTimeouts * s.cfg.ViewTimeout

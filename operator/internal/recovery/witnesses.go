@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -72,7 +73,9 @@ func (w *witnessLog) hasRecentResponse() bool {
 	return time.Since(w.last) < responseTTL
 }
 
-// ask queries a peer about this node's key, and records the response if the peer is a witness.
+// ask queries a peer about this node's key, and records the response if the peer is a witness. If the peer is in a
+// later epoch, the state machine catches up. It would otherwise only learn of that epoch from a new block or from the
+// response to its timeout, but it signs none yet.
 func (s *Service) ask(ctx context.Context, to types.Address, question []byte) ([]byte, error) {
 	table, open := s.cfg.Tables.Table(s.cfg.SigningEpoch()) // The proof is verified with at least this table.
 	raw, err := s.queryKeyHistory(ctx, to, question)
@@ -80,6 +83,9 @@ func (s *Service) ask(ctx context.Context, to types.Address, question []byte) ([
 		return raw, err
 	}
 	a, err := doppelganger.DecodeAnswer(raw)
+	if err == nil && a.Signed != nil && a.Signed.Epoch > table.Epoch() {
+		return raw, s.cfg.Deliver(ctx, hotshot.Behind{Epoch: a.Signed.Epoch})
+	}
 	if err == nil && isWitness(table, s.cfg.Self, to, a.Signed) {
 		tip, err := s.cfg.Tip()
 		s.witnesses.note(to, table.Epoch(),
