@@ -103,7 +103,7 @@ func (w *wan) checkHoldsNoPayload(node *inspect.Node) {
 func TestWideAreaReservationAtALeafSurvivesAFlood(t *testing.T) {
 	testsize.FullOnly(t)
 	t.Parallel()
-	runWAN(t, "n=8,hubs=1,closed=3,epoch=24,mbit=10,reservations.network_mbit=10,"+wanSelling,
+	runWANWith(t, "n=8,hubs=1,closed=3,epoch=24,mbit=10,reservations.network_mbit=10,"+wanSelling, acceptVouchers,
 		func(t *testing.T, w *wan) {
 			time.Sleep(time.Second)
 			tenant, results := w.openAPIs().newTenant(1, 12, 7), &tenantResults{}
