@@ -54,27 +54,27 @@ func decodeTableRows(b []byte) (*tableRows, error) {
 		rd.Fail("table version %d", v)
 	}
 	r := &tableRows{}
+	var keys []keycache.Points
 	for range rd.Count(types.MaxOperators, tableRowBytes) {
 		var m committee.Member
-		var g1 [64]byte
-		var g2 [128]byte
+		var key keycache.Points
 		rd.Raw(m.Operator[:])
 		m.Weight = types.Weight(rd.U64())
-		rd.Raw(g1[:])
-		rd.Raw(g2[:])
-		socket := rd.Var(maxSocket)
-		if rd.Err() != nil {
-			break
-		}
-		key, err := keycache.Parse(g1, g2)
-		if err != nil {
-			return nil, fmt.Errorf("%w: key of operator %s: %w", errTable, m.Operator, err)
-		}
-		m.Key = key
-		r.members, r.sockets = append(r.members, m), append(r.sockets, string(socket))
+		rd.Raw(key.G1[:])
+		rd.Raw(key.G2[:])
+		keys = append(keys, key)
+		r.members, r.sockets = append(r.members, m), append(r.sockets, string(rd.Var(maxSocket)))
 	}
 	if err := rd.Finish(); err != nil {
 		return nil, fmt.Errorf("%w: %w", errTable, err)
+	}
+	keycache.Prepare(keys)
+	for i, points := range keys {
+		key, err := keycache.Parse(points.G1, points.G2)
+		if err != nil {
+			return nil, fmt.Errorf("%w: key of operator %s: %w", errTable, r.members[i].Operator, err)
+		}
+		r.members[i].Key = key
 	}
 	return r, nil
 }
