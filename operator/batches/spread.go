@@ -319,11 +319,12 @@ func (ex *Exchange) firstRoundClass(com verify.Committee, plan *twohop.Plan, pie
 
 // sendRetryRound distributes the remaining pieces by stake. This node forwards its own part.
 func (ex *Exchange) sendRetryRound(t *tally, plan *twohop.Plan, pieces *twohop.Encoding) {
-	index := len(plan.First)
+	sent, copies := 0, t.stakes.RetryCopies(plan.Needed)
 	for to := range types.OperatorIndex(t.com.N()) {
 		for range t.stakes.RetryPieces(to, plan.Needed) {
-			request := twohop.Message{Kind: twohop.KindRequest, Header: pieces.Header, Piece: pieces.Piece(index)}
-			if index++; to == t.self {
+			piece := pieces.Piece(len(plan.First) + sent/copies)
+			request := twohop.Message{Kind: twohop.KindRequest, Header: pieces.Header, Piece: piece}
+			if sent++; to == t.self {
 				ex.forward(t.com, t.self, &pieces.Header, request.Piece)
 			} else {
 				ex.cfg.Peers.Send(t.com.Operator(to), p2p.ClassPiece, request.Encode())

@@ -46,7 +46,7 @@ func (ex *Exchange) newTally(com verify.Committee, digest types.Hash, self types
 }
 
 func stakesOf(com verify.Committee) twohop.Stakes {
-	return twohop.Stakes{Weights: com.Weights(), Quorum: com.Quorum()}
+	return twohop.Stakes{Weights: com.Weights(), Quorum: com.Quorum(), Hubs: isHubs(com)}
 }
 
 // await returns the certificate, or nil if there is none within the timeout or ctx ends.

@@ -21,6 +21,7 @@ const (
 type Stakes struct {
 	Weights []types.Weight // Each operator's stake, by index.
 	Quorum  types.Weight
+	Hubs    bool // Set if the operators are hubs, which all have the weight 1.
 }
 
 // Plan assigns the pieces of a batch to operators.
@@ -47,9 +48,11 @@ func NewPlan(s Stakes, candidates []types.OperatorIndex, size int) *Plan {
 	if needed < 2 || !h.Fits(n) {
 		return nil
 	}
+	retried := 0
 	for i := range types.OperatorIndex(n) {
-		h.Total += s.RetryPieces(i, needed)
+		retried += s.RetryPieces(i, needed)
 	}
+	h.Total += divideUp(retried, s.RetryCopies(needed))
 	return &Plan{Needed: needed, Total: h.Total, First: first}
 }
 
@@ -60,6 +63,16 @@ func (s Stakes) RetryPieces(i types.OperatorIndex, needed int) int {
 	high, low := bits.Mul64(min(uint64(s.Weights[i]), quorum), uint64(needed))
 	count, rest := bits.Div64(high, low, quorum)
 	return int(count + min(rest, 1))
+}
+
+// RetryCopies returns the number of operators that forward the same piece in the retry round. Hubs share pieces, such
+// that any quorum still holds enough different ones. A piece for each of 256 hubs would need the code over GF(2^16),
+// with which every hub takes milliseconds to restore even a small batch.
+func (s Stakes) RetryCopies(needed int) int {
+	if !s.Hubs {
+		return 1
+	}
+	return max(1, int(s.Quorum)/needed)
 }
 
 // Fits reports whether an honest author could use this header in a committee of n operators. It rejects few large
