@@ -9,7 +9,7 @@ BENCH ?= .
 ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
-.PHONY: bench-blobs bench-repair bench-hub-batches bench-hubs
+.PHONY: bench-blobs bench-repair bench-hub-batches bench-hubs bench-roles
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
@@ -164,6 +164,11 @@ HUB_BATCHES ?= $(foreach seed,1 2 3,hubs=256,leaves=219,authors=4,kB=1000,p2p=0,
 
 bench-hub-batches: ## measure how long batches need among hubs; a scenario of 256 takes 5 minutes and 5 GB
 	HUB_BATCHES='$(HUB_BATCHES)' go test -v -count 1 -timeout 0 -run '^TestHubsBenchmark$$' ./operator/batches
+
+ROLES ?= $(foreach role,leaf hub,$(foreach seed,1 2 3,$(role),operators=14000,blocks=96,seed=$(seed),slow=1))
+
+bench-roles: ## measure a real leaf, hub and leader among 14,000 simulated operators (10 minutes, needs Linux)
+	ROLES='$(ROLES)' go test -v -count 1 -timeout 0 -run '^TestRolesBenchmark$$' ./operator/internal/rolebench
 
 BLOBS ?= n=16,entry=16,readers=16,blobkB=13000 n=32,entry=32,readers=32,blobkB=26000 n=64,entry=64,blobkB=52000 \
   n=16,entry=16,readers=16,skew=1,blobkB=13000 n=16,entry=1,blobkB=1500 n=16,entry=1,relay=1000,blobkB=4000 \
