@@ -226,3 +226,21 @@ func TestLeaderWithHubsOnlyProposesCertifiedBatches(t *testing.T) {
 		}
 	})
 }
+
+// Three hubs share each piece of the retry round, so the nine that are online hold exactly the three needed ones.
+func TestHubsCertifyBatchFromSharedRetryPieces(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const firstRound = 7
+		w := newHubCluster(t, nil, func(_, _ types.OperatorIndex, m *twohop.Message) bool {
+			return m.Kind != twohop.KindPiece || m.Piece.Index >= firstRound
+		}, span(4, 19))
+		for _, r := range w.nodes[13:] {
+			r.stop()
+		}
+		must(t, w.nodes[4].submit(tx(1, string(make([]byte, 5000)))))
+		w.nodes[12].certified(1)
+		if m := w.nodes[4].x.metrics; count(t, m.retryRounds) != 1 || count(t, m.wholeRounds) != 0 {
+			t.Error("the batch was not certified in the retry round")
+		}
+	})
+}
