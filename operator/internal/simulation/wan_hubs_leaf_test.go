@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -103,15 +104,25 @@ func (w *wan) checkHoldsNoPayload(node *inspect.Node) {
 func TestWideAreaReservationAtALeafSurvivesAFlood(t *testing.T) {
 	testsize.FullOnly(t)
 	t.Parallel()
-	runWANWith(t, "n=8,hubs=1,closed=3,epoch=24,mbit=10,reservations.network_mbit=10,"+wanSelling, acceptVouchers,
-		func(t *testing.T, w *wan) {
-			time.Sleep(time.Second)
-			tenant, results := w.openAPIs().newTenant(1, 12, 7), &tenantResults{}
-			w.floodNodes(3000, 16384, 4, false)
-			time.Sleep(3 * time.Second)
-			w.runTenant(tenant, 10*time.Second, results)
-			if t.Log(results); !results.meets(6) {
-				t.Error("want every reserved transaction to be final within 6 s")
-			}
-		})
+	settings := "n=8,hubs=1,closed=3,epoch=24,mbit=10,p2p.uplink_mbit=10,reservations.network_mbit=10," + wanSelling
+	runWANWith(t, settings, acceptVouchers, func(t *testing.T, w *wan) {
+		time.Sleep(time.Second)
+		apis := w.openAPIs()
+		tenant, free := apis.newTenant(1, 12, 7), apis.newTenant(2, 0, 6)
+		tenant.observer, free.observer = w.nodes[0], w.nodes[0] // A leaf only learns of finality from its hubs.
+		free.ns = firstFloodNamespace
+		w.floodNodes(3000, 16384, 4, false)
+		time.Sleep(3 * time.Second)
+		var ofTenant, ofFree tenantResults
+		var tenants sync.WaitGroup
+		tenants.Go(func() { w.runTenant(tenant, 10*time.Second, &ofTenant) })
+		tenants.Go(func() { w.runTenant(free, 10*time.Second, &ofFree) })
+		tenants.Wait()
+		if t.Logf("reserved: %v\nfree: %v", &ofTenant, &ofFree); !ofTenant.meets(6) {
+			t.Error("want every reserved transaction to be final within 6 s")
+		}
+		if ofFree.meets(6) {
+			t.Error("the flood had no effect")
+		}
+	})
 }

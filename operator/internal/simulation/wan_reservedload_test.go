@@ -154,7 +154,7 @@ func (w *wan) runTenant(t *wanTenant, length time.Duration, r *tenantResults) {
 		}
 		height = t.observer.Progress.IndexedHeight()
 		for hash, at := range pending {
-			if w.knowsFinal(t.observer, hash) {
+			if _, err := t.observer.Disk.Transaction(hash); err == nil {
 				r.addWait(time.Since(at).Seconds())
 				delete(pending, hash)
 			}

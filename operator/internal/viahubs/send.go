@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	// requestBytes is the size of a request, unless it has a single transaction that is larger.
-	requestBytes = 256 << 10
+	// These bound the size limit of a request. A single transaction may exceed it.
+	minRequestBytes = 4 << 10
+	maxRequestBytes = 256 << 10
 	// sendInterval is the least time between the starts of two requests.
 	sendInterval = 20 * time.Millisecond
 	// rejectBackoff is the time between a rejection and the next request.
@@ -28,6 +29,9 @@ type sender struct {
 	isReserved  bool
 	poolChanged <-chan struct{}
 	overdue     chan struct{} // Holds a token if transfers must be sent again.
+	// limit is the size limit of the next request. It restarts at minRequestBytes after a rejection, and otherwise grows
+	// with the accepted bytes. Large rejected requests would fill the links that carry the votes and the reserved data.
+	limit int
 }
 
 func (s *sender) run(ctx context.Context) error {
@@ -50,7 +54,9 @@ func (s *sender) run(ctx context.Context) error {
 			hub, wait := s.currentHub(hubs), rejectBackoff
 			if s.send(ctx, epoch, hub, list) {
 				wait = min(sendInterval, sendInterval-s.cfg.Now().Sub(began))
+				s.limit = min(s.limit+sizeOf(list), maxRequestBytes)
 			} else {
+				s.limit = minRequestBytes
 				s.avoid(hub, hubs)
 			}
 			if err := clock.Sleep(ctx, max(wait, 0)); err != nil {
@@ -76,7 +82,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 		if t.state != resend || t.reserved != s.isReserved {
 			continue
 		}
-		if size += t.tx.Size(); len(list) == maxTxs || len(list) > 0 && size > requestBytes {
+		if size += t.tx.Size(); len(list) == maxTxs || len(list) > 0 && size > s.limit {
 			break
 		}
 		t.state, list = sending, append(list, t)
@@ -84,7 +90,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 	if len(list) > 0 || !connected && !shared {
 		return list
 	}
-	txs, hashes := s.cfg.Pool.LendToHub(s.isReserved, requestBytes, maxTxs)
+	txs, hashes := s.cfg.Pool.LendToHub(s.isReserved, s.limit, maxTxs)
 	for i, tx := range txs {
 		t := fresh
 		t.tx, t.hash = tx, hashes[i]
@@ -126,4 +132,11 @@ func (s *sender) send(ctx context.Context, e types.Epoch, hub types.Address, lis
 		s.cfg.Pool.Reclaim(back)
 	}
 	return all
+}
+
+func sizeOf(list []*transfer) (size int) {
+	for _, t := range list {
+		size += t.tx.Size()
+	}
+	return size
 }

@@ -111,8 +111,8 @@ func New(cfg Config) *Service {
 		handed:  make(chan struct{}, 1),
 		turn:    cfg.Spread,
 	}
-	s.free = sender{s, false, cfg.Pool.Watch(), make(chan struct{}, 1)}
-	s.reserved = sender{s, true, cfg.Pool.Watch(), make(chan struct{}, 1)}
+	s.free = sender{s, false, cfg.Pool.Watch(), make(chan struct{}, 1), maxRequestBytes}
+	s.reserved = sender{s, true, cfg.Pool.Watch(), make(chan struct{}, 1), maxRequestBytes}
 	return s
 }
 

@@ -43,6 +43,7 @@ type world struct {
 	from     types.Height // The start of every index.
 	rejects  int          // The hubs with a lower number reject all transactions.
 	received []receipt
+	uploaded int // The bytes of all submit requests.
 	reads    int // The payloads that the leaf has read.
 	forge    func(hub int, response []byte) []byte
 	wasHub   bool // Set if the leaf was a hub up to height 0.
@@ -151,6 +152,9 @@ func (w *world) Request(ctx context.Context, to types.Address, p p2p.Protocol, b
 		return nil, p2p.ErrNoPeer
 	}
 	if p.Name == protoSubmit.Name {
+		w.mu.Lock()
+		w.uploaded += len(body)
+		w.mu.Unlock()
 		return w.hubs[to[0]-1].serveSubmit(ctx, p2p.Caller{}, body)
 	}
 	response, err := w.hubs[to[0]-1].serveLocate(ctx, p2p.Caller{}, body)
@@ -436,5 +440,31 @@ func TestFindVerifiesTheHeightThatAHubNames(t *testing.T) {
 		if _, err := w.leaf.Find(w.t.Context(), testTx(2, 4).Hash()); !errors.Is(err, store.ErrNotFound) {
 			t.Errorf("a false height gives %v", err)
 		}
+	})
+}
+
+func TestLeafUploadsLittleWhileItsHubsReject(t *testing.T) {
+	runWorld(t, func(w *world) {
+		const count, size = 500, 1000
+		w.change(0, func() { w.rejects = len(w.hubs) })
+		for i := range uint64(count) {
+			tx := payload.Transaction{Namespace: 1, Data: binary.BigEndian.AppendUint64(make([]byte, size), i)}
+			if err := w.pool.AddReserved(tx, tx.Hash(), mempool.Lane{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		w.change(time.Second, func() {})
+		w.change(10*time.Second, func() { w.uploaded = 0 })
+		w.change(time.Second, func() {
+			if w.uploaded > 200_000 {
+				t.Errorf("the leaf uploaded %d bytes in 10 s, although all were rejected", w.uploaded)
+			}
+			w.uploaded, w.rejects = 0, 0
+		})
+		w.change(0, func() {
+			if w.uploaded < count*size {
+				t.Errorf("the leaf uploaded only %d bytes in the second after the rejections", w.uploaded)
+			}
+		})
 	})
 }
