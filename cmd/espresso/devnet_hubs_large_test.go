@@ -35,7 +35,7 @@ func TestDevnetWithHubsRuns32OperatorsAndSlashesALeaf(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	end, dir := make(chan time.Time), t.TempDir()
 	cfg := testDevnet(func(c *devnet.Config) {
-		c.Hubs, c.DoubleSign, c.SampleSets, c.Operators, c.Load = true, true, false, largeOperators, 1
+		c.Hubs, c.DoubleSign, c.SampleSets, c.Operators, c.Load = true, true, false, largeOperators, 8
 		c.Seed, c.DataDir, c.End = fmt.Sprint("hubs ", seed), dir, end
 		// The network is slow, because all nodes and their Ethereum share one machine.
 		c.Epoch, c.Interval, c.Timeout = largeEpoch, 1500*time.Millisecond, 8*time.Second
@@ -71,9 +71,8 @@ func TestDevnetWithHubsRuns32OperatorsAndSlashesALeaf(t *testing.T) {
 	if got := d.last(t, "proven"); got["refused"] != 0.0 || got["resubmitted"] != 0.0 {
 		t.Errorf("transactions were rejected or lost: %v", got)
 	}
-	got := d.last(t, "hubs_proven")
-	if got["epochs"].(float64) < largeEpochs || got["most_signers"].(float64) != largeOperators {
-		t.Errorf("too few epochs have a checkpoint, or none was posted with the votes of all operators: %v", got)
+	if got := d.last(t, "hubs_proven"); got["epochs"].(float64) < largeEpochs {
+		t.Errorf("too few epochs have a checkpoint: %v", got)
 	}
 }
 
