@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/big"
 	"net"
@@ -93,15 +94,28 @@ func (d *Network) apiAddress(i int) (string, error) {
 	return p2p.Loopback()
 }
 
+const socketsFile = "sockets.json"
+
+// storedSockets returns the operators' p2p addresses if the devnet is resumed, and nil if it is new.
+func (d *Network) storedSockets() (out []string, err error) {
+	raw, err := os.ReadFile(d.path(socketsFile))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(raw, &out)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", d.path(socketsFile), err)
+	}
+	return out, d.cfg.checkStoredSockets(d.dir, out)
+}
+
 // sockets returns the operators' p2p addresses. They are registered on L1, so a resumed devnet must use the same ones.
 func (d *Network) sockets() ([]string, error) {
-	file := d.path("sockets.json")
-	var out []string
-	if raw, err := os.ReadFile(file); err == nil {
-		if err := json.Unmarshal(raw, &out); err != nil {
-			return nil, fmt.Errorf("read %s: %w", file, err)
-		}
-		return out, d.cfg.checkStoredSockets(d.dir, out)
+	out, err := d.storedSockets()
+	if out != nil || err != nil {
+		return out, err
 	}
 	for i := range d.cfg.operatorDirs() {
 		if !d.cfg.hasSocket(i) {
@@ -118,7 +132,7 @@ func (d *Network) sockets() ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return out, os.WriteFile(file, raw, 0o600)
+	return out, os.WriteFile(d.path(socketsFile), raw, 0o600)
 }
 
 func (o *Operator) loadKey(dep *deploy.Deployment) (err error) {

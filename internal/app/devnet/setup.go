@@ -117,7 +117,10 @@ func setUp(
 	if cfg.APIPort > 0 { // If the port is not known yet, run prints the address of the web page later.
 		events.page(fmt.Sprintf("http://127.0.0.1:%d/", cfg.APIPort))
 	}
-	var err error
+	_, err := d.storedSockets() // Without --hubs, L1 would only report a wrong number of accounts.
+	if err != nil {
+		return d, err
+	}
 	d.l1, err = devl1.Start(ctx, devl1.Config{BlockTime: cfg.BlockTime, Finality: cfg.Finality, Fast: true,
 		Port: uint16(cfg.L1Port), Amsterdam: cfg.Amsterdam, SlotSeconds: cfg.slotSeconds(), Prune: cfg.L1Prune,
 		DataDir: filepath.Join(dir, "l1"), Age: cfg.l1Age(), Seed: cfg.Seed,
