@@ -12,6 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -35,6 +36,8 @@ const (
 	snapshotLogBlocks = 16
 	// queuedChunks is the number of chunks that are submitted together. The transaction manager queues at most 256.
 	queuedChunks = 64
+	// parallelChecks is the number of concurrent requests that check which operators a snapshot still needs.
+	parallelChecks = 16
 )
 
 // takeSnapshot makes the light client record the current operators, in chunks, and returns them in the snapshot's
@@ -54,7 +57,7 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		seen = append(seen, members...)
 		slices.SortFunc(seen, func(a, b common.Address) int { return bytes.Compare(a[:], b[:]) })
 		seen = slices.Compact(seen)
-		left, err := deploy.Unmarked(ctx, r.L1, r.Deployment.LightClient, seen)
+		left, err := r.unmarked(ctx, seen)
 		if err != nil {
 			return nil, err
 		}
@@ -74,6 +77,20 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		}
 	}
 	return nil, errors.New("the operator set changed too often to complete a snapshot: try again")
+}
+
+// unmarked is like deploy.Unmarked, but checks several operators at once.
+func (r *Recovery) unmarked(ctx context.Context, members []common.Address) ([]common.Address, error) {
+	group, ctx := errgroup.WithContext(ctx)
+	left := slices.Collect(slices.Chunk(members, len(members)/parallelChecks+1))
+	for i := range left {
+		group.Go(func() (err error) {
+			left[i], err = deploy.Unmarked(ctx, r.L1, r.Deployment.LightClient, left[i])
+			return err
+		})
+	}
+	err := group.Wait()
+	return slices.Concat(left...), err
 }
 
 // postChunks adds chunks of operators to the snapshot. It submits them together, because a large snapshot would expire

@@ -11,7 +11,6 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/params"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -19,12 +18,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/eth/operatorset"
 )
 
-const (
-	// maxChunk is the highest number of operators in one call to a contract.
-	maxChunk = 128
-	// parallelChecks is the number of concurrent requests that check which operators a snapshot still needs.
-	parallelChecks = 16
-)
+// maxChunk is the highest number of operators in one call to a contract.
+const maxChunk = 128
 
 var errNoMembers = errors.New("operator set 0 has no members yet: register operators first")
 
@@ -143,24 +138,8 @@ func membersLeft(ctx context.Context, backend Backend, client *bindings.LightCli
 
 // Unmarked returns the members that the light client's unfinished stake snapshot does not include yet. Any account may
 // have added members in any order, and the contract has no getter for them, so Unmarked simulates a call for each
-// member. It makes several of those calls at once.
+// member.
 func Unmarked(ctx context.Context, l1 bind.ContractCaller, light common.Address,
-	members []common.Address) (left []common.Address, err error) {
-	group, ctx := errgroup.WithContext(ctx)
-	parts := slices.Collect(slices.Chunk(members, len(members)/parallelChecks+1))
-	for i := range parts {
-		group.Go(func() (err error) {
-			parts[i], err = unmarkedInTurn(ctx, l1, light, parts[i])
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
-		return nil, err
-	}
-	return slices.Concat(parts...), nil
-}
-
-func unmarkedInTurn(ctx context.Context, l1 bind.ContractCaller, light common.Address,
 	members []common.Address) (left []common.Address, err error) {
 	for _, m := range members {
 		data, err := pack(bindings.LightClientMetaData, "snapshot", []common.Address{m})
