@@ -29,8 +29,8 @@ type sender struct {
 	isReserved  bool
 	poolChanged <-chan struct{}
 	overdue     chan struct{} // Holds a token if transfers must be sent again.
-	// limit is the size limit of the next request. It restarts at minRequestBytes after a rejection, and otherwise grows
-	// with the accepted bytes. Large rejected requests would fill the links that carry the votes and the reserved data.
+	// limit is the size limit of the next request. It restarts at minRequestBytes after a rejection, and otherwise
+	// grows with the accepted bytes. Large rejected requests would delay the votes and the reserved data.
 	limit int
 }
 
