@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -41,24 +42,38 @@ func (w *wan) orderBlob(i, size int) (at schema.OrderedBlob, readFrom func(node 
 	}
 }
 
+// blobRequests counts the requests for blobs.
+type blobRequests struct {
+	http.RoundTripper
+	count atomic.Int32
+}
+
+func (b *blobRequests) RoundTrip(r *http.Request) (*http.Response, error) {
+	if strings.Contains(r.URL.Path, "/blob/") {
+		b.count.Add(1)
+	}
+	return b.RoundTripper.RoundTrip(r)
+}
+
 func TestBlobIsReadAlthoughItsRetrievalOutlastsARequest(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=4"+smallDisk, func(t *testing.T, w *wan) {
 		at, _ := w.orderBlob(0, 4_000_000)
 		w.play("for=1,mbit=2")
-		nodes, err := client.New([]string{"http://node:1"}, client.WithHTTP(&http.Client{Transport: w.openAPIs()}))
+		requests := &blobRequests{RoundTripper: dialFrom(w.links.AddHost(1000))}
+		nodes, err := client.New([]string{w.apiURL(1)}, client.WithHTTP(&http.Client{Transport: requests}))
 		w.must(err)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		v := client.Trust(w.start.Domain, w.start.Params, operatortest.OwnTable(w.start.Tables[0]))
-		began, got := time.Now(), 0
+		got := 0
 		err = nodes.FollowBlobs(ctx, v, types.Height(at.Height), wanBlobNamespace, func(b *client.Namespace) error {
 			got = len(b.Transactions)
 			return context.Canceled
 		})
-		if took := time.Since(began); got != 1 || took < api.DefaultLimits().Request {
-			t.Errorf("got %d transactions after %v, want one after the timeout of a request: %v", got, took, err)
+		if n := requests.count.Load(); got != 1 || n < 2 {
+			t.Errorf("got %d transactions after %d requests, want one after a retry: %v", got, n, err)
 		}
 	})
 }

@@ -32,7 +32,8 @@ const wanSelling = "reservations.kb_per_second=100000,reservations.price_per_mb_
 const firstFloodNamespace = 1000
 
 // wanAPIs passes a request for http://node:i to the API of node i, without a delay. All requests have the same source
-// address. A node that is starting or stopping is unreachable.
+// address. A node that is starting or stopping is unreachable. A response only arrives when it is complete, so
+// streams do not work.
 type wanAPIs struct {
 	*wan
 	handlers sync.Map
