@@ -2,6 +2,7 @@ package fairorder
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 
@@ -26,6 +27,24 @@ func TestServiceStopsWithHubsAndResumesWithoutThem(t *testing.T) {
 		c.hubs.Store(false)
 		if c.congested.Store(false); !c.isReleased("after", 30) {
 			t.Error("fair ordering has not resumed")
+		}
+	})
+}
+
+func TestServiceKeepsANewTransactionWhileItCatchesUpWithOldHubs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newChain(t, 1)
+		c.behind.Store(true)
+		if err := c.service.Submit(testNamespace, []byte("new"), mempool.Lane{}); err != nil {
+			t.Fatal(err)
+		}
+		c.hubs.Store(true)
+		c.decide(3)
+		synctest.Wait()
+		c.hubs.Store(false)
+		c.behind.Store(false)
+		if c.decide(30); !slices.Contains(c.released, "new") {
+			t.Error("the transaction was not delivered")
 		}
 	})
 }

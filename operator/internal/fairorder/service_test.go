@@ -156,6 +156,9 @@ func (c *chain) LastMissing(h types.Height) types.Height {
 func (c *chain) Block(h types.Height) (b *types.Block, err error) {
 	if h >= c.first {
 		b = &types.Block{Words: types.Words{Height: h}}
+		if !c.behind.Load() {
+			b.Header.TimestampMs = uint64(time.Now().UnixMilli())
+		}
 		_, b.Namespaces, err = c.Payload(c.t.Context(), b)
 	}
 	return b, err
