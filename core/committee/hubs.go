@@ -1,7 +1,9 @@
 package committee
 
 import (
+	"bytes"
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -83,16 +85,19 @@ func GroupCount(n int) int {
 
 // newHubs draws one operator by stake for each seat. An operator that is drawn twice leads twice as often, but gets
 // only one seat, so that no hub has more leaves than the others. The seats that are left go to further operators.
+//
+// The draws are evenly spaced over the shuffled operators, so each operator gets its expected number of them, rounded
+// up or down. Independent draws would often give most views of a small network to one operator.
 func newHubs(c *Committee) *Hubs {
-	groups, urn := GroupCount(c.N()), newUrn(c)
+	h := &Hubs{n: c.N(), counts: map[types.OperatorIndex]int{},
+		salt: types.Keccak([]byte("espresso/hubs"), c.seed[:], binary.BigEndian.AppendUint64(nil, uint64(c.epoch)))}
+	groups, urn := GroupCount(c.N()), newUrn(c, h.shuffle(c.terms.Dialable.Bitmap()))
 	if len(urn.operators) == 0 {
 		return nil
 	}
-	h := &Hubs{n: c.N(), counts: map[types.OperatorIndex]int{},
-		salt: types.Keccak([]byte("espresso/hubs"), c.seed[:], binary.BigEndian.AppendUint64(nil, uint64(c.epoch)))}
 	var drawn []types.OperatorIndex
 	for k := range groups * HubsPerGroup {
-		i := urn.sample(h.random('l', uint64(k), 0))
+		i := urn.sample(evenlySpaced(h.random('l', 0, 0), k, groups*HubsPerGroup))
 		if h.draws, h.counts[i] = append(h.draws, i), h.counts[i]+1; h.counts[i] == 1 {
 			drawn, h.set = append(drawn, i), h.set.With(i)
 		}
@@ -116,6 +121,24 @@ func (h *Hubs) random(purpose byte, a, b uint64) types.Hash {
 	return types.Keccak(h.salt[:], binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{purpose}, a), b))
 }
 
+// shuffle returns the operators in the order of their random hashes, so that none can choose its neighbors.
+func (h *Hubs) shuffle(operators types.Bitmap) []types.OperatorIndex {
+	order, keys := slices.Collect(operators.All()), make([]types.Hash, operators.Max())
+	for _, i := range order {
+		keys[i] = h.random('o', uint64(i), 0)
+	}
+	slices.SortFunc(order, func(a, b types.OperatorIndex) int { return bytes.Compare(keys[a][:], keys[b][:]) })
+	return order
+}
+
+// evenlySpaced returns the hash that is k/count of the range of all hashes after the first one, and wraps around. The
+// count must be a power of two.
+func evenlySpaced(first types.Hash, k, count int) types.Hash {
+	step := math.MaxUint64/uint64(count) + 1
+	binary.BigEndian.PutUint64(first[:], binary.BigEndian.Uint64(first[:])+uint64(k)*step)
+	return first
+}
+
 // urn holds the operators that can still be drawn.
 type urn struct {
 	of         *Committee
@@ -123,8 +146,8 @@ type urn struct {
 	cumulative []types.Weight
 }
 
-func newUrn(c *Committee) *urn {
-	u := &urn{of: c, operators: slices.Collect(c.terms.Dialable.Bitmap().All())}
+func newUrn(c *Committee, operators []types.OperatorIndex) *urn {
+	u := &urn{of: c, operators: operators}
 	u.remove(nil)
 	return u
 }

@@ -113,3 +113,40 @@ func TestHubsKeepHalfOfTheDrawsEligible(t *testing.T) {
 		t.Errorf("after 59 failed views, %d of 1,000 draws are eligible", eligible)
 	}
 }
+
+// ledBy returns the percentage of an epoch's views that operator i leads.
+func ledBy(c *committee.Committee, l committee.Leaders, i types.OperatorIndex) (percent float64) {
+	const views = 400
+	for v := range types.View(views) {
+		if l.Of(c, types.Slot{Epoch: 3, View: v}) == i {
+			percent += 100.0 / views
+		}
+	}
+	return percent
+}
+
+func TestHubsLeadInProportionToStakeInEveryEpoch(t *testing.T) {
+	c, _ := table(t, slices.Repeat([]types.Weight{1}, 6)...)
+	for seed := range 50 {
+		if percent := ledBy(withHubs(c, seed, 4), committee.Leaders{}, 1); math.Abs(percent-25) > 8 {
+			t.Errorf("seed %d: one of four equal hubs leads %.0f%% of the views", seed, percent)
+		}
+	}
+}
+
+// Operator 0 has 75% of the dialable stake in both tables.
+func TestHubWithMostDrawsIsSuspendedUnlessEveryQuorumNeedsIt(t *testing.T) {
+	for leaves, want := range map[types.Weight]bool{3: true, 1: false} {
+		c, _ := table(t, 3, 1, leaves, leaves, leaves)
+		c = withHubs(c, 1, 2)
+		failed := types.Slot{Epoch: 3, View: 1}
+		for c.Leader(failed) != 0 {
+			failed.View++
+		}
+		l := committee.Leaders{}.At(c, types.Slot{Epoch: 3, View: failed.View - 1},
+			types.Slot{Epoch: 3, View: failed.View + 1})
+		if percent := ledBy(c, l, 0); (percent == 0) != want {
+			t.Errorf("with leaves of weight %d, it leads %.0f%% of the views after a failed one", leaves, percent)
+		}
+	}
+}

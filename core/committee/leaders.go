@@ -230,14 +230,22 @@ func candidateCount(t Table) int {
 
 // leaderWeights returns how much each operator counts in the election of leaders, and how much of the total may be
 // suspended. Hubs are a sample in which more than a third may be offline, so only half of their draws must stay
-// eligible.
+// eligible. If few operators have a socket, one can have more draws than that although a quorum does not need it. It
+// may then be suspended alone.
 func leaderWeights(t Table) (weight func(types.OperatorIndex) int64, spare int64) {
-	if h := HubsOf(t); h != nil {
-		return func(i types.OperatorIndex) int64 { return int64(h.counts[i]) }, int64(len(h.draws) / 2)
-	}
-	weights, spare := t.Weights(), -int64(t.Quorum())
+	weights, spareStake := t.Weights(), -int64(t.Quorum())
 	for _, w := range weights {
-		spare += int64(w)
+		spareStake += int64(w)
 	}
-	return func(i types.OperatorIndex) int64 { return int64(weights[i]) }, spare
+	h := HubsOf(t)
+	if h == nil {
+		return func(i types.OperatorIndex) int64 { return int64(weights[i]) }, spareStake
+	}
+	half := len(h.draws) / 2
+	return func(i types.OperatorIndex) int64 {
+		if int64(weights[i]) <= spareStake {
+			return int64(min(h.counts[i], half))
+		}
+		return int64(h.counts[i])
+	}, int64(half)
 }
