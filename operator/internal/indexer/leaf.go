@@ -97,9 +97,11 @@ func (i *Indexer) precedesOwnWindow(h types.Height) bool {
 }
 
 // KnowsWindow reports whether the node may propose transactions in a child of the block at the given height. It returns
-// false while one of the latest blocks with hubs is omitted or in a gap.
+// false while one of the last WindowBlocks blocks has hubs, and is omitted or in a gap. If epochs are shorter than
+// that, the blocks before the window of the child's epoch do not count.
 func (i *Indexer) KnowsWindow(parent types.Height) bool {
-	inWindow := func(h types.Height) bool { return h > 0 && h+i.windowSize() > parent }
+	start := i.WindowStart(i.Params.EpochOf(parent + 1))
+	inWindow := func(h types.Height) bool { return h >= start && h+WindowBlocks > parent }
 	if inWindow(i.LastOmitted()) {
 		return false
 	}

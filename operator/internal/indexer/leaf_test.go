@@ -79,6 +79,17 @@ func TestIndexerOmitsPayloadsAtALeafAndCatchesUpIfItLearnsItsRoleLate(t *testing
 	}
 }
 
+func TestNewHubWaitsForItsWindowThroughoutAShortEpoch(t *testing.T) {
+	x := openLeaf(t, chainWithHubs(t), hubNext)
+	x.Params.EpochBlocks = 32
+	x.gaps.Add(Gap{20, 24})
+	for parent, want := range map[types.Height]bool{32: false, 63: false, 64: true} {
+		if got := x.KnowsWindow(parent); got != want {
+			t.Errorf("KnowsWindow(%d) is %t", parent, got)
+		}
+	}
+}
+
 func TestIndexerOmitsOnlyWhatTheNodeDoesNotNeed(t *testing.T) {
 	x := openLeaf(t, chainWithHubs(t), hubNext)
 	omits := func(h types.Height) bool {
