@@ -100,7 +100,8 @@ func (s *sim) checkOperator(o *simOperator) {
 		return
 	}
 	o.answered = time.Now()
-	if table := s.currentTable(); o.isLeaf(table) && o.hasHub(table, (*simOperator).isOn) {
+	if table, ok := p.node.Tables.Table(p.node.Progress.Epoch()); ok && o.isLeaf(table) &&
+		o.hasHub(table, (*simOperator).isOn) {
 		p.quorate = time.Now() // A leaf is healthy with one of its hubs.
 	}
 	o.checkOutageIsReported(p)

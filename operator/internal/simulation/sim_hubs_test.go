@@ -48,12 +48,16 @@ func TestWholeNodeSimulationPassesCrashesOfAHubAndALeaf(t *testing.T) {
 	}
 }
 
-// The roles change in both seeds. The first turns hubs off again, and the second has a flood and bad batches.
+// The roles change in the first two seeds, and each of the others has found a fault.
 func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	t.Parallel()
-	runSimSeeds(t, simFirstHubSeed+5, simFirstHubSeed+6)
+	runSimSeeds(t, simFirstHubSeed+5, simFirstHubSeed+6,
+		simFirstHubSeed+1010, // A new operator becomes a hub before it has fetched the previous epoch.
+		simFirstHubSeed+2001, // One of four hubs is offline for many epochs.
+		simFirstHubSeed+3009, // A node accepts a fair transaction, and then syncs through old epochs with hubs.
+	)
 }
 
 func (g *simGenerator) hasHubs() bool {

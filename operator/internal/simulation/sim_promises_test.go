@@ -41,7 +41,8 @@ func (p *simPromise) String() string {
 	case blob.Receipt:
 		return fmt.Sprintf("its share of the blob %s of epoch %d", st.Commitment.Short(), st.Epoch)
 	case types.Availability:
-		return map[bool]string{true: "the batch ", false: "the payload "}[p.isBatch] + st.Payload.Short()
+		kind := map[bool]string{true: "batch", false: "payload"}[p.isBatch]
+		return fmt.Sprintf("the %s %s of epoch %d", kind, st.Payload.Short(), st.Epoch)
 	}
 	return fmt.Sprint(p.statement)
 }
@@ -72,7 +73,7 @@ func (o *simOperator) lasts(p *simPromise) bool {
 		return soon < st.Until(&s.start.Params) && p.lostBy == ""
 	case types.Availability:
 		if p.isBatch {
-			return s.start.Params.EpochOf(soon) <= st.Epoch+1 && s.hasPendingTransaction(st.Payload)
+			return s.start.Params.EpochOf(soon) <= s.lastEpochOfBatch(st.Epoch) && s.hasPendingTransaction(st.Payload)
 		}
 		if h, ordered := s.payloads[st]; ordered {
 			return s.isRetained(h, o.retention())
@@ -80,6 +81,15 @@ func (o *simOperator) lasts(p *simPromise) bool {
 		return s.start.Params.EpochOf(soon) <= st.Epoch && p.lostBy == ""
 	}
 	return false
+}
+
+// lastEpochOfBatch returns the last epoch in which a batch of epoch e can be ordered. Batches expire whenever an epoch
+// with hubs begins or ends. The checks of delivery show that their transactions are submitted again.
+func (s *sim) lastEpochOfBatch(e types.Epoch) types.Epoch {
+	if first := s.start.Params.First(e); s.hasHubs() || first <= s.height() && s.blocks[first].WithHubs() {
+		return e
+	}
+	return e + 1
 }
 
 func (s *sim) hasPendingTransaction(batch types.Hash) bool {
