@@ -58,13 +58,14 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
 		Epoch:  n.tip.Slot.Epoch,
+		Recent: func() types.Epoch { return n.indexer.WindowEpoch() },
 	}, batches.Count(n.tables.Newest()))
 	if err != nil {
 		return nil, err
 	}
 	x.Handle(n.network)
 	n.registry.MustRegister(x.Metrics()...)
-	return x, x.EnterEpoch(n.tip.Slot.Epoch)
+	return x, nil
 }
 
 // removeBatches deletes the pending batches before the node starts with a new store or from a checkpoint. Nothing then

@@ -217,6 +217,9 @@ func (n *Node) openIndexer() (err error) {
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {
 		n.indexer.BeforeIndex = delay
 	}
+	if err := n.batches.EnterEpoch(n.tip.Slot.Epoch); err != nil { // This needs the position of the indexer.
+		return err
+	}
 	if err := n.indexer.NoteStart(n.deps.Now(), n.holdsTransactions()); err != nil {
 		return err
 	}

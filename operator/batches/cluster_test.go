@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,6 +43,7 @@ type cluster struct {
 	firstProtocol types.Protocol
 	hubs          [][]types.OperatorIndex // the hubs of the first epochs, or nil for an epoch without any
 	startEpoch    types.Epoch             // Config.Epoch
+	recent        atomic.Uint64           // the result of Config.Recent
 	holders       *Holders
 
 	mu    sync.Mutex // guards fault
@@ -134,7 +136,8 @@ func (r *replica) start(e types.Epoch) {
 	r.pool, r.filled = mempool.New(mempool.DefaultLimits()), make(chan struct{}, 1)
 	x, err := New(Config{Self: address(r.i), Domain: domain, Committees: r.w.holders, Crypto: r, Signer: r, Network: r,
 		Pool: r, Filled: r.filled, Peers: r.peers(), Epoch: r.w.startEpoch,
-		Chain: r, Dir: r.dir, Blame: r.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
+		Recent: func() types.Epoch { return types.Epoch(r.w.recent.Load()) },
+		Chain:  r, Dir: r.dir, Blame: r.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
 		Pause: time.Millisecond, Backlog: backlog, Bytes: r.w.batchBytes, Gather: r.w.gather}, len(r.w.nodes))
 	must(t, err)
 	must(t, x.EnterEpoch(e))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -96,6 +97,9 @@ type Config struct {
 	// Blame is called for an operator that announced an invalid certificate for its own batch. Certificates are only
 	// verified when needed, so this happens after the announcement was acknowledged.
 	Blame func(batch.Author, error)
+	// Recent returns the oldest epoch whose transactions the node could submit again without missing a block that has
+	// ordered them. Batches that a change of hubs has expired stay on disk for that long. If it is nil, they do not.
+	Recent func() types.Epoch
 
 	// Payload is the payload size that every leader of the chain supports (default batch.MaxBytes). Larger transactions
 	// are rejected.
@@ -123,6 +127,9 @@ func (c Config) withDefaults() Config {
 	setDefault(&c.Pause, 100*time.Millisecond)
 	setDefault(&c.Decided, batch.MaxTxs)
 	c.Bytes = min(c.Bytes, batch.MaxBytes)
+	if c.Recent == nil {
+		c.Recent = func() types.Epoch { return math.MaxUint64 }
+	}
 	return c
 }
 
@@ -178,6 +185,7 @@ type Exchange struct {
 	epoch     types.Epoch
 	first     types.Epoch // the oldest epoch whose batches are accepted
 	standIns  []standIn
+	kept      map[types.Hash]types.Epoch // the expired batches that are still on disk
 	open      bool
 	seq       uint64
 	early     earlyState
@@ -208,7 +216,8 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	cfg = cfg.withDefaults()
 	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto),
 		making: make(chan struct{}, cfg.Making), supplies: make(chan supplyRequest, committee.ExchangeUpTo),
-		missing: make(chan *types.AvailabilityCert, wanted), freed: make(chan struct{}, 1)}
+		missing: make(chan *types.AvailabilityCert, wanted), freed: make(chan struct{}, 1),
+		kept: map[types.Hash]types.Epoch{}}
 	x.authorBytes = max(cfg.Room/max(operators, 1), minAuthorBytes)
 	x.pool = batch.NewPool(batch.Limits{AuthorBytes: x.authorBytes, AuthorCount: authorCount, Decided: cfg.Decided,
 		Blocks: blocks})
@@ -292,11 +301,13 @@ func (ex *Exchange) EnterEpoch(e types.Epoch) error {
 	}
 	waiting := ex.nextEpoch
 	ex.nextEpoch = nil
+	obsolete := ex.releaseKept(gone, 0)
 	ex.mu.Unlock()
 	for _, a := range waiting {
 		ex.enqueue(a)
 	}
-	return errors.Join(ex.requeue(e, gone, nil, orphans), ex.expireForHubs())
+	ex.requeue(e, gone, nil, orphans)
+	return errors.Join(ex.dropBatches(obsolete), ex.expireForHubs())
 }
 
 // current returns the epoch for new batches, or false if EnterEpoch has not been called.

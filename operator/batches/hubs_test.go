@@ -183,6 +183,53 @@ func TestChangeOfHubsReturnsRestoredBatchWithoutCertificate(t *testing.T) {
 	})
 }
 
+func TestExpiredBatchSurvivesRestartsWhileItIsRecent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := changeHubs(t, span(0, 15))
+		restartAll := func() {
+			time.Sleep(2 * rotateInterval) // A dropped batch can reappear until then.
+			w.startEpoch = 1
+			for _, r := range w.nodes {
+				r.stop()
+				r.start(1)
+			}
+		}
+		for range 2 {
+			if restartAll(); w.copies() != 1+standIns {
+				t.Fatalf("%d copies after a restart, want %d", w.copies(), 1+standIns)
+			}
+		}
+		w.recent.Store(1)
+		if time.Sleep(2 * expireInterval); slices.ContainsFunc(w.nodes, (*replica).storesBatches) {
+			t.Error("the batch stays on disk although it is no longer recent")
+		}
+	})
+}
+
+func (r *replica) storesBatches() bool {
+	r.x.disk.mu.Lock()
+	defer r.x.disk.mu.Unlock()
+	return len(r.x.disk.positions) > 0
+}
+
+func TestSignerReturnsExpiredBatchWhoseCertificateItLacks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newHubCluster(t, nil, func(_, to types.OperatorIndex, _ *twohop.Message) bool { return to != 0 },
+			span(0, 3), span(16, 19))
+		must(t, w.nodes[0].submit(tx(1, "a")))
+		time.Sleep(3 * linkDelay)
+		w.nodes[0].stop()
+		signer := w.nodes[1]
+		if held, certified, _ := signer.x.Size(); held != 1 || certified != 0 {
+			t.Fatalf("the signer has %d batches, and %d certificates", held, certified)
+		}
+		must(t, signer.x.EnterEpoch(1))
+		if time.Sleep(standInDelay + expireInterval); signer.waitingInPool() != 1 {
+			t.Error("the transaction is lost")
+		}
+	})
+}
+
 // A leaf cannot tell whether those transactions have been ordered since.
 func TestLeafDropsRestoredBatchesOfEarlierHubs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -192,6 +239,7 @@ func TestLeafDropsRestoredBatchesOfEarlierHubs(t *testing.T) {
 		author.certified(1)
 		author.stop()
 		w.startEpoch = 1
+		w.recent.Store(1)
 		author.start(1)
 		if time.Sleep(time.Minute); author.waitingInPool() > 0 || author.x.Bytes() > 0 {
 			t.Error("the transaction was kept")

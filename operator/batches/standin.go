@@ -2,7 +2,6 @@ package batches
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 
 // This file expires batches when the hubs change. The new hubs do not have the batches of the previous epoch, so each
 // author submits its transactions again. In case it is offline, a few signers of the certificate do the same later.
+// These nodes keep the batch on disk for a while, because the mempool does not survive a restart.
 
 const (
 	// standIns is the number of signers that submit a batch's transactions again. It is not all of them, because a leaf
@@ -40,14 +40,14 @@ func (ex *Exchange) changesHubs(e types.Epoch) bool {
 // epoch before it has loaded the stake table.
 func (ex *Exchange) expireForHubs() error {
 	e, _ := ex.current()
-	changes := ex.changesHubs(e)
+	changes, oldest := ex.changesHubs(e), ex.cfg.Recent()
 	ex.mu.Lock()
 	var gone []batch.Expired
 	if changes && ex.first < e {
 		for i := range ex.standIns { // Later hubs would not know which of these transactions are final.
 			ex.standIns[i].due = time.Time{}
 		}
-		ex.scheduleStandIns(e)
+		ex.scheduleStandIns(e, oldest)
 		gone, _ = ex.pool.Expire(e)
 		ex.first, ex.awaitingSince = e, time.Time{}
 		ex.extraDelay.Store(0)
@@ -60,16 +60,34 @@ func (ex *Exchange) expireForHubs() error {
 		due = append(due, s.txs...)
 		return true
 	})
+	obsolete := ex.releaseKept(gone, oldest)
 	ex.mu.Unlock()
-	if len(gone)+len(due) == 0 {
-		return nil
+	if len(gone)+len(due) > 0 {
+		ex.requeue(e, gone, payload.Hashes(due), due)
 	}
-	return ex.requeue(e, gone, payload.Hashes(due), due)
+	return ex.dropBatches(obsolete)
+}
+
+// releaseKept returns the expired batches that can be deleted. Those are the given ones that this node does not submit
+// again, and any from before the oldest epoch. The caller must hold the mutex.
+func (ex *Exchange) releaseKept(gone []batch.Expired, oldest types.Epoch) (obsolete []types.Hash) {
+	for _, g := range gone {
+		if _, kept := ex.kept[g.Digest]; !kept {
+			obsolete = append(obsolete, g.Digest)
+		}
+	}
+	for digest, e := range ex.kept {
+		if e < oldest {
+			obsolete = append(obsolete, digest)
+			delete(ex.kept, digest)
+		}
+	}
+	return obsolete
 }
 
 // scheduleStandIns keeps the transactions of the batches before epoch e that this node must submit again. The caller
 // must hold the mutex.
-func (ex *Exchange) scheduleStandIns(e types.Epoch) {
+func (ex *Exchange) scheduleStandIns(e, oldest types.Epoch) {
 	digests := ex.pool.Digests()
 	slices.SortStableFunc(digests, func(x, y types.Hash) int { // Keep each author's order.
 		a, _ := ex.pool.Get(x)
@@ -78,12 +96,17 @@ func (ex *Exchange) scheduleStandIns(e types.Epoch) {
 	})
 	for _, digest := range digests {
 		b, cert := ex.pool.Get(digest)
-		// A restart can restore batches that had already expired. Their transactions may be in blocks that this node
-		// has not indexed, because it was a leaf.
-		if b.Author.Epoch >= e || b.Author.Epoch < ex.cfg.Epoch && ex.changesHubs(ex.cfg.Epoch) {
+		// A restart can restore batches that had already expired. Unless they are recent, their transactions may be in
+		// blocks that this node has omitted as a leaf, and that it no longer searches.
+		restored := b.Author.Epoch < ex.cfg.Epoch && ex.changesHubs(ex.cfg.Epoch)
+		if b.Author.Epoch >= e || restored && b.Author.Epoch < oldest {
 			continue
 		}
 		if turn, ok := ex.turnFor(b.Author, cert); ok {
+			if restored { // Its turn may have passed, and a delay could outlast the time in which it is recent.
+				turn = 0
+			}
+			ex.kept[digest] = b.Author.Epoch
 			ex.addStandIn(b, time.Duration(turn)*standInDelay)
 		}
 	}
@@ -101,18 +124,19 @@ func (ex *Exchange) addStandIn(b *batch.Batch, delay time.Duration) {
 }
 
 // turnFor returns 0 if this node is a batch's author, and otherwise its position among the signers after the author.
-// It returns false if this node is not one of the first standIns. The certificate may be nil.
+// It returns false if this node is not one of the first standIns. Without a certificate, which a power failure can
+// remove, all operators count as signers.
 func (ex *Exchange) turnFor(author batch.Author, cert *types.AvailabilityCert) (turn int, ok bool) {
 	com, known := ex.cfg.Committees.Committee(author.Epoch)
 	if !known {
 		return 0, false
 	}
 	self, member := com.Index(ex.cfg.Self)
-	if !member || self == author.Operator || cert == nil {
-		return 0, member && self == author.Operator
+	if !member || self == author.Operator {
+		return 0, member
 	}
 	for i := range othersAfter(com, author.Operator) {
-		if !cert.Signers.Has(i) {
+		if cert != nil && !cert.Signers.Has(i) {
 			continue
 		}
 		if turn++; i == self || turn == standIns {
@@ -122,15 +146,12 @@ func (ex *Exchange) turnFor(author batch.Author, cert *types.AvailabilityCert) (
 	return 0, false
 }
 
-// requeue deletes the batches that have expired in epoch e. It returns their transactions and those in more to the
-// mempool, which gets the orphans first.
-func (ex *Exchange) requeue(e types.Epoch, gone []batch.Expired, more []types.Hash,
-	orphans []payload.Transaction) error {
-	var errs []error
+// requeue returns the transactions of the batches that have expired in epoch e, and those in more, to the mempool. It
+// adds the orphans first.
+func (ex *Exchange) requeue(e types.Epoch, gone []batch.Expired, more []types.Hash, orphans []payload.Transaction) {
 	var expired []types.Hash
 	for _, g := range gone {
 		expired = append(expired, g.Batch.Hashes()...)
-		errs = append(errs, ex.disk.drop(g.Digest))
 	}
 	if pool, ok := ex.cfg.Pool.(Requeuer); ok {
 		pool.Requeue(e, append(expired, more...), orphans)
@@ -141,5 +162,4 @@ func (ex *Exchange) requeue(e types.Epoch, gone []batch.Expired, more []types.Ha
 		}
 	}
 	notify(ex.freed)
-	return errors.Join(errs...)
 }

@@ -118,12 +118,18 @@ func (i *Indexer) KnowsWindow(parent types.Height) bool {
 // false if that was more than a window ago. Until then, other operators may order the transactions that it held.
 func (i *Indexer) LastExchange() (types.Height, bool) {
 	at := i.progress.IndexedHeight()
-	for _, h := range []types.Height{at + 1, at + 1 - min(at, i.windowSize())} {
-		if e := i.Params.EpochOf(h); !i.IsLeaf(e) {
+	for _, e := range []types.Epoch{i.Params.EpochOf(at + 1), i.WindowEpoch()} {
+		if !i.IsLeaf(e) {
 			return min(at, i.Params.Last(e)), true
 		}
 	}
 	return 0, false
+}
+
+// WindowEpoch returns the epoch of the block that is one window before the next block to index.
+func (i *Indexer) WindowEpoch() types.Epoch {
+	at := i.progress.IndexedHeight()
+	return i.Params.EpochOf(at + 1 - min(at, i.windowSize()))
 }
 
 // LastOmitted returns an upper bound on the heights whose payloads the node omitted as a leaf, or 0 if there are none.
