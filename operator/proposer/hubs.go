@@ -22,6 +22,23 @@ func (p *Proposer) hasHubs(e types.Epoch) bool { return p.cfg.Tables.Hubs(e) != 
 // isLeaf reports whether this node is a leaf in the current epoch. It then sends nothing to leaders or collectors.
 func (p *Proposer) isLeaf() bool { return p.cfg.Tables.Role(p.cfg.Progress.Epoch()) == epochs.RoleLeaf }
 
+// isBlind reports whether this node's index ends before that of the newest hubs starts. Neither knows the blocks in
+// between, so a pending transaction could be ordered again.
+func (p *Proposer) isBlind() bool {
+	p.noteHubChange()
+	e := types.Epoch(p.hubChange.Load())
+	return e > 0 && p.cfg.Progress.IndexedHeight()+1 < p.cfg.WindowStart(e)
+}
+
+// noteHubChange returns the current epoch, and whether it or the one before it has hubs. If so, it records that epoch.
+func (p *Proposer) noteHubChange() (e types.Epoch, changed bool) {
+	e = p.cfg.Progress.Epoch()
+	if changed = e > 0 && (p.hasHubs(e) || p.hasHubs(e-1)); changed {
+		p.hubChange.Store(uint64(e))
+	}
+	return e, changed
+}
+
 // followHubs releases the transactions of the batches that a change of hubs has expired, until ctx ends. That only
 // waits for the last block of the old epoch, because all transactions that were in flight depend on it.
 func (p *Proposer) followHubs(ctx context.Context) error {
@@ -33,8 +50,8 @@ func (p *Proposer) followHubs(ctx context.Context) error {
 			return ctx.Err()
 		case <-ticker.C:
 		}
-		e := p.cfg.Progress.Epoch()
-		if e > 0 && (p.hasHubs(e) || p.hasHubs(e-1)) && p.cfg.Progress.IndexedHeight() >= p.cfg.Params.Last(e-1) {
+		e, changed := p.noteHubChange()
+		if changed && p.cfg.Progress.IndexedHeight() >= p.cfg.Params.Last(e-1) {
 			p.cfg.Pool.releaseExpired(e)
 		}
 		if !warned && p.hasHubs(e) && (p.cfg.Buyer != nil || p.cfg.Seller != nil) {

@@ -70,3 +70,26 @@ func TestCollectorAcceptsTransactionsFromHubsButNotFromLeaves(t *testing.T) {
 		}
 	}
 }
+
+func TestPoolPassesNothingOnWhileItIsBlind(t *testing.T) {
+	for _, way := range []route{routeLeader, routeBatch, routeCollector} {
+		p, blind, now := testPool(), true, time.Now()
+		p.isBlind = func() bool { return blind }
+		p.setRoute(way)
+		addAll(t, p, numbered(0, 1, 100, false))
+		p.markOverdue(now, 0, true)
+		passedOn := func() int {
+			overdue, _ := p.peekOverdue(types.Slot{}, 0, now)
+			forwarded, _ := p.takeToForward(types.Slot{View: 1}, 1000, 10)
+			collected, _ := p.takeForCollector(1000, 10, true)
+			batched, _ := p.Lend(1000, 10)
+			return len(overdue) + len(forwarded) + len(collected) + len(batched)
+		}
+		if n := passedOn(); n > 0 {
+			t.Errorf("route %d: a blind pool passes on %d copies", way, n)
+		}
+		if blind = false; passedOn() != 2 {
+			t.Errorf("route %d: want an overdue copy and one on the route afterward", way)
+		}
+	}
+}

@@ -74,6 +74,9 @@ func (p *Pool) markOverdue(now time.Time, after time.Duration, batchesFail bool)
 // peekOverdue returns the next overdue transactions for the leader of a view, starting with the arrival number from. It
 // also returns the number with which to continue.
 func (p *Pool) peekOverdue(slot types.Slot, from uint64, now time.Time) ([]payload.Transaction, uint64) {
+	if p.isBlind() {
+		return nil, from
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if read := p.settledThrough; read.Epoch != slot.Epoch || read.Era != slot.Era ||

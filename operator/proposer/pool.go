@@ -25,6 +25,9 @@ type Pool struct {
 	aged     chan struct{} // Holds a token if transactions may have waited long enough to go into a batch.
 	chain    batches.Chain
 	settles  atomic.Uint64 // Counts the calls of SettleSlots. It is written under mu.
+	// isBlind reports whether the transactions may be in blocks that neither this node nor the leaders have indexed.
+	// The pool then passes none of them to other operators. It is only set during setup.
+	isBlind func() bool
 
 	mu          sync.Mutex
 	value       *mempool.Pool
@@ -55,7 +58,7 @@ var _ batches.Pool = (*Pool)(nil)
 // is called.
 func NewPool(l mempool.Limits, chain batches.Chain) *Pool {
 	return &Pool{value: mempool.New(l), chain: chain, aged: make(chan struct{}, 1),
-		expired: map[types.Epoch][]types.Hash{}}
+		expired: map[types.Epoch][]types.Hash{}, isBlind: func() bool { return false }}
 }
 
 // watch returns a channel that holds a token whenever the pool may have new transactions. It must only be called during
@@ -193,6 +196,9 @@ func (p *Pool) goesIntoBatch() bool {
 // takeForCollector lends transactions to a collector, if that is their route. It takes up to limit bytes. Reserved and
 // larger transactions stay for this node's own batch, unless all is set.
 func (p *Pool) takeForCollector(limit, count int, all bool) ([]payload.Transaction, []types.Hash) {
+	if p.isBlind() {
+		return nil, nil
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.route != routeCollector {
@@ -223,6 +229,9 @@ func (p *Pool) take(slot types.Slot, limit int) (txs []payload.Transaction, hash
 
 // takeToForward reserves recent transactions for another leader's proposal in a view.
 func (p *Pool) takeToForward(slot types.Slot, limit, count int) ([]payload.Transaction, []types.Hash) {
+	if p.isBlind() {
+		return nil, nil
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.route != routeLeader {
@@ -234,6 +243,9 @@ func (p *Pool) takeToForward(slot types.Slot, limit, count int) ([]payload.Trans
 // Lend implements batches.Pool. It returns the transactions whose route is a batch, or that have been pending for too
 // long.
 func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
+	if p.isBlind() {
+		return nil, nil
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.route == routeCollector {
@@ -249,6 +261,9 @@ var _ optional.ReservingPool = (*Pool)(nil)
 
 // LendReserved is like Lend, but only returns reserved transactions, and none whose route is the leader.
 func (p *Pool) LendReserved(limit, count int) ([]payload.Transaction, []types.Hash) {
+	if p.isBlind() {
+		return nil, nil
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.route == routeLeader {

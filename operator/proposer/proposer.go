@@ -2,6 +2,7 @@ package proposer
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -48,6 +49,8 @@ type Config struct {
 	Silent      func() bool // Reports whether the node must not sign votes, proposals or timeouts.
 	// KnowsWindow reports whether the index has the blocks up to a parent that a former leaf needs. It may be nil.
 	KnowsWindow func(parent types.Height) bool
+	// WindowStart returns the first block that all leaders of an epoch have indexed. It may be nil if there are no hubs.
+	WindowStart func(types.Epoch) types.Height
 	Progress    *progress.Progress
 	Metrics     *progress.Metrics
 	Now         func() time.Time
@@ -68,6 +71,7 @@ type Proposer struct {
 	disperser *payloadDisperser
 	waiting   <-chan struct{} // Holds a token if the pending transactions that a quorum stores have changed.
 
+	hubChange     atomic.Uint64 // The last epoch that has changed the hubs, or 0.
 	past          pastViews
 	duties        *dutyQueues
 	dutiesChanged chan struct{} // Holds a token if there may be new duty transactions or leaders.
@@ -76,6 +80,9 @@ type Proposer struct {
 // New returns a Proposer, and registers the handlers for forwarded transactions and pushed payloads.
 func New(cfg Config) *Proposer {
 	p := &Proposer{cfg: cfg, forwarded: newForwardedTransactions(), waiting: cfg.Batches.Watch()}
+	if cfg.WindowStart != nil {
+		cfg.Pool.isBlind = p.isBlind
+	}
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
 	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor,

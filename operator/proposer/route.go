@@ -210,7 +210,7 @@ func (r *router) serveCollect(_ context.Context, _ p2p.Caller, body []byte) ([]b
 // collect adds the transactions of a peer to this node's next batch. It returns false if this node does not send
 // batches in two hops, or has no space for all of them.
 func (r *router) collect(txs []payload.Transaction, hashes []types.Hash) bool {
-	if com, author := r.committee(); len(txs) == 0 || com == nil || !author {
+	if com, author := r.committee(); len(txs) == 0 || com == nil || !author || r.pool.isBlind() {
 		return false
 	}
 	if _, pending := r.pool.Size(); pending+totalSize(txs) > r.limit {

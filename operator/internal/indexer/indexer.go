@@ -63,6 +63,7 @@ type Indexer struct {
 	IsLeaf  func(types.Epoch) bool
 	Params  types.Params
 	absence atomic.Pointer[absence]
+	heldIn  atomic.Uint64 // The last epoch in which the node held transactions, and was not a leaf.
 	gaps    *GapSet
 	skipped chan struct{} // Holds a token if there is a new gap.
 

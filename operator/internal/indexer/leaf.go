@@ -34,6 +34,10 @@ func (i *Indexer) omits(b *types.Block) bool {
 		return false
 	}
 	e := b.Slot.Epoch
+	// A node whose indexer lags can be a hub in a later epoch. Nothing else then removes its final transactions.
+	if uint64(e) < i.heldIn.Load() && b.Height > i.progress.IndexedHeight() {
+		return false
+	}
 	return i.IsLeaf(e) && (b.Height < i.WindowStart(e+1) || i.IsLeaf(e+1)) && !i.MayContainHeld(b)
 }
 

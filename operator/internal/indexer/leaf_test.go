@@ -102,6 +102,10 @@ func TestIndexerOmitsOnlyWhatTheNodeDoesNotNeed(t *testing.T) {
 	if last := types.Height(leafEpochBlocks - WindowBlocks); !omits(last) || omits(last+1) {
 		t.Errorf("a future hub must omit exactly the blocks up to %d", last)
 	}
+	if x.heldIn.Store(1); omits(1) {
+		t.Error("an indexer that lags omits a payload, although the node holds transactions as a hub")
+	}
+	x.heldIn.Store(0)
 	if x.retain.Archive = true; omits(1) {
 		t.Error("an archive omits a payload")
 	}

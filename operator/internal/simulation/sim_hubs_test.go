@@ -57,6 +57,8 @@ func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 		simFirstHubSeed+1010, // A new operator becomes a hub before it has fetched the previous epoch.
 		simFirstHubSeed+2001, // One of four hubs is offline for many epochs.
 		simFirstHubSeed+3009, // A node accepts a fair transaction, and then syncs through old epochs with hubs.
+		simFirstHubSeed+3021, // All holders of a certified batch restart just after a change of hubs.
+		simFirstHubSeed+3502, // The indexers of two hubs are several epochs behind.
 	)
 }
 
