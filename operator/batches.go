@@ -58,7 +58,7 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
 		Epoch:  n.tip.Slot.Epoch,
-		Recent: func() types.Epoch { return n.indexer.WindowEpoch() },
+		Recent: func() types.Epoch { return n.indexer.RecentEpoch() },
 	}, batches.Count(n.tables.Newest()))
 	if err != nil {
 		return nil, err

@@ -101,9 +101,6 @@ func (c leafChain) Indexed() (from, through types.Height) {
 	return c.n.indexer.CompleteFrom(), through
 }
 
-// LastExchange implements viahubs.Chain.
-func (c leafChain) LastExchange() (types.Height, bool) { return c.n.indexer.LastExchange() }
-
 // Await implements viahubs.Chain.
 func (c leafChain) Await(ctx context.Context, h types.Height) error {
 	return c.n.progress.AwaitIndexed(ctx, h)

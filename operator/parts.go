@@ -213,6 +213,7 @@ func (n *Node) openIndexer() (err error) {
 		return err
 	}
 	n.indexer.RefetchBlock, n.indexer.IsLeaf, n.indexer.Params = n.blocks.Refetch, n.isLeafIn, n.deps.Start.Params
+	n.indexer.HoldsShared = n.holdsShared
 	height, transactions, bytes := n.indexer.Position()
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, height, transactions, bytes)
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {

@@ -171,6 +171,7 @@ type Exchange struct {
 	tallies     sync.Map              // the *tally of each batch that this node is sending in pieces, by header ID
 	watched     chan watchedProposal
 	extraDelay  atomic.Int64 // see ExtraDelay
+	requeuing   atomic.Int32 // the calls of expireForHubs that are moving transactions to the mempool
 	metrics     metrics
 	// lastMixed is this node's latest batch that was open to free data, for as long as it counts toward the window.
 	lastMixed atomic.Pointer[batch.Batch]
@@ -289,13 +290,14 @@ func (ex *Exchange) dropBatches(done []types.Hash) error {
 
 // EnterEpoch sets the current epoch, which never decreases. Batches are accepted for this epoch, and for the previous
 // one unless either has hubs. Unordered transactions from older batches return to the mempool, to be batched again.
+// Nothing expires until a call at which the epoch's stake table is known.
 func (ex *Exchange) EnterEpoch(e types.Epoch) error {
 	ex.mu.Lock()
 	e = max(e, ex.epoch)
 	ex.epoch, ex.open = e, true
 	var gone []batch.Expired
 	var orphans []payload.Transaction
-	if !ex.changesHubs(e) {
+	if _, known := ex.cfg.Committees.Committee(e); known && !ex.changesHubs(e) {
 		ex.first = max(ex.first, e-min(e, 1))
 		gone, orphans = ex.pool.Expire(ex.first)
 	}

@@ -15,8 +15,8 @@ import (
 // These nodes keep the batch on disk for a while, because the mempool does not survive a restart.
 
 const (
-	// standIns is the number of signers that submit a batch's transactions again. It is not all of them, because a leaf
-	// does not see that the transactions are final, and so sends its copy in any case.
+	// standIns is the number of signers that submit a batch's transactions again. It is not all of them, because each
+	// has to index the new blocks until its turn has come.
 	standIns = 8
 	// standInDelay is the time between two of them, and between the author and the first one.
 	standInDelay = 2 * time.Second
@@ -60,12 +60,24 @@ func (ex *Exchange) expireForHubs() error {
 		due = append(due, s.txs...)
 		return true
 	})
-	obsolete := ex.releaseKept(gone, oldest)
+	obsolete, moves := ex.releaseKept(gone, oldest), len(gone)+len(due) > 0
+	if moves {
+		ex.requeuing.Add(1)
+		defer ex.requeuing.Add(-1)
+	}
 	ex.mu.Unlock()
-	if len(gone)+len(due) > 0 {
+	if moves {
 		ex.requeue(e, gone, payload.Hashes(due), due)
 	}
 	return ex.dropBatches(obsolete)
+}
+
+// Holds reports whether there are pending batches, or expired ones whose transactions are not in the mempool yet.
+func (ex *Exchange) Holds() bool {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	pending, _, _ := ex.pool.Size()
+	return pending > 0 || len(ex.standIns) > 0 || ex.requeuing.Load() > 0
 }
 
 // releaseKept returns the expired batches that can be deleted. Those are the given ones that this node does not submit
@@ -97,13 +109,13 @@ func (ex *Exchange) scheduleStandIns(e, oldest types.Epoch) {
 	for _, digest := range digests {
 		b, cert := ex.pool.Get(digest)
 		// A restart can restore batches that had already expired. Unless they are recent, their transactions may be in
-		// blocks that this node has omitted as a leaf, and that it no longer searches.
+		// blocks that this node has omitted as a leaf.
 		restored := b.Author.Epoch < ex.cfg.Epoch && ex.changesHubs(ex.cfg.Epoch)
 		if b.Author.Epoch >= e || restored && b.Author.Epoch < oldest {
 			continue
 		}
 		if turn, ok := ex.turnFor(b.Author, cert); ok {
-			if restored { // Its turn may have passed, and a delay could outlast the time in which it is recent.
+			if restored { // Its turn has probably passed.
 				turn = 0
 			}
 			ex.kept[digest] = b.Author.Epoch

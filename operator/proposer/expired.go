@@ -21,6 +21,9 @@ func (p *Pool) Requeue(e types.Epoch, expired []types.Hash, orphans []payload.Tr
 		p.mu.Unlock()
 	}
 	p.mu.Lock()
+	if len(orphans) > 0 {
+		p.sharedBefore = p.value.Arrived()
+	}
 	for _, h := range expired {
 		if p.value.Has(h) {
 			p.expired[e] = append(p.expired[e], h)

@@ -22,12 +22,12 @@ func (p *Proposer) hasHubs(e types.Epoch) bool { return p.cfg.Tables.Hubs(e) != 
 // isLeaf reports whether this node is a leaf in the current epoch. It then sends nothing to leaders or collectors.
 func (p *Proposer) isLeaf() bool { return p.cfg.Tables.Role(p.cfg.Progress.Epoch()) == epochs.RoleLeaf }
 
-// isBlind reports whether this node's index ends before that of the newest hubs starts. Neither knows the blocks in
-// between, so a pending transaction could be ordered again.
+// isBlind reports whether this node's index ends before that of the newest hubs starts, or lacks a part of its window.
+// A pending transaction could then be in a block that a later leader has not indexed either.
 func (p *Proposer) isBlind() bool {
 	p.noteHubChange()
-	e := types.Epoch(p.hubChange.Load())
-	return e > 0 && p.cfg.Progress.IndexedHeight()+1 < p.cfg.WindowStart(e)
+	e, indexed := types.Epoch(p.hubChange.Load()), p.cfg.Progress.IndexedHeight()
+	return e > 0 && (indexed+1 < p.cfg.WindowStart(e) || !p.cfg.KnowsWindow(indexed))
 }
 
 // noteHubChange returns the current epoch, and whether it or the one before it has hubs. If so, it records that epoch.

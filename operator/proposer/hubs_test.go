@@ -93,3 +93,22 @@ func TestPoolPassesNothingOnWhileItIsBlind(t *testing.T) {
 		}
 	}
 }
+
+func TestPoolOfALeafHoldsSharedTransactionsUntilTheyAreFinal(t *testing.T) {
+	p, txs := testPool(), numbered(0, 3, 100, false)
+	hashes := payload.Hashes(txs)
+	expect := func(step string, want bool) {
+		t.Helper()
+		if p.HoldsShared() != want {
+			t.Errorf("%s: HoldsShared is %t", step, !want)
+		}
+	}
+	p.Restore(txs[0])
+	p.setRoute(routeHubs)
+	expect("a transaction from its time as a hub", true)
+	p.Restore(txs[1])
+	p.SettleSlots(hashes[:1], types.Rank{})
+	expect("a transaction that it accepted as a leaf", false)
+	p.Requeue(1, hashes[2:], txs[2:])
+	expect("a transaction of an expired batch", true)
+}

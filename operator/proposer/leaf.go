@@ -10,6 +10,14 @@ import (
 // setup.
 func (p *Pool) Watch() <-chan struct{} { return p.watch() }
 
+// HoldsShared reports whether the pool has a transaction that it got before the node became a leaf, or from an expired
+// batch. It counts all earlier transactions too.
+func (p *Pool) HoldsShared() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.value.Len() > 0 && (p.route != routeHubs || p.value.Oldest() < p.sharedBefore)
+}
+
 // LendToHub hands out the reserved or the free transactions that a leaf sends to a hub next. It returns up to count
 // transactions with limit bytes, or one that is larger. They stay in the pool until SettleSlots or Reclaim.
 func (p *Pool) LendToHub(reserved bool, limit, count int) ([]payload.Transaction, []types.Hash) {

@@ -40,6 +40,7 @@ type Pool struct {
 	settledThrough types.Rank                   // The view of the latest indexed block.
 	expired        map[types.Epoch][]types.Hash // See Requeue.
 	readBefore     types.Epoch                  // See releaseExpired.
+	sharedBefore   uint64                       // See HoldsShared. It is an arrival number.
 }
 
 // poolTick records how many transactions had arrived and how many views had passed at one of the pool's periodic age
@@ -178,7 +179,9 @@ func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 func (p *Pool) setRoute(r route) {
 	p.mu.Lock()
 	changed := p.route != r
-	p.route = r
+	if p.route = r; changed {
+		p.sharedBefore = p.value.Arrived()
+	}
 	p.mu.Unlock()
 	if changed {
 		notify(p.aged)

@@ -49,7 +49,7 @@ type Config struct {
 	Silent      func() bool // Reports whether the node must not sign votes, proposals or timeouts.
 	// KnowsWindow reports whether the index has the blocks up to a parent that a former leaf needs. It may be nil.
 	KnowsWindow func(parent types.Height) bool
-	// WindowStart returns the first block that all leaders of an epoch have indexed. It may be nil if there are no hubs.
+	// WindowStart returns the first block that all leaders of an epoch have indexed. It may be nil.
 	WindowStart func(types.Epoch) types.Height
 	Progress    *progress.Progress
 	Metrics     *progress.Metrics
@@ -80,7 +80,7 @@ type Proposer struct {
 // New returns a Proposer, and registers the handlers for forwarded transactions and pushed payloads.
 func New(cfg Config) *Proposer {
 	p := &Proposer{cfg: cfg, forwarded: newForwardedTransactions(), waiting: cfg.Batches.Watch()}
-	if cfg.WindowStart != nil {
+	if cfg.WindowStart != nil && cfg.KnowsWindow != nil {
 		cfg.Pool.isBlind = p.isBlind
 	}
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)

@@ -51,15 +51,12 @@ func (i *Indexer) NoteStart(now time.Time, holds bool) (err error) {
 }
 
 // WatchAbsence records when the node has no peer, until ctx ends or the store fails. The function offset returns how
-// far the node's clock is ahead of its peers' clocks. The function holds must return false at a leaf.
+// far the node's clock is ahead of its peers' clocks.
 func (i *Indexer) WatchAbsence(ctx context.Context, now func() time.Time, offset func() time.Duration,
 	isConnected, holds func() bool) (err error) {
 	for wasConnected := false; err == nil && clock.Sleep(ctx, absencePoll) == nil; {
 		own, connected, a := now(), isConnected(), *i.absence.Load()
 		peers := own.Add(-min(max(offset(), -maxClockOffset), maxClockOffset))
-		if holds() {
-			i.heldIn.Store(uint64(i.progress.Epoch()))
-		}
 		if wasConnected && !connected {
 			if a.held, err = i.presencesUntil(own, peers); err != nil {
 				return err

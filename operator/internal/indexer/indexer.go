@@ -60,12 +60,14 @@ type Indexer struct {
 	// BeforeIndex lets a simulation delay the indexing of a block.
 	BeforeIndex func(context.Context, *types.Block)
 	// IsLeaf reports whether the node is a leaf in an epoch. It is only called for networks with hubs.
-	IsLeaf  func(types.Epoch) bool
-	Params  types.Params
-	absence atomic.Pointer[absence]
-	heldIn  atomic.Uint64 // The last epoch in which the node held transactions, and was not a leaf.
-	gaps    *GapSet
-	skipped chan struct{} // Holds a token if there is a new gap.
+	IsLeaf func(types.Epoch) bool
+	// HoldsShared reports whether the node holds transactions from a time in which it was not a leaf. Other operators
+	// may order those, and only the payloads show that.
+	HoldsShared func() bool
+	Params      types.Params
+	absence     atomic.Pointer[absence]
+	gaps        *GapSet
+	skipped     chan struct{} // Holds a token if there is a new gap.
 
 	positionMu sync.Mutex
 	position   indexPosition // As last written to the store. Guarded by positionMu.
@@ -87,7 +89,8 @@ func New(disk *store.Store, data *availability.Layer, sound *soundness.Collector
 	x := &Indexer{disk: disk, data: data, soundness: sound, tables: t, pool: p, OnIndexed: onIndexed, progress: s,
 		retain: retain, log: log, wakeup: make(chan struct{}, 1), ahead: newPrefetchQueue(),
 		IsPastRecent: func(*types.Block) bool { return false }, OnSkipped: func(types.Height) {},
-		BeforeIndex: func(context.Context, *types.Block) {}, gaps: &GapSet{}, skipped: make(chan struct{}, 1)}
+		BeforeIndex: func(context.Context, *types.Block) {}, gaps: &GapSet{}, skipped: make(chan struct{}, 1),
+		HoldsShared: func() bool { return false }}
 	x.absence.Store(&absence{})
 	return x, errors.Join(x.loadPosition(), x.loadOmitted())
 }

@@ -33,11 +33,10 @@ func (i *Indexer) omits(b *types.Block) bool {
 	if !b.WithHubs() || b.Header.PayloadSize == 0 || i.retain.Archive {
 		return false
 	}
-	e := b.Slot.Epoch
-	// A node whose indexer lags can be a hub in a later epoch. Nothing else then removes its final transactions.
-	if uint64(e) < i.heldIn.Load() && b.Height > i.progress.IndexedHeight() {
+	if b.Height > i.progress.IndexedHeight() && i.HoldsShared() {
 		return false
 	}
+	e := b.Slot.Epoch
 	return i.IsLeaf(e) && (b.Height < i.WindowStart(e+1) || i.IsLeaf(e+1)) && !i.MayContainHeld(b)
 }
 
@@ -118,22 +117,15 @@ func (i *Indexer) KnowsWindow(parent types.Height) bool {
 	return !inWindow(i.LastOmitted()) // The gap filler may have omitted a block in the meantime.
 }
 
-// LastExchange returns the last indexed height at which the node was not a leaf, and so exchanged batches. It returns
-// false if that was more than a window ago. Until then, other operators may order the transactions that it held.
-func (i *Indexer) LastExchange() (types.Height, bool) {
+// RecentEpoch returns the oldest epoch whose transactions the node may still submit again. It has omitted no payload
+// since that epoch, and has indexed less than a window after it.
+func (i *Indexer) RecentEpoch() types.Epoch {
 	at := i.progress.IndexedHeight()
-	for _, e := range []types.Epoch{i.Params.EpochOf(at + 1), i.WindowEpoch()} {
-		if !i.IsLeaf(e) {
-			return min(at, i.Params.Last(e)), true
-		}
+	e := i.Params.EpochOf(at + 1 - min(at, i.windowSize()))
+	if omitted := i.LastOmitted(); omitted > 0 {
+		return max(e, i.Params.EpochOf(omitted)+1)
 	}
-	return 0, false
-}
-
-// WindowEpoch returns the epoch of the block that is one window before the next block to index.
-func (i *Indexer) WindowEpoch() types.Epoch {
-	at := i.progress.IndexedHeight()
-	return i.Params.EpochOf(at + 1 - min(at, i.windowSize()))
+	return e
 }
 
 // LastOmitted returns an upper bound on the heights whose payloads the node omitted as a leaf, or 0 if there are none.

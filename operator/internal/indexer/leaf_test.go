@@ -102,10 +102,10 @@ func TestIndexerOmitsOnlyWhatTheNodeDoesNotNeed(t *testing.T) {
 	if last := types.Height(leafEpochBlocks - WindowBlocks); !omits(last) || omits(last+1) {
 		t.Errorf("a future hub must omit exactly the blocks up to %d", last)
 	}
-	if x.heldIn.Store(1); omits(1) {
-		t.Error("an indexer that lags omits a payload, although the node holds transactions as a hub")
+	if x.HoldsShared = func() bool { return true }; omits(1) {
+		t.Error("a payload is omitted although the node holds transactions from its time as a hub")
 	}
-	x.heldIn.Store(0)
+	x.HoldsShared = func() bool { return false }
 	if x.retain.Archive = true; omits(1) {
 		t.Error("an archive omits a payload")
 	}
@@ -122,14 +122,15 @@ func TestGapFillerDoesNotRetrieveThePayloadsOfALeaf(t *testing.T) {
 	}
 }
 
-func TestIndexerReportsTheLastExchangeForOneWindow(t *testing.T) {
+func TestEpochIsRecentForOneWindowUnlessAPayloadIsOmitted(t *testing.T) {
 	x := openLeaf(t, storetest.New(t), func(e types.Epoch) bool { return e > 0 })
 	const last = leafEpochBlocks
-	for at, want := range map[types.Height]types.Height{9: 9, last: last, last + WindowBlocks - 1: last,
-		last + WindowBlocks: 0} {
-		x.progress.Restore(0, at, at, 0, 0)
-		if got, ok := x.LastExchange(); got != want || ok != (want > 0) {
-			t.Errorf("at height %d, the last exchange was at %d (%t), want %d", at, got, ok, want)
+	for at, want := range map[types.Height]types.Epoch{9: 0, last + WindowBlocks - 1: 0, last + WindowBlocks: 1} {
+		if x.progress.Restore(0, at, at, 0, 0); x.RecentEpoch() != want {
+			t.Errorf("at height %d, the oldest recent epoch is %d, want %d", at, x.RecentEpoch(), want)
 		}
+	}
+	if err := x.noteOmitted(last + 1); err != nil || x.RecentEpoch() != 2 {
+		t.Errorf("after an omitted payload of epoch 1, the oldest recent epoch is %d: %v", x.RecentEpoch(), err)
 	}
 }

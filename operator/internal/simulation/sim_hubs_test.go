@@ -28,6 +28,8 @@ const (
 	simFirstHubSeed = 1_000_000_000_000_000
 )
 
+const simLeafBlocks = 64 // The last blocks of a run, whose payloads no leaf may store.
+
 const simReservedAtLeaves = "reserved transactions at leaves" // An entry of sim.counts.
 
 // A running network selects hubs. Its last two operators have no socket, so they become leaves.
@@ -59,6 +61,7 @@ func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 		simFirstHubSeed+3009, // A node accepts a fair transaction, and then syncs through old epochs with hubs.
 		simFirstHubSeed+3021, // All holders of a certified batch restart just after a change of hubs.
 		simFirstHubSeed+3502, // The indexers of two hubs are several epochs behind.
+		simFirstHubSeed+3509, // A flood keeps the transactions of expired batches at a former hub.
 	)
 }
 
@@ -161,7 +164,7 @@ func (o *simOperator) hasHub(table *committee.Committee, counts func(*simOperato
 }
 
 // checkLeaves runs at the end. If hubs are on, an operator without a socket is a leaf. It must then only be connected
-// to hubs, and must not store their payloads.
+// to hubs, and must not store their recent payloads. It has indexed older ones if it held transactions from the mesh.
 func (s *sim) checkLeaves(running []*simOperator) {
 	if !s.hasHubs() {
 		return
@@ -173,7 +176,8 @@ func (s *sim) checkLeaves(running []*simOperator) {
 		}
 		s.expect(simRecoveryLimit, o.checkPeersAreHubs)
 		for a, h := range s.payloads {
-			if b := s.blocks[h]; b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
+			b := s.blocks[h]
+			if h+simLeafBlocks > s.height() && b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
 				s.failf("leaf %d stores the payload of %v", o.index, b)
 			}
 		}

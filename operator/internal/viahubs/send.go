@@ -66,15 +66,12 @@ func (s *sender) run(ctx context.Context) error {
 	}
 }
 
-// next returns the transfers of the next request. Overdue ones go first. If the leaf is not connected, transactions
-// that no other operator holds stay in the pool, so that it need not search the blocks that it misses.
+// next returns the transfers of the next request. Overdue ones go first. If the leaf is not connected, the others
+// stay in the pool, so that it need not search the blocks that it misses. The indexer reads all blocks that could
+// contain a transaction from the node's time as a hub.
 func (s *sender) next(connected bool) (list []*transfer) {
 	fresh := transfer{reserved: s.isReserved}
 	_, fresh.checked = s.cfg.Chain.Indexed()
-	since, shared := s.cfg.Chain.LastExchange()
-	if shared {
-		fresh.checked, fresh.due = since, s.cfg.Now()
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	size := 0
@@ -87,7 +84,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 		}
 		t.state, list = sending, append(list, t)
 	}
-	if len(list) > 0 || !connected && !shared {
+	if len(list) > 0 || !connected {
 		return list
 	}
 	txs, hashes := s.cfg.Pool.LendToHub(s.isReserved, s.limit, maxTxs)
@@ -100,7 +97,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 	return list
 }
 
-// send makes one request, and reports whether the hub accepted all transactions. One that no other operator has held
+// send makes one request, and reports whether the hub accepted all transactions. One that no hub has accepted yet
 // returns to the pool, where the transactions of other namespaces can overtake it.
 func (s *sender) send(ctx context.Context, e types.Epoch, hub types.Address, list []*transfer) (all bool) {
 	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, encodeSubmit(list, s.isReserved))

@@ -34,9 +34,6 @@ const (
 type Chain interface {
 	// Indexed returns the range of heights whose transactions are all in the index. It is empty on a leaf.
 	Indexed() (from, through types.Height)
-	// LastExchange returns the last height at which the node was not a leaf, if that is recent. Other operators may
-	// have had the transactions in its pool ordered since then.
-	LastExchange() (h types.Height, recent bool)
 	Await(ctx context.Context, h types.Height) error // Waits until height h is indexed.
 	IsRecent(h types.Height) bool                    // Reports whether a block was proposed in the last seconds.
 	// Block returns store.ErrNotFound if the block is not stored, or if its payload has expired.
@@ -87,7 +84,7 @@ type transfer struct {
 	epoch    types.Epoch   // The epoch of the last attempt.
 	hub      types.Address // The hub of the last attempt. It is zero if that hub did not accept the transaction.
 	attempts int           // The number of times that a hub has accepted it.
-	due      time.Time     // When it may be sent again. It is zero if no other operator has held it.
+	due      time.Time     // When it may be sent again. It is zero if no hub can have accepted it.
 	checked  types.Height  // No block up to this height has ordered it since this node first held it.
 	state    state
 }

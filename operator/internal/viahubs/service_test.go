@@ -46,7 +46,6 @@ type world struct {
 	uploaded int // The bytes of all submit requests.
 	reads    int // The payloads that the leaf has read.
 	forge    func(hub int, response []byte) []byte
-	wasHub   bool // Set if the leaf was a hub up to height 0.
 	demoted  bool // Set if the hubs have become leaves.
 	alone    bool // Set if the leaf is only connected to its first hub.
 }
@@ -176,12 +175,6 @@ func (c chain) Indexed() (from, through types.Height) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.from, types.Height(len(c.blocks) - 1)
-}
-
-func (c chain) LastExchange() (types.Height, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return 0, c.wasHub
 }
 
 func (c chain) Await(ctx context.Context, h types.Height) (err error) {
@@ -332,24 +325,6 @@ func TestLeafStopsReadingTheBlocksThatAHubNamesAfterAFalseOne(t *testing.T) {
 		})
 		w.expect(2, 1, receipt{hub: 0}, receipt{hub: 0})
 	})
-}
-
-// The transaction is from an expired batch, and another operator has had it ordered before it enters the pool.
-func TestFormerHubReadsTheBlocksSinceItsEpochBeforeItSendsAgain(t *testing.T) {
-	for _, offline := range []bool{true, false} {
-		runWorld(t, func(w *world) {
-			w.change(0, func() {
-				w.decide(testTx(1, 1))
-				w.wasHub, w.offline, w.rejects = true, offline, 3
-			})
-			w.submit(testTx(1, 1), mempool.Lane{})
-			w.change(time.Minute, func() { w.wasHub, w.offline = false, true })
-			w.change(2*time.Second, func() { w.offline, w.rejects, w.from = false, 0, 2 })
-			if count, _ := w.pool.Size(); count > 0 || len(w.received) > 0 {
-				t.Errorf("offline %t: %d pending, and hubs received %v", offline, count, w.received)
-			}
-		})
-	}
 }
 
 // A leaf that is far behind has no hubs, or only former ones.
