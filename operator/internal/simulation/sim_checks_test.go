@@ -100,10 +100,6 @@ func (s *sim) checkOperator(o *simOperator) {
 		return
 	}
 	o.answered = time.Now()
-	if table, ok := p.node.Tables.Table(p.node.Progress.Epoch()); ok && o.isLeaf(table) &&
-		o.hasHub(table, (*simOperator).isOn) {
-		p.quorate = time.Now() // A leaf is healthy with one of its hubs.
-	}
 	o.checkOutageIsReported(p)
 	if tip := p.view.Tip(); tip != p.tip {
 		p.tip, p.advanced = tip, time.Now()

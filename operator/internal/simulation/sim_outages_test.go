@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/simnet"
+	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
 // This file has the events in which a line or a disk stops responding without an error.
@@ -137,7 +138,7 @@ func (o *simOperator) checkOutageIsReported(p *simProcess) {
 }
 
 // canReachQuorum reports whether the network allows connections to a quorum of the node's own epoch. For a hub, each
-// other hub counts for the groups that it serves.
+// other hub counts for the groups that it serves. A leaf only needs one of its hubs.
 func (o *simOperator) canReachQuorum(p *simProcess) bool {
 	table, known := p.node.Tables.Table(p.node.Progress.Epoch())
 	if !known {
@@ -149,10 +150,13 @@ func (o *simOperator) canReachQuorum(p *simProcess) bool {
 				peer.zone == o.zone && peer.outages.Load()+o.outages.Load() == 0
 		})
 	}
+	if o.isLeaf(table) {
+		return slices.ContainsFunc(epochs.HubsIn(table, o.member.Operator), reaches)
+	}
 	missing, hubs := table.Quorum(), table.Hubs()
 	for i := range types.OperatorIndex(table.N()) {
 		if table.Operator(i) == o.member.Operator || reaches(i) ||
-			hubs != nil && !o.isLeaf(table) && slices.ContainsFunc(hubs.Of(hubs.GroupOf(i)), reaches) {
+			hubs != nil && slices.ContainsFunc(hubs.Of(hubs.GroupOf(i)), reaches) {
 			missing -= min(missing, table.Member(i).Weight)
 		}
 	}
