@@ -39,6 +39,7 @@ type hubView struct {
 	served    []types.Hash                      // proposals that the leaves are being sent, or have been sent
 	upload    ServeLeaves                       // the last of those, with the leaves that still wait for it
 	announced bool                              // the leaves have been sent the certificate that started the view
+	late      bool                              // TimerLeader has fired, so the proposer gets the aggregates too
 	gathering bool                              // TimerGather is set
 	timeouts  groupTimeouts
 }

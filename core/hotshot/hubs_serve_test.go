@@ -71,3 +71,37 @@ func TestHubServesLeavesInPortionsAndSkipsVoters(t *testing.T) {
 		}
 	}
 }
+
+func TestHubSendsItsAggregateToTheProposerOnlyIfTheNextLeaderIsLate(t *testing.T) {
+	cl := newCluster(t, 16)
+	leader, started := newHubMachineIn(t, cl, 16, 1)
+	p := firstProposal(leader, started)
+	proposer, next, other := p.Block.Header.Proposer, leader.com.Leader(types.Slot{View: 2}), types.View(3)
+	for slices.Contains([]types.OperatorIndex{proposer, next}, leader.com.Leader(types.Slot{View: other})) {
+		other++
+	}
+	h, _ := newHubMachineIn(t, cl, 16, other)
+	receivers := func(effects []hotshot.Effect) (to []types.OperatorIndex) {
+		for _, s := range effectsOfType[hotshot.Send](effects) {
+			if _, ok := s.Message.(*types.GroupVotesMsg); ok {
+				to = append(to, s.To...)
+			}
+		}
+		return to
+	}
+	gather := func(leaf types.OperatorIndex) []types.OperatorIndex {
+		h.receiveVote(leaf, voteFor(p.Block), types.Signature{1})
+		answer, err := effectsOfType[hotshot.Certify](h.fire(hotshot.TimerGather))[0].Answer(h.verifier)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return receivers(h.step("", answer))
+	}
+	h.receive(proposer, p)
+	leaves := h.hubs.Leaves(h.com.Leader(types.Slot{View: other}))
+	got := [][]types.OperatorIndex{gather(leaves[0]), receivers(h.fire(hotshot.TimerLeader)), gather(leaves[1])}
+	want := [][]types.OperatorIndex{{next}, {proposer}, {min(proposer, next), max(proposer, next)}}
+	if proposer == next || !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("the aggregates went to %v, want %v", got, want)
+	}
+}

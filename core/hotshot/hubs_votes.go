@@ -8,12 +8,13 @@ import (
 )
 
 // hubRoute sends each vote to all hubs of the voter's group (Rule R3). Each of them verifies the group's votes, and
-// sends its growing aggregate to the proposer and the next leader. A leader uses the heaviest aggregate of each group.
-// A hub also sends its own vote to both leaders, because that vote may end its suspension.
+// sends its growing aggregate to the next leader, which uses the heaviest one of each group. The proposer only gets the
+// aggregates if the next proposal is late. A hub also sends its own vote to both leaders, because that vote may end its
+// suspension.
 type hubRoute struct{ directRoute }
 
 // gatherPart is the number of aggregates that a hub may send per view timeout and group.
-const gatherPart = 64
+const gatherPart = 32
 
 func (hubRoute) send(m *Machine, v *types.VoteMsg) {
 	to := m.ownHubs()
@@ -27,6 +28,9 @@ func (hubRoute) keeps(m *Machine, _ types.Slot, voter types.OperatorIndex) bool 
 	_, serves := m.hubs.groupServing(voter)
 	return serves
 }
+
+// overdue reports whether the hubs have had reason to send their aggregates to the proposer.
+func (hubRoute) overdue(m *Machine, _ *tally) bool { return m.nowMs >= m.viewSinceMs+m.cfg.TauMs/2 }
 
 // groupVotes holds one group's votes for one block, at a hub of that group.
 type groupVotes struct {
@@ -129,8 +133,7 @@ func (m *Machine) onHubGatherTimer(s types.Slot) {
 	}
 }
 
-// onGroupSum sends a verified aggregate to both leaders. If some votes were invalid, it drops them, and gatherVotes
-// then tries again.
+// onGroupSum sends a verified aggregate. If some votes were invalid, it drops them, and gatherVotes then tries again.
 func (m *Machine) onGroupSum(t *tally, e Certified) {
 	if e.Part == nil {
 		m.dropParts(t, e.Bad)
@@ -148,8 +151,29 @@ func (m *Machine) onGroupSum(t *tally, e Certified) {
 	}
 	g.sum = *e.Part
 	g.unchecked = slices.DeleteFunc(g.unchecked, func(p types.Part) bool { return p.Signers.Within(g.sum.Signers) })
-	if t.vote.Slot.View >= m.view {
-		m.sendToOthers(&types.GroupVotesMsg{Body: t.vote, From: m.self, Part: g.sum}, m.collectors(t.vote))
+	if to := m.collectors(t.vote); t.vote.Slot.View >= m.view {
+		if !m.hubs.view.late {
+			to = to[1:]
+		}
+		m.sendToOthers(&types.GroupVotesMsg{Body: t.vote, From: m.self, Part: g.sum}, to)
+	}
+}
+
+// sendSumsToProposer runs if the view lasts so long that the next leader may have failed. The proposer then gets this
+// hub's aggregates too, so that it can broadcast the certificate.
+func (m *Machine) sendSumsToProposer() {
+	m.hubs.view.late = true
+	b := m.ballots[m.slotOf(m.view)]
+	if b == nil {
+		return
+	}
+	for _, t := range b.tallies {
+		to := m.collectors(t.vote)
+		for _, group := range m.hubs.groups {
+			if g := t.groups[group]; g != nil && len(g.sum.Signers) > 0 && to[0] != to[1] {
+				m.sendToOthers(&types.GroupVotesMsg{Body: t.vote, From: m.self, Part: g.sum}, to[:1])
+			}
+		}
 	}
 }
 

@@ -134,6 +134,7 @@ func (m *Machine) onTimer(t Timer) error {
 		m.onRepairTimer(t.Slot)
 	case t.Kind == TimerLeader && m.usesHubs():
 		m.announceView()
+		m.sendSumsToProposer()
 	case t.Kind == TimerPart && m.usesHubs():
 		return m.onHubPartTimer()
 	case t.Kind == TimerLeader:

@@ -25,7 +25,7 @@ func (d *driver) newBallot(vote types.Vote) *ballot {
 }
 
 // sendWave sends a hub the next votes of its group. If that hub leads this view or the next one, it also gets those of
-// the other hubs, and their growing aggregates.
+// the other hubs. The next leader gets their growing aggregates too.
 func (b *ballot) sendWave(wave int) {
 	leads := b.collects(b.vote.Slot.View)
 	for group, voters := range b.voters {
@@ -37,7 +37,7 @@ func (b *ballot) sendWave(wave int) {
 				b.send(i, p2p.ClassConsensus, types.EncodeMessage(m))
 			}
 		}
-		if leads && until > from {
+		if b.leader(b.vote.Slot.View+1) == b.self && until > from {
 			b.sendAggregate(group, b.sign(voters[:until]...))
 		}
 	}

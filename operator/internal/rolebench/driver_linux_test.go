@@ -18,10 +18,10 @@ import (
 )
 
 const (
-	// A view has one step for each batch. The votes arrive in waves, in every second step of its second half. That is
+	// A view has one step for each batch. The votes arrive in waves, in every fourth step of its second half. That is
 	// as often as a hub sends its aggregate.
 	steps = batchesPerBlock
-	waves = steps / 4
+	waves = (steps/2 + 3) / 4
 	// stepTimeout is how long the driver waits for the node.
 	stepTimeout = time.Minute
 )
@@ -143,8 +143,8 @@ func (d *driver) playView(v types.View) {
 			d.await(v, "vote", func(s sentByNode) bool { return s.vote == vote })
 			d.await(v, "serve its leaves", func(s sentByNode) bool { return s.leaves.Count() == len(d.leaves) })
 		}
-		if after := step - steps/2; after >= 0 && after%2 == 0 && d.hubs.Has(d.self) {
-			votes.sendWave(after / 2)
+		if after := step - steps/2; after >= 0 && after%4 == 0 && d.hubs.Has(d.self) {
+			votes.sendWave(after / 4)
 		}
 		time.Sleep(time.Until(began.Add(d.BlockTime * time.Duration(step+1) / steps)))
 	}
@@ -170,7 +170,7 @@ func (d *driver) awaitGroupVotes(v types.View) {
 	}
 }
 
-// collects reports whether the node gets the aggregates of a view, because it leads that view or the next one.
+// collects reports whether the node gets the hubs' votes of a view, because it leads that view or the next one.
 func (d *driver) collects(v types.View) bool { return d.leader(v) == d.self || d.leader(v+1) == d.self }
 
 // propose returns the block of a view. It sends that block to the node, unless the node leads the view.
