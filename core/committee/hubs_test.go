@@ -148,5 +148,9 @@ func TestHubWithMostDrawsIsSuspendedUnlessEveryQuorumNeedsIt(t *testing.T) {
 		if percent := ledBy(c, l, 0); (percent == 0) != want {
 			t.Errorf("with leaves of weight %d, it leads %.0f%% of the views after a failed one", leaves, percent)
 		}
+		l.ClockMs += 60_000
+		if l = l.At(c, types.Slot{Epoch: 2}, types.Slot{Epoch: 3, View: 1}); l.Suspends(c.Operator(0)) {
+			t.Error("it is still suspended in the first epoch after its term")
+		}
 	}
 }

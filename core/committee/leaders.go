@@ -202,19 +202,18 @@ func (l Leaders) overdue(s *Suspension) int {
 // operators whose terms end soonest. Operators whose terms have already ended come last, because they have not been
 // seen voting and are probably offline.
 func (l Leaders) withQuorumEligible(t Table) Leaders {
-	weight, spare := leaderWeights(t)
+	weight, spare := l.leaderWeights(t)
 	var out []Suspension
 	for _, s := range l.Suspended {
-		if index, member := t.Index(s.Operator); member && !s.Over && weight(index) > 0 {
-			out, spare = append(out, s), spare-weight(index)
+		if !s.Over && weight(&s) > 0 {
+			out, spare = append(out, s), spare-weight(&s)
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Suspension) int {
 		return cmp.Or(cmp.Compare(l.overdue(&a), l.overdue(&b)), cmp.Compare(a.endMs(), b.endMs()))
 	})
 	for ; spare < 0; out = out[1:] {
-		index, _ := t.Index(out[0].Operator)
-		spare += weight(index)
+		spare += weight(&out[0])
 		l = l.endSuspensions(func(s *Suspension) bool { return s.Operator == out[0].Operator })
 	}
 	return l
@@ -228,24 +227,31 @@ func candidateCount(t Table) int {
 	return t.N()
 }
 
-// leaderWeights returns how much each operator counts in the election of leaders, and how much of the total may be
-// suspended. Hubs are a sample in which more than a third may be offline, so only half of their draws must stay
-// eligible. If few operators have a socket, one can have more draws than that although a quorum does not need it. It
-// may then be suspended alone.
-func leaderWeights(t Table) (weight func(types.OperatorIndex) int64, spare int64) {
-	weights, spareStake := t.Weights(), -int64(t.Quorum())
+// leaderWeights returns how much each suspended operator counts in the election of leaders, and how much of the total
+// may be suspended. Hubs are a sample in which more than a third may be offline, so only half of their draws must stay
+// eligible.
+//
+// If few operators have a socket, one can have more draws than that although a quorum does not need it. It may then be
+// suspended alone, but only for its term. The few remaining leaders could otherwise refuse to ever reinstate it.
+func (l Leaders) leaderWeights(t Table) (weight func(*Suspension) int64, spare int64) {
+	weights, spareStake, h := t.Weights(), -int64(t.Quorum()), HubsOf(t)
 	for _, w := range weights {
 		spareStake += int64(w)
 	}
-	h := HubsOf(t)
-	if h == nil {
-		return func(i types.OperatorIndex) int64 { return int64(weights[i]) }, spareStake
+	if spare = spareStake; h != nil {
+		spare = int64(len(h.draws) / 2)
 	}
-	half := len(h.draws) / 2
-	return func(i types.OperatorIndex) int64 {
-		if int64(weights[i]) <= spareStake {
-			return int64(min(h.counts[i], half))
+	limit := spare
+	return func(s *Suspension) int64 {
+		switch i, member := t.Index(s.Operator); {
+		case !member:
+			return 0
+		case h == nil:
+			return int64(weights[i])
+		case int64(weights[i]) <= spareStake && l.overdue(s) == 0:
+			return min(int64(h.counts[i]), limit)
+		default:
+			return int64(h.counts[i])
 		}
-		return int64(h.counts[i])
-	}, int64(half)
+	}, spare
 }
