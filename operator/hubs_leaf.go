@@ -72,7 +72,7 @@ func (n *Node) hubsForSubmissions() (e types.Epoch, leaf bool, hubs []types.Addr
 func (n *Node) acceptFromLeaf(ctx context.Context, from types.Address, txs []payload.Transaction,
 	reserved bool) []error {
 	table, known := n.tables.Table(n.progress.Epoch())
-	if !known || epochs.RoleIn(table, n.self) != epochs.RoleHub {
+	if !known || epochs.RoleIn(table, n.self) != epochs.RoleHub || n.pool.IsBlind() {
 		return nil
 	}
 	rate := 0

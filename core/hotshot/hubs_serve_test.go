@@ -105,3 +105,31 @@ func TestHubSendsItsAggregateToTheProposerOnlyIfTheNextLeaderIsLate(t *testing.T
 		t.Errorf("the aggregates went to %v, want %v", got, want)
 	}
 }
+
+// The hubs have already waited for the next leader, so the proposer must not wait again.
+func TestHubProposerBroadcastsALateCertificateAtOnce(t *testing.T) {
+	cl := newCluster(t, 16)
+	h, started := newHubMachineIn(t, cl, 16, 1)
+	p := firstProposal(h, started)
+	h.nowMs += cl.cfg.TauMs / 2
+	var effects []hotshot.Effect
+	for group := range h.hubs.Groups() {
+		from := h.otherHub(group, 1)
+		effects = h.receive(from, &types.GroupVotesMsg{Body: voteFor(p.Block), From: from,
+			Part: types.Part{Signers: operatorRange(h.hubs.Members(group)), Sig: types.Signature{1}}})
+	}
+	requests := effectsOfType[hotshot.Certify](effects)
+	if len(requests) != 1 {
+		t.Fatalf("after a quorum, the effects are %+v", effects)
+	}
+	answer, err := requests[0].Answer(h.verifier)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.ContainsFunc(effectsOfType[hotshot.Send](h.step("", answer)), func(s hotshot.Send) bool {
+		_, isQC := s.Message.(*types.QCMsg)
+		return isQC && len(s.To) == len(h.hubs.All())-1
+	}) {
+		t.Error("the other hubs do not get the certificate")
+	}
+}

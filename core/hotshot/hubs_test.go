@@ -19,6 +19,7 @@ type hubMachine struct {
 	hubs     *committee.Hubs
 	verifier *verify.Verifier
 	opening  types.QC
+	nowMs    uint64
 }
 
 // newHubMachine starts the leader of the given view.
@@ -37,13 +38,14 @@ func newHubMachineIn(t *testing.T, cl *cluster, sockets int, leads types.View) (
 	if err != nil {
 		t.Fatal(err)
 	}
-	h := &hubMachine{m, t, com, com.Hubs(), cl.newVerifier(cfg.Committees), types.HandOverQC(0, cl.genesis.Hash())}
+	h := &hubMachine{m, t, com, com.Hubs(), cl.newVerifier(cfg.Committees), types.HandOverQC(0, cl.genesis.Hash()),
+		1_000_000}
 	return h, h.step("", hotshot.Start{})
 }
 
 func (h *hubMachine) step(from hotshot.Peer, e hotshot.Event) []hotshot.Effect {
 	h.t.Helper()
-	effects, err := h.Step(hotshot.Input{NowMs: 1_000_000, From: from, Event: e})
+	effects, err := h.Step(hotshot.Input{NowMs: h.nowMs, From: from, Event: e})
 	if err != nil {
 		h.t.Fatal(err)
 	}

@@ -36,8 +36,8 @@ func (ex *Exchange) changesHubs(e types.Epoch) bool {
 }
 
 // expireForHubs drops the batches of earlier epochs if the current one has changed the hubs, and returns the
-// transactions whose turn has come to the mempool. It is also called regularly, because a starting node enters its
-// epoch before it has loaded the stake table.
+// transactions whose turn has come to the mempool. It also deletes the kept batches that are no longer recent, so
+// it is called regularly.
 func (ex *Exchange) expireForHubs() error {
 	e, _ := ex.current()
 	changes, oldest := ex.changesHubs(e), ex.cfg.Recent()

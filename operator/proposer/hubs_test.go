@@ -9,7 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/progress"
 )
 
 func TestRouterWithHubsNeverSendsToLeaders(t *testing.T) {
@@ -111,4 +113,32 @@ func TestPoolOfALeafHoldsSharedTransactionsUntilTheyAreFinal(t *testing.T) {
 	expect("a transaction that it accepted as a leaf", false)
 	p.Requeue(1, hashes[2:], txs[2:])
 	expect("a transaction of an expired batch", true)
+}
+
+// Epoch 1 has hubs, and the later ones have none.
+func TestProposerIsBlindUntilItHasIndexedTheWindowOfTheLastChange(t *testing.T) {
+	r, params := testRouter(t, 8, time.Second), types.Params{EpochBlocks: 10}
+	at, complete := progress.New(time.Now), true
+	mesh, _ := r.committee()
+	hubs := mesh.WithEpoch(1, types.Hash{}).WithTerms(committee.Terms{Protocol: types.ProtocolLatest,
+		Dialable: committee.Dialable([]string{"socket"})})
+	p := &Proposer{cfg: Config{Tables: epochs.NewTables(r.self, params, mesh, hubs), Progress: at,
+		WindowStart: func(e types.Epoch) types.Height { return params.First(e - 1) },
+		KnowsWindow: func(types.Height) bool { return complete }}}
+	r.pool.isBlind = p.isBlind
+	for k, c := range []struct {
+		epoch           types.Epoch
+		indexed         types.Height
+		complete, blind bool
+	}{
+		{0, 0, false, false}, {1, 5, true, false}, {2, 9, true, true}, {5, 9, true, true}, {5, 10, true, false},
+		{5, 10, false, true},
+	} {
+		at.Restore(c.epoch, c.indexed, c.indexed, 0, 0)
+		complete = c.complete
+		txs := numbered(k, 1, 100, false)
+		if collects := r.collect(txs, payload.Hashes(txs)); p.isBlind() != c.blind || collects == c.blind {
+			t.Errorf("%+v: blind %t, collects %t", c, p.isBlind(), collects)
+		}
+	}
 }

@@ -18,6 +18,9 @@ func (p *Pool) HoldsShared() bool {
 	return p.value.Len() > 0 && (p.route != routeHubs || p.value.Oldest() < p.sharedBefore)
 }
 
+// IsBlind reports whether the pool holds back its transactions, because the node's index lags behind that of the hubs.
+func (p *Pool) IsBlind() bool { return p.isBlind() }
+
 // LendToHub hands out the reserved or the free transactions that a leaf sends to a hub next. It returns up to count
 // transactions with limit bytes, or one that is larger. They stay in the pool until SettleSlots or Reclaim.
 func (p *Pool) LendToHub(reserved bool, limit, count int) ([]payload.Transaction, []types.Hash) {

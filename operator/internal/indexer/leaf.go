@@ -33,7 +33,7 @@ func (i *Indexer) omits(b *types.Block) bool {
 	if !b.WithHubs() || b.Header.PayloadSize == 0 || i.retain.Archive {
 		return false
 	}
-	if b.Height > i.progress.IndexedHeight() && i.HoldsShared() {
+	if i.HoldsShared() && !i.isFromAbsence(b) {
 		return false
 	}
 	e := b.Slot.Epoch
@@ -44,7 +44,7 @@ func (i *Indexer) omits(b *types.Block) bool {
 // same ones.
 func (i *Indexer) indexFromHeader(b *types.Block) error {
 	if q := &i.ahead; len(q.jobs) > 0 && q.jobs[0].blocks[0].Height <= b.Height {
-		q.reset() // The next epoch's hubs have changed since the retrieval started.
+		q.reset() // The node needed this payload when the retrieval started.
 	}
 	if err := errors.Join(i.noteOmitted(b.Height), i.OnIndexed(b.Hash(), nil)); err != nil {
 		return err

@@ -122,6 +122,18 @@ func TestGapFillerDoesNotRetrieveThePayloadsOfALeaf(t *testing.T) {
 	}
 }
 
+func TestGapFillerRetrievesASkippedPayloadThatMayHaveASharedTransaction(t *testing.T) {
+	x := openLeaf(t, chainWithHubs(t), alwaysLeaf)
+	x.HoldsShared = func() bool { return true }
+	if err := x.skipUnavailable(1); err != nil {
+		t.Fatal(err)
+	}
+	ranges, _, err := (&gapFiller{Indexer: x, budget: maxFillBytes}).nextRanges(1)
+	if err != nil || len(ranges) != 1 || x.LastOmitted() != 0 {
+		t.Errorf("%d ranges, omitted up to %d: %v", len(ranges), x.LastOmitted(), err)
+	}
+}
+
 func TestEpochIsRecentForOneWindowUnlessAPayloadIsOmitted(t *testing.T) {
 	x := openLeaf(t, storetest.New(t), func(e types.Epoch) bool { return e > 0 })
 	const last = leafEpochBlocks

@@ -28,7 +28,8 @@ const (
 	simFirstHubSeed = 1_000_000_000_000_000
 )
 
-const simLeafBlocks = 64 // The last blocks of a run, whose payloads no leaf may store.
+// simLeafBlocks is the number of blocks before the last transaction of a run, whose payloads no leaf may store.
+const simLeafBlocks = 64
 
 const simReservedAtLeaves = "reserved transactions at leaves" // An entry of sim.counts.
 
@@ -165,7 +166,7 @@ func (o *simOperator) hasHub(table *committee.Committee, counts func(*simOperato
 
 // checkLeaves runs at the end. If hubs are on, an operator without a socket is a leaf. It must then only be connected
 // to hubs, and must not store their recent payloads. It has indexed older ones if it held transactions from the mesh.
-func (s *sim) checkLeaves(running []*simOperator) {
+func (s *sim) checkLeaves(running []*simOperator, end types.Height) {
 	if !s.hasHubs() {
 		return
 	}
@@ -177,7 +178,7 @@ func (s *sim) checkLeaves(running []*simOperator) {
 		s.expect(simRecoveryLimit, o.checkPeersAreHubs)
 		for a, h := range s.payloads {
 			b := s.blocks[h]
-			if h+simLeafBlocks > s.height() && b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
+			if h+simLeafBlocks > end && b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
 				s.failf("leaf %d stores the payload of %v", o.index, b)
 			}
 		}
