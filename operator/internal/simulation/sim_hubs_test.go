@@ -160,8 +160,27 @@ func (o *simOperator) hasHub(table *committee.Committee, counts func(*simOperato
 	hubs := epochs.HubsIn(table, o.member.Operator)
 	return slices.ContainsFunc(o.s.operators, func(hub *simOperator) bool {
 		i, in := table.Index(hub.member.Operator)
-		return in && slices.Contains(hubs, i) && hub.works() && hub.zone == o.zone && counts(hub)
+		return in && slices.Contains(hubs, i) && hub.works() && hub.zone == o.zone && counts(hub) && hub.knows(o)
 	})
+}
+
+// knows returns false if the other operator left before the oldest block that this node has synced so far. A node only
+// admits the former operators of its own stake tables.
+func (o *simOperator) knows(other *simOperator) bool {
+	s, p := o.s, o.serving()
+	if p == nil || other.isMember() || p.node.Indexer.Gaps().Size() == 0 {
+		return true
+	}
+	first, err := p.node.Disk.First()
+	s.must(err)
+	for e := s.currentTable().Epoch(); e > 0; e-- {
+		if table, ok := s.simLedger.Committee(e - 1); ok {
+			if _, member := table.Index(other.member.Operator); member {
+				return first <= s.start.Params.Last(e-1)
+			}
+		}
+	}
+	return true
 }
 
 // checkLeaves runs at the end. If hubs are on, an operator without a socket is a leaf. It must then only be connected
