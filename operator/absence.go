@@ -22,7 +22,8 @@ func (n *Node) watchAbsence(ctx context.Context) error {
 	holds := func() bool { // A leaf checks the transactions that it has accepted as a leaf (package viahubs).
 		return n.holdsShared() || !n.isLeafNow() && n.holdsTransactions()
 	}
-	return n.indexer.WatchAbsence(ctx, n.deps.Now, n.clockError, func() bool { return n.network.Connected() > 0 }, holds)
+	isConnected := func() bool { return n.network.Connected() > 0 }
+	return n.indexer.WatchAbsence(ctx, n.deps.Now, n.clockError, isConnected, holds)
 }
 
 // clockError returns how far the node's clock is ahead of its peers' clocks. It returns 0 within the tolerance, because
