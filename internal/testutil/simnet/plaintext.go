@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/network"
@@ -101,6 +102,16 @@ type plaintextConn struct {
 	net.Conn
 	local, remote peer.ID
 	key           crypto.PubKey
+}
+
+// Close implements net.Conn. Closing a circuit waits while the connection that carries it is congested. yamux holds a
+// mutex during that call, which would stop virtual time, so a circuit is closed in the background.
+func (c *plaintextConn) Close() error {
+	if c.RemoteAddr().Network() == "tcp" {
+		return c.Conn.Close()
+	}
+	go func() { _ = c.Conn.Close() }()
+	return c.SetDeadline(time.Now())
 }
 
 // LocalPeer implements sec.SecureConn.
