@@ -54,7 +54,7 @@ func (s *sim) checkEndState() {
 			return s.readPayloads(r.fullNode, r.first, 16)
 		})
 	}
-	s.checkLeaves(running, end)
+	s.checkLeaves(running)
 	s.checkArchives(running, end)
 	if s.hasTraffic(simBlobs) {
 		s.checkBlobs(running, end)

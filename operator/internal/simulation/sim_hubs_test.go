@@ -28,9 +28,6 @@ const (
 	simFirstHubSeed = 1_000_000_000_000_000
 )
 
-// simLeafBlocks is the number of blocks before the last transaction of a run, whose payloads no leaf may store.
-const simLeafBlocks = 64
-
 const simReservedAtLeaves = "reserved transactions at leaves" // An entry of sim.counts.
 
 // A running network selects hubs. Its last two operators have no socket, so they become leaves.
@@ -184,8 +181,8 @@ func (o *simOperator) knows(other *simOperator) bool {
 }
 
 // checkLeaves runs at the end. If hubs are on, an operator without a socket is a leaf. It must then only be connected
-// to hubs, and must not store their recent payloads. It has indexed older ones if it held transactions from the mesh.
-func (s *sim) checkLeaves(running []*simOperator, end types.Height) {
+// to hubs, and must not store new payloads.
+func (s *sim) checkLeaves(running []*simOperator) {
 	if !s.hasHubs() {
 		return
 	}
@@ -195,12 +192,25 @@ func (s *sim) checkLeaves(running []*simOperator, end types.Height) {
 			continue
 		}
 		s.expect(simRecoveryLimit, o.checkPeersAreHubs)
-		for a, h := range s.payloads {
-			b := s.blocks[h]
-			if h+simLeafBlocks > end && b.WithHubs() && len(b.payload) > 0 && !o.lacksPayload(a) {
-				s.failf("leaf %d stores the payload of %v", o.index, b)
-			}
+		if o.isMember() {
+			o.checkOmitsPayloads()
 		}
+	}
+}
+
+// checkOmitsPayloads has a leaf with an empty mempool get a transaction ordered. It must not store that payload, unless
+// it has recently restarted with batches. It may have stored earlier ones, while it held transactions from the mesh.
+func (o *simOperator) checkOmitsPayloads() {
+	s, tx := o.s, o.s.newTx(simOrdinary, 1, 100)
+	s.expectProgress(func() error { return s.submitTo(o, tx) })
+	s.expectProgress(func() error {
+		h := s.ordered[tx.Hash()]
+		return errorIf(h == 0 || o.process.view.Tip() < h, "leaf %d does not see its last transaction", o.index)
+	})
+	b := s.blocks[s.ordered[tx.Hash()]]
+	if !o.lacksPayload(types.Availability{Epoch: b.Slot.Epoch, Payload: b.Header.Payload}) &&
+		!o.process.node.Indexer.MayContainHeld(b.Block) {
+		s.failf("leaf %d stores the payload of %v", o.index, b)
 	}
 }
 
