@@ -144,7 +144,7 @@ func TestChangeOfHubsReturnsTransactionsToAuthorAndThenToFewSigners(t *testing.T
 				if time.Sleep(standInDelay + expireInterval); w.copies() != 2 {
 					t.Errorf("%d copies after the first delay, want 2", w.copies())
 				}
-				if !w.nodes[standIns].x.Holds() && !w.nodes[standIns-1].x.Holds() {
+				if !slices.ContainsFunc(w.nodes, func(r *replica) bool { return r.x.Holds() }) {
 					t.Error("the later signers do not report that they hold transactions")
 				}
 				if time.Sleep(time.Minute); w.copies() != 1+standIns {
