@@ -70,5 +70,9 @@ func (c *Committee) Drawn(era types.Era) types.Lane {
 	var b [16]byte
 	binary.BigEndian.PutUint64(b[:], uint64(c.epoch))
 	binary.BigEndian.PutUint64(b[8:], uint64(era))
-	return types.LaneOf(c.Sample(types.Keccak(c.terms.CoinSeed[:], b[:])))
+	value := types.Keccak(c.terms.CoinSeed[:], b[:])
+	if h := c.Hubs(); h != nil {
+		return h.Lanes(era).Elect(value)
+	}
+	return c.Found(value)
 }

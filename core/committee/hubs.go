@@ -12,12 +12,14 @@ import (
 // HubsPerGroup is the number of hubs that serve each group. A group can vote as long as one of them works.
 const HubsPerGroup = 4
 
-// Hubs is the topology of an epoch with hubs (docs/internals/hubs.md). The stake table is cut into groups of
+// Hubs is the topology of an era with hubs (docs/internals/hubs.md). The stake table is cut into groups of
 // consecutive operators, and each group has HubsPerGroup hubs. The hubs connect to each other and lead the views. Every
 // other operator is a leaf, which only connects to the hubs of its group.
 //
 // A Hubs is immutable. Callers must not modify the slices that it returns.
 type Hubs struct {
+	epoch   *epochHubs
+	draw    uint64
 	n       int
 	salt    types.Hash
 	all     []types.OperatorIndex // In ascending order.
@@ -48,12 +50,13 @@ func HubCandidates(hubsFrom uint16, n int, dialable types.OperatorSet) types.Ope
 	return dialable
 }
 
-// Hubs returns the epoch's hubs, or nil if it has none. They depend on the seed and on Terms.Dialable.
+// Hubs returns the hubs of era 0, or of the era that was passed to WithEra. It returns nil if the epoch has none. They
+// depend on the seed and on Terms.Dialable.
 func (c *Committee) Hubs() *Hubs {
 	if c.terms.Dialable == "" {
 		return nil
 	}
-	c.drawHubs.Do(func() { c.hubs = newHubs(c) })
+	c.drawHubs.Do(func() { c.hubs = firstHubs(c) })
 	return c.hubs
 }
 
@@ -88,13 +91,14 @@ func GroupCount(n int) int {
 //
 // The draws are evenly spaced over the shuffled operators, so each operator gets its expected number of them, rounded
 // up or down. Independent draws would often give most views of a small network to one operator.
-func newHubs(c *Committee) *Hubs {
-	h := &Hubs{n: c.N(), counts: map[types.OperatorIndex]int{},
+func newHubs(e *epochHubs, draw uint64, candidates types.Bitmap) *Hubs {
+	c := e.table
+	h := &Hubs{epoch: e, draw: draw, n: c.N(), counts: map[types.OperatorIndex]int{},
 		salt: types.Keccak([]byte("espresso/hubs"), c.seed[:], binary.BigEndian.AppendUint64(nil, uint64(c.epoch)))}
-	groups, urn := GroupCount(c.N()), newUrn(c, h.shuffle(c.terms.Dialable.Bitmap()))
-	if len(urn.operators) == 0 {
-		return nil
+	if draw > 0 {
+		h.salt = h.random('d', draw, 0)
 	}
+	groups, urn := GroupCount(c.N()), newUrn(c, h.shuffle('o', candidates))
 	var drawn []types.OperatorIndex
 	for k := range groups * HubsPerGroup {
 		i := urn.sample(evenlySpaced(h.random('l', 0, 0), k, groups*HubsPerGroup))
@@ -122,10 +126,10 @@ func (h *Hubs) random(purpose byte, a, b uint64) types.Hash {
 }
 
 // shuffle returns the operators in the order of their random hashes, so that none can choose its neighbors.
-func (h *Hubs) shuffle(operators types.Bitmap) []types.OperatorIndex {
+func (h *Hubs) shuffle(purpose byte, operators types.Bitmap) []types.OperatorIndex {
 	order, keys := slices.Collect(operators.All()), make([]types.Hash, operators.Max())
 	for _, i := range order {
-		keys[i] = h.random('o', uint64(i), 0)
+		keys[i] = h.random(purpose, uint64(i), 0)
 	}
 	slices.SortFunc(order, func(a, b types.OperatorIndex) int { return bytes.Compare(keys[a][:], keys[b][:]) })
 	return order
@@ -152,11 +156,9 @@ func newUrn(c *Committee, operators []types.OperatorIndex) *urn {
 	return u
 }
 
-// remove takes the given operators out of the urn, and any that are not in the committee.
+// remove takes the given operators out of the urn.
 func (u *urn) remove(drawn types.Bitmap) {
-	u.operators = slices.DeleteFunc(u.operators, func(i types.OperatorIndex) bool {
-		return drawn.Has(i) || !u.of.Has(i)
-	})
+	u.operators = slices.DeleteFunc(u.operators, drawn.Has)
 	var total types.Weight
 	u.cumulative = u.cumulative[:0]
 	for _, i := range u.operators {

@@ -15,19 +15,19 @@ func (c *Committee) Leader(s types.Slot) types.OperatorIndex {
 		return types.OperatorIndex(s.Lane - 1)
 	}
 	b := slotBytes(s)
-	return c.sampleLeader(types.Keccak(c.seed[:], b[:]))
+	return c.sampleLeader(s.Era, types.Keccak(c.seed[:], b[:]))
 }
 
 // Redraw returns the replacement leader of a view if all earlier draws selected suspended operators. It samples like
 // Leader, but also hashes the draw number. Leader is draw 0.
 func (c *Committee) Redraw(s types.Slot, draw uint64) types.OperatorIndex {
 	b := slotBytes(s)
-	return c.sampleLeader(types.Keccak(c.seed[:], b[:], binary.BigEndian.AppendUint64(nil, draw)))
+	return c.sampleLeader(s.Era, types.Keccak(c.seed[:], b[:], binary.BigEndian.AppendUint64(nil, draw)))
 }
 
 // sampleLeader is like Sample, but only selects hubs in an epoch that has them.
-func (c *Committee) sampleLeader(draw types.Hash) types.OperatorIndex {
-	if h := c.Hubs(); h != nil {
+func (c *Committee) sampleLeader(era types.Era, draw types.Hash) types.OperatorIndex {
+	if h := c.Hubs().InEra(era); h != nil {
 		return h.leader(draw)
 	}
 	return c.Sample(draw)

@@ -118,7 +118,9 @@ func (l Leaders) At(t Table, last, s types.Slot) Leaders {
 		return l
 	}
 	if last.Epoch != s.Epoch {
-		l = l.forNewEpoch(t)
+		l = l.forNewEpoch(t, s.Era)
+	} else if last.Era != s.Era && HubsOf(t) != nil {
+		l = l.withQuorumEligible(t, s.Era) // The era has new hubs.
 	}
 	view := types.View(1)
 	if last.Epoch == s.Epoch && last.Era == s.Era {
@@ -149,8 +151,29 @@ func (l Leaders) Next(t Table, parent *types.Words, s types.Slot) Leaders {
 
 // forNewEpoch drops the suspensions of operators that are not in a new epoch's table. The weights may have changed, so
 // it also ensures that the operators that are not suspended still form a quorum.
-func (l Leaders) forNewEpoch(t Table) Leaders {
-	return l.forget(func(s Suspension) bool { _, member := t.Index(s.Operator); return !member }).withQuorumEligible(t)
+func (l Leaders) forNewEpoch(t Table, era types.Era) Leaders {
+	l = l.forget(func(s Suspension) bool { _, member := t.Index(s.Operator); return !member })
+	return l.withQuorumEligible(t, era)
+}
+
+// WithAbsent suspends the hubs that the block in slot s lists as absent, without a minimum duration. It skips those
+// that already have a suspension on record, and those that would leave too few leaders.
+func (l Leaders) WithAbsent(t Table, s types.Slot, absent types.Bitmap) Leaders {
+	weight, spare := l.leaderWeights(t, s.Era)
+	for _, old := range l.Suspended {
+		if !old.Over {
+			spare -= weight(&old)
+		}
+	}
+	for i := range absent.All() {
+		one := Suspension{Operator: t.Operator(i), Failed: s.Rank(), SinceMs: l.ClockMs}
+		known := slices.ContainsFunc(l.Suspended, func(old Suspension) bool { return old.Operator == one.Operator })
+		if w := weight(&one); w > 0 && w <= spare && !known {
+			l.Suspended, spare = append(slices.Clip(l.Suspended), one), spare-w
+		}
+	}
+	l.Suspended = l.Suspended[max(0, len(l.Suspended)-MaxSuspensions):]
+	return l
 }
 
 func (l Leaders) forget(which func(Suspension) bool) Leaders {
@@ -176,18 +199,18 @@ func (l Leaders) endSuspensions(which func(*Suspension) bool) Leaders {
 
 // charge suspends the leader of a skipped view.
 func (l Leaders) charge(t Table, s types.Slot) Leaders {
-	op, first := t.Operator(l.Of(t, s)), termMs*uint64(candidateCount(t))
+	op, first := t.Operator(l.Of(t, s)), termMs*uint64(candidateCount(t, s.Era))
 	failed := Suspension{Operator: op, Failed: s.Rank(), SinceMs: l.ClockMs, TermMs: first}
 	kept := make([]Suspension, 0, len(l.Suspended)+1)
 	for _, old := range l.Suspended {
 		if old.Operator == op {
-			failed.TermMs = min(termGrowth*old.TermMs, longestTerm*first)
+			failed.TermMs = min(cmp.Or(termGrowth*old.TermMs, first), longestTerm*first)
 		} else {
 			kept = append(kept, old)
 		}
 	}
 	l.Suspended = append(kept[max(0, len(kept)+1-MaxSuspensions):], failed)
-	return l.withQuorumEligible(t)
+	return l.withQuorumEligible(t, s.Era)
 }
 
 // overdue returns 1 if the suspension's term has ended without a reinstatement, and 0 otherwise.
@@ -201,8 +224,8 @@ func (l Leaders) overdue(s *Suspension) int {
 // withQuorumEligible ends suspensions until the eligible operators hold a quorum of the stake. It first reinstates the
 // operators whose terms end soonest. Operators whose terms have already ended come last, because they have not been
 // seen voting and are probably offline.
-func (l Leaders) withQuorumEligible(t Table) Leaders {
-	weight, spare := l.leaderWeights(t)
+func (l Leaders) withQuorumEligible(t Table, era types.Era) Leaders {
+	weight, spare := l.leaderWeights(t, era)
 	var out []Suspension
 	for _, s := range l.Suspended {
 		if !s.Over && weight(&s) > 0 {
@@ -220,8 +243,8 @@ func (l Leaders) withQuorumEligible(t Table) Leaders {
 }
 
 // candidateCount returns the number of operators that can lead.
-func candidateCount(t Table) int {
-	if h := HubsOf(t); h != nil {
+func candidateCount(t Table, era types.Era) int {
+	if h := HubsOf(t).InEra(era); h != nil {
 		return len(h.counts)
 	}
 	return t.N()
@@ -233,8 +256,8 @@ func candidateCount(t Table) int {
 //
 // If few operators have a socket, one can have more draws than that although a quorum does not need it. It may then be
 // suspended alone, but only for its term. The few remaining leaders could otherwise refuse to ever reinstate it.
-func (l Leaders) leaderWeights(t Table) (weight func(*Suspension) int64, spare int64) {
-	weights, spareStake, h := t.Weights(), -int64(t.Quorum()), HubsOf(t)
+func (l Leaders) leaderWeights(t Table, era types.Era) (weight func(*Suspension) int64, spare int64) {
+	weights, spareStake, h := t.Weights(), -int64(t.Quorum()), HubsOf(t).InEra(era)
 	for _, w := range weights {
 		spareStake += int64(w)
 	}

@@ -91,7 +91,7 @@ func (m *Machine) checkHubFields(b *types.Block, parent *blockNode, com verify.C
 	selected := namesTable && hubsFromAt(b, parent) != 0
 	switch {
 	case b.WithHubs() != (committee.HubsOf(com) != nil), b.WithHubs() && b.DA != nil && !b.HasHubNote():
-	case note.Schedule != m.scheduleNamedBy(b, parent, com), note.Dialable != "" && !selected:
+	case note.Schedule != m.scheduleNamedBy(b, parent, com), note.Dialable != "" && !selected, note.Absent != "":
 	case selected && b.Slot.Lane != 0: // Voters in a lane may accept a table without having read its sockets.
 	default:
 		return ""

@@ -1,5 +1,7 @@
 package types
 
+import "cmp"
+
 // FlagHubs is set in exactly the blocks of an epoch with hubs (docs/internals/hubs.md). A reader can tell from it that
 // the block may have no soundness certificate.
 const FlagHubs uint64 = 4
@@ -39,6 +41,9 @@ type HubNote struct {
 	Dialable OperatorSet
 	// Schedule is only set in the first block of an epoch with hubs. It is the hash of that block's epoch schedule.
 	Schedule Hash
+	// Absent is only set in the second block of a steady era, unless that names a stake table. It lists the hubs from
+	// which the proposer has no vote. It uses the same bytes as Dialable.
+	Absent OperatorSet
 }
 
 // HubNote returns the block's note, or the zero value if it has none.
@@ -46,7 +51,10 @@ func (b *Block) HubNote() HubNote {
 	if !b.HasHubNote() {
 		return HubNote{}
 	}
-	return HubNote{SetOf(b.DA.Signers), b.DA.Payload}
+	if b.Header.NextTable.IsZero() {
+		return HubNote{Schedule: b.DA.Payload, Absent: SetOf(b.DA.Signers)}
+	}
+	return HubNote{Schedule: b.DA.Payload, Dialable: SetOf(b.DA.Signers)}
 }
 
 // HasHubNote reports whether Block.DA holds a HubNote instead of a DA certificate.
@@ -54,7 +62,7 @@ func (b *Block) HasHubNote() bool { return b.DA != nil && b.DA.Sig == Signature{
 
 // SetHubNote replaces the block's DA certificate with a note.
 func (b *Block) SetHubNote(n HubNote) {
-	b.DA = &AvailabilityCert{Epoch: b.Slot.Epoch, Payload: n.Schedule, Signers: n.Dialable.Bitmap()}
+	b.DA = &AvailabilityCert{Epoch: b.Slot.Epoch, Payload: n.Schedule, Signers: cmp.Or(n.Dialable, n.Absent).Bitmap()}
 	b.Header.DACert = b.DA.Hash()
 }
 
@@ -75,22 +83,30 @@ func (m *GroupVotesMsg) Epoch() Epoch { return m.Body.Slot.Epoch }
 func (m *GroupVotesMsg) encode(w *Writer) {
 	w.vote(m.Body)
 	w.U32(uint32(m.From))
-	signers, zeros := m.Signers.trim(), 0
+	w.groupPart(m.Part)
+}
+
+// groupPart appends an aggregate without the leading zeros of its bitmap.
+func (w *Writer) groupPart(p Part) {
+	signers, zeros := p.Signers.trim(), 0
 	for zeros < len(signers) && signers[zeros] == 0 {
 		zeros++
 	}
 	w.U16(uint16(zeros))
 	w.Bitmap(signers[zeros:])
-	w.Raw(m.Sig[:])
+	w.Raw(p.Sig[:])
 }
 
 func (r *Reader) groupVotesMsg() *GroupVotesMsg {
-	m := &GroupVotesMsg{Body: r.vote(), From: OperatorIndex(r.U32())}
+	return &GroupVotesMsg{r.vote(), OperatorIndex(r.U32()), r.groupPart()}
+}
+
+func (r *Reader) groupPart() (p Part) {
 	zeros, rest := int(r.U16()), r.Bitmap()
-	if m.Sig = r.sig(); len(rest) == 0 || rest[0] == 0 || zeros+len(rest) > bitmapBytes {
+	if p.Sig = r.sig(); len(rest) == 0 || rest[0] == 0 || zeros+len(rest) > bitmapBytes {
 		r.Fail("the signers of a group are empty, start with a zero byte, or exceed %d operators", MaxOperators)
-		return m
+		return p
 	}
-	m.Signers = append(make(Bitmap, zeros, zeros+len(rest)), rest...)
-	return m
+	p.Signers = append(make(Bitmap, zeros, zeros+len(rest)), rest...)
+	return p
 }

@@ -36,8 +36,12 @@ func TestHubNoteIsEncodedAndHashedWithItsBlock(t *testing.T) {
 		{Dialable: types.SetOf(types.NewBitmap(3, 13_999))},
 		{Dialable: types.SetOf(types.NewBitmap(3))},
 		{Schedule: types.Hash{1}},
+		{Absent: types.SetOf(types.NewBitmap(3))},
 	} {
 		b := &types.Block{}
+		if note.Dialable != "" {
+			b.Header.NextTable = types.Hash{2}
+		}
 		b.SetHubNote(note)
 		got, err := types.DecodeBlock(types.EncodeBlock(b))
 		if err != nil || got.HubNote() != note || hashes[got.Hash()] {

@@ -26,6 +26,8 @@ const (
 	KindVoteRequest  MessageKind = 12
 	KindTimeoutPart  MessageKind = 13
 	KindGroupVotes   MessageKind = 14
+	KindSum          MessageKind = 16
+	KindOverdue      MessageKind = 17
 
 	kindPackedProposal MessageKind = 15 // replaces KindProposal on the wire if the block has FlagHubs
 )

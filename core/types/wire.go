@@ -82,6 +82,10 @@ func (r *Reader) message(k MessageKind) Message {
 		return &VoteRequestMsg{r.Slot(), OperatorIndex(r.U32())}
 	case KindGroupVotes:
 		return r.groupVotesMsg()
+	case KindSum:
+		return r.sumMsg()
+	case KindOverdue:
+		return r.overdueMsg()
 	case KindTimeoutPart:
 		return &TimeoutPartMsg{*r.TC()}
 	default:

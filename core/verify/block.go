@@ -57,6 +57,9 @@ func (c *check) payload(b *types.Block) error {
 	if h.PayloadSize > c.v.cfg.Params.MaxPayload {
 		return rejectf(PayloadSize, "%d bytes, limit %d", h.PayloadSize, c.v.cfg.Params.MaxPayload)
 	}
+	if _, overdue := b.Overdue(); b.WithHubs() && b.Slot.Lane != 0 && h.PayloadSize > 0 && !overdue {
+		return rejectf(HeaderFields, "with hubs, the payload of a lane must be an overdue batch")
+	}
 	if err := c.da(b); err != nil {
 		return err
 	}
@@ -73,6 +76,8 @@ func (c *check) da(b *types.Block) error {
 		return rejectf(BadDA, "the header has a DA certificate hash, but the certificate is missing")
 	case b.HasHubNote():
 		return c.hubNote(b)
+	case b.WithHubs():
+		return c.overdueBlock(b)
 	case c.v.cfg.Mascarpone == nil:
 		return rejectf(BadDA, "this verifier has no DA committee")
 	}

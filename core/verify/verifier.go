@@ -75,6 +75,10 @@ func (c *check) message(m types.Message) error {
 		return c.signed(m.Body, m.Body.Epoch, m.Signer, m.Sig)
 	case *types.VoteMsg:
 		return c.voteMsg(m)
+	case *types.SumMsg:
+		return c.sum(m)
+	case *types.OverdueMsg:
+		return c.overdue(m.Signed, m.Size)
 	}
 	return rejectf(Malformed, "unexpected message kind %d", m.Kind())
 }

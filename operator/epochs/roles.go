@@ -49,6 +49,22 @@ func HubsIn(c *committee.Committee, operator types.Address) (hubs []types.Operat
 	}
 }
 
+// EnterEra makes the hubs of an era the current ones of its epoch. All methods that take an epoch then use those. It
+// reports whether the hubs have changed. It ignores an era that is older than the current one.
+func (t *Tables) EnterEra(e types.Epoch, era types.Era) (changed bool) {
+	old, ok := t.Table(e)
+	if !ok || old.Hubs() == nil || committee.DrawOf(era) <= old.Hubs().Draw() {
+		return false
+	}
+	c := old.WithEra(era)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if changed = t.known[e] == old; changed {
+		t.known[e] = c
+	}
+	return changed
+}
+
 // Role returns this node's role in an epoch.
 func (t *Tables) Role(e types.Epoch) Role {
 	if c, ok := t.Table(e); ok {

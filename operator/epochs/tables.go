@@ -12,7 +12,7 @@ import (
 )
 
 // Tables holds the stake tables of the open epochs, which are those that this node keeps in memory. A table never
-// changes. New epochs are added as the chain advances, and old ones are evicted.
+// changes, except for its hubs. New epochs are added as the chain advances, and old ones are evicted.
 type Tables struct {
 	self       types.Address
 	loadStored func(types.Epoch) (*committee.Committee, error) // Loads an old epoch from the store. It may be nil.

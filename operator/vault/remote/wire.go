@@ -53,6 +53,8 @@ const (
 	kindElectedReady = 14
 	kindBlobReceipt  = 15
 	kindHubsReady    = 16 // A Ready statement that selects hubs.
+	kindComplaint    = 17
+	kindOverdue      = 18
 )
 
 const (
@@ -261,9 +263,18 @@ func writeTimeout(w *types.Writer, t types.Timeout) {
 	w.Rank(t.High)
 }
 
-// writeDataStatement writes a statement of fair ordering or a receipt for a blob, and rejects any other.
+// writeDataStatement writes a statement about the ordering or storage of data, and rejects any other.
 func writeDataStatement(w *types.Writer, s types.Statement) error {
 	switch s := s.(type) {
+	case types.Complaint:
+		w.U8(kindComplaint)
+		w.U64(uint64(s.Epoch))
+		w.U64(uint64(s.Era))
+	case types.Overdue:
+		w.U8(kindOverdue)
+		w.U64(uint64(s.Epoch))
+		w.U64(s.Round)
+		w.Raw(s.Payload[:])
 	case blob.Receipt:
 		w.U8(kindBlobReceipt)
 		s.Write(w)
@@ -325,6 +336,18 @@ func readStatement(r *types.Reader) types.Statement {
 		return s
 	case kindPeerAuth:
 		return types.PeerAuth{PeerIDHash: r.Hash(), Epoch: types.Epoch(r.U64()), Expiry: r.U64(), Challenge: r.Hash()}
+	default:
+		return readDataStatement(r, k)
+	}
+}
+
+// readDataStatement reads the output of writeDataStatement, after its type.
+func readDataStatement(r *types.Reader, k uint8) types.Statement {
+	switch k {
+	case kindComplaint:
+		return types.Complaint{Epoch: types.Epoch(r.U64()), Era: types.Era(r.U64())}
+	case kindOverdue:
+		return types.Overdue{Epoch: types.Epoch(r.U64()), Round: r.U64(), Payload: r.Hash()}
 	case kindBlobReceipt:
 		return blob.ReadReceipt(r)
 	case kindReceived:
