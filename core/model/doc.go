@@ -77,9 +77,28 @@
 // before its term ends, and that the next leader does not depend on a block's header. They also check that each mutant
 // violates its invariant, and that core/committee elects the same leaders.
 //
+// # The fallback over gossip
+//
+// The exploration already covers the safety of docs/internals/gossip.md. A replica may time out an era at any time,
+// which includes every rule about complaints. Any lane may stay empty, which includes every draw of lanes. The coin may
+// be revealed at any time, which includes its timeout. Hubs and overdue batches only select leaders and payloads.
+//
+// Five small models check what the rules add for liveness. Each lists its invariants and its mutants:
+//
+//   - complaints.go: faulty replicas cannot end an era alone, or keep a stalled one from ending. It has 4 to 10
+//     operators, lost messages and restarts. A replica that restarts before its aggregate arrives anywhere can stay
+//     timed out alone, until the chain stalls or the epoch ends.
+//   - lanes.go: dead lanes cannot block the coin, and every long run of eras has one with the lanes of all operators.
+//   - redraw.go: failed hubs are replaced, and failures never use up the candidates.
+//   - overdue.go: an omitted batch causes a complaint, and faulty authors cannot cause one. It has no restarts, and it
+//     does not limit how often a batch loses to a higher priority. ADR 33 calculates that.
+//   - backlog.go: faulty authors cannot make honest leaders miss the deadline of another round.
+//
+// The tests also compare the lanes and the candidates with those of core/committee.
+//
 // # What is not modeled
 //
-// The model omits payloads, clocks, timers, liveness, unequal stake, signatures, restarts, a third fallback era,
+// The exploration omits payloads, clocks, timers, liveness, unequal stake, signatures, restarts, a third fallback era,
 // committee changes at a handover, and header validity. The coin elects one of two otherwise identical lanes, and can
 // be revealed at any time. Replicas have no current view. They may vote or time out in any view above their last one,
 // which is more permissive than Rule R1.
