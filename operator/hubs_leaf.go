@@ -55,14 +55,18 @@ func (n *Node) openViaHubs() error {
 
 // hubsForSubmissions implements viahubs.Config.Hubs. It returns no hubs while this node's index ends before theirs
 // starts, because the blocks in between may contain a pending transaction.
-func (n *Node) hubsForSubmissions() (e types.Epoch, leaf bool, hubs []types.Address) {
-	if e = n.progress.Epoch(); n.tables.Role(e) != epochs.RoleLeaf {
-		return e, false, nil
+func (n *Node) hubsForSubmissions() (term viahubs.Term, leaf bool, hubs []types.Address) {
+	e := n.progress.Epoch()
+	if term.Epoch = e; n.tables.Role(e) != epochs.RoleLeaf {
+		return term, false, nil
+	}
+	if current := n.tables.Hubs(e); current != nil {
+		term.Draw = current.Draw()
 	}
 	if n.progress.IndexedHeight()+1 < n.indexer.WindowStart(e) {
-		return e, true, nil
+		return term, true, nil
 	}
-	return e, true, slices.DeleteFunc(n.tables.OwnHubs(e), func(a types.Address) bool {
+	return term, true, slices.DeleteFunc(n.tables.OwnHubs(e), func(a types.Address) bool {
 		return !n.network.IsConnected(a)
 	})
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// protoHubData is the protocol for fetching payloads, missed shares and the shares of a group from a hub.
+// protoHubData is the protocol for fetching payloads, missed shares and the shares of a group.
 var protoHubData = p2p.Protocol{Name: "hubdata", MaxRequest: availability.MaxHubRequest,
 	MaxResponse: availability.MaxAnswer, Timeout: 10 * time.Second, Concurrent: 64, PerPeer: 16, Rate: 200}
 
@@ -25,6 +25,11 @@ func (t dataTopology) Epoch() types.Epoch { return t.n.progress.Epoch() }
 
 // Peers implements availability.Topology.
 func (t dataTopology) Peers() []types.Address { return t.n.connectedPeers() }
+
+// DecidedWith implements availability.Topology.
+func (t dataTopology) DecidedWith(e types.Epoch, commitment types.Hash) (*types.Block, error) {
+	return t.n.disk.DecidedWith(e, commitment)
+}
 
 // FetchFromHub implements availability.Topology.
 func (t dataTopology) FetchFromHub(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte,

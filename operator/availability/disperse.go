@@ -163,6 +163,14 @@ func (l *Layer) newDispersal(ep types.Epoch, data []byte, table []types.Namespac
 // Dispersed returns the erasure-coded payload of a block that this node proposed. If it is not in memory, for example
 // after a restart, Dispersed encodes the stored payload again.
 func (l *Layer) Dispersed(ctx context.Context, b *types.Block) (*Dispersal, error) {
+	d, err := l.encodeStored(ctx, b)
+	if _, overdue := b.Overdue(); overdue && err == nil {
+		d.ackAll() // The hubs have fetched the payload from their neighbors.
+	}
+	return d, err
+}
+
+func (l *Layer) encodeStored(ctx context.Context, b *types.Block) (*Dispersal, error) {
 	e, err := l.admit(b)
 	if err != nil {
 		return nil, err

@@ -22,7 +22,7 @@
 // only its shares calls Reduce before it deletes a payload, and reads deleted payloads through a Reader.
 //
 // In an epoch with hubs, only the hubs have whole payloads, and requests follow the topology (see hubs.go, hubfetch.go
-// and hubrecover.go).
+// and hubrecover.go). The payloads of lanes and overdue batches pass from neighbor to neighbor (see neighbors.go).
 //
 // While the committee is slow, the operators outside it download from each other (see upstream.go).
 //

@@ -22,12 +22,20 @@ const (
 	sourcesPerEpoch = committee.HubsPerGroup
 	// maxHedgeGrowth limits the factor by which the hedge delay grows while no hub responds.
 	maxHedgeGrowth = 4
+	// shareRecoveryAge is the age of a block from which a leaf recovers its missed share without hubs. Thousands of
+	// leaves can miss the last blocks before all hubs fail, and new hubs serve those shares at much less cost.
+	shareRecoveryAge = 2 * time.Minute
 )
 
 // RestoreShare fetches and stores this node's share of a certified block, without its payload. It does nothing if the
 // node needs no share or has the data. If it has fetched anything, it returns the namespace table that the commitment
 // binds, which may differ from the block's. If the error wraps ErrUnavailable, the caller can retry later.
 func (l *Layer) RestoreShare(ctx context.Context, b *types.Block) ([]types.Namespace, error) {
+	return l.restoreShare(ctx, b, true)
+}
+
+// restoreShare implements RestoreShare. If the block is not certified, it only asks hubs.
+func (l *Layer) restoreShare(ctx context.Context, b *types.Block, certified bool) ([]types.Namespace, error) {
 	k := keyOf(b)
 	e, err := l.epoch(k.Epoch)
 	if err != nil || !e.self.Member || b.Header.PayloadSize == 0 {
@@ -41,12 +49,16 @@ func (l *Layer) RestoreShare(ctx context.Context, b *types.Block) ([]types.Names
 	}
 	r := l.newHubRetrieval(e, b)
 	got, err := r.firstOf(ctx, r.ask(l.hubSources(b, false), r.fetchOwnShare))
-	if errors.Is(err, ErrUnavailable) && !l.isLeaf(l.current(k.Epoch)) { // No hub fetches on this node's behalf.
+	switch now := l.current(k.Epoch); {
+	case !certified || !errors.Is(err, ErrUnavailable):
+	case !l.isLeaf(now): // No hub fetches on this node's behalf.
 		d, err := l.retrieveFor(ctx, b, reducedPayload)
 		if err != nil {
 			return nil, err
 		}
 		return d.Namespaces, nil
+	case time.Since(time.UnixMilli(int64(b.Header.TimestampMs))) >= shareRecoveryAge:
+		got, err = r.recoverFromGroups(ctx, now)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("fetch own share of %s: %w", k.Commitment.Short(), err)
@@ -60,9 +72,12 @@ func (l *Layer) RestoreShare(ctx context.Context, b *types.Block) ([]types.Names
 // obtainFromHubs implements Obtain for an epoch with hubs. It never recovers the payload from shares, because a leader
 // that withholds its payload would make every hub query every leaf.
 func (l *Layer) obtainFromHubs(ctx context.Context, e *epoch, b *types.Block) error {
+	if !b.Slot.Era.Steady() {
+		return l.ObtainLane(ctx, b, types.Address{})
+	}
 	var err error
-	if !l.isHub(b.Slot.Epoch) {
-		_, err = l.RestoreShare(ctx, b)
+	if !l.isHubOf(b) {
+		_, err = l.restoreShare(ctx, b, false)
 	} else if held, _ := l.holdsProposed(b); !held { // A store error is returned below.
 		r := l.newHubRetrieval(e, b)
 		_, err = r.firstOf(ctx, r.ask(l.hubSources(b, true), r.adoptFrom))
@@ -79,24 +94,32 @@ func (l *Layer) obtainFromHubs(ctx context.Context, e *epoch, b *types.Block) er
 
 // holdsProposed is like Holds, but a hub needs the whole payload.
 func (l *Layer) holdsProposed(b *types.Block) (bool, error) {
-	if b.Header.PayloadSize == 0 || !l.isHub(b.Slot.Epoch) {
+	if b.Header.PayloadSize == 0 || !l.isHubOf(b) {
 		return l.Holds(b)
 	}
 	d, err := l.stored(keyOf(b))
 	return d != nil && d.Sound, err
 }
 
-// retrieveFromHubs fetches a whole payload. A leaf relies on its hubs. A hub asks a few others, then recovers the
-// payload from shares, and finally asks all other hubs, because any of them may be an archive node.
+// retrieveFromHubs fetches a whole payload from a few hubs, or else recovers it from shares. A hub finally asks all
+// other hubs, because any of them may be an archive node.
 func (l *Layer) retrieveFromHubs(ctx context.Context, e *epoch, b *types.Block, why purpose) (*retrievalResult, error) {
 	r, now := l.newHubRetrieval(e, b), l.current(b.Slot.Epoch)
-	attempts := r.ask(l.hubSources(b, why == newPayload), r.fetchWhole)
-	if !l.isHub(now) {
-		return r.firstOf(ctx, attempts)
+	attempts, isHub := r.ask(l.hubSources(b, why == newPayload), r.fetchWhole), l.isHub(now)
+	recovery := attempt{run: func(ctx context.Context) (*retrievalResult, error) {
+		if isHub && (why == newPayload || why == oldPayload) { // The other hubs index this block too.
+			if got := r.awaitRecoverers(ctx, now); got != nil {
+				return got, nil
+			}
+		}
+		return r.recoverFromGroups(ctx, now)
+	}}
+	at := len(attempts)
+	if l.hasRecovery(r) {
+		at = 0
 	}
-	recovery := func(ctx context.Context) (*retrievalResult, error) { return r.recoverFromGroups(ctx, now) }
-	got, err := r.firstOf(ctx, append(attempts, attempt{run: recovery}))
-	if !errors.Is(err, ErrUnavailable) {
+	got, err := r.firstOf(ctx, slices.Insert(attempts, at, recovery))
+	if !isHub || !errors.Is(err, ErrUnavailable) {
 		return got, err
 	}
 	all := l.holders(now)
@@ -120,14 +143,14 @@ func (l *Layer) hubSources(b *types.Block, isNew bool) []source {
 	} else if l.isHub(now) {
 		list = l.pickSources(now, near, spread, sourcesPerEpoch)
 	}
-	if isNew && l.isHub(of) {
+	if isNew && l.isHubOf(b) {
 		proposer, at := l.pickSources(of, []types.OperatorIndex{b.Header.Proposer}, 0, 1), len(list)/2
 		if uint64(len(near))*b.Header.PayloadSize <= l.uploadBudget(wholeBudget) {
 			at = 0
 		}
 		list = slices.Insert(list, at, proposer...)
 	}
-	list = append(list, l.pickSources(of, l.holders(of), spread+sourcesPerEpoch, sourcesPerEpoch)...)
+	list = append(list, l.pickSources(of, l.holdersOf(b), spread+sourcesPerEpoch, sourcesPerEpoch)...)
 	seen := map[source]bool{}
 	return slices.DeleteFunc(list, func(s source) (twice bool) {
 		twice, seen[s] = seen[s], true
@@ -159,7 +182,7 @@ func (l *Layer) pickSources(number types.Epoch, from []types.OperatorIndex, turn
 	if err != nil || len(from) == 0 {
 		return nil
 	}
-	rotated := slices.Concat(from[turn%len(from):], from[:turn%len(from)])
+	rotated := rotate(from, turn)
 	l.reputations.sort(number, rotated)
 	for _, i := range rotated {
 		if len(list) < count && (!e.self.Member || i != e.self.Index) {
@@ -227,7 +250,7 @@ func (r hubRetrieval) firstOf(ctx context.Context, attempts []attempt) (*retriev
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	return nil, fmt.Errorf("%w: no hub provided it", ErrUnavailable)
+	return nil, fmt.Errorf("%w: no peer provided it", ErrUnavailable)
 }
 
 // try runs an attempt and updates the reputation of its source. It returns nil if the attempt fails.

@@ -21,12 +21,14 @@ type Topology interface {
 	Epoch() types.Epoch
 	// Peers returns the connected operators.
 	Peers() []types.Address
+	// DecidedWith returns the decided block that has a payload, or nil if there is none.
+	DecidedWith(epoch types.Epoch, commitment types.Hash) (*types.Block, error)
 	// FetchFromHub is like Fetcher.Fetch, but returns the response of the operator's HubServer.Serve.
 	FetchFromHub(ctx context.Context, epoch types.Epoch, to types.OperatorIndex, request []byte,
 		limit int) ([]byte, error)
 }
 
-// hubs returns an epoch's hubs, or nil if it has none or is not open.
+// hubs returns an epoch's current hubs, or nil if it has none or is not open.
 func (l *Layer) hubs(number types.Epoch) *committee.Hubs {
 	if l.cfg.Topology == nil || l.parent != nil {
 		return nil
@@ -52,7 +54,21 @@ func (l *Layer) isHub(number types.Epoch) bool {
 
 func (l *Layer) isLeaf(number types.Epoch) bool { return l.hubs(number) != nil && !l.isHub(number) }
 
-// holders returns the operators that retain an epoch's whole payloads. The caller must not modify the result.
+// isHubOf reports whether this node is a hub in the era of a verified block.
+func (l *Layer) isHubOf(b *types.Block) bool {
+	e, err := l.epoch(b.Slot.Epoch)
+	return err == nil && e.self.Member && l.hubs(b.Slot.Epoch).InEra(b.Slot.Era).Has(e.self.Index)
+}
+
+// holdersOf returns the operators that retain a verified block's whole payload. The caller must not modify the result.
+func (l *Layer) holdersOf(b *types.Block) []types.OperatorIndex {
+	if hubs := l.hubs(b.Slot.Epoch); hubs != nil {
+		return hubs.InEra(b.Slot.Era).All()
+	}
+	return l.cfg.DACommittee(b.Slot.Epoch)
+}
+
+// holders returns an epoch's current hubs, or else its DA committee. The caller must not modify the result.
 func (l *Layer) holders(number types.Epoch) []types.OperatorIndex {
 	if hubs := l.hubs(number); hubs != nil {
 		return hubs.All()
@@ -61,7 +77,8 @@ func (l *Layer) holders(number types.Epoch) []types.OperatorIndex {
 }
 
 // ProposalsForHubs returns a function that returns the leader's proposal frame for a hub. The frame has the whole
-// payload, unless the hubs can rebuild that from the note. The function is not safe for concurrent use.
+// payload, unless the hubs can rebuild that from the note, or it is an overdue batch. The function is not safe for
+// concurrent use.
 func (d *Dispersal) ProposalsForHubs(message []byte) func(hub types.OperatorIndex) []byte {
 	d.mu.Lock()
 	whole := !d.every && d.data != nil

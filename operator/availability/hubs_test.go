@@ -22,9 +22,11 @@ type hubCluster struct {
 	now     types.Epoch
 	block   *types.Block
 	servers []*HubServer
+	gossips bool // Set if every member is also connected to its gateways.
 
-	mu       sync.Mutex // guards received
+	mu       sync.Mutex // guards the fields below
 	received map[types.OperatorIndex]int
+	asked    map[types.OperatorIndex]int
 }
 
 // hubNode is one operator's view of a hubCluster. It implements Fetcher and Topology.
@@ -36,7 +38,8 @@ type hubNode struct {
 func newHubCluster(t *testing.T) *hubCluster {
 	base := epochstest.NewGenesis(t, 20).Tables[0]
 	c := &hubCluster{cluster: newCluster(t, base.Weights()...), now: testEpoch, servers: make([]*HubServer, 20),
-		tables: map[types.Epoch]*committee.Committee{}, received: map[types.OperatorIndex]int{}}
+		tables: map[types.Epoch]*committee.Committee{}, received: map[types.OperatorIndex]int{},
+		asked: map[types.OperatorIndex]int{}}
 	for k, dialable := range []types.Bitmap{{0xff}, {0, 0xff}} {
 		e := testEpoch + types.Epoch(k)
 		c.tables[e] = base.WithEpoch(e, types.Hash{1}).WithTerms(committee.Terms{Dialable: types.SetOf(dialable)})
@@ -93,16 +96,31 @@ func (n hubNode) Table(e types.Epoch) (*committee.Committee, bool) {
 
 func (n hubNode) Epoch() types.Epoch { return n.now }
 
+func (n hubNode) DecidedWith(_ types.Epoch, commitment types.Hash) (*types.Block, error) {
+	if n.block.Header.Payload != commitment {
+		return nil, nil
+	}
+	return n.block, nil
+}
+
 func (n hubNode) Peers() (list []types.Address) {
-	for _, i := range n.tables[n.now].Hubs().Peers(n.self) {
-		list = append(list, n.tables[n.now].Operator(i))
+	for i := range types.OperatorIndex(len(n.layers)) {
+		if n.isConnected(i) {
+			list = append(list, n.tables[n.now].Operator(i))
+		}
 	}
 	return list
 }
 
+func (n hubNode) isConnected(i types.OperatorIndex) bool {
+	hubs := n.tables[n.now].Hubs()
+	dials := func(a, b types.OperatorIndex) bool { return slices.Contains(hubs.Gateways(hubs.GroupOf(a)), b) }
+	return slices.Contains(hubs.Peers(n.self), i) || n.gossips && i != n.self && (dials(i, n.self) || dials(n.self, i))
+}
+
 func (n hubNode) call(ctx context.Context, to types.OperatorIndex, raw []byte, limit int,
 	serve behaviour) ([]byte, error) {
-	if to >= 16 && !slices.Contains(n.tables[n.now].Hubs().Peers(n.self), to) {
+	if to >= 16 && !n.isConnected(to) {
 		return nil, errGone
 	}
 	n.cluster.mu.Lock()
@@ -117,6 +135,7 @@ func (n hubNode) call(ctx context.Context, to types.OperatorIndex, raw []byte, l
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.received[n.self] += len(response)
+	n.asked[to]++
 	return response, err
 }
 
@@ -236,18 +255,4 @@ func TestHubsProveABadEncodingToALeaf(t *testing.T) {
 			t.Errorf("the leaf has no proof of the bad encoding: %v", err)
 		}
 	})
-}
-
-func TestHubServerCollectsAGroupOnlyForHubs(t *testing.T) {
-	c := newHubCluster(t)
-	c.finalize(nil)
-	com := c.tables[testEpoch]
-	hub := com.Hubs().Of(3)[0]
-	q := hubRequest{request: request{kindGroup, keyOf(c.block), 3}, Now: testEpoch, Size: c.block.Header.PayloadSize}
-	for caller, want := range map[types.OperatorIndex]bool{1: true, 19: false} {
-		response, err := c.servers[hub].Serve(t.Context(), com.Operator(caller), q.encode())
-		if err != nil || len(response) > 1 != want {
-			t.Errorf("operator %d got %d bytes: %v", caller, len(response), err)
-		}
-	}
 }

@@ -19,13 +19,14 @@ import (
 const encodedBytes = 64 << 20
 
 // HubServer serves the requests of a network with hubs: whole payloads, any operator's share of them, and the shares of
-// a group. Every node runs one, because a former hub still has the payloads of its epoch. It is safe for concurrent
-// use.
+// a group. Every node runs one, because it can be a gateway, or a former hub that still has payloads. It is safe for
+// concurrent use.
 type HubServer struct {
 	layer    *Layer
 	reader   *Reader            // fetches payloads on behalf of leaves
 	groups   singleflight.Group // lets the hubs that recover the same payload share the requests to the leaves
-	encoding chan struct{}      // a semaphore with one slot, which also guards idleUntil
+	quota    groupQuota
+	encoding chan struct{} // a semaphore with one slot, which also guards idleUntil
 	// idleUntil follows each encoding by that encoding's duration, so old shares take at most half of the time.
 	idleUntil time.Time
 
@@ -153,24 +154,23 @@ func (s *HubServer) remember(d *Dispersal) {
 	}
 }
 
-// serveGroup returns the shares of a group that this hub serves. Only hubs may request them, because each request
-// causes one to every leaf of the group.
+// serveGroup returns the shares of the connected members of a group. Each request causes one to each of those members,
+// so it counts toward a quota, unless both sides are hubs.
 func (s *HubServer) serveGroup(ctx context.Context, from types.Address, q hubRequest) []byte {
 	l := s.layer
 	com, open := l.cfg.Topology.Table(q.Now)
-	e, err := l.epoch(q.Now)
-	if !open || err != nil || !l.isHub(q.Now) || q.Now+1 < l.cfg.Topology.Epoch() {
+	if !open || com.Hubs() == nil || int(q.Of) >= com.Hubs().Groups() || q.Now+1 < l.cfg.Topology.Epoch() {
 		return notFound()
 	}
-	hubs := com.Hubs()
-	if caller, member := com.Index(from); !member || !hubs.Has(caller) || int(q.Of) >= hubs.Groups() ||
-		!slices.Contains(hubs.Of(int(q.Of)), e.self.Index) {
-		return notFound()
+	var result any
+	if caller, member := com.Index(from); member && com.Hubs().Has(caller) && l.isHub(q.Now) {
+		result, _, _ = s.groups.Do(string(q.encode()), func() (any, error) {
+			// The first caller must not cancel the others' request. collectGroup has its own timeout.
+			return l.collectGroup(context.WithoutCancel(ctx), q, func(int) bool { return true }), nil
+		})
+	} else {
+		result = l.collectGroup(ctx, q, func(cost int) bool { return s.quota.allow(from, cost) })
 	}
-	result, _, _ := s.groups.Do(string(q.encode()), func() (any, error) {
-		// The first caller must not cancel the others' request. collectGroup has its own timeout.
-		return l.collectGroup(context.WithoutCancel(ctx), q), nil
-	})
 	if shares, _ := result.([]byte); len(shares) > 0 {
 		return found(shares)
 	}

@@ -167,7 +167,8 @@ type Layer struct {
 	latency    [tiers]latency
 	ranges     int // the number of range requests so far, which rotates their first source
 	upstream   upstreamState
-	speed      float64 // the bytes per second of the last large response, or 0
+	recoveries []*groupRecovery // those that ran out of time, newest last
+	speed      float64          // the bytes per second of the last large response, or 0
 
 	unproposed unproposedShares
 	arriving   map[key]chan struct{} // closed when a payload sent ahead of its proposal is stored or rejected

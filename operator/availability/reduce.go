@@ -9,9 +9,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// keepsWhole reports whether this node retains the whole payloads of an epoch for the retention period.
-func (l *Layer) keepsWhole(number types.Epoch, e *epoch) bool {
-	return !l.cfg.SharesOnly || e.self.Member && slices.Contains(l.holders(number), e.self.Index)
+// keepsWhole reports whether this node retains a whole payload for the retention period. With hubs, that depends on the
+// era of its block.
+func (l *Layer) keepsWhole(k key, e *epoch) bool {
+	if !l.cfg.SharesOnly || !e.self.Member {
+		return !l.cfg.SharesOnly
+	}
+	if l.hubs(k.Epoch) == nil {
+		return slices.Contains(l.cfg.DACommittee(k.Epoch), e.self.Index)
+	}
+	b, err := l.cfg.Topology.DecidedWith(k.Epoch, k.Commitment)
+	return err != nil || b != nil && l.isHubOf(b) // An error of the store must not delete anything.
 }
 
 // Reduce returns what this node must keep of an old payload. If that is its share and only the payload is stored,
@@ -21,7 +29,7 @@ func (l *Layer) Reduce(ctx context.Context, number types.Epoch, commitment types
 	switch {
 	case err != nil:
 		return store.KeepPayload, err
-	case l.keepsWhole(number, e):
+	case l.keepsWhole(key{number, commitment}, e):
 		return store.KeepPayload, nil
 	case !e.self.Member:
 		return store.KeepNothing, nil

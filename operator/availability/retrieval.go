@@ -113,14 +113,14 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, b *types.Block, why 
 // An observer starts with any operator instead, because the proposer's budget only covers the committee.
 func (r *retrieval) chooseWholes(b *types.Block, n int, why purpose) {
 	r.wholeFirst = uint64(n-1)*r.claim.Size <= r.l.uploadBudget(wholeBudget)
-	if b.DA != nil && !b.HasHubNote() {
+	if b.DA != nil && !b.HasHubNote() && !b.WithHubs() {
 		for i := range b.DA.Signers.All() {
 			if int(i) < n {
 				r.wholes = r.appendOther(r.wholes, int(i))
 			}
 		}
 	} else if why != newPayload || b.WithHubs() {
-		for _, i := range r.l.holders(r.key.Epoch) {
+		for _, i := range r.l.holdersOf(b) {
 			r.wholes = r.appendOther(r.wholes, int(i))
 		}
 	}

@@ -85,6 +85,7 @@ const (
 	reducedPayload                // like oldPayload, but a node that would delete the payload only stores its share
 	readOnly                      // like oldPayload, but the result is not stored
 	readBlob                      // a blob, which only relays have whole, and which is not stored
+	gossiped                      // a payload that was announced over gossip, which neighbors have whole
 )
 
 func (l *Layer) retrieveFor(ctx context.Context, b *types.Block, why purpose) (*Data, error) {
@@ -186,7 +187,7 @@ func (l *Layer) storeResult(e *epoch, k key, got *retrievalResult, why purpose) 
 		}
 	case why == readOnly:
 		return nil
-	case why == reducedPayload && !l.keepsWhole(k.Epoch, e):
+	case why == reducedPayload && !l.keepsWhole(k, e):
 		return l.storeShare(k, got.share)
 	}
 	return l.storeData(k, got.data, got.share, e.self.Member)
@@ -210,8 +211,8 @@ func (l *Layer) BadEncoding(e types.Epoch, commitment types.Hash) ([]byte, error
 }
 
 // Obtain fetches this node's share of a proposed block if the proposal had no valid one. It requests the share from the
-// proposer, and falls back to retrieving the whole payload. A hub always fetches the payload, and a leaf never does. If
-// Obtain returns nil, the node may vote for the block.
+// proposer, and falls back to retrieving the whole payload. A hub always fetches the payload, and a leaf only does
+// so for the block of a lane. If Obtain returns nil, the node may vote for the block.
 func (l *Layer) Obtain(ctx context.Context, b *types.Block) error {
 	e, err := l.admit(b)
 	if err != nil {

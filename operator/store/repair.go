@@ -145,18 +145,24 @@ func (s *Store) NextRepair(previous *Repair) (*Repair, error) {
 	if err := in.Finish(); err != nil {
 		return nil, s.corrupt(keys[0], err)
 	}
-	users := dataKey(kindUser, r.Epoch, r.Commitment)
+	r.Block, err = s.DecidedWith(r.Epoch, r.Commitment)
+	return r, err
+}
+
+// DecidedWith returns the last decided block that has a payload, or nil if there is none or its data was pruned.
+func (s *Store) DecidedWith(e types.Epoch, commitment types.Hash) (last *types.Block, err error) {
+	users := dataKey(kindUser, e, commitment)
 	err = s.scan(users, after(users), func(key, _ []byte) (bool, error) {
 		b, err := s.BlockAt(types.Height(binary.BigEndian.Uint64(key[len(users):])))
 		if errors.Is(err, ErrNotFound) {
 			return true, nil
 		}
-		if err == nil && b.Slot.Epoch == r.Epoch && b.Header.Payload == r.Commitment {
-			r.Block = b
+		if err == nil && b.Slot.Epoch == e && b.Header.Payload == commitment {
+			last = b
 		}
 		return true, err
 	})
-	return r, err
+	return last, err
 }
 
 // FinishRepair removes a payload from the queue, because it was stored again or is no longer needed.

@@ -43,7 +43,7 @@ func (s *sender) run(ctx context.Context) error {
 		case <-s.overdue:
 		}
 		for {
-			epoch, leaf, hubs := s.cfg.Hubs()
+			term, leaf, hubs := s.cfg.Hubs()
 			if !leaf {
 				break
 			}
@@ -52,7 +52,7 @@ func (s *sender) run(ctx context.Context) error {
 				break
 			}
 			hub, wait := s.currentHub(hubs), rejectBackoff
-			if s.send(ctx, epoch, hub, list) {
+			if s.send(ctx, term, hub, list) {
 				wait = min(sendInterval, sendInterval-s.cfg.Now().Sub(began))
 				s.limit = min(s.limit+sizeOf(list), maxRequestBytes)
 			} else {
@@ -99,7 +99,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 
 // send makes one request, and reports whether the hub accepted all transactions. One that no hub has accepted yet
 // returns to the pool, where the transactions of other namespaces can overtake it.
-func (s *sender) send(ctx context.Context, e types.Epoch, hub types.Address, list []*transfer) (all bool) {
+func (s *sender) send(ctx context.Context, term Term, hub types.Address, list []*transfer) (all bool) {
 	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, encodeSubmit(list, s.isReserved))
 	responded := err == nil && len(response) == len(list)
 	now, all := s.cfg.Now(), responded
@@ -108,15 +108,15 @@ func (s *sender) send(ctx context.Context, e types.Epoch, hub types.Address, lis
 	for i, t := range list {
 		switch {
 		case !responded:
-			t.state, t.epoch, t.hub, t.due = waiting, e, types.Address{}, now
+			t.state, t.term, t.hub, t.due = waiting, term, types.Address{}, now
 		case response[i] == 1:
-			t.state, t.epoch, t.hub = waiting, e, hub
+			t.state, t.term, t.hub = waiting, term, hub
 			t.due = now.Add(s.cfg.Timeout << min(t.attempts, maxDoublings))
 			t.attempts++
 		case t.due.IsZero():
 			all, back = false, append(back, t.hash)
 		default:
-			all, t.state, t.epoch, t.hub, t.due = false, waiting, e, types.Address{}, now.Add(resendBackoff)
+			all, t.state, t.term, t.hub, t.due = false, waiting, term, types.Address{}, now.Add(resendBackoff)
 		}
 	}
 	if len(back) > 0 {

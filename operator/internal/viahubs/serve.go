@@ -3,6 +3,7 @@ package viahubs
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -44,7 +45,9 @@ func (s *Service) serveLocate(ctx context.Context, _ p2p.Caller, body []byte) ([
 	_ = s.cfg.Chain.Await(short, q.tip) // The response states how far the index reaches.
 	cancel()
 	l := &locations{heights: make([]types.Height, len(q.hashes))}
-	l.from, l.through = s.cfg.Chain.Indexed()
+	if l.from, l.through = s.cfg.Chain.Indexed(); s.cfg.Pool.IsBlind() {
+		l.from = math.MaxUint64 // Otherwise all leaves of a new hub would read the blocks that it is still fetching.
+	}
 	provable := map[types.Height][]int{}
 	for k, hash := range q.hashes {
 		at, err := s.cfg.Chain.Transaction(hash)

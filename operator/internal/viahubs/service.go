@@ -43,13 +43,19 @@ type Chain interface {
 	Weights(e types.Epoch) []types.Weight // Returns nil if the epoch's stake table is unknown.
 }
 
+// Term identifies one set of hubs. They change with the epoch, and in each fallback era.
+type Term struct {
+	Epoch types.Epoch
+	Draw  uint64
+}
+
 // Config holds the dependencies of a Service.
 type Config struct {
 	Pool      *proposer.Pool
 	Chain     Chain
 	Requester p2p.Requester
-	// Hubs returns the current epoch, whether the node is a leaf in it, and those of its hubs that are connected.
-	Hubs func() (e types.Epoch, leaf bool, hubs []types.Address)
+	// Hubs returns the current term, whether the node is a leaf in it, and those of its hubs that are connected.
+	Hubs func() (t Term, leaf bool, hubs []types.Address)
 	// Accept passes the transactions of a leaf to this hub's admission gate, and returns one result for each. It
 	// returns nil if this node is not a hub, or cannot pass them on.
 	Accept func(ctx context.Context, from types.Address, txs []payload.Transaction, reserved bool) []error
@@ -81,7 +87,7 @@ type transfer struct {
 	hash     types.Hash
 	reserved bool
 
-	epoch    types.Epoch   // The epoch of the last attempt.
+	term     Term          // The term of the last attempt.
 	hub      types.Address // The hub of the last attempt. It is zero if that hub did not accept the transaction.
 	attempts int           // The number of times that a hub has accepted it.
 	due      time.Time     // When it may be sent again. It is zero if no hub can have accepted it.

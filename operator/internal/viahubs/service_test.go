@@ -37,7 +37,7 @@ type world struct {
 	mu       sync.Mutex // Guards the fields below.
 	blocks   []*types.Block
 	data     []*availability.Data
-	epoch    types.Epoch
+	term     Term
 	isHub    bool // Set once the leaf has become a hub.
 	offline  bool
 	from     types.Height // The start of every index.
@@ -134,16 +134,16 @@ func (w *world) accept(r receipt, count int) []error {
 	return make([]error, count)
 }
 
-func (w *world) ownHubs() (types.Epoch, bool, []types.Address) {
+func (w *world) ownHubs() (Term, bool, []types.Address) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.offline {
-		return w.epoch, !w.isHub, nil
+		return w.term, !w.isHub, nil
 	}
 	if w.alone {
-		return w.epoch, !w.isHub, []types.Address{{1}}
+		return w.term, !w.isHub, []types.Address{{1}}
 	}
-	return w.epoch, !w.isHub, []types.Address{{1}, {2}, {3}}
+	return w.term, !w.isHub, []types.Address{{1}, {2}, {3}}
 }
 
 func (w *world) Request(ctx context.Context, to types.Address, p p2p.Protocol, body []byte) ([]byte, error) {
@@ -241,7 +241,7 @@ func TestLeafTriesAnotherHubAfterARejectionATimeoutAndAChangeOfHubs(t *testing.T
 		w.expect(1, 0, receipt{hub: 1})
 		w.change(testTimeout, func() {})
 		w.expect(1, 0, receipt{hub: 1}, receipt{hub: 2})
-		w.change(time.Second, func() { w.epoch, w.rejects = 1, 0 })
+		w.change(time.Second, func() { w.term.Draw, w.rejects = 1, 0 })
 		w.expect(1, 0, receipt{hub: 1}, receipt{hub: 2}, receipt{hub: 0})
 	})
 }
@@ -313,7 +313,7 @@ func TestLeafStopsReadingTheBlocksThatAHubNamesAfterAFalseOne(t *testing.T) {
 		w.submit(testTx(1, 1), mempool.Lane{})
 		w.submit(testTx(1, 2), mempool.Lane{})
 		w.change(time.Second/4, func() {
-			w.epoch = 1 // Both transactions are now overdue.
+			w.term.Epoch = 1 // Both transactions are now overdue.
 			w.decide(testTx(1, 8))
 			w.decide(testTx(1, 9))
 			w.forge = func(hub int, response []byte) []byte {

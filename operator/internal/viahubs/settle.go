@@ -39,8 +39,8 @@ func (s *Service) runSettling(ctx context.Context) error {
 		_, tip := s.cfg.Chain.Indexed()
 		again := false
 		for part := range slices.Chunk(list, maxTxs) {
-			if epoch, leaf, hubs := s.cfg.Hubs(); leaf {
-				again = s.check(ctx, epoch, hubs, part) || again
+			if term, leaf, hubs := s.cfg.Hubs(); leaf {
+				again = s.check(ctx, term, hubs, part) || again
 			} else {
 				s.takeBack(ctx, part)
 			}
@@ -70,7 +70,7 @@ func (s *Service) unsettled() (list []*transfer) {
 }
 
 // check requests the locations of transfers from the current hub. It returns true if the hub may have more proofs.
-func (s *Service) check(ctx context.Context, e types.Epoch, hubs []types.Address, list []*transfer) (again bool) {
+func (s *Service) check(ctx context.Context, term Term, hubs []types.Address, list []*transfer) (again bool) {
 	_, tip := s.cfg.Chain.Indexed()
 	hub := s.currentHub(hubs)
 	found, err := s.locate(ctx, hub, &query{true, tip, hashesOf(list)})
@@ -86,7 +86,7 @@ func (s *Service) check(ctx context.Context, e types.Epoch, hubs []types.Address
 	for k, t := range list {
 		if h := found.heights[k]; h == 0 {
 			absent = append(absent, t)
-		} else if late, _ := s.isLate(t, e); late && !again && s.cfg.Pool.Waits(t.hash) {
+		} else if late, _ := s.isLate(t, term); late && !again && s.cfg.Pool.Waits(t.hash) {
 			doubts[h], suspect = true, true // The hub names a height, but that is not proven and confirmed.
 		}
 	}
@@ -99,8 +99,9 @@ func (s *Service) check(ctx context.Context, e types.Epoch, hubs []types.Address
 			break // The hub has named a false height, and could name thousands.
 		}
 	}
-	if s.readUpTo(ctx, min(found.from, tip+1), absent) && found.from <= tip+1 {
-		suspect = s.markOverdue(e, hub, absent, min(found.through, tip), found.through+maxHubLag >= tip) || suspect
+	if found.from <= tip+1 && s.readUpTo(ctx, found.from, absent) {
+		current := found.through+maxHubLag >= tip
+		suspect = s.markOverdue(term, hub, absent, min(found.through, tip), current) || suspect
 	}
 	if suspect || found.from > tip+1 || found.through+maxHubLag < tip {
 		s.avoid(hub, hubs)
@@ -111,18 +112,18 @@ func (s *Service) check(ctx context.Context, e types.Epoch, hubs []types.Address
 }
 
 // isLate reports whether a transfer should have become final by now, and returns the hub that accepted it.
-func (s *Service) isLate(t *transfer, e types.Epoch) (bool, types.Address) {
+func (s *Service) isLate(t *transfer, term Term) (bool, types.Address) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return t.state == waiting && (t.epoch != e || !s.cfg.Now().Before(t.due)), t.hub
+	return t.state == waiting && (t.term != term || !s.cfg.Now().Before(t.due)), t.hub
 }
 
 // markOverdue records that transfers are in no block up to a height. If that is current, it passes the late ones to the
 // senders. It returns true if the given hub has failed to get one of them ordered in time.
-func (s *Service) markOverdue(e types.Epoch, hub types.Address, list []*transfer, through types.Height,
+func (s *Service) markOverdue(term Term, hub types.Address, list []*transfer, through types.Height,
 	current bool) (failed bool) {
 	for _, t := range list {
-		late, holder := s.isLate(t, e)
+		late, holder := s.isLate(t, term)
 		s.mu.Lock()
 		if t.checked = max(t.checked, through); late && current && s.cfg.Pool.Waits(t.hash) {
 			t.state, failed = resend, failed || holder == hub
@@ -224,7 +225,7 @@ func (s *Service) readUpTo(ctx context.Context, end types.Height, list []*transf
 // block that its own index lacks.
 func (s *Service) takeBack(ctx context.Context, list []*transfer) {
 	from, through := s.cfg.Chain.Indexed()
-	if !s.cfg.Chain.IsRecent(through) || !s.readUpTo(ctx, from, list) {
+	if s.cfg.Pool.IsBlind() || !s.cfg.Chain.IsRecent(through) || !s.readUpTo(ctx, from, list) {
 		return
 	}
 	back := map[*transfer]bool{}
