@@ -156,9 +156,13 @@ func (l Leaders) forNewEpoch(t Table, era types.Era) Leaders {
 	return l.withQuorumEligible(t, era)
 }
 
-// WithAbsent suspends the hubs that the block in slot s lists as absent, without a minimum duration. It skips those
-// that already have a suspension on record, and those that would leave too few leaders.
-func (l Leaders) WithAbsent(t Table, s types.Slot, absent types.Bitmap) Leaders {
+// WithAbsent completes the result of Next for a block at slot s. It suspends the hubs that the parent lists as absent,
+// without a minimum duration. It skips those that have a suspension on record, or that would leave too few leaders.
+func (l Leaders) WithAbsent(t Table, parent *types.Block, s types.Slot) Leaders {
+	absent := parent.HubNote().Absent.Bitmap()
+	if absent == nil || parent.Slot.Epoch != s.Epoch || parent.Slot.Era != s.Era {
+		return l
+	}
 	weight, spare := l.leaderWeights(t, s.Era)
 	for _, old := range l.Suspended {
 		if !old.Over {
@@ -166,7 +170,7 @@ func (l Leaders) WithAbsent(t Table, s types.Slot, absent types.Bitmap) Leaders 
 		}
 	}
 	for i := range absent.All() {
-		one := Suspension{Operator: t.Operator(i), Failed: s.Rank(), SinceMs: l.ClockMs}
+		one := Suspension{Operator: t.Operator(i), Failed: parent.Slot.Rank(), SinceMs: l.ClockMs}
 		known := slices.ContainsFunc(l.Suspended, func(old Suspension) bool { return old.Operator == one.Operator })
 		if w := weight(&one); w > 0 && w <= spare && !known {
 			l.Suspended, spare = append(slices.Clip(l.Suspended), one), spare-w

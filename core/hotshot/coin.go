@@ -142,6 +142,10 @@ func (m *Machine) sendCoinShare(s types.Coin, sig types.Signature) error {
 	if !m.isCurrent(s.Epoch, s.Era) {
 		return nil
 	}
+	if m.usesHubs() {
+		m.publishStatement(s, sig)
+		return nil
+	}
 	m.lanes.ownShare = &types.CoinShareMsg{Signed: types.Signed[types.Coin]{Body: s, Signer: m.self, Sig: sig}}
 	m.out.add(Broadcast{m.lanes.ownShare})
 	m.addCoinShare(m.lanes.ownShare.Signed)
@@ -213,7 +217,7 @@ func (m *Machine) exitFallback(k *types.CoinCert, best *types.QC) error {
 	if best != nil && best.Slot.Lane == lane {
 		m.rules.raiseHighQC(&m.rec, best)
 	}
-	m.out.add(Broadcast{&types.CoinMsg{Coin: *k, Best: m.highQCOf(k.Era)}})
+	m.broadcast(&types.CoinMsg{Coin: *k, Best: m.highQCOf(k.Era)})
 	if best != nil {
 		if err := m.onQC("", best); err != nil || !m.epochOpen {
 			return err

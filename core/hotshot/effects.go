@@ -86,6 +86,7 @@ const (
 	TimerPart   // an inner node of the tree sends the timeouts that it has collected (Rule R4)
 	TimerRetry  // a node whose timeout has not ended the view sends it to all inner nodes (Rule R4)
 	TimerServe  // a hub sends a proposal to the next portion of its leaves (Rule R2)
+	TimerGossip // a node publishes the aggregates that are due, and repeats the messages that may have been lost
 )
 
 // Timer is a timer's kind and the slot for which it was set. The machine ignores it if that slot has ended.
@@ -284,6 +285,7 @@ const (
 	LeftOut        Cause = "left_out"        // (c) leaders keep omitting a certified transaction
 	Joined         Cause = "joined"          // (d) more than one third of the stake timed out the era
 	Followed       Cause = "followed"        // (e) a quorum forwarded the era timeout of an operator that was alone
+	HubsFailed     Cause = "hubs_failed"     // more than half of the stake has complained about the hubs
 )
 
 func (Store) effect()               {}

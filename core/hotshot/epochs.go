@@ -50,7 +50,7 @@ func (m *Machine) resetEpoch() {
 	m.epochChange.answeredMs = map[types.OperatorIndex]uint64{}
 	m.timeouts, m.eraTimeouts, m.ownTimeout, m.timeoutsChanged = nil, nil, nil, false
 	m.progress.reset(m.cfg.TauMs)
-	m.following, m.hubs = following{}, hubState{}
+	m.following, m.hubs, m.gossip, m.overdue = following{}, hubState{}, gossipState{}, overdueState{}
 	m.lanes, m.eraAnsweredMs, m.complaints = newLanes(), map[types.OperatorIndex]uint64{}, complaints{}
 	m.alive = map[types.OperatorIndex]signOfLife{}
 	m.candidates, m.pending, m.leaders = nil, pendingProposal{}, [8]viewLeader{}

@@ -57,6 +57,7 @@ func (e *eraProgress) reset(tauMs uint64) {
 func (m *Machine) noteDecided(blocks []Decided) {
 	p := &m.progress
 	p.failedViews, p.idleTicks, p.hasDecided = 0, 0, true
+	m.noteProgress(blocks[len(blocks)-1].Block.Slot)
 	for i := range blocks {
 		if FullPart*blocks[i].Block.Header.PayloadSize >= m.cfg.Params.MaxPayload {
 			for tx := range p.waiting {
@@ -208,6 +209,11 @@ func (m *Machine) resetEra() {
 	m.out.persist = true
 	m.lanes, m.eraAnsweredMs, m.complaints = newLanes(), map[types.OperatorIndex]uint64{}, complaints{}
 	m.evidence.sweepEras(m.rec.Era)
+	if m.usesHubs() {
+		_, member := m.membership()
+		m.joinHubs(member)
+		m.forgiveOverdue()
+	}
 	m.restartView()
 }
 
@@ -229,6 +235,10 @@ func senderOf(msg types.Message) (types.OperatorIndex, bool) {
 // sendCoinToLaggingPeer sends a lagging operator the coin that ended its era, or the fallback era after it. It does so
 // at most once per view timeout.
 func (m *Machine) sendCoinToLaggingPeer(from Peer, msg types.Message, era types.Era) {
+	if m.usesHubs() {
+		m.answerLaggingNeighbor(from, era)
+		return
+	}
 	to, known := senderOf(msg)
 	k := m.coinOf(era | 1)
 	if k == nil && m.namesLanes() && m.rec.Era > era|1 {

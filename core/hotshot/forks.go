@@ -158,6 +158,7 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	// Collect the epoch's empty closing blocks before prune drops all other blocks at this height.
 	closing := chainTo(last, b)
 	f.prune(last)
+	m.settleOverdue(path)
 	for i := range path {
 		if !path[i].Block.Header.BeaconInput.IsZero() {
 			m.evaluateBeacons(&last.agenda)

@@ -14,12 +14,10 @@ import (
 //
 // Safety does not depend on the hubs. They only forward messages and add up signatures, every receiver verifies those,
 // and every certificate needs a quorum of the whole stake. Each message goes through all hubs of a group, so a hub that
-// withholds messages is no worse than an offline one.
-//
-// Such an epoch has no fallback era, because every lane would send to all operators. Rule R7 does not apply, and the
-// chain progresses as long as groups with a quorum of the stake each have a working hub.
+// withholds messages is no worse than an offline one. If too many hubs fail, a fallback era over gossip draws new
+// ones (gossip.go).
 
-// hubState is this node's part in an epoch with hubs. It is the zero value in other epochs.
+// hubState is this node's part in the current era of an epoch with hubs. It is the zero value in other epochs.
 type hubState struct {
 	all    *committee.Hubs
 	isHub  bool                  // A hub also serves its leaves while it cannot sign.
@@ -28,6 +26,7 @@ type hubState struct {
 	// forgers have sent a vote or an aggregate with an invalid signature in this epoch. Their votes are ignored, so
 	// each of them can make this node search for invalid signatures only once.
 	forgers  types.Bitmap
+	heard    types.Bitmap                              // the hubs that have sent this node a vote or an aggregate
 	timeouts map[types.OperatorIndex]*types.TimeoutMsg // the highest timeout of each member of those groups
 	answerMs map[types.OperatorIndex]uint64            // when each lagging operator was last sent a certificate
 	view     hubView
@@ -55,10 +54,13 @@ const (
 	portionsPerTau   = 48
 )
 
-// joinHubs sets this node's role in the epoch that it has just opened.
+// joinHubs sets this node's role in the era that it has just entered.
 func (m *Machine) joinHubs(member bool) {
-	all := committee.HubsOf(m.committee)
-	if m.hubs = (hubState{all: all, isHub: member && all.Has(m.self)}); m.hubs.isHub {
+	all := m.rules.hubsInEra(committee.HubsOf(m.committee), m.rec.Era)
+	if m.hubs = (hubState{all: all, isHub: member && all.Has(m.self), forgers: m.hubs.forgers}); all != nil {
+		m.joinGossip(member)
+	}
+	if m.hubs.isHub {
 		m.hubs.groups, m.hubs.leaves = all.Serves(m.self), all.Leaves(m.self)
 		seat := slices.Index(all.Of(m.hubs.groups[0]), m.self)
 		at := firstQuarter[seat] * len(m.hubs.leaves) / committee.HubsPerGroup
@@ -96,7 +98,7 @@ func (h *hubState) groupServing(i types.OperatorIndex) (int, bool) {
 // startHubView resets a hub's state for a new view. The leaves usually learn of the view from its proposal. Sending
 // them the certificate first would delay that proposal, so the hub only does so if the proposal is late.
 func (m *Machine) startHubView() {
-	if !m.hubs.isHub {
+	if !m.hubs.isHub || !m.rec.Era.Steady() {
 		return
 	}
 	m.serveLeaves(len(m.hubs.leaves)) // A leaf needs the last view's block and share, even if it is too late to vote.

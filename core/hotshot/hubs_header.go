@@ -10,10 +10,6 @@ import (
 
 // This file sets and checks the header fields about hubs (docs/internals/hubs.md).
 
-// keptTableViews is the number of failed views after which an epoch root with hubs may keep the stake table. Such an
-// epoch has no fallback era in which Rule R13 could apply, and an Ethereum outage must not stop the chain.
-const keptTableViews = 8
-
 // WithHubs returns the schedule at block 0 of a network that starts with hubs. from is the committee size at which hubs
 // start, and dialable is Terms.Dialable of the genesis table.
 func (a Agenda) WithHubs(from uint16, dialable types.OperatorSet) Agenda {
@@ -26,23 +22,6 @@ func (a Agenda) WithHubs(from uint16, dialable types.OperatorSet) Agenda {
 // schedule, because a node that starts from a checkpoint cannot reach a third of the stake to confirm it.
 func ScheduleHash(encoded []byte) types.Hash {
 	return types.Keccak([]byte("espresso/schedule"), encoded)
-}
-
-// mayKeepTable reports whether an epoch root in slot s may keep the stake table without reading Ethereum, given the
-// slot of its parent's certificate.
-func (m *Machine) mayKeepTable(s, justify types.Slot) bool {
-	return m.usesHubs() && s.View > justify.View+keptTableViews
-}
-
-// mayKeepL1 reports whether a block in slot s may name its parent's L1 block, however old that is. That is so if an
-// epoch with hubs has committed nothing for keptTableViews views. The operators' views of Ethereum may then be too
-// far apart for any L1 block to get a quorum, and no fallback era can end that.
-func (m *Machine) mayKeepL1(s types.Slot) bool {
-	var committed types.View
-	if tip := m.forks.tip.block.Slot; tip.Epoch == s.Epoch {
-		committed = tip.View
-	}
-	return m.usesHubs() && s.View > committed+keptTableViews
 }
 
 // hubsFromAt returns the committee size at which hubs start in the epoch that the root b fixes, or zero.
@@ -64,20 +43,46 @@ func (m *Machine) scheduleNamedBy(b *types.Block, parent *blockNode, com verify.
 		return types.Hash{}
 	}
 	a := parent.agenda.afterBlock(&m.cfg.Params, b)
-	a.setLeaders(m.rules.leaders(parent.leaders(), com, &parent.block.Words, b.Slot))
+	a.setLeaders(m.leadersAfter(parent, com, b.Slot))
 	return ScheduleHash(EncodeAgenda(a))
+}
+
+// mayListAbsent reports whether b is the second block of a steady era with hubs. Its proposer is the first that has
+// seen the votes of that era's hubs. If any block could list absent hubs, faulty leaders would keep suspending the
+// honest ones.
+func (m *Machine) mayListAbsent(b *types.Block, parent *blockNode) bool {
+	p, first := parent.block.Slot, parent.block.Words.Justify
+	return b.WithHubs() && b.Slot.Lane == 0 && !b.Closing() && !m.isRoot(b) && parent.block.Height > 0 &&
+		p.Epoch == b.Slot.Epoch && p.Era == b.Slot.Era && (first.IsHandOver() || first.Era != p.Era)
+}
+
+// absentHubs returns the hubs that have neither signed a certificate in this node's block nor sent it anything.
+func (m *Machine) absentHubs(b *types.Block) types.OperatorSet {
+	present := b.Cert.Signers.Clone().Or(m.hubs.heard).With(m.self)
+	if b.TC != nil {
+		present = present.Or(signersIn(&types.TimeoutPartMsg{Part: *b.TC}))
+	}
+	var absent types.Bitmap
+	for _, i := range m.hubs.all.All() {
+		if !present.Has(i) {
+			absent = absent.With(i)
+		}
+	}
+	return types.SetOf(absent)
 }
 
 // fillHubFields completes this node's own block. All other fields must already be set.
 func (m *Machine) fillHubFields(b *types.Block, parent *blockNode) {
 	if m.usesHubs() {
 		b.Header.Flags |= types.FlagHubs
-		b.DA, b.Header.DACert = nil, types.Hash{} // The hubs replace the DA committee.
 	}
 	note := types.HubNote{Schedule: m.scheduleNamedBy(b, parent, m.committee)}
 	if m.isRoot(b) {
 		read := m.roots.tables[tableQuery{b.Slot.Epoch + 2, b.Header.L1}]
 		note.Dialable = candidatesFor(b, hubsFromAt(b, parent), read)
+	}
+	if m.mayListAbsent(b, parent) && b.DA == nil {
+		note.Absent = m.absentHubs(b)
 	}
 	if note != (types.HubNote{}) {
 		b.SetHubNote(note)
@@ -90,8 +95,9 @@ func (m *Machine) checkHubFields(b *types.Block, parent *blockNode, com verify.C
 	note, namesTable := b.HubNote(), !b.Header.NextTable.IsZero()
 	selected := namesTable && hubsFromAt(b, parent) != 0
 	switch {
-	case b.WithHubs() != (committee.HubsOf(com) != nil), b.WithHubs() && b.DA != nil && !b.HasHubNote():
-	case note.Schedule != m.scheduleNamedBy(b, parent, com), note.Dialable != "" && !selected, note.Absent != "":
+	case b.WithHubs() != (committee.HubsOf(com) != nil):
+	case note.Schedule != m.scheduleNamedBy(b, parent, com), note.Dialable != "" && !selected:
+	case note.Absent != "" && (!m.mayListAbsent(b, parent) || int(note.Absent.Bitmap().Max()) > com.N()):
 	case selected && b.Slot.Lane != 0: // Voters in a lane may accept a table without having read its sockets.
 	default:
 		return ""

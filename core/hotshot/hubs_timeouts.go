@@ -46,8 +46,10 @@ type weighedTimeouts struct {
 // because a new member may not know that the epoch has started.
 func (m *Machine) sendTimeoutToHubs(again bool) {
 	t, silent := m.ownTimeout, []types.OperatorIndex(nil)
-	if again {
+	if again || t.Cert.Slot.Era < m.rec.Era { // The certificate of a lane is only valid with its coin.
 		t = m.timeoutMessage()
+	}
+	if again {
 		silent = slices.DeleteFunc(slices.Clone(m.hubs.leaves), func(i types.OperatorIndex) bool {
 			return m.hubs.timeouts[i] != nil
 		})
@@ -168,6 +170,9 @@ func (m *Machine) repeatGroupTimeouts() error {
 // onGroupTimeouts handles a verified aggregate from another hub. Its signers must belong to one group, so that the
 // retained aggregates never overlap.
 func (m *Machine) onGroupTimeouts(from Peer, part *types.TC) error {
+	if err := m.onCoin(from, part.Coin, nil); err != nil || !m.epochOpen {
+		return err
+	}
 	if err := m.onQC(from, &part.Highest); err != nil || !m.isCurrent(part.Epoch, part.Era) || !m.hubs.isHub {
 		return err
 	}

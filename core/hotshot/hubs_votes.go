@@ -189,6 +189,7 @@ func (m *Machine) onGroupVotes(from Peer, msg *types.GroupVotesMsg) {
 		m.reject(from, verify.OtherSubtree)
 		return
 	}
+	m.hubs.heard = m.hubs.heard.With(msg.From)
 	t := m.tallyOf(msg.Body, msg.From)
 	if t == nil {
 		return

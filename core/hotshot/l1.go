@@ -79,7 +79,7 @@ func (l *l1Chain) choose(parent types.L1Ref, nowMs, delayMs uint64) types.L1Ref 
 // block of such an era is proposed only once, so an L1 block that some voters cannot see would stall the era for as
 // long as Ethereum is unreachable.
 func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
-	if !s.Era.Steady() || m.mayKeepL1(s) {
+	if !s.Era.Steady() {
 		return parent.Header.L1
 	}
 	return m.l1.choose(parent.Header.L1, m.nowMs, m.cfg.L1DelayMs)
@@ -92,7 +92,7 @@ func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 // their connection to Ethereum, and that must not stop the chain (docs/internals/protocol.md, section 5).
 func (m *Machine) namesStaleL1(b *types.Block) bool {
 	named, waited := b.Header.L1.Number, min(2*m.cfg.L1DelayMs, m.nowMs)
-	return b.Slot.Era.Steady() && !m.mayKeepL1(b.Slot) && m.l1.failed <= named &&
+	return b.Slot.Era.Steady() && m.l1.failed <= named &&
 		m.l1.seenBy(named+m.cfg.Params.RootLag+1, m.nowMs-waited)
 }
 

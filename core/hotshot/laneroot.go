@@ -24,7 +24,7 @@ const (
 // ownRootTable returns the stake table commitment for this node's proposal of an epoch root, the block that fixes a
 // future stake table. It returns false if the proposal must wait for the table to be read.
 func (m *Machine) ownRootTable(s types.Slot, l1 types.L1Ref) (types.Hash, bool) {
-	if m.alwaysKeepsTable(s) || m.mayKeepTable(s, m.pending.cert.Slot) {
+	if m.alwaysKeepsTable(s) {
 		return types.Hash{}, true
 	}
 	table, known := m.tableCommitment(tableQuery{s.Epoch + 2, l1})

@@ -88,9 +88,9 @@ func countsAtOnce(s types.Slot) bool { return s.View == 1 }
 func recordsLaneQC(s types.Slot) bool { return s.View == 2 }
 
 // resendLaneVote repeats this node's vote when a block of a fallback era is received again, because the vote may have
-// been lost (Rule R10).
+// been lost (Rule R10). With hubs, publishSums does that instead.
 func (m *Machine) resendLaneVote(s types.Slot, hash types.Hash) {
-	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash {
+	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash && !m.usesHubs() {
 		m.sign(v)
 	}
 }
@@ -99,6 +99,9 @@ func (m *Machine) resendLaneVote(s types.Slot, hash types.Hash) {
 // block extends the high QC, and the second extends the first.
 func (m *Machine) proposeLane() {
 	lane := types.LaneOf(m.self)
+	if !m.hasLane(lane) {
+		return
+	}
 	b := pendingProposal{slot: types.Slot{Epoch: m.rec.Epoch, Era: m.rec.Era, View: 1, Lane: lane}, cert: m.rec.HighQC,
 		tc: m.rec.HighTC, urgent: true}
 	if m.rec.Lanes[0] != nil {
@@ -121,7 +124,7 @@ func (m *Machine) onLaneQC(q *types.QC) {
 	m.lanes.best[lane] = q
 	if q.Slot.View == 2 && m.canSign && lane == types.LaneOf(m.self) && m.lanes.ownDone == nil {
 		m.lanes.ownDone = &types.LaneDoneMsg{Cert: *q}
-		m.out.add(Broadcast{m.lanes.ownDone})
+		m.broadcast(m.lanes.ownDone)
 		m.onLaneDone(q)
 	}
 }
@@ -132,30 +135,35 @@ func (m *Machine) onLaneQC(q *types.QC) {
 func (m *Machine) onLaneDone(q *types.QC) {
 	m.onLaneQC(q)
 	m.lanes.done = m.lanes.done.With(types.OperatorIndex(q.Slot.Lane - 1))
-	w, err := m.committee.Weight(m.lanes.done)
-	if err != nil || w < m.committee.Quorum() || !m.canSign || m.lanes.shareAsked {
-		return
+	if m.lanesAreDone() {
+		m.revealCoin()
 	}
-	m.lanes.shareAsked = true
-	m.sign(coinStatement(m.committee, m.rec.Epoch, m.rec.Era))
+}
+
+// revealCoin signs this node's share of the coin, once.
+func (m *Machine) revealCoin() {
+	if m.canSign && !m.lanes.shareAsked {
+		m.lanes.shareAsked = true
+		m.sign(coinStatement(m.committee, m.rec.Epoch, m.rec.Era))
+	}
 }
 
 // resendFallback resends all of this node's messages of the fallback era. It runs after every view timeout until the
 // coin is known (Rule R10).
 func (m *Machine) resendFallback() {
 	if t := m.rec.HighTC; t != nil {
-		m.out.add(Broadcast{&types.TCMsg{TC: *t}})
+		m.broadcast(&types.TCMsg{TC: *t})
 	}
 	for _, p := range m.lanes.ownBlocks {
 		if p != nil {
-			m.out.add(Broadcast{p})
+			m.broadcast(p)
 		}
 	}
 	if m.lanes.ownDone != nil {
-		m.out.add(Broadcast{m.lanes.ownDone})
+		m.broadcast(m.lanes.ownDone)
 	}
 	if m.lanes.ownShare != nil {
-		m.out.add(Broadcast{m.lanes.ownShare})
+		m.broadcast(m.lanes.ownShare)
 	}
 }
 
@@ -164,7 +172,7 @@ func (m *Machine) sendLaneBlock(s types.Proposal, sig types.Signature) {
 	for i, b := range m.rec.Lanes {
 		if isProposalOf(b, s) {
 			m.lanes.ownBlocks[i] = &types.ProposalMsg{Block: b, Sig: sig, HandOver: m.openingHandOver()}
-			m.out.add(Broadcast{m.lanes.ownBlocks[i]})
+			m.broadcast(m.lanes.ownBlocks[i])
 		}
 	}
 }
@@ -184,6 +192,8 @@ func (m *Machine) onFallbackMessage(from Peer, msg types.Message, era types.Era)
 		m.evidence.addQC(m, &msg.Cert)
 		m.onLaneDone(&msg.Cert)
 	case *types.CoinShareMsg:
-		m.addCoinShare(msg.Signed)
+		if !m.usesHubs() {
+			m.addCoinShare(msg.Signed)
+		}
 	}
 }

@@ -28,6 +28,11 @@ func (n *blockNode) leaders() committee.Leaders {
 	return committee.Leaders{}
 }
 
+// leadersAfter returns the state of leader suspensions after a child of parent in slot s.
+func (m *Machine) leadersAfter(parent *blockNode, com verify.Committee, s types.Slot) committee.Leaders {
+	return m.rules.leaders(parent.leaders(), com, &parent.block.Words, s).WithAbsent(com, parent.block, s)
+}
+
 // setLeaders stores the state of leader suspensions in the schedule.
 func (a *Agenda) setLeaders(l committee.Leaders) {
 	if a.Leaders = nil; l.ClockMs > 0 || l.Suspended != nil {
@@ -102,7 +107,7 @@ func (m *Machine) nextLeader(s types.Slot) types.OperatorIndex {
 		return m.leaderOn(n, viewAfter(s))
 	}
 	n := m.certifiedBelow(s.View)
-	l := n.leaders().Next(m.committee, &n.block.Words, s)
+	l := m.leadersAfter(n, m.committee, s)
 	return l.Of(m.committee, viewAfter(s))
 }
 
@@ -121,7 +126,7 @@ func (m *Machine) comingLeaders() (leaders []types.OperatorIndex, patient bool) 
 		return nil, false
 	}
 	leaders, patient = append(leaders, m.leaderOn(n, s)), followsView(s, m.rec.HighQC.Slot) && !m.forks.isUrgent(n)
-	l := n.leaders().Next(m.committee, &n.block.Words, s)
+	l := m.leadersAfter(n, m.committee, s)
 	for range min(comingViews, left-1) {
 		s.View++
 		leaders = append(leaders, l.Of(m.committee, s))

@@ -66,6 +66,9 @@ type Machine struct {
 	relays relayState
 	hubs   hubState
 
+	gossip  gossipState
+	overdue overdueState
+
 	pending     pendingProposal
 	evidence    evidenceWindow
 	l1          l1Chain
@@ -159,6 +162,10 @@ func (m *Machine) handle(in Input) error {
 		return m.start()
 	case Received:
 		return m.onMessage(in.From, e)
+	case Gossiped:
+		return m.onGossiped(in.From, e)
+	case OverdueStored:
+		m.onOverdueStored(e)
 	case Voted:
 		m.onVoted(in.From, e.Claim.Value())
 	case Certified:
@@ -257,10 +264,14 @@ func (m *Machine) applyRules() error {
 	}
 	m.tryRecovery()
 	m.serveGroups()
+	m.passOnLanes()
 	if !m.canSign {
 		return nil
 	}
 	if err := m.checkEraTimeouts(); err != nil {
+		return err
+	}
+	if err := m.checkHubs(); err != nil {
 		return err
 	}
 	m.propose()
@@ -290,6 +301,10 @@ func (m *Machine) start() error {
 		return m.decideLastBlock("")
 	}
 	m.following.restarted = m.rec.Era > 0 // The record does not show why the earlier eras ended.
+	m.gossip.era.sinceMs, m.gossip.era.progressMs = m.nowMs, m.nowMs
+	if m.forks.tip.block.Height > 0 {
+		m.overdue.firstRound = m.currentRound() + 1
+	}
 	m.restartView()
 	m.dealCoin()
 	return m.resumeRecord()
@@ -330,6 +345,11 @@ func (m *Machine) resumeSigning() error {
 		m.sign(types.Proposal{Slot: b.Slot, Block: hash})
 		m.resendLaneVote(b.Slot, hash) // this node also votes for its own fallback blocks
 	}
+	if m.usesHubs() {
+		for _, v := range m.rec.LaneVotes {
+			m.sign(v)
+		}
+	}
 	if v := m.rec.Vote; v != nil && m.isCurrent(v.Slot.Epoch, v.Slot.Era) && v.Slot.View+1 >= m.view {
 		m.sign(*v)
 	}
@@ -363,6 +383,10 @@ func (m *Machine) onSigned(e Signed) error {
 		return m.sendCoinShare(s, e.Sig)
 	case types.Toss:
 		return m.sendCoinShare(types.Coin(s), e.Sig)
+	case types.Complaint:
+		if m.isCurrent(s.Epoch, s.Era) {
+			m.publishStatement(s, e.Sig)
+		}
 	case types.Vote:
 		if !m.isCurrent(s.Slot.Epoch, s.Slot.Era) {
 			return nil
@@ -388,68 +412,4 @@ func (m *Machine) isCurrent(e types.Epoch, s types.Era) bool {
 
 func (m *Machine) reject(from Peer, r verify.Reason) {
 	m.out.add(Reject{from, r})
-}
-
-// outbox orders the effects of one step: first the blocks to store, then one Persist, then the signatures that it
-// protects, and then everything else. Only ServeLeaves goes ahead of the Persist.
-type outbox struct {
-	stores, signs, rest []Effect
-	persist             bool // the record must be written even if nothing is signed
-}
-
-func (o *outbox) add(e Effect) { o.rest = append(o.rest, e) }
-
-// dropSigns cancels signature requests of this step that the safety record no longer covers. The record holds only one
-// timeout and one vote outside fallback eras, so a newer one replaces the older.
-func (o *outbox) dropSigns(old func(types.Statement) bool) {
-	o.signs = slices.DeleteFunc(o.signs, func(e Effect) bool {
-		s, ok := e.(Sign)
-		return ok && old(s.Statement)
-	})
-}
-
-func isTimeout(s types.Statement) bool {
-	_, ok := s.(types.Timeout)
-	return ok
-}
-
-func isSteadyVote(s types.Statement) bool {
-	v, ok := s.(types.Vote)
-	return ok && v.Slot.Lane == 0
-}
-
-func (o *outbox) flush(r *Record, rules *ruleset, lost bool) []Effect {
-	all := make([]Effect, 0, len(o.stores)+1+len(o.signs)+len(o.rest))
-	all = append(all, o.stores...)
-	if (len(o.signs) > 0 || o.persist) && !lost {
-		all = append(all, o.takeServeLeaves()...)
-		snapshot := rules.persisted(*r)
-		all = append(append(all, Persist{&snapshot}), o.signs...)
-	}
-	all = append(all, o.rest...)
-	*o = outbox{stores: o.stores[:0], signs: o.signs[:0], rest: o.rest[:0]}
-	return all
-}
-
-// takeServeLeaves removes and returns the ServeLeaves effects. They need not wait for the step's Persist, because they
-// only forward a proposal that was signed before this step.
-func (o *outbox) takeServeLeaves() (taken []Effect) {
-	o.rest = slices.DeleteFunc(o.rest, func(e Effect) bool {
-		_, ok := e.(ServeLeaves)
-		if ok {
-			taken = append(taken, e)
-		}
-		return ok
-	})
-	return taken
-}
-
-// accusations returns the Accuse effects of the current step.
-func (o *outbox) accusations() (found []Effect) {
-	for _, e := range o.rest {
-		if _, ok := e.(Accuse); ok {
-			found = append(found, e)
-		}
-	}
-	return found
 }

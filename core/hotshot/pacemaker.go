@@ -112,6 +112,8 @@ func (m *Machine) onTimer(t Timer) error {
 	switch {
 	case t.Kind == TimerFetch:
 		m.refetchBlocks()
+	case t.Kind == TimerGossip:
+		return m.onGossipTimer()
 	case t.Kind == TimerCert:
 		m.onCertTimer(t.Slot)
 	case t.Kind == TimerGather && m.usesHubs():
@@ -154,6 +156,7 @@ func (m *Machine) onViewTimer() error {
 	if !m.rec.Era.Steady() {
 		m.resendFallback()
 		m.onLaneReadTimeout()
+		m.onLaneTimer()
 		return nil
 	}
 	if err := m.repeatGroupTimeouts(); err != nil {
@@ -192,6 +195,9 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 	}
 	m.ownTimeout = &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: t, Signer: m.self, Sig: sig},
 		Cert: last.Cert}
+	if m.usesHubs() && t.View == types.ViewEra {
+		return m.publishEraTimeout(m.ownTimeout)
+	}
 	if m.usesHubs() {
 		m.sendTimeoutToHubs(false)
 		return nil
@@ -210,11 +216,12 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 
 // resendTimeout sends this node's timeout to all operators, or to its hubs (Rule R4).
 func (m *Machine) resendTimeout() {
-	if m.usesHubs() {
+	switch {
+	case !m.usesHubs():
+		m.out.add(Broadcast{m.timeoutMessage()})
+	case !m.rec.EraTimedOut: // publishSums repeats an era timeout.
 		m.sendTimeoutToHubs(true)
-		return
 	}
-	m.out.add(Broadcast{m.timeoutMessage()})
 }
 
 // timeoutMessage returns this node's timeout for sending. To let lagging peers catch up, it attaches the last TC and,
@@ -230,7 +237,7 @@ func (m *Machine) timeoutMessage() *types.TimeoutMsg {
 		if again.Coin == nil {
 			again.Coin = k
 		} else if again.Coin.Era != k.Era {
-			m.out.add(Broadcast{&types.CoinMsg{Coin: *k, Best: m.highQCOf(k.Era)}})
+			m.broadcast(&types.CoinMsg{Coin: *k, Best: m.highQCOf(k.Era)})
 		}
 	}
 	return &again
@@ -350,8 +357,16 @@ func (m *Machine) certifyTimeouts(all *timeoutSum, v types.View) error {
 		return nil
 	}
 	tc, err := m.aggregateTimeouts(all, v)
-	if err != nil || tc == nil || m.weightOf(tc) < m.committee.Quorum() {
+	if tc == nil {
 		return err
+	}
+	return m.applyTimeouts(tc)
+}
+
+// applyTimeouts completes and applies an aggregate of timeouts if it has a quorum.
+func (m *Machine) applyTimeouts(tc *types.TC) error {
+	if m.weightOf(tc) < m.committee.Quorum() {
+		return nil
 	}
 	elected, _ := m.electionOf(tc.Era)
 	tc.Lanes = elected.lanes

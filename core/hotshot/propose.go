@@ -61,6 +61,14 @@ func (m *Machine) startProposal(b pendingProposal) {
 		m.proposeEmpty()
 		return
 	}
+	if p, overdue := m.overduePayload(); overdue && m.isBuilding() {
+		m.signProposal(p)
+		return
+	}
+	if m.usesHubs() && b.slot.Lane != 0 {
+		m.proposeEmpty()
+		return
+	}
 	if m.beforeRoot(b.parent) && !m.alwaysKeepsTable(b.slot) {
 		m.tableCommitment(tableQuery{m.rec.Epoch + 2, b.l1})
 	}
@@ -116,6 +124,9 @@ func (m *Machine) onPayload(p Payload) {
 		!m.pending.urgent {
 		return
 	}
+	if m.usesHubs() {
+		p.DA = nil // The hubs replace the DA committee.
+	}
 	m.signProposal(p)
 }
 
@@ -169,7 +180,7 @@ func (m *Machine) signProposal(p Payload) {
 		m.rec.Proposed = b
 	}
 	m.sign(types.Proposal{Slot: b.Slot, Block: hash})
-	n := m.forks.attach(b, hash, parent, m.rules.leaders(parent.leaders(), m.committee, &parent.block.Words, b.Slot))
+	n := m.forks.attach(b, hash, parent, m.leadersAfter(parent, m.committee, b.Slot))
 	n.isAvailable, n.isProposed = true, true
 	m.out.stores = append(m.out.stores, Store{b, hash})
 	m.noteProposal(b.Slot)
@@ -202,7 +213,7 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 		m.reject(from, verify.NotJustified)
 		return nil
 	}
-	if parent := m.forks.nodes[b.Parent]; parent != nil && m.leaderOn(parent, b.Slot) != b.Header.Proposer {
+	if !m.mayPropose(b) {
 		m.reject(from, verify.WrongLeader)
 		return nil
 	}
@@ -232,9 +243,19 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 	}
 	m.forwardProposal(p, hash)
 	m.holdForLeaves(p, hash)
+	m.holdLaneProposal(p, hash)
 	m.addCandidate(from, hash)
 	m.resendLaneVote(b.Slot, hash)
 	return nil
+}
+
+// mayPropose returns false if the proposer of a block of the current era is known not to lead its slot.
+func (m *Machine) mayPropose(b *types.Block) bool {
+	if b.Slot.Lane != 0 {
+		return m.hasLane(b.Slot.Lane) // Package verify has checked that the lane is the proposer's.
+	}
+	parent := m.forks.nodes[b.Parent]
+	return parent == nil || m.leaderOn(parent, b.Slot) == b.Header.Proposer
 }
 
 // enterEraOf advances to the era of a block, using the block's proof that the previous era has ended: a common coin or
@@ -275,7 +296,8 @@ func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 	if n.block.Header.PayloadSize == 0 {
 		n.isAvailable = true // an empty block has no payload shares to wait for
 	}
-	if !n.isAvailable && (m.canSign && m.mayVote(n.block.Slot) || m.hubs.isHub) {
+	passesOn := m.hubs.isHub || n.block.Slot.Lane != 0 && m.gossip.groups != nil
+	if !n.isAvailable && (m.canSign && m.mayVote(n.block.Slot) || passesOn) {
 		m.out.add(ObtainShares{n.block, hash, from})
 	}
 }

@@ -233,12 +233,12 @@ func (m *Machine) forwardQC(q *types.QC) {
 // relayTC relays a timeout certificate that has just ended a view or an era (Rules R1 and R8). With the tree, only the
 // inner nodes do so, to each other and to their children.
 func (m *Machine) relayTC(tc *types.TC) {
-	if m.usesHubs() {
+	if m.usesHubs() && tc.View != types.ViewEra {
 		return // The hub that builds it sends it to the others, and announceView sends it to the leaves.
 	}
 	msg := &types.TCMsg{TC: *tc}
 	if !m.usesRelays() {
-		m.out.add(Broadcast{msg})
+		m.broadcast(msg)
 		return
 	}
 	var leader []types.OperatorIndex

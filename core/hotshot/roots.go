@@ -121,7 +121,7 @@ func (m *Machine) isRoot(b *types.Block) bool {
 // era, the voter reads the table itself, at a recent L1 block. It holds its vote until it has done so.
 func (m *Machine) rootTableMatches(n *blockNode) bool {
 	h, steady := &n.block.Header, n.block.Slot.Era.Steady()
-	if !m.isRoot(n.block) || h.NextTable.IsZero() && m.mayKeepTable(n.block.Slot, n.block.Words.Justify) {
+	if !m.isRoot(n.block) {
 		return true
 	}
 	if !steady && !m.rules.laneRootNeedsL1 {

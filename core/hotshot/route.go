@@ -7,8 +7,8 @@ import (
 )
 
 // voteRoute is a way of delivering the votes of a slot to the operators that build its certificate (Rule R3). There
-// are four: directRoute, broadcastRoute, treeRoute and hubRoute. The route affects only latency and cost. It cannot
-// affect safety, because every route ends in the same tally and the same signature check (votes.go).
+// are five: directRoute, broadcastRoute, treeRoute, hubRoute and gossipRoute. The route affects only latency and cost.
+// It cannot affect safety, because every certificate is verified and needs a quorum.
 type voteRoute interface {
 	// send delivers this node's own vote.
 	send(m *Machine, v *types.VoteMsg)
@@ -25,11 +25,13 @@ type voteRoute interface {
 	votesLost(m *Machine, s types.Slot)
 }
 
-// routeOf returns the route for the votes of a slot. In a fallback era, votes always go straight to the proposer.
+// routeOf returns the route for the votes of a slot. In a fallback era without hubs, they go to the proposer.
 func (m *Machine) routeOf(s types.Slot) voteRoute {
 	switch {
 	case m.usesHubs() && s.Lane == 0:
 		return hubRoute{}
+	case m.usesHubs():
+		return gossipRoute{}
 	case m.usesTree(s):
 		return treeRoute{}
 	case m.broadcastsVotes(s):

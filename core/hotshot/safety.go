@@ -64,6 +64,14 @@ type ruleset struct {
 	leaders    func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders
 	reinstate  func(l committee.Leaders, operator types.Address, voted types.Rank) bool
 
+	// The following rules keep an epoch with hubs live.
+	endsEra           func(complaints, quorum types.Weight) bool
+	hubsInEra         func(h *committee.Hubs, era types.Era) *committee.Hubs
+	hasLane           func(lanes *committee.Lanes, i types.OperatorIndex) bool
+	hasWaitedForLanes func(lanes *committee.Lanes, ticks int) bool
+	omitsOverdue      func(m *Machine) bool
+	proposesOverdue   func(s types.Slot) bool
+
 	// laneRootNeedsL1 makes the block that fixes a future stake table read it from Ethereum even in a fallback era,
 	// contrary to Rule R13. Tests set it to behave like release 0.2.0.
 	laneRootNeedsL1 bool
@@ -91,6 +99,13 @@ var defaultRules = ruleset{
 	mayRecover:    mayRecover,
 	leaders:       committee.Leaders.Next,
 	reinstate:     committee.Leaders.MayReturn,
+
+	endsEra:           isMajority,
+	hubsInEra:         (*committee.Hubs).InEra,
+	hasLane:           (*committee.Lanes).Has,
+	hasWaitedForLanes: hasWaitedForLanes,
+	omitsOverdue:      omitsOverdue,
+	proposesOverdue:   func(types.Slot) bool { return true },
 }
 
 // justify returns the certificates for a proposal in slot s (Rule R2): the QC of the previous view, or else the high QC

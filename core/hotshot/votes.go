@@ -98,6 +98,9 @@ func (m *Machine) addVote(from Peer, v *types.VoteMsg) {
 	if !m.isTimely(from, s) || m.ignoresVotesOf(v.Signer) {
 		return
 	}
+	if m.hubs.all.Has(v.Signer) {
+		m.hubs.heard = m.hubs.heard.With(v.Signer)
+	}
 	m.evidence.addVote(m, v)
 	m.checkSuspendedVote(v)
 	if makes, _ := m.collectsVotes(v.Body); makes || m.routeOf(s).keeps(m, s, v.Signer) {

@@ -94,7 +94,7 @@ func (r *replica) answerEvaluateBeacon(e hotshot.EvaluateBeacon) {
 
 func (r *replica) onDecide(e hotshot.Decide) {
 	last := e.Blocks[len(e.Blocks)-1]
-	r.disk.pending = append(r.disk.pending, &last)
+	r.disk.pending, r.tipMs = append(r.disk.pending, &last), last.Block.Header.TimestampMs
 	for _, d := range e.Blocks {
 		r.w.addToTrace(uint64(d.Block.Height), uint64(d.Hash[0])<<8|uint64(d.Hash[1]))
 	}
@@ -105,7 +105,7 @@ func (r *replica) onDecide(e hotshot.Decide) {
 
 // sendWaiting reports a censored transaction to the machine once per view timeout, until a payload is finalized.
 func (r *replica) sendWaiting() {
-	if !r.w.cfg.Censoring || r.machine == nil {
+	if !r.w.cfg.Censoring || r.machine == nil || r.w.cfg.HubsFrom != 0 {
 		return
 	}
 	var list []types.Hash

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -32,7 +33,7 @@ func (r *replica) misbehave(m types.Message) {
 }
 
 // signAll implements Config.SignAll. The replica votes for every proposal in any view or fallback era, joins timeouts
-// while reporting the lowest possible high QC, and reveals its coin share immediately.
+// while reporting the lowest possible high QC, and reveals its coin share immediately. With hubs, it also complains.
 func (r *replica) signAll(e *epoch, m types.Message) {
 	if r.signedFalsely == nil {
 		r.signedFalsely = map[types.Statement]bool{}
@@ -40,6 +41,11 @@ func (r *replica) signAll(e *epoch, m types.Message) {
 	switch m := m.(type) {
 	case *types.ProposalMsg:
 		r.voteForAnything(e, m.Block)
+		if s := m.Block.Slot; e.table.Hubs() != nil && s.Era.Steady() {
+			r.gossipUnguarded(e, types.Complaint{Epoch: s.Epoch, Era: s.Era})
+		} else if e.table.Hubs() != nil {
+			r.gossipUnguarded(e, types.Coin{Epoch: s.Epoch, Era: s.Era})
+		}
 	case *types.TimeoutMsg:
 		r.timeoutLow(e, m.Body)
 	case *types.LaneDoneMsg:
@@ -50,6 +56,9 @@ func (r *replica) signAll(e *epoch, m types.Message) {
 func (r *replica) voteForAnything(e *epoch, b *types.Block) {
 	w, s := r.w, b.Slot
 	v := types.Vote{Slot: s, Block: b.Hash(), Justify: b.Words.Justify.Rank()}
+	if s.Lane != 0 && e.table.Hubs() != nil {
+		r.gossipUnguarded(e, v)
+	}
 	if r.alreadySigned(v) {
 		return
 	}
@@ -62,6 +71,16 @@ func (r *replica) voteForAnything(e *epoch, b *types.Block) {
 	}
 	w.send(r, &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: v, Signer: e.indexOf[r.op],
 		Sig: r.signUnguarded(v)}}, to)
+}
+
+// gossipUnguarded publishes a signature in its group's topic, and as that group's aggregate.
+func (r *replica) gossipUnguarded(e *epoch, s types.Statement) {
+	if r.alreadySigned(s) {
+		return
+	}
+	m := &types.SumMsg{Body: s, Part: types.Part{Signers: types.NewBitmap(e.indexOf[r.op]), Sig: r.signUnguarded(s)}}
+	r.w.publish(r, hotshot.Gossip{Topic: hotshot.Topic(e.groupsOf(r.op)[0]), Message: m})
+	r.w.publish(r, hotshot.Gossip{Topic: hotshot.GlobalTopic, Message: m})
 }
 
 func (r *replica) timeoutLow(e *epoch, like types.Timeout) {

@@ -84,7 +84,7 @@ type Config struct {
 	SignAll       bool                                   // Byzantine replicas also sign everything that they receive.
 	ByzantineStep func(*ByzantineReplica, types.Message) // Called for each message that a Byzantine replica receives.
 	// Censoring makes all leaders propose empty blocks. The blocks of the leaderless fallback still include
-	// transactions.
+	// transactions. Hubs also ignore overdue batches.
 	Censoring bool
 	// FalseAnswers makes Byzantine replicas respond to fetch requests with the wrong blocks and end-of-epoch proofs.
 	FalseAnswers bool
@@ -169,7 +169,8 @@ type Result struct {
 	Expired   int   `json:"-"`        // Blocks made after their stake table expired.
 	Observed  int   `json:"observed"` // Number of times that a node started without its safety record.
 	Returned  int   `json:"returned"` // Number of times that a node resumed signing after losing its safety record.
-	// Excused is set if the chain stalled because the working operators, or their hubs, had lost the quorum.
-	Excused bool        `json:"-"`
-	Links   *LinkResult `json:"-"` // Set if Config.Links is.
+	// Excused is set if the chain stalled because the working operators, or their gateways, had lost the quorum.
+	Excused    bool        `json:"-"`
+	Complaints int         `json:"-"` // Number of complaints about hubs that honest replicas signed.
+	Links      *LinkResult `json:"-"` // Set if Config.Links is.
 }

@@ -16,7 +16,7 @@
 //   - Each operator has its own Ethereum provider, which can go offline at any height, lag, and prune state and logs
 //     (see Provider). Starting with protocol 3, the chain must continue even while all providers are offline.
 //   - With hubs, messages only travel along the epoch's topology, and twins can be drawn as hubs. A network can select
-//     hubs, and return to the mesh.
+//     hubs, and return to the mesh. Gossip travels hop by hop, and twins can be gateways.
 //
 // After the global stabilization time (GST), the network is stable and every honest operator must finalize new blocks.
 //
@@ -35,8 +35,9 @@
 //   - Every relayed timeout certificate has a quorum of distinct signers.
 //   - No payload is ordered after its stake table has expired.
 //   - An epoch has hubs exactly if they were selected for its size. An honest replica then only sends to its peers.
-//   - The chain makes progress after GST. With hubs, that assumes that groups with a quorum each have a working hub,
-//     and that a working hub is among the leaders.
+//   - The chain makes progress after GST. With hubs, that assumes that groups with a quorum each have a working
+//     gateway.
+//   - With hubs, only drawn operators propose in lanes, and an era only ends after half of the stake has complained.
 //
 // A run ends at its first violation, and its seed reproduces it. If twins hold more than one third of the stake, a fork
 // is expected. The messages that honest replicas received must then prove offenses by more than one third of the stake,

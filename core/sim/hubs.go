@@ -11,13 +11,6 @@ import (
 // This file restricts the network to the topology of an epoch with hubs, and checks the rules for such epochs
 // (docs/internals/hubs.md).
 
-const (
-	// keptTableViews is the number of failed views after which an epoch root with hubs may keep the stake table.
-	keptTableViews = 8
-	// sampledViews is the number of views whose leaders stand for those of a whole epoch.
-	sampledViews = 256
-)
-
 // dialable returns the members of a stake table that have a socket.
 func (si *Simulation) dialable(table *committee.Committee) types.OperatorSet {
 	sockets, closed := make([]string, table.N()), types.NewBitmap(si.cfg.NoSocket...)
@@ -29,37 +22,58 @@ func (si *Simulation) dialable(table *committee.Committee) types.OperatorSet {
 	return committee.Dialable(sockets)
 }
 
-// isHub reports whether an operator is a hub in this epoch.
-func (e *epoch) isHub(op types.OperatorIndex) bool {
-	return e.isMember[op] && e.table.Hubs().Has(e.indexOf[op])
-}
+// hubs returns the hubs of the latest era that a replica has entered in this epoch, or nil.
+func (e *epoch) hubs() *committee.Hubs { return e.table.Hubs().InEra(e.era) }
 
-// connects reports whether two replicas have a connection in this epoch.
+// connects reports whether two replicas have a connection in this epoch, under any draw of hubs so far.
 func (e *epoch) connects(a, b *replica) bool {
-	return e.table.Hubs() == nil || e.isHub(a.op) && e.isHub(b.op) || e.dials(a, b) || e.dials(b, a)
+	if e.table.Hubs() == nil {
+		return true
+	}
+	for era := types.Era(0); era <= e.era+1; era += 2 {
+		if era/2 == types.Era(len(e.draws)) {
+			e.draws = append(e.draws, e.table.Hubs().InEra(era))
+		}
+		if h := e.draws[era/2]; e.dials(h, a, b) || e.dials(h, b, a) {
+			return true
+		}
+	}
+	return false
 }
 
-// dials reports whether hub is one of the hubs of r's group, or one of those that r uses as an outsider.
-func (e *epoch) dials(r, hub *replica) bool {
-	h := e.table.Hubs()
-	switch {
-	case !e.isHub(hub.op):
+// dials reports whether r connects to hub, as another hub, as one of its leaves, or as an outsider.
+func (e *epoch) dials(h *committee.Hubs, r, hub *replica) bool {
+	switch i := e.indexOf[hub.op]; {
+	case !e.isMember[hub.op] || !h.Has(i):
 		return false
 	case e.isMember[r.op]:
-		return slices.Contains(h.Of(h.GroupOf(e.indexOf[r.op])), e.indexOf[hub.op])
+		return h.Has(e.indexOf[r.op]) || slices.Contains(h.Of(h.GroupOf(e.indexOf[r.op])), i)
+	default:
+		return slices.Contains(h.OfOutsider(r.w.cfg.Operators.members[r.op].Operator), i)
 	}
-	return slices.Contains(h.OfOutsider(r.w.cfg.Operators.members[r.op].Operator), e.indexOf[hub.op])
 }
 
 // mayReach reports whether the topology of a message's epoch connects two replicas. It is a violation if an honest
-// replica sends a message that cannot arrive.
+// replica sends a message that cannot arrive. Neighbors in gossip only send each other what ends an era or an epoch.
 func (si *Simulation) mayReach(from, to *replica, m types.Message) bool {
-	connected := si.epochs[m.Epoch()].connects(from, to)
+	e, kind := si.epochs[m.Epoch()], m.Kind()
+	connected := e.connects(from, to) ||
+		(kind == types.KindCoin || kind == types.KindTC || kind == types.KindHandOver) && e.areNeighbors(from, to)
 	if !connected && !from.twin {
 		si.violate("topology: replica %s sent %T to replica %s, but they are not connected in epoch %d", from.name, m,
 			to.name, m.Epoch())
 	}
 	return connected
+}
+
+// noteEra records the era that a replica's machine is in, before the effects of its step are executed.
+func (r *replica) noteEra() {
+	at := r.machine.Rank()
+	at.View = 0
+	if e := r.w.epochs[at.Epoch]; e != nil && r.era != at {
+		r.era, e.era = at, max(e.era, at.Era)
+		r.isHub = e.isMember[r.op] && e.table.Hubs().InEra(at.Era).Has(e.indexOf[r.op])
+	}
 }
 
 // mayRequest reports whether r can request blocks and handovers from a server. They must be connected in r's epoch or
@@ -70,42 +84,46 @@ func (r *replica) mayRequest(server *replica) bool {
 		e--
 	}
 	for ; r.w.epochs[e] != nil; e++ {
-		if r.w.epochs[e].connects(r, server) {
+		if at := r.w.epochs[e]; at.connects(r, server) || at.areNeighbors(r, server) {
 			return true
 		}
 	}
 	return false
 }
 
-// withCutOff adds the members whose group has no working hub to the faulty members. It adds all members if no working
-// hub leads.
+// withCutOff adds the members whose group has no working gateway to the faulty members.
 func (e *epoch) withCutOff(faulty types.Bitmap) types.Bitmap {
-	h := e.table.Hubs()
-	if h == nil {
-		return faulty
-	}
-	works, leads, lost := func(i types.OperatorIndex) bool { return !faulty.Has(i) }, false, faulty.Clone()
-	for v := types.View(1); v <= sampledViews && !leads; v++ {
-		leads = works(e.table.Leader(types.Slot{Epoch: e.table.Epoch(), View: v}))
-	}
-	for i := range types.OperatorIndex(e.table.N()) {
-		if !leads || !slices.ContainsFunc(h.Of(h.GroupOf(i)), works) {
-			lost = lost.With(i)
+	h, lost := e.table.Hubs(), faulty.Clone()
+	for g := 0; h != nil && g < h.Groups(); g++ {
+		if !slices.ContainsFunc(h.Gateways(g), func(i types.OperatorIndex) bool { return !faulty.Has(i) }) {
+			for i, end := h.Members(g); i < end; i++ {
+				lost = lost.With(i)
+			}
 		}
 	}
 	return lost
 }
 
-// isCutOff reports whether a member of an epoch is a leaf whose hubs are all Byzantine or offline.
+// isCutOff reports whether a member of an epoch is a leaf whose current hubs are all Byzantine or offline.
 func (si *Simulation) isCutOff(e *epoch, r *replica) bool {
-	if e.table.Hubs() == nil || e.isHub(r.op) {
-		return false
+	h := e.hubs()
+	return h != nil && !h.Has(e.indexOf[r.op]) &&
+		!slices.ContainsFunc(h.Of(h.GroupOf(e.indexOf[r.op])), func(i types.OperatorIndex) bool {
+			hub := si.replicaOf(e.operatorOf[i])
+			return hub != nil && !hub.twin && !hub.away
+		})
+}
+
+// StopHubs takes the current hubs offline for the rest of the run, and returns their number.
+func (c *Control) StopHubs() int {
+	e := c.w.epochs[c.w.res.Epoch]
+	for _, r := range c.w.replicas {
+		if e.isMember[r.op] && e.hubs().Has(e.indexOf[r.op]) {
+			r.away = true
+			r.crash()
+		}
 	}
-	h := e.table.Hubs()
-	return !slices.ContainsFunc(h.Of(h.GroupOf(e.indexOf[r.op])), func(i types.OperatorIndex) bool {
-		hub := si.replicaOf(e.operatorOf[i])
-		return hub != nil && !hub.twin && !hub.away
-	})
+	return len(e.hubs().All())
 }
 
 // replicaOf returns an operator's first replica, or nil if the operator is in Config.Down.
@@ -124,11 +142,14 @@ type hubOracle struct {
 	w        *Simulation
 	from     uint16 // The committee size that was selected last.
 	dialable map[types.Epoch]types.OperatorSet
+	// complaints holds the members that have signed, or may have signed, a complaint about each era.
+	complaints map[types.Complaint]types.Bitmap
 }
 
 func newHubOracle(w *Simulation) hubOracle {
 	first := w.epochs[0].table.Dialable()
-	return hubOracle{w, w.cfg.HubsFrom, map[types.Epoch]types.OperatorSet{0: first, 1: first}}
+	return hubOracle{w, w.cfg.HubsFrom, map[types.Epoch]types.OperatorSet{0: first, 1: first},
+		map[types.Complaint]types.Bitmap{}}
 }
 
 // check validates the next finalized block. If that is an epoch root, decidedRoot must have recorded its table.
@@ -148,5 +169,36 @@ func (o *hubOracle) check(b *types.Block) {
 		o.dialable[e+2] = o.dialable[e+1]
 	case o.from != 0 && table.N() >= int(o.from):
 		o.dialable[e+2] = w.dialable(table)
+	}
+}
+
+// onSigned checks that an honest operator only proposes in a drawn lane, and only times out an era with hubs after
+// more than half of the stake has complained.
+func (o *hubOracle) onSigned(r *replica, s types.Statement) {
+	at := eraOf(s)
+	e, about := o.w.epochs[at.Epoch], types.Complaint{Epoch: at.Epoch, Era: at.Era}
+	if e == nil || e.table.Hubs() == nil {
+		return
+	}
+	switch s := s.(type) {
+	case types.Complaint:
+		o.complaints[about] = o.complaints[about].With(e.indexOf[r.op])
+		o.w.res.Complaints++
+	case types.Proposal:
+		if s.Slot.Lane != 0 && !e.table.Hubs().Lanes(at.Era).Has(e.indexOf[r.op]) {
+			o.w.violate("replica %s proposes in slot %s, but has no lane", r.name, s.Slot)
+		}
+	case types.Timeout:
+		if s.View != types.ViewEra {
+			return
+		}
+		for _, op := range o.w.cfg.Twins {
+			if e.isMember[op] {
+				o.complaints[about] = o.complaints[about].With(e.indexOf[op])
+			}
+		}
+		if stake, _ := e.table.Weight(o.complaints[about]); 2*stake <= e.table.Total() {
+			o.w.violate("replica %s times out era %d after complaints with a stake of only %d", r.name, at.Era, stake)
+		}
 	}
 }

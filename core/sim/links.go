@@ -16,7 +16,8 @@ import (
 // for its uplink, one for its downlink and one for its processor. Packets are never lost, and there is no slow start.
 // Payloads and batches are only sizes.
 //
-// It requires Config.Costs, Config.DelayMs and a single epoch with hubs. The only faults are offline operators.
+// It requires Config.Costs, Config.DelayMs and a single epoch with hubs. The only faults are offline operators, forged
+// aggregates and censoring hubs.
 type Links struct {
 	KB        uint64 // The speed of every node's link in each direction, in kB/s.
 	BatchKB   uint64 // The part of KB that batches occupy at a hub.
@@ -26,6 +27,10 @@ type Links struct {
 	// FailedView takes the leader of that view offline. The hubs in Config.Down fail no view, because they are
 	// suspended from the start.
 	FailedView types.View
+	// Unsuspended makes the hubs in Config.Down lead, as they do at the start of an epoch.
+	Unsuspended bool
+	// Forgers claim the whole group in each aggregate of votes that they send, with an invalid signature.
+	Forgers types.Bitmap
 }
 
 // LinkResult holds the measurements of a run with Links.
@@ -37,7 +42,9 @@ type LinkResult struct {
 
 // BlockTimes holds the times of a block, in milliseconds since the start.
 type BlockTimes struct {
+	Era     types.Era
 	View    types.View
+	Payload types.Hash
 	BuiltMs uint64   // When the leader selected the transactions.
 	FinalMs []uint64 // When each node finalized the block, in ascending order.
 	Bytes   uint64   // The bytes that all nodes had sent by BuiltMs, excluding batches.
@@ -67,8 +74,9 @@ type linkModel struct {
 	decoded   map[types.Hash]*wireMessage // Proposals and certificates, which many hubs send.
 	verified  [][4]*wireMessage           // The last of those that each operator has verified.
 	receiving []uint64                    // The time in microseconds until which each operator's downlink is busy.
-	built     map[types.View]BlockTimes
+	built     map[types.Slot]BlockTimes
 	sent      uint64
+	gossip    gossipModel
 }
 
 // startLinks sets up the model, if the configuration has one.
@@ -87,7 +95,7 @@ func (si *Simulation) startLinks() error {
 	}
 	n := len(cfg.Operators.members)
 	si.links = &linkModel{Links: *cfg.Links, w: si, code: code, decoded: map[types.Hash]*wireMessage{},
-		verified: make([][4]*wireMessage, n), receiving: make([]uint64, n), built: map[types.View]BlockTimes{}}
+		verified: make([][4]*wireMessage, n), receiving: make([]uint64, n), built: map[types.Slot]BlockTimes{}}
 	si.res.Links = &LinkResult{Nodes: make([]NodeLoad, n)}
 	for _, i := range e.table.Hubs().All() {
 		si.res.Links.Nodes[e.operatorOf[i]].Hub = true
@@ -111,7 +119,7 @@ func (l *linkModel) suspendOfflineHubs() {
 	w, e := l.w, l.w.epochs[0]
 	lead := committee.Leaders{ClockMs: startMs}
 	for _, i := range e.table.Hubs().All() {
-		if w.replicaOf(e.operatorOf[i]) == nil {
+		if w.replicaOf(e.operatorOf[i]) == nil && !l.Unsuspended {
 			s := committee.Suspension{Operator: e.table.Operator(i), SinceMs: startMs}
 			lead.Suspended = append(lead.Suspended, s)
 		}
@@ -133,6 +141,9 @@ func (l *linkModel) suspendOfflineHubs() {
 // send uploads a message to each recipient in turn. Offline recipients cost nothing, because they are not connected.
 func (l *linkModel) send(from *replica, m types.Message, members []types.OperatorIndex) {
 	w, e := l.w, l.w.epochs[0]
+	if votes, ok := m.(*types.GroupVotesMsg); ok && l.Forgers.Has(from.op) {
+		m = forgedForWholeGroup(e.table.Hubs(), *votes)
+	}
 	msg, shared := l.decode(from, m)
 	for _, i := range members {
 		to := w.replicaOf(e.operatorOf[i])
@@ -140,13 +151,23 @@ func (l *linkModel) send(from *replica, m types.Message, members []types.Operato
 			continue
 		}
 		size := msg.size
-		if p, ok := m.(*types.ProposalMsg); ok && e.isHub(to.op) {
+		if p, ok := m.(*types.ProposalMsg); ok && to.isHub {
 			size += shareFrameBytes + l.NoteBytes
 		} else if ok {
 			size += shareFrameBytes + l.code.ShareLen(i, p.Block.Header.PayloadSize)
 		}
 		l.transmit(from, to, size, func() { l.process(from, to, msg, size, shared) })
 	}
+}
+
+func forgedForWholeGroup(h *committee.Hubs, votes types.GroupVotesMsg) *types.GroupVotesMsg {
+	first, end := h.Members(h.GroupOf(votes.Signers.Max() - 1))
+	votes.Signers = nil
+	for i := first; i < end; i++ {
+		votes.Signers = votes.Signers.With(i)
+	}
+	votes.Sig[40] += byte(1 + votes.From%255)
+	return &votes
 }
 
 // decode verifies a message once for all of its receivers. A proposal or certificate is shared, which means that all
@@ -157,7 +178,7 @@ func (l *linkModel) decode(from *replica, m types.Message) (msg *wireMessage, sh
 	w.frame = types.AppendMessage(w.frame[:0], m)
 	msg = &wireMessage{msg: m, size: len(w.frame)}
 	switch m.(type) {
-	case *types.ProposalMsg, *types.QCMsg, *types.TCMsg:
+	case *types.ProposalMsg, *types.QCMsg, *types.TCMsg, *types.CoinMsg:
 		id := types.Keccak(w.frame)
 		if known := l.decoded[id]; known != nil {
 			return known, true
@@ -174,12 +195,7 @@ func (l *linkModel) decode(from *replica, m types.Message) (msg *wireMessage, sh
 
 // transmit passes a frame through the sender's processor and uplink and the receiver's downlink, and then calls done.
 func (l *linkModel) transmit(from, to *replica, size int, done func()) {
-	w, bytes := l.w, uint64(size+packetOverhead*(1+size/packetBytes))
-	w.res.Links.Nodes[from.op].Up += bytes
-	w.res.Links.Nodes[to.op].Down += bytes
-	w.res.Messages, l.sent = w.res.Messages+1, l.sent+bytes
-	from.addWork(Voting, w.costs.costs.frame(size))
-	from.sending = max(from.sending, from.busy/1000) + l.micros(from, bytes)
+	w, bytes := l.w, l.upload(from, to, size)
 	w.after((from.sending+999)/1000-w.nowMs+w.cfg.DelayMs+w.linkDelay(from, to), func() {
 		busy := &l.receiving[to.op]
 		*busy = max(*busy, w.nowMs*1000) + l.micros(to, bytes)
@@ -187,24 +203,43 @@ func (l *linkModel) transmit(from, to *replica, size int, done func()) {
 	})
 }
 
+// upload passes a frame through the sender's processor and uplink, and returns its size on the wire.
+func (l *linkModel) upload(from, to *replica, size int) uint64 {
+	w, bytes := l.w, uint64(size+packetOverhead*(1+size/packetBytes))
+	w.res.Links.Nodes[from.op].Up += bytes
+	w.res.Links.Nodes[to.op].Down += bytes
+	w.res.Messages, l.sent = w.res.Messages+1, l.sent+bytes
+	from.addWork(Voting, w.costs.costs.frame(size))
+	from.sending = max(from.sending, from.busy/1000) + l.micros(from, bytes)
+	return bytes
+}
+
 // micros returns the time for which the bytes occupy one direction of a replica's link.
 func (l *linkModel) micros(r *replica, bytes uint64) uint64 {
-	if l.w.res.Links.Nodes[r.op].Hub {
+	if r.isHub {
 		return bytes * 1000 / (l.KB - l.BatchKB)
 	}
 	return bytes * 1000 / l.KB
 }
 
-// process charges for a received message and delivers it. A further copy of a shared message costs one signature check.
+// process charges for a received message and delivers it.
 func (l *linkModel) process(from, to *replica, msg *wireMessage, size int, shared bool) {
-	costs, check, seen := &l.w.costs.costs, msg.check, &l.verified[to.op]
-	if shared && slices.Contains(seen[:], msg) {
-		check = costs.Check
-	} else if shared {
-		copy(seen[1:], seen[:])
-		seen[0] = msg
+	cost := l.w.costs.costs.frame(size) + l.checkCost(to, msg, shared)
+	l.after(to.addWork(Voting, cost), func() { to.receive(from, msg) })
+}
+
+// checkCost returns the cost of verifying a message. A further copy of a shared one costs one signature check.
+func (l *linkModel) checkCost(to *replica, msg *wireMessage, shared bool) uint64 {
+	if !shared {
+		return msg.check
 	}
-	l.after(to.addWork(Voting, costs.frame(size)+check), func() { to.receive(from, msg) })
+	seen := &l.verified[to.op]
+	if slices.Contains(seen[:], msg) {
+		return l.w.costs.costs.Check
+	}
+	copy(seen[1:], seen[:])
+	seen[0] = msg
+	return msg.check
 }
 
 // after is like Simulation.after, but saves the event if there is no delay.
@@ -224,14 +259,17 @@ func (l *linkModel) roundTrip(a, b *replica) uint64 {
 	return 2 * l.w.linkDelay(a, b)
 }
 
-// buildPayload responds with the load that has been submitted since the previous block was built.
+// buildPayload responds with the load that has been submitted since the previous block was built. Transactions that
+// arrived during an earlier era are not modeled.
 func (l *linkModel) buildPayload(r *replica, e hotshot.BuildPayload) {
-	w, sinceMs := l.w, uint64(0)
+	w, sinceMs, atMs := l.w, uint64(0), l.w.nowMs-startMs
 	if len(e.Undecided) > 0 {
-		sinceMs = l.built[e.Undecided[0].Block.Slot.View].BuiltMs
+		sinceMs = l.built[e.Undecided[0].Block.Slot].BuiltMs
 	}
-	atMs := w.nowMs - startMs
-	l.built[e.Slot.View] = BlockTimes{View: e.Slot.View, BuiltMs: atMs, Bytes: l.sent}
+	if sinceMs == 0 && atMs > w.cfg.TauMs || e.Slot.View == 1 && e.Slot.Era > 0 {
+		sinceMs = atMs
+	}
+	l.built[e.Slot] = BlockTimes{BuiltMs: atMs, Bytes: l.sent}
 	size := min(max(1, l.LoadKB*(atMs-sinceMs)), w.params.MaxPayload)
 	r.addWork(Leading, l.EncodeNs)
 	r.addWait(w.costs.costs.Record)
@@ -241,8 +279,13 @@ func (l *linkModel) buildPayload(r *replica, e hotshot.BuildPayload) {
 }
 
 // obtainShare syncs a share to disk. A hub first computes it from the batches, and a leaf got it with the proposal.
+// For a lane, every node fetches the whole payload.
 func (l *linkModel) obtainShare(r *replica, e hotshot.ObtainShares) {
-	if l.w.res.Links.Nodes[r.op].Hub {
+	if e.Block.Slot.Lane != 0 {
+		l.fetchPayload(r, e.From, e.Block.Header.Payload, hotshot.SharesAvailable{Block: e.Hash})
+		return
+	}
+	if r.isHub {
 		r.addWork(Gathering, l.EncodeNs)
 	}
 	r.addWait(l.w.costs.costs.Record)
@@ -256,7 +299,9 @@ func (l *linkModel) noteFinal(d *hotshot.Decided) {
 	}
 	res := l.w.res.Links
 	if int(d.Block.Height) > len(res.Blocks) {
-		res.Blocks = append(res.Blocks, l.built[d.Block.Slot.View])
+		times := l.built[d.Block.Slot]
+		times.Era, times.View, times.Payload = d.Block.Slot.Era, d.Block.Slot.View, d.Block.Header.Payload
+		res.Blocks = append(res.Blocks, times)
 	}
 	b := &res.Blocks[d.Block.Height-1]
 	b.FinalMs = append(b.FinalMs, l.w.nowMs-startMs)

@@ -40,14 +40,7 @@ func (si *Simulation) enqueue(from *replica, m types.Message, to func(types.Oper
 	// The message is verified once for all receivers. The result is the same for every receiver that knows the epoch.
 	var l *wireMessage
 	for _, r := range si.replicas {
-		if r == from || r.op == from.op || !to(r.op) || !si.mayReach(from, r, m) {
-			continue
-		}
-		si.res.Messages++
-		if r.part != from.part || si.loss > 0 && si.rng.Float64() < si.loss {
-			continue
-		}
-		if si.cfg.Drop != nil && si.cfg.Drop(Delivery{from.op, r.op, m, si.nowMs - startMs}) {
+		if r == from || r.op == from.op || !to(r.op) || !si.mayReach(from, r, m) || !si.carries(from, r, m) {
 			continue
 		}
 		if l == nil {
@@ -61,6 +54,15 @@ func (si *Simulation) enqueue(from *replica, m types.Message, to func(types.Oper
 			si.deliver(from, r, l)
 		}
 	}
+}
+
+// carries counts a message, and reports whether the network delivers it.
+func (si *Simulation) carries(from, to *replica, m types.Message) bool {
+	si.res.Messages++
+	if to.part != from.part || si.loss > 0 && si.rng.Float64() < si.loss {
+		return false
+	}
+	return si.cfg.Drop == nil || !si.cfg.Drop(Delivery{from.op, to.op, m, si.nowMs - startMs})
 }
 
 // wireMessage is a message in transit, together with the event that it decodes to.

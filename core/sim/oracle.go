@@ -28,8 +28,9 @@ type oracle struct {
 	verdicts     map[types.Message]error
 	fork         string // Description of the first fork, if there is one.
 	tooManyTwins bool   // Twins hold more than one third of the stake.
-	last         *types.Words
-	lead         committee.Leaders // Suspended leaders after the last finalized block.
+	last         *types.Block
+	overdue      map[types.Hash]bool // The payloads of the overdue batches in the chain.
+	lead         committee.Leaders   // Suspended leaders after the last finalized block.
 	hubs         hubOracle
 	behind       int // The replica that was last found below the goal. It is checked first.
 }
@@ -38,7 +39,7 @@ func newOracle(w *Simulation) oracle {
 	o := oracle{w: w, chain: []types.Hash{w.genesis.Hash()}, top: map[int]types.Height{},
 		proven: map[types.Hash]types.Slot{}, fallbackEras: map[types.Rank]bool{}, verdicts: map[types.Message]error{},
 		lastMs: w.gstMs}
-	o.last, o.hubs = &w.genesis.Words, newHubOracle(w)
+	o.last, o.hubs, o.overdue = w.genesis, newHubOracle(w), map[types.Hash]bool{}
 	o.lastEra = make([]types.Rank, len(w.cfg.Operators.members))
 	o.received, o.signedLog = newStatementLog(w), newStatementLog(w)
 	bad, err := w.epochs[0].com.Weight(types.NewBitmap(w.cfg.Twins...))
@@ -75,6 +76,7 @@ func (o *oracle) onSigned(r *replica, s types.Statement) {
 			o.lastEra[r.op].Era)
 	}
 	o.lastEra[r.op] = at
+	o.hubs.onSigned(r, s)
 }
 
 // eraOf returns the epoch and era of a statement. A key must never sign in an earlier era after a later one.
@@ -87,6 +89,8 @@ func eraOf(s types.Statement) types.Rank {
 	case types.Timeout:
 		return types.Rank{Epoch: s.Epoch, Era: s.Era}
 	case types.Coin:
+		return types.Rank{Epoch: s.Epoch, Era: s.Era}
+	case types.Complaint:
 		return types.Rank{Epoch: s.Epoch, Era: s.Era}
 	case types.Toss:
 		return types.Rank{Epoch: s.Epoch, Era: s.Era}
@@ -184,6 +188,9 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 	case !b.Header.NextTable.IsZero():
 		w.violate("height %d commits to a stake table, but is not an epoch root", b.Height)
 	}
+	if _, overdue := b.Overdue(); overdue {
+		o.overdue[b.Header.Payload] = true
+	}
 	o.hubs.check(b)
 }
 
@@ -200,14 +207,11 @@ func (o *oracle) checkLeader(b *types.Block) {
 	if v := b.Alive; v != nil && !l.MayReturn(com.Operator(v.Signer), v.Body.Slot.Rank()) {
 		o.w.violate("height %d reinstates committee member %d, which is not eligible", b.Height, v.Signer)
 	}
-	o.lead, o.last = o.lead.Next(com, o.last, b.Slot), &b.Words
+	o.lead, o.last = o.lead.Next(com, &o.last.Words, b.Slot).WithAbsent(com, o.last, b.Slot), b
 }
 
 // onEraEntered records the leaderless (fallback) eras between two commits.
 func (o *oracle) onEraEntered(at types.Rank) {
-	if at.Era > 0 && o.w.epochs[at.Epoch].table.Hubs() != nil {
-		o.w.violate("epoch %d has hubs, but entered era %d", at.Epoch, at.Era)
-	}
 	if !at.Era.Steady() {
 		o.fallbackEras[types.Rank{Epoch: at.Epoch, Era: at.Era}] = true
 	}

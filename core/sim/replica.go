@@ -31,6 +31,12 @@ type replica struct {
 	count         int    // Number of effects so far at which a crash can be scheduled.
 	busy          uint64 // Time in nanoseconds until which it is busy, if Config.Costs is set.
 	sending       uint64 // Time in microseconds until which its uplink is busy, if its speed is limited.
+
+	era      types.Rank     // The epoch and era that the machine is in.
+	isHub    bool           // Whether it is a hub in that era.
+	tipMs    uint64         // The timestamp of its newest final block.
+	gossiped *gossipMessage // The latest message that it has received over gossip.
+	payloads []types.Hash   // The overdue batches that it has, if Config.Links is set.
 }
 
 // boot starts the machine from its disk.
@@ -167,6 +173,7 @@ func (r *replica) step(from hotshot.Peer, e hotshot.Event) {
 			r.halt(err)
 			return
 		}
+		r.noteEra()
 		r.execute(effects)
 		if r.machine != nil {
 			r.inbox = r.inbox[1:]
@@ -262,7 +269,7 @@ func (r *replica) reportCommitted(e hotshot.Decide) {
 func (r *replica) planned(e hotshot.Effect, after bool) bool {
 	switch e.(type) {
 	case hotshot.Persist, hotshot.Sign, hotshot.Send, hotshot.Broadcast, hotshot.Relay, hotshot.ServeLeaves,
-		hotshot.PassHandOver:
+		hotshot.PassHandOver, hotshot.Gossip:
 	default:
 		return false
 	}
@@ -297,8 +304,33 @@ func (r *replica) do(e hotshot.Effect) {
 		w.send(r, e.Proposal, e.To)
 	case hotshot.PassHandOver:
 		w.send(r, e.HandOver, e.To)
+	case hotshot.Gossip:
+		w.publish(r, e)
+	case hotshot.Forward:
+		w.forward(r, r.gossiped)
+	case hotshot.Decide:
+		r.reportStored(e)
+		r.onDecide(e)
+	case hotshot.Accuse:
+		r.reportStored(e)
+		if !r.twin {
+			w.oracle.onAccused(r, e)
+		}
+	case hotshot.EnteredView:
+		r.onEnteredView(e.Rank)
+	default:
+		r.answer(e)
+	}
+}
+
+// answer handles the effects that have a response.
+func (r *replica) answer(e hotshot.Effect) {
+	w := r.w
+	switch e := e.(type) {
 	case hotshot.SetTimer:
 		r.setTimer(e)
+	case hotshot.FetchOverdue:
+		r.answerFetchOverdue(e)
 	case hotshot.BuildPayload:
 		r.answerBuildPayload(e)
 	case hotshot.ObtainShares:
@@ -319,16 +351,6 @@ func (r *replica) do(e hotshot.Effect) {
 		r.answerDealCoin(e)
 	case hotshot.FetchDealing:
 		r.answerFetchDealing(e)
-	case hotshot.Decide:
-		r.reportStored(e)
-		r.onDecide(e)
-	case hotshot.Accuse:
-		r.reportStored(e)
-		if !r.twin {
-			w.oracle.onAccused(r, e)
-		}
-	case hotshot.EnteredView:
-		r.onEnteredView(e.Rank)
 	}
 }
 

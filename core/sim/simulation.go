@@ -228,7 +228,8 @@ func (si *Simulation) startReplicas() {
 
 func (si *Simulation) addReplica(op types.OperatorIndex, twin bool, name string) {
 	r := &replica{w: si, op: op, twin: twin, name: hotshot.Peer(name), id: len(si.replicas),
-		peer: hotshot.PeerOf(si.cfg.Operators.members[op].Operator), timers: map[hotshot.TimerKind]uint64{}}
+		peer: hotshot.PeerOf(si.cfg.Operators.members[op].Operator), timers: map[hotshot.TimerKind]uint64{},
+		era: types.Rank{View: 1}, tipMs: startMs} // That is no era, so noteEra sets the role.
 	r.disk, r.provider = newDisk(si.genesis.Hash()), provider{Provider: si.cfg.Providers[op]}
 	si.replicas = append(si.replicas, r)
 }
@@ -259,7 +260,7 @@ func (si *Simulation) runEvents() {
 		e, ok := si.queue.pop()
 		if !ok || e.at > si.oracle.deadline() {
 			if si.res.Excused = !si.hasQuorumWithout(nil); si.res.Excused {
-				return // Stake changes or the draw of hubs have left the working operators without a quorum.
+				return // The working operators lack a quorum, or a gateway.
 			}
 			si.violate("liveness: no new block within %d view timeouts after GST: %s", si.cfg.GapTau,
 				si.oracle.heights())

@@ -16,6 +16,11 @@ type epoch struct {
 	indexOf    []types.OperatorIndex // Committee index of each operator.
 	isMember   []bool
 	operatorOf []types.OperatorIndex // Operator index of each committee member.
+
+	era      types.Era         // The latest era that a replica has entered.
+	draws    []*committee.Hubs // The hubs up to that era.
+	groups   [][]int           // The results of groupsOf.
+	dialable types.Bitmap      // Set by groupsOf.
 }
 
 func (si *Simulation) newEpoch(table *committee.Committee) *epoch {
@@ -113,9 +118,7 @@ func (si *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committ
 // records the table for epoch e+2.
 func (si *Simulation) decidedRoot(b *types.Block) {
 	e := b.Slot.Epoch + 2
-	// A fallback block may keep the current table (Rule R13). With hubs, so may a block that follows many failed views.
-	mayKeep := b.Slot.Lane != 0 || b.WithHubs() && b.Slot.View > b.Words.Justify.View+keptTableViews
-	if mayKeep && b.Header.NextTable.IsZero() {
+	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // A fallback block may keep the current table (Rule R13).
 		si.planned[e] = si.planned[e-1].WithEpoch(e, types.Hash{})
 		return
 	}

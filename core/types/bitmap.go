@@ -1,6 +1,7 @@
 package types
 
 import (
+	"encoding/binary"
 	"iter"
 	"math/bits"
 )
@@ -38,7 +39,7 @@ func (b Bitmap) With(i OperatorIndex) Bitmap {
 // Count returns the number of members.
 func (b Bitmap) Count() int {
 	n := 0
-	for _, x := range b {
+	for _, x := range b[b.leadingZeros():] {
 		n += bits.OnesCount8(x)
 	}
 	return n
@@ -47,8 +48,8 @@ func (b Bitmap) Count() int {
 // All yields the members in ascending order.
 func (b Bitmap) All() iter.Seq[OperatorIndex] {
 	return func(yield func(OperatorIndex) bool) {
-		for at, x := range b {
-			for ; x != 0; x &= x - 1 {
+		for at := b.leadingZeros(); at < len(b); at++ {
+			for x := b[at]; x != 0; x &= x - 1 {
 				if !yield(OperatorIndex(8*at + bits.TrailingZeros8(x))) {
 					return
 				}
@@ -117,4 +118,13 @@ func (b Bitmap) trim() Bitmap {
 		b = b[:len(b)-1]
 	}
 	return b
+}
+
+// leadingZeros returns a number of leading bytes that are zero, in steps of eight. The bitmap of a group is mostly
+// such bytes.
+func (b Bitmap) leadingZeros() (n int) {
+	for n+8 <= len(b) && binary.LittleEndian.Uint64(b[n:]) == 0 {
+		n += 8
+	}
+	return n
 }
