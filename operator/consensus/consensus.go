@@ -56,6 +56,8 @@ type Config struct {
 	Soundness    *soundness.Collector
 	Batches      *batches.Exchange
 	Network      *p2p.Network
+	// Gossip publishes a message in a gossip topic, without blocking. It is only needed in an epoch with hubs.
+	Gossip       func(hotshot.Topic, []byte)
 	Peers        func() []types.Address // Returns the connected operators.
 	Relays       *client.Client         // Nil if no relay is configured.
 	Doppelganger *doppelganger.Detector
@@ -118,6 +120,7 @@ func (c *Consensus) newExecutor() *executor {
 		blockFetcher: c.cfg.Blocks, epochs: c.cfg.Epochs, relaySender: c.relaySender, upgrade: c.cfg.Upgrade,
 		ingress: c.ingress, mustObserve: c.cfg.Silent, progress: c.cfg.Progress, metrics: c.cfg.Metrics, log: c.cfg.Log,
 		fallback: fallbackFile{path: c.cfg.FallbackFile, blocks: c.cfg.Disk}, hasOtherKey: c.cfg.Machine.HasOtherKey,
+		publish: c.cfg.Gossip,
 	}
 }
 

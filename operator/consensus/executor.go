@@ -30,6 +30,7 @@ type executor struct {
 	tables       *epochs.Tables
 	verifier     *verify.Verifier
 	network      *p2p.Network
+	publish      func(hotshot.Topic, []byte)
 	data         *availability.Layer
 	shares       *receivedShares
 	disk         *store.Store
@@ -321,6 +322,10 @@ func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
 
 func (ex *executor) entered(e hotshot.EnteredView) job {
 	r := e.Rank
+	if ex.tables.EnterEra(r.Epoch, r.Era) {
+		ex.log.Info().Stringer("view", r).Str("role", string(ex.tables.Role(r.Epoch))).
+			Msg("a fallback era has replaced the hubs")
+	}
 	member := ex.tables.Membership(r.Epoch).Member
 	ex.progress.Health.NoteVoteDue(member)
 	if ex.progress.EnterRank(r) {

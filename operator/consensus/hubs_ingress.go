@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -18,6 +19,19 @@ import (
 // errNotFromHub is the error for a proposal that has reached a leaf on any other path than from one of its hubs.
 var errNotFromHub = &verify.Error{Reason: verify.NotItsSigner,
 	Detail: errors.New("a leaf only accepts a proposal from its own hubs, and together with its share")}
+
+var errOtherHubs = &verify.Error{Reason: verify.OtherEra,
+	Detail: errors.New("the proposal is from an era with other hubs than the current one")}
+
+// hasOtherHubs reports whether a block, which may be nil, is from an era whose hubs are not this node's current ones.
+// The node then cannot judge who may send it, and could not vote for it anyway.
+func (in *ingress) hasOtherHubs(b *types.Block) bool {
+	if b == nil {
+		return false
+	}
+	hubs := in.tables.Hubs(b.Slot.Epoch)
+	return hubs != nil && hubs.Draw() != committee.DrawOf(b.Slot.Era)
+}
 
 // proposedBlock returns the unverified block of a proposal, or nil if the message is something else.
 func proposedBlock(message []byte) *types.Block {

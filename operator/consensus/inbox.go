@@ -10,10 +10,12 @@ import (
 type inbox struct {
 	inputs chan hotshot.Input // Messages from peers.
 	events chan hotshot.Event // Events from jobs, the payload builder and the L1 watcher.
+	gossip chan gossipInput   // Messages from gossip topics.
 }
 
 func newInbox() inbox {
-	return inbox{inputs: make(chan hotshot.Input, queueLength), events: make(chan hotshot.Event)}
+	return inbox{inputs: make(chan hotshot.Input, queueLength), events: make(chan hotshot.Event),
+		gossip: make(chan gossipInput)}
 }
 
 // queueLength is the maximum number of peer messages that wait for the state machine. A peer's reader blocks while the

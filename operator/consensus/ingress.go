@@ -69,8 +69,8 @@ func (in *ingress) receive(ctx context.Context, from types.Address, class p2p.Cl
 	reason := verify.ReasonOf(err)
 	in.metrics.Refuse(string(reason))
 	switch reason {
-	case verify.UnknownEpoch, verify.PayloadSize:
-		return nil // The epoch may be over, or the peer may run another version.
+	case verify.UnknownEpoch, verify.OtherEra, verify.PayloadSize:
+		return nil // The epoch or era may be over, or the peer may run another version.
 	default:
 		return err
 	}
@@ -108,13 +108,20 @@ func epochOf(event hotshot.Event, message []byte) types.Epoch {
 // deliver passes an event to the state machine. It drops the event while the state machine waits for the checks at
 // startup.
 func (in *ingress) deliver(ctx context.Context, from types.Address, event hotshot.Event) error {
+	if !in.isMachineRunning() {
+		return nil
+	}
+	return in.inbox.deliverInput(ctx, hotshot.Input{From: hotshot.PeerOf(from), Event: event})
+}
+
+func (in *ingress) isMachineRunning() bool {
 	select {
 	case <-in.doppelganger.Cleared():
 	case <-in.doppelganger.Following():
 	default:
-		return nil
+		return false
 	}
-	return in.inbox.deliverInput(ctx, hotshot.Input{From: hotshot.PeerOf(from), Event: event})
+	return true
 }
 
 // decode verifies a frame and returns its event. For a message from an unknown epoch, the event is the proof that
@@ -185,7 +192,13 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 		return err
 	}
 	b := proposedBlock(p.Message)
+	if in.hasOtherHubs(b) {
+		return errOtherHubs
+	}
 	event, err := in.decodeProposal(ctx, from, b, p)
+	if err != nil && in.hasOtherHubs(b) {
+		return errOtherHubs // The hubs have changed in the meantime.
+	}
 	if err != nil {
 		return err
 	}

@@ -50,6 +50,7 @@ type loop struct {
 	timers        timers
 	pendingBlocks []hotshot.Store // The blocks to store with the next Persist.
 	epoch         atomic.Uint64   // The machine's epoch, for other goroutines.
+	forwarded     bool            // Whether the machine has forwarded the current gossip message.
 }
 
 // effectHandler carries out the state machine's requests (effects) that involve other components. None of its methods
@@ -61,6 +62,9 @@ type effectHandler interface {
 	relay(hotshot.Relay) job
 	serveLeaves(hotshot.ServeLeaves) job
 	passHandOver(hotshot.PassHandOver) error
+	gossip(hotshot.Gossip)
+	fetchOverdue(hotshot.FetchOverdue) job
+	obtainLanePayload(hotshot.ObtainShares) job
 	buildPayload(hotshot.BuildPayload)
 	preparePayload(hotshot.PreparePayload)
 	obtainShare(hotshot.ObtainShares) job
@@ -115,6 +119,8 @@ func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error 
 			return ctx.Err()
 		case in := <-l.inputs:
 			err = l.step(in)
+		case in := <-l.gossip:
+			err = l.stepGossip(in)
 		case e := <-l.events:
 			err = l.step(hotshot.Input{Event: e})
 		case quickJobs <- quick:
@@ -277,6 +283,21 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 		l.urgent.add(l.executor.serveLeaves(e))
 	case hotshot.PassHandOver:
 		return l.executor.passHandOver(e)
+	case hotshot.Gossip:
+		l.executor.gossip(e)
+	case hotshot.Forward:
+		l.forwarded = true
+	case hotshot.Decide:
+		return l.executor.decide(e)
+	default:
+		l.start(effect)
+	}
+	return nil
+}
+
+// start executes an effect that cannot fail.
+func (l *loop) start(effect hotshot.Effect) {
+	switch e := effect.(type) {
 	case hotshot.SetTimer:
 		l.timers.set(e.Timer, l.now().Add(time.Duration(e.AfterMs)*time.Millisecond))
 	case hotshot.BuildPayload:
@@ -284,13 +305,17 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.PreparePayload:
 		l.executor.preparePayload(e)
 	case hotshot.ObtainShares:
-		l.queueFor(e.Block, &l.slow).add(l.slow.retrying(l.executor.obtainShare(e)))
+		obtain := l.executor.obtainShare
+		if e.Block.WithHubs() && e.Block.Slot.Lane != 0 {
+			obtain = l.executor.obtainLanePayload
+		}
+		l.queueFor(e.Block, &l.slow).add(l.slow.retrying(obtain(e)))
+	case hotshot.FetchOverdue:
+		l.slow.add(l.executor.fetchOverdue(e))
 	case hotshot.Certify:
 		l.quick.add(l.executor.certify(e))
 	case hotshot.FetchBlock:
 		l.slow.add(l.executor.fetchBlock(e))
-	case hotshot.Decide:
-		return l.executor.decide(e)
 	case hotshot.Accuse:
 		l.slow.add(func(context.Context) (hotshot.Event, error) { return nil, l.executor.accuse(e) })
 	case hotshot.Reject:
@@ -314,7 +339,6 @@ func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.FetchDealing:
 		l.executor.fetchDealing(e)
 	}
-	return nil
 }
 
 // store queues a block. Blocks are normally stored along with the voting state. A node that does not sign never writes
