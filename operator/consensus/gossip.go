@@ -71,4 +71,8 @@ func (l *loop) stepGossip(in gossipInput) error {
 	return err
 }
 
-func (ex *executor) gossip(e hotshot.Gossip) { ex.publish(e.Topic, types.EncodeMessage(e.Message)) }
+func (ex *executor) gossip(e hotshot.Gossip) {
+	if ex.publish != nil {
+		ex.publish(e.Topic, types.EncodeMessage(e.Message))
+	}
+}
