@@ -3,6 +3,9 @@ package model
 // This file is an independent model of one round of overdue batches (docs/internals/gossip.md#overdue-batches). It has
 // one honest node that may complain, and one leader that represents all leaders. Their current rounds differ by at most
 // one. An announcement that the node passes on reaches the leader before the next block, and within one round.
+//
+// Each priority has its own deadline here. Package hotshot only keeps the deadline of the highest one, which can delay
+// a complaint, but never causes one.
 
 // The invariants.
 const (
