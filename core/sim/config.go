@@ -86,6 +86,8 @@ type Config struct {
 	// Censoring makes all leaders propose empty blocks. The blocks of the leaderless fallback still include
 	// transactions. Hubs also ignore overdue batches.
 	Censoring bool
+	// UntilOverdue makes the run continue until Blocks blocks are final, starting with the first overdue batch.
+	UntilOverdue bool
 	// FalseAnswers makes Byzantine replicas respond to fetch requests with the wrong blocks and end-of-epoch proofs.
 	FalseAnswers bool
 	TauOf        func(types.OperatorIndex) uint64 // Returns an operator's own view timeout.

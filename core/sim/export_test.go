@@ -14,3 +14,6 @@ func Drawn(c *Operators, seed uint64) (func(types.Era) types.Lane, error) {
 
 // StartMs is the initial value of the virtual clock.
 const StartMs = startMs
+
+// SteadyProposal is steadyProposal.
+var SteadyProposal = steadyProposal

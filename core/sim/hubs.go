@@ -114,6 +114,11 @@ func (si *Simulation) isCutOff(e *epoch, r *replica) bool {
 		})
 }
 
+// Leaf returns an operator that is online, and is not a hub.
+func (c *Control) Leaf() types.OperatorIndex {
+	return c.w.replicas[slices.IndexFunc(c.w.replicas, func(r *replica) bool { return !r.isHub && !r.away })].op
+}
+
 // StopHubs takes the current hubs offline for the rest of the run, and returns their number.
 func (c *Control) StopHubs() int {
 	e := c.w.epochs[c.w.res.Epoch]

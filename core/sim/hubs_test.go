@@ -41,9 +41,15 @@ func forgeGroupVotes(rng *rand.Rand, m types.Message) []byte {
 	return types.EncodeMessage(&lie)
 }
 
-// withFaultyHubs selects how the twins misbehave, also after GST.
+// withFaultyHubs selects how the twins misbehave, also after GST. One of them and one honest operator
+// announce overdue batches.
 func withFaultyHubs(cfg sim.Config, seed uint64) sim.Config {
 	twins := types.NewBitmap(cfg.Twins...)
+	cfg.Script = func(c *sim.Control) {
+		for _, op := range []types.OperatorIndex{cfg.Twins[0], 2} {
+			c.After(seed%7*2000, func() { c.AnnounceOverdue(op) })
+		}
+	}
 	switch seed % 5 {
 	case 1:
 		cfg.SignAll, cfg.FalseAnswers = true, true
@@ -72,12 +78,18 @@ func hubFamilies(t *testing.T) map[string]sim.Config {
 	switching.ChaosFrom, switching.Blocks = 28, 70
 	providers.DrawProviders = true
 	away.Away, away.Blocks = true, 70
-	return map[string]sim.Config{"two groups": two, "four groups": four, "epochs": epochs, "switching": switching,
-		"providers": providers, "away": away}
+	standby := sim.Config{Operators: newOperators(t, append(slices.Repeat([]types.Weight{1}, 12), 5, 5, 5, 5)...),
+		NoSocket: []types.OperatorIndex{12, 13, 14, 15}, Twins: []types.OperatorIndex{1}, HubsFrom: 1, EpochBlocks: 16,
+		Blocks: 20, Down: []types.OperatorIndex{0, 2, 3, 5, 6, 7, 9, 10}}
+	stalled := two // Only fallback eras commit.
+	stalled.Drop = sim.SteadyProposal
+	stalled.Twins, stalled.Loss, stalled.EpochBlocks, stalled.Blocks = []types.OperatorIndex{0, 4}, 0.02, 16, 20
+	return map[string]sim.Config{"few hubs work": standby, "stalled": stalled, "two groups": two, "four groups": four,
+		"epochs": epochs, "switching": switching, "providers": providers, "away": away}
 }
 
 // This is the main test of hubs. SIM_HUBS sets the number of runs of each family, and SIM_HUBS_FROM the first seed. The
-// long gap allows for draws in which the working hubs lead few views, because there is no fallback era.
+// long gap allows for several fallback eras in a row that elect a faulty lane.
 func TestHubsUnderChaos(t *testing.T) {
 	each, first := testsize.Of(t, "SIM_HUBS", 15, 2), testsize.Of(t, "SIM_HUBS_FROM", 1, 1)
 	for name, cfg := range hubFamilies(t) {
@@ -85,8 +97,16 @@ func TestHubsUnderChaos(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var runs, excused, longest uint64
-			for ; testsize.More(t, runs < each); runs++ {
-				res := runWithoutViolation(t, withFaultyHubs(cfg, first+runs), first+runs)
+			wanted := each
+			if cfg.Drop != nil {
+				wanted = 1 + each/8 // Each run has ten fallback eras.
+			}
+			for ; testsize.More(t, runs < wanted); runs++ {
+				faulty := withFaultyHubs(cfg, first+runs)
+				if cfg.Drop != nil {
+					faulty.Drop = cfg.Drop
+				}
+				res := runWithoutViolation(t, faulty, first+runs)
 				if longest = max(longest, res.GapMs); res.Excused {
 					excused++
 				}
@@ -94,7 +114,7 @@ func TestHubsUnderChaos(t *testing.T) {
 			if runs > 10 && excused > runs/3 {
 				t.Errorf("%d of %d runs did not test liveness", excused, runs)
 			}
-			t.Logf("%d runs, %d of them without enough working hubs, longest gap %d ms", runs, excused, longest)
+			t.Logf("%d runs, %d of them without enough working operators, longest gap %d ms", runs, excused, longest)
 		})
 	}
 }

@@ -37,6 +37,7 @@ type Links struct {
 type LinkResult struct {
 	Blocks      []BlockTimes // The finalized blocks, starting at height 1.
 	Nodes       []NodeLoad   // The totals of each operator.
+	Gossip      []NodeLoad   // The part of Nodes that is for sending, receiving and verifying gossip.
 	OfflineHubs int
 }
 
@@ -96,7 +97,7 @@ func (si *Simulation) startLinks() error {
 	n := len(cfg.Operators.members)
 	si.links = &linkModel{Links: *cfg.Links, w: si, code: code, decoded: map[types.Hash]*wireMessage{},
 		verified: make([][4]*wireMessage, n), receiving: make([]uint64, n), built: map[types.Slot]BlockTimes{}}
-	si.res.Links = &LinkResult{Nodes: make([]NodeLoad, n)}
+	si.res.Links = &LinkResult{Nodes: make([]NodeLoad, n), Gossip: make([]NodeLoad, n)}
 	for _, i := range e.table.Hubs().All() {
 		si.res.Links.Nodes[e.operatorOf[i]].Hub = true
 	}

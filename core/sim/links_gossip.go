@@ -103,6 +103,7 @@ func (l *linkModel) forward(from *replica, g *gossipMessage) { l.sendToMesh(from
 // first one to arrive is verified.
 func (l *linkModel) sendToMesh(from, except *replica, g *gossipMessage) {
 	w, m, size := l.w, l.meshOf(g.topic), g.size+gossipOverhead
+	cost := w.costs.costs.frame(size)
 	for _, j := range m.peers[m.position[from]] {
 		to := m.subscribers[j]
 		if to == except || to.away {
@@ -111,7 +112,10 @@ func (l *linkModel) sendToMesh(from, except *replica, g *gossipMessage) {
 		bytes := l.upload(from, to, size)
 		busy := &l.receiving[to.op]
 		*busy = max(*busy, w.nowMs*1000) + l.micros(to, bytes)
-		to.addWork(Voting, w.costs.costs.frame(size))
+		to.addWork(Voting, cost)
+		sent, received := &w.res.Links.Gossip[from.op], &w.res.Links.Gossip[to.op]
+		sent.Up, sent.CPU = sent.Up+bytes, sent.CPU+cost
+		received.Down, received.CPU = received.Down+bytes, received.CPU+cost
 		atMs := max((from.sending+999)/1000+w.cfg.DelayMs+w.linkDelay(from, to), *busy/1000)
 		if g.arrivals.improve(j, len(m.subscribers), uint32(atMs-startMs)) {
 			l.schedule(atMs, hop{g: g, from: from, to: int32(j)})
@@ -139,7 +143,9 @@ func (l *linkModel) arrive(h hop) {
 		if h.g.arrivals.of(int(h.to)) != uint32(w.nowMs-startMs) {
 			return // Another copy has overtaken this one.
 		}
-		if backlogMs := to.addWork(Voting, l.checkCost(to, h.g.wireMessage, h.g.shared)); backlogMs > shortBacklogMs {
+		cost := l.checkCost(to, h.g.wireMessage, h.g.shared)
+		w.res.Links.Gossip[to.op].CPU += cost
+		if backlogMs := to.addWork(Voting, cost); backlogMs > shortBacklogMs {
 			h.verified = true
 			l.schedule(w.nowMs+backlogMs, h)
 			return

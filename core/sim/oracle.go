@@ -189,6 +189,9 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 		w.violate("height %d commits to a stake table, but is not an epoch root", b.Height)
 	}
 	if _, overdue := b.Overdue(); overdue {
+		if w.cfg.UntilOverdue && len(o.overdue) == 0 {
+			o.goal = b.Height - 1
+		}
 		o.overdue[b.Header.Payload] = true
 	}
 	o.hubs.check(b)
@@ -289,7 +292,7 @@ func (o *oracle) highest() types.Height { return types.Height(len(o.chain) - 1) 
 // the height at GST. Leaves without a working hub are exempt.
 func (o *oracle) satisfied(blocks int) bool {
 	goal := o.goal + types.Height(blocks)
-	if o.fork != "" || !o.marked || o.highest() < goal ||
+	if o.fork != "" || !o.marked || o.highest() < goal || o.w.cfg.UntilOverdue && len(o.overdue) == 0 ||
 		o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs || o.w.nowMs <= o.l1BackMs {
 		return false
 	}

@@ -1,0 +1,28 @@
+package hotshot
+
+import (
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// These mutations each break a rule of the fallback over gossip. Tests pass them to Broken.
+var (
+	ThirdEndsEra = func(r *Rules, _ Config) {
+		r.endsEra = func(complaints, quorum types.Weight) bool { return 3*complaints >= quorum }
+	}
+	NothingEndsEra = func(r *Rules, _ Config) { r.endsEra = func(_, _ types.Weight) bool { return false } }
+	KeepsHubs      = func(r *Rules, _ Config) {
+		r.hubsInEra = func(h *committee.Hubs, _ types.Era) *committee.Hubs { return h }
+	}
+	AllHaveLanes = func(r *Rules, _ Config) {
+		r.hasLane = func(*committee.Lanes, types.OperatorIndex) bool { return true }
+	}
+	WaitsForLanes   = func(r *Rules, _ Config) { r.hasWaitedForLanes = func(*committee.Lanes, int) bool { return false } }
+	IgnoresOmission = func(r *Rules, _ Config) { r.omitsOverdue = func(*Machine) bool { return false } }
+	LanesCensor     = func(r *Rules, _ Config) { r.proposesOverdue = func(types.Slot) bool { return false } }
+)
+
+// LeadersCensor makes a node ignore overdue batches whenever it leads a view, as if every new hub were bribed.
+func LeadersCensor(r *Rules, _ Config) {
+	r.proposesOverdue = func(s types.Slot) bool { return s.Lane != 0 }
+}

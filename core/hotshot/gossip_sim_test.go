@@ -1,0 +1,157 @@
+package hotshot_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/sim"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// standbyNetwork returns 24 operators, of which 16 are hubs. The last four have most of the stake and no socket.
+func standbyNetwork(t *testing.T) sim.Config {
+	operators, err := sim.NewOperators(append(slices.Repeat([]types.Weight{1}, 20), 8, 8, 8, 8)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return sim.Config{Operators: operators, HubsFrom: 1, NoSocket: []types.OperatorIndex{20, 21, 22, 23}, Busy: true,
+		Blocks: 3, DelayMs: 50, GapTau: 100}
+}
+
+// gossipScenario runs the simulator with changed rules, and describes what went wrong.
+type gossipScenario func(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string
+
+func runChanged(t *testing.T, cfg sim.Config, seed uint64, changes []func(*hotshot.Rules, hotshot.Config)) sim.Result {
+	t.Helper()
+	cfg.Honest = hotshot.Broken(func(r *hotshot.Rules, c hotshot.Config) {
+		for _, change := range changes {
+			change(r, c)
+		}
+	})
+	res, err := sim.Run(cfg, seed)
+	if err != nil || res.Excused {
+		t.Fatalf("seed %d: %v, without a quorum: %t", seed, err, res.Excused)
+	}
+	return res
+}
+
+// allHubsStop needs one fallback era, after which new hubs lead.
+func allHubsStop(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg := standbyNetwork(t)
+	cfg.Blocks, cfg.Script = 20, func(c *sim.Control) { c.After(1000, func() { c.StopHubs() }) }
+	res := runChanged(t, cfg, seed, changes)
+	if res.Violation == "" && (res.Era != 2 || res.GapMs > 40_000) {
+		return fmt.Sprintf("slow: reached era %d, with a gap of %d ms", res.Era, res.GapMs)
+	}
+	return res.Violation
+}
+
+// faultyOperatorsComplain has twins with 31% of the stake, which complain about every era.
+func faultyOperatorsComplain(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg := standbyNetwork(t)
+	cfg.Twins, cfg.SignAll, cfg.PlayMs = []types.OperatorIndex{20, 21}, true, 5000
+	res := runChanged(t, cfg, seed, changes)
+	if res.Violation == "" && res.Era != 0 {
+		return "the era has ended"
+	}
+	return res.Violation
+}
+
+// timesOrdered announces one overdue batch, and returns how often it is ordered within the given time.
+func timesOrdered(t *testing.T, cfg sim.Config, seed, ms uint64,
+	changes ...func(*hotshot.Rules, hotshot.Config)) (count int, res sim.Result) {
+	var batch types.Hash
+	script := cfg.Script
+	cfg.PlayMs, cfg.DelayMs, cfg.Script = ms, 100, func(c *sim.Control) {
+		if c.After(500, func() { batch = c.AnnounceOverdue(23) }); script != nil {
+			script(c)
+		}
+	}
+	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
+		if d.Block.Header.Payload == batch {
+			count++
+		}
+	}
+	res = runChanged(t, cfg, seed, changes)
+	return count, res
+}
+
+// allLeadersCensor needs a lane to order the overdue batch.
+func allLeadersCensor(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	changes = append([]func(*hotshot.Rules, hotshot.Config){hotshot.LeadersCensor}, changes...)
+	count, res := timesOrdered(t, standbyNetwork(t), seed, 30_000, changes...)
+	if res.Violation == "" && count != 1 {
+		return fmt.Sprintf("censored: the batch was ordered %d times", count)
+	}
+	return res.Violation
+}
+
+func TestFallbackOverGossipSurvivesFaultyHubs(t *testing.T) {
+	for name, scenario := range map[string]gossipScenario{
+		"all hubs stop": allHubsStop, "faulty operators complain": faultyOperatorsComplain,
+		"all leaders censor": allLeadersCensor,
+	} {
+		for seed := range uint64(3) {
+			if problem := scenario(t, seed); problem != "" {
+				t.Errorf("%s, seed %d: %s", name, seed, problem)
+			}
+		}
+	}
+}
+
+func TestSimulatorKillsMutantsOfGossip(t *testing.T) {
+	for name, c := range map[string]struct {
+		mutant   func(*hotshot.Rules, hotshot.Config)
+		scenario gossipScenario
+		want     string
+	}{
+		"too few complaints end the era": {hotshot.ThirdEndsEra, faultyOperatorsComplain, "times out era"},
+		"complaints do not end the era":  {hotshot.NothingEndsEra, allHubsStop, "liveness"},
+		"the hubs stay":                  {hotshot.KeepsHubs, allHubsStop, "slow"},
+		"every operator has a lane":      {hotshot.AllHaveLanes, allHubsStop, "has no lane"},
+		"the coin waits for dead lanes":  {hotshot.WaitsForLanes, allHubsStop, "liveness"},
+		"omission causes no complaint":   {hotshot.IgnoresOmission, allLeadersCensor, "censored"},
+		"lanes omit overdue batches":     {hotshot.LanesCensor, allLeadersCensor, "censored"},
+	} {
+		var problem string
+		for seed := uint64(0); seed < 20 && !strings.Contains(problem, c.want); seed++ {
+			problem = c.scenario(t, seed, c.mutant)
+		}
+		if !strings.Contains(problem, c.want) {
+			t.Errorf("%s: the last run ended with %q, want %q", name, problem, c.want)
+		}
+	}
+}
+
+// Twins announce two batches per round, and keep announcing the one that lost.
+func TestHonestHubsOrderOverdueBatchesWithoutComplaints(t *testing.T) {
+	cfg := standbyNetwork(t)
+	cfg.Twins = []types.OperatorIndex{20}
+	cfg.Script = func(c *sim.Control) { c.After(20_000, func() { c.AnnounceOverdue(20) }) }
+	if count, res := timesOrdered(t, cfg, 1, 50_000); count != 1 || res.Complaints != 0 || res.Violation != "" {
+		t.Fatalf("the batch was ordered %d times, with %d complaints and the violation %q", count, res.Complaints,
+			res.Violation)
+	}
+}
+
+// Seven of the 20 operators with a socket are offline, and about six of those are hubs.
+func TestAbsentHubsFailFewViews(t *testing.T) {
+	cfg, failed, runs := standbyNetwork(t), 0, 10
+	cfg.Down, cfg.Blocks = []types.OperatorIndex{0, 3, 6, 9, 12, 15, 18}, 40
+	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
+		if b := d.Block; b.Height > 4 && b.TC != nil {
+			failed++
+		}
+	}
+	for seed := range uint64(runs) {
+		if res := runChanged(t, cfg, seed, nil); res.Violation != "" {
+			t.Fatalf("seed %d: %s", seed, res.Violation)
+		}
+	}
+	if failed > runs {
+		t.Fatalf("%d views failed after the fourth block, in %d runs", failed, runs)
+	}
+}

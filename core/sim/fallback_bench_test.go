@@ -1,0 +1,109 @@
+package sim_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"runtime/debug"
+	"slices"
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/sim"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
+)
+
+// faultMs is when the hubs stop, or when a leaf announces its overdue batch.
+const faultMs = 2000
+
+// BenchmarkFaultyHubs is like BenchmarkHubs, with hubs that forge aggregates, stop, censor, or are offline at the start
+// of an epoch. HUBS_OPERATORS changes the number of operators.
+func BenchmarkFaultyHubs(b *testing.B) {
+	if os.Getenv("HUBS_BENCH") == "" {
+		b.Skip("this benchmark takes 30 minutes; run make bench-faulty-hubs")
+	}
+	defer debug.SetGCPercent(debug.SetGCPercent(100))
+	s := hubScenario{n: int(testsize.Of(b, "HUBS_OPERATORS", 14000, 14000))}
+	weights := s.weights()
+	operators := newOperators(b, weights...)
+	for _, fault := range []struct {
+		name string
+		run  func(*testing.B, sim.Config, uint64)
+	}{{"forge", benchForgers}, {"stop", benchStoppedHubs}, {"censor", benchCensoringHubs}, {"absent", benchAbsentHubs}} {
+		for seed := uint64(1); seed <= 3; seed++ {
+			b.Run(fmt.Sprintf("%s/seed=%d", fault.name, seed), func(b *testing.B) {
+				cfg := s.config(b, weights, seed)
+				cfg.Operators = operators
+				b.ReportMetric(0, "ns/op")
+				fault.run(b, cfg, seed)
+			})
+		}
+	}
+}
+
+// percentOfOperators returns the given percentage of the operators, whose stakes are equal.
+func percentOfOperators(b *testing.B, percent int, seed uint64) (chosen []types.OperatorIndex) {
+	n := int(testsize.Of(b, "HUBS_OPERATORS", 14000, 14000))
+	for _, i := range rand.New(rand.NewPCG(seed, 3)).Perm(n)[:n*percent/100] {
+		chosen = append(chosen, types.OperatorIndex(i))
+	}
+	return chosen
+}
+
+func benchForgers(b *testing.B, cfg sim.Config, seed uint64) {
+	cfg.Links.Forgers = types.NewBitmap(percentOfOperators(b, 30, seed)...)
+	res := runWithoutViolation(b, cfg, seed).Links
+	reportHubBlocks(b, res, len(res.Nodes))
+}
+
+// benchAbsentHubs starts an epoch with 10% of the stake offline, and none of it suspended.
+func benchAbsentHubs(b *testing.B, cfg sim.Config, seed uint64) {
+	cfg.Down, cfg.Links.Unsuspended, cfg.Blocks = percentOfOperators(b, 10, seed), true, 40
+	res := runWithoutViolation(b, cfg, seed).Links
+	last := res.Blocks[cfg.Blocks-1]
+	reportHubBlocks(b, res, len(res.Nodes)-len(cfg.Down))
+	b.ReportMetric(float64(int(last.View)-cfg.Blocks), "failed-views")
+}
+
+func benchStoppedHubs(b *testing.B, cfg sim.Config, seed uint64) {
+	cfg.Blocks = 8
+	cfg.Script = func(c *sim.Control) { c.After(faultMs, func() { c.StopHubs() }) }
+	res := runWithoutViolation(b, cfg, seed).Links
+	reportFirstFinal(b, res, "s-to-resume", func(t sim.BlockTimes) bool { return t.Era > 0 })
+	reportFirstFinal(b, res, "s-to-new-hubs", func(t sim.BlockTimes) bool { return t.Era > 0 && t.Era.Steady() })
+	reportFallbackLoad(b, res)
+}
+
+func benchCensoringHubs(b *testing.B, cfg sim.Config, seed uint64) {
+	var batch types.Hash
+	cfg.Censoring, cfg.GapTau, cfg.Blocks = true, 100, 1
+	cfg.Script = func(c *sim.Control) {
+		c.After(faultMs, func() { batch = c.AnnounceOverdue(c.Leaf()) })
+	}
+	cfg.UntilOverdue = true
+	res := runWithoutViolation(b, cfg, seed).Links
+	reportFirstFinal(b, res, "s-to-final", func(t sim.BlockTimes) bool { return t.Payload == batch })
+	reportFallbackLoad(b, res)
+}
+
+// reportFirstFinal reports the time from the fault until the median node has finalized the first matching block.
+func reportFirstFinal(b *testing.B, res *sim.LinkResult, unit string, matches func(sim.BlockTimes) bool) {
+	at := slices.IndexFunc(res.Blocks, matches)
+	if at < 0 || len(res.Blocks[at].FinalMs) <= len(res.Nodes)/2 {
+		b.Fatalf("%s: no such block is final", unit)
+	}
+	b.ReportMetric(float64(res.Blocks[at].FinalMs[len(res.Nodes)/2]-faultMs)/1000, unit)
+}
+
+// reportFallbackLoad reports the work that gossip has caused at the median and at the busiest node.
+func reportFallbackLoad(b *testing.B, res *sim.LinkResult) {
+	var up, down, cpu []uint64
+	for _, n := range res.Gossip {
+		up, down, cpu = append(up, n.Up), append(down, n.Down), append(cpu, n.CPU)
+	}
+	for name, percent := range map[string]int{"median": 50, "most": 100} {
+		b.ReportMetric(percentile(up, percent)/1e6, name+"-up-MB")
+		b.ReportMetric(percentile(down, percent)/1e6, name+"-down-MB")
+		b.ReportMetric(percentile(cpu, percent)/1e9, name+"-cpu-s")
+	}
+}
