@@ -126,3 +126,15 @@ func FuzzGossip(f *testing.F) {
 		}
 	})
 }
+
+func FuzzGossipFrame(f *testing.F) {
+	f.Add(encodeGossipFrame([nonceBytes]byte{1}, []byte("body")))
+	f.Add(encodeGossipFrame([nonceBytes]byte{}, nil))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		const limit = 32
+		nonce, body, err := decodeGossipFrame(b, limit)
+		if err == nil && (len(body) == 0 || len(body) > limit || !bytes.Equal(encodeGossipFrame(nonce, body), b)) {
+			t.Error("the frame exceeds its limits, or does not round-trip")
+		}
+	})
+}

@@ -2,174 +2,287 @@ package p2p
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
 	"sync"
+	"sync/atomic"
+
+	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 const (
-	// maxGossip is the maximum size of a gossiped message (an announcement). Block payloads are never gossiped.
-	maxGossip = 64 << 10
-	maxTopic  = 64
-	// The last maxSeen announcements are recognized as duplicates. The last maxRecent are sent to newly connected
-	// peers.
-	maxSeen   = 8192
-	maxRecent = 256
-	// maxInvalidGossip is the burst of invalid announcements that a peer may send. After that, it may send one per
-	// second.
-	maxInvalidGossip = 16
+	// GlobalTopic is the gossip topic of all operators.
+	GlobalTopic = "global"
+	// announcementTopic carries the announcements of all Config.Topics. Their frames have no nonce.
+	announcementTopic = "announcements"
+
+	maxGlobalBody = 1 << 20
+	maxGroupBody  = 16 << 10
+	nonceBytes    = 8
+	// maxUnpublished is the number of this node's messages that can wait for the router. Further ones are dropped.
+	maxUnpublished = 1024
 )
 
-// ErrIgnore is returned by a validator to drop an old or known announcement without penalizing the peer.
-var ErrIgnore = errors.New("ignore this message")
+// validTopics bounds the subscriptions that a neighbor can make this node store.
+var validTopics = regexp.MustCompile(`^(` + GlobalTopic + `|` + announcementTopic + `|group/[0-9]{1,3})$`)
 
-// Topic is a type of small announcement that every operator relays once.
-type Topic struct {
-	Name    string
-	MaxSize int
-	// Validate is called once for each new announcement from a peer, and is the only place where the node receives it.
-	// The from argument is the peer that relayed it. If Validate returns nil, the announcement is relayed. ErrIgnore
-	// drops it, and any other error drops it and counts against the peer.
-	Validate func(ctx context.Context, from types.Address, body []byte) error
+// GroupTopic returns the gossip topic of a group of operators.
+func GroupTopic(group int) string { return "group/" + strconv.Itoa(group) }
+
+// gossipsub runs libp2p's router over the admitted connections. The router starts with the first topic.
+type gossipsub struct {
+	network     *Network
+	unpublished chan publication
+	changed     chan struct{} // Holds a token if topics has changed.
+	started     chan struct{} // Closed once host and router are set.
+	host        *gossipHost
+	router      *pubsub.PubSub
+	subscribed  atomic.Bool    // Set while the router has topics.
+	validators  sync.WaitGroup // The running calls of validate.
+
+	// Only run uses these maps.
+	joined map[string]*pubsub.Topic
+	relays map[string]pubsub.RelayCancelFunc
+
+	mu        sync.Mutex // Guards the fields below. It may be locked while Network.mu is held.
+	topics    []string
+	neighbors map[peer.ID]*neighbor
+	closed    bool
 }
 
-// gossip floods small announcements over the admitted links. A node that sees one for the first time validates it and
-// forwards it to all other peers. Newly connected operators receive the recent ones, so an announcement is not lost if
-// no peer was connected. The package does not use gossipsub, which loses messages that are published before its mesh
-// has formed.
-type gossip struct {
-	topics map[string]Topic
-
-	mu     sync.Mutex // Guards the fields below.
-	seen   map[types.Hash]bool
-	order  []types.Hash // The keys of seen, oldest first.
-	recent [][]byte     // The most recent frames, oldest first.
+type publication struct {
+	topic string
+	frame []byte
 }
 
-func newGossip(topics []Topic) *gossip {
-	g := &gossip{topics: map[string]Topic{}, seen: map[types.Hash]bool{}}
-	for _, t := range topics {
-		g.topics[t.Name] = t
+// serveGossipsub accepts the streams of gossipsub if Config.Gossip is set.
+func (n *Network) serveGossipsub() {
+	if n.cfg.Gossip == nil {
+		return
 	}
-	return g
+	n.gossipsub = &gossipsub{
+		network: n, unpublished: make(chan publication, maxUnpublished), changed: make(chan struct{}, 1),
+		started: make(chan struct{}), joined: map[string]*pubsub.Topic{}, relays: map[string]pubsub.RelayCancelFunc{},
+		neighbors: map[peer.ID]*neighbor{},
+	}
+	n.handle(gossipsubName, n.gossipsub.serve)
 }
 
-// first records an announcement, and reports whether it is new.
-func (g *gossip) first(frame []byte) bool {
-	h := types.Keccak(frame)
+// SetGossipTopics replaces the topics whose messages this node receives and forwards. Each is GlobalTopic or a result
+// of GroupTopic. It never blocks, and does nothing if Config.Gossip is nil.
+func (n *Network) SetGossipTopics(topics []string) {
+	g := n.gossipsub
+	if g == nil {
+		return
+	}
+	if len(topics) > 0 {
+		topics = append(slices.Clone(topics), announcementTopic)
+	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.seen[h] {
-		return false
-	}
-	g.seen[h] = true
-	if g.order = append(g.order, h); len(g.order) > maxSeen {
-		delete(g.seen, g.order[0])
-		g.order = g.order[1:]
-	}
-	return true
-}
-
-// keep stores a frame for peers that connect later.
-func (g *gossip) keep(frame []byte) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.recent = append(g.recent, frame); len(g.recent) > maxRecent {
-		g.recent[0] = nil
-		g.recent = g.recent[1:]
+	g.topics = topics
+	select {
+	case g.changed <- struct{}{}:
+	default:
 	}
 }
 
-func (g *gossip) latest() [][]byte {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return append([][]byte(nil), g.recent...)
-}
-
-// Publish sends body to all connected operators, and to those that connect later. The topic must be in Config.Topics.
-// It never blocks.
-func (n *Network) Publish(_ context.Context, topic string, body []byte) error {
-	t, ok := n.gossip.topics[topic]
+// Gossip publishes body in a topic without blocking. Each call creates a new message, even for the same body. Delivery
+// is not guaranteed. The message is dropped if it exceeds the topic's limit, or if this node has no topics.
+func (n *Network) Gossip(topic string, body []byte) {
 	switch {
-	case !ok:
-		return fmt.Errorf("publish: unknown topic %q", topic)
-	case len(body) == 0 || len(body) > t.MaxSize:
-		return fmt.Errorf("publish on %s: %d bytes, limit %d", topic, len(body), t.MaxSize)
+	case n.gossipsub == nil:
+	case len(body) == 0 || len(body) > maxBody(topic):
+		n.metrics.gossipDropped(ReasonOversize, 1)
+	default:
+		var nonce [nonceBytes]byte
+		_, _ = rand.Read(nonce[:]) // It never fails.
+		n.gossipsub.enqueue(topic, encodeGossipFrame(nonce, body))
 	}
-	frame := encodeGossip(topic, body)
-	if n.gossip.first(frame) {
-		n.flood(frame, types.Address{})
+}
+
+func (g *gossipsub) enqueue(topic string, frame []byte) {
+	select {
+	case g.unpublished <- publication{topic, frame}:
+	default:
+		g.network.metrics.gossipDropped(ReasonQueueFull, 1)
+	}
+}
+
+// run applies the topics and publishes this node's messages until ctx ends. It returns after all validators have.
+func (g *gossipsub) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		select {
+		case <-ctx.Done():
+		case <-g.changed:
+			if err := g.applyTopics(ctx); err != nil && ctx.Err() == nil {
+				g.network.cfg.Log.Error().Err(err).Msg("failed to subscribe to gossip topics")
+			}
+		case p := <-g.unpublished:
+			if g.publish(ctx, p) != nil {
+				g.network.metrics.gossipDropped(ReasonNoPeer, 1)
+			}
+		}
+	}
+	g.mu.Lock()
+	g.closed = true
+	g.mu.Unlock()
+	g.validators.Wait()
+}
+
+func (g *gossipsub) applyTopics(ctx context.Context) error {
+	g.mu.Lock()
+	topics := g.topics
+	g.mu.Unlock()
+	if g.router == nil && len(topics) > 0 {
+		if err := g.start(ctx); err != nil {
+			return fmt.Errorf("start gossipsub: %w", err)
+		}
+	}
+	g.subscribed.Store(len(topics) > 0)
+	for name, cancel := range g.relays {
+		if !slices.Contains(topics, name) {
+			cancel()
+			delete(g.relays, name)
+		}
+	}
+	var errs []error
+	for _, name := range topics {
+		errs = append(errs, g.subscribe(name))
+	}
+	return errors.Join(errs...)
+}
+
+func (g *gossipsub) start(ctx context.Context) (err error) {
+	if g.host, err = newGossipHost(g); err != nil {
+		return err
+	}
+	if g.router, err = pubsub.NewGossipSub(ctx, g.host, g.options()...); err != nil {
+		return err
+	}
+	close(g.started)
+	for _, l := range g.network.activeLinks() {
+		g.admitted(l)
 	}
 	return nil
 }
 
-// flood forwards a frame to every operator except its sender.
-func (n *Network) flood(frame []byte, from types.Address) {
-	n.gossip.keep(frame) // Store it first, so that a peer that is connecting right now cannot miss it.
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for operator, l := range n.operators {
-		if operator != from {
-			n.push(l, classGossip, frame)
-		}
-	}
-}
-
-// sendRecent sends the recent gossip messages to a newly connected operator.
-func (n *Network) sendRecent(l *link) {
-	for _, frame := range n.gossip.latest() {
-		n.pushTo(l, classGossip, frame)
-	}
-}
-
-// receiveAnnouncement handles an announcement from a peer. An occasional invalid one is tolerated, because different
-// releases may disagree. Many are an offense, because validation costs pairings and honest operators only relay what
-// they have validated.
-func (n *Network) receiveAnnouncement(ctx context.Context, l *link, frame []byte) error {
-	from := l.operator
-	topic, body, err := decodeGossip(frame)
-	if err != nil {
-		return offense(ReasonGossip, "%v", err)
-	}
-	t, ok := n.gossip.topics[topic]
-	if !ok {
-		return nil // The peer may run another version.
-	}
-	if len(body) > t.MaxSize {
-		return offense(ReasonOversize, "announcement of %d bytes on %s, limit %d", len(body), topic, t.MaxSize)
-	}
-	if !n.gossip.first(frame) {
+// subscribe makes the router relay a topic. It needs no pubsub.Subscription, because validate delivers the messages.
+func (g *gossipsub) subscribe(name string) error {
+	if g.relays[name] != nil {
 		return nil
 	}
-	err = t.Validate(ctx, from, body)
-	switch {
-	case err == nil:
-		n.flood(frame, from)
-	case !errors.Is(err, ErrIgnore):
-		n.metrics.gossipRefused()
-		n.cfg.Log.Debug().Err(err).Str("topic", topic).Stringer("operator", from).Str("reason", string(ReasonGossip)).
-			Msg("rejected gossip message")
-		if !l.invalidGossip.Allow() {
-			return offense(ReasonGossip, "more than %d invalid announcements", maxInvalidGossip)
-		}
+	topic, err := g.join(name)
+	if err != nil {
+		return err
 	}
+	cancel, err := topic.Relay()
+	if err != nil {
+		return fmt.Errorf("relay %s: %w", name, err)
+	}
+	g.relays[name] = cancel
 	return nil
 }
 
-func encodeGossip(topic string, body []byte) []byte {
+func (g *gossipsub) join(name string) (*pubsub.Topic, error) {
+	if topic := g.joined[name]; topic != nil {
+		return topic, nil
+	}
+	topic, err := g.router.Join(name)
+	if err != nil {
+		return nil, fmt.Errorf("join %s: %w", name, err)
+	}
+	g.joined[name] = topic
+	return topic, topic.SetScoreParams(topicScore())
+}
+
+func (g *gossipsub) publish(ctx context.Context, p publication) error {
+	if !g.subscribed.Load() {
+		return ErrNoPeer
+	}
+	topic, err := g.join(p.topic)
+	if err != nil {
+		return err
+	}
+	return topic.Publish(ctx, p.frame)
+}
+
+// validate delivers a new message to the node, whose result decides whether the router forwards it.
+func (g *gossipsub) validate(ctx context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
+	if from == g.host.ID() {
+		return pubsub.ValidationAccept
+	}
+	nb := g.beginValidation(from)
+	if nb == nil {
+		return pubsub.ValidationIgnore
+	}
+	defer g.validators.Done()
+	nb.validating.Add(validationWeight(m.Message))
+	defer nb.validating.Add(-validationWeight(m.Message))
+	err := g.deliver(ctx, nb.operator, m.GetTopic(), m.GetData())
+	switch {
+	case err == nil:
+		return pubsub.ValidationAccept
+	case errors.Is(err, ErrIgnore), ctx.Err() != nil:
+		return pubsub.ValidationIgnore
+	default:
+		g.network.noteRejected(nb.operator, m.GetTopic(), err)
+		return pubsub.ValidationReject
+	}
+}
+
+// beginValidation counts a validator, and returns the neighbor that sent its message. It returns nil during shutdown,
+// or if that neighbor was forgotten.
+func (g *gossipsub) beginValidation(from peer.ID) *neighbor {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	nb := g.neighbors[from]
+	if g.closed || nb == nil {
+		return nil
+	}
+	g.validators.Add(1)
+	return nb
+}
+
+func (g *gossipsub) deliver(ctx context.Context, from types.Address, topic string, frame []byte) error {
+	if topic == announcementTopic {
+		return g.network.acceptAnnouncement(ctx, from, frame)
+	}
+	_, body, err := decodeGossipFrame(frame, maxBody(topic))
+	if err != nil {
+		return err
+	}
+	return g.network.cfg.Gossip(ctx, from, topic, body)
+}
+
+func maxBody(topic string) int {
+	if topic == GlobalTopic {
+		return maxGlobalBody
+	}
+	return maxGroupBody
+}
+
+func encodeGossipFrame(nonce [nonceBytes]byte, body []byte) []byte {
 	w := types.Writer{}
 	w.U8(types.WireVersion)
-	w.Var([]byte(topic))
+	w.Raw(nonce[:])
 	w.Var(body)
 	return w.Bytes()
 }
 
-func decodeGossip(frame []byte) (topic string, body []byte, err error) {
+func decodeGossipFrame(frame []byte, limit int) (nonce [nonceBytes]byte, body []byte, err error) {
 	r := types.NewReader(frame)
 	r.Version()
-	topic = string(r.Var(maxTopic))
-	body = r.Var(maxGossip)
-	return topic, body, r.Finish()
+	r.Raw(nonce[:])
+	if body = r.Var(limit); len(body) == 0 {
+		r.Fail("gossip message without a body")
+	}
+	return nonce, body, r.Finish()
 }

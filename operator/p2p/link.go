@@ -106,6 +106,7 @@ func (n *Network) admit(l *link) error {
 	n.group.Go(func() error { n.reserve(l); return nil })
 	n.mu.Unlock()
 	n.sendRecent(l)
+	n.gossipsub.admitted(l)
 	if old != nil {
 		n.retire(old, l)
 	}
@@ -317,6 +318,7 @@ func (n *Network) connected(_ network.Network, conn network.Conn) {
 }
 
 func (n *Network) disconnected(_ network.Network, conn network.Conn) {
+	n.gossipsub.disconnected(conn)
 	n.mu.Lock()
 	l := n.links[conn.RemotePeer()]
 	if l != nil && l.conn == conn {

@@ -19,6 +19,9 @@ type metrics struct {
 	dials     prometheus.Counter
 	refused   prometheus.Counter
 	in, out   [allClasses]flow // The frame and byte counters, cached because every frame updates them.
+
+	meshLinks           prometheus.Gauge
+	gossipIn, gossipOut flow // Each message of gossipsub counts as a frame.
 }
 
 // flow holds the counters of one class in one direction.
@@ -39,7 +42,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			Name: "connected_operators", Help: "Number of connected and authenticated operators."}),
 		frames:    counter("frames_total", "Frames on direct streams.", "direction", "class"),
 		bytes:     counter("bytes_total", "Bytes on direct streams.", "direction", "class"),
-		drops:     counter("dropped_frames_total", "Frames that were not sent.", "class", "reason"),
+		drops:     counter("dropped_frames_total", "Frames that were not sent, or not validated.", "class", "reason"),
 		cuts:      counter("cuts_total", "Peers that were disconnected or rejected, by reason.", "reason"),
 		requests:  counter("requests_total", "Requests sent to and served for peers.", "side", "protocol", "status"),
 		responses: counter("served_bytes_total", "Bytes in the responses to peers' requests.", "protocol"),
@@ -47,7 +50,11 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			Name: "failed_dials_total", Help: "Dial attempts that did not result in an authenticated connection."}),
 		refused: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
 			Name: "refused_gossip_total", Help: "Gossip messages that failed validation."}),
+		meshLinks: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "espresso", Subsystem: "p2p",
+			Name: "gossip_mesh_links", Help: "Neighbors in the gossipsub mesh, summed over all topics. 0 without hubs."}),
 	}
+	m.gossipIn = flow{m.frames.WithLabelValues("in", gossipsubName), m.bytes.WithLabelValues("in", gossipsubName)}
+	m.gossipOut = flow{m.frames.WithLabelValues("out", gossipsubName), m.bytes.WithLabelValues("out", gossipsubName)}
 	for c := range Class(allClasses) {
 		m.in[c] = flow{m.frames.WithLabelValues("in", c.String()), m.bytes.WithLabelValues("in", c.String())}
 		m.out[c] = flow{m.frames.WithLabelValues("out", c.String()), m.bytes.WithLabelValues("out", c.String())}
@@ -56,7 +63,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{m.connected, m.frames, m.bytes, m.drops, m.cuts, m.requests, m.dials,
-		m.refused, m.responses} {
+		m.refused, m.responses, m.meshLinks} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register network metrics: %w", err)
 		}
@@ -92,6 +99,10 @@ func registerUplink(r prometheus.Registerer, speed func() int) error {
 
 func (m *metrics) dropped(c Class, reason Reason, frames int) {
 	m.drops.WithLabelValues(c.String(), string(reason)).Add(float64(frames))
+}
+
+func (m *metrics) gossipDropped(reason Reason, messages int) {
+	m.drops.WithLabelValues(gossipsubName, string(reason)).Add(float64(messages))
 }
 
 func (m *metrics) cut(reason Reason) { m.cuts.WithLabelValues(string(reason)).Inc() }

@@ -29,6 +29,7 @@ type Network struct {
 	host       host.Host
 	metrics    *metrics
 	gossip     *gossip
+	gossipsub  *gossipsub    // Nil unless Config.Gossip is set.
 	proofSlots chan struct{} // Limits the concurrent signing and verification for handshakes.
 	idle       idleStreams
 	offers     chan struct{} // Limits the streams that this node keeps open for reuse.
@@ -97,6 +98,7 @@ func New(cfg Config) (*Network, error) {
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
+	n.serveGossipsub()
 	h.Network().Notify(&network.NotifyBundle{ConnectedF: n.connected, DisconnectedF: n.disconnected})
 	n.handle("hello", n.serveHello)
 	n.handle(reachName, n.serveReach())
@@ -124,6 +126,9 @@ func (n *Network) Run(ctx context.Context) error {
 	n.mu.Unlock()
 	n.group.Go(func() error { n.watchRegistered(n.ctx); return nil })
 	n.group.Go(func() error { n.watchLinks(n.ctx); return nil })
+	if n.gossipsub != nil {
+		n.group.Go(func() error { n.gossipsub.run(n.ctx); return nil })
+	}
 	if n.cfg.PortMapping && n.cfg.Simulation == nil {
 		n.group.Go(func() error { n.keepPortMapped(n.ctx); return nil })
 	}

@@ -13,6 +13,9 @@ type Peer struct {
 	Operator types.Address
 	Socket   string
 	Peering  Peering
+	// OutsideOverlay keeps the operator out of this node's gossipsub mesh. They still exchange the IDs of messages, and
+	// request those that they lack.
+	OutsideOverlay bool
 }
 
 // Peering defines how a node connects to an admitted operator. A lower value asks for more than a higher one.
