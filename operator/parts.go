@@ -79,14 +79,18 @@ func (n *Node) openNetwork() error {
 		return err
 	}
 	n.admitted = p2p.NewCommittees(n.deps.Start.Domain, n.self)
-	n.network, err = p2p.New(p2p.Config{
+	cfg := p2p.Config{
 		Listen: n.cfg.P2P.Listen, Identity: identity, Domain: n.deps.Start.Domain, Operator: n.self, Name: n.cfg.Name,
 		Signer: n.signer, Members: n.deps.peerCheck(n.admitted), Handler: n.receive,
 		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 5120, Validate: n.receiveEvidence}},
 		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.Network,
 		Uplink: int(n.cfg.P2P.UplinkMbit * 1e6 / 8), PortMapping: n.cfg.P2P.PortMapping,
 		Timing: p2p.Timing{ViewTimeout: n.cfg.Consensus.ViewTimeout, L1Delay: n.cfg.Consensus.L1Delay},
-	})
+	}
+	if n.deps.Start.allowsHubs() {
+		cfg.Gossip = n.receiveGossip
+	}
+	n.network, err = p2p.New(cfg)
 	return err
 }
 
@@ -163,7 +167,7 @@ func (n *Node) openEpochs() (err error) {
 		Disk: n.disk, Data: n.data, Relays: n.relays, Network: n.network, Admitted: n.admitted,
 		Peers: n.connectedPeers, Verifier: n.verifier, Sign: n.signer.Sign, Dir: n.cfg.DataDir,
 		Retry: n.cfg.Consensus.ViewTimeout, Refresh: n.cfg.P2P.Refresh, Now: n.deps.Now, Log: n.deps.Log,
-		MeshOnly: !start.allowsHubs(),
+		MeshOnly: !start.allowsHubs(), SetGossipTopics: n.network.SetGossipTopics,
 	})
 	return err
 }

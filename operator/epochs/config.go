@@ -54,6 +54,8 @@ type Config struct {
 	// MeshOnly is set if the network cannot select hubs. The node then connects to all operators, however many there
 	// are, because its checks at startup need a quorum.
 	MeshOnly bool
+	// SetGossipTopics receives the topics that this node must subscribe to. It must not block, and may be nil.
+	SetGossipTopics func(topics []string)
 }
 
 // New loads the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
@@ -67,6 +69,7 @@ func New(cfg Config) (*Epochs, error) {
 		log:         cfg.Log, now: cfg.Now,
 	}
 	e.peerManager.active, e.peerManager.meshOnly = e.activeTables, cfg.MeshOnly
+	e.peerManager.setTopics = cfg.SetGossipTopics
 	e.beacon = newBeaconEvaluator(cfg.Dir, beacon.Squarings(cfg.Params.BeaconSteps), e.isBeaconTurn, cfg.Now, cfg.Log)
 	e.coins = e.newDealer(&cfg)
 	e.peerManager.learnSockets(cfg.Genesis[0].Members(), cfg.Sockets)

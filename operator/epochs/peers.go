@@ -24,14 +24,15 @@ type peerSetter interface {
 // older epochs that still serve their payload shares, and all operators registered on L1. The last group lets a new
 // operator catch up before its stake becomes active. The topology decides which of them are kept connected.
 type peerManager struct {
-	tables   *Tables
-	admitted *p2p.Committees
-	network  peerSetter
-	l1       TableSource
-	every    time.Duration // The minimum time between two reads of L1.
-	log      zerolog.Logger
-	meshOnly bool                          // See Config.MeshOnly.
-	active   func() []*committee.Committee // See Epochs.activeTables.
+	tables    *Tables
+	admitted  *p2p.Committees
+	network   peerSetter
+	l1        TableSource
+	every     time.Duration // The minimum time between two reads of L1.
+	log       zerolog.Logger
+	meshOnly  bool                          // See Config.MeshOnly.
+	active    func() []*committee.Committee // See Epochs.activeTables.
+	setTopics func([]string)                // See Config.SetGossipTopics.
 
 	applyMu          sync.Mutex // Serializes applyPeers, so that the newest peer list is applied last.
 	mu               sync.Mutex // Guards the fields below.
@@ -45,6 +46,9 @@ type peerManager struct {
 	scouts           []types.Address        // The oldest is first.
 	applied          []*committee.Committee // The result of active in the last applyPeers.
 	sparse           bool                   // Set if the last applyPeers made guests.
+	overlay          overlay
+	replaced         *committee.Committee // The current epoch with its previous hubs, for a short time.
+	replacedAt       time.Time
 }
 
 // formerMember is a member of an old epoch that is no longer in memory. It remains a peer until the L1 block at which
@@ -134,6 +138,7 @@ func (p *peerManager) applyPeers() {
 	defer p.applyMu.Unlock()
 	tables, active := p.tables.All(), p.active()
 	p.mu.Lock()
+	p.noteReplacedHubs(active)
 	p.applied = active
 	outside := p.outsiders()
 	if p.registeredOnly {
@@ -142,8 +147,10 @@ func (p *peerManager) applyPeers() {
 	all := p.socketsOf(tables, outside)
 	topology := topology{required: map[types.Address]p2p.Peering{}}
 	if !p.meshOnly {
-		topology = newTopology(p.tables.self, active, len(all))
+		topology = newTopology(p.tables.self, p.withReplacedHubs(active), len(all))
 	}
+	p.overlay.follow(p.tables.self, active)
+	outsideOverlay, topics := p.overlay.addTo(topology), p.overlay.topics
 	for _, a := range p.scouts {
 		topology.required[a] = min(p2p.PeeringDial, topology.peering(a))
 	}
@@ -154,7 +161,11 @@ func (p *peerManager) applyPeers() {
 	p.admitted.Admit(append([]committee.Member{{Operator: p.tables.self}}, outside...))
 	peers := make([]p2p.Peer, 0, len(all))
 	for operator, socket := range all {
-		peers = append(peers, p2p.Peer{Operator: operator, Socket: socket, Peering: topology.peering(operator)})
+		peers = append(peers, p2p.Peer{Operator: operator, Socket: socket, Peering: topology.peering(operator),
+			OutsideOverlay: outsideOverlay[operator]})
+	}
+	if p.setTopics != nil {
+		p.setTopics(topics)
 	}
 	if err := p.network.SetPeers(peers); err != nil {
 		p.log.Warn().Err(err).Msg("cannot dial some operators; they can still connect to this node")

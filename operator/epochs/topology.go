@@ -22,6 +22,8 @@ const (
 	// or former operators. If there are more, all of them become guests.
 	maxBystanders = 256
 	topologyPoll  = 250 * time.Millisecond
+	// replacedHubsDelay is how long a node keeps the connections for the previous hubs of an epoch.
+	replacedHubsDelay = 5 * time.Second
 )
 
 // dropDelay returns the number of an epoch's blocks after which a node drops the connections of the previous epoch.
@@ -52,6 +54,36 @@ func (e *Epochs) activeTables() (tables []*committee.Committee) {
 		}
 	}
 	return tables
+}
+
+// noteReplacedHubs records the previous hubs if an era has changed them. The caller must hold mu.
+func (p *peerManager) noteReplacedHubs(active []*committee.Committee) {
+	for _, old := range p.applied {
+		for _, c := range active {
+			if c.Epoch() == old.Epoch() && hasHubs(c) && hasHubs(old) && c.Hubs().Draw() != old.Hubs().Draw() {
+				p.replaced, p.replacedAt = old, time.Now()
+			}
+		}
+	}
+}
+
+// withReplacedHubs adds the table with the previous hubs, unless there is no table. The caller must hold mu.
+func (p *peerManager) withReplacedHubs(active []*committee.Committee) []*committee.Committee {
+	if p.replaced == nil || len(active) == 0 {
+		return active
+	}
+	return append(slices.Clip(active), p.replaced)
+}
+
+// forgetReplacedHubs reports whether it has dropped the previous hubs.
+func (p *peerManager) forgetReplacedHubs() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.replaced == nil || time.Since(p.replacedAt) < replacedHubsDelay {
+		return false
+	}
+	p.replaced = nil
+	return true
 }
 
 // topology is the peering with each admitted operator.
@@ -128,7 +160,8 @@ func (e *Epochs) FollowTopology(ctx context.Context) error {
 		p.mu.Lock()
 		sparse, moved := p.sparse, !slices.Equal(tables, p.applied)
 		p.mu.Unlock()
-		if sparse && e.updateScouts(&search) || moved && (sparse || slices.ContainsFunc(tables, hasHubs)) {
+		scouts, gateways, hubs := sparse && e.updateScouts(&search), p.updateGateways(e.peers), p.forgetReplacedHubs()
+		if scouts || gateways || hubs || moved && (sparse || slices.ContainsFunc(tables, hasHubs)) {
 			p.applyPeers()
 		}
 		if err := clock.Sleep(ctx, topologyPoll); err != nil {
@@ -161,7 +194,8 @@ func ReachesQuorum(c *committee.Committee, self types.Address, connected []types
 	return weight >= c.Quorum()
 }
 
-// ReachesAll reports whether a node is connected to all operators that it dials in an epoch.
+// ReachesAll reports whether a node is connected to all members of a mesh, or to all of its hubs. Gateways do not
+// count, because a node can vote without them.
 func ReachesAll(c *committee.Committee, self types.Address, connected []types.Address) bool {
 	here := PresentMembers(c, append(slices.Clip(connected), self))
 	if c.Hubs() == nil {

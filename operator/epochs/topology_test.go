@@ -68,11 +68,28 @@ func (f *topologyTest) manager(self types.Address, active ...*committee.Committe
 	return p, peers
 }
 
+// dialers returns the leaves of member i, and the members that share a group with it. It must be a gateway of its groups.
+func dialers(c *committee.Committee, i types.OperatorIndex) (all []types.OperatorIndex) {
+	hubs := c.Hubs()
+	isShared := func(group int) bool { return slices.Contains(hubs.GossipGroups(i), group) }
+	for j := range types.OperatorIndex(c.N()) {
+		if slices.Contains(hubs.Leaves(i), j) || slices.ContainsFunc(hubs.GossipGroups(j), isShared) {
+			all = append(all, j)
+		}
+	}
+	return all
+}
+
 func TestPeerManagerFollowsTheTopology(t *testing.T) {
 	small, large := newTopologyTest(t, 70), newTopologyTest(t, 14_000)
 	first := small.hubs.Hubs().All()[0]
 	leaves := small.hubs.Hubs().Leaves(first)
 	hub, leaf, outsider := small.hubs.Operator(first), small.hubs.Operator(leaves[0]), small.registered[64].Operator
+	accepted := func(i types.OperatorIndex) int { // Gateways are not dialed until updateGateways runs.
+		return len(slices.DeleteFunc(dialers(small.hubs, i), func(j types.OperatorIndex) bool {
+			return j == i || slices.Contains(HubsIn(small.hubs, small.hubs.Operator(i)), j)
+		}))
+	}
 	type tables = []*committee.Committee
 	for name, c := range map[string]struct {
 		in                 *topologyTest
@@ -84,8 +101,8 @@ func TestPeerManagerFollowsTheTopology(t *testing.T) {
 		"outside a small mesh":   {small, outsider, tables{small.mesh}, 70, 0, 0},
 		"crowded mesh":           {large, hub, tables{large.mesh}, 64, 0, 0},
 		"outside a crowded mesh": {large, outsider, tables{large.mesh}, 0, 4, 0},
-		"hub":                    {large, hub, tables{large.hubs}, 16, 0, len(leaves)},
-		"leaf":                   {large, leaf, tables{large.hubs}, 0, 4, 0},
+		"hub":                    {large, hub, tables{large.hubs}, 16, 0, accepted(first)},
+		"leaf":                   {large, leaf, tables{large.hubs}, 0, 4, accepted(leaves[0])},
 		"outside hubs":           {small, outsider, tables{small.hubs}, 0, 4, 0},
 		"from hubs to a mesh":    {small, leaf, tables{small.hubs, small.mesh}, 64, 0, 0},
 		"from a mesh to hubs":    {small, hub, tables{small.mesh, small.hubs}, 64, 0, 0},

@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// followsTopology reports whether node i has exactly the connections of its current and its next epoch. It returns
-// false until the next epoch is known.
+// followsTopology reports whether node i has the connections of its current and its next epoch, and no others. It
+// returns false until the next epoch is known.
 func (w *wan) followsTopology(i int) bool {
 	node := w.nodes[i]
 	current, _ := node.Tables.Table(node.Progress.Epoch())
@@ -28,7 +28,18 @@ func (w *wan) followsTopology(i int) bool {
 			return false
 		}
 	}
-	return node.Network.Connected() == len(want)
+	gateways := 0
+	for peer := range types.OperatorIndex(len(w.members)) {
+		connected, isGateway := node.Network.IsConnected(w.members[peer].Operator), current.Dialable().Bitmap().Has(peer)
+		if connected && isGateway {
+			gateways++
+		}
+		if connected && !want[peer] && !isGateway && !current.Dialable().Bitmap().Has(own) {
+			return false
+		}
+	}
+	const wanted = 8 // In a small network, every dialable operator is a gateway of every group.
+	return gateways >= wanted && (current.Dialable().Bitmap().Has(own) || node.Network.Connected() <= len(want)+wanted)
 }
 
 // The last four operators have no socket, and do not listen.
