@@ -60,10 +60,8 @@ func (ex *Exchange) Receive(from types.Address, body []byte) error {
 
 // receiveRequest starts to collect the pieces of a batch, and forwards the piece that the author included.
 func (ex *Exchange) receiveRequest(from types.Address, h *twohop.Header, p twohop.Piece) error {
-	// The author may enter an epoch a moment before this node does, so accept the next epoch too.
-	now, open := ex.current()
-	com, known := ex.cfg.Committees.Committee(h.Author.Epoch)
-	if !open || !known || h.Author.Epoch > now+1 || ex.hasExpired(h.Author.Epoch) {
+	com, known := ex.nearCommittee(h.Author.Epoch)
+	if !known {
 		return nil
 	}
 	if author, ok := com.Index(from); !ok || author != h.Author.Operator {
@@ -155,7 +153,7 @@ func (ex *Exchange) addPiece(a *twohop.Assembly, p twohop.Piece) {
 func (ex *Exchange) enqueue(a *twohop.Assembly) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
-	if a.Header.Author.Epoch > ex.epoch {
+	if batch.Precedes(ex.epoch, a.Header.Author.Epoch) {
 		ex.nextEpoch = append(ex.nextEpoch[max(0, len(ex.nextEpoch)-maxComplete+1):], a)
 		return
 	}
@@ -226,7 +224,7 @@ func (ex *Exchange) receiveAnnouncement(from types.Address, encoded []byte) erro
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrOffence, err)
 	}
-	if com, ok := ex.cfg.Committees.Committee(cert.Epoch); ok {
+	if com, ok := ex.nearCommittee(cert.Epoch); ok {
 		sender, member := com.Index(from)
 		if member && ex.buffers.HoldCertificate(batch.Author{Epoch: cert.Epoch, Operator: sender}, cert.Payload,
 			encoded) {

@@ -29,7 +29,8 @@
 // it. After a restart, an author announces the certificates of its pending batches again.
 //
 // In an epoch with hubs, only they exchange batches, and more than half of them form a quorum (see Holders). Its
-// batches expire when it ends, and so do those of the epoch before it (standin.go).
+// batches expire whenever the hubs change, and so do those of the epoch before it (standin.go). Each draw of hubs
+// therefore counts as an epoch in this package (see batch.Term).
 //
 // An Exchange is safe for concurrent use, and Run owns its goroutines. The caller provides the network, the mempool and
 // the chain.

@@ -97,7 +97,7 @@ type Config struct {
 	// Blame is called for an operator that announced an invalid certificate for its own batch. Certificates are only
 	// verified when needed, so this happens after the announcement was acknowledged.
 	Blame func(batch.Author, error)
-	// Recent returns the oldest epoch whose transactions the node could submit again without missing a block that has
+	// Recent returns the oldest term whose transactions the node could submit again without missing a block that has
 	// ordered them. Batches that a change of hubs has expired stay on disk for that long. If it is nil, they do not.
 	Recent func() types.Epoch
 
@@ -106,7 +106,7 @@ type Config struct {
 	Payload int
 	Bytes   int           // maximum batch size, at most batch.MaxBytes (the default)
 	Linger  time.Duration // minimum interval between this node's batches (default 20 ms)
-	Epoch   types.Epoch   // the epoch of the newest decided block at startup
+	Epoch   types.Epoch   // the term of the newest decided block at startup
 	Gather  time.Duration // how long to hold a partial batch while an earlier one is pending (default 0)
 	Making  int           // maximum number of this node's uncertified batches (default 4)
 	Backlog int           // pending bytes at which this node stops batching (default 3 MiB)
@@ -183,8 +183,8 @@ type Exchange struct {
 
 	mu        sync.Mutex // guards the fields below
 	pool      *batch.Pool
-	epoch     types.Epoch
-	first     types.Epoch // the oldest epoch whose batches are accepted
+	epoch     types.Epoch // the current term
+	first     types.Epoch // the oldest term whose batches are accepted
 	standIns  []standIn
 	kept      map[types.Hash]types.Epoch // the expired batches that are still on disk
 	open      bool
@@ -243,7 +243,8 @@ func New(cfg Config, operators int) (*Exchange, error) {
 // restoreBatch makes a batch from the previous run pending again, and notes which of its transactions have been
 // finalized since.
 func (ex *Exchange) restoreBatch(k storedBatch) error {
-	if k.batch.Author.Epoch+2 < ex.cfg.Epoch { // It expired before the restart, and may be older than the index.
+	e, _ := batch.SplitTerm(k.batch.Author.Epoch)
+	if batch.Precedes(e+2, ex.cfg.Epoch) { // It expired before the restart, and may be older than the index.
 		return ex.disk.drop(k.digest)
 	}
 	if _, err := ex.noteDecided(k.batch.Hashes()); err != nil {
@@ -290,15 +291,16 @@ func (ex *Exchange) dropBatches(done []types.Hash) error {
 
 // EnterEpoch sets the current epoch, which never decreases. Batches are accepted for this epoch, and for the previous
 // one unless either has hubs. Unordered transactions from older batches return to the mempool, to be batched again.
-// Nothing expires until a call at which the epoch's stake table is known.
+// Nothing expires until a call at which the epoch's stake table is known. For the later draws of an epoch's hubs, e is
+// the result of batch.Term.
 func (ex *Exchange) EnterEpoch(e types.Epoch) error {
 	ex.mu.Lock()
-	e = max(e, ex.epoch)
+	e = batch.Later(e, ex.epoch)
 	ex.epoch, ex.open = e, true
 	var gone []batch.Expired
 	var orphans []payload.Transaction
 	if _, known := ex.cfg.Committees.Committee(e); known && !ex.changesHubs(e) {
-		ex.first = max(ex.first, e-min(e, 1))
+		ex.first = batch.Later(ex.first, e-min(e, 1))
 		gone, orphans = ex.pool.Expire(ex.first)
 	}
 	waiting := ex.nextEpoch
@@ -312,7 +314,7 @@ func (ex *Exchange) EnterEpoch(e types.Epoch) error {
 	return errors.Join(ex.dropBatches(obsolete), ex.expireForHubs())
 }
 
-// current returns the epoch for new batches, or false if EnterEpoch has not been called.
+// current returns the term for new batches, or false if EnterEpoch has not been called.
 func (ex *Exchange) current() (types.Epoch, bool) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
@@ -322,7 +324,7 @@ func (ex *Exchange) current() (types.Epoch, bool) {
 // acceptingCommittee returns the committee of epoch e. The error wraps ErrEpoch if batches are not accepted for it.
 func (ex *Exchange) acceptingCommittee(e types.Epoch) (verify.Committee, error) {
 	now, ok := ex.current()
-	if !ok || e > now || ex.hasExpired(e) {
+	if !ok || batch.Precedes(now, e) || ex.hasExpired(e) {
 		return nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
 	com, ok := ex.cfg.Committees.Committee(e)
@@ -336,7 +338,18 @@ func (ex *Exchange) acceptingCommittee(e types.Epoch) (verify.Committee, error) 
 func (ex *Exchange) hasExpired(e types.Epoch) bool {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
-	return e < ex.first
+	return batch.Precedes(e, ex.first)
+}
+
+// nearCommittee returns the committee of a term that a peer has named, if that term is open or follows the current one.
+// The peer may enter it a moment before this node does.
+func (ex *Exchange) nearCommittee(term types.Epoch) (verify.Committee, bool) {
+	now, open := ex.current()
+	e, draw := batch.SplitTerm(now)
+	if !open || ex.hasExpired(term) || batch.Precedes(batch.Term(e, draw+1), term) && term != e+1 {
+		return nil, false
+	}
+	return ex.cfg.Committees.Committee(term)
 }
 
 // Watch returns a channel that is signaled when the transactions to propose may have changed. Call it before Run.

@@ -6,16 +6,17 @@ import (
 	"github.com/ethereum/go-ethereum/common/lru"
 
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// cachedCommittees is the number of epochs whose hubs stay cached. An Exchange uses three epochs at a time.
+// cachedCommittees is the number of terms whose hubs stay cached. An Exchange uses three terms at a time.
 const cachedCommittees = 8
 
-// Holders provides the operators that exchange batches in each epoch. Those are its hubs if it has any, and otherwise
-// its whole committee. The indexes in batches, in their certificates and in Network.Ask refer to these operators. It is
-// safe for concurrent use.
+// Holders provides the operators that exchange batches in each term (see batch.Term). Those are its hubs if it has any,
+// and otherwise its epoch's whole committee. The indexes in batches, in their certificates and in Network.Ask refer to
+// these operators. It is safe for concurrent use.
 type Holders struct {
 	tables verify.Committees
 	hubs   *lru.Cache[types.Epoch, *hubCommittee]
@@ -26,21 +27,22 @@ func NewHolders(tables verify.Committees) *Holders {
 	return &Holders{tables: tables, hubs: lru.NewCache[types.Epoch, *hubCommittee](cachedCommittees)}
 }
 
-// Committee implements verify.Committees.
-func (h *Holders) Committee(e types.Epoch) (verify.Committee, bool) {
+// Committee implements verify.Committees. It may have to draw the hubs, so a peer must not choose the term.
+func (h *Holders) Committee(term types.Epoch) (verify.Committee, bool) {
+	e, draw := batch.SplitTerm(term)
 	com, ok := h.tables.Committee(e)
 	table, _ := com.(*committee.Committee)
 	if !ok || table == nil || table.Hubs() == nil {
-		return com, ok
+		return com, ok && draw == 0
 	}
-	if hubs, cached := h.hubs.Get(e); cached && hubs.table == table {
+	if hubs, cached := h.hubs.Get(term); cached {
 		return hubs, true
 	}
-	hubs, err := newHubCommittee(table)
+	hubs, err := newHubCommittee(term, table.WithEra(types.Era(2*draw)))
 	if err != nil {
 		return nil, false // This cannot happen, because every part of a valid table is valid.
 	}
-	h.hubs.Add(e, hubs)
+	h.hubs.Add(term, hubs)
 	return hubs, true
 }
 
@@ -61,18 +63,18 @@ func Count(c *committee.Committee) int {
 	return c.N()
 }
 
-// hubCommittee is a committee of an epoch's hubs. Each has the weight 1, because they were already drawn by stake.
+// hubCommittee is a committee of a term's hubs. Each has the weight 1, because they were already drawn by stake.
 type hubCommittee struct {
 	*committee.Committee
 	table *committee.Committee // The epoch's whole stake table.
 }
 
-func newHubCommittee(table *committee.Committee) (*hubCommittee, error) {
+func newHubCommittee(term types.Epoch, table *committee.Committee) (*hubCommittee, error) {
 	var members []committee.Member
 	for _, i := range table.Hubs().All() {
 		members = append(members, committee.Member{Operator: table.Operator(i), Key: table.Member(i).Key, Weight: 1})
 	}
-	c, err := committee.New(table.Epoch(), table.Seed(), members)
+	c, err := committee.New(term, table.Seed(), members)
 	if err != nil {
 		return nil, err
 	}

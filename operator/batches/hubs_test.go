@@ -295,3 +295,64 @@ func TestHubsCertifyBatchFromSharedRetryPieces(t *testing.T) {
 		}
 	})
 }
+
+// redrawnCluster returns a cluster with a certified transaction, its author, and the hubs of the second draw.
+func redrawnCluster(t *testing.T) (w *cluster, author *replica, next []*replica) {
+	t.Helper()
+	w = newHubCluster(t, nil, nil, span(0, 19))
+	hubs := committee.HubsOf(w.tables[0])
+	for _, i := range hubs.InEra(1).All() {
+		next = append(next, w.nodes[i])
+	}
+	author = w.nodes[hubs.All()[0]]
+	must(t, author.submit(tx(1, "a")))
+	author.certified(1)
+	return w, author, next
+}
+
+// The old and the new hubs use the same indexes, and change over at different times.
+func TestNewDrawSeparatesAndExpiresBatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, author, next := redrawnCluster(t)
+		term := batch.Term(0, 1)
+		must(t, next[0].x.EnterEpoch(term))
+		must(t, next[0].submit(tx(1, "b")))
+		time.Sleep(time.Second)
+		for _, r := range w.nodes {
+			must(t, errors.Join(r.x.EnterEpoch(term), r.x.EnterEpoch(0)))
+		}
+		if got := next[1].certified(1); got[0] != tx(1, "b").Hash() || author.waitingInPool() != 1 {
+			t.Error("the new hubs have the wrong batch, or the old one has not returned to its author")
+		}
+		proposal, _, err := next[1].x.Propose(nil, 1000)
+		must(t, err)
+		_, err = next[2].x.Resolve(t.Context(), term, next[1].i, proposal.Refs, 1000)
+		must(t, errors.Join(err, next[0].x.EnterEpoch(1)))
+		if next[0].x.Bytes() > 0 || next[0].waitingInPool() != 1 {
+			t.Error("the batch of the second draw has not expired with its epoch")
+		}
+	})
+}
+
+// The newest decided block of a restarted node can be from an earlier draw than its batch.
+func TestRestartedHubCertifiesItsBatchOnceItEntersThatDraw(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, _, next := redrawnCluster(t)
+		author, term := next[0], batch.Term(0, 1)
+		must(t, author.x.EnterEpoch(term))
+		for _, r := range next[1:] {
+			r.stop()
+		}
+		must(t, author.submit(tx(1, "b")))
+		time.Sleep(time.Second)
+		author.stop()
+		for _, r := range next {
+			r.start(0)
+		}
+		time.Sleep(time.Second)
+		for _, r := range next {
+			must(t, r.x.EnterEpoch(term))
+		}
+		next[1].certified(1)
+	})
+}

@@ -101,7 +101,8 @@ func (ex *Exchange) obtain(ctx context.Context, e types.Epoch, digest types.Hash
 	b, err := ex.awaitOrFetch(ctx, e, digest, from, began)
 	cancel()
 	com, known := ex.cfg.Committees.Committee(e)
-	if s := <-supplied; err != nil && s != nil && known && s.Author.Epoch <= e && s.Fits(com.Protocol()) {
+	s := <-supplied
+	if err != nil && s != nil && known && !batch.Precedes(e, s.Author.Epoch) && s.Fits(com.Protocol()) {
 		ex.noteFetched() // The author still omits operators.
 		ex.fetched.add(fetchedBatch{e, digest, s, s.Size()})
 		return s, nil

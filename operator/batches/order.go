@@ -91,7 +91,7 @@ const fetchesPerProposal = 4
 // Resolve rebuilds the payload from a proposal's batch references. It fetches missing batches from the proposer or
 // other operators. The references are untrusted, so the caller must compare the payload's commitment with the block's.
 // The error can wrap batch.ErrRefs, ErrNotHere, ErrEpoch or the error of ctx. The proposer is an index in the stake
-// table. A leaf resolves nothing.
+// table, and e is the block's term (see batch.TermOf). A leaf resolves nothing.
 func (ex *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.OperatorIndex, refs []batch.Ref,
 	limit int) (*Resolved, error) {
 	com, ok := ex.cfg.Committees.Committee(e)

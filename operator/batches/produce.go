@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -47,11 +48,19 @@ func (ex *Exchange) produce(ctx context.Context, group *errgroup.Group) error {
 }
 
 // resumeCertifying resumes the work on this node's batches from before a restart. It collects the signatures for those
-// without a certificate, and announces the certificates of the others.
+// without a certificate, and announces the certificates of the others. A batch of a later draw of hubs waits until the
+// node has entered that draw again.
 func (ex *Exchange) resumeCertifying(ctx context.Context, group *errgroup.Group) {
 	ex.mu.Lock()
-	list := ex.restored
-	ex.restored = nil
+	var list []storedBatch
+	ex.restored = slices.DeleteFunc(ex.restored, func(k storedBatch) bool {
+		_, draw := batch.SplitTerm(k.batch.Author.Epoch)
+		if draw > 0 && batch.Precedes(ex.epoch, k.batch.Author.Epoch) {
+			return false
+		}
+		list = append(list, k)
+		return true
+	})
 	ex.mu.Unlock()
 	for _, k := range list {
 		com, err := ex.acceptingCommittee(k.batch.Author.Epoch)
@@ -195,7 +204,7 @@ func (ex *Exchange) admit(digest types.Hash, b *batch.Batch, encoded []byte) err
 	}
 	ex.mu.Lock()
 	var err error = &batch.Refusal{Reason: batch.AuthorFull} // An epoch that has just expired has no quota.
-	if b.Author.Epoch >= ex.first {
+	if !batch.Precedes(b.Author.Epoch, ex.first) {
 		err = ex.pool.Add(digest, b)
 	}
 	ex.mu.Unlock()

@@ -213,7 +213,7 @@ func (ex *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
 		if err != nil || b.Digest() != digest {
 			continue // it sent wrong data
 		}
-		if b.Author.Epoch > e || !b.Fits(com.Protocol()) {
+		if batch.Precedes(e, b.Author.Epoch) || !b.Fits(com.Protocol()) {
 			return nil, nil, fmt.Errorf("%w: the digest refers to a batch that is not valid in epoch %d", ErrOffence, e)
 		}
 		return b, encoded, nil

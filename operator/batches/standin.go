@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This file expires batches when the hubs change. The new hubs do not have the batches of the previous epoch, so each
+// This file expires batches when the hubs change. The new hubs do not have the batches of the previous term, so each
 // author submits its transactions again. In case it is offline, a few signers of the certificate do the same later.
 // These nodes keep the batch on disk for a while, because the mempool does not survive a restart.
 
@@ -28,22 +28,28 @@ type standIn struct {
 	txs []payload.Transaction
 }
 
-// changesHubs reports whether epoch e or the one before it has hubs.
+// changesHubs reports whether term e or the one before it has hubs.
 func (ex *Exchange) changesHubs(e types.Epoch) bool {
+	if _, draw := batch.SplitTerm(e); draw > 0 {
+		return true
+	}
 	now, _ := ex.cfg.Committees.Committee(e)
 	before, _ := ex.cfg.Committees.Committee(e - min(e, 1))
 	return isHubs(now) || isHubs(before)
 }
 
-// expireForHubs drops the batches of earlier epochs if the current one has changed the hubs, and returns the
+// expireForHubs drops the batches of earlier terms if the current one has changed the hubs, and returns the
 // transactions whose turn has come to the mempool. It also deletes the kept batches that are no longer recent, so
 // it is called regularly.
 func (ex *Exchange) expireForHubs() error {
 	e, _ := ex.current()
-	changes, oldest := ex.changesHubs(e), ex.cfg.Recent()
+	changes, oldest := ex.changesHubs(e), types.Epoch(0)
+	if changes || ex.keepsExpired() { // Recent reads the store.
+		oldest = ex.cfg.Recent()
+	}
 	ex.mu.Lock()
 	var gone []batch.Expired
-	if changes && ex.first < e {
+	if changes && batch.Precedes(ex.first, e) {
 		for i := range ex.standIns { // Later hubs would not know which of these transactions are final.
 			ex.standIns[i].due = time.Time{}
 		}
@@ -72,6 +78,12 @@ func (ex *Exchange) expireForHubs() error {
 	return ex.dropBatches(obsolete)
 }
 
+func (ex *Exchange) keepsExpired() bool {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	return len(ex.kept) > 0
+}
+
 // Holds reports whether there are pending batches, or expired ones whose transactions are not in the mempool yet.
 func (ex *Exchange) Holds() bool {
 	ex.mu.Lock()
@@ -81,7 +93,7 @@ func (ex *Exchange) Holds() bool {
 }
 
 // releaseKept returns the expired batches that can be deleted. Those are the given ones that this node does not submit
-// again, and any from before the oldest epoch. The caller must hold the mutex.
+// again, and any from before the oldest term. The caller must hold the mutex.
 func (ex *Exchange) releaseKept(gone []batch.Expired, oldest types.Epoch) (obsolete []types.Hash) {
 	for _, g := range gone {
 		if _, kept := ex.kept[g.Digest]; !kept {
@@ -89,7 +101,7 @@ func (ex *Exchange) releaseKept(gone []batch.Expired, oldest types.Epoch) (obsol
 		}
 	}
 	for digest, e := range ex.kept {
-		if e < oldest {
+		if batch.Precedes(e, oldest) {
 			obsolete = append(obsolete, digest)
 			delete(ex.kept, digest)
 		}
@@ -97,7 +109,7 @@ func (ex *Exchange) releaseKept(gone []batch.Expired, oldest types.Epoch) (obsol
 	return obsolete
 }
 
-// scheduleStandIns keeps the transactions of the batches before epoch e that this node must submit again. The caller
+// scheduleStandIns keeps the transactions of the batches before term e that this node must submit again. The caller
 // must hold the mutex.
 func (ex *Exchange) scheduleStandIns(e, oldest types.Epoch) {
 	digests := ex.pool.Digests()
@@ -110,8 +122,8 @@ func (ex *Exchange) scheduleStandIns(e, oldest types.Epoch) {
 		b, cert := ex.pool.Get(digest)
 		// A restart can restore batches that had already expired. Unless they are recent, their transactions may be in
 		// blocks that this node has omitted as a leaf.
-		restored := b.Author.Epoch < ex.cfg.Epoch && ex.changesHubs(ex.cfg.Epoch)
-		if b.Author.Epoch >= e || restored && b.Author.Epoch < oldest {
+		restored := batch.Precedes(b.Author.Epoch, ex.cfg.Epoch) && ex.changesHubs(ex.cfg.Epoch)
+		if !batch.Precedes(b.Author.Epoch, e) || restored && batch.Precedes(b.Author.Epoch, oldest) {
 			continue
 		}
 		if turn, ok := ex.turnFor(b.Author, cert); ok {
@@ -158,7 +170,7 @@ func (ex *Exchange) turnFor(author batch.Author, cert *types.AvailabilityCert) (
 	return 0, false
 }
 
-// requeue returns the transactions of the batches that have expired in epoch e, and those in more, to the mempool. It
+// requeue returns the transactions of the batches that have expired in term e, and those in more, to the mempool. It
 // adds the orphans first.
 func (ex *Exchange) requeue(e types.Epoch, gone []batch.Expired, more []types.Hash, orphans []payload.Transaction) {
 	var expired []types.Hash

@@ -182,8 +182,8 @@ func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 // already stored locally. It returns an *availability.Refusal if the result does not match the block.
 func (ex *executor) resolveBatches(ctx context.Context, r hotshot.ObtainShares, refs []batch.Ref) error {
 	b := r.Block
-	ex.batches.WatchProposal(b.Slot.Epoch, refs)
-	got, err := ex.batches.Resolve(ctx, b.Slot.Epoch, b.Header.Proposer, refs, int(b.Header.PayloadSize))
+	ex.batches.WatchProposal(batch.TermOf(&b.Words), refs)
+	got, err := ex.batches.Resolve(ctx, batch.TermOf(&b.Words), b.Header.Proposer, refs, int(b.Header.PayloadSize))
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

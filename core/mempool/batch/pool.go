@@ -362,13 +362,13 @@ type Expired struct {
 	Batch  *Batch
 }
 
-// Expire removes the batches from epochs before first. It returns them, together with their transactions that were
+// Expire removes the batches from terms before first. It returns them, together with their transactions that were
 // certified but not finalized. An operator has accepted those transactions (the orphans), so the caller must resubmit
 // them to the current committee.
 func (po *Pool) Expire(first types.Epoch) (gone []Expired, orphans []payload.Transaction) {
 	var old []*entry
 	for _, e := range po.entries {
-		if e.batch.Author.Epoch < first {
+		if Precedes(e.batch.Author.Epoch, first) {
 			old = append(old, e)
 		}
 	}
