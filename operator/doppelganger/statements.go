@@ -67,6 +67,10 @@ func provenStatements(m types.Message) (out []provenStatement) {
 		qc(&m.Cert)
 	case *types.CoinShareMsg:
 		add(m.Body, types.Rank{Epoch: m.Body.Epoch, Era: m.Body.Era}, types.NewBitmap(m.Signer))
+	case *types.SumMsg:
+		if _, complaint := m.Body.(types.Complaint); !complaint {
+			add(m.Body, m.Slot().Rank(), m.Signers)
+		}
 	case *types.CoinMsg:
 		coin(&m.Coin)
 		qc(m.Best)

@@ -78,6 +78,7 @@ type Service struct {
 	hubsProven atomic.Bool
 	registered registeredCache
 	witnesses  witnessLog
+	neighbors  witnessLog // The responses of all members while the chain is stalled.
 }
 
 // New returns a service, and registers its protocols with the network.

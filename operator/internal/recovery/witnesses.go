@@ -9,6 +9,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -17,6 +18,9 @@ import (
 // A witness is a peer that receives this node's signatures in the node's epoch, and that has not left that epoch. The
 // witnesses of a leaf are its hubs. Any member can be a witness of a hub, or of a node in a mesh. A node that follows
 // the chain during its checks relies on witnesses instead of a quorum (docs/internals/hubs.md#starting-a-node).
+//
+// If the chain has stalled, all hubs may be offline, and replacing them may need this node's signatures. Its neighbors
+// in gossip then count too. They receive those signatures, and the certificates with its earlier votes.
 
 const (
 	// maxAsked is the number of peers that are asked per round in an epoch with hubs.
@@ -31,7 +35,7 @@ const (
 	responseTTL = 3 * time.Second
 )
 
-// witnessLog records the responses of the witnesses of one epoch.
+// witnessLog records the responses of the witnesses of one term (see batch.Term).
 type witnessLog struct {
 	mu          sync.Mutex // Guards the fields below.
 	epoch       types.Epoch
@@ -45,10 +49,10 @@ type witnessLog struct {
 func (w *witnessLog) note(from types.Address, epoch types.Epoch, isCurrent bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if epoch < w.epoch {
+	if batch.Precedes(epoch, w.epoch) {
 		return
 	}
-	if w.last = time.Now(); epoch > w.epoch || w.responded == nil {
+	if w.last = time.Now(); epoch != w.epoch || w.responded == nil {
 		if w.epoch, w.responded = epoch, map[types.Address]bool{}; !w.wasCurrent {
 			w.first = w.last
 		}
@@ -87,15 +91,38 @@ func (s *Service) ask(ctx context.Context, to types.Address, question []byte) ([
 		return raw, s.cfg.Deliver(ctx, hotshot.Behind{Epoch: a.Signed.Epoch})
 	}
 	if err == nil && isWitness(table, s.cfg.Self, to, a.Signed) {
-		tip, err := s.cfg.Tip()
-		s.witnesses.note(to, table.Epoch(),
-			err == nil && s.cfg.Now().Sub(time.UnixMilli(int64(tip.Header.TimestampMs))) < stalledAfter)
+		s.witnesses.note(to, termOf(table), s.isCurrent())
+	}
+	if _, member := table.Index(to); err == nil && member && s.mayNeedFallback(table) {
+		s.neighbors.note(to, table.Epoch(), false)
 	}
 	return raw, err
 }
 
-// isWitness reports whether a peer is a witness in the table's epoch. signed is the peer's own latest rank, or nil.
+// isCurrent reports whether this node's newest block is recent.
+func (s *Service) isCurrent() bool {
+	tip, err := s.cfg.Tip()
+	return err == nil && s.cfg.Now().Sub(time.UnixMilli(int64(tip.Header.TimestampMs))) < stalledAfter
+}
+
+// mayNeedFallback reports whether the table has hubs, and the chain seems to have stalled.
+func (s *Service) mayNeedFallback(table *committee.Committee) bool {
+	return table.Hubs() != nil && !s.isCurrent()
+}
+
+func termOf(table *committee.Committee) types.Epoch {
+	if hubs := table.Hubs(); hubs != nil {
+		return batch.Term(table.Epoch(), hubs.Draw())
+	}
+	return table.Epoch()
+}
+
+// isWitness reports whether a peer is a witness in the table's term. signed is the peer's own latest rank, or nil.
 func isWitness(table *committee.Committee, self, peer types.Address, signed *types.Rank) bool {
+	if h := table.Hubs(); h != nil && signed != nil && signed.Epoch == table.Epoch() &&
+		committee.DrawOf(signed.Era) > h.Draw() {
+		return false
+	}
 	i, member := table.Index(peer)
 	return member && (signed == nil || signed.Epoch <= table.Epoch()) &&
 		(epochs.RoleIn(table, self) != epochs.RoleLeaf || slices.Contains(epochs.HubsIn(table, self), i))
@@ -110,17 +137,22 @@ func (s *Service) connectedTable() (*committee.Committee, bool) {
 // hasWitness reports whether a witness is responding, or this node needs none.
 func (s *Service) hasWitness() bool {
 	table, connected := s.connectedTable()
-	return connected && (s.witnesses.hasRecentResponse() || epochs.IsQuorumAlone(table, s.cfg.Self))
+	return connected && (s.witnesses.hasRecentResponse() || epochs.IsQuorumAlone(table, s.cfg.Self)) ||
+		s.neighbors.hasRecentResponse()
 }
 
 // confirms implements doppelganger.Check.Confirms.
 func (s *Service) confirms(withoutClaim []types.Address) bool {
 	table, connected := s.connectedTable()
-	if !connected {
+	if table == nil {
 		return false
 	}
-	responded, timedOut := s.witnesses.in(table.Epoch())
-	return areEnough(table, s.cfg.Self, responded, withoutClaim, timedOut)
+	if responded, timedOut := s.neighbors.in(table.Epoch()); timedOut &&
+		areEnough(table, s.cfg.Self, responded, withoutClaim, true) {
+		return true
+	}
+	responded, timedOut := s.witnesses.in(termOf(table))
+	return connected && areEnough(table, s.cfg.Self, responded, withoutClaim, timedOut)
 }
 
 // areEnough reports whether the witnesses that have responded confirm the safety record. One of them must report no
@@ -167,10 +199,10 @@ func (s *Service) peersToAsk() []types.Address {
 }
 
 // peersToCheck is like peersToAsk, but returns no peers while a node that follows the chain cannot take part in its
-// epoch. That can last for hours, and no response would end it.
+// epoch, and the chain does not need it. That can last for hours, and no response would end it.
 func (s *Service) peersToCheck() []types.Address {
 	if s.follows() {
-		if _, connected := s.connectedTable(); !connected {
+		if table, connected := s.connectedTable(); !connected && (table == nil || !s.mayNeedFallback(table)) {
 			return nil
 		}
 	}

@@ -30,6 +30,9 @@ func TestWitnessOfALeafIsItsOwnHubInTheSameEpoch(t *testing.T) {
 	if isWitness(table, leaf, own, &types.Rank{Epoch: 6}) || isWitness(table, leaf, other, nil) {
 		t.Error("a former hub or the hub of another group is a witness")
 	}
+	if isWitness(table, leaf, own, &types.Rank{Epoch: 5, Era: 1}) {
+		t.Error("a hub of an earlier draw is a witness")
+	}
 }
 
 func TestWitnessesConfirmARecord(t *testing.T) {
