@@ -57,8 +57,8 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		// certificate that shows that a quorum stores it.
 		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
-		Epoch:  n.tip.Slot.Epoch,
-		Recent: func() types.Epoch { return n.indexer.RecentEpoch() },
+		Epoch:  batch.TermOf(&n.tip.Words),
+		Recent: func() types.Epoch { return n.indexer.RecentTerm() },
 	}, batches.Count(n.tables.Newest()))
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/availability"
@@ -20,11 +21,12 @@ import (
 // hubTimeouts is the number of view timeouts that a hub has to get a leaf's transaction ordered.
 const hubTimeouts = 2
 
-// isLeafIn reports whether this node is a leaf in an epoch. If the roles are not known yet, it returns true. The node
+// isLeafIn reports whether this node is a leaf in an era. If the roles are not known yet, it returns true. The node
 // then indexes its window later, if it has to.
-func (n *Node) isLeafIn(e types.Epoch) bool {
+func (n *Node) isLeafIn(e types.Epoch, era types.Era) bool {
 	if c, ok := n.tables.TableOrStored(e); ok {
-		return epochs.RoleIn(c, n.self) == epochs.RoleLeaf
+		i, member := c.Index(n.self)
+		return c.Hubs() != nil && (!member || !c.Hubs().InEra(era).Has(i))
 	}
 	if e <= n.deps.Start.Params.EpochOf(n.disk.Tip().Height) {
 		return false
@@ -63,7 +65,8 @@ func (n *Node) hubsForSubmissions() (term viahubs.Term, leaf bool, hubs []types.
 	if current := n.tables.Hubs(e); current != nil {
 		term.Draw = current.Draw()
 	}
-	if n.progress.IndexedHeight()+1 < n.indexer.WindowStart(e) {
+	if n.progress.IndexedHeight()+1 < n.indexer.WindowStart(e) ||
+		term.Draw > 0 && !n.pool.HasSettledIn(batch.Term(e, term.Draw)) {
 		return term, true, nil
 	}
 	return term, true, slices.DeleteFunc(n.tables.OwnHubs(e), func(a types.Address) bool {

@@ -217,13 +217,14 @@ func (n *Node) openIndexer() (err error) {
 		return err
 	}
 	n.indexer.RefetchBlock, n.indexer.IsLeaf, n.indexer.Params = n.blocks.Refetch, n.isLeafIn, n.deps.Start.Params
-	n.indexer.HoldsShared = n.holdsShared
+	n.indexer.HoldsShared, n.indexer.Term = n.holdsShared, n.term
 	height, transactions, bytes := n.indexer.Position()
 	n.progress.Restore(n.tip.Slot.Epoch, n.tip.Height, height, transactions, bytes)
 	if delay := n.deps.simulation.BeforeIndex; delay != nil {
 		n.indexer.BeforeIndex = delay
 	}
-	if err := n.batches.EnterEpoch(n.tip.Slot.Epoch); err != nil { // This needs the position of the indexer.
+	n.tables.EnterEra(n.tip.Slot.Epoch, n.tip.Slot.Era)
+	if err := n.batches.EnterEpoch(n.term()); err != nil { // This needs the position of the indexer.
 		return err
 	}
 	if err := n.indexer.NoteStart(n.deps.Now(), n.holdsTransactions()); err != nil {

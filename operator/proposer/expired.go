@@ -1,7 +1,9 @@
 package proposer
 
 import (
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/batches"
@@ -9,7 +11,7 @@ import (
 
 var _ batches.Requeuer = (*Pool)(nil)
 
-// Requeue implements batches.Requeuer. It holds the transactions back until a block of epoch e is indexed. Until then
+// Requeue implements batches.Requeuer. It holds the transactions back until a block of term e is indexed. Until then
 // they may be final without this node knowing it, and a leader that has skipped their blocks would order them again.
 func (p *Pool) Requeue(e types.Epoch, expired []types.Hash, orphans []payload.Transaction) {
 	for _, tx := range orphans {
@@ -49,10 +51,22 @@ func (p *Pool) releaseExpired(e types.Epoch) {
 // reclaimExpired releases the transactions that Requeue need no longer hold back. The caller must hold mu.
 func (p *Pool) reclaimExpired() {
 	for e, txs := range p.expired {
-		if e <= max(p.settledThrough.Epoch, p.readBefore) {
+		if !batch.Precedes(batch.Later(p.settledTerm(), p.readBefore), e) {
 			p.value.Reclaim(txs)
 			delete(p.expired, e)
 			notify(p.aged)
 		}
 	}
+}
+
+// HasSettledIn reports whether a block of a term (see batch.Term), or of a later one, has been indexed since startup.
+func (p *Pool) HasSettledIn(term types.Epoch) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return !batch.Precedes(p.settledTerm(), term)
+}
+
+// settledTerm returns the term that the latest indexed block has if there are hubs. The caller must hold mu.
+func (p *Pool) settledTerm() types.Epoch {
+	return batch.Term(p.settledThrough.Epoch, committee.DrawOf(p.settledThrough.Era))
 }

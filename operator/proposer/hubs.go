@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -23,10 +24,14 @@ func (p *Proposer) hasHubs(e types.Epoch) bool { return p.cfg.Tables.Hubs(e) != 
 func (p *Proposer) isLeaf() bool { return p.cfg.Tables.Role(p.cfg.Progress.Epoch()) == epochs.RoleLeaf }
 
 // isBlind reports whether this node's index ends before that of the newest hubs starts, or lacks a part of its window.
-// A pending transaction could then be in a block that a later leader has not indexed either.
+// A pending transaction could then be in a block that a later leader has not indexed either. After a new draw, only
+// a block of that draw shows where the index of its hubs starts.
 func (p *Proposer) isBlind() bool {
-	p.noteHubChange()
+	now, _ := p.noteHubChange()
 	e, indexed := types.Epoch(p.hubChange.Load()), p.cfg.Progress.IndexedHeight()
+	if hubs := p.cfg.Tables.Hubs(now); hubs != nil && hubs.Draw() > 0 {
+		return !p.cfg.Pool.HasSettledIn(batch.Term(now, hubs.Draw())) || !p.cfg.KnowsWindow(indexed)
+	}
 	return e > 0 && (indexed+1 < p.cfg.WindowStart(e) || !p.cfg.KnowsWindow(indexed))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -139,6 +140,24 @@ func TestProposerIsBlindUntilItHasIndexedTheWindowOfTheLastChange(t *testing.T) 
 		txs := numbered(k, 1, 100, false)
 		if collects := r.collect(txs, payload.Hashes(txs)); p.isBlind() != c.blind || collects == c.blind {
 			t.Errorf("%+v: blind %t, collects %t", c, p.isBlind(), collects)
+		}
+	}
+}
+
+func TestProposerPassesNothingOnUntilItHasIndexedABlockOfANewDraw(t *testing.T) {
+	r, params := testRouter(t, 8, time.Second), types.Params{EpochBlocks: 10}
+	mesh, _ := r.committee()
+	tables := epochs.NewTables(r.self, params, mesh.WithEpoch(0, types.Hash{}).WithTerms(
+		committee.Terms{Protocol: types.ProtocolLatest, Dialable: committee.Dialable([]string{"a", "b"})}))
+	p := &Proposer{cfg: Config{Tables: tables, Progress: progress.New(time.Now), Pool: r.pool,
+		KnowsWindow: func(types.Height) bool { return true }}}
+	txs := numbered(0, 1, 100, false)
+	tables.EnterEra(0, 1)
+	r.pool.Requeue(batch.Term(0, 1), payload.Hashes(txs), txs)
+	for era, held := range []bool{true, false} {
+		r.pool.SettleSlots(nil, types.Rank{Era: types.Era(era)})
+		if p.isBlind() != held || r.pool.ready() == held {
+			t.Errorf("after a block of era %d, blind is %t and ready is %t", era, p.isBlind(), r.pool.ready())
 		}
 	}
 }

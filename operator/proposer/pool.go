@@ -38,7 +38,7 @@ type Pool struct {
 
 	ages           pendingAges
 	settledThrough types.Rank                   // The view of the latest indexed block.
-	expired        map[types.Epoch][]types.Hash // See Requeue.
+	expired        map[types.Epoch][]types.Hash // By term. See Requeue.
 	readBefore     types.Epoch                  // See releaseExpired.
 	sharedBefore   uint64                       // See HoldsShared. It is an arrival number.
 }

@@ -266,7 +266,7 @@ func (p *Proposer) RebuildPayload(ctx context.Context, b *types.Block) {
 	short, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	e := b.Slot.Epoch
-	got, err := p.cfg.Batches.Resolve(short, e, b.Header.Proposer, refs, int(b.Header.PayloadSize))
+	got, err := p.cfg.Batches.Resolve(short, batch.TermOf(&b.Words), b.Header.Proposer, refs, int(b.Header.PayloadSize))
 	if err == nil && p.cfg.Data.AdoptLinked(ctx, b, got.Data, got.Table, p.Parts(e, got)) == nil {
 		p.cfg.Data.SetTransactions(e, b.Header.Payload, got.Data, got.Txs)
 	}

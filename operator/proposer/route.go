@@ -143,6 +143,9 @@ func (r *router) isCrowded(n int, now time.Time) bool {
 func (r *router) collector(com *committee.Committee, now time.Time) (types.Address, bool) {
 	self, _ := com.Index(r.self)
 	term := types.Slot{Epoch: com.Epoch(), View: types.View(now.UnixNano() / int64(collectorTerm))}
+	if hubs := com.Hubs(); hubs != nil {
+		term.Era = types.Era(2 * hubs.Draw())
+	}
 	var drawn [collectors]types.Address
 	for i := range drawn {
 		drawn[i] = com.Operator(com.Redraw(term, uint64((int(self)+r.failures+i)%collectors)))

@@ -136,7 +136,7 @@ func (c *Collector) due() map[target][]types.Availability {
 			continue
 		}
 		com, ok := c.cfg.Committees.Committee(a.Epoch)
-		if !ok { // the epoch is closed, so free the memory and leave the entry on disk
+		if !ok || !c.Expects(a.Epoch) { // the epoch is closed or has new hubs, so only leave the entry on disk
 			delete(c.open, a)
 			c.wanted--
 			c.more = c.more || c.cfg.Reopen != nil

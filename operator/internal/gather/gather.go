@@ -125,7 +125,7 @@ func (s *Service) collect(ctx context.Context, statement types.Statement,
 	return c, list, err
 }
 
-// collectionOf returns the collection for a statement, which replaces that of any other statement.
+// collectionOf returns the collection for a statement, which replaces that of any other statement or hubs.
 func (s *Service) collectionOf(statement types.Statement, epoch types.Epoch) (*collection, error) {
 	table, ok := s.cfg.Table(epoch)
 	if !ok || table.Hubs() == nil {
@@ -134,7 +134,7 @@ func (s *Service) collectionOf(statement types.Statement, epoch types.Epoch) (*c
 	digest := s.cfg.Domain.Digest(statement)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.latest == nil || s.latest.digest != digest {
+	if s.latest == nil || s.latest.digest != digest || s.latest.hubs.Draw() != table.Hubs().Draw() {
 		s.latest = newCollection(s, table, statement)
 	}
 	return s.latest, nil

@@ -47,7 +47,7 @@ func newNetwork(t *testing.T, separate bool) *network {
 		w.nodes = append(w.nodes, New(Config{Separate: separate, Every: time.Minute, Self: table.Operator(i),
 			Statement: func(context.Context) (types.Statement, types.Epoch, error) { return statement, 0, nil },
 			Sign:      func(types.Statement) (types.Signature, error) { return sig, nil },
-			Table:     func(types.Epoch) (*committee.Committee, bool) { return table, true },
+			Table:     func(types.Epoch) (*committee.Committee, bool) { return w.table, true },
 			Domain:    chain.Domain, Crypto: verify.BLS{}, Requester: requester{w, i}, Now: time.Now}))
 	}
 	return w
@@ -103,6 +103,20 @@ func TestSumHasEveryWorkingOperatorDespiteFaultyOnes(t *testing.T) {
 		}
 		if err != nil || sum.Signers.Or(broken).Count() != operators {
 			t.Errorf("the signers are %v: %v", slices.Collect(sum.Signers.All()), err)
+		}
+	})
+}
+
+func TestSumUsesTheHubsOfANewDraw(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newNetwork(t, false)
+		for era := range types.Era(2) {
+			w.table = w.table.WithEra(era)
+			w.hubs = w.table.Hubs()
+			sum, err := w.nodes[w.hubs.All()[0]].Sum(t.Context(), statement, 0)
+			if err != nil || sum.Signers.Count() != operators {
+				t.Errorf("era %d has %d signers: %v", era, sum.Signers.Count(), err)
+			}
 		}
 	})
 }

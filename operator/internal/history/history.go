@@ -43,8 +43,8 @@ type Config struct {
 	Now      func() time.Time
 	Log      zerolog.Logger
 
-	IsLeaf      func(types.Epoch) bool // See Indexer.IsLeaf. It reopens an old epoch.
-	LastOmitted func() types.Height    // See Indexer.LastOmitted.
+	IsLeaf      func(types.Epoch, types.Era) bool // See Indexer.IsLeaf. It reopens an old epoch.
+	LastOmitted func() types.Height               // See Indexer.LastOmitted.
 }
 
 // Keeper prunes and repairs the stored chain. The node runs each of its tasks in a separate goroutine.

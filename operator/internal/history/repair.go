@@ -56,7 +56,7 @@ func (k *Keeper) repairPayload(ctx context.Context, r *store.Repair) error {
 	}
 	expired, err := k.cfg.Disk.Expired(r.Block, k.cfg.Retain)
 	if err == nil && !expired {
-		if k.keepsOnlyShares(r.Epoch) { // This also reopens an old epoch.
+		if k.keepsOnlyShares(r.Block.Slot) { // This also reopens an old epoch.
 			err = k.restoreShare(ctx, r.Block)
 		} else {
 			err = k.cfg.Data.Repair(ctx, r.Block)

@@ -114,7 +114,7 @@ func (k *Keeper) checkShare(ctx context.Context, h types.Height) (retained bool,
 		return true, err
 	}
 	for range shareAttempts {
-		if !k.keepsOnlyShares(b.Slot.Epoch) {
+		if !k.keepsOnlyShares(b.Slot) {
 			return true, nil
 		}
 		err := k.restoreShare(ctx, b)
@@ -128,9 +128,9 @@ func (k *Keeper) checkShare(ctx context.Context, h types.Height) (retained bool,
 	return true, k.cfg.Disk.QueueRepair(b.Slot.Epoch, b.Header.Payload)
 }
 
-// keepsOnlyShares reports whether this node never needs the whole payloads of an epoch. It reopens an old epoch.
-func (k *Keeper) keepsOnlyShares(e types.Epoch) bool {
-	return k.cfg.IsLeaf(e) && !k.cfg.Retain.Archive
+// keepsOnlyShares reports whether this node never needs the whole payload of a slot. It reopens an old epoch.
+func (k *Keeper) keepsOnlyShares(s types.Slot) bool {
+	return k.cfg.IsLeaf(s.Epoch, s.Era) && !k.cfg.Retain.Archive
 }
 
 // restoreShare fetches this node's share. It also corrects the namespace table of a block that a peer has changed,

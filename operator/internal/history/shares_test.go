@@ -44,7 +44,8 @@ func newLeafWithoutShare(t *testing.T, lastWithHubs types.Height) *leafWithoutSh
 	l.must(err)
 	l.must(data.Open(0, com.Weights(), tables.Membership(0)))
 	l.Keeper = NewKeeper(Config{Retain: store.Retention{L1Blocks: 50}, Disk: disk, Data: data,
-		IsLeaf: func(types.Epoch) bool { return true }, LastOmitted: func() types.Height { return l.omitted }})
+		IsLeaf:      func(types.Epoch, types.Era) bool { return true },
+		LastOmitted: func() types.Height { return l.omitted }})
 	tree, parent := types.EmptyTree(), types.Hash{}
 	for h := range types.Height(5) {
 		b := &types.Block{Words: types.Words{Height: h, Parent: parent, Header: types.Header{TreeRoot: tree.Root(),

@@ -234,7 +234,7 @@ func (f *gapFiller) index(b *types.Block, data *availability.Data) error {
 	}
 	// The node may have accepted one of these transactions again.
 	f.pool.SettleSlots(hashes, types.Rank{})
-	if b.WithHubs() && f.IsLeaf(b.Slot.Epoch) && !f.retain.Archive { // indexFromHeader has probably counted it.
+	if b.WithHubs() && f.IsLeaf(b.Slot.Epoch, b.Slot.Era) && !f.retain.Archive { // indexFromHeader probably counted it.
 		return f.savePosition(func(*indexPosition) { f.gaps.Remove(b.Height, b.Height) })
 	}
 	f.progress.NoteBackfilled(uint64(len(hashes)), b.Header.PayloadSize)

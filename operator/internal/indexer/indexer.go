@@ -59,8 +59,10 @@ type Indexer struct {
 	OnSkipped func(types.Height)
 	// BeforeIndex lets a simulation delay the indexing of a block.
 	BeforeIndex func(context.Context, *types.Block)
-	// IsLeaf reports whether the node is a leaf in an epoch. It is only called for networks with hubs.
-	IsLeaf func(types.Epoch) bool
+	// IsLeaf reports whether the node is a leaf in an era. It is only called for networks with hubs.
+	IsLeaf func(types.Epoch, types.Era) bool
+	// Term returns the current epoch and draw of hubs (see batch.Term).
+	Term func() types.Epoch
 	// HoldsShared reports whether the node holds transactions from a time in which it was not a leaf. Other operators
 	// may order those, and only the payloads show that.
 	HoldsShared func() bool
@@ -90,7 +92,7 @@ func New(disk *store.Store, data *availability.Layer, sound *soundness.Collector
 		retain: retain, log: log, wakeup: make(chan struct{}, 1), ahead: newPrefetchQueue(),
 		IsPastRecent: func(*types.Block) bool { return false }, OnSkipped: func(types.Height) {},
 		BeforeIndex: func(context.Context, *types.Block) {}, gaps: &GapSet{}, skipped: make(chan struct{}, 1),
-		HoldsShared: func() bool { return false }}
+		HoldsShared: func() bool { return false }, Term: func() types.Epoch { return 0 }}
 	x.absence.Store(&absence{})
 	return x, errors.Join(x.loadPosition(), x.loadOmitted())
 }

@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // This file decides which payloads a leaf omits (docs/internals/hubs.md#what-a-leaf-indexes). Unlike a gap, an omitted
-// payload is not retrieved later, unless it turns out to be in the window of an epoch in which the node is not a leaf.
+// payload is not retrieved later, unless it turns out to be in the window of a term in which the node is not a leaf.
 
 // omittedKey stores the result of LastOmitted.
 const omittedKey = "omitted"
@@ -33,11 +34,11 @@ func (i *Indexer) omits(b *types.Block) bool {
 	if !b.WithHubs() || b.Header.PayloadSize == 0 || i.retain.Archive {
 		return false
 	}
-	if i.HoldsShared() && !i.isFromAbsence(b) {
+	if i.HoldsShared() && !i.isFromAbsence(b) || i.isNewHub() && !i.precedesRedrawWindow(b.Height) {
 		return false
 	}
 	e := b.Slot.Epoch
-	return i.IsLeaf(e) && (b.Height < i.WindowStart(e+1) || i.IsLeaf(e+1)) && !i.MayContainHeld(b)
+	return i.IsLeaf(e, b.Slot.Era) && (b.Height < i.WindowStart(e+1) || i.IsLeaf(e+1, 0)) && !i.MayContainHeld(b)
 }
 
 // indexFromHeader completes the next block without its payload. The totals include it, so that all nodes report the
@@ -82,11 +83,16 @@ func (i *Indexer) reclaimWindow() error {
 	if last == 0 {
 		return nil
 	}
-	e, from := i.Params.EpochOf(last)+1, types.Height(1)
-	if !i.retain.Archive {
-		if from = i.WindowStart(e); last < from || i.precedesOwnWindow(last) || i.IsLeaf(e) {
-			return nil
-		}
+	var from types.Height
+	switch e := i.Params.EpochOf(last) + 1; {
+	case i.retain.Archive:
+		from = 1
+	case last >= i.WindowStart(e) && !i.precedesOwnWindow(last) && !i.IsLeaf(e, 0):
+		from = i.WindowStart(e)
+	case i.isNewHub() && !i.precedesRedrawWindow(last):
+		from = last + 1 - min(last, RedrawBlocks)
+	default:
+		return nil
 	}
 	if err := i.Reindex(Gap{from, last}); err != nil {
 		return err
@@ -101,10 +107,12 @@ func (i *Indexer) precedesOwnWindow(h types.Height) bool {
 
 // KnowsWindow reports whether the node may propose transactions in a child of the block at the given height. It returns
 // false while one of the last WindowBlocks blocks has hubs, and is omitted or in a gap. If epochs are shorter than
-// that, the blocks before the window of the child's epoch do not count.
+// that, the blocks before the window of the child's epoch do not count. Neither do those before that of a new draw.
 func (i *Indexer) KnowsWindow(parent types.Height) bool {
-	start := i.WindowStart(i.Params.EpochOf(parent + 1))
-	inWindow := func(h types.Height) bool { return h >= start && h+WindowBlocks > parent }
+	e := i.Params.EpochOf(parent + 1)
+	inWindow := func(h types.Height) bool {
+		return h >= i.WindowStart(e) && h+WindowBlocks > parent && (!i.isRedrawn(e) || !i.precedesRedrawWindow(h))
+	}
 	if inWindow(i.LastOmitted()) {
 		return false
 	}
@@ -117,15 +125,17 @@ func (i *Indexer) KnowsWindow(parent types.Height) bool {
 	return !inWindow(i.LastOmitted()) // The gap filler may have omitted a block in the meantime.
 }
 
-// RecentEpoch returns the oldest epoch whose transactions the node may still submit again. It has omitted no payload
-// since that epoch, and has indexed less than a window after it.
-func (i *Indexer) RecentEpoch() types.Epoch {
+// RecentTerm returns the oldest term whose transactions the node may still submit again. It has omitted no payload
+// since that term, and has indexed less than a window after it.
+func (i *Indexer) RecentTerm() types.Epoch {
 	at := i.progress.IndexedHeight()
-	e := i.Params.EpochOf(at + 1 - min(at, i.windowSize()))
+	first := at + 1 - min(at, i.windowSize())
+	term := i.termAt(first, i.Params.EpochOf(first))
 	if omitted := i.LastOmitted(); omitted > 0 {
-		return max(e, i.Params.EpochOf(omitted)+1)
+		e, draw := batch.SplitTerm(i.termAt(omitted, i.Params.EpochOf(omitted)))
+		return batch.Later(term, batch.Term(e, draw+1))
 	}
-	return e
+	return term
 }
 
 // LastOmitted returns an upper bound on the heights whose payloads the node omitted as a leaf, or 0 if there are none.

@@ -8,6 +8,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -18,13 +19,19 @@ import (
 const leafEpochBlocks = 300
 
 // chainWithHubs returns a store with one epoch of blocks that have payloads.
-func chainWithHubs(t *testing.T) *store.Store {
+func chainWithHubs(t *testing.T) *store.Store { return chainWithRedraw(t, leafEpochBlocks+1) }
+
+// chainWithRedraw is like chainWithHubs, but era 2 starts at the given height.
+func chainWithRedraw(t *testing.T, at types.Height) *store.Store {
 	disk, tree, parent := storetest.New(t), types.EmptyTree(), types.Hash{}
 	var blocks []store.Decided
 	for h := range types.Height(leafEpochBlocks + 1) {
 		b := &types.Block{Words: types.Words{Height: h, Parent: parent, Header: types.Header{Flags: types.FlagHubs,
 			Payload: types.Hash{1, byte(h), byte(h >> 8)}, PayloadSize: 5}},
 			Namespaces: []types.Namespace{{ID: 1, End: 5, Count: 1}}}
+		if h >= at {
+			b.Slot.Era = 2
+		}
 		parent = b.Hash()
 		tree = tree.Append(parent)
 		blocks = append(blocks, store.Decided{Block: b, Hash: parent, Tree: tree})
@@ -45,7 +52,8 @@ func openLeaf(t *testing.T, disk *store.Store, isLeaf func(types.Epoch) bool) *I
 	}
 	height, transactions, bytes := x.Position()
 	s.Restore(0, leafEpochBlocks, height, transactions, bytes)
-	x.IsLeaf, x.Params = isLeaf, types.Params{EpochBlocks: leafEpochBlocks}
+	x.IsLeaf = func(e types.Epoch, _ types.Era) bool { return isLeaf(e) }
+	x.Params = types.Params{EpochBlocks: leafEpochBlocks}
 	return x
 }
 
@@ -138,11 +146,40 @@ func TestEpochIsRecentForOneWindowUnlessAPayloadIsOmitted(t *testing.T) {
 	x := openLeaf(t, storetest.New(t), func(e types.Epoch) bool { return e > 0 })
 	const last = leafEpochBlocks
 	for at, want := range map[types.Height]types.Epoch{9: 0, last + WindowBlocks - 1: 0, last + WindowBlocks: 1} {
-		if x.progress.Restore(0, at, at, 0, 0); x.RecentEpoch() != want {
-			t.Errorf("at height %d, the oldest recent epoch is %d, want %d", at, x.RecentEpoch(), want)
+		if x.progress.Restore(0, at, at, 0, 0); x.RecentTerm() != want {
+			t.Errorf("at height %d, the oldest recent term is %d, want %d", at, x.RecentTerm(), want)
 		}
 	}
-	if err := x.noteOmitted(last + 1); err != nil || x.RecentEpoch() != 2 {
-		t.Errorf("after an omitted payload of epoch 1, the oldest recent epoch is %d: %v", x.RecentEpoch(), err)
+	if err := x.noteOmitted(last + 1); err != nil || x.RecentTerm() != batch.Term(1, 1) {
+		t.Errorf("after an omitted payload of epoch 1, the oldest recent term is %d: %v", x.RecentTerm(), err)
+	}
+}
+
+func TestHubOfANewDrawOnlyRecoversAShortWindow(t *testing.T) {
+	const first = 100
+	x := openLeaf(t, chainWithRedraw(t, first), alwaysLeaf)
+	x.IsLeaf = func(_ types.Epoch, era types.Era) bool { return era == 0 }
+	for range first - 1 {
+		if err := x.indexNext(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	x.Term = func() types.Epoch { return batch.Term(0, 1) }
+	for range 2 {
+		if err := x.reclaimWindow(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := Gap{first - RedrawBlocks, first - 1}
+	if !slices.Equal(x.Gaps().List(), []Gap{want}) || x.KnowsWindow(first) {
+		t.Fatalf("the gaps are %v, want %v and no proposals", x.Gaps().List(), want)
+	}
+	for h, omitted := range map[types.Height]bool{want.From - 1: true, want.From: false, first: false} {
+		if b, err := x.disk.BlockAt(h); err != nil || x.omits(b) != omitted {
+			t.Errorf("omits(%d) is not %t: %v", h, omitted, err)
+		}
+	}
+	if x.gaps.Remove(want.From, want.To); !x.KnowsWindow(first) || x.RecentTerm() != x.Term() {
+		t.Errorf("the hub may not propose after it has filled the gap, or its oldest term is %d", x.RecentTerm())
 	}
 }
