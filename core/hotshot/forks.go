@@ -22,6 +22,7 @@ type blockNode struct {
 	isAvailable   bool // this node's shares of the payload are on disk
 	isProposed    bool // this node has seen the leader's signature
 	isCandidate   bool
+	isVoted       bool // this node has voted for this block of a lane, which saves a search of the safety record
 	isRejected    bool // the block names a different stake table than this node read
 	isCoinFetched bool // this node has requested the common coin setup that the block names
 }

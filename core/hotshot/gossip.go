@@ -56,9 +56,9 @@ type gossipState struct {
 
 // messageKey identifies a certificate or proposal, regardless of which operators have signed the certificates in it.
 type messageKey struct {
-	kind  types.MessageKind
-	slot  types.Slot
-	block types.Hash
+	kind     types.MessageKind
+	slot     types.Slot
+	proposal types.Signature // A block has only one valid signature.
 }
 
 // keyOf returns the key of a message that travels over gossip. The key's era is the one that the sender is in. It
@@ -74,7 +74,7 @@ func keyOf(msg types.Message) (key messageKey, ok bool) {
 	case *types.TCMsg:
 		key.slot.Era, ok = msg.Era+1, msg.View == types.ViewEra
 	case *types.ProposalMsg:
-		key.slot, key.block, ok = msg.Block.Slot, msg.Block.Hash(), msg.Block.Slot.Lane != 0
+		key.slot, key.proposal, ok = msg.Block.Slot, msg.Sig, msg.Block.Slot.Lane != 0
 	case *types.LaneDoneMsg:
 		key.slot, ok = msg.Cert.Slot, true
 	case *types.CoinMsg:

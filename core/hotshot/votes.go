@@ -54,6 +54,9 @@ type part struct {
 // fallback era).
 func (m *Machine) voteForCandidates() {
 	for _, n := range m.candidates {
+		if n.isVoted {
+			continue
+		}
 		s := n.block.Slot
 		if !n.isAvailable || !m.mayVote(s) || !m.rules.justified(n.block) || !m.matchesLocalView(n) {
 			continue
@@ -63,6 +66,7 @@ func (m *Machine) voteForCandidates() {
 			m.sign(m.rec.recordVote(&m.rules, n.block, n.hash))
 			m.preparePayload(n)
 		} else {
+			n.isVoted = true
 			m.sign(m.rec.recordLaneVote(&m.rules, n.block, n.hash))
 		}
 	}

@@ -19,6 +19,9 @@ const (
 	// shortBacklogMs is the backlog of a processor up to which a message is handled when it arrives. What the node
 	// sends in response still waits for that backlog.
 	shortBacklogMs = 20
+	// hopStepMs is the step to which the arrival of a message is rounded up. A replica then handles several messages
+	// in a row, which makes a large run several times faster.
+	hopStepMs = 20
 )
 
 // mesh holds the subscribers of a topic, and the mesh peers of each. It refers to subscribers by their positions.
@@ -32,7 +35,9 @@ type mesh struct {
 type hop struct {
 	g        *gossipMessage
 	from     *replica
-	to       int32
+	to       int32 // The position in the mesh.
+	atMs     uint32
+	id       int32 // The receiver's position in Simulation.replicas.
 	verified bool
 }
 
@@ -118,12 +123,13 @@ func (l *linkModel) sendToMesh(from, except *replica, g *gossipMessage) {
 		received.Down, received.CPU = received.Down+bytes, received.CPU+cost
 		atMs := max((from.sending+999)/1000+w.cfg.DelayMs+w.linkDelay(from, to), *busy/1000)
 		if g.arrivals.improve(j, len(m.subscribers), uint32(atMs-startMs)) {
-			l.schedule(atMs, hop{g: g, from: from, to: int32(j)})
+			l.schedule(atMs, hop{g: g, from: from, to: int32(j), atMs: uint32(atMs - startMs), id: int32(to.id)})
 		}
 	}
 }
 
 func (l *linkModel) schedule(atMs uint64, h hop) {
+	atMs += hopStepMs - 1 - (atMs-1)%hopStepMs
 	list, scheduled := l.gossip.hops[atMs]
 	if l.gossip.hops[atMs] = append(list, h); scheduled {
 		return
@@ -131,16 +137,21 @@ func (l *linkModel) schedule(atMs uint64, h hop) {
 	l.w.after(atMs-l.w.nowMs, func() {
 		list := l.gossip.hops[atMs]
 		delete(l.gossip.hops, atMs)
-		for _, h := range list {
-			l.arrive(h)
+		order := make([]uint64, len(list))
+		for k := range list {
+			order[k] = uint64(list[k].id)<<32 | uint64(k)
+		}
+		slices.Sort(order)
+		for _, k := range order {
+			l.arrive(list[uint32(k)])
 		}
 	})
 }
 
 func (l *linkModel) arrive(h hop) {
-	w, to := l.w, l.meshOf(h.g.topic).subscribers[h.to]
+	w, to := l.w, l.w.replicas[h.id]
 	if !h.verified {
-		if h.g.arrivals.of(int(h.to)) != uint32(w.nowMs-startMs) {
+		if h.g.arrivals.of(int(h.to)) != h.atMs {
 			return // Another copy has overtaken this one.
 		}
 		cost := l.checkCost(to, h.g.wireMessage, h.g.shared)
