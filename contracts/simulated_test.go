@@ -34,11 +34,13 @@ func TestSlasherSlashesSimulatedForks(t *testing.T) {
 			scripted := sim.FallbackFork(operators)
 			scripted.UndealtCoins, scripted.AfterForkMs = true, 500
 			scenarios["hidden lane"] = scripted
+		} else {
+			delete(scenarios, "fallback over gossip") // Few of its long runs fork with these stakes.
 		}
 		for scenario, cfg := range scenarios {
 			cfg.Domain = w.domain
 			t.Run(name+"/"+scenario, func(t *testing.T) {
-				if cfg.EpochBlocks > 0 || name == "unequal" {
+				if cfg.EpochBlocks > 0 || cfg.HubsFrom > 0 || name == "unequal" {
 					testsize.Slow(t)
 				}
 				t.Parallel()
@@ -120,7 +122,10 @@ func (c *chain) admitTables(tips []branches.Tip, last avs.Epoch) {
 func (c *chain) replay(cfg sim.Config, found *simfork.Run) *evidence.Transcript {
 	t, merged := c.w.t, evidence.NewTranscript(c.w.domain, c.tableOf)
 	cfg.RealKeys, cfg.Heard = true, func(m avs.Message) {
-		if m.Kind() != avs.KindCoinShare { // All shares of one common coin sign the same message, so none conflict.
+		switch m.Kind() {
+		case avs.KindCoinShare: // All shares of one common coin sign the same message, so none conflict.
+		case avs.KindSum, avs.KindGroupVotes, avs.KindTimeoutPart: // An aggregate only counts as part of a certificate.
+		default:
 			must(t, merged.Add(m))
 		}
 	}

@@ -36,8 +36,10 @@ func Scenarios(operators *sim.Operators, twins ...types.OperatorIndex) map[strin
 	handover.EpochBlocks, handover.ChaosFrom, handover.UndealtCoins = EpochBlocks, EpochBlocks-2, false
 	unknownTable := handover
 	unknownTable.ChaosFrom, unknownTable.Drop = 2*EpochBlocks+1, dropLeadersBefore(2)
+	hubs, gossip := steady, leaderless
+	hubs.HubsFrom, gossip.HubsFrom, gossip.ChaosMs = 1, 1, 90_000
 	return map[string]sim.Config{"steady": steady, "leaderless": leaderless, "handover": handover,
-		"after two epochs without leaders": unknownTable}
+		"after two epochs without leaders": unknownTable, "hubs": hubs, "fallback over gossip": gossip}
 }
 
 // dropLeadersBefore leaves only fallback eras to commit blocks in the epochs before e.
