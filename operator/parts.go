@@ -267,7 +267,7 @@ func (n *Node) openConsensus() (err error) {
 		Proposer: n.proposer, Data: n.data, Soundness: n.soundness, Batches: n.batches, Network: n.network,
 		Peers: n.connectedPeers, Relays: n.relays, Doppelganger: n.doppelganger, Upgrade: n.upgrade,
 		Verifier: n.verifier, Blocks: n.blocks, Decided: n.indexer.Wake, Progress: n.progress, Metrics: n.metrics,
-		Now: n.deps.Now, Log: n.deps.Log,
+		Gossip: n.publishGossip, Now: n.deps.Now, Log: n.deps.Log,
 	})
 	return err
 }
