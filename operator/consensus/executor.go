@@ -33,6 +33,7 @@ type executor struct {
 	publish      func(hotshot.Topic, []byte)
 	data         *availability.Layer
 	shares       *receivedShares
+	overdue      overdueFetches
 	disk         *store.Store
 	proposer     *proposer.Proposer
 	batches      *batches.Exchange
