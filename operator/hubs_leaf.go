@@ -5,7 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -39,6 +42,10 @@ func (n *Node) isLeafNow() bool { return n.tables.Role(n.progress.Epoch()) == ep
 
 // openViaHubs creates the service that sends this node's transactions to its hubs, and accepts those of its leaves.
 func (n *Node) openViaHubs() error {
+	n.overdueBatches = prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "espresso_mempool_overdue_batches_total",
+		Help: "Overdue batches that this node has built, because hubs did not order their transactions.",
+	})
 	n.viaHubs = viahubs.New(viahubs.Config{
 		Pool:      n.pool,
 		Chain:     leafChain{n},
@@ -52,7 +59,35 @@ func (n *Node) openViaHubs() error {
 	if n.deps.Start.allowsHubs() {
 		n.viaHubs.Handle(n.network)
 	}
-	return nil
+	return n.registry.Register(n.overdueBatches)
+}
+
+// announceOverdue gets the transactions ordered that hubs omit, until ctx ends or the store fails.
+func (n *Node) announceOverdue(ctx context.Context) error {
+	if !n.deps.Start.allowsHubs() {
+		return nil
+	}
+	return n.viaHubs.RunOverdue(ctx, viahubs.Overdue{
+		ViewTimeout: n.cfg.Consensus.ViewTimeout,
+		MaxBytes:    int(n.deps.Start.Params.MaxOverdue()),
+		Signer: func(e types.Epoch) (types.OperatorIndex, bool) {
+			self := n.tables.Membership(e)
+			return self.Index, self.Member && n.tables.Hubs(e) != nil && !n.mustObserve() &&
+				!n.membership.HasOtherKey(e)
+		},
+		Store: func(ctx context.Context, e types.Epoch, data []byte, table []types.Namespace) (types.Hash, error) {
+			d, err := n.data.Disperse(ctx, e, data, table)
+			if err != nil {
+				return types.Hash{}, err
+			}
+			n.overdueBatches.Inc()
+			return d.Claim.Commitment, nil
+		},
+		Sign: n.signer.Sign,
+		Announce: func(ctx context.Context, m *types.OverdueMsg, table []types.Namespace) error {
+			return n.consensus.Deliver(ctx, hotshot.OverdueStored{Batch: m, Namespaces: table})
+		},
+	})
 }
 
 // hubsForSubmissions implements viahubs.Config.Hubs. It returns no hubs while this node's index ends before theirs

@@ -109,6 +109,8 @@ type Node struct {
 	viaHubs      *viahubs.Service
 	admission    *admission.Gate
 	resumption   *resumption.Service
+	// overdueBatches counts the overdue batches of viaHubs.
+	overdueBatches prometheus.Counter
 
 	server   *api.Server
 	blobs    *blobs.Service
@@ -149,7 +151,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.account.Run, n.pruneBlocks, n.checkStartCheckpoint, n.membership.Run, n.blobs.Run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.history.Repair, n.history.TrimPayloads, n.fairOrder.Run,
 		n.decryption.Run, n.deps.wrapKeyWatch(n.guard.Run), n.watchOwnSlashes, n.membership.WatchQuorum, n.blobScan.Run,
-		n.viaHubs.Run, n.recovery.Run, n.followDraws,
+		n.viaHubs.Run, n.announceOverdue, n.recovery.Run, n.followDraws,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

@@ -94,7 +94,8 @@ func TestHubServerLimitsTheRequestsForAGroup(t *testing.T) {
 		c := newHubCluster(t)
 		c.finalize(nil)
 		com := c.tables[testEpoch]
-		q := hubRequest{request: request{kindGroup, keyOf(c.block), 3}, Now: testEpoch, Size: c.block.Header.PayloadSize}
+		q := hubRequest{request: request{kindGroup, keyOf(c.block), 3}, Now: testEpoch,
+			Size: c.block.Header.PayloadSize}
 		served := func(callers ...types.OperatorIndex) (bytes int) {
 			for _, caller := range slices.Repeat(callers, 50) {
 				response, _ := c.servers[com.Hubs().Of(3)[0]].Serve(t.Context(), com.Operator(caller), q.encode())

@@ -20,7 +20,7 @@ import (
 const (
 	// groupTimeout is how long a node waits for the shares of a group, in addition to the time for their transfer.
 	groupTimeout = 2 * time.Second
-	// recoverers is the number of hubs that recover a payload at once. The others poll those up to recovererPolls times.
+	// recoverers is the number of hubs that recover a payload at once. The others poll those.
 	recoverers        = 3
 	recovererPolls    = 12
 	recovererInterval = 500 * time.Millisecond

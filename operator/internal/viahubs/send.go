@@ -89,6 +89,9 @@ func (s *sender) next(connected bool) (list []*transfer) {
 	}
 	txs, hashes := s.cfg.Pool.LendToHub(s.isReserved, s.limit, maxTxs)
 	for i, tx := range txs {
+		if s.withheld[hashes[i]] { // An expired batch has returned it to the pool.
+			continue
+		}
 		t := fresh
 		t.tx, t.hash = tx, hashes[i]
 		list = append(list, &t)
@@ -113,7 +116,7 @@ func (s *sender) send(ctx context.Context, term Term, hub types.Address, list []
 			t.state, t.term, t.hub = waiting, term, hub
 			t.due = now.Add(s.cfg.Timeout << min(t.attempts, maxDoublings))
 			t.attempts++
-		case t.due.IsZero():
+		case t.due.IsZero() && !s.withheld[t.hash]:
 			all, back = false, append(back, t.hash)
 		default:
 			all, t.state, t.term, t.hub, t.due = false, waiting, term, types.Address{}, now.Add(resendBackoff)
@@ -123,11 +126,10 @@ func (s *sender) send(ctx context.Context, term Term, hub types.Address, list []
 		s.pending = slices.DeleteFunc(s.pending, func(t *transfer) bool {
 			return t.state == sending && t.reserved == s.isReserved
 		})
-	}
-	s.mu.Unlock()
-	if notify(s.handed); len(back) > 0 {
 		s.cfg.Pool.Reclaim(back)
 	}
+	s.mu.Unlock()
+	notify(s.handed)
 	return all
 }
 

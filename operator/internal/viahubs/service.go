@@ -1,7 +1,8 @@
 // Package viahubs gets the transactions of a leaf ordered through its hubs (docs/internals/hubs.md).
 //
 // A leaf sends the transactions of its pool to one hub (send.go), and keeps them until it has evidence that they are
-// final (settle.go, proof.go). Every node also serves those requests, because it can become a hub (serve.go).
+// final (settle.go, proof.go). Every node also serves those requests, because it can become a hub (serve.go). If
+// the hubs do not order a transaction, the node announces it over gossip instead (overdue.go).
 package viahubs
 
 import (
@@ -79,6 +80,8 @@ type Service struct {
 	mu      sync.Mutex  // Guards the fields below, and those of the transfers.
 	pending []*transfer // Oldest first.
 	turn    int         // Selects the current hub.
+	// withheld lists the transfers that are meant for an overdue batch. They are checked, but not sent.
+	withheld map[types.Hash]bool
 }
 
 // transfer is a transaction that a hub may have received. It stays lent in the pool.
@@ -106,13 +109,14 @@ const (
 // New returns a Service.
 func New(cfg Config) *Service {
 	s := &Service{
-		cfg:     cfg,
-		final:   lru.NewCache[types.Hash, types.Height](rememberedFinal),
-		codes:   lru.NewCache[types.Epoch, savoiardi.Code](4),
-		proving: make(chan struct{}, 1),
-		lookups: rate.NewLimiter(lookupRate, lookupRate),
-		handed:  make(chan struct{}, 1),
-		turn:    cfg.Spread,
+		cfg:      cfg,
+		final:    lru.NewCache[types.Hash, types.Height](rememberedFinal),
+		codes:    lru.NewCache[types.Epoch, savoiardi.Code](4),
+		proving:  make(chan struct{}, 1),
+		lookups:  rate.NewLimiter(lookupRate, lookupRate),
+		handed:   make(chan struct{}, 1),
+		turn:     cfg.Spread,
+		withheld: map[types.Hash]bool{},
 	}
 	s.free = sender{s, false, cfg.Pool.Watch(), make(chan struct{}, 1), maxRequestBytes}
 	s.reserved = sender{s, true, cfg.Pool.Watch(), make(chan struct{}, 1), maxRequestBytes}

@@ -48,6 +48,8 @@ type world struct {
 	forge    func(hub int, response []byte) []byte
 	demoted  bool // Set if the hubs have become leaves.
 	alone    bool // Set if the leaf is only connected to its first hub.
+
+	withholds bool // Set if the leaf cannot read payloads.
 }
 
 type receipt struct {
@@ -106,7 +108,8 @@ func (w *world) decide(txs ...payload.Transaction) {
 		w.t.Fatal(err)
 	}
 	w.blocks = append(w.blocks, &types.Block{Namespaces: table, Words: types.Words{Height: types.Height(len(w.blocks)),
-		Header: types.Header{Payload: claim.Commitment, PayloadSize: claim.Size}}})
+		Slot: types.Slot{Epoch: w.term.Epoch}, Header: types.Header{Payload: claim.Commitment, PayloadSize: claim.Size,
+			TimestampMs: uint64(time.Now().UnixMilli())}}})
 	w.data = append(w.data, &availability.Data{Payload: data, Namespaces: table, Roots: encoder.ShardRoots(),
 		Sound: true})
 }
@@ -201,6 +204,9 @@ func (c chain) Payload(_ context.Context, b *types.Block) (*availability.Data, e
 	defer c.mu.Unlock()
 	if c.ofLeaf {
 		c.reads++
+	}
+	if c.ofLeaf && c.withholds {
+		return nil, availability.ErrUnavailable
 	}
 	return c.data[b.Height], nil
 }

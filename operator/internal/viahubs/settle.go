@@ -125,7 +125,8 @@ func (s *Service) markOverdue(term Term, hub types.Address, list []*transfer, th
 	for _, t := range list {
 		late, holder := s.isLate(t, term)
 		s.mu.Lock()
-		if t.checked = max(t.checked, through); late && current && s.cfg.Pool.Waits(t.hash) {
+		t.checked = max(t.checked, through)
+		if late && current && !s.withheld[t.hash] && s.cfg.Pool.Waits(t.hash) {
 			t.state, failed = resend, failed || holder == hub
 		}
 		s.mu.Unlock()
@@ -197,28 +198,40 @@ func (s *Service) settleBlock(ctx context.Context, h types.Height, list []*trans
 }
 
 // readUpTo reads the blocks before height end that may contain one of the transfers, and that no index has covered.
-// There are only such blocks if the node was cut off while its hubs changed. It returns false if a read fails.
+// There are only such blocks if its hubs are silent, or if the node was cut off while they changed. It returns false if
+// a read fails.
 func (s *Service) readUpTo(ctx context.Context, end types.Height, list []*transfer) bool {
 	start := end
-	for _, t := range list { // Only this goroutine changes checked.
+	s.mu.Lock()
+	for _, t := range list {
 		start = min(start, t.checked+1)
 	}
+	s.mu.Unlock()
 	for h := start; h < end; h++ {
 		b, err := s.cfg.Chain.Block(h)
-		if err == nil && slices.ContainsFunc(list, func(t *transfer) bool {
-			_, _, present := payload.Find(b.Namespaces, t.tx.Namespace)
-			return present && t.checked < h && s.cfg.Pool.Waits(t.hash)
-		}) {
+		if err == nil && s.mayContain(b, list) {
 			_, err = s.settleBlock(ctx, h, list)
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return false
 		}
+		s.mu.Lock()
 		for _, t := range list {
 			t.checked = max(t.checked, h)
 		}
+		s.mu.Unlock()
 	}
 	return true
+}
+
+// mayContain reports whether a block has the namespace of a pending transfer that was not checked against it.
+func (s *Service) mayContain(b *types.Block, list []*transfer) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(list, func(t *transfer) bool {
+		_, _, present := payload.Find(b.Namespaces, t.tx.Namespace)
+		return present && t.checked < b.Height && s.cfg.Pool.Waits(t.hash)
+	})
 }
 
 // takeBack returns transfers to the pool of a node that is no longer a leaf, once it is certain that they are not in a
@@ -231,7 +244,9 @@ func (s *Service) takeBack(ctx context.Context, list []*transfer) {
 	back := map[*transfer]bool{}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	list = slices.DeleteFunc(slices.Clone(list), func(t *transfer) bool { return t.state == sending })
+	list = slices.DeleteFunc(slices.Clone(list), func(t *transfer) bool {
+		return t.state == sending || s.withheld[t.hash]
+	})
 	for _, t := range list {
 		back[t] = true
 	}
