@@ -176,8 +176,8 @@ func TestHubHeaderRulesRejectWrongFlagsAndNotes(t *testing.T) {
 		"no flag":        func(b *types.Block) { b.Header.Flags &^= types.FlagHubs },
 		"no schedule":    func(b *types.Block) { b.DA, b.Header.DACert = nil, types.Hash{} },
 		"wrong schedule": func(b *types.Block) { b.SetHubNote(types.HubNote{Schedule: types.Hash{1}}) },
-		"dialable outside of a root": func(b *types.Block) {
-			b.SetHubNote(types.HubNote{Schedule: b.HubNote().Schedule, Dialable: "\x01"})
+		"absent hubs in the first block": func(b *types.Block) {
+			b.SetHubNote(types.HubNote{Schedule: b.HubNote().Schedule, Absent: "\x01"})
 		},
 	} {
 		b := *first

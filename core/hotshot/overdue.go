@@ -41,6 +41,9 @@ const (
 	// leader likely, and the time lets the batch reach that leader.
 	omittedBlocks = 24
 	omittedTaus   = 8
+	// Fewer blocks are enough after a longer time, or leaders could censor by committing slowly.
+	slowBlocks = 8
+	slowTaus   = 40
 	// rememberedOverdue is the number of ordered batches whose late announcements are ignored.
 	rememberedOverdue = 64
 )
@@ -194,8 +197,9 @@ func (m *Machine) forgiveOverdue() {
 // table has expired.
 func omitsOverdue(m *Machine) bool {
 	return slices.ContainsFunc(m.overdue.rounds, func(r *overdueRound) bool {
-		return r.counted && m.overdue.blocks-r.sinceBlocks >= omittedBlocks &&
-			m.nowMs >= r.sinceMs+omittedTaus*m.cfg.TauMs && !m.isTableExpired(m.forks.tip.block.Header.L1)
+		blocks, taus := m.overdue.blocks-r.sinceBlocks, (max(m.nowMs, r.sinceMs)-r.sinceMs)/m.cfg.TauMs
+		late := blocks >= omittedBlocks && taus >= omittedTaus || blocks >= slowBlocks && taus >= slowTaus
+		return r.counted && late && !m.isTableExpired(m.forks.tip.block.Header.L1)
 	})
 }
 

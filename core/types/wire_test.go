@@ -161,6 +161,8 @@ func (f filler) message(k types.MessageKind) types.Message {
 		first := types.OperatorIndex(f.IntN(types.MaxOperators - 200))
 		return &types.GroupVotesMsg{Body: types.Vote{Slot: f.slot(), Block: f.hash(), Justify: f.rank()}, From: signer,
 			Part: types.Part{Signers: types.NewBitmap(first, first+199), Sig: f.sig()}}
+	case types.KindSum, types.KindOverdue:
+		return f.gossipMessage(k, signer)
 	case types.KindTimeoutPart:
 		return &types.TimeoutPartMsg{Part: *f.tc()}
 	case types.KindVoteRequest:
@@ -173,7 +175,7 @@ func (f filler) message(k types.MessageKind) types.Message {
 
 func TestMessageEncodingRoundTrips(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(1, 2))}
-	for k := types.KindProposal; k <= types.KindGroupVotes; k++ {
+	for _, k := range messageKinds() {
 		for range testsize.Choose(50, 5) {
 			m := f.message(k)
 			b := types.EncodeMessage(m)
@@ -231,7 +233,7 @@ func TestDecodeBlockRejectsOversizedBeacon(t *testing.T) {
 
 func FuzzDecodeMessage(f *testing.F) {
 	fill := filler{rand.New(rand.NewPCG(3, 4))}
-	for k := types.KindProposal; k <= types.KindGroupVotes; k++ {
+	for _, k := range messageKinds() {
 		f.Add(types.EncodeMessage(fill.message(k)))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -284,6 +286,8 @@ func TestDigestsOfDifferentKindsAndDomainsDiffer(t *testing.T) {
 		"availability": types.Availability{Epoch: 1, Payload: h},
 		"coin":         types.Coin{Epoch: 1, Era: 2},
 		"toss":         types.Toss{Epoch: 1, Era: 2},
+		"complaint":    types.Complaint{Epoch: 1, Era: 2},
+		"overdue":      types.Overdue{Epoch: 1, Round: 2, Payload: h},
 		"dealing":      types.Dealing{Epoch: 1, Secret: h},
 		"resume":       types.Resume{Epoch: 1, Height: 2, Block: h},
 		"peer":         types.PeerAuth{PeerIDHash: h, Epoch: 1, Expiry: 2, Challenge: h},
@@ -300,4 +304,21 @@ func TestDigestsOfDifferentKindsAndDomainsDiffer(t *testing.T) {
 			seen[digest] = name
 		}
 	}
+}
+
+func messageKinds() (all []types.MessageKind) {
+	for k := types.KindProposal; k <= types.KindGroupVotes; k++ {
+		all = append(all, k)
+	}
+	return append(all, types.KindSum, types.KindOverdue)
+}
+
+func (f filler) gossipMessage(k types.MessageKind, signer types.OperatorIndex) types.Message {
+	if k == types.KindOverdue {
+		return &types.OverdueMsg{Size: f.Uint64(), Signed: types.Signed[types.Overdue]{Signer: signer, Sig: f.sig(),
+			Body: types.Overdue{Epoch: 1, Round: f.Uint64(), Payload: f.hash()}}}
+	}
+	bodies := []types.Statement{types.Vote{Slot: f.slot(), Block: f.hash(), Justify: f.rank()},
+		types.Complaint{Epoch: 1, Era: 2}, types.Coin{Epoch: 1, Era: 3}}
+	return &types.SumMsg{Body: bodies[f.IntN(3)], Part: types.Part{Signers: types.NewBitmap(8005, 8200), Sig: f.sig()}}
 }

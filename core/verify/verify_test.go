@@ -528,7 +528,8 @@ func FuzzBytes(f *testing.F) {
 		w.ending(f).bySecondPair(), w.ending(f).byFirstPair(),
 		&types.PartMsg{Body: vote, From: 1, Part: types.Part{Signers: q1.Signers, Sig: q1.Sig}},
 		&types.GroupVotesMsg{Body: vote, From: 1, Part: types.Part{Signers: q1.Signers, Sig: q1.Sig}},
-		&types.VoteRequestMsg{Slot: vote.Slot, From: 2},
+		&types.VoteRequestMsg{Slot: vote.Slot, From: 2}, &types.OverdueMsg{Size: 1},
+		&types.SumMsg{Body: types.Complaint{}, Part: types.Part{Signers: q1.Signers, Sig: q1.Sig}},
 		&types.LaneDoneMsg{Cert: q1}, &types.CoinShareMsg{}, &types.CoinMsg{Best: &q1},
 		&types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: avail, Signer: 3, Sig: w.sign(3, avail)}},
 	} {

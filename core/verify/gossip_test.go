@@ -1,0 +1,58 @@
+package verify_test
+
+import (
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+)
+
+func TestSumNeedsItsEraAndItsSignatures(t *testing.T) {
+	w := newTestCommittee(t)
+	for _, c := range []struct {
+		body, signed types.Statement
+		want         verify.Reason
+	}{
+		{types.Complaint{Era: 2}, types.Complaint{Era: 2}, ""},
+		{types.Coin{Era: 1}, types.Coin{Era: 1}, ""},
+		{types.Coin{Era: 1}, types.Complaint{Era: 1}, verify.BadSignature},
+		{types.Complaint{Era: 1}, types.Complaint{Era: 1}, verify.BadSlot},
+		{types.Coin{Era: 2}, types.Coin{Era: 2}, verify.BadSlot},
+		{types.Vote{Slot: types.Slot{View: 1}}, types.Vote{Slot: types.Slot{View: 1}}, verify.BadSlot},
+		{types.Vote{Slot: types.Slot{Era: 1, View: 1, Lane: 5}}, types.Coin{}, verify.BadSlot},
+	} {
+		m := &types.SumMsg{Body: c.body, Part: types.Part{Signers: types.NewBitmap(1, 2), Sig: w.aggregate(t, c.signed, 1, 2)}}
+		if _, _, err := w.verifier.Bytes(types.EncodeMessage(m)); reasonOf(err) != c.want {
+			t.Errorf("%T%v: got %v, want %q", c.body, c.body, err, c.want)
+		}
+	}
+}
+
+func TestBlockWithAnOverdueBatchNeedsItsAuthorsSignature(t *testing.T) {
+	w := newTestCommittee(t)
+	w.com = w.com.WithTerms(committee.Terms{Protocol: types.ProtocolHubs})
+	request := types.Overdue{Round: 7, Payload: types.Hash{1}}
+	for name, c := range map[string]struct {
+		change func(*types.Block)
+		want   verify.Reason
+	}{
+		"valid":           {func(*types.Block) {}, ""},
+		"another payload": {func(b *types.Block) { b.Header.Payload[0]++ }, verify.BadSignature},
+		"another round":   {func(b *types.Block) { b.DA.Payload[31]++ }, verify.BadSignature},
+		"padded round":    {func(b *types.Block) { b.DA.Payload[0]++ }, verify.BadDA},
+		"two authors":     {func(b *types.Block) { b.DA.Signers = types.NewBitmap(1, 2) }, verify.BadDA},
+		"too large":       {func(b *types.Block) { b.Header.PayloadSize = 126 }, verify.HeaderFields},
+	} {
+		b := w.block(1, w.genesis, types.HandOverQC(0, w.genesis.Hash()))
+		b.Header.Flags |= types.FlagPadded | types.FlagHubs
+		b.Header.Payload, b.Header.PayloadSize = request.Payload, 5
+		b.Namespaces = []types.Namespace{{ID: 1, End: 5, Count: 1}}
+		b.DA = types.OverdueCert(types.Signed[types.Overdue]{Body: request, Signer: 2, Sig: w.sign(2, request)})
+		c.change(b)
+		b.Header.DACert = b.DA.Hash()
+		if _, err := w.newVerifier().Message(w.propose(b)); reasonOf(err) != c.want {
+			t.Errorf("%s: got %v, want %q", name, err, c.want)
+		}
+	}
+}
