@@ -143,7 +143,8 @@ func (m *Machine) sendCoinShare(s types.Coin, sig types.Signature) error {
 		return nil
 	}
 	if m.usesHubs() {
-		m.publishStatement(s, sig)
+		m.publishSignature(&types.TossesMsg{Body: types.Toss(s), Signers: types.NewBitmap(m.self),
+			Tosses: []types.Signature{sig}})
 		return nil
 	}
 	m.lanes.ownShare = &types.CoinShareMsg{Signed: types.Signed[types.Coin]{Body: s, Signer: m.self, Sig: sig}}

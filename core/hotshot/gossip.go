@@ -71,6 +71,8 @@ func keyOf(msg types.Message) (key messageKey, ok bool) {
 	case *types.TimeoutPartMsg:
 		key.slot = types.Slot{Epoch: msg.Epoch(), Era: msg.Part.Era, View: types.ViewEra}
 		ok = msg.Part.View == types.ViewEra
+	case *types.TossesMsg:
+		key.slot, ok = types.Slot{Epoch: msg.Epoch(), Era: msg.Body.Era, View: types.ViewEra}, true
 	case *types.TCMsg:
 		key.slot.Era, ok = msg.Era+1, msg.View == types.ViewEra
 	case *types.ProposalMsg:
@@ -147,7 +149,7 @@ func (m *Machine) onGossiped(from Peer, e Gossiped) error {
 	switch {
 	case ok && key.slot.Era < m.rec.Era:
 		m.answerLaggingNeighbor(from, key.slot.Era)
-	case key.kind == types.KindSum || ok && key.kind == types.KindTimeoutPart:
+	case key.kind == types.KindSum || key.kind == types.KindTosses || ok && key.kind == types.KindTimeoutPart:
 		return m.onSignatures(from, e.Topic, msg, key.slot)
 	case !ok || e.Topic != GlobalTopic:
 		m.reject(from, verify.Malformed)

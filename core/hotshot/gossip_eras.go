@@ -30,6 +30,7 @@ type gossipEra struct {
 	complaints *types.SumMsg // enough complaints to end the era, or nil
 
 	lanes     *committee.Lanes // nil in a steady era
+	elected   types.Lane       // see electedLane
 	ticks     int              // the number of view timeouts that this node has spent in the fallback era
 	proposals []hashedProposal // proposals that are passed on once their payloads are stored
 }
@@ -93,6 +94,9 @@ func (m *Machine) isCertified(c *collection) bool {
 // certifySums builds and applies the certificate for a collection, once its aggregates have enough stake. Only a lane's
 // owner builds that lane's certificates.
 func (m *Machine) certifySums(c *collection) error {
+	if c.body == nil && !c.slot.Era.Steady() {
+		return m.computeElection(c)
+	}
 	enough := c.weight >= m.committee.Quorum()
 	if _, complaint := c.body.(types.Complaint); complaint {
 		enough = m.rules.endsEra(c.weight, m.committee.Quorum())
@@ -120,9 +124,9 @@ func (m *Machine) applySum(sum *types.SumMsg) error {
 	case types.Vote:
 		return m.onQC("", &types.QC{Slot: s.Slot, Block: s.Block, Justify: s.Justify, Signers: sum.Signers,
 			Sig: sum.Sig})
-	case types.Coin:
-		return m.onCoin("", &types.CoinCert{Epoch: s.Epoch, Era: s.Era, Lane: m.committee.Drawn(s.Era),
-			Signers: sum.Signers, Sigs: []types.Signature{sum.Sig}}, nil)
+	case types.Election:
+		return m.onCoin("", &types.CoinCert{Epoch: s.Epoch, Era: s.Era, Lane: s.Lane, Signers: sum.Signers,
+			Sigs: []types.Signature{sum.Sig}}, nil)
 	}
 	m.gossip.era.complaints = sum
 	return nil

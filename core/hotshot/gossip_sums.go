@@ -14,12 +14,12 @@ import (
 // turns to extend its heaviest aggregate with the signatures that it lacks, and publish the result globally. The final
 // aggregate therefore has every honest signer, whatever the other members publish.
 //
-// A signature or an aggregate is a *types.SumMsg, or a *types.TimeoutPartMsg for era timeouts.
+// A signature or an aggregate is a *types.SumMsg, a *types.TimeoutPartMsg for era timeouts, or a *types.TossesMsg.
 
 // collection holds the verified signatures on one statement.
 type collection struct {
 	slot    types.Slot
-	body    types.Statement // nil for era timeouts, which differ in the ranks that they report
+	body    types.Statement // nil for era timeouts and tosses
 	singles [][]single      // by the position of the group in gossipState.groups, and then of the signer in the group
 	lacking bool            // the aggregate of this node's group may lack one of the singles
 	best    []groupSum      // the heaviest aggregate of each group
@@ -39,7 +39,7 @@ type groupSum struct {
 	sentMs uint64
 }
 
-// bodyOf returns the statement that a signature or aggregate is for, or nil for era timeouts.
+// bodyOf returns the statement that a signature or aggregate is for, or nil for era timeouts and tosses.
 func bodyOf(msg types.Message) types.Statement {
 	if sum, ok := msg.(*types.SumMsg); ok {
 		return sum.Body
@@ -51,6 +51,8 @@ func bodyOf(msg types.Message) types.Statement {
 func signersIn(msg types.Message) (signers types.Bitmap) {
 	switch msg := msg.(type) {
 	case *types.SumMsg:
+		return msg.Signers
+	case *types.TossesMsg:
 		return msg.Signers
 	case *types.TimeoutPartMsg:
 		for i := range msg.Part.Groups {
@@ -94,7 +96,7 @@ func (m *Machine) publishSignature(msg types.Message) {
 	m.setGossipTimer()
 }
 
-// publishStatement is like publishSignature for anything but a timeout.
+// publishStatement is like publishSignature for anything but a timeout or a toss.
 func (m *Machine) publishStatement(s types.Statement, sig types.Signature) {
 	m.publishSignature(&types.SumMsg{Body: s, Part: types.Part{Signers: types.NewBitmap(m.self), Sig: sig}})
 }
@@ -120,7 +122,7 @@ func (m *Machine) onSignatures(from Peer, topic Topic, msg types.Message, s type
 	group, ok := m.hubs.all.GroupOfAll(signers)
 	switch {
 	case ok && topic == GlobalTopic:
-		if m.isForKnownBlock(bodyOf(msg)) {
+		if m.isPlausible(bodyOf(msg)) {
 			return m.addGroupSum(m.collectionOf(s, msg), group, msg, Forward{})
 		}
 	case ok && int(topic) == group && signers.Count() == 1 && slices.Contains(m.gossip.groups, group):
@@ -139,15 +141,17 @@ func (m *Machine) acceptsTimeouts(from Peer, part *types.TC) (bool, error) {
 	return !m.isForeignHandOver(&part.Highest) && m.rules.namesOwnLanes(m, part.Era, part.Elected), nil
 }
 
-// isForKnownBlock returns false for a vote whose block this node lacks, because faulty voters can invent any number of
-// those. It returns true for all other statements.
-func (m *Machine) isForKnownBlock(s types.Statement) bool {
-	v, isVote := s.(types.Vote)
-	if !isVote {
-		return true
+// isPlausible returns false for a vote whose block this node lacks, and for a lane that it does not know to be
+// elected. Faulty members can invent any number of those.
+func (m *Machine) isPlausible(s types.Statement) bool {
+	switch s := s.(type) {
+	case types.Vote:
+		n := m.forks.nodes[s.Block]
+		return n != nil && n.block.Slot == s.Slot && n.block.Words.Justify.Rank() == s.Justify
+	case types.Election:
+		return s.Lane != 0 && s.Lane == m.electedLane()
 	}
-	n := m.forks.nodes[v.Block]
-	return n != nil && n.block.Slot == v.Slot && n.block.Words.Justify.Rank() == v.Justify
+	return true
 }
 
 // onSingle retains and forwards each operator's first signature for a slot.
@@ -157,7 +161,9 @@ func (m *Machine) onSingle(s types.Slot, signer types.OperatorIndex, msg types.M
 			continue
 		}
 		if first := m.singleOf(c, signer).msg; first != nil {
-			m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(signer), asVote(first), asVote(msg), nil})
+			if s.Lane != 0 {
+				m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(signer), asVote(first), asVote(msg), nil})
+			}
 			return
 		}
 	}
@@ -174,7 +180,7 @@ func (m *Machine) onSingle(s types.Slot, signer types.OperatorIndex, msg types.M
 	m.out.add(Forward{})
 }
 
-// asVote converts a single signature on a vote, which is the only kind of statement that has several forms per slot.
+// asVote converts a single signature on a vote.
 func asVote(msg types.Message) *types.VoteMsg {
 	v := &types.VoteMsg{}
 	if sum, ok := msg.(*types.SumMsg); ok {
@@ -234,7 +240,7 @@ func (m *Machine) publishSums(c *collection) error {
 	if !needed && !c.lacking {
 		return nil
 	}
-	if m.setGossipTimer(); !m.isForKnownBlock(c.body) {
+	if m.setGossipTimer(); !m.isPlausible(c.body) {
 		return nil
 	}
 	best, turnMs := &c.best[m.gossip.groups[0]], m.turnMs(c.slot)
@@ -284,13 +290,19 @@ func (m *Machine) addUp(list []types.Message) (types.Message, error) {
 	var timeouts timeoutSum
 	var sum types.SumMsg
 	var sigs []types.Signature
+	var tosses []*types.TossesMsg
 	for _, msg := range list {
 		switch msg := msg.(type) {
+		case *types.TossesMsg:
+			tosses = append(tosses, msg)
 		case *types.TimeoutPartMsg:
 			timeouts.addPart(&msg.Part)
 		case *types.SumMsg:
 			sum.Body, sum.Signers, sigs = msg.Body, sum.Signers.Or(msg.Signers), append(sigs, msg.Sig)
 		}
+	}
+	if len(tosses) > 0 {
+		return joinTosses(tosses), nil
 	}
 	var err error
 	if len(sigs) == 0 {

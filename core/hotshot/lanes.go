@@ -144,7 +144,7 @@ func (m *Machine) onLaneDone(q *types.QC) {
 func (m *Machine) revealCoin() {
 	if m.canSign && !m.lanes.shareAsked {
 		m.lanes.shareAsked = true
-		m.sign(coinStatement(m.committee, m.rec.Epoch, m.rec.Era))
+		m.signCoinShare()
 	}
 }
 

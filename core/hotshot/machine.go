@@ -383,6 +383,10 @@ func (m *Machine) onSigned(e Signed) error {
 		return m.sendCoinShare(s, e.Sig)
 	case types.Toss:
 		return m.sendCoinShare(types.Coin(s), e.Sig)
+	case types.Election:
+		if m.isCurrent(s.Epoch, s.Era) {
+			m.publishStatement(s, e.Sig)
+		}
 	case types.Complaint:
 		if m.isCurrent(s.Epoch, s.Era) {
 			m.publishStatement(s, e.Sig)

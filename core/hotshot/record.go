@@ -64,6 +64,8 @@ func (r *Record) Covers(s types.Statement) error {
 		covered = r.Timeout != nil && r.Timeout.Body == s
 	case types.Proposal:
 		covered = isProposalOf(r.Proposed, s) || isProposalOf(r.Lanes[0], s) || isProposalOf(r.Lanes[1], s)
+	case types.Election:
+		return r.Covers(types.Coin{Epoch: s.Epoch, Era: s.Era})
 	case types.Complaint:
 		covered = s.Epoch == r.Epoch && s.Era == r.Era
 	case types.Toss:

@@ -33,7 +33,8 @@ func (r *replica) misbehave(m types.Message) {
 }
 
 // signAll implements Config.SignAll. The replica votes for every proposal in any view or fallback era, joins timeouts
-// while reporting the lowest possible high QC, and reveals its coin share immediately. With hubs, it also complains.
+// while reporting the lowest possible high QC, and reveals its coin share immediately. With hubs, it also complains,
+// and signs that every lane is elected.
 func (r *replica) signAll(e *epoch, m types.Message) {
 	if r.signedFalsely == nil {
 		r.signedFalsely = map[types.Statement]bool{}
@@ -44,7 +45,7 @@ func (r *replica) signAll(e *epoch, m types.Message) {
 		if s := m.Block.Slot; e.table.Hubs() != nil && s.Era.Steady() {
 			r.gossipUnguarded(e, types.Complaint{Epoch: s.Epoch, Era: s.Era})
 		} else if e.table.Hubs() != nil {
-			r.gossipUnguarded(e, types.Coin{Epoch: s.Epoch, Era: s.Era})
+			r.gossipUnguarded(e, types.Election{Epoch: s.Epoch, Era: s.Era, Lane: s.Lane})
 		}
 	case *types.TimeoutMsg:
 		r.timeoutLow(e, m.Body)

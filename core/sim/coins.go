@@ -166,5 +166,8 @@ func (si *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
 	if err != nil {
 		si.violate("compute the coin of era %d/%d: %v", e, era, err)
 	}
+	if h := at.table.Hubs(); h != nil {
+		return h.Lanes(era).Elect(value)
+	}
 	return at.com.Found(value)
 }

@@ -177,8 +177,8 @@ func (o *hubOracle) check(b *types.Block) {
 	}
 }
 
-// onSigned checks that an honest operator only proposes in a drawn lane, and only times out an era with hubs after
-// more than half of the stake has complained.
+// onSigned checks that an honest operator only proposes in a drawn lane, only signs the elected one, and only times out
+// an era with hubs after more than half of the stake has complained.
 func (o *hubOracle) onSigned(r *replica, s types.Statement) {
 	at := eraOf(s)
 	e, about := o.w.epochs[at.Epoch], types.Complaint{Epoch: at.Epoch, Era: at.Era}
@@ -189,6 +189,10 @@ func (o *hubOracle) onSigned(r *replica, s types.Statement) {
 	case types.Complaint:
 		o.complaints[about] = o.complaints[about].With(e.indexOf[r.op])
 		o.w.res.Complaints++
+	case types.Election:
+		if want := o.w.elected(at.Epoch, at.Era); s.Lane != want {
+			o.w.violate("replica %s signs that lane %d is elected, but the coin elects lane %d", r.name, s.Lane, want)
+		}
 	case types.Proposal:
 		if s.Slot.Lane != 0 && !e.table.Hubs().Lanes(at.Era).Has(e.indexOf[r.op]) {
 			o.w.violate("replica %s proposes in slot %s, but has no lane", r.name, s.Slot)

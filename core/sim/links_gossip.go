@@ -22,6 +22,9 @@ const (
 	// hopStepMs is the step to which the arrival of a message is rounded up. A replica then handles several messages
 	// in a row, which makes a large run several times faster.
 	hopStepMs = 20
+	// tossNs is the time to verify one toss in a list, and also that to use it in the coin's value. It is half of the
+	// measured time for both, with 4,667 tosses.
+	tossNs = 566_000
 )
 
 // mesh holds the subscribers of a topic, and the mesh peers of each. It refers to subscribers by their positions.
@@ -154,7 +157,7 @@ func (l *linkModel) arrive(h hop) {
 		if h.g.arrivals.of(int(h.to)) != h.atMs {
 			return // Another copy has overtaken this one.
 		}
-		cost := l.checkCost(to, h.g.wireMessage, h.g.shared)
+		cost := l.checkCost(to, h.g.wireMessage, h.g.shared) + to.tossCost(h.g.msg)
 		w.res.Links.Gossip[to.op].CPU += cost
 		if backlogMs := to.addWork(Voting, cost); backlogMs > shortBacklogMs {
 			h.verified = true
@@ -164,6 +167,37 @@ func (l *linkModel) arrive(h hop) {
 	}
 	l.gossip.sender = h.from
 	to.receiveGossip(h.from, h.g)
+}
+
+// tossCost returns the time to verify those tosses in a message that are new to the replica.
+func (r *replica) tossCost(m types.Message) (ns uint64) {
+	list, ok := m.(*types.TossesMsg)
+	if !ok {
+		return 0
+	}
+	for len(r.tosses) <= int(list.Body.Era/2) {
+		r.tosses = append(r.tosses, nil)
+	}
+	known := &r.tosses[list.Body.Era/2]
+	for i := range list.Signers.All() {
+		if !known.Has(i) {
+			*known, ns = known.With(i), ns+tossNs
+		}
+	}
+	if ns > 0 {
+		ns += r.w.costs.costs.Check - tossNs
+	}
+	return ns
+}
+
+// chargeElection charges for computing a dealt coin from the tosses of a third of the operators, before a replica signs
+// the result.
+func (l *linkModel) chargeElection(r *replica, s types.Statement) {
+	if _, ok := s.(types.Election); ok && l != nil && l.w.epochs[0].com.Dealt() != nil {
+		ns := tossNs * uint64(len(l.receiving)/3+1)
+		l.w.res.Links.Gossip[r.op].CPU += ns
+		r.addWork(Voting, ns)
+	}
 }
 
 // fetchPayload downloads the payload of an overdue batch from a neighbor, unless the replica has it, and encodes it to

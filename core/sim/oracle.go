@@ -90,6 +90,8 @@ func eraOf(s types.Statement) types.Rank {
 		return types.Rank{Epoch: s.Epoch, Era: s.Era}
 	case types.Coin:
 		return types.Rank{Epoch: s.Epoch, Era: s.Era}
+	case types.Election:
+		return types.Rank{Epoch: s.Epoch, Era: s.Era}
 	case types.Complaint:
 		return types.Rank{Epoch: s.Epoch, Era: s.Era}
 	case types.Toss:

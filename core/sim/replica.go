@@ -37,6 +37,7 @@ type replica struct {
 	tipMs    uint64         // The timestamp of its newest final block.
 	gossiped *gossipMessage // The latest message that it has received over gossip.
 	payloads []types.Hash   // The overdue batches that it has, if Config.Links is set.
+	tosses   []types.Bitmap // The tosses that it has verified, by era/2, if Config.Links is set.
 }
 
 // boot starts the machine from its disk.
@@ -400,6 +401,7 @@ func (r *replica) sign(s types.Statement) {
 		}
 		w.oracle.onSigned(r, s)
 	}
+	w.links.chargeElection(r, s)
 	r.chargeSignature(s)
 	digest := w.digest(s)
 	w.addToTrace(uint64(digest[0])<<8 | uint64(digest[1]))

@@ -169,7 +169,7 @@ func (si *Simulation) makeGenesis(seed uint64) error {
 		Dialable: committee.HubCandidates(cfg.HubsFrom, table.N(), si.dialable(table))}
 	// Production has no jointly generated common coin in epoch 0. Odd seeds get one anyway, because most runs never
 	// leave that epoch.
-	if seed%2 == 1 && !cfg.UndealtCoins && terms.Dialable == "" {
+	if seed%2 == 1 && !cfg.UndealtCoins {
 		if _, terms.Coin, err = si.newCoin(table, 0, 0); err != nil {
 			return fmt.Errorf("deal the first coin: %w", err)
 		}

@@ -97,6 +97,8 @@ func (r *replica) traceSignature(s types.Statement) {
 		w.addLineOf(r, "gives up", "(%d,%d,%s), high %s", s.Epoch, s.Era, viewName(s.View), s.High)
 	case types.Coin:
 		w.addLineOf(r, "releases its coin share", "of era %d/%d", s.Epoch, s.Era)
+	case types.Election:
+		w.addLineOf(r, "signs the elected lane", "%d of era %d/%d", s.Lane, s.Epoch, s.Era)
 	case types.Complaint:
 		w.addLineOf(r, "complains", "about the hubs of era %d/%d", s.Epoch, s.Era)
 	case types.Toss:

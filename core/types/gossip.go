@@ -7,6 +7,7 @@ import "encoding/binary"
 
 var (
 	complaintTypeHash = Keccak([]byte("Complaint(uint64 epoch,uint64 era)"))
+	electionTypeHash  = Keccak([]byte("Election(uint64 epoch,uint64 era,uint32 lane)"))
 	overdueTypeHash   = Keccak([]byte("Overdue(uint64 epoch,uint64 round,bytes32 payload)"))
 )
 
@@ -20,6 +21,49 @@ type Complaint struct {
 // StructHash implements Statement.
 func (c Complaint) StructHash() Hash {
 	return hashWords(complaintTypeHash, uintWord(uint64(c.Epoch)), uintWord(uint64(c.Era)))
+}
+
+// Election states that the coin of a fallback era with hubs elects a lane. A quorum of these signatures is the coin's
+// certificate (Rule R10).
+type Election struct {
+	Epoch Epoch
+	Era   Era
+	Lane  Lane
+}
+
+// StructHash implements Statement.
+func (e Election) StructHash() Hash {
+	return hashWords(electionTypeHash, uintWord(uint64(e.Epoch)), uintWord(uint64(e.Era)), uintWord(uint64(e.Lane)))
+}
+
+// TossesMsg carries the tosses of one or more operators of a group, in the order of the signers.
+type TossesMsg struct {
+	Body    Toss
+	Signers Bitmap
+	Tosses  []Signature
+}
+
+// Kind implements Message.
+func (*TossesMsg) Kind() MessageKind { return KindTosses }
+
+// Epoch implements Message.
+func (m *TossesMsg) Epoch() Epoch { return m.Body.Epoch }
+
+func (m *TossesMsg) encode(w *Writer) {
+	w.U64(uint64(m.Body.Epoch))
+	w.U64(uint64(m.Body.Era))
+	w.groupSigners(m.Signers)
+	for i := range m.Tosses {
+		w.Raw(m.Tosses[i][:])
+	}
+}
+
+func (r *Reader) tossesMsg() *TossesMsg {
+	m := &TossesMsg{Body: Toss(r.coin()), Signers: r.groupSigners()}
+	for left := m.Signers.Count(); left > 0 && r.Err() == nil; left-- {
+		m.Tosses = append(m.Tosses, r.sig())
+	}
+	return m
 }
 
 // overdueRoundMs is the length of a round of overdue batches.
@@ -84,7 +128,8 @@ func (b *Block) Overdue() (Signed[Overdue], bool) {
 		b.DA.Payload == uintWord(round)
 }
 
-// SumMsg carries the aggregate signature of one or more operators. Body is a Complaint, a Vote in a lane, or a Coin.
+// SumMsg carries the aggregate signature of one or more operators. Body is a Complaint, a Vote in a lane, or an
+// Election.
 type SumMsg struct {
 	Body Statement
 	Part
@@ -94,7 +139,7 @@ type SumMsg struct {
 const (
 	sumOfComplaints = 1
 	sumOfVotes      = 2
-	sumOfCoins      = 3
+	sumOfElections  = 3
 )
 
 // Kind implements Message.
@@ -110,7 +155,7 @@ func (m *SumMsg) Slot() Slot {
 		return s.Slot
 	case Complaint:
 		return Slot{Epoch: s.Epoch, Era: s.Era}
-	case Coin:
+	case Election:
 		return Slot{Epoch: s.Epoch, Era: s.Era}
 	}
 	return Slot{}
@@ -125,12 +170,14 @@ func (m *SumMsg) encode(w *Writer) {
 		w.U8(sumOfComplaints)
 		w.U64(uint64(s.Epoch))
 		w.U64(uint64(s.Era))
-	case Coin:
-		w.U8(sumOfCoins)
+	case Election:
+		w.U8(sumOfElections)
 		w.U64(uint64(s.Epoch))
 		w.U64(uint64(s.Era))
+		w.U32(uint32(s.Lane))
 	}
-	w.groupPart(m.Part)
+	w.groupSigners(m.Signers)
+	w.Raw(m.Sig[:])
 }
 
 func (r *Reader) sumMsg() *SumMsg {
@@ -140,11 +187,11 @@ func (r *Reader) sumMsg() *SumMsg {
 		m.Body = r.vote()
 	case sumOfComplaints:
 		m.Body = Complaint(r.coin())
-	case sumOfCoins:
-		m.Body = r.coin()
+	case sumOfElections:
+		m.Body = Election{Epoch(r.U64()), Era(r.U64()), Lane(r.U32())}
 	default:
 		r.Fail("unknown statement type %d in an aggregate", kind)
 	}
-	m.Part = r.groupPart()
+	m.Part = Part{r.groupSigners(), r.sig()}
 	return m
 }

@@ -83,30 +83,29 @@ func (m *GroupVotesMsg) Epoch() Epoch { return m.Body.Slot.Epoch }
 func (m *GroupVotesMsg) encode(w *Writer) {
 	w.vote(m.Body)
 	w.U32(uint32(m.From))
-	w.groupPart(m.Part)
+	w.groupSigners(m.Signers)
+	w.Raw(m.Sig[:])
 }
 
-// groupPart appends an aggregate without the leading zeros of its bitmap.
-func (w *Writer) groupPart(p Part) {
-	signers, zeros := p.Signers.trim(), 0
+func (r *Reader) groupVotesMsg() *GroupVotesMsg {
+	return &GroupVotesMsg{r.vote(), OperatorIndex(r.U32()), Part{r.groupSigners(), r.sig()}}
+}
+
+// groupSigners appends a bitmap without its leading zeros.
+func (w *Writer) groupSigners(b Bitmap) {
+	signers, zeros := b.trim(), 0
 	for zeros < len(signers) && signers[zeros] == 0 {
 		zeros++
 	}
 	w.U16(uint16(zeros))
 	w.Bitmap(signers[zeros:])
-	w.Raw(p.Sig[:])
 }
 
-func (r *Reader) groupVotesMsg() *GroupVotesMsg {
-	return &GroupVotesMsg{r.vote(), OperatorIndex(r.U32()), r.groupPart()}
-}
-
-func (r *Reader) groupPart() (p Part) {
+func (r *Reader) groupSigners() Bitmap {
 	zeros, rest := int(r.U16()), r.Bitmap()
-	if p.Sig = r.sig(); len(rest) == 0 || rest[0] == 0 || zeros+len(rest) > bitmapBytes {
+	if len(rest) == 0 || rest[0] == 0 || zeros+len(rest) > bitmapBytes {
 		r.Fail("the signers of a group are empty, start with a zero byte, or exceed %d operators", MaxOperators)
-		return p
+		return nil
 	}
-	p.Signers = append(make(Bitmap, zeros, zeros+len(rest)), rest...)
-	return p
+	return append(make(Bitmap, zeros, zeros+len(rest)), rest...)
 }

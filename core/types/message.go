@@ -28,6 +28,7 @@ const (
 	KindGroupVotes   MessageKind = 14
 	KindSum          MessageKind = 16
 	KindOverdue      MessageKind = 17
+	KindTosses       MessageKind = 18
 
 	kindPackedProposal MessageKind = 15 // replaces KindProposal on the wire if the block has FlagHubs
 )

@@ -84,6 +84,8 @@ func (r *Reader) message(k MessageKind) Message {
 		return r.groupVotesMsg()
 	case KindSum:
 		return r.sumMsg()
+	case KindTosses:
+		return r.tossesMsg()
 	case KindOverdue:
 		return r.overdueMsg()
 	case KindTimeoutPart:

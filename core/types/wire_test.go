@@ -161,7 +161,7 @@ func (f filler) message(k types.MessageKind) types.Message {
 		first := types.OperatorIndex(f.IntN(types.MaxOperators - 200))
 		return &types.GroupVotesMsg{Body: types.Vote{Slot: f.slot(), Block: f.hash(), Justify: f.rank()}, From: signer,
 			Part: types.Part{Signers: types.NewBitmap(first, first+199), Sig: f.sig()}}
-	case types.KindSum, types.KindOverdue:
+	case types.KindSum, types.KindOverdue, types.KindTosses:
 		return f.gossipMessage(k, signer)
 	case types.KindTimeoutPart:
 		return &types.TimeoutPartMsg{Part: *f.tc()}
@@ -287,6 +287,7 @@ func TestDigestsOfDifferentKindsAndDomainsDiffer(t *testing.T) {
 		"coin":         types.Coin{Epoch: 1, Era: 2},
 		"toss":         types.Toss{Epoch: 1, Era: 2},
 		"complaint":    types.Complaint{Epoch: 1, Era: 2},
+		"election":     types.Election{Epoch: 1, Era: 2},
 		"overdue":      types.Overdue{Epoch: 1, Round: 2, Payload: h},
 		"dealing":      types.Dealing{Epoch: 1, Secret: h},
 		"resume":       types.Resume{Epoch: 1, Height: 2, Block: h},
@@ -310,15 +311,19 @@ func messageKinds() (all []types.MessageKind) {
 	for k := types.KindProposal; k <= types.KindGroupVotes; k++ {
 		all = append(all, k)
 	}
-	return append(all, types.KindSum, types.KindOverdue)
+	return append(all, types.KindSum, types.KindOverdue, types.KindTosses)
 }
 
 func (f filler) gossipMessage(k types.MessageKind, signer types.OperatorIndex) types.Message {
+	if k == types.KindTosses {
+		return &types.TossesMsg{Body: types.Toss{Epoch: 1, Era: 3}, Signers: types.NewBitmap(8005, 8200),
+			Tosses: []types.Signature{f.sig(), f.sig()}}
+	}
 	if k == types.KindOverdue {
 		return &types.OverdueMsg{Size: f.Uint64(), Signed: types.Signed[types.Overdue]{Signer: signer, Sig: f.sig(),
 			Body: types.Overdue{Epoch: 1, Round: f.Uint64(), Payload: f.hash()}}}
 	}
 	bodies := []types.Statement{types.Vote{Slot: f.slot(), Block: f.hash(), Justify: f.rank()},
-		types.Complaint{Epoch: 1, Era: 2}, types.Coin{Epoch: 1, Era: 3}}
+		types.Complaint{Epoch: 1, Era: 2}, types.Election{Epoch: 1, Era: 3, Lane: 4}}
 	return &types.SumMsg{Body: bodies[f.IntN(3)], Part: types.Part{Signers: types.NewBitmap(8005, 8200), Sig: f.sig()}}
 }

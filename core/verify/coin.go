@@ -45,6 +45,9 @@ func (c *check) coin(k *types.CoinCert) error {
 		return nil
 	}
 	c.newlyVerified = append(c.newlyVerified, id)
+	if committee.HubsOf(com) != nil {
+		return c.election(com, k)
+	}
 	if dealt := com.Dealt(); dealt != nil {
 		if !dealt.Enough(k.Signers) {
 			return rejectf(NoQuorum, "the coin shares of %d operators are not enough", k.Signers.Count())

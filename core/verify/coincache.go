@@ -17,8 +17,9 @@ const maxFoundCoins = 16
 // because every operator sends its own certificate when an era ends, and verifying each one would take most of a second
 // with 1,000 operators.
 type coinCache struct {
-	mu   sync.Mutex  // also held while verifying, so that concurrent callers reuse the result
-	eras []foundCoin // oldest first
+	mu     sync.Mutex  // also held while verifying, so that concurrent callers reuse the result
+	eras   []foundCoin // oldest first
+	groups []foundCoin // the tosses of eras with hubs, without their lanes
 }
 
 // foundCoin holds the verified coin shares of one fallback era, and the operator's chain (lane) that they elect.
@@ -41,6 +42,28 @@ func (c *coinCache) electedLane(com Committee, dealt committee.Coin, digest type
 	}
 	e := &c.eras[at]
 	return e.lane, e.check(dealt, digest, k)
+}
+
+// checkGroup verifies the tosses of a group that are not cached yet. A group's list is sent again whenever it grows.
+// Any member can toss for any era, so the era with the fewest tosses is evicted.
+func (c *coinCache) checkGroup(dealt committee.Coin, digest types.Hash, m *types.TossesMsg) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	k := &types.CoinCert{Epoch: m.Body.Epoch, Era: m.Body.Era, Signers: m.Signers, Sigs: m.Tosses}
+	at := slices.IndexFunc(c.groups, func(e foundCoin) bool { return e.epoch == k.Epoch && e.era == k.Era })
+	if at >= 0 {
+		return c.groups[at].check(dealt, digest, k)
+	}
+	e := foundCoin{epoch: k.Epoch, era: k.Era, of: map[types.OperatorIndex]types.Signature{}}
+	if err := e.check(dealt, digest, k); err != nil {
+		return err
+	}
+	if len(c.groups) == maxFoundCoins {
+		slices.SortStableFunc(c.groups, func(a, b foundCoin) int { return len(a.of) - len(b.of) })
+		c.groups = c.groups[1:]
+	}
+	c.groups = append(slices.DeleteFunc(c.groups, func(old foundCoin) bool { return old.epoch < k.Epoch }), e)
+	return nil
 }
 
 func (c *coinCache) findCoin(com Committee, dealt committee.Coin, digest types.Hash,
@@ -69,7 +92,7 @@ func (f *foundCoin) check(dealt committee.Coin, digest types.Hash, k *types.Coin
 	var sigs []types.Signature
 	i := 0
 	for s := range k.Signers.All() {
-		if f.of[s] != k.Sigs[i] {
+		if known, ok := f.of[s]; !ok || known != k.Sigs[i] {
 			signers, sigs = signers.With(s), append(sigs, k.Sigs[i])
 		}
 		i++

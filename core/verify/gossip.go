@@ -1,6 +1,9 @@
 package verify
 
-import "github.com/espresso-avs/espresso/core/types"
+import (
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+)
 
 // sum checks an aggregate that travels over gossip. One signer is enough.
 func (c *check) sum(m *types.SumMsg) error {
@@ -18,6 +21,39 @@ func (c *check) sum(m *types.SumMsg) error {
 		return err
 	}
 	return c.aggregate(com, 1, m.Body, m.Signers, m.Sig)
+}
+
+// tosses checks the tosses of one group.
+func (c *check) tosses(m *types.TossesMsg) error {
+	com, err := c.committee(m.Body.Epoch)
+	if err != nil {
+		return err
+	}
+	hubs, dealt := committee.HubsOf(com), com.Dealt()
+	if hubs == nil || m.Body.Era.Steady() {
+		return rejectf(BadCoin, "era %d of epoch %d has no tosses over gossip", m.Body.Era, m.Body.Epoch)
+	}
+	if _, ok := hubs.GroupOfAll(m.Signers); !ok {
+		return rejectf(OtherSubtree, "the tosses are not from one group")
+	}
+	if dealt == nil {
+		return rejectf(UnknownEpoch, "this node has no dealing for epoch %d", m.Body.Epoch)
+	}
+	c.afterSignatures = append(c.afterSignatures, func() error {
+		if err := c.v.tosses.checkGroup(dealt, types.Digest(c.v.separator, m.Body), m); err != nil {
+			return &Error{BadSignature, err}
+		}
+		return nil
+	})
+	return nil
+}
+
+// election checks the coin of an epoch with hubs, which is a quorum's signature on the lane.
+func (c *check) election(com Committee, k *types.CoinCert) error {
+	if len(k.Sigs) != 1 || k.Lane == 0 || uint64(k.Lane) > uint64(com.N()) {
+		return rejectf(BadCoin, "lane %d with %d signatures, in a committee of %d", k.Lane, len(k.Sigs), com.N())
+	}
+	return c.aggregate(com, com.Quorum(), types.Election{Epoch: k.Epoch, Era: k.Era, Lane: k.Lane}, k.Signers, k.Sigs[0])
 }
 
 // overdue checks an operator's request to order a payload of the given size.

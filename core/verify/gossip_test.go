@@ -15,10 +15,10 @@ func TestSumNeedsItsEraAndItsSignatures(t *testing.T) {
 		want         verify.Reason
 	}{
 		{types.Complaint{Era: 2}, types.Complaint{Era: 2}, ""},
-		{types.Coin{Era: 1}, types.Coin{Era: 1}, ""},
-		{types.Coin{Era: 1}, types.Complaint{Era: 1}, verify.BadSignature},
+		{types.Election{Era: 1, Lane: 1}, types.Election{Era: 1, Lane: 1}, ""},
+		{types.Election{Era: 1, Lane: 1}, types.Election{Era: 1, Lane: 2}, verify.BadSignature},
 		{types.Complaint{Era: 1}, types.Complaint{Era: 1}, verify.BadSlot},
-		{types.Coin{Era: 2}, types.Coin{Era: 2}, verify.BadSlot},
+		{types.Election{Era: 2}, types.Election{Era: 2}, verify.BadSlot},
 		{types.Vote{Slot: types.Slot{View: 1}}, types.Vote{Slot: types.Slot{View: 1}}, verify.BadSlot},
 		{types.Vote{Slot: types.Slot{Era: 1, View: 1, Lane: 5}}, types.Coin{}, verify.BadSlot},
 	} {

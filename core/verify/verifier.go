@@ -77,6 +77,8 @@ func (c *check) message(m types.Message) error {
 		return c.voteMsg(m)
 	case *types.SumMsg:
 		return c.sum(m)
+	case *types.TossesMsg:
+		return c.tosses(m)
 	case *types.OverdueMsg:
 		return c.overdue(m.Signed, m.Size)
 	}

@@ -78,8 +78,8 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 		return j.coin(types.Coin(s))
 	case types.Resume:
 		return j.resume(s, digest)
-	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, types.Complaint, types.Overdue, fair.Received,
-		fair.Complete, blob.Receipt:
+	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, types.Complaint, types.Overdue,
+		types.Election, fair.Received, fair.Complete, blob.Receipt:
 		return j, true, nil
 	default:
 		return j, false, refuse(RefusedKind, "unsupported statement type %T", s)
@@ -90,8 +90,8 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 // statements of its type can conflict.
 func bindsSlot(s types.Statement) bool {
 	switch s.(type) {
-	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, types.Complaint, types.Overdue, fair.Received,
-		fair.Complete, blob.Receipt:
+	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, types.Complaint, types.Overdue,
+		types.Election, fair.Received, fair.Complete, blob.Receipt:
 		return false
 	}
 	return true

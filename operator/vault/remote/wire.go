@@ -55,6 +55,7 @@ const (
 	kindHubsReady    = 16 // A Ready statement that selects hubs.
 	kindComplaint    = 17
 	kindOverdue      = 18
+	kindElection     = 19
 )
 
 const (
@@ -270,6 +271,11 @@ func writeDataStatement(w *types.Writer, s types.Statement) error {
 		w.U8(kindComplaint)
 		w.U64(uint64(s.Epoch))
 		w.U64(uint64(s.Era))
+	case types.Election:
+		w.U8(kindElection)
+		w.U64(uint64(s.Epoch))
+		w.U64(uint64(s.Era))
+		w.U32(uint32(s.Lane))
 	case types.Overdue:
 		w.U8(kindOverdue)
 		w.U64(uint64(s.Epoch))
@@ -346,6 +352,8 @@ func readDataStatement(r *types.Reader, k uint8) types.Statement {
 	switch k {
 	case kindComplaint:
 		return types.Complaint{Epoch: types.Epoch(r.U64()), Era: types.Era(r.U64())}
+	case kindElection:
+		return types.Election{Epoch: types.Epoch(r.U64()), Era: types.Era(r.U64()), Lane: types.Lane(r.U32())}
 	case kindOverdue:
 		return types.Overdue{Epoch: types.Epoch(r.U64()), Round: r.U64(), Payload: r.Hash()}
 	case kindBlobReceipt:
