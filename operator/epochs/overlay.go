@@ -138,13 +138,13 @@ func (p *peerManager) updateGateways(peers func() []types.Address) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	old := slices.Clone(p.overlay.chosen)
-	p.overlay.choose(connected, time.Now())
+	p.overlay.choose(connected, p.sockets, time.Now())
 	return !slices.Equal(old, p.overlay.chosen)
 }
 
 // choose keeps the oldest connected gateways that each group needs. If a group has too few, it also keeps the newest
-// ones that are not connected, and adds random ones.
-func (o *overlay) choose(connected map[types.Address]bool, now time.Time) {
+// ones that are not connected, and adds random ones that still have a socket.
+func (o *overlay) choose(connected map[types.Address]bool, sockets map[types.Address]string, now time.Time) {
 	o.polledAt = now
 	kept, counts, offline := map[types.Address]bool{}, make([]int, len(o.groups)), make([]int, len(o.groups))
 	count := func(a types.Address, counts []int) {
@@ -176,7 +176,7 @@ func (o *overlay) choose(connected map[types.Address]bool, now time.Time) {
 			continue
 		}
 		for _, i := range rand.Perm(len(gateways)) {
-			if a := gateways[i]; !kept[a] && expected[group] < wantedGateways {
+			if a := gateways[i]; !kept[a] && sockets[a] != "" && expected[group] < wantedGateways {
 				count(a, expected)
 				o.chosen = append(o.chosen, gateway{a, now})
 			}
