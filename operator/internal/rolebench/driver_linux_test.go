@@ -30,17 +30,18 @@ const (
 type driver struct {
 	scenario
 	*chain
-	t       *testing.T
-	random  *rand.Rand
-	self    types.OperatorIndex // The node.
-	hubs    *committee.Hubs
-	holders verify.Committee // The hubs, as a committee that certifies batches.
-	leaves  []types.OperatorIndex
-	data    *availability.Layer
-	node    *process
-	socket  string
-	peers   map[types.OperatorIndex]*p2p.Network
-	tasks   sync.WaitGroup
+	t        *testing.T
+	random   *rand.Rand
+	self     types.OperatorIndex // The node.
+	hubs     *committee.Hubs
+	holders  verify.Committee // The hubs, as a committee that certifies batches.
+	leaves   []types.OperatorIndex
+	gateways int // The number of peers that only carry gossip.
+	data     *availability.Layer
+	node     *process
+	socket   string
+	peers    map[types.OperatorIndex]*p2p.Network
+	tasks    sync.WaitGroup
 
 	tip     *types.Block
 	cert    types.QC // The certificate of tip.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/availability"
+	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
@@ -46,11 +48,17 @@ func (d *driver) connect() {
 			setup.Sockets[i] = d.addPeer(i, p2p.PeeringAccept, "127.0.0.1:0").Socket()
 		}
 	}
+	gateways := d.addGateways(setup.Sockets)
 	d.node = startProcess(d.t, setup)
 	d.node.usage() // The leaves may only dial once the node owns its port.
 	for _, i := range d.leaves {
 		d.addPeer(i, p2p.PeeringDial)
 	}
+	for _, network := range gateways {
+		must(d.t, network.SetPeers([]p2p.Peer{{Operator: d.table.Operator(d.self), Socket: d.socket,
+			Peering: p2p.PeeringDial}}))
+	}
+	d.gateways = len(gateways)
 	d.poll("connect to its peers", func() bool {
 		for _, network := range d.peers {
 			if network.Connected() == 0 {
@@ -62,16 +70,37 @@ func (d *driver) connect() {
 	})
 }
 
+// addGateways adds the neighbors of a gateway in a network in which every operator has a socket. In each of its groups,
+// it dials eight operators, and about as many dial it.
+func (d *driver) addGateways(sockets []string) (added []*p2p.Network) {
+	for _, group := range d.hubs.GossipGroups(d.self) {
+		limit := len(added) + 16
+		for _, i := range d.hubs.Gateways(group) {
+			if len(added) < limit && i != d.self && d.peers[i] == nil && !slices.Contains(d.leaves, i) {
+				added = append(added, d.addPeer(i, p2p.PeeringAccept, "127.0.0.1:0"))
+				sockets[i] = d.peers[i].Socket()
+			}
+		}
+	}
+	return added
+}
+
 func (d *driver) addPeer(i types.OperatorIndex, peering p2p.Peering, listen ...string) *p2p.Network {
 	identity, _, err := crypto.GenerateKeyPair(crypto.Ed25519, 0)
 	must(d.t, err)
 	p := peer{d, i}
 	network, err := p2p.New(p2p.Config{Listen: listen, Identity: identity, Domain: d.start.Domain,
 		Operator: d.table.Operator(i), Signer: p, Members: p, Handler: p.receive,
+		Gossip: func(context.Context, types.Address, string, []byte) error { return p2p.ErrIgnore },
 		Log:    zerolog.New(os.Stderr).Level(zerolog.InfoLevel).With().Uint32("peer", uint32(i)).Logger(),
 		Uplink: 1 << 30}) // With a known speed, the peer sends no probes.
 	must(d.t, err)
 	must(d.t, network.SetPeers([]p2p.Peer{{Operator: d.table.Operator(d.self), Socket: d.socket, Peering: peering}}))
+	topics := []string{p2p.GlobalTopic}
+	for _, group := range d.hubs.GossipGroups(i) {
+		topics = append(topics, epochs.GossipTopic(group))
+	}
+	network.SetGossipTopics(topics)
 	d.peers[i] = network
 	d.tasks.Go(func() { _ = network.Run(d.t.Context()) }) // It only ends with the test.
 	return network

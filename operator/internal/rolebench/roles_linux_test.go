@@ -43,6 +43,7 @@ type result struct {
 	viewTime  mean
 	proposed  []uint64 // The payload sizes of the node's own blocks.
 	connected int      // The connections before the guests dial.
+	gateways  int      // Those of them that only carry gossip.
 	last      usage
 }
 
@@ -83,7 +84,7 @@ func report(t *testing.T, s scenario, r result) {
 	if len(r.proposed) > 0 {
 		t.Logf("leader: %.1f%% of a core, from blocks of %v bytes", percent(r.leader()), r.proposed)
 	}
-	connections := map[string]int{"leaf": 50, "hub": 520}[s.Role]
+	connections := map[string]int{"leaf": 50, "hub": 520}[s.Role] + r.gateways
 	if max(r.ordinary.value(), r.leader()) >= modeledBlockTime || r.last.PeakBytes >= 2<<30 ||
 		r.last.Connections > connections {
 		t.Errorf("the node needs more than one core, 2 GiB or %d connections", connections)
@@ -129,18 +130,20 @@ func run(t *testing.T, s scenario) (r result) {
 		}
 	}
 	d.poll("index the final blocks", func() bool { return d.node.usage().Indexed+3 >= d.tip.Height })
-	r.last = d.addGuests()
+	r.last, r.gateways = d.addGuests(), d.gateways
 	return r
 }
 
 // addGuests lets more operators dial the node than it has places for, and returns its usage with the most connections.
 func (d *driver) addGuests() (busiest usage) {
-	full, peers := len(d.peers)+guestPlaces, len(d.peers)+guests
-	for i := types.OperatorIndex(0); len(d.peers) < peers; i++ {
-		if d.peers[i] == nil && i != d.self {
+	before, groups := len(d.peers), d.hubs.GossipGroups(d.self)
+	isShared := func(group int) bool { return slices.Contains(groups, group) }
+	for i := types.OperatorIndex(0); d.table.Has(i) && len(d.peers) < before+guests; i++ {
+		if d.peers[i] == nil && !slices.ContainsFunc(d.hubs.GossipGroups(i), isShared) {
 			d.addPeer(i, p2p.PeeringDial)
 		}
 	}
+	full := min(len(d.peers), before+guestPlaces)
 	var until time.Time
 	d.poll("accept guests", func() bool {
 		if u := d.node.usage(); u.Connections >= busiest.Connections {
