@@ -185,7 +185,7 @@ type gossipStream struct {
 }
 
 // Conn implements network.Stream.
-func (s *gossipStream) Conn() network.Conn { return gossipConn{s.neighbor.conn} }
+func (s *gossipStream) Conn() network.Conn { return gossipConn{s.neighbor.conn, s.neighbor.id} }
 
 // Reset implements network.Stream.
 func (s *gossipStream) Reset() error {
@@ -220,7 +220,10 @@ type bufferedStream struct {
 func (s bufferedStream) Read(b []byte) (int, error) { return s.reader.Read(b) }
 
 // gossipConn is a neighbor's connection as the router sees it.
-type gossipConn struct{ network.Conn }
+type gossipConn struct {
+	network.Conn
+	id peer.ID
+}
 
 // RemotePeer implements network.Conn.
-func (c gossipConn) RemotePeer() peer.ID { return neighborID(c.Conn) }
+func (c gossipConn) RemotePeer() peer.ID { return c.id }
