@@ -9,7 +9,7 @@ BENCH ?= .
 ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
-.PHONY: bench-blobs bench-repair bench-hub-batches bench-hubs bench-roles
+.PHONY: bench-blobs bench-repair bench-hub-batches bench-hubs bench-roles bench-gossip
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
@@ -164,6 +164,12 @@ HUB_BATCHES ?= $(foreach seed,1 2 3,hubs=256,leaves=219,authors=4,kB=1000,p2p=0,
 
 bench-hub-batches: ## measure how long batches need among hubs; a scenario of 256 takes 5 minutes and 5 GB
 	HUB_BATCHES='$(HUB_BATCHES)' go test -v -count 1 -timeout 0 -run '^TestHubsBenchmark$$' ./operator/batches
+
+GOSSIP_LAYOUTS = dialable=219,grouped=0,burst=900 dialable=32,grouped=0,burst=900 dialable=219,grouped=1,burst=300
+GOSSIP ?= $(foreach layout,$(GOSSIP_LAYOUTS),$(foreach seed,1 2 3,hosts=219,$(layout),seed=$(seed)))
+
+bench-gossip: ## measure gossipsub among 219 hosts on simulated wide-area links (10 minutes)
+	GOSSIP='$(GOSSIP)' go test -v -count 1 -timeout 0 -run '^TestGossipBenchmark$$' ./operator/p2p
 
 ROLES ?= $(foreach role,leaf hub,$(foreach seed,1 2 3,$(role),operators=14000,blocks=96,seed=$(seed),slow=1))
 

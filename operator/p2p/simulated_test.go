@@ -29,8 +29,13 @@ type simulated struct {
 // simulate runs a test in virtual time. The one-way delays are between 10 and 90 ms.
 func simulate(t *testing.T, test func(t *testing.T, s *simulated)) {
 	t.Helper()
+	simulateWith(t, func(a, b int) time.Duration { return time.Duration(10+20*((a+b)%5)) * time.Millisecond }, test)
+}
+
+func simulateWith(t *testing.T, delay func(from, to int) time.Duration, test func(t *testing.T, s *simulated)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		links := simnet.New(func(a, b int) time.Duration { return time.Duration(10+20*((a+b)%5)) * time.Millisecond })
+		links := simnet.New(delay)
 		ctx, stop := context.WithCancel(context.Background())
 		go links.Run(ctx)
 		t.Cleanup(func() {
