@@ -85,3 +85,6 @@ func (n *Network) CloseConnections() {
 
 // MaxGuests is the number of places that guests share.
 const MaxGuests = maxGuests
+
+// GossipFrame returns the frame of a gossip message.
+func GossipFrame(body []byte) []byte { return encodeGossipFrame([nonceBytes]byte{}, body) }
