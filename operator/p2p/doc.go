@@ -21,13 +21,16 @@
 //
 // # Messaging
 //
-// There are three ways to communicate:
+// There are four ways to communicate:
 //
 //   - Frames use one persistent stream per peer, class and direction. A full queue drops its oldest frame, so the
 //     sender never blocks and a slow peer does not affect others (network.go, streams.go).
 //   - Requests run one at a time on a stream, and are limited in size, duration, concurrency and rate (request.go,
 //     idle.go).
-//   - Gossip carries small announcements, which every node relays once. Payloads are never gossiped (gossip.go).
+//   - Gossip spreads messages by topic with libp2p's gossipsub, over the admitted connections only. It starts with the
+//     first topic, and does not guarantee delivery (gossip.go, gossipneighbors.go, gossiplimits.go).
+//   - Announcements are small and rare, and also reach peers that connect later. They use gossipsub between nodes that
+//     have topics, and are flooded otherwise (announcements.go).
 //
 // Bulk data is released slightly slower than the uplink carries it, so that votes and proposals do not wait behind it
 // (pacer.go). The node estimates the speed of its uplink unless it is configured (uplink.go, estimate.go).
