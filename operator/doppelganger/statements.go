@@ -58,6 +58,10 @@ func provenStatements(m types.Message) (out []provenStatement) {
 		handOver(m.HandOver)
 	case *types.TCMsg:
 		tc(&m.TC)
+	case *types.TimeoutPartMsg:
+		if m.Part.View == types.ViewEra { // With hubs, an era timeout only travels in this form.
+			tc(&m.Part)
+		}
 	case *types.QCMsg:
 		qc(&m.QC)
 		coin(m.Coin)
