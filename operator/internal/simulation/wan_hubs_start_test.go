@@ -59,7 +59,7 @@ func TestWideAreaLeafChecksItsRecordInTheCurrentEpoch(t *testing.T) {
 }
 
 // All nodes restart after the chain has stalled, except for the hubs of one leaf. One of those returns later.
-func TestWideAreaLeafListensOnlyWhileItsHubResponds(t *testing.T) {
+func TestWideAreaLeafWaitsLongerWithoutItsHubs(t *testing.T) {
 	testsize.Slow(t)
 	t.Parallel()
 	runWAN(t, "n=10,hubs=1,closed=1,kB=1,tx=200", func(t *testing.T, w *wan) {
@@ -75,8 +75,11 @@ func TestWideAreaLeafListensOnlyWhileItsHubResponds(t *testing.T) {
 				w.run(i)
 			}
 		}
-		if time.Sleep(30 * time.Second); w.isCleared(leaf) {
-			t.Error("the leaf may sign, although it has reached none of its hubs")
+		if time.Sleep(10 * time.Second); w.isCleared(leaf) {
+			t.Error("the leaf may sign before its gateways have responded for 10 seconds")
+		}
+		if time.Sleep(20 * time.Second); !w.isCleared(leaf) {
+			t.Error("the leaf may not sign, although a fallback era would need that")
 		}
 		w.run(int(hubs[3]))
 		end := w.views[leaf].Tip() + 3
