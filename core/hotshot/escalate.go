@@ -57,7 +57,7 @@ func (e *eraProgress) reset(tauMs uint64) {
 func (m *Machine) noteDecided(blocks []Decided) {
 	p := &m.progress
 	p.failedViews, p.idleTicks, p.hasDecided = 0, 0, true
-	m.noteProgress(blocks[len(blocks)-1].Block.Slot)
+	m.noteProgress(blocks[len(blocks)-1].Block)
 	for i := range blocks {
 		if FullPart*blocks[i].Block.Header.PayloadSize >= m.cfg.Params.MaxPayload {
 			for tx := range p.waiting {

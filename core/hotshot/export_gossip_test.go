@@ -26,3 +26,12 @@ var (
 func LeadersCensor(r *Rules, _ Config) {
 	r.proposesOverdue = func(s types.Slot) bool { return s.Lane != 0 }
 }
+
+// ComplainsAfterCommit reports whether a node has a reason to complain after it commits a block with this timestamp.
+func (m *Machine) ComplainsAfterCommit(nowMs, timestampMs uint64) bool {
+	m.nowMs = nowMs
+	var b types.Block
+	b.Header.TimestampMs = timestampMs
+	m.noteProgress(&b)
+	return m.hubsHaveFailed()
+}

@@ -134,7 +134,9 @@ func (m *Machine) onGossiped(from Peer, e Gossiped) error {
 	msg := e.Message.Value()
 	switch _, handOver := msg.(*types.HandOverMsg); {
 	case msg.Epoch()+1 == m.rec.Epoch && !handOver:
-		m.answerNeighbor(from, m.rec.HandOver)
+		if m.rec.HandOver != nil { // The sum wraps around for epoch 0.
+			m.answerNeighbor(from, m.rec.HandOver)
+		}
 		return nil
 	case handOver || !m.epochOpen || msg.Epoch() != m.rec.Epoch:
 		return m.onMessage(from, e.Received)
@@ -220,6 +222,7 @@ func (m *Machine) onGossipTimer() error {
 	m.gossip.timerSet = false
 	at := m.slotOf(0)
 	for _, c := range m.gossip.era.collections {
+		m.publishHeldSums(c)
 		if err := m.publishSums(c); err != nil || !m.isCurrent(at.Epoch, at.Era) {
 			return err
 		}

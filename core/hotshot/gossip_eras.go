@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -40,11 +41,15 @@ type gossipRoute struct{ directRoute }
 
 func (gossipRoute) send(m *Machine, v *types.VoteMsg) { m.publishStatement(v.Body, v.Sig) }
 
-// noteProgress records that a block of slot s is final. If that is from a later era, this node has missed a coin. It
-// then complains at once, because its neighbors respond with the coin.
-func (m *Machine) noteProgress(s types.Slot) {
-	if m.gossip.era.progressMs = m.nowMs; s.Epoch == m.rec.Epoch && s.Era > m.rec.Era {
+// noteProgress records that a block is final. If that is from a later era, this node has missed a coin. It then
+// complains at once, because its neighbors respond with the coin. An old timestamp does not count as progress, because
+// leaders could otherwise censor by stopping the rounds of overdue batches.
+func (m *Machine) noteProgress(b *types.Block) {
+	switch {
+	case b.Slot.Epoch == m.rec.Epoch && b.Slot.Era > m.rec.Era:
 		m.gossip.era.progressMs = 0
+	case b.Header.TimestampMs+stalledTaus*m.cfg.TauMs > m.nowMs:
+		m.gossip.era.progressMs = m.nowMs
 	}
 }
 
@@ -104,18 +109,43 @@ func (m *Machine) certifySums(c *collection) error {
 	if !enough || m.isCertified(c) || c.slot.Lane != 0 && (!m.canSign || c.slot.Lane != types.LaneOf(m.self)) {
 		return nil
 	}
+	if c.body == nil {
+		return m.certifyEraTimeouts(c)
+	}
 	var parts []types.Message
 	for _, best := range c.best {
 		parts = append(parts, best.msg)
 	}
 	all, err := m.addUp(parts)
-	switch all := all.(type) {
-	case *types.TimeoutPartMsg:
-		return m.applyTimeouts(&all.Part)
-	case *types.SumMsg:
-		return m.applySum(all)
+	if sum, ok := all.(*types.SumMsg); ok {
+		return m.applySum(sum)
 	}
 	return err
+}
+
+// certifyEraTimeouts ends a steady era. Faulty signers can report more ranks than fit in a certificate, so it drops
+// those with the least stake. Signatures that cancel out provide no stake to spare.
+func (m *Machine) certifyEraTimeouts(c *collection) error {
+	var sum timeoutSum
+	for _, best := range c.best {
+		if timeouts, ok := best.msg.(*types.TimeoutPartMsg); ok {
+			sum.addPart(&timeouts.Part)
+		}
+	}
+	spare := c.weight - m.committee.Quorum()
+	for _, g := range sum.groups {
+		sig, err := m.cfg.Crypto.Aggregate(g.sigs)
+		if err != nil {
+			return fmt.Errorf("%w: aggregate verified timeouts: %w", ErrState, err)
+		}
+		if sig == (types.Signature{}) {
+			spare -= min(spare, m.stakeOf(g.signers)-m.stakeOf(g.first))
+			g.signers, sig = g.first, g.sigs[0]
+		}
+		g.sigs = []types.Signature{sig}
+	}
+	sum.dropRareRanks(spare, m.stakeOf)
+	return m.certifyTimeouts(&sum, types.ViewEra)
 }
 
 // applySum applies an aggregate that has enough stake for a certificate.
@@ -171,13 +201,37 @@ func (m *Machine) onLaneTimer() {
 	}
 }
 
-// holdLaneProposal retains an accepted proposal of a lane until passOnLanes has published it.
+// holdLaneProposal retains an accepted proposal of a lane until passOnLanes has published it. If the lane is already
+// done, it also repeats that certificate, which the owner has lost if it has restarted.
 func (m *Machine) holdLaneProposal(p *types.ProposalMsg, hash types.Hash) {
-	e := &m.gossip.era
-	if m.usesHubs() && p.Block.Slot.Lane != 0 && m.isCurrent(p.Epoch(), p.Block.Slot.Era) &&
-		!slices.ContainsFunc(e.proposals, func(o hashedProposal) bool { return o.hash == hash }) {
+	e, s := &m.gossip.era, p.Block.Slot
+	if !m.usesHubs() || s.Lane == 0 || !m.isCurrent(s.Epoch, s.Era) {
+		return
+	}
+	if q := m.lanes.best[s.Lane]; q != nil && q.Slot.View == 2 {
+		m.publish(&types.LaneDoneMsg{Cert: *q}, forwardTaus)
+	}
+	if !slices.ContainsFunc(e.proposals, func(o hashedProposal) bool { return o.hash == hash }) {
 		e.proposals = append(e.proposals, hashedProposal{p, hash})
 	}
+}
+
+// LanePayloadStored replaces SharesAvailable for a lane's block in an epoch with hubs. The block's hash does not cover
+// its namespace table, so any neighbor can have changed that. Namespaces is the table that the commitment binds.
+type LanePayloadStored struct {
+	Block      types.Hash
+	Namespaces []types.Namespace
+}
+
+func (LanePayloadStored) event() {}
+
+func (m *Machine) onLanePayload(e LanePayloadStored) {
+	if n := m.forks.nodes[e.Block]; n != nil && !slices.Equal(n.block.Namespaces, e.Namespaces) {
+		b := *n.block
+		n.block, b.Namespaces = &b, e.Namespaces
+		m.out.stores = append(m.out.stores, Store{n.block, n.hash})
+	}
+	m.forks.markAvailable(e.Block)
 }
 
 // passOnLanes publishes the proposals whose payloads this node has, so that its neighbors can fetch those from it.
@@ -188,7 +242,9 @@ func (m *Machine) passOnLanes() {
 		if n == nil || !n.isAvailable {
 			return false
 		}
-		m.publish(p.msg, forwardTaus)
+		checked := *p.msg
+		checked.Block = n.block
+		m.publish(&checked, forwardTaus)
 		return true
 	})
 }

@@ -1,6 +1,8 @@
 package hotshot
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math/bits"
@@ -24,6 +26,7 @@ type collection struct {
 	lacking bool            // the aggregate of this node's group may lack one of the singles
 	best    []groupSum      // the heaviest aggregate of each group
 	weight  types.Weight    // the stake of best
+	held    []int           // the groups whose heaviest aggregate this node has not passed on yet
 }
 
 // single is one operator's signature, with the time at which this node last passed it on.
@@ -94,6 +97,13 @@ func (m *Machine) publishSignature(msg types.Message) {
 	*m.singleOf(c, m.self), c.lacking = single{msg, m.nowMs}, true
 	m.out.add(Gossip{Topic(m.gossip.groups[0]), msg})
 	m.setGossipTimer()
+}
+
+// hasPublished reports whether this node holds its own signature on a vote.
+func (m *Machine) hasPublished(v types.Vote) bool {
+	return slices.ContainsFunc(m.gossip.era.sums[v.Slot], func(c *collection) bool {
+		return c.body == v && m.singleOf(c, m.self).msg != nil
+	})
 }
 
 // publishStatement is like publishSignature for anything but a timeout or a toss.
@@ -192,22 +202,47 @@ func asVote(msg types.Message) *types.VoteMsg {
 
 // addGroupSum retains an aggregate if it is the heaviest of its group, and passes it on with the given effect.
 // Otherwise the sender may have missed the heaviest one, so this node publishes that again.
+//
+// The signers break a tie, because two aggregates would otherwise never be merged. A few faulty members can sign
+// millions of ever heavier subsets, so this node passes on at most one per view timeout.
 func (m *Machine) addGroupSum(c *collection, group int, msg types.Message, passOn Effect) error {
-	best, weight := &c.best[group], m.stakeOf(signersIn(msg))
-	if weight > best.weight {
-		c.weight += weight - best.weight
-		*best, c.lacking = groupSum{msg, weight, m.nowMs}, true
-		m.out.add(passOn)
-		m.setGossipTimer()
-		return m.certifySums(c)
-	}
-	if m.hasPassed(best.sentMs, forwardTaus*m.cfg.TauMs) {
-		if best.sentMs = m.nowMs; weight < best.weight {
-			passOn = Gossip{GlobalTopic, best.msg}
+	best, signers := &c.best[group], signersIn(msg)
+	weight := m.stakeOf(signers)
+	order := cmp.Or(cmp.Compare(weight, best.weight), bytes.Compare(signers, signersIn(best.msg)))
+	if order <= 0 {
+		if m.hasPassed(best.sentMs, forwardTaus*m.cfg.TauMs) {
+			if best.sentMs = m.nowMs; order < 0 {
+				passOn = Gossip{GlobalTopic, best.msg}
+			}
+			m.out.add(passOn)
 		}
-		m.out.add(passOn)
+		return nil
 	}
-	return nil
+	c.held = slices.DeleteFunc(c.held, func(g int) bool { return g == group })
+	if best.msg == nil || m.hasPassed(best.sentMs, m.cfg.TauMs) {
+		best.sentMs = m.nowMs
+		m.out.add(passOn)
+	} else {
+		c.held = append(c.held, group)
+	}
+	c.weight += weight - best.weight
+	best.msg, best.weight, c.lacking = msg, weight, true
+	m.setGossipTimer()
+	return m.certifySums(c)
+}
+
+// publishHeldSums publishes the aggregates that addGroupSum has held back, once they are due.
+func (m *Machine) publishHeldSums(c *collection) {
+	c.held = slices.DeleteFunc(c.held, func(group int) bool {
+		best := &c.best[group]
+		if !m.hasPassed(best.sentMs, m.cfg.TauMs) {
+			m.setGossipTimer()
+			return false
+		}
+		best.sentMs = m.nowMs
+		m.out.add(Gossip{GlobalTopic, best.msg})
+		return true
+	})
 }
 
 // stakeOf returns the stake of the signers of a verified message.

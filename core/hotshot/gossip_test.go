@@ -1,6 +1,7 @@
 package hotshot_test
 
 import (
+	"math"
 	"slices"
 	"testing"
 
@@ -93,15 +94,19 @@ func TestGossipForwardsEachSignatureOnceAndOnlyHeavierAggregates(t *testing.T) {
 		{1 - g.group, complaintOf(b), false},
 		{g.group, complaintOf(b, c), false},
 		{hotshot.GlobalTopic, complaintOf(a, b), true},
-		{hotshot.GlobalTopic, complaintOf(b, c), false},
-		{hotshot.GlobalTopic, complaintOf(a, b, c), true},
+		{hotshot.GlobalTopic, complaintOf(a), false},
+		{hotshot.GlobalTopic, complaintOf(a, b, c), false}, // It is held back for a view timeout.
 		{hotshot.GlobalTopic, complaintOf(0, 1, 2, 3, 15), false},
 		{hotshot.GlobalTopic, sumOf(types.Complaint{Era: 2}, types.Signature{1}, a), false},
 		{hotshot.GlobalTopic, &types.QCMsg{QC: qcOfView(1)}, false},
+		{hotshot.GlobalTopic, &types.QCMsg{QC: types.HandOverQC(math.MaxUint64, types.Hash{1})}, false},
 	} {
 		if got := isForwarded(g.gossip(step.topic, step.msg)); got != step.forwarded {
 			t.Errorf("message %d was forwarded: %t", i, got)
 		}
+	}
+	if held := g.wait(1); len(held) != 1 || held[0].(*types.SumMsg).Signers.Count() != 3 {
+		t.Errorf("published %+v, want the heaviest aggregate", held)
 	}
 	if g.wait(4); !isForwarded(g.gossip(g.group, complaintOf(a))) {
 		t.Error("a repeated signature was not forwarded after four view timeouts")
@@ -196,6 +201,35 @@ func TestOverdueBatchIsOnlyFetchedIfItOutranksTheStoredOne(t *testing.T) {
 		want := !g.hubs.Has(i) && g.hubs.Priority(now, i) > g.hubs.Priority(now, leaf)
 		if isFetched(batch(now, i)) != want {
 			t.Errorf("the batch of operator %d was fetched: %t", i, !want)
+		}
+	}
+}
+
+// Faulty operators could otherwise fill the certificate with ranks, and push out those of honest operators.
+func TestEraCertificateOmitsRareRanks(t *testing.T) {
+	g, sig := newGossipMachine(t), types.Signature{1}
+	var effects []hotshot.Effect
+	for _, ranks := range [][]types.TCGroup{
+		{reporting(1, 0, 3, sig), reporting(2, 3, 4, sig), reporting(3, 4, 5, sig), reporting(4, 5, 6, sig),
+			reporting(5, 6, 7, sig), reporting(9, 7, 8, cancelSig)},
+		{reporting(1, 8, 15, sig), reporting(9, 15, 16, cancelSig)},
+	} {
+		effects = g.gossip(hotshot.GlobalTopic,
+			&types.TimeoutPartMsg{Part: types.TC{View: types.ViewEra, Highest: qcOfView(9), Groups: ranks}})
+	}
+	tc := effectsOfType[hotshot.Persist](effects)[0].Record.HighTC
+	if len(tc.Groups) != 4 || tc.Groups[0].Signers.Count() != 10 || tc.High().View != 9 {
+		t.Fatalf("the certificate has the groups %+v", tc.Groups)
+	}
+}
+
+// Leaders that copy their parent's timestamp stop the rounds in which overdue batches are announced.
+func TestBlocksWithOldTimestampsDoNotPreventComplaints(t *testing.T) {
+	for ageTaus, want := range map[uint64]bool{11: false, 12: true} {
+		g := newGossipMachine(t)
+		g.nowMs += 20 * g.tauMs
+		if got := g.ComplainsAfterCommit(g.nowMs, g.nowMs-ageTaus*g.tauMs); got != want {
+			t.Errorf("after a block that is %d view timeouts old, the node complains: %t", ageTaus, got)
 		}
 	}
 }

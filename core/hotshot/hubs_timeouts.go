@@ -1,8 +1,6 @@
 package hotshot
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -231,7 +229,8 @@ func (m *Machine) formTCFromGroups() error {
 			sum.addPart(part)
 		}
 	}
-	if m.dropRareRanks(&sum, v.weight-m.committee.Quorum()); len(sum.groups) > usualRanks && v.expiries < 2 {
+	sum.dropRareRanks(v.weight-m.committee.Quorum(), m.countedStake)
+	if len(sum.groups) > usualRanks && v.expiries < 2 {
 		return nil
 	}
 	if err := m.certifyTimeouts(&sum, view); err != nil || !m.epochOpen {
@@ -244,25 +243,6 @@ func (m *Machine) formTCFromGroups() error {
 		m.sendToHubs(&types.TCMsg{TC: *tc}, m.leaderOn(m.head(), m.slotOf(m.view)))
 	}
 	return nil
-}
-
-// dropRareRanks removes the ranks with the least stake from a sum, until usualRanks are left or the spare stake is used
-// up. It keeps the highest rank, whose certificate is known. Any quorum of timeouts forms a valid TC.
-func (m *Machine) dropRareRanks(sum *timeoutSum, spare types.Weight) {
-	ranks, stakes := slices.SortedFunc(maps.Keys(sum.groups), types.Rank.Compare), map[types.Rank]types.Weight{}
-	ranks = ranks[:len(ranks)-1]
-	for _, r := range ranks {
-		stakes[r] = m.countedStake(sum.groups[r].signers)
-	}
-	slices.SortStableFunc(ranks, func(a, b types.Rank) int { return cmp.Compare(stakes[a], stakes[b]) })
-	for ; len(sum.groups) > usualRanks && stakes[ranks[0]] <= spare; ranks = ranks[1:] {
-		spare -= stakes[ranks[0]]
-		delete(sum.groups, ranks[0])
-	}
-	sum.signers = nil
-	for _, g := range sum.groups {
-		sum.signers = sum.signers.Or(g.signers)
-	}
 }
 
 // discountOmittedSigners handles aggregates that have a quorum, but whose certificate has none. Faulty signers can

@@ -164,6 +164,8 @@ func (m *Machine) handle(in Input) error {
 		return m.onMessage(in.From, e)
 	case Gossiped:
 		return m.onGossiped(in.From, e)
+	case LanePayloadStored:
+		m.onLanePayload(e)
 	case OverdueStored:
 		m.onOverdueStored(e)
 	case Voted:

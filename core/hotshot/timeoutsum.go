@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -61,6 +62,25 @@ func (s *timeoutSum) addPart(part *types.TC) {
 			g.first = from.Signers
 		}
 		g.signers, g.sigs, s.signers = g.signers.Or(from.Signers), append(g.sigs, from.Sig), s.signers.Or(from.Signers)
+	}
+}
+
+// dropRareRanks removes the ranks with the least stake from the sum, until usualRanks are left or the spare stake is
+// used up. It keeps the highest rank, whose certificate is known. Any quorum of timeouts forms a valid TC.
+func (s *timeoutSum) dropRareRanks(spare types.Weight, stakeOf func(types.Bitmap) types.Weight) {
+	ranks, stakes := slices.SortedFunc(maps.Keys(s.groups), types.Rank.Compare), map[types.Rank]types.Weight{}
+	ranks = ranks[:len(ranks)-1]
+	for _, r := range ranks {
+		stakes[r] = stakeOf(s.groups[r].signers)
+	}
+	slices.SortStableFunc(ranks, func(a, b types.Rank) int { return cmp.Compare(stakes[a], stakes[b]) })
+	for ; len(s.groups) > usualRanks && stakes[ranks[0]] <= spare; ranks = ranks[1:] {
+		spare -= stakes[ranks[0]]
+		delete(s.groups, ranks[0])
+	}
+	s.signers = nil
+	for _, g := range s.groups {
+		s.signers = s.signers.Or(g.signers)
 	}
 }
 

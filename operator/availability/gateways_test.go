@@ -188,7 +188,7 @@ func TestFetchFromNeighborsStoresOneVerifiedDownload(t *testing.T) {
 		for i := range types.OperatorIndex(19) {
 			c.act(c.lying(0), i)
 		}
-		if err := l.ObtainLane(t.Context(), b, com.Operator(1)); !errors.Is(err, ErrUnavailable) {
+		if _, err := l.ObtainLane(t.Context(), b, com.Operator(1)); !errors.Is(err, ErrUnavailable) {
 			t.Fatalf("a wrong payload gives %v", err)
 		}
 		c.act(func(ctx context.Context, raw []byte) ([]byte, error) {

@@ -73,7 +73,8 @@ func (l *Layer) restoreShare(ctx context.Context, b *types.Block, certified bool
 // that withholds its payload would make every hub query every leaf.
 func (l *Layer) obtainFromHubs(ctx context.Context, e *epoch, b *types.Block) error {
 	if !b.Slot.Era.Steady() {
-		return l.ObtainLane(ctx, b, types.Address{})
+		_, err := l.ObtainLane(ctx, b, types.Address{})
+		return err
 	}
 	var err error
 	if !l.isHubOf(b) {

@@ -55,13 +55,13 @@ func (l *Layer) FetchFromNeighbors(ctx context.Context, number types.Epoch, comm
 }
 
 // ObtainLane is like Obtain for the block of a lane in an epoch with hubs. It asks the operator first before the other
-// neighbors.
-func (l *Layer) ObtainLane(ctx context.Context, b *types.Block, first types.Address) error {
-	_, err := l.admit(b)
-	if err == nil && b.Header.PayloadSize > 0 {
-		_, err = l.FetchFromNeighbors(ctx, b.Slot.Epoch, b.Header.Payload, b.Header.PayloadSize, first)
+// neighbors. It ignores the block's namespace table, which a neighbor may have changed, and returns the correct one.
+func (l *Layer) ObtainLane(ctx context.Context, b *types.Block, first types.Address) ([]types.Namespace, error) {
+	if b.Header.PayloadSize == 0 {
+		_, err := l.admit(b)
+		return nil, err
 	}
-	return err
+	return l.FetchFromNeighbors(ctx, b.Slot.Epoch, b.Header.Payload, b.Header.PayloadSize, first)
 }
 
 func (r hubRetrieval) storeFromNeighbors(ctx context.Context, first types.Address) (*Data, error) {

@@ -76,10 +76,12 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 		return j.coin(s)
 	case types.Toss:
 		return j.coin(types.Coin(s))
+	case types.Election:
+		return j.coin(types.Coin{Epoch: s.Epoch, Era: s.Era})
 	case types.Resume:
 		return j.resume(s, digest)
 	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, types.Complaint, types.Overdue,
-		types.Election, fair.Received, fair.Complete, blob.Receipt:
+		fair.Received, fair.Complete, blob.Receipt:
 		return j, true, nil
 	default:
 		return j, false, refuse(RefusedKind, "unsupported statement type %T", s)
@@ -91,7 +93,7 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 func bindsSlot(s types.Statement) bool {
 	switch s.(type) {
 	case types.Availability, types.PeerAuth, types.Dealing, types.Ready, types.Complaint, types.Overdue,
-		types.Election, fair.Received, fair.Complete, blob.Receipt:
+		fair.Received, fair.Complete, blob.Receipt:
 		return false
 	}
 	return true

@@ -70,6 +70,8 @@ func (p Protection) Foreign(s types.Statement) bool {
 		return p.journal.isBeyond(s.Epoch, s.Era)
 	case types.Toss:
 		return p.journal.isBeyond(s.Epoch, s.Era)
+	case types.Election:
+		return p.journal.isBeyond(s.Epoch, s.Era)
 	}
 	return false
 }

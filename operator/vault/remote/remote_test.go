@@ -34,7 +34,7 @@ func everyKind() []types.Statement {
 	return []types.Statement{vote(3, 1), types.Proposal{Slot: types.Slot{View: 4}, Block: types.Hash{2}},
 		types.Timeout{View: types.ViewEra, High: types.Rank{View: 2}},
 		types.Complaint{Epoch: 1, Era: 2}, types.Overdue{Epoch: 1, Round: 2, Payload: types.Hash{3}},
-		types.Election{Epoch: 1, Era: 3, Lane: 2},
+		types.Election{Era: 1, Lane: 2},
 		types.Coin{Era: 1}, types.Toss{Era: 1}, types.Dealing{Epoch: 2,
 			Secret: types.Hash{3}}, types.Vote{Slot: types.Slot{Era: 1, View: 1,
 			Lane: 3}, Justify: types.Rank{View: 2}},
