@@ -122,6 +122,10 @@ bench: ## run the benchmarks for docs/internals/performance.md; select them with
 bench-hubs: ## model up to 14,000 operators with hubs (10 minutes, 4 GB); select scenarios with HUBS=regexp
 	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
 
+.PHONY: bench-faulty-hubs
+bench-faulty-hubs: ## model 14,000 operators whose hubs forge, stop or censor (an hour, 4 GB); select with HUBS=regexp
+	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkFaultyHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
+
 .PHONY: hub-certificates-test
 hub-certificates-test: ## verify certificates of 14,000 operators on Ethereum and in both clients, for three seeds
 	test -d client/typescript/node_modules || npm ci --prefix client/typescript
