@@ -1,6 +1,7 @@
 package verify_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -53,6 +54,38 @@ func TestBlockWithAnOverdueBatchNeedsItsAuthorsSignature(t *testing.T) {
 		b.Header.DACert = b.DA.Hash()
 		if _, err := w.newVerifier().Message(w.propose(b)); reasonOf(err) != c.want {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)
+		}
+	}
+}
+
+// With hubs, a group's tosses travel as a list, and the coin is a quorum's signature on the lane.
+func TestCoinWithHubsNeedsValidTossesAndAQuorumForItsLane(t *testing.T) {
+	w, dealt := newDealtCommittee(t, 4)
+	w.com = w.com.WithTerms(committee.Terms{Coin: dealt, Protocol: types.ProtocolHubs,
+		Dialable: committee.Dialable(slices.Repeat([]string{"socket"}, 4))})
+	tosses := func(era types.Era, signed ...types.Era) types.Message {
+		m := &types.TossesMsg{Body: types.Toss{Era: era}}
+		for i, e := range signed {
+			m.Signers = m.Signers.With(types.OperatorIndex(i))
+			m.Tosses = append(m.Tosses, w.keys[i].Toss(w.domain.Digest(types.Toss{Era: e})))
+		}
+		return m
+	}
+	coin := func(lane, signed types.Lane, signers ...types.OperatorIndex) types.Message {
+		return &types.CoinMsg{Coin: types.CoinCert{Era: 1, Lane: lane, Signers: types.NewBitmap(signers...),
+			Sigs: []types.Signature{w.aggregate(t, types.Election{Era: 1, Lane: signed}, signers...)}}}
+	}
+	v := w.newVerifier()
+	for i, c := range []struct {
+		msg   types.Message
+		valid bool
+	}{
+		{tosses(1, 1, 1), true}, {tosses(1, 1, 3), false}, {tosses(1, 1, 1, 1), true}, {tosses(2, 2), false},
+		{coin(2, 2, 0, 1, 2), true}, {coin(2, 2, 0, 1), false}, {coin(2, 3, 0, 1, 2), false},
+		{coin(5, 5, 0, 1, 2), false}, {&types.CoinMsg{Coin: w.coin(t, 1, 0, 1, 2)}, false},
+	} {
+		if _, _, err := v.Bytes(types.EncodeMessage(c.msg)); (err == nil) != c.valid {
+			t.Errorf("message %d: got %v", i, err)
 		}
 	}
 }

@@ -97,6 +97,7 @@ var signingScripts = map[string][]signingStep{
 		{lane(1, 1, 4, 1), RefusedRegression}},
 	"eras only grow": {{types.Coin{Era: 1}, ""}, {types.Coin{Era: 1}, ""}, {vote(7, 1), RefusedRegression},
 		{types.Coin{Era: 3}, ""}, {types.Coin{Era: 1}, RefusedRegression}},
+	"elections advance the era": {{types.Election{Era: 3, Lane: 1}, ""}, {types.Coin{Era: 1}, RefusedRegression}},
 	"tosses are of one era, too": {{types.Toss{Era: 3}, ""}, {types.Coin{Era: 3}, ""},
 		{types.Toss{Era: 1}, RefusedRegression}, {types.Toss{Era: 4}, RefusedShape}},
 	"epochs only grow": {{inEpoch1, ""}, {vote(7, 1), RefusedRegression}, {timeout(7, 6), RefusedRegression},
