@@ -33,6 +33,7 @@ var simActions = map[string]func(*sim, simEvent){
 	"upgrade":          (*sim).upgrade,
 	"hubs-on":          (*sim).turnHubsOn,
 	"hubs-off":         (*sim).turnHubsOff,
+	"crash-hubs":       (*sim).crashHubs,
 	"no-checkpoints":   func(s *sim, e simEvent) { s.sleepSeconds(e.For) },
 	"l1-stall":         (*sim).impairEthereum,
 	"l1-unreachable":   (*sim).impairEthereum,

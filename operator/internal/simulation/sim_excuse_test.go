@@ -61,13 +61,17 @@ func (o *simOperator) works() bool { return o.isOn() && !o.stalled && o.lineFaul
 
 func (o *simOperator) hasRegisteredKey() bool { return o.member.Key.Equal(o.key.Public()) }
 
-// stakeOf returns the weight of the operators that run on one side of a partition with the right key, and for which
-// counts returns true.
+// votesIn returns the operator's index, and whether it runs on one side of a partition with the right key.
+func (o *simOperator) votesIn(table *committee.Committee, zone int) (types.OperatorIndex, bool) {
+	i, in := table.Index(o.member.Operator)
+	return i, in && o.works() && !o.recordLost && o.zone == zone && table.Member(i).Key.Equal(o.key.Public())
+}
+
+// stakeOf returns the weight of the operators that can vote through the table's hubs, and for which counts returns
+// true.
 func (s *sim) stakeOf(table *committee.Committee, zone int, counts func(*simOperator) bool) (weight types.Weight) {
 	for _, o := range s.operators {
-		i, in := table.Index(o.member.Operator)
-		if in && o.works() && !o.recordLost && o.zone == zone && table.Member(i).Key.Equal(o.key.Public()) &&
-			counts(o) && o.hasHub(table, counts) {
+		if i, ok := o.votesIn(table, zone); ok && counts(o) && o.hasHub(table, counts) {
 			weight += table.Member(i).Weight
 		}
 	}
@@ -96,13 +100,9 @@ func (s *sim) hasQuorum(zone int, counts func(*simOperator) bool) bool {
 	if s.currentTable().Protocol() < 3 && s.isEthereumImpaired() {
 		return false // Before protocol 3, an epoch root needs Ethereum's state.
 	}
-	for _, h := range []types.Height{s.height(), s.height() + 4} {
-		table, known := s.simLedger.Committee(s.start.Params.EpochOf(h))
-		if known && s.stakeOf(table, zone, counts) < table.Quorum() {
-			return false
-		}
-	}
-	return true
+	return s.holdsForNextBlocks(func(table *committee.Committee) bool {
+		return s.stakeOf(table, zone, counts) >= table.Quorum()
+	})
 }
 
 // updateExcuses runs every second.
@@ -110,12 +110,16 @@ func (s *sim) updateExcuses() {
 	if s.isEthereumImpaired() {
 		s.ethereumImpaired = time.Now()
 	}
+	s.noteTerms()
 	for _, o := range s.operators {
 		if o.lineFaults > 0 {
 			o.cutOff = time.Now()
 		}
-		affected := !o.works() || !o.hasRegisteredKey() || !o.canSync() || !s.hasQuorum(o.zone, (*simOperator).canSync)
-		affected = affected || !o.hasHub(s.currentTable(), (*simOperator).canSync)
+		table, canSync := s.withNewestHubs(s.currentTable()), (*simOperator).canSync
+		quorum := s.hasQuorum(o.zone, canSync)
+		lostHubs := !quorum && table.Protocol() >= types.ProtocolHubs && s.canReplaceHubs(o.zone, canSync)
+		affected := o.hubLoss.update(lostHubs, s.term) || !o.works() || !o.hasRegisteredKey() || !o.canSync() ||
+			!lostHubs && (!quorum || !o.hasHub(table, canSync))
 		var voted, served time.Time
 		if p := o.serving(); p != nil {
 			voted, served = time.Unix(p.voted.Load(), 0), s.blocks[min(p.view.Tip(), s.height())].at
@@ -124,8 +128,8 @@ func (s *sim) updateExcuses() {
 			}
 		}
 		o.checkRecovery()
-		o.voting.update(affected || o.recordLost, voted)
-		o.indexing.update(affected || o.slow.Load(), served)
+		o.voting.update(affected || o.recordLost, o.hubLoss.lastWorked(voted))
+		o.indexing.update(affected || o.slow.Load(), o.hubLoss.lastWorked(served))
 	}
 	for _, o := range s.operators {
 		o.ordinary = o.ordinary.merge(o.voting).merge(o.indexing).merge(s.excuseOfQuorum(o.zone, false))

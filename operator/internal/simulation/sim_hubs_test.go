@@ -48,12 +48,12 @@ func TestWholeNodeSimulationPassesCrashesOfAHubAndALeaf(t *testing.T) {
 	}
 }
 
-// The roles change in the first two seeds, and each of the others has found a fault.
+// All hubs crash in the first seed, and the roles change in the next two. Each of the others has found a fault.
 func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	t.Parallel()
-	runSimSeeds(t, simFirstHubSeed+5, simFirstHubSeed+6,
+	runSimSeeds(t, simFirstHubSeed+4, simFirstHubSeed+5, simFirstHubSeed+6,
 		simFirstHubSeed+1010, // A new operator becomes a hub before it has fetched the previous epoch.
 		simFirstHubSeed+2001, // One of four hubs is offline for many epochs.
 		simFirstHubSeed+3009, // A node accepts a fair transaction, and then syncs through old epochs with hubs.
@@ -74,6 +74,9 @@ func (g *simGenerator) chooseHubs() {
 		mbit: pickOne(r, 10.0, 50), stakeSkew: pickOne(r, 0, 0, 0.3, -0.3)}
 	if g.chance(40) { // There are more dialable operators than the eight seats, so the roles change with the epoch.
 		g.operators, g.closed = 10, r.IntN(2)
+	}
+	if g.losesHubs() {
+		g.chooseNetworkThatLosesHubs()
 	}
 	g.final, g.faultsAt = types.ProtocolHubs, 20+r.IntN(60)
 	g.Checkpoint, g.PrunedL1 = pickOne(r, 5, 20, 60), g.chance(70)
@@ -143,7 +146,7 @@ func (o *simOperator) isLeaf(table *committee.Committee) bool {
 // indexed that block.
 func (o *simOperator) isUnindexed(err error, h types.Height) bool {
 	then, _ := o.s.simLedger.Committee(o.s.blocks[h].Slot.Epoch)
-	now := o.s.currentTable()
+	then, now := then.WithEra(o.s.blocks[h].Slot.Era), o.s.withNewestHubs(o.s.currentTable())
 	canAsk := o.isLeaf(now) && o.hasHub(now, func(hub *simOperator) bool { return !hub.isLeaf(then) })
 	return o.isLeaf(then) && !canAsk && strings.Contains(err.Error(), "this node was a leaf")
 }
@@ -214,8 +217,8 @@ func (o *simOperator) checkOmitsPayloads() {
 	}
 }
 
-// checkPeersAreHubs returns an error if a leaf has a peer that is not its hub in the current or the next epoch. These
-// epochs are so short that a node always connects for the next one.
+// checkPeersAreHubs returns an error if a leaf has a peer other than its gateways and its hubs of the current and the
+// next epoch. These epochs are so short that a node always connects for the next one.
 func (o *simOperator) checkPeersAreHubs() error {
 	node := o.process.node
 	hubs := node.Tables.OwnHubs(node.Progress.Epoch())
@@ -225,8 +228,10 @@ func (o *simOperator) checkPeersAreHubs() error {
 		}
 	}
 	for _, peer := range o.s.operators {
-		if node.Network.IsConnected(peer.member.Operator) && !slices.Contains(hubs, peer.member.Operator) {
-			return fmt.Errorf("leaf %d is connected to node %d, which is not one of its hubs", o.index, peer.index)
+		isGateway := !o.s.setup.amongLast(peer.index, o.s.setup.closed) && o.isMember() // These networks are small.
+		if a := peer.member.Operator; node.Network.IsConnected(a) && !isGateway && !slices.Contains(hubs, a) {
+			return fmt.Errorf("leaf %d is connected to node %d, which is neither its hub nor a gateway", o.index,
+				peer.index)
 		}
 	}
 	return nil

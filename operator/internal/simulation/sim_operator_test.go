@@ -63,6 +63,7 @@ type simOperator struct {
 	answered    time.Time // When its API last responded.
 	firstStart  time.Time // When its node first started.
 	faultyUntil time.Time // The end of its last bad-batches event.
+	hubLoss     simHubLoss
 	voteDue     time.Time // When it last voted, or could not be expected to.
 	recovering  bool      // Set from a fault until its next vote.
 	cutOff      time.Time // When its line last had a fault.

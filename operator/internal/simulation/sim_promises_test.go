@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -73,7 +74,10 @@ func (o *simOperator) lasts(p *simPromise) bool {
 		return soon < st.Until(&s.start.Params) && p.lostBy == ""
 	case types.Availability:
 		if p.isBatch {
-			return s.start.Params.EpochOf(soon) <= s.lastEpochOfBatch(st.Epoch) && s.hasPendingTransaction(st.Payload)
+			e, draw := batch.SplitTerm(st.Epoch)
+			s.noteTerms()
+			return s.start.Params.EpochOf(soon) <= s.lastEpochOfBatch(e) && draw >= s.draws[e] &&
+				s.hasPendingTransaction(st.Payload)
 		}
 		if h, ordered := s.payloads[st]; ordered {
 			return s.isRetained(h, o.retention())
@@ -92,8 +96,8 @@ func (s *sim) lastEpochOfBatch(e types.Epoch) types.Epoch {
 	return e + 1
 }
 
-func (s *sim) hasPendingTransaction(batch types.Hash) bool {
-	txs, _ := s.audit.batches.Load(batch)
+func (s *sim) hasPendingTransaction(digest types.Hash) bool {
+	txs, _ := s.audit.batches.Load(digest)
 	return slices.ContainsFunc(txs.([]types.Hash), func(tx types.Hash) bool { return s.ordered[tx] == 0 })
 }
 

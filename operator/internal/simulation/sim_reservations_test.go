@@ -138,7 +138,7 @@ func (b *simBuyer) submit(nodes *client.Client, kind string, size int) {
 	case tx.entry.serving() != nil:
 		tx.process = tx.entry.serving()
 		s.accept(tx)
-		if tx.entry.isLeaf(s.currentTable()) {
+		if tx.entry.isLeaf(s.withNewestHubs(s.currentTable())) {
 			s.counts[simReservedAtLeaves]++
 		}
 		if s.active["flood"] > 0 && tx.entry.isUndisturbed() {

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/httpx"
 	"github.com/espresso-avs/espresso/internal/testutil/simnet"
 	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
@@ -50,6 +51,8 @@ type sim struct {
 	historyDue    atomic.Bool           // If set, history is no longer slow.
 	healthChecked map[*simOperator]bool // The nodes whose health was checked in this second.
 
+	draws            map[types.Epoch]uint64 // See noteTerms.
+	term             types.Epoch
 	loads            map[int]time.Time          // When a load last had transactions of each size.
 	ethereumImpaired time.Time                  // When Ethereum last had a fault.
 	longestMute      time.Duration              // See simReport.
@@ -64,7 +67,8 @@ type simHostKey struct{}
 func newSim(t *testing.T, scenario *simScenario) *sim {
 	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
 		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
-		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}, loads: map[int]time.Time{}}
+		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}, loads: map[int]time.Time{},
+		draws: map[types.Epoch]uint64{}}
 	s.turn <- struct{}{}
 	if len(scenario.Operators) != len(s.hosts) {
 		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
