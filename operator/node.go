@@ -50,6 +50,7 @@ import (
 //   - the network delivers messages to consensus, and evidence to the guard;
 //   - the data layer has the proposer rebuild payloads;
 //   - the proposer asks recovery whether the node may sign, and the indexer whether it knows the latest blocks;
+//   - the proposer resends no transactions while viaHubs holds some;
 //   - recovery reads the epoch from consensus, and delivers events to it;
 //   - a hub passes the transactions of its leaves to admission;
 //   - the indexer reports to fairOrder, and asks history which payloads to retain;

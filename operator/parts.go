@@ -200,9 +200,10 @@ func (n *Node) openProposer() error {
 	timing := &n.cfg.Consensus
 	n.proposer = proposer.New(proposer.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Params: n.deps.Start.Params, Limit: limit,
-		KnowsWindow: func(parent types.Height) bool { return n.indexer.KnowsWindow(parent) },
-		WindowStart: func(e types.Epoch) types.Height { return n.indexer.WindowStart(e) },
-		MinInterval: timing.MinBlockInterval, ViewTimeout: timing.ViewTimeout, Tables: n.tables, Disk: n.disk,
+		KnowsWindow:  func(parent types.Height) bool { return n.indexer.KnowsWindow(parent) },
+		WindowStart:  func(e types.Epoch) types.Height { return n.indexer.WindowStart(e) },
+		HoldsForHubs: func() bool { return n.viaHubs.Holds() },
+		MinInterval:  timing.MinBlockInterval, ViewTimeout: timing.ViewTimeout, Tables: n.tables, Disk: n.disk,
 		Data: n.data, Batches: n.batches, Pool: n.pool, Buyer: buyer, Wrap: n.deps.wrapComposer(), Network: n.network,
 		Signer: n.signer, Silent: n.mustObserve, Progress: n.progress, Metrics: n.metrics, Now: n.deps.Now,
 		Seller: seller, Log: n.deps.Log,

@@ -23,6 +23,11 @@ func (p *Proposer) hasHubs(e types.Epoch) bool { return p.cfg.Tables.Hubs(e) != 
 // isLeaf reports whether this node is a leaf in the current epoch. It then sends nothing to leaders or collectors.
 func (p *Proposer) isLeaf() bool { return p.cfg.Tables.Role(p.cfg.Progress.Epoch()) == epochs.RoleLeaf }
 
+// usesLeafPath is like isLeaf, but stays true until a former leaf has checked the transactions that it sent to hubs.
+func (p *Proposer) usesLeafPath() bool {
+	return p.isLeaf() || p.cfg.HoldsForHubs != nil && p.cfg.HoldsForHubs()
+}
+
 // isBlind reports whether this node's index ends before that of the newest hubs starts, or lacks a part of its window.
 // A pending transaction could then be in a block that a later leader has not indexed either. After a new draw, only
 // a block of that draw shows where the index of its hubs starts.

@@ -51,10 +51,12 @@ type Config struct {
 	KnowsWindow func(parent types.Height) bool
 	// WindowStart returns the first block that all leaders of an epoch have indexed. It may be nil.
 	WindowStart func(types.Epoch) types.Height
-	Progress    *progress.Progress
-	Metrics     *progress.Metrics
-	Now         func() time.Time
-	Log         zerolog.Logger
+	// HoldsForHubs reports whether the path of a leaf still owns some pending transactions. It may be nil.
+	HoldsForHubs func() bool
+	Progress     *progress.Progress
+	Metrics      *progress.Metrics
+	Now          func() time.Time
+	Log          zerolog.Logger
 }
 
 // Proposer builds this node's payloads, and forwards its pending transactions to leaders whose turn comes before its
@@ -86,7 +88,7 @@ func New(cfg Config) *Proposer {
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
 	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor,
-		link: capacity.Link{}, isLeaf: p.isLeaf}
+		link: capacity.Link{}, isLeaf: p.usesLeafPath}
 	if peers := cfg.Batches.Peers(); peers != nil {
 		p.resender.link = peers
 	}

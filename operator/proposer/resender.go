@@ -28,7 +28,7 @@ type resender struct {
 	// uncertifiedFor returns how long this node's batches have been getting no certificate.
 	uncertifiedFor func() time.Duration
 	link           capacity.Meter
-	isLeaf         func() bool // Reports whether this node only reaches its hubs. It may be nil.
+	isLeaf         func() bool // Reports whether this node's transactions go through its hubs. It may be nil.
 
 	// Only the goroutine of run accesses these fields.
 	lastSlot  types.Slot

@@ -135,6 +135,14 @@ func (s *Service) Run(ctx context.Context) error {
 // IsFinal reports whether a transaction recently left this leaf's pool because it is final.
 func (s *Service) IsFinal(tx types.Hash) bool { return s.final.Contains(tx) }
 
+// Holds reports whether a pending transaction must not be sent to a leader. It may be in a block that this node omitted
+// as a leaf, or in an overdue batch.
+func (s *Service) Holds() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.pending) > 0
+}
+
 // currentHub returns the hub that gets this leaf's requests. It returns the zero address if there is none.
 func (s *Service) currentHub(hubs []types.Address) types.Address {
 	s.mu.Lock()
