@@ -21,7 +21,7 @@ const (
 	wantedGateways = 8
 	// gatewayTimeout is the time after which a node dials another gateway in addition to one that is not connected.
 	gatewayTimeout = 3 * time.Second
-	// maxOfflineGateways is the number of a group's unreachable gateways that a node keeps dialing while it has too few.
+	// maxOfflineGateways limits a group's unreachable gateways that a node keeps dialing while it has too few.
 	maxOfflineGateways = 24
 	gatewayPoll        = time.Second
 )

@@ -127,7 +127,7 @@ func TestOverlayReplacesOfflineGateways(t *testing.T) {
 			leaf.offline[c.Operator(i)] = true
 		}
 		if leaf.runFor(4); len(leaf.gateways(c, group)) != 4 || leaf.runFor(60) > 0 {
-			t.Errorf("%d of the 4 remaining gateways are connected, or they keep changing", len(leaf.gateways(c, group)))
+			t.Errorf("%d of 4 gateways are connected, or they keep changing", len(leaf.gateways(c, group)))
 		}
 		clear(leaf.offline)
 		if leaf.runFor(1); len(leaf.overlay.chosen) != wantedGateways {

@@ -68,7 +68,7 @@ func (f *topologyTest) manager(self types.Address, active ...*committee.Committe
 	return p, peers
 }
 
-// dialers returns the leaves of member i, and the members that share a group with it. It must be a gateway of its groups.
+// dialers returns the leaves of a dialable member, and the members that share a group with it.
 func dialers(c *committee.Committee, i types.OperatorIndex) (all []types.OperatorIndex) {
 	hubs := c.Hubs()
 	isShared := func(group int) bool { return slices.Contains(hubs.GossipGroups(i), group) }

@@ -82,9 +82,9 @@ type Config struct {
 	Handler Handler
 	Topics  []Topic
 	// Gossip receives each new message in the topics of SetGossipTopics, except this node's own. The from argument is
-	// the neighbor that delivered it. If Gossip returns nil, the message is forwarded. ErrIgnore drops it, and any other
-	// error also lowers the neighbor's score. It is called concurrently, and may block briefly. If it is nil, the node
-	// does not run gossipsub.
+	// the neighbor that delivered it. If Gossip returns nil, the message is forwarded. ErrIgnore drops it, and any
+	// other error also lowers the neighbor's score. It is called concurrently, and may block briefly. If it is nil, the
+	// node does not run gossipsub.
 	Gossip func(ctx context.Context, from types.Address, topic string, body []byte) error
 
 	Limits  Limits

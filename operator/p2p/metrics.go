@@ -51,7 +51,8 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		refused: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
 			Name: "refused_gossip_total", Help: "Gossip messages that failed validation."}),
 		meshLinks: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "espresso", Subsystem: "p2p",
-			Name: "gossip_mesh_links", Help: "Neighbors in the gossipsub mesh, summed over all topics. 0 without hubs."}),
+			Name: "gossip_mesh_links",
+			Help: "Neighbors in the gossipsub mesh, summed over all topics. 0 without hubs."}),
 	}
 	m.gossipIn = flow{m.frames.WithLabelValues("in", gossipsubName), m.bytes.WithLabelValues("in", gossipsubName)}
 	m.gossipOut = flow{m.frames.WithLabelValues("out", gossipsubName), m.bytes.WithLabelValues("out", gossipsubName)}
