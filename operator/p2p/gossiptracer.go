@@ -15,6 +15,8 @@ type gossipTracer struct {
 	mesh    map[peer.ID][]string // The topics in whose mesh each neighbor is. Only the router's loop uses it.
 }
 
+var _ pubsub.RawTracer = (*gossipTracer)(nil)
+
 // Graft implements pubsub.RawTracer.
 func (t *gossipTracer) Graft(id peer.ID, topic string) {
 	if !slices.Contains(t.mesh[id], topic) {
