@@ -111,6 +111,25 @@ func TestHubServerLimitsTheRequestsForAGroup(t *testing.T) {
 	})
 }
 
+func TestBusyCallersCannotUseUpTheQuotaForGroups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var q groupQuota
+		served := 0
+		for k := range 6000 {
+			time.Sleep(10 * time.Millisecond)
+			for busy := range byte(16) {
+				q.allow(types.Address{busy}, 200_000)
+			}
+			if k >= 3000 && k%300 == 0 && q.allow(types.Address{100, byte(k / 300)}, 200_000) {
+				served++
+			}
+		}
+		if served < 9 {
+			t.Errorf("%d of 10 other callers were served", served)
+		}
+	})
+}
+
 func TestNewHubsShareTheRecoveryOfAPayload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newHubCluster(t)
@@ -179,7 +198,7 @@ func TestHubsOfABlockDependOnItsEra(t *testing.T) {
 	}
 }
 
-func TestFetchFromNeighborsStoresOneVerifiedDownload(t *testing.T) {
+func TestFetchFromNeighborStoresOneVerifiedDownload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newGossipCluster(t)
 		b, d, _ := c.propose(0, 20_000)
@@ -191,6 +210,12 @@ func TestFetchFromNeighborsStoresOneVerifiedDownload(t *testing.T) {
 		if _, err := l.ObtainLane(t.Context(), b, com.Operator(1)); !errors.Is(err, ErrUnavailable) {
 			t.Fatalf("a wrong payload gives %v", err)
 		}
+		time.Sleep(time.Minute) // The penalties expire.
+		clear(c.asked)
+		if _, err := l.FetchFromNeighbor(t.Context(), testEpoch, d.Claim.Commitment, d.Claim.Size+1,
+			com.Operator(1)); err == nil || len(c.asked) != 1 {
+			t.Errorf("a false announcement gives %v, after the requests %v", err, c.asked)
+		}
 		c.act(func(ctx context.Context, raw []byte) ([]byte, error) {
 			time.Sleep(100 * time.Millisecond)
 			return c.layers[0].Serve(ctx, raw)
@@ -199,7 +224,7 @@ func TestFetchFromNeighborsStoresOneVerifiedDownload(t *testing.T) {
 		var running sync.WaitGroup
 		for range 3 {
 			running.Go(func() {
-				table, err := l.FetchFromNeighbors(t.Context(), testEpoch, d.Claim.Commitment, d.Claim.Size,
+				table, err := l.FetchFromNeighbor(t.Context(), testEpoch, d.Claim.Commitment, d.Claim.Size,
 					com.Operator(0))
 				if err != nil || !slices.Equal(table, d.Namespaces) {
 					t.Error(err)
@@ -209,7 +234,7 @@ func TestFetchFromNeighborsStoresOneVerifiedDownload(t *testing.T) {
 		if running.Wait(); len(c.asked) != 1 || c.asked[0] != 1 {
 			t.Errorf("the requests by operator: %v", c.asked)
 		}
-		_, err := l.FetchFromNeighbors(t.Context(), testEpoch, d.Claim.Commitment, 1, com.Operator(0))
+		_, err := l.FetchFromNeighbor(t.Context(), testEpoch, d.Claim.Commitment, 1, com.Operator(0))
 		if _, refused := errors.AsType[*Refusal](err); !refused {
 			t.Errorf("a wrong size gives %v", err)
 		}

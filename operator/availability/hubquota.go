@@ -26,7 +26,8 @@ type groupQuota struct {
 	callers map[types.Address]time.Time
 }
 
-// allow reports whether a caller may cause the transfer of this many bytes. If so, it counts them.
+// allow reports whether a caller may cause the transfer of this many bytes. If so, it counts them. Callers that keep
+// asking share half of the total rate, so that a few of them cannot keep out the others.
 func (q *groupQuota) allow(caller types.Address, bytes int) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -41,6 +42,7 @@ func (q *groupQuota) allow(caller types.Address, bytes int) bool {
 		q.callers = map[types.Address]time.Time{}
 	}
 	maps.DeleteFunc(q.callers, func(_ types.Address, until time.Time) bool { return until.Before(now) })
-	q.total, q.callers[caller] = charge(q.total, groupRate), charge(q.callers[caller], groupRatePerCaller)
+	rate := min(groupRatePerCaller, groupRate/2/time.Duration(max(1, len(q.callers))))
+	q.total, q.callers[caller] = charge(q.total, groupRate), charge(q.callers[caller], rate)
 	return true
 }

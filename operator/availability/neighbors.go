@@ -12,15 +12,20 @@ import (
 // This file fetches the payloads of lanes and overdue batches (docs/internals/gossip.md). A node only forwards their
 // announcement once it has the whole payload, so the sender can serve it.
 
-// maxNeighbors is the number of operators that one call asks for such a payload.
+// maxNeighbors is the number of operators that one call asks for the payload of a lane.
 const maxNeighbors = 8
 
-// FetchFromNeighbors stores a payload and this node's share of it, and returns the namespace table that the commitment
-// binds. Unless it already has the payload, it asks the operator first, and then some other connected members.
-// Concurrent calls for one payload share the download. The error wraps ErrUnavailable if no neighbor provides the
-// payload, and invalid input results in a *Refusal.
-func (l *Layer) FetchFromNeighbors(ctx context.Context, number types.Epoch, commitment types.Hash, size uint64,
-	first types.Address) ([]types.Namespace, error) {
+// FetchFromNeighbor stores a payload and this node's share of it, and returns the namespace table that the commitment
+// binds. Unless it already has the payload, it asks the operator that announced it. It asks no other, because the size
+// is not signed and may be wrong. Concurrent calls for one payload share the download. The error wraps ErrUnavailable
+// if the operator does not provide the payload, and invalid input results in a *Refusal.
+func (l *Layer) FetchFromNeighbor(ctx context.Context, number types.Epoch, commitment types.Hash, size uint64,
+	from types.Address) ([]types.Namespace, error) {
+	return l.fetchFrom(ctx, number, commitment, size, l.neighbors(number, from, 0))
+}
+
+func (l *Layer) fetchFrom(ctx context.Context, number types.Epoch, commitment types.Hash, size uint64,
+	sources []source) ([]types.Namespace, error) {
 	e, err := l.epoch(number)
 	if err != nil {
 		return nil, err
@@ -43,7 +48,7 @@ func (l *Layer) FetchFromNeighbors(ctx context.Context, number types.Epoch, comm
 	defer l.endRetrieval(at, call)
 	d, err := l.stored(r.key)
 	if err == nil && d == nil {
-		d, err = r.storeFromNeighbors(ctx, first)
+		d, err = r.storeFromNeighbors(ctx, sources)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("fetch payload %s from a neighbor: %w", commitment.Short(), err)
@@ -61,22 +66,24 @@ func (l *Layer) ObtainLane(ctx context.Context, b *types.Block, first types.Addr
 		_, err := l.admit(b)
 		return nil, err
 	}
-	return l.FetchFromNeighbors(ctx, b.Slot.Epoch, b.Header.Payload, b.Header.PayloadSize, first)
+	sources := l.neighbors(b.Slot.Epoch, first, maxNeighbors)
+	return l.fetchFrom(ctx, b.Slot.Epoch, b.Header.Payload, b.Header.PayloadSize, sources)
 }
 
-func (r hubRetrieval) storeFromNeighbors(ctx context.Context, first types.Address) (*Data, error) {
+func (r hubRetrieval) storeFromNeighbors(ctx context.Context, sources []source) (*Data, error) {
 	fetch := func(ctx context.Context, from source) (*retrievalResult, error) {
 		return r.fetchPayload(ctx, from.index)
 	}
-	got, err := r.firstOf(ctx, r.ask(r.l.neighbors(r.key.Epoch, first), fetch))
+	got, err := r.firstOf(ctx, r.ask(sources, fetch))
 	if err != nil {
 		return nil, err
 	}
 	return got.data, r.l.storeResult(r.e, r.key, got, gossiped)
 }
 
-// neighbors returns the operator first, followed by random connected operators. It only returns members of the epoch.
-func (l *Layer) neighbors(number types.Epoch, first types.Address) (list []source) {
+// neighbors returns the operator first, and adds random connected operators until the list has the given length. It
+// only returns members of the epoch.
+func (l *Layer) neighbors(number types.Epoch, first types.Address, length int) (list []source) {
 	if l.cfg.Topology == nil {
 		return nil
 	}
@@ -89,7 +96,7 @@ func (l *Layer) neighbors(number types.Epoch, first types.Address) (list []sourc
 	}
 	peers := l.cfg.Topology.Peers()
 	for _, k := range rand.Perm(len(peers)) {
-		if i, member := com.Index(peers[k]); member && peers[k] != first && len(list) < maxNeighbors {
+		if i, member := com.Index(peers[k]); member && peers[k] != first && len(list) < length {
 			list = append(list, source{number, i})
 		}
 	}

@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
@@ -37,7 +38,7 @@ func (c *Consensus) ReceiveGossip(ctx context.Context, from types.Address, topic
 }
 
 func (in *ingress) receiveGossip(ctx context.Context, from types.Address, topic hotshot.Topic, body []byte) error {
-	event, err := hotshot.Decode(in.verifier.verifier, body)
+	event, err := in.decodeGossip(from, body)
 	if err != nil {
 		return err
 	}
@@ -61,6 +62,16 @@ func (in *ingress) receiveGossip(ctx context.Context, from types.Address, topic 
 		return p2p.ErrIgnore
 	}
 	return nil
+}
+
+// decodeGossip verifies one message of each neighbor at a time, so that no neighbor can occupy all processors.
+func (in *ingress) decodeGossip(from types.Address, body []byte) (hotshot.Event, error) {
+	stored, _ := in.gossipLocks.LoadOrStore(from, new(sync.Mutex))
+	if lock, ok := stored.(*sync.Mutex); ok {
+		lock.Lock()
+		defer lock.Unlock()
+	}
+	return hotshot.Decode(in.verifier.verifier, body)
 }
 
 // stepGossip feeds a message from a gossip topic to the state machine, and reports whether it is to be forwarded.

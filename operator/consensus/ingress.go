@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
@@ -38,6 +39,7 @@ type ingress struct {
 	signed       signedFrames
 	copies       verifiedCopies
 	observed     observedCertificates
+	gossipLocks  sync.Map                                            // Has a *sync.Mutex for each operator.
 	isSignedBy   func(operator types.Address, body, sig []byte) bool // Checks a signature by a network key.
 }
 

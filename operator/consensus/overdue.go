@@ -41,7 +41,7 @@ func (ex *executor) fetchOverdue(r hotshot.FetchOverdue) job {
 			return nil, nil
 		}
 		from, _ := r.From.Operator()
-		table, err := ex.data.FetchFromNeighbors(ctx, r.Batch.Epoch(), r.Batch.Body.Payload, r.Batch.Size, from)
+		table, err := ex.data.FetchFromNeighbor(ctx, r.Batch.Epoch(), r.Batch.Body.Payload, r.Batch.Size, from)
 		if ex.overdue.end(r.From, err == nil); err != nil {
 			return nil, ex.ignoreMissingPayload(ctx, err)
 		}

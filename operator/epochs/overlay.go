@@ -142,6 +142,15 @@ func (p *peerManager) updateGateways(peers func() []types.Address) bool {
 	return !slices.Equal(old, p.overlay.chosen)
 }
 
+// dropOldestGateway makes updateGateways choose again. A stalled node calls it, because all of its gateways may be
+// connected but silent.
+func (p *peerManager) dropOldestGateway() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	o := &p.overlay
+	o.chosen, o.polledAt = o.chosen[min(1, len(o.chosen)):], time.Time{}
+}
+
 // choose keeps the oldest connected gateways that each group needs. If a group has too few, it also keeps the newest
 // ones that are not connected, and adds random ones that still have a socket.
 func (o *overlay) choose(connected map[types.Address]bool, sockets map[types.Address]string, now time.Time) {

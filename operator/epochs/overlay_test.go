@@ -157,3 +157,23 @@ func TestPeerManagerKeepsReplacedHubsBriefly(t *testing.T) {
 		}
 	})
 }
+
+func TestStalledNodeTriesEveryGatewayInTurn(t *testing.T) {
+	f := newTopologyTest(t, 64)
+	synctest.Test(t, func(t *testing.T) {
+		c, tried := f.withSockets(20), map[types.Address]bool{}
+		leaf, group := f.overlay(c.Operator(63), c), c.Hubs().GroupOf(63)
+		for range 400 {
+			leaf.dropOldestGateway()
+			if leaf.runFor(1); len(leaf.gateways(c, group)) < wantedGateways {
+				t.Fatalf("only %d gateways are connected", len(leaf.gateways(c, group)))
+			}
+			for _, g := range leaf.overlay.chosen {
+				tried[g.operator] = true
+			}
+		}
+		if len(tried) != 20 {
+			t.Errorf("the node has tried %d of 20 gateways", len(tried))
+		}
+	})
+}

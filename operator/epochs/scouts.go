@@ -46,6 +46,9 @@ func (e *Epochs) updateScouts(s *hubSearch) bool {
 		return false
 	}
 	p.replaceScouts(e.peers(), s.height == s.turnHeight)
+	if s.height == s.turnHeight {
+		p.dropOldestGateway()
+	}
 	s.turnAt, s.turnHeight = time.Now(), s.height
 	return true
 }

@@ -42,6 +42,16 @@ type witnessLog struct {
 	responded   map[types.Address]bool
 	first, last time.Time // The times of the first and the latest response.
 	wasCurrent  bool      // Set if the node's newest block was recent at the latest response.
+	height      types.Height
+}
+
+// restartAt discards the responses if they were recorded at another height.
+func (w *witnessLog) restartAt(height types.Height) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if height != w.height {
+		w.height, w.responded, w.first, w.last = height, nil, time.Time{}, time.Time{}
+	}
 }
 
 // note records a response. The timeout restarts in a new epoch, unless the node was already up to date, because an
@@ -93,7 +103,7 @@ func (s *Service) ask(ctx context.Context, to types.Address, question []byte) ([
 	if err == nil && isWitness(table, s.cfg.Self, to, a.Signed) {
 		s.witnesses.note(to, termOf(table), s.isCurrent())
 	}
-	if _, member := table.Index(to); err == nil && member && s.mayNeedFallback(table) {
+	if _, member := table.Index(to); err == nil && member && !isInLaterDraw(table, a.Signed) && s.isStalled(table) {
 		s.neighbors.note(to, table.Epoch(), false)
 	}
 	return raw, err
@@ -105,8 +115,13 @@ func (s *Service) isCurrent() bool {
 	return err == nil && s.cfg.Now().Sub(time.UnixMilli(int64(tip.Header.TimestampMs))) < stalledAfter
 }
 
-// mayNeedFallback reports whether the table has hubs, and the chain seems to have stalled.
-func (s *Service) mayNeedFallback(table *committee.Committee) bool {
+// isStalled reports whether the table has hubs, and the newest block is old. A node that is catching up is not stalled,
+// so each new block discards the neighbors' responses.
+func (s *Service) isStalled(table *committee.Committee) bool {
+	tip, err := s.cfg.Tip()
+	if err == nil {
+		s.neighbors.restartAt(tip.Height)
+	}
 	return table.Hubs() != nil && !s.isCurrent()
 }
 
@@ -119,13 +134,14 @@ func termOf(table *committee.Committee) types.Epoch {
 
 // isWitness reports whether a peer is a witness in the table's term. signed is the peer's own latest rank, or nil.
 func isWitness(table *committee.Committee, self, peer types.Address, signed *types.Rank) bool {
-	if h := table.Hubs(); h != nil && signed != nil && signed.Epoch == table.Epoch() &&
-		committee.DrawOf(signed.Era) > h.Draw() {
-		return false
-	}
 	i, member := table.Index(peer)
-	return member && (signed == nil || signed.Epoch <= table.Epoch()) &&
+	return member && !isInLaterDraw(table, signed) && (signed == nil || signed.Epoch <= table.Epoch()) &&
 		(epochs.RoleIn(table, self) != epochs.RoleLeaf || slices.Contains(epochs.HubsIn(table, self), i))
+}
+
+func isInLaterDraw(table *committee.Committee, signed *types.Rank) bool {
+	h := table.Hubs()
+	return h != nil && signed != nil && signed.Epoch == table.Epoch() && committee.DrawOf(signed.Era) > h.Draw()
 }
 
 // connectedTable returns the stake table of this node's epoch, if the node has the connections to take part in it.
@@ -137,8 +153,12 @@ func (s *Service) connectedTable() (*committee.Committee, bool) {
 // hasWitness reports whether a witness is responding, or this node needs none.
 func (s *Service) hasWitness() bool {
 	table, connected := s.connectedTable()
+	if table == nil {
+		return false
+	}
+	_, stalled := s.neighbors.in(table.Epoch())
 	return connected && (s.witnesses.hasRecentResponse() || epochs.IsQuorumAlone(table, s.cfg.Self)) ||
-		s.neighbors.hasRecentResponse()
+		stalled && s.neighbors.hasRecentResponse()
 }
 
 // confirms implements doppelganger.Check.Confirms.
@@ -202,7 +222,7 @@ func (s *Service) peersToAsk() []types.Address {
 // epoch, and the chain does not need it. That can last for hours, and no response would end it.
 func (s *Service) peersToCheck() []types.Address {
 	if s.follows() {
-		if table, connected := s.connectedTable(); !connected && (table == nil || !s.mayNeedFallback(table)) {
+		if table, connected := s.connectedTable(); !connected && (table == nil || !s.isStalled(table)) {
 			return nil
 		}
 	}

@@ -81,3 +81,17 @@ func TestWitnessLogWaitsLongerWithoutARecentBlock(t *testing.T) {
 		}
 	})
 }
+
+func TestNeighborsOnlyCountWhileTheTipStays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w witnessLog
+		for i, height := range []types.Height{5, 6, 7, 7} {
+			time.Sleep(stalledAfter)
+			w.restartAt(height)
+			w.note(types.Address{1}, 1, false)
+			if _, timedOut := w.in(1); timedOut != (i == 3) {
+				t.Errorf("step %d: timed out is %t", i, timedOut)
+			}
+		}
+	})
+}
