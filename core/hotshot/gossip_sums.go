@@ -99,13 +99,6 @@ func (m *Machine) publishSignature(msg types.Message) {
 	m.setGossipTimer()
 }
 
-// hasPublished reports whether this node holds its own signature on a vote.
-func (m *Machine) hasPublished(v types.Vote) bool {
-	return slices.ContainsFunc(m.gossip.era.sums[v.Slot], func(c *collection) bool {
-		return c.body == v && m.singleOf(c, m.self).msg != nil
-	})
-}
-
 // publishStatement is like publishSignature for anything but a timeout or a toss.
 func (m *Machine) publishStatement(s types.Statement, sig types.Signature) {
 	m.publishSignature(&types.SumMsg{Body: s, Part: types.Part{Signers: types.NewBitmap(m.self), Sig: sig}})

@@ -88,9 +88,9 @@ func countsAtOnce(s types.Slot) bool { return s.View == 1 }
 func recordsLaneQC(s types.Slot) bool { return s.View == 2 }
 
 // resendLaneVote repeats this node's vote when a block of a fallback era is received again, because the vote may have
-// been lost (Rule R10). With hubs, publishSums does that, unless this node has restarted since it voted.
+// been lost (Rule R10). With hubs, publishSums does that instead.
 func (m *Machine) resendLaneVote(s types.Slot, hash types.Hash) {
-	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash && !m.hasPublished(v) {
+	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash && !m.usesHubs() {
 		m.sign(v)
 	}
 }
