@@ -17,6 +17,7 @@ import (
 // Dealing is a publicly verifiable sharing of a secret polynomial p, or the sum of several such sharings. With N
 // shares, public[x] is g1^p(x) for x = 0…N, and shares[x-1] is key^p(x), where key belongs to the owner of share x.
 type Dealing struct {
+	version uint8
 	dealers []dealer // In ascending order of index.
 	public  []bn254.G1Affine
 	shares  []bn254.G2Affine
@@ -49,7 +50,8 @@ func (t *Table) Deal(random io.Reader, index types.OperatorIndex,
 	for x := range values {
 		values[x] = eval(poly, uint64(x))
 	}
-	d := &Dealing{public: bn254.BatchScalarMultiplicationG1(&g1, values), shares: make([]bn254.G2Affine, t.split.Total)}
+	d := &Dealing{version: t.version(), public: bn254.BatchScalarMultiplicationG1(&g1, values),
+		shares: make([]bn254.G2Affine, t.split.Total)}
 	for i, owner := range t.owner {
 		key := t.keys[owner].Point()
 		d.shares[i].ScalarMultiplication(&key, values[i+1].BigInt(new(big.Int)))
@@ -95,7 +97,7 @@ func Sum(parts ...*Dealing) (*Dealing, error) {
 		return nil, fmt.Errorf("%w: no dealings to aggregate", ErrDealing)
 	}
 	public, shares := make([]bn254.G1Jac, len(parts[0].public)), make([]bn254.G2Jac, len(parts[0].shares))
-	out := &Dealing{}
+	out := &Dealing{version: parts[0].version}
 	for _, p := range parts {
 		if len(p.public) != len(public) || len(p.shares) != len(shares) {
 			return nil, fmt.Errorf("%w: %d shares, want %d", ErrDealing, len(p.shares), len(shares))

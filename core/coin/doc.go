@@ -15,6 +15,8 @@
 //
 // The same dealing provides the master key for encrypted transactions (package encrypted).
 //
+// In a network with hubs, only a sample of the operators deals (Table.WithSample). Such a dealing is only a coin.
+//
 // The package has no source of randomness and does no I/O. Package operator/dealer provides both. Values are safe for
 // concurrent use once they have been created.
 //

@@ -32,8 +32,8 @@ func (c *Coin) Shares(i types.OperatorIndex) (out []Share) {
 }
 
 // PublicOf returns the same point as Coin.Public, given an encoded dealing and its hash from a final header. It needs
-// no stake table and no pairing, because a quorum verified the dealing before it voted for that header. Errors wrap
-// ErrDealing.
+// no stake table and no pairing, because a quorum verified the dealing before it voted for that header. It rejects
+// a sampled dealing. Errors wrap ErrDealing.
 func PublicOf(hash types.Hash, raw []byte) (p bn254.G1Affine, err error) {
 	if types.Keccak(raw) != hash {
 		return p, fmt.Errorf("%w: the bytes do not have the hash %s", ErrDealing, hash)

@@ -26,6 +26,7 @@ type Table struct {
 	split     Split
 	owner     []types.OperatorIndex // owner[x-1] is the owner of share x.
 	blocking  types.Weight
+	draws     []types.OperatorIndex // See WithSample. It is nil if every operator may deal.
 }
 
 // NewTable returns the share assignment for an epoch. keys and weights must be in stake table order, and separator is
@@ -47,8 +48,11 @@ func NewTable(separator types.Hash, epoch types.Epoch, keys []*bls.PublicKey, we
 func (t *Table) Epoch() types.Epoch { return t.epoch }
 
 // Enough reports whether the dealers, who contributed to the coin's secret, have more than a third of the stake, so
-// that one of them is honest.
+// that one of them is honest. In a table from WithSample, they need more than half of the draws instead.
 func (t *Table) Enough(dealers types.Bitmap) bool {
+	if t.draws != nil {
+		return t.hasMostDraws(dealers)
+	}
 	var w types.Weight
 	for i := range dealers.All() {
 		if int(i) < len(t.weights) {

@@ -10,8 +10,9 @@ import (
 )
 
 const (
-	version     = 1
-	dealerBytes = 4 + 64 + 64 + 32 + 64
+	version        = 1
+	versionSampled = 2 // The layout is the same.
+	dealerBytes    = 4 + 64 + 64 + 32 + 64
 )
 
 // MaxBytes is the maximum size of an encoded Dealing. It relies on NewSplit using at most 3n shares for n operators.
@@ -20,7 +21,7 @@ const MaxBytes = 5 + types.MaxOperators*dealerBytes + 64 + 3*types.MaxOperators*
 // Encode returns the canonical encoding, which takes about 230 bytes per dealer and 192 bytes per share.
 func (d *Dealing) Encode() []byte {
 	w := types.Writer{}
-	w.U8(version)
+	w.U8(d.version)
 	w.U32(uint32(len(d.dealers)))
 	for i := range d.dealers {
 		o := &d.dealers[i]
@@ -56,10 +57,10 @@ func (d *Dealing) Hash() types.Hash { return types.Keccak(d.Encode()) }
 // on the curve, so the caller must still call Verify. Errors wrap ErrDealing.
 func (t *Table) Decode(raw []byte) (*Dealing, error) {
 	r := types.NewReader(raw)
-	if v := r.U8(); v != version {
-		r.Fail("unsupported version %d, want %d", v, version)
+	if v := r.U8(); v != t.version() {
+		r.Fail("unsupported version %d, want %d", v, t.version())
 	}
-	d := &Dealing{dealers: make([]dealer, r.Count(len(t.keys), dealerBytes))}
+	d := &Dealing{version: t.version(), dealers: make([]dealer, r.Count(len(t.keys), dealerBytes))}
 	if want := t.split.Total*192 + 64; r.Len() != len(d.dealers)*dealerBytes+want {
 		r.Fail("%d bytes of points, want %d", r.Len()-len(d.dealers)*dealerBytes, want)
 	}
