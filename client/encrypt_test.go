@@ -160,6 +160,23 @@ func TestEncryptStatesWhyItFails(t *testing.T) {
 	}
 }
 
+func TestEncryptionKeyIgnoresDealingFromEpochWithHubs(t *testing.T) {
+	c := newKeyedChain(t, 16)
+	c.Amend = func(b *types.Block) {
+		b.Header.Flags |= types.FlagHubs
+		if b.Height == 17 {
+			b.SetHubNote(types.HubNote{Schedule: types.Hash{1}})
+		}
+	}
+	c.growTo(32)
+	c.Amend = nil
+	c.growTo(40)
+	key, err := dial(t, serve(t, node(c.Chain)).URL).EncryptionKey(t.Context(), fromTableFile(c.Chain), 2)
+	if !errors.Is(err, client.ErrNoEncryptionKey) {
+		t.Errorf("got the key %v: %v", key, err)
+	}
+}
+
 func TestEncryptionKeyRejectsFalseResponses(t *testing.T) {
 	c := newKeyedChain(t, 70)
 	honest := serve(t, node(c.Chain))

@@ -87,7 +87,7 @@ func (f finalBlocks) Read(ctx context.Context, h types.Height) (*types.Block, *a
 	if expired, err := n.disk.Expired(b, n.retain); err != nil || expired {
 		return b, nil, err
 	}
-	if com, ok := n.tables.TableOrStored(b.Slot.Epoch); !ok || com.Dealt() == nil {
+	if com, ok := n.tables.TableOrStored(b.Slot.Epoch); !ok || com.Hubs() != nil || com.Dealt() == nil {
 		return b, nil, nil
 	}
 	if missing, err := n.indexer.IsMissing(b); err != nil || missing {

@@ -18,7 +18,7 @@ const signerRetryInterval = 5 * time.Second
 
 // dealingOf returns the dealing of an epoch in which operators decrypt transactions, and otherwise nil.
 func dealingOf(c *committee.Committee) *coin.Coin {
-	if c.Protocol() < FirstProtocol {
+	if c.Protocol() < FirstProtocol || c.Hubs() != nil {
 		return nil
 	}
 	dealt, _ := c.Dealt().(*coin.Coin)

@@ -46,7 +46,8 @@ async function proveNoDealing(v: Verifier, epoch: number, get: Get): Promise<und
     must(headers.length === count, "the node sent the wrong number of headers");
     for (const header of headers.reverse()) {
       must(equal(hashHeader(header), want), "a header is not in the chain");
-      must(fromHex(header.fields.coin_seed, 32).every((b) => b === 0), "the node withheld the dealing");
+      const hubs = (BigInt(header.fields.flags) & 4n) === 4n; // The dealing of an epoch with hubs is not a key.
+      must(hubs || fromHex(header.fields.coin_seed, 32).every((b) => b === 0), "the node withheld the dealing");
       want = fromTagged("BLOCK", header.fields.parent);
     }
     until -= count;
