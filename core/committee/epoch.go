@@ -15,6 +15,13 @@ type Terms struct {
 	Protocol types.Protocol // Zero means types.ProtocolBase.
 	// Dialable lists the operators from which the hubs are drawn. It is empty if the epoch has no hubs.
 	Dialable types.OperatorSet
+	Late     LateCoin // If it is not nil, it replaces Coin.
+}
+
+// LateCoin is a dealt coin that a node may obtain after it has opened the epoch.
+type LateCoin interface {
+	// Load returns the coin, or nil if the node lacks its dealing.
+	Load() Coin
 }
 
 // Coin is a common coin whose secret the operators have shared (see package coin). It has one value per era, which is
@@ -56,8 +63,13 @@ func (c *Committee) Expires() uint64 { return c.terms.Expires }
 func (c *Committee) Protocol() types.Protocol { return max(c.terms.Protocol, types.ProtocolBase) }
 
 // Dealt returns the common coin that the epoch's operators generated jointly. If it is nil, Drawn selects the winner of
-// each fallback era instead.
-func (c *Committee) Dealt() Coin { return c.terms.Coin }
+// each fallback era instead. In an epoch with hubs, it is also nil while the node lacks the dealing.
+func (c *Committee) Dealt() Coin {
+	if c.terms.Late != nil {
+		return c.terms.Late.Load()
+	}
+	return c.terms.Coin
+}
 
 // Found returns the lane (one operator's chain in a fallback era) that a value of the common coin elects. The lane is
 // sampled by stake, so it is honest with a probability above two thirds.

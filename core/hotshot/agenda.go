@@ -40,6 +40,7 @@ type Agenda struct {
 	Now     Plan               // the block's epoch
 	Next    Plan               // the following epoch
 	After   Plan               // the epoch after Next, whose stake table is unknown until late in the current epoch
+	Offer   CoinOffer          // the dealing that all nodes fetch for Next, if the current epoch has hubs
 }
 
 // GenesisAgenda returns the schedule at block 0. The genesis table and seed apply to epochs 0 and 1.
@@ -84,7 +85,11 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 		out = a.afterEpoch()
 	}
 	h := &b.Header
-	if !h.CoinSeed.IsZero() {
+	switch {
+	case h.CoinSeed.IsZero():
+	case out.isOffer(h.CoinSeed):
+		out.Offer = CoinOffer{ID: h.CoinSeed, Height: b.Height}
+	default:
 		out.Next.Coin = h.CoinSeed
 	}
 	if due := out.beaconDue(); due != nil {
@@ -107,9 +112,9 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 
 // wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no such coin,
 // and select the winners of their fallback eras from the genesis seed instead.
-// No coin is dealt in or for an epoch with hubs, because each dealing is for all operators.
+// The first epoch after hubs has none either, because it would use a sample's dealing as its encryption key.
 func (a *Agenda) wantsCoin() bool {
-	return a.Next.Epoch > 1 && a.Next.Coin.IsZero() && a.Now.Dialable == "" && a.Next.Dialable == ""
+	return a.Next.Epoch > 1 && a.Next.Coin.IsZero() && (a.Now.Dialable == "" || a.Next.Dialable != "")
 }
 
 // beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with
@@ -128,7 +133,7 @@ func (a *Agenda) beaconDue() *Plan {
 const (
 	agendaBase     = 2 // all three epochs use ProtocolBase
 	agendaProtocol = 3 // adds each epoch's protocol and the suspended leaders
-	agendaHubs     = 4 // adds the selection of hubs and the dialable operators
+	agendaHubs     = 4 // adds the selection of hubs, the dialable operators and the offer
 )
 
 // ErrAgenda is wrapped by every error of DecodeAgenda.
@@ -154,6 +159,10 @@ func EncodeAgenda(a Agenda) []byte {
 			w.U16(p.HubsFrom)
 			w.Bitmap(p.Dialable.Bitmap())
 		}
+	}
+	if version >= agendaHubs {
+		w.Raw(a.Offer.ID[:])
+		w.U64(uint64(a.Offer.Height))
 	}
 	if version >= agendaProtocol && w.Option(a.Leaders != nil) {
 		writeLeaders(&w, a.Leaders)
@@ -181,6 +190,9 @@ func DecodeAgenda(b []byte) (Agenda, error) {
 		if version >= agendaHubs {
 			p.HubsFrom, p.Dialable = r.U16(), types.SetOf(r.Bitmap())
 		}
+	}
+	if version >= agendaHubs {
+		a.Offer = CoinOffer{ID: r.Hash(), Height: types.Height(r.U64())}
 	}
 	if version >= agendaProtocol && r.Option() {
 		a.Leaders = readLeaders(r)

@@ -27,6 +27,7 @@
 //	     leader suspension       leaders.go, reinstate.go
 //	     hubs and leaves         hubs.go, hubs_votes.go, hubs_timeouts.go, hubs_header.go
 //	     fallback without hubs   gossip.go, gossip_sums.go, gossip_eras.go, gossip_coin.go, overdue.go
+//	     dealings with hubs      offers.go
 //	     lost safety record      recovery.go
 //	     slashing evidence       evidence.go
 //

@@ -241,6 +241,9 @@ type EvaluateBeacon struct {
 type DealCoin struct {
 	Epoch types.Epoch
 	Table types.Hash // commitment to the stake table
+	// Sampled is set if the current epoch has hubs. Only a sample then deals, and the caller only fetches the dealings
+	// that decided headers offer (Agenda.Offer).
+	Sampled bool
 }
 
 // FetchDealing requests the sharing of a common coin's secret (dealing) that a header names. The caller tries the

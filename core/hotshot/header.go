@@ -27,7 +27,7 @@ func (m *Machine) checkHeader(b *types.Block, parent *blockNode, com verify.Comm
 	if r := m.checkLeader(b, parent, com); r != "" {
 		return r
 	}
-	if r := m.checkEpochFields(b, parent); r != "" {
+	if r := m.checkEpochFields(b, parent, com); r != "" {
 		return r
 	}
 	return m.checkHubFields(b, parent, com)

@@ -101,10 +101,13 @@ type TimerFired struct{ Timer Timer }
 
 // CoinDealt is the response to DealCoin and FetchDealing. It reports that this node has verified and stored a sharing
 // (dealing) of the secret of the next epoch's common coin, to which more than one third of that epoch's stake
-// contributed.
+// contributed, or most of a sample (DealCoin.Sampled).
 type CoinDealt struct {
 	Epoch types.Epoch
 	Coin  types.Hash
+	// Early is set if other nodes may still lack the dealing. The machine then votes for it and offers it, but does not
+	// name it until it gets the event without Early.
+	Early bool
 }
 
 // ProtocolReady reports a verified certificate that 90% of the epoch's stake supports a protocol version.

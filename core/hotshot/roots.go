@@ -34,6 +34,7 @@ type roots struct {
 	// been read.
 	heldPayload *Payload
 	coins       []types.Hash   // hashes of the stored secret sharings for the next epoch's common coin
+	early       []types.Hash   // like coins, for those that this node may not name yet
 	ready       *ProtocolReady // set once enough operators support a newer protocol
 }
 
@@ -43,7 +44,7 @@ func newRoots() roots { return roots{tables: map[tableQuery]tableResult{}} }
 // R10).
 func (m *Machine) dealCoin() {
 	if a := m.forks.tip.agendaFor(m.rec.Epoch); a.wantsCoin() {
-		m.out.add(DealCoin{Epoch: a.Next.Epoch, Table: a.Next.Table})
+		m.out.add(DealCoin{Epoch: a.Next.Epoch, Table: a.Next.Table, Sampled: a.Now.Dialable != ""})
 	}
 }
 
@@ -51,8 +52,12 @@ func (m *Machine) dealCoin() {
 // own, because dropping the dealing of an honest proposer could stall a fallback era. The caller bounds the dealings
 // that it stores.
 func (m *Machine) onCoinDealt(e CoinDealt) {
-	if r := &m.roots; m.epochOpen && e.Epoch == m.rec.Epoch+1 && !slices.Contains(r.coins, e.Coin) {
-		r.coins = append(r.coins, e.Coin)
+	list := &m.roots.coins
+	if e.Early {
+		list = &m.roots.early
+	}
+	if m.epochOpen && e.Epoch == m.rec.Epoch+1 && !slices.Contains(*list, e.Coin) {
+		*list = append(*list, e.Coin)
 	}
 }
 
@@ -70,7 +75,8 @@ func (m *Machine) onProtocolReady(e ProtocolReady) {
 // honest one.
 func (m *Machine) holdsNamedCoin(n *blockNode) bool {
 	named := n.block.Header.CoinSeed
-	if named.IsZero() || slices.Contains(m.roots.coins, named) {
+	if named.IsZero() || n.agenda.isOffer(named) || slices.Contains(m.roots.coins, named) ||
+		slices.Contains(m.roots.early, named) {
 		return true
 	}
 	if !n.isCoinFetched {
@@ -158,9 +164,9 @@ func (n *blockNode) agendaFor(e types.Epoch) Agenda {
 }
 
 // checkEpochFields validates the header fields about future epochs. It depends only on the block and its parent.
-func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode) verify.Reason {
+func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode, com verify.Committee) verify.Reason {
 	h, a := &b.Header, parent.agendaFor(b.Slot.Epoch)
-	if !h.CoinSeed.IsZero() && !a.wantsCoin() || h.Protocol() != 0 && !a.After.isUpgrade(h.Protocol(), h.HubsFrom()) {
+	if !m.allowsCoinSeed(b, &a, com) || h.Protocol() != 0 && !a.After.isUpgrade(h.Protocol(), h.HubsFrom()) {
 		return verify.HeaderFields
 	}
 	if h.BeaconOutput.IsZero() {
@@ -192,9 +198,7 @@ func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 		h.BeaconInput = beacon.Input(&b.Cert)
 	}
 	m.reinstate(b, parent)
-	if a.wantsCoin() && len(m.roots.coins) > 0 {
-		h.CoinSeed = m.roots.coins[0]
-	}
+	h.CoinSeed = m.ownCoinSeed(b, &a, parent)
 	if r := m.roots.ready; r != nil && a.After.isUpgrade(r.Protocol, r.HubsFrom) &&
 		b.Height <= m.cfg.Params.Root(b.Slot.Epoch) {
 		h.Propose(r.Protocol)

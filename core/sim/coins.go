@@ -134,6 +134,9 @@ func (r *replica) answerDealCoin(e hotshot.DealCoin) {
 			Coin: types.Keccak([]byte(r.name))})
 		return
 	}
+	if e.Sampled { // A gatherer offers this one.
+		r.answerAfter(1, hotshot.CoinDealt{Epoch: e.Epoch, Coin: d.coins[0], Early: true})
+	}
 	if d.unasked > 0 {
 		r.answerAfter(w.rng.Uint64N(8*w.cfg.TauMs), hotshot.CoinDealt{Epoch: e.Epoch,
 			Coin: d.coins[w.rng.IntN(d.unasked)]})

@@ -7,6 +7,8 @@
 // references it in a header. If the dealing fails, the epoch's lanes are drawn from its seed instead, so consensus
 // never waits for a coin.
 //
+// In an epoch with hubs, only a sample deals (sampled.go), and nodes fetch the sum that a header offers (offers.go).
+//
 // Dealings from peers are verified one at a time, to leave CPU capacity for consensus. Run owns the current round.
 // Receive, Serve, Search, Obtain and Coin are safe for concurrent use.
 package dealer
@@ -17,6 +19,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -48,6 +51,7 @@ type Config struct {
 	Table   func(ctx context.Context, commitment types.Hash) ([]committee.Member, error)
 	Store   Store
 	Network Network
+	Hubs    Hubs          // It may be nil if no epoch has hubs.
 	Every   time.Duration // The retry interval.
 	Log     zerolog.Logger
 }
@@ -74,9 +78,11 @@ type Dealer struct {
 	checking     chan struct{}         // A semaphore that is held while a dealing is verified.
 	searching    chan struct{}         // Holds a token for each search for a missing coin that is querying peers.
 	wantsChanged chan struct{}         // Holds a token if wants has new entries.
+	served       atomic.Pointer[servedDealing]
 
 	mu    sync.Mutex // Guards the fields below.
 	round *round
+	late  *lateCoin                          // The coin of the newest epoch with hubs that has one.
 	wants map[types.OperatorIndex]wantedCoin // The newest coin to fetch for each proposer, until Run takes it.
 }
 
@@ -106,6 +112,7 @@ func (d *Dealer) Run(ctx context.Context, deliver func(context.Context, hotshot.
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return d.runRounds(ctx, deliver) })
 	group.Go(func() error { return d.runSearches(ctx, deliver) })
+	group.Go(func() error { return d.runLate(ctx) })
 	return group.Wait()
 }
 
@@ -150,10 +157,11 @@ func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
 func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 	deliver func(context.Context, hotshot.Event) error) error {
 	if order == (hotshot.DealCoin{}) {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.round = nil
+		d.setRound(nil)
 		return nil
+	}
+	if order.Sampled {
+		return d.dealSampled(ctx, order, deliver)
 	}
 	// Wait briefly, so that a syncing node does not set up common coins for epochs that it only passes through.
 	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil {
@@ -200,10 +208,14 @@ func (d *Dealer) begin(ctx context.Context, order hotshot.DealCoin) (*round, err
 		return nil, err
 	}
 	r := newRound(d.cfg.Separator, order.Epoch, members, d.cfg.Self)
+	d.setRound(r)
+	return r, nil
+}
+
+func (d *Dealer) setRound(r *round) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.round = r
-	return r, nil
 }
 
 func (d *Dealer) current() *round {
@@ -327,6 +339,9 @@ func (d *Dealer) Receive(ctx context.Context, from types.Address, raw []byte) er
 	if r == nil || len(raw) < 8 || !r.hasEpoch(raw) {
 		return ErrNoRound
 	}
+	if r.sample != nil {
+		return d.receivePart(r, from, raw[8:])
+	}
 	free, err := d.lockChecking(ctx)
 	if err != nil {
 		return err
@@ -349,17 +364,22 @@ func (d *Dealer) Receive(ctx context.Context, from types.Address, raw []byte) er
 // Serve returns the stored dealing (the data that defines a common coin) with the given hash, or nil if there is none.
 func (d *Dealer) Serve(hash types.Hash) ([]byte, error) { return d.cfg.Store.Get(hash) }
 
+var errNotStored = errors.New("the dealing is not stored")
+
 // Coin loads an epoch's common coin from the stored secret sharing (the dealing) that defines it. It does not verify
 // the dealing again, because a quorum has certified it.
 func (d *Dealer) Coin(epoch types.Epoch, members []committee.Member, hash types.Hash) (*coin.Coin, error) {
 	raw, err := d.cfg.Store.Get(hash)
 	if err == nil && raw == nil {
-		err = errors.New("the dealing is not stored")
+		err = errNotStored
 	}
 	if err != nil {
 		return nil, fmt.Errorf("coin of epoch %d: %w", epoch, err)
 	}
 	table := newTable(d.cfg.Separator, epoch, members)
+	if coin.IsSampled(raw) {
+		table = table.WithSample(types.Hash{}) // Decoding does not depend on the draws.
+	}
 	dealing, err := table.Decode(raw)
 	if err != nil {
 		return nil, fmt.Errorf("decode the certified coin of epoch %d: %w", epoch, err)

@@ -65,10 +65,14 @@ func newCluster(t *testing.T, n int) *cluster {
 				return key.Sign(types.Digest(separator, s)),
 					nil
 			},
-			Table: func(context.Context, types.Hash) ([]committee.Member, error) { return h.members, nil }})
+			Table: h.table})
 		h.replicas[a] = s
 	}
 	return h
+}
+
+func (cl *cluster) table(context.Context, types.Hash) ([]committee.Member, error) {
+	return cl.members, nil
 }
 
 func (cl *cluster) replica(i int) *replica { return cl.replicas[types.Address{byte(i + 1)}] }

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/espresso-avs/espresso/core/coin"
 	"github.com/espresso-avs/espresso/core/committee"
@@ -24,6 +25,9 @@ type round struct {
 	// turn is this operator's position in the order of collecting contributions (gatherers), or -1 if it is not a
 	// member. Later gatherers wait for earlier ones.
 	turn int
+
+	sample  []types.OperatorIndex // The dealers in an epoch with hubs, and otherwise nil.
+	gathers atomic.Bool           // Set while this node is the gatherer of an epoch with hubs.
 
 	verified *coin.Dealing // The sum of the verified contributions. Only the round's goroutine accesses it.
 
@@ -158,15 +162,16 @@ func (r *round) gather(i types.OperatorIndex, d *coin.Dealing) {
 	}
 }
 
+func (r *round) hasDealt(i types.OperatorIndex) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.dealt.Has(i)
+}
+
 // isUnwanted reports whether a single contribution to the coin can be ignored without decoding it. That is the case if
 // its sender has already contributed, or if this node does not collect contributions.
 func (r *round) isUnwanted(from types.Address, dealing []byte) bool {
-	if !r.isPart(dealing) {
-		return false
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.turn < 0 || r.dealt.Has(r.indices[from])
+	return r.isPart(dealing) && (r.turn < 0 || r.hasDealt(r.indices[from]))
 }
 
 // due removes and returns the contributions to verify now. It returns them once they could complete the coin, or once

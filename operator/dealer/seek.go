@@ -21,7 +21,8 @@ type wantedCoin struct {
 
 // Search starts fetching the common coin that a block header references, for as long as that epoch's coin is being set
 // up. It asks the peer named by first, and then random peers. Each proposer has one search, which its next header
-// replaces, so a proposer that names nonexistent coins cannot displace other searches.
+// replaces, so a proposer that names nonexistent coins cannot displace other searches. In an epoch with hubs,
+// it fetches nothing, because any leader could otherwise make all nodes verify a dealing.
 func (d *Dealer) Search(f hotshot.FetchDealing, first types.Address) {
 	d.mu.Lock()
 	d.wants[f.By] = wantedCoin{f, first}
@@ -75,7 +76,7 @@ func (d *Dealer) searchOne(ctx context.Context, w wantedCoin, deliver func(conte
 	hotshot.Event) error) error {
 	for retry := backoff.New(d.cfg.Every, 32*d.cfg.Every); ; {
 		r := d.current()
-		if r != nil && r.table.Epoch() > w.Epoch {
+		if r != nil && (r.table.Epoch() > w.Epoch || r.sample != nil && r.table.Epoch() == w.Epoch) {
 			return nil
 		}
 		if r != nil && r.table.Epoch() == w.Epoch {

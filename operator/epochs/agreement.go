@@ -191,10 +191,8 @@ func (e *Epochs) adoptRecord(ctx context.Context, epoch types.Epoch, raw []byte)
 	if _, err := e.findTable(ctx, record.table); err != nil {
 		return err
 	}
-	if !record.coin.IsZero() {
-		if err := e.coins.Obtain(ctx, record.coin); err != nil {
-			return err
-		}
+	if err := e.obtainDealing(ctx, epoch, &record); err != nil {
+		return err
 	}
 	return e.disk.PutTable(epoch, raw)
 }

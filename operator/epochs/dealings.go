@@ -33,7 +33,7 @@ const maxDealing = 8 + coin.MaxBytes
 func (e *Epochs) newDealer(cfg *Config) *dealer.Dealer {
 	return dealer.New(dealer.Config{
 		Self: cfg.Tables.self, Separator: cfg.Separator, Sign: cfg.Sign, Store: dealingStore{cfg.Disk},
-		Network: dealingNetwork{cfg.Network, cfg.Peers},
+		Network: dealingNetwork{cfg.Network, cfg.Peers}, Hubs: hubDealings{e},
 		Table: func(ctx context.Context, commitment types.Hash) ([]committee.Member, error) {
 			r, err := e.findTable(ctx, commitment)
 			if err != nil {
@@ -94,12 +94,17 @@ func serveDealings(d *dealer.Dealer, network p2p.Registrar) {
 	network.Handle(protoDealing, func(ctx context.Context, from p2p.Caller, b []byte) ([]byte, error) {
 		return nil, d.Receive(ctx, from.Operator, b)
 	})
-	network.Handle(protoFetchDealing, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
+	network.Handle(protoFetchDealing, serveByHash(d.Serve))
+	network.Handle(protoDownloadDealing, serveByHash(d.ServeDownload))
+}
+
+func serveByHash(serve func(types.Hash) ([]byte, error)) p2p.Serve {
+	return func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		r := types.NewReader(b)
 		hash := r.Hash()
 		if err := r.Finish(); err != nil {
 			return nil, err
 		}
-		return d.Serve(hash)
-	})
+		return serve(hash)
+	}
 }

@@ -55,7 +55,7 @@ type Epochs struct {
 func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.Event, error) {
 	e.beacon.dropThrough(o.Plan.Epoch)
 	if o.Plan.Dialable != "" {
-		e.coins.Stop() // No later round would end an unfinished one.
+		e.coins.Stop() // This epoch may have no round that would end the previous one.
 	}
 	return func(ctx context.Context) (hotshot.Event, error) {
 		if _, known := e.tables.Table(o.Plan.Epoch); !known {
@@ -63,13 +63,11 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 			if err != nil {
 				return nil, err
 			}
-			if !o.Plan.Coin.IsZero() {
-				if err := e.coins.Obtain(ctx, o.Plan.Coin); err != nil {
-					return nil, err
-				}
-			}
 			begun := epochRecord{table: o.Plan.Table, seed: o.Seed, coinSeed: o.Plan.CoinSeed, coin: o.Plan.Coin,
 				l1: o.Plan.L1, protocol: o.Plan.Protocol, dialable: o.Plan.Dialable}
+			if err := e.obtainDealing(ctx, o.Plan.Epoch, &begun); err != nil {
+				return nil, err
+			}
 			c, err := e.buildCommittee(o.Plan.Epoch, &begun, r)
 			if err != nil {
 				return nil, err
@@ -96,7 +94,11 @@ func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *decodedTab
 	}
 	terms := committee.Terms{ReadAt: o.l1, Expires: o.l1.Number + e.window/2, CoinSeed: o.coinSeed,
 		Protocol: o.protocol, Dialable: o.dialable}
-	if !o.coin.IsZero() {
+	switch {
+	case o.coin.IsZero():
+	case o.dialable != "":
+		terms.Late = e.coins.LateCoin(epoch, r.members, o.coin)
+	default:
 		if terms.Coin, err = e.coins.Coin(epoch, r.members, o.coin); err != nil {
 			return nil, err
 		}
