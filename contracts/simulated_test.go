@@ -123,7 +123,7 @@ func (c *chain) replay(cfg sim.Config, found *simfork.Run) *evidence.Transcript 
 	t, merged := c.w.t, evidence.NewTranscript(c.w.domain, c.tableOf)
 	cfg.RealKeys, cfg.Heard = true, func(m avs.Message) {
 		switch m.Kind() {
-		case avs.KindCoinShare, avs.KindTosses: // All shares of one common coin sign the same message, so none conflict.
+		case avs.KindCoinShare, avs.KindTosses: // All shares of one coin sign the same message, so none conflict.
 		case avs.KindSum, avs.KindGroupVotes, avs.KindTimeoutPart: // An aggregate only counts as part of a certificate.
 		default:
 			must(t, merged.Add(m))

@@ -17,7 +17,9 @@ var (
 	AllHaveLanes = func(r *Rules, _ Config) {
 		r.hasLane = func(*committee.Lanes, types.OperatorIndex) bool { return true }
 	}
-	WaitsForLanes   = func(r *Rules, _ Config) { r.hasWaitedForLanes = func(*committee.Lanes, int) bool { return false } }
+	WaitsForLanes = func(r *Rules, _ Config) {
+		r.hasWaitedForLanes = func(*committee.Lanes, int) bool { return false }
+	}
 	IgnoresOmission = func(r *Rules, _ Config) { r.omitsOverdue = func(*Machine) bool { return false } }
 	LanesCensor     = func(r *Rules, _ Config) { r.proposesOverdue = func(types.Slot) bool { return false } }
 )

@@ -145,7 +145,8 @@ func TestMajorityOfComplaintsEndsTheEra(t *testing.T) {
 	for count, ends := range map[types.OperatorIndex]bool{8: false, 9: true} {
 		g := newGossipMachine(t)
 		effects := g.gossip(hotshot.GlobalTopic, complaintOf(slices.Collect(operatorRange(3, 3+count).All())...))
-		if gaveUp := len(effectsOfType[hotshot.GaveUpEra](effects)) > 0; gaveUp != ends || isForwarded(effects) != ends {
+		gaveUp := len(effectsOfType[hotshot.GaveUpEra](effects)) > 0
+		if gaveUp != ends || isForwarded(effects) != ends {
 			t.Errorf("%d of 16 complaints: the effects are %+v", count, effects)
 		}
 	}
@@ -161,7 +162,8 @@ func TestGossipAccusesTwoVotesInOneLane(t *testing.T) {
 	for i := range types.OperatorIndex(16) {
 		drawn := g.hubs.Lanes(1).Has(i)
 		first, second := vote(types.LaneOf(i), 1), vote(types.LaneOf(i), 2)
-		if isForwarded(first) != drawn || isForwarded(second) || len(effectsOfType[hotshot.Accuse](second)) > 0 != drawn {
+		accused := len(effectsOfType[hotshot.Accuse](second)) > 0
+		if isForwarded(first) != drawn || isForwarded(second) || accused != drawn {
 			t.Errorf("lane %d is drawn: %t, but the effects are %+v and %+v", i+1, drawn, first, second)
 		}
 	}

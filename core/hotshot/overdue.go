@@ -73,8 +73,8 @@ func (m *Machine) currentRound() uint64 {
 	return types.OverdueRound(m.forks.tip.block.Header.TimestampMs)
 }
 
-// priorityOf returns the priority of a batch. A hub's is below every leaf's, or bribed hubs could use up each round with
-// a batch of their own.
+// priorityOf returns the priority of a batch. A hub's is below every leaf's, or bribed hubs could use up each round
+// with a batch of their own.
 func (m *Machine) priorityOf(s types.Signed[types.Overdue]) int {
 	if m.hubs.all.Has(s.Signer) {
 		return 1

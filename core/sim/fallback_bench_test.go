@@ -29,7 +29,10 @@ func BenchmarkFaultyHubs(b *testing.B) {
 	for _, fault := range []struct {
 		name string
 		run  func(*testing.B, sim.Config, uint64)
-	}{{"forge", benchForgers}, {"stop", benchStoppedHubs}, {"censor", benchCensoringHubs}, {"absent", benchAbsentHubs}} {
+	}{
+		{"forge", benchForgers}, {"stop", benchStoppedHubs},
+		{"censor", benchCensoringHubs}, {"absent", benchAbsentHubs},
+	} {
 		for seed := uint64(1); seed <= 3; seed++ {
 			b.Run(fmt.Sprintf("%s/seed=%d", fault.name, seed), func(b *testing.B) {
 				cfg := s.config(b, weights, seed)

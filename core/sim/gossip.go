@@ -95,7 +95,8 @@ func (si *Simulation) forward(from *replica, g *gossipMessage) {
 	e := si.epochs[g.msg.Epoch()]
 	for _, to := range si.replicas {
 		if g.arrivals.of(to.id) != 0 || to.op == from.op || !e.areNeighbors(from, to) ||
-			g.topic != hotshot.GlobalTopic && !slices.Contains(e.groupsOf(to.op), int(g.topic)) || !si.carries(from, to, g.msg) {
+			g.topic != hotshot.GlobalTopic && !slices.Contains(e.groupsOf(to.op), int(g.topic)) ||
+			!si.carries(from, to, g.msg) {
 			continue
 		}
 		g.arrivals.improve(to.id, len(si.replicas), 1)

@@ -60,7 +60,8 @@ func (c *check) election(com Committee, k *types.CoinCert) error {
 	if len(k.Sigs) != 1 || k.Lane == 0 || uint64(k.Lane) > uint64(com.N()) {
 		return rejectf(BadCoin, "lane %d with %d signatures, in a committee of %d", k.Lane, len(k.Sigs), com.N())
 	}
-	return c.aggregate(com, com.Quorum(), types.Election{Epoch: k.Epoch, Era: k.Era, Lane: k.Lane}, k.Signers, k.Sigs[0])
+	elected := types.Election{Epoch: k.Epoch, Era: k.Era, Lane: k.Lane}
+	return c.aggregate(com, com.Quorum(), elected, k.Signers, k.Sigs[0])
 }
 
 // overdue checks an operator's request to order a payload of the given size.

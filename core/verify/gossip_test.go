@@ -23,7 +23,8 @@ func TestSumNeedsItsEraAndItsSignatures(t *testing.T) {
 		{types.Vote{Slot: types.Slot{View: 1}}, types.Vote{Slot: types.Slot{View: 1}}, verify.BadSlot},
 		{types.Vote{Slot: types.Slot{Era: 1, View: 1, Lane: 5}}, types.Coin{}, verify.BadSlot},
 	} {
-		m := &types.SumMsg{Body: c.body, Part: types.Part{Signers: types.NewBitmap(1, 2), Sig: w.aggregate(t, c.signed, 1, 2)}}
+		m := &types.SumMsg{Body: c.body,
+			Part: types.Part{Signers: types.NewBitmap(1, 2), Sig: w.aggregate(t, c.signed, 1, 2)}}
 		if _, _, err := w.verifier.Bytes(types.EncodeMessage(m)); reasonOf(err) != c.want {
 			t.Errorf("%T%v: got %v, want %q", c.body, c.body, err, c.want)
 		}

@@ -23,7 +23,7 @@ var errNotForGossip = &verify.Error{Reason: verify.Malformed,
 	Detail: errors.New("this kind of message does not travel over gossip")}
 
 // ReceiveGossip verifies a message from a gossip topic, and passes it to the state machine. It returns nil if the
-// message must be forwarded, and p2p.ErrIgnore if not. Any other error means that no honest neighbor would have sent it.
+// message must be forwarded, and p2p.ErrIgnore if not. Any other error means that the neighbor is faulty.
 func (c *Consensus) ReceiveGossip(ctx context.Context, from types.Address, topic hotshot.Topic, body []byte) error {
 	err := c.ingress.receiveGossip(ctx, from, topic, body)
 	switch reason := verify.ReasonOf(err); {

@@ -30,7 +30,8 @@ func (w *wan) followsTopology(i int) bool {
 	}
 	gateways := 0
 	for peer := range types.OperatorIndex(len(w.members)) {
-		connected, isGateway := node.Network.IsConnected(w.members[peer].Operator), current.Dialable().Bitmap().Has(peer)
+		connected := node.Network.IsConnected(w.members[peer].Operator)
+		isGateway := current.Dialable().Bitmap().Has(peer)
 		if connected && isGateway {
 			gateways++
 		}
