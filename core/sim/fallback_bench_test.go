@@ -72,6 +72,8 @@ func benchStoppedHubs(b *testing.B, cfg sim.Config, seed uint64) {
 	cfg.Blocks = 8
 	cfg.Script = func(c *sim.Control) { c.After(faultMs, func() { c.StopHubs() }) }
 	res := runWithoutViolation(b, cfg, seed).Links
+	b.ReportMetric(percentile(res.SpreadMs, 50), "ms-spread")
+	b.ReportMetric(percentile(res.SpreadMs, 95), "ms-spread-p95")
 	reportFirstFinal(b, res, "s-to-resume", func(t sim.BlockTimes) bool { return t.Era > 0 })
 	reportFirstFinal(b, res, "s-to-new-hubs", func(t sim.BlockTimes) bool { return t.Era > 0 && t.Era.Steady() })
 	reportFallbackLoad(b, res)

@@ -35,6 +35,9 @@ type Links struct {
 
 // LinkResult holds the measurements of a run with Links.
 type LinkResult struct {
+	// SpreadMs has the times in which the first global gossip message reached the nodes, in ascending order.
+	SpreadMs []uint64
+
 	Blocks      []BlockTimes // The finalized blocks, starting at height 1.
 	Nodes       []NodeLoad   // The totals of each operator.
 	Gossip      []NodeLoad   // The part of Nodes that is for sending, receiving and verifying gossip.

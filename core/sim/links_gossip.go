@@ -8,14 +8,14 @@ import (
 )
 
 // This file models gossipsub on the links of links.go. Each topic has a fixed mesh, and a node sends a message to all
-// of its mesh peers except the sender. Control messages and repairs through IHAVE are not modeled.
+// of its mesh peers except the sender. Repairs through IHAVE are not modeled.
 // docs/internals/hubs-performance.md compares the model with real hosts.
 
 const (
 	dialedGateways = 8 // The connections that a node dials for each of its groups.
 	graftedPeers   = 4 // The mesh peers that a node chooses in each topic. As many others choose it, on average.
-	// gossipOverhead is what the envelope of gossipsub adds to a message.
-	gossipOverhead = 50
+	// gossipOverhead is what gossipsub adds to each copy of a message, including its share of the control messages.
+	gossipOverhead = 200
 	// shortBacklogMs is the backlog of a processor up to which a message is handled when it arrives. What the node
 	// sends in response still waits for that backlog.
 	shortBacklogMs = 20
@@ -49,6 +49,9 @@ type gossipModel struct {
 	meshes []*mesh          // By topic plus one. They are built for the first message.
 	hops   map[uint64][]hop // By time. One event handles them all, which is much faster than an event for each.
 	sender *replica         // The neighbor that sent the message that is being handled.
+
+	first   *gossipMessage // The first message in the global topic.
+	firstMs uint64
 }
 
 // meshOf returns a topic's mesh.
@@ -101,6 +104,9 @@ func (l *linkModel) publish(from *replica, e hotshot.Gossip) {
 	if msg, shared := l.decode(from, e.Message); msg != nil {
 		g, m := &gossipMessage{wireMessage: msg, topic: e.Topic, shared: shared}, l.meshOf(e.Topic)
 		g.arrivals.improve(m.position[from], len(m.subscribers), 1)
+		if l.gossip.first == nil && e.Topic == hotshot.GlobalTopic {
+			l.gossip.first, l.gossip.firstMs = g, l.w.nowMs
+		}
 		l.sendToMesh(from, nil, g)
 	}
 }
@@ -165,7 +171,9 @@ func (l *linkModel) arrive(h hop) {
 			return
 		}
 	}
-	l.gossip.sender = h.from
+	if l.gossip.sender = h.from; h.g == l.gossip.first {
+		w.res.Links.SpreadMs = append(w.res.Links.SpreadMs, w.nowMs-l.gossip.firstMs)
+	}
 	to.receiveGossip(h.from, h.g)
 }
 
