@@ -158,11 +158,7 @@ func (b *Blobs) Restore(ctx context.Context, r blob.Receipt) (share []byte, soun
 	if err := b.reader.limiter.WaitN(ctx, readCost(block)); err != nil {
 		return nil, false, err
 	}
-	retrieval, err := b.layer.newRetrieval(ctx, e, block, readBlob)
-	if err != nil {
-		return nil, false, err
-	}
-	got, err := retrieval.run(ctx)
+	got, err := b.layer.retrieveBlob(ctx, e, block)
 	if err != nil {
 		return nil, false, err
 	}

@@ -105,6 +105,9 @@ func (l *Layer) holdsProposed(b *types.Block) (bool, error) {
 // retrieveFromHubs fetches a whole payload from a few hubs, or else recovers it from shares. A hub finally asks all
 // other hubs, because any of them may be an archive node.
 func (l *Layer) retrieveFromHubs(ctx context.Context, e *epoch, b *types.Block, why purpose) (*retrievalResult, error) {
+	if why == readBlob { // No hub has a whole blob.
+		return l.retrieveBlob(ctx, e, b)
+	}
 	r, now := l.newHubRetrieval(e, b), l.current(b.Slot.Epoch)
 	attempts, isHub := r.ask(l.hubSources(b, why == newPayload), r.fetchWhole), l.isHub(now)
 	recovery := attempt{run: func(ctx context.Context) (*retrievalResult, error) {

@@ -70,7 +70,7 @@ func (r hubRetrieval) recoverFromGroups(ctx context.Context, now types.Epoch) (*
 	asking, enough := context.WithCancel(ctx)
 	defer enough()
 	var requests sync.WaitGroup
-	slots, sources := make(chan struct{}, max(2, hubs.Groups()/2)), r.groupSources(hubs, r.l.isHub(now))
+	slots, sources := make(chan struct{}, max(2, hubs.Groups()/2)), r.groupSources(hubs, r.isBlob || r.l.isHub(now))
 	for k := 0; k < len(sources) && acquire(asking, slots) == nil && asking.Err() == nil; k++ {
 		from := sources[g.asked%len(sources)]
 		g.asked++
@@ -100,8 +100,8 @@ type groupSource struct {
 }
 
 // groupSources returns the hubs and the gateways of all groups, in the order in which to ask them. A hub starts with
-// the other hubs, because each reaches its whole group. A leaf ends with them, because hubs have just failed it.
-func (r hubRetrieval) groupSources(hubs *committee.Hubs, isHub bool) (list []groupSource) {
+// the other hubs, because each reaches its whole group. A leaf ends with them if hubs have just failed it.
+func (r hubRetrieval) groupSources(hubs *committee.Hubs, hubsFirst bool) (list []groupSource) {
 	ofGroup, rounds, turn := make([][]types.OperatorIndex, hubs.Groups()), 0, r.e.turn+int(r.key.Commitment[0])
 	for g := range ofGroup {
 		seats := rotate(hubs.Of(g), turn)
@@ -109,7 +109,7 @@ func (r hubRetrieval) groupSources(hubs *committee.Hubs, isHub bool) (list []gro
 		gateways = append(gateways, slices.DeleteFunc(rotate(hubs.Gateways(g), turn), func(i types.OperatorIndex) bool {
 			return !hubs.Has(i) || slices.Contains(seats, i)
 		})...)
-		if ofGroup[g] = slices.Concat(gateways, seats); isHub {
+		if ofGroup[g] = slices.Concat(gateways, seats); hubsFirst {
 			ofGroup[g] = slices.Concat(seats, gateways)
 		}
 		rounds = max(rounds, len(ofGroup[g]))
@@ -127,7 +127,8 @@ func rotate(list []types.OperatorIndex, turn int) []types.OperatorIndex {
 	return slices.Concat(list[turn%len(list):], list[:turn%len(list)])
 }
 
-// takeRecovery returns the unfinished recovery of a payload, or a new one. It returns nil if the claim is invalid.
+// takeRecovery returns the unfinished recovery of a payload, or a new one with the shares that r already has. It
+// returns nil if the claim is invalid.
 func (l *Layer) takeRecovery(r hubRetrieval) *groupRecovery {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -136,11 +137,18 @@ func (l *Layer) takeRecovery(r hubRetrieval) *groupRecovery {
 		l.recoveries = slices.Delete(l.recoveries, at, at+1)
 		return g
 	}
-	var err error
-	if r.recovery, err = savoiardi.NewRecovery(r.e.params, r.claim); err != nil {
-		return nil
+	if r.recovery == nil {
+		var err error
+		if r.recovery, err = savoiardi.NewRecovery(r.e.params, r.claim); err != nil {
+			return nil
+		}
 	}
-	return &groupRecovery{r: r, seen: map[types.OperatorIndex]bool{}}
+	g := &groupRecovery{r: r, seen: map[types.OperatorIndex]bool{}}
+	for _, share := range r.evidence {
+		of, _ := savoiardi.ShareOperator(share) // The share is verified.
+		g.seen[of] = true
+	}
+	return g
 }
 
 // keepRecovery retains an unfinished recovery, because it can take longer than the timeout of an API request.
@@ -161,6 +169,9 @@ func (r hubRetrieval) isFor(g *groupRecovery) bool { return g.r.key == r.key && 
 // fetchGroup returns the unverified shares that a source has collected, or nil if the request fails.
 func (r hubRetrieval) fetchGroup(ctx context.Context, now types.Epoch, from groupSource) []byte {
 	q := hubRequest{request: request{kindGroup, r.key, types.OperatorIndex(from.group)}, Now: now, Size: r.claim.Size}
+	if r.isBlob {
+		q.Kind = kindBlobGroup
+	}
 	if e, err := r.l.epoch(now); err == nil && e.self.Member && e.self.Index == from.index {
 		return r.l.collectGroup(ctx, q, func(int) bool { return true })
 	}
@@ -197,27 +208,39 @@ func (g *groupRecovery) addAll(ctx context.Context, response []byte) (ready bool
 	return ready
 }
 
-// collectGroup requests their shares of a payload from the connected operators of a group. That includes the operators
-// that have left the committee and use the group's hubs. It returns the shares with length prefixes, and does not
-// verify them, because this node may not have the block. It returns nil if allow rejects the cost in bytes.
-func (l *Layer) collectGroup(ctx context.Context, q hubRequest, allow func(cost int) bool) []byte {
+// connectedMembers returns the members of a payload's epoch that are in the requested group, and that are connected or
+// are this node. That includes the operators that have left the committee and use the group's hubs. The epoch is nil if
+// the request is invalid.
+func (l *Layer) connectedMembers(q hubRequest) (_ *epoch, members []types.OperatorIndex) {
 	e, err := l.reopen(q.Epoch)
 	then, thenOpen := l.cfg.Topology.Table(q.Epoch)
 	now, nowOpen := l.cfg.Topology.Table(q.Now)
-	if err != nil || !thenOpen || !nowOpen || q.Size > l.cfg.MaxPayload {
-		return nil
+	if err != nil || !thenOpen || !nowOpen || now.Hubs() == nil || int(q.Of) >= now.Hubs().Groups() ||
+		q.Size > l.cfg.MaxPayload {
+		return nil, nil
 	}
-	operators, cost := l.cfg.Topology.Peers(), 0
+	operators := l.cfg.Topology.Peers()
 	if e.self.Member {
 		operators = append(operators, then.Operator(e.self.Index))
 	}
-	var members []types.OperatorIndex
 	for _, operator := range operators {
 		if i, member := then.Index(operator); member && isInGroup(now, operator, int(q.Of)) {
-			members, cost = append(members, i), cost+requestCost+e.params.ShareLen(i, q.Size)
+			members = append(members, i)
 		}
 	}
-	if !allow(cost) {
+	return e, members
+}
+
+// collectGroup requests their shares of a payload from the connected operators of a group. It returns the shares with
+// length prefixes, and does not verify them, because this node may not have the block. It returns nil if allow rejects
+// the cost in bytes.
+func (l *Layer) collectGroup(ctx context.Context, q hubRequest, allow func(cost int) bool) []byte {
+	e, members := l.connectedMembers(q)
+	cost := 0
+	for _, i := range members {
+		cost += requestCost + e.params.ShareLen(i, q.Size)
+	}
+	if e == nil || !allow(cost) {
 		return nil
 	}
 	var mu sync.Mutex // guards out

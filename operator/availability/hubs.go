@@ -30,7 +30,7 @@ type Topology interface {
 
 // hubs returns an epoch's current hubs, or nil if it has none or is not open.
 func (l *Layer) hubs(number types.Epoch) *committee.Hubs {
-	if l.cfg.Topology == nil || l.parent != nil {
+	if l.cfg.Topology == nil {
 		return nil
 	}
 	if com, ok := l.cfg.Topology.Table(number); ok {

@@ -29,6 +29,8 @@ type HubServer struct {
 	encoding chan struct{} // a semaphore with one slot, which also guards idleUntil
 	// idleUntil follows each encoding by that encoding's duration, so old shares take at most half of the time.
 	idleUntil time.Time
+	// proofQuota is separate from quota, which the caller has just used up for the shares of the same blob.
+	proofQuota groupQuota
 
 	mu      sync.Mutex   // guards encoded
 	encoded []*Dispersal // newest last
@@ -47,7 +49,10 @@ func (s *HubServer) Serve(ctx context.Context, from types.Address, raw []byte) (
 		return nil, reject(err)
 	}
 	if q.Kind == kindGroup {
-		return s.serveGroup(ctx, from, q), nil
+		return s.serveGroup(ctx, s.layer, from, q), nil
+	}
+	if q.Kind == kindBlobGroup || q.Kind == kindBlobProof {
+		return s.serveBlob(ctx, from, q), nil
 	}
 	if encoded := s.cached(q.key); encoded != nil && q.Kind == kindShare {
 		return shareResponse(encoded, q.Of), nil
@@ -156,8 +161,7 @@ func (s *HubServer) remember(d *Dispersal) {
 
 // serveGroup returns the shares of the connected members of a group. Each request causes one to each of those members,
 // so it counts toward a quota, unless both sides are hubs.
-func (s *HubServer) serveGroup(ctx context.Context, from types.Address, q hubRequest) []byte {
-	l := s.layer
+func (s *HubServer) serveGroup(ctx context.Context, l *Layer, from types.Address, q hubRequest) []byte {
 	com, open := l.cfg.Topology.Table(q.Now)
 	if !open || com.Hubs() == nil || int(q.Of) >= com.Hubs().Groups() || q.Now+1 < l.cfg.Topology.Epoch() {
 		return notFound()

@@ -10,13 +10,17 @@ import (
 // MaxHubRequest is the size of a request to a HubServer.
 const MaxHubRequest = MaxRequest + 3*8
 
-// kindGroup requests the shares of the operators in one group.
-const kindGroup requestKind = 4
+// These request data from the operators in one group.
+const (
+	kindGroup     requestKind = 4 // their shares of a payload
+	kindBlobGroup requestKind = 5 // their shares of a blob
+	kindBlobProof requestKind = 6 // the proof that a blob is badly encoded, from any of them
+)
 
 // proofTag starts the response of a HubServer that has the proof of a bad encoding instead of the requested data.
 const proofTag = 2
 
-// hubRequest is a request to a HubServer. For kindGroup, the field Of is the number of the group.
+// hubRequest is a request to a HubServer. If it is for a group, the field Of is the number of that group.
 type hubRequest struct {
 	request
 	// Height names the decided block with the payload, if the hub should fetch a payload that it lacks. Only leaves
@@ -39,7 +43,7 @@ func decodeHubRequest(b []byte) (q hubRequest, err error) {
 	r := types.NewReader(b)
 	q.request = readRequest(r)
 	q.Height, q.Now, q.Size = types.Height(r.U64()), types.Epoch(r.U64()), r.U64()
-	if q.Kind != kindShare && q.Kind != kindPayload && q.Kind != kindGroup {
+	if q.Kind != kindShare && q.Kind != kindPayload && (q.Kind < kindGroup || q.Kind > kindBlobProof) {
 		r.Fail("hub request kind %d", q.Kind)
 	}
 	return q, r.Finish()
