@@ -16,7 +16,9 @@ func (n *Node) blobService() api.Service {
 		Description: fmt.Sprintf("this node signs receipts and has its shares of blobs (%d shares are missing, and "+
 			"%d older blocks are not checked yet)", n.blobs.Missing(), n.blobScan.Unchecked())}
 	if n.hasHubs() {
-		s.Description = "a network with hubs accepts no blobs; this node still serves its shares of earlier ones"
+		s.Description = fmt.Sprintf("a network with hubs accepts no blobs, and this node has its shares of earlier "+
+			"ones (%d shares are missing, and %d older blocks are not checked yet)", n.blobs.Missing(),
+			n.blobScan.Unchecked())
 	}
 	var problems []string
 	if err := n.receiptProblem(); err != nil {

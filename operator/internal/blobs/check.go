@@ -39,13 +39,14 @@ func (s *Service) CheckBlock(ctx context.Context, h types.Height) (int, error) {
 
 // listMissing does the work of CheckBlock, and returns the receipts of the shares that are stored or listed.
 func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []blob.Receipt, size int, _ error) {
-	if e := s.Params.EpochOf(h); s.hadHubs(ctx, e) || s.hasNoShares(ctx, e) && (e == 0 || s.hasNoShares(ctx, e-1)) {
+	e := s.Params.EpochOf(h)
+	if s.hasNoShares(ctx, e) && (e == 0 || h > s.lastReference(e-1) || s.hasNoShares(ctx, e-1)) {
 		return nil, 0, nil
 	}
-	if s.isPaused() {
-		return nil, 0, errPaused
-	}
 	references, size, err := s.readReferences(ctx, h)
+	if err == nil {
+		err = s.spareHubs(ctx, e, size)
+	}
 	if err != nil {
 		return nil, 0, err
 	}

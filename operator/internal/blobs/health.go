@@ -95,9 +95,6 @@ func (s *Service) ReceiptProblem(current *committee.Committee) error {
 
 // RepairProblem returns an error if shares have been missing for a while.
 func (s *Service) RepairProblem() error {
-	if s.isPaused() {
-		return nil
-	}
 	missing, since := s.missing.size()
 	h := &s.health
 	h.mu.Lock()

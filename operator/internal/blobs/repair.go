@@ -35,10 +35,6 @@ const (
 // repairShares passes over the missing shares until ctx ends.
 func (s *Service) repairShares(ctx context.Context) {
 	for delays := backoff.New(firstRepairRetry, maxRepairRetry); ctx.Err() == nil; {
-		if s.isPaused() {
-			_ = clock.Sleep(ctx, maxRepairRetry) // It only fails if ctx has ended.
-			continue
-		}
 		err := s.repairAll(ctx)
 		if s.health.noteRepair(err); err != nil && ctx.Err() == nil {
 			s.warn(err, "failed to restore missing shares of blobs; retrying")

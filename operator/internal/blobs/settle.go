@@ -63,7 +63,7 @@ func (s *Service) settle(ctx context.Context, tip types.Height) (failure error) 
 	for id, p := range s.Store.pendingShares() {
 		h, found := types.Height(p.next.Load()), false
 		for ; h <= min(tip, p.until) && !unreadable[h]; h++ {
-			if found = s.isPaused(); found { // Retaining the share is safe, and needs no payload.
+			if found = s.hasHubs(); found { // Retaining the share is safe, and needs no payload.
 				break
 			}
 			references, err := s.referencesAt(ctx, h)

@@ -70,8 +70,8 @@ func (s *Service) Submit(ctx context.Context, sub Submission) (ordered schema.Or
 
 // attempt disperses a blob for the next heights, and orders its reference.
 func (s *Service) attempt(ctx context.Context, sub Submission, r blob.Receipt) (none schema.OrderedBlob, err error) {
-	if s.HubsDue != nil && s.HubsDue() {
-		return none, errHubs
+	if err := s.CheckHubs(); err != nil {
+		return none, err
 	}
 	release, err := s.admit(ctx, sub)
 	if err != nil {
