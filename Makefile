@@ -161,6 +161,10 @@ bench-reservations: ## measure reserved rates during floods; select scenarios wi
 bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario measures CPU time and memory
 	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=8;for=10)'
 
+.PHONY: bench-hub-blobs
+bench-hub-blobs: ## model three designs for blobs among 14,000 operators with hubs (1 minute)
+	go test -run '^$$' -bench '^BenchmarkBlobsThroughHubs$$' -benchtime 1x ./operator/internal/blobs
+
 bench-repair: ## measure the time and traffic with which an operator restores its shares of blobs
 	WAN_REPAIR=1 go test -v -count 1 -timeout 0 -run '^TestWideAreaRepairBenchmark$$' ./operator/internal/simulation
 
