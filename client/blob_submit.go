@@ -27,7 +27,8 @@ var ErrBlobCombination = errors.New("blobs cannot be combined with encryption, f
 
 // SubmitBlob sends transactions as one blob (docs/rollups/blobs.md), and waits for a proof that a blob with exactly
 // these transactions is final. If v is nil, it trusts the node's response instead. It tries each node once. A blob can
-// become final although its submission failed, so readers may get its transactions twice.
+// become final although its submission failed, so readers may get its transactions twice. In a network with hubs, every
+// node rejects it with schema.ReasonBlobsOff, and the caller must submit ordinary transactions instead.
 func (c *Client) SubmitBlob(ctx context.Context, v *Verifier, ns types.NamespaceID,
 	txs [][]byte) (*schema.OrderedBlob, error) {
 	if slices.ContainsFunc(txs, isProtected) {

@@ -18,7 +18,8 @@ import (
 )
 
 const hubsWarning = `warning: encryption, fair ordering, blobs and preconfirmations do not work in an epoch with hubs
-warning: builders do not work either, and preconfers can lose the covers of promises that are pending when hubs start
+warning: rollups must replace blobs with ordinary transactions, which carry less data; earlier blobs stay readable
+warning: builders do not work with hubs, and preconfers can lose the covers of promises that are pending when hubs start
 warning: any operator that has registered a socket may become a hub, and then needs more bandwidth and storage
 `
 
