@@ -117,9 +117,10 @@ func (s *sim) updateExcuses() {
 		}
 		table, canSync := s.withNewestHubs(s.currentTable()), (*simOperator).canSync
 		quorum := s.hasQuorum(o.zone, canSync)
-		lostHubs := !quorum && table.Protocol() >= types.ProtocolHubs && s.canReplaceHubs(o.zone, canSync)
+		lostHubs := table.Protocol() >= types.ProtocolHubs && (!quorum || s.lacksMostHubs(table, o.zone)) &&
+			s.canReplaceHubs(o.zone, canSync)
 		affected := o.hubLoss.update(lostHubs, s.term) || !o.works() || !o.hasRegisteredKey() || !o.canSync() ||
-			!lostHubs && (!quorum || !o.hasHub(table, canSync))
+			!quorum && !lostHubs || quorum && !o.hasHub(table, canSync)
 		var voted, served time.Time
 		if p := o.serving(); p != nil {
 			voted, served = time.Unix(p.voted.Load(), 0), s.blocks[min(p.view.Tip(), s.height())].at
