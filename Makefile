@@ -13,7 +13,7 @@ ROUNDS ?= 3
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
-.PHONY: services-test guide-test hubs-test
+.PHONY: services-test guide-test hubs-test hub-loss-test
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -288,6 +288,9 @@ guide-test: ## run the operator guide on the sample's sets, from joining over a 
 
 hubs-test: ## run 32 operators with hubs on real contracts and sockets, and slash a leaf; vary it with HUBS_SEED=number
 	TEST_SIZE=full go test -v -count 1 -timeout 30m -run TestDevnetWithHubsRuns32 ./cmd/espresso
+
+hub-loss-test: ## run 32 operator processes, kill all hubs under load, and check that the chain continues
+	TEST_SIZE=full go test -v -count 1 -timeout 40m -run TestDevnetSurvivesTheLossOfItsHubs ./cmd/espresso
 
 market-test: ## run docs/start/devnet-market.md, with every participant in its own process
 	MARKET_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetMarket ./cmd/espresso

@@ -54,8 +54,9 @@ payload_bytes: 4194304
 # Number of draws for the DA committee, which stores full payloads.
 da_draws: 20
 
-# What to kill during the run, to report the effect: a number of operators such as "1" (requires load), or "cocoa" or
-# "committee" (the DA committee; both require for). Requires processes.
+# What to kill during the run, to report the effect: a number of operators such as "1" (requires load), "cocoa" or
+# "committee" (the DA committee; both require for), or "hubs" (requires hubs). Requires processes. The value "hubs"
+# raises operators to at least 32 and load to 4, and slows the network down (docs/start/devnet.md).
 kill: ""
 
 # Run a builder, sell the sequencing rights of three rollups, and dispute broken promises (docs/start/devnet-market.md).

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -88,8 +89,9 @@ func scenarioFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "kill",
 			Usage: "Kill `TARGET` during the run and report the effect. TARGET is a number of operators, cocoa (the " +
-				"relay) or committee (the DA committee). Requires --processes. A number also requires --load; the " +
-				"other two require --for"},
+				"relay), committee (the DA committee) or hubs (all hubs of an epoch). Requires --processes. A number " +
+				"also requires --load, and cocoa and committee require --for. The target hubs requires --hubs, and " +
+				"changes the defaults to 32 slow operators under load"},
 		&cli.BoolFlag{Name: "market",
 			Usage: "Run a block builder, sell the sequencing rights of three rollups, and show preconfirmations, a " +
 				"tied swap and disputes"},
@@ -168,6 +170,9 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	}
 	if cfg.Hubs || c.Bool("hubs") {
 		cfg.PrepareHubs()
+	}
+	if cmp.Or(c.String("kill"), cfg.Kill) == "hubs" {
+		cfg.PrepareKillHubs()
 	}
 	applyDevnetFlags(c, &cfg)
 	return cfg, errors.Join(cfg.Validate(), cfg.CheckMachine(runtime.NumCPU()))

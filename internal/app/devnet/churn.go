@@ -73,6 +73,9 @@ func (d *Network) churnChanges(ctx context.Context, group *errgroup.Group) []sta
 // stableOperators returns clients of the operators that the scenario neither stops nor changes. The load and the checks
 // use these.
 func (d *Network) stableOperators() []*client.Client {
+	if loss := d.hubLoss.Load(); loss != nil {
+		return loss.survivors
+	}
 	if d.cfg.Churn {
 		return d.nodes[1 : len(d.nodes)-1]
 	}

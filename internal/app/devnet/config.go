@@ -117,16 +117,18 @@ func (c *Config) Validate() error {
 	check(c.For >= 0, "for: must not be negative")
 	check(c.Payload >= 4<<20 && c.Payload <= int(types.DefaultParams().MaxPayload),
 		"payload-bytes: must be between 4 MiB and 16 MiB")
-	check(c.Kill == "" || c.Processes && (c.For > 0 || c.offlineCount() > 0),
-		"kill: requires --processes, and also --for unless the target is a number")
-	check(c.Kill == "" || c.Kill == killCocoa && c.Cocoa || c.Kill == killCommittee ||
+	check(c.Kill == "" || c.Processes && (c.For > 0 || c.offlineCount() > 0 || c.killsHubs()),
+		"kill: requires --processes, and also --for unless the target is hubs or a number")
+	check(c.Kill == "" || c.Kill == killCocoa && c.Cocoa || c.Kill == killCommittee || c.killsHubs() ||
 		c.offlineCount() > 0 && c.offlineCount() <= (c.Operators-1)/3,
-		"kill: must be cocoa (with --cocoa), committee, or a number below one third of the operators")
+		"kill: must be cocoa (with --cocoa), committee, hubs, or a number below one third of the operators")
 	check(!c.Signers || c.Processes, "signers: requires --processes")
 	check(!c.Encrypted && !c.FairOrder || c.Rollup && !c.Censor,
 		"encrypted and fair-order: require --rollup, and cannot be combined with --censor")
 	check(c.KillEvery >= 0, "kill-every: must not be negative")
 	check(!c.Flood || len(c.selectedScenarios()) == 1, "flood: cannot be combined with another scenario")
+	check(!c.killsHubs() || len(c.selectedScenarios()) <= 2,
+		"kill: the target hubs cannot be combined with another scenario")
 	c.validateSampleSets(check)
 	for _, s := range c.selectedScenarios() {
 		if s.validate != nil {
@@ -189,6 +191,8 @@ func (c *Config) params() types.Params {
 	switch {
 	case c.Epoch > 0:
 		p.EpochBlocks = c.Epoch
+	case c.killsHubs():
+		p.EpochBlocks = killHubsEpoch
 	case (c.Churn || c.Hubs) && c.Load > 0, c.UpgradeFrom != "", (c.Encrypted || c.FrontRun) && c.Load > 0:
 		p.EpochBlocks = churnLoadedEpoch
 	case c.Encrypted || c.FrontRun:
@@ -207,9 +211,8 @@ func (c *Config) params() types.Params {
 // while it is in use.
 func (c *Config) chain() deploy.DevConfig {
 	block := c.Timeout / 2
-	if c.Fork {
-		// Blocks are slower in the fork scenario, because the views of the leaders on the other side of the network
-		// partition time out.
+	if c.Fork || c.killsHubs() {
+		// Blocks are slower in these scenarios, because the views of the unreachable leaders time out.
 		block = 4 * c.Timeout
 	}
 	return deploy.DevConfig{Params: c.params(), StrictCheckpoints: true, Delays: deploy.DelaysFor(c.params(),

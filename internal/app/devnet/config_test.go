@@ -36,6 +36,29 @@ func TestValidateRejectsWhatHubsDoNotSupport(t *testing.T) {
 	}
 }
 
+func TestKillHubsLeavesAQuorumWithSockets(t *testing.T) {
+	cfg := DefaultConfig()
+	cfg.PrepareKillHubs()
+	cfg.Hubs, cfg.Processes, cfg.Kill = true, true, killHubs
+	for cfg.Operators = 1; cfg.Operators <= 50; cfg.Operators++ {
+		n, err := cfg.Operators, cfg.Validate()
+		if want := n >= 12 && n <= 16 || n >= 20; want != (err == nil) {
+			t.Errorf("%d operators: %v", n, err)
+		}
+		if err != nil {
+			continue
+		}
+		stakes := map[bool]float64{}
+		for i := range n {
+			stake, _ := cfg.firstStake(i).Float64()
+			stakes[cfg.hasSocket(i)] += stake
+		}
+		if cfg.dialable() < cfg.hubSeats()+2 || 2*stakes[true] >= stakes[false] {
+			t.Errorf("%d of %d operators have a socket, and the stakes are %v", cfg.dialable(), n, stakes)
+		}
+	}
+}
+
 func TestChoosePortsRejectsPortsInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

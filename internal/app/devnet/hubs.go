@@ -49,13 +49,13 @@ func (c *Config) validateHubs(check func(bool, string)) {
 	reject(c.Builder != "", "--builder", "builders accept no submissions while the chain has hubs")
 	reject(c.Kill == killCommittee, "--kill committee", "an epoch with hubs has no DA committee")
 	reject(c.Cocoa, "--cocoa", "the hubs distribute the payloads")
-	reject(c.Bribed, "--bribed-leaders", "an epoch with hubs has no fallback era")
+	reject(c.Bribed, "--bribed-leaders", "that scenario checks the fallback of a mesh")
 	reject(c.Fork, "--fork", "that scenario needs a socket for every operator")
 	reject(c.UpgradeFrom != "", "--upgrade-from", "older releases need a socket for every operator")
 }
 
 // hasSocket reports whether operator i of a new devnet accepts connections.
-func (c *Config) hasSocket(i int) bool { return !c.Hubs || i < (c.Operators+1)/2 }
+func (c *Config) hasSocket(i int) bool { return !c.Hubs || i < c.dialable() }
 
 // checkStoredSockets returns an error if the sockets of a resumed devnet do not fit the configuration.
 func (c *Config) checkStoredSockets(dir string, sockets []string) error {
@@ -103,10 +103,11 @@ func (d *session) awaitHubs(ctx context.Context) error {
 	return nil
 }
 
-// awaitEpochsWithHubs delays the end of the run until hubsEpochs epochs with hubs have passed.
+// awaitEpochsWithHubs delays the end of the run until hubsEpochs epochs with hubs have passed, unless the
+// hubs are killed.
 func (d *session) awaitEpochsWithHubs(ctx context.Context, end <-chan time.Time) <-chan time.Time {
-	if end == nil {
-		return nil
+	if end == nil || d.cfg.killsHubs() {
+		return end
 	}
 	later := make(chan time.Time, 1)
 	d.group.Go(func() error {

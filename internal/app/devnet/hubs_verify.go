@@ -25,8 +25,12 @@ type hubCheckpoints struct {
 }
 
 // verifyHubs waits until the light client has accepted a block with hubs, and until every operator without a socket has
-// signed a full certificate of such a block.
+// signed a full certificate of such a block. It does nothing after the hubs were killed, because a leaf without a
+// working hub cannot sign one.
 func (d *session) verifyHubs(ctx context.Context) error {
+	if d.cfg.killsHubs() {
+		return nil
+	}
 	found := &hubCheckpoints{epochs: map[types.Epoch]bool{}, signed: map[types.Address]bool{}}
 	var missing []string
 	if err := d.waitOnChain(ctx, func() (bool, error) {

@@ -29,15 +29,16 @@ type load struct {
 	salt     uint64
 	late     uint64 // number of transactions that were due but never submitted
 	mu       sync.Mutex
-	accepted map[types.Hash]uint64    // the sequence number of each accepted transaction
-	began    map[types.Hash]time.Time // submission times, only recorded if latency is measured
+	accepted map[types.Hash]uint64         // the sequence number of each accepted transaction
+	began    map[types.Hash]time.Time      // submission times, only recorded if latency is measured
+	takenBy  map[types.Hash]*client.Client // the node that accepted each one, only recorded if hubs are killed
 	rejected int
 	lastErr  error // the error of the last rejected submission
 }
 
 func newLoad(d *Network) *load {
 	return &load{d: d, salt: rand.Uint64(), accepted: map[types.Hash]uint64{},
-		began: map[types.Hash]time.Time{}}
+		began: map[types.Hash]time.Time{}, takenBy: map[types.Hash]*client.Client{}}
 }
 
 func (l *load) count() int {
@@ -124,9 +125,13 @@ func (l *load) submit(ctx context.Context, n uint64) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
 	steady, began := l.d.stableOperators(), time.Now()
-	hash, err := submitWithBackoff(ctx, steady[n%uint64(len(steady))], ns, data)
+	node := steady[n%uint64(len(steady))]
+	hash, err := submitWithBackoff(ctx, node, ns, data)
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.d.isLost(node) {
+		return
+	}
 	if err != nil {
 		l.rejected++
 		l.lastErr = err
@@ -135,6 +140,20 @@ func (l *load) submit(ctx context.Context, n uint64) {
 	l.accepted[hash] = n
 	if l.d.cfg.offlineCount() > 0 {
 		l.began[hash] = began
+	}
+	if l.d.cfg.killsHubs() {
+		l.takenBy[hash] = node
+	}
+}
+
+// forgetLostNodes exempts the transactions that the killed hubs have accepted from the final verification.
+func (l *load) forgetLostNodes() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for hash, node := range l.takenBy {
+		if l.d.isLost(node) {
+			delete(l.accepted, hash)
+		}
 	}
 }
 

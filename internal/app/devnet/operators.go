@@ -244,7 +244,8 @@ func (d *Network) enroll(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range d.cfg.Operators {
 		group.Go(func() error {
-			if err := d.enrollOperator(ctx, i, new(big.Int).Sub(stakeOf(i), d.secondSetStake(i))); err != nil {
+			stake := new(big.Int).Sub(d.cfg.firstStake(i), d.secondSetStake(i))
+			if err := d.enrollOperator(ctx, i, stake); err != nil {
 				return err
 			}
 			return d.joinSecondSet(ctx, i, d.secondSetStake(i))
@@ -272,7 +273,7 @@ func (d *Network) mint(ctx context.Context) error {
 	}
 	stakes := map[int]*big.Int{accountSpare: stakeOf(0)}
 	for i := range d.cfg.Operators {
-		stakes[accountOperators+i] = stakeOf(i)
+		stakes[accountOperators+i] = d.cfg.firstStake(i)
 	}
 	for account, stake := range stakes {
 		signer, err := d.l1.Signer(account)

@@ -59,6 +59,7 @@ var scenarios = []*scenario{
 	&churnScenario,
 	&chaosScenario,
 	&killScenario,
+	&killHubsScenario,
 	&relayScenario,
 }
 

@@ -20,6 +20,7 @@ type session struct {
 	joined    chan struct{} // closed when the operator that joins with --churn is ready to vote
 	ending    chan struct{} // closed when the run has reached its end
 	hubsSince types.Epoch   // the first epoch with hubs in this run
+	resumedAt types.Height  // a height that was decided after the hubs were killed
 }
 
 // runScenarios waits for the first block, and then runs the selected scenarios.

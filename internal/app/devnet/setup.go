@@ -92,6 +92,7 @@ type Network struct {
 	enrolled       time.Time                  // when the operators were registered and the light client started
 	bot            atomic.Pointer[bot]        // the front-running bot, while it is active
 	kills          atomic.Int32               // number of programs that were killed
+	hubLoss        atomic.Pointer[hubLoss]    // only set once the hubs are killed
 	doubleSigner   types.Address              // the operator whose key signed twice, or zero
 	doubleSignSpan timeSpan                   // when the compromised key was connected in that operator's place
 	joinSpan       timeSpan                   // when the joining operator's node started and caught up

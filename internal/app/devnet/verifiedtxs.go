@@ -38,18 +38,22 @@ func newVerifiedTxs(d *Network, from types.Height) *verifiedTxs {
 }
 
 // waitForAll reads the chain until every accepted transaction of the load is decided, and returns an error if one was
-// decided twice. If programs were killed, it resubmits lost transactions. Otherwise a lost transaction is an error.
+// decided twice. A lost transaction is an error, unless the node that accepted it may have been killed. It is then
+// submitted again.
 func (v *verifiedTxs) waitForAll(ctx context.Context, l *load) error {
 	all := func() (bool, error) { return v.hasAll(ctx, l) }
 	done, err := all() // has no timeout, because its duration depends on the chain's length
+	mayLose := v.d.kills.Load() > 0 && !v.d.cfg.killsHubs()
 	if !done && err == nil {
 		wait := waitTimeout
-		if v.d.kills.Load() > 0 {
+		if v.d.cfg.killsHubs() {
+			wait = hubLossTimeouts * v.d.cfg.Timeout
+		} else if mayLose {
 			wait = resubmitAfter
 		}
 		err = waitUntil(ctx, wait, all)
 	}
-	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil && v.d.kills.Load() > 0 {
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil && mayLose {
 		if err = v.resubmit(ctx, l); err == nil {
 			err = waitUntil(ctx, waitTimeout, all)
 		}

@@ -1,9 +1,11 @@
 package devnet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
@@ -62,9 +64,9 @@ type chainStart struct {
 
 // verifyRun performs the final checks. Every accepted transaction must be decided exactly once and have a valid proof,
 // all operators must agree, L1 must have checkpoints, and there must be no evidence against an honest operator. A
-// submission may only be rejected or lost if programs were killed.
+// submission may only be rejected or lost if its node may have been killed.
 func (d *Network) verifyRun(ctx context.Context, from chainStart, l *load) error {
-	if err := l.checkComplete(); err != nil && d.kills.Load() == 0 {
+	if err := l.checkComplete(); err != nil && (d.kills.Load() == 0 || d.cfg.killsHubs()) {
 		return err
 	}
 	checkpoints, gas, err := d.countCheckpoints(ctx, from)
@@ -85,6 +87,7 @@ func (d *Network) verifyRun(ctx context.Context, from chainStart, l *load) error
 	if err != nil {
 		return err
 	}
+	agreeing := len(slices.DeleteFunc(slices.Clone(d.nodes), d.isLost))
 	d.events.emit("proven", map[string]any{
 		"height": book.tip, "transactions": len(l.accepted), "refused": l.rejected,
 		"resubmitted": len(book.resubmitted),
@@ -92,7 +95,7 @@ func (d *Network) verifyRun(ctx context.Context, from chainStart, l *load) error
 		"commit_latency_p50_ms": now.status.LatencyP50, "commit_latency_p99_ms": now.status.LatencyP99,
 	}, "proven at height %d: %d transactions were decided exactly once, each with a valid proof (%d rejected at "+
 		"submission, %d resubmitted); %d operators agree; %d checkpoints on L1",
-		book.tip, len(l.accepted), l.rejected, len(book.resubmitted), len(d.nodes), checkpoints)
+		book.tip, len(l.accepted), l.rejected, len(book.resubmitted), agreeing, checkpoints)
 	return nil
 }
 
@@ -101,6 +104,9 @@ func (d *Network) verifyRun(ctx context.Context, from chainStart, l *load) error
 func (d *Network) checkAgreement(ctx context.Context, tip types.Height) error {
 	var first string
 	for i, node := range d.nodes {
+		if d.isLost(node) {
+			continue
+		}
 		var hash string
 		err := d.waitOnChain(ctx, func() (bool, error) {
 			h, err := node.Header(ctx, tip)
@@ -114,11 +120,9 @@ func (d *Network) checkAgreement(ctx context.Context, tip types.Height) error {
 		if err != nil {
 			return fmt.Errorf("operator %d does not reach height %d: %w", i, tip, err)
 		}
-		if i == 0 {
-			first = hash
-		}
-		if hash != first {
-			return fmt.Errorf("operators 0 and %d have different blocks at height %d: %s and %s", i, tip, first, hash)
+		if first = cmp.Or(first, hash); hash != first {
+			return fmt.Errorf("operator %d has block %s at height %d, but the ones before it have %s", i, hash, tip,
+				first)
 		}
 	}
 	return nil
@@ -170,6 +174,9 @@ func (d *Network) countCheckpoints(ctx context.Context, from chainStart) (int, u
 // slashed.
 func (d *Network) checkNoFalseEvidence(ctx context.Context) error {
 	for i, node := range d.nodes {
+		if d.isLost(node) {
+			continue
+		}
 		var cases []schema.Evidence
 		if err := d.waitOnChain(ctx, func() (bool, error) {
 			return node.Get(ctx, "/v0/evidence", &cases) == nil,
