@@ -5,3 +5,5 @@ package devnet
 import "syscall"
 
 func newProcessGroup() *syscall.SysProcAttr { return nil }
+
+func lowerPriority(int) {}

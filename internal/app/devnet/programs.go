@@ -148,6 +148,10 @@ func (d *Network) start(ctx context.Context, l *runningProgram) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
+	if d.cfg.killsHubs() {
+		// Ethereum runs in this process. If it only got the CPU time of one node, requests to it would time out.
+		lowerPriority(cmd.Process.Pid)
+	}
 	l.process.Store(cmd.Process)
 	d.events.emit("process", map[string]any{"program": p.name, "pid": cmd.Process.Pid, "args": p.args},
 		"%s is process %d: espresso %s", p.name, cmd.Process.Pid, commandLine(p.args))
