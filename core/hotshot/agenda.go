@@ -112,9 +112,10 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 
 // wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no such coin,
 // and select the winners of their fallback eras from the genesis seed instead.
-// The first epoch after hubs has none either, because it would use a sample's dealing as its encryption key.
+// The first epoch after hubs has none either, because it would use a sample's dealing as its encryption key. Neither
+// has the first one with hubs, whose table can be too large for a mesh to deal.
 func (a *Agenda) wantsCoin() bool {
-	return a.Next.Epoch > 1 && a.Next.Coin.IsZero() && (a.Now.Dialable == "" || a.Next.Dialable != "")
+	return a.Next.Epoch > 1 && a.Next.Coin.IsZero() && (a.Now.Dialable == "") == (a.Next.Dialable == "")
 }
 
 // beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with

@@ -53,11 +53,11 @@ func (c *offerChain) proposes(b *types.Block, parentView types.View) types.Hash 
 	return c.ownCoinSeed(b, &c.agenda, parent)
 }
 
-func TestAgendaWantsCoinUnlessHubsEnd(t *testing.T) {
+func TestAgendaWantsCoinUnlessHubsStartOrEnd(t *testing.T) {
 	for _, c := range []struct {
 		now, next types.OperatorSet
 		want      bool
-	}{{"", "", true}, {"", "\x01", true}, {"\x01", "\x01", true}, {"\x01", "", false}} {
+	}{{"", "", true}, {"", "\x01", false}, {"\x01", "\x01", true}, {"\x01", "", false}} {
 		if a := (Agenda{Now: Plan{Dialable: c.now}, Next: Plan{Epoch: 2, Dialable: c.next}}); a.wantsCoin() != c.want {
 			t.Errorf("%+v: got the opposite", c)
 		}

@@ -26,8 +26,7 @@ func (d *Dealer) newDownload(id types.Hash, n int, matches func(hash types.Hash)
 }
 
 // try requests the dealing from a random one of the peers, and returns nil if that fails. The timeout is the age of the
-// download, and a peer that fails is skipped for that long. A slow link therefore gets enough time eventually, and a
-// faulty peer only gets a few attempts.
+// download, and a peer that fails is skipped for that long. A slow link therefore gets enough time eventually.
 func (f *download) try(ctx context.Context, peers []types.Address) []byte {
 	for _, from := range shuffled(peers) {
 		if time.Now().Before(f.skipped[from]) {

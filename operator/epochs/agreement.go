@@ -191,7 +191,7 @@ func (e *Epochs) adoptRecord(ctx context.Context, epoch types.Epoch, raw []byte)
 	if _, err := e.findTable(ctx, record.table); err != nil {
 		return err
 	}
-	if err := e.obtainDealing(ctx, epoch, &record); err != nil {
+	if err := e.obtainDealing(ctx, &record); err != nil {
 		return err
 	}
 	return e.disk.PutTable(epoch, raw)

@@ -65,7 +65,7 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 			}
 			begun := epochRecord{table: o.Plan.Table, seed: o.Seed, coinSeed: o.Plan.CoinSeed, coin: o.Plan.Coin,
 				l1: o.Plan.L1, protocol: o.Plan.Protocol, dialable: o.Plan.Dialable}
-			if err := e.obtainDealing(ctx, o.Plan.Epoch, &begun); err != nil {
+			if err := e.obtainDealing(ctx, &begun); err != nil {
 				return nil, err
 			}
 			c, err := e.buildCommittee(o.Plan.Epoch, &begun, r)

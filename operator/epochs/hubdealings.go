@@ -51,11 +51,9 @@ func (h hubDealings) Download(ctx context.Context, from types.Address, id types.
 	return h.e.requester.Request(ctx, from, protoDownloadDealing, id[:])
 }
 
-// obtainDealing fetches an epoch's dealing, if it has one, unless the node can do without it for now. That is the case
-// in an epoch with hubs, except for the first one after a mesh. Clients need that dealing to read ciphertexts.
-func (e *Epochs) obtainDealing(ctx context.Context, epoch types.Epoch, r *epochRecord) error {
-	previous, open := e.tables.Table(epoch - 1)
-	if r.coin.IsZero() || r.dialable != "" && (!open || previous.Dialable() != "") {
+// obtainDealing fetches the dealing of an epoch without hubs, if it has one. An epoch with hubs opens without it.
+func (e *Epochs) obtainDealing(ctx context.Context, r *epochRecord) error {
+	if r.coin.IsZero() || r.dialable != "" {
 		return nil
 	}
 	return e.coins.Obtain(ctx, r.coin)

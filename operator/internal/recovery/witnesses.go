@@ -103,7 +103,7 @@ func (s *Service) ask(ctx context.Context, to types.Address, question []byte) ([
 	if err == nil && isWitness(table, s.cfg.Self, to, a.Signed) {
 		s.witnesses.note(to, termOf(table), s.isCurrent())
 	}
-	if _, member := table.Index(to); err == nil && member && !isInLaterDraw(table, a.Signed) && s.isStalled(table) {
+	if _, member := table.Index(to); err == nil && member && s.isStalled(table) {
 		s.neighbors.note(to, table.Epoch(), false)
 	}
 	return raw, err
