@@ -21,6 +21,8 @@ type offlineHubs struct{ *epochs.Tables }
 func (offlineHubs) Epoch() types.Epoch     { return 0 }
 func (offlineHubs) Peers() []types.Address { return nil }
 
+func (offlineHubs) DecidedWith(types.Epoch, types.Hash) (*types.Block, error) { return nil, nil }
+
 func (offlineHubs) FetchFromHub(context.Context, types.Epoch, types.OperatorIndex, []byte, int) ([]byte, error) {
 	return nil, errors.New("connection refused")
 }
