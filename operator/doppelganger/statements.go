@@ -12,72 +12,80 @@ type provenStatement struct {
 // provenStatements returns the slashable statements, such as votes and timeouts, that a verified message proves,
 // including those in its certificates. It omits individual votes, because their signatures are only verified later, as
 // part of a certificate.
-func provenStatements(m types.Message) (out []provenStatement) {
-	add := func(s types.Statement, r types.Rank, operators types.Bitmap) {
-		out = append(out, provenStatement{s, r, operators})
-	}
-	qc := func(q *types.QC) {
-		if q != nil {
-			add(q.Vote(), q.Rank(), q.Signers)
-		}
-	}
-	coin := func(c *types.CoinCert) {
-		if c != nil {
-			add(types.Coin{Epoch: c.Epoch, Era: c.Era}, types.Rank{Epoch: c.Epoch, Era: c.Era}, c.Signers)
-		}
-	}
-	tc := func(t *types.TC) {
-		if t == nil {
-			return
-		}
-		for i := range t.Groups {
-			add(t.Timeout(&t.Groups[i]), t.Rank(), t.Groups[i].Signers)
-		}
-		qc(&t.Highest)
-		coin(t.Coin)
-	}
-	handOver := func(h *types.HandOver) {
-		if h != nil {
-			qc(&h.First)
-			qc(&h.Second)
-			coin(h.Coin)
-		}
-	}
+func provenStatements(m types.Message) (out provenList) {
 	switch m := m.(type) {
 	case *types.ProposalMsg:
-		add(m.Statement(), m.Block.Slot.Rank(), types.NewBitmap(m.Block.Header.Proposer))
-		qc(&m.Block.Cert)
-		tc(m.Block.TC)
-		coin(m.Block.Coin)
-		handOver(m.HandOver)
+		out.add(m.Statement(), m.Block.Slot.Rank(), types.NewBitmap(m.Block.Header.Proposer))
+		out.qc(&m.Block.Cert)
+		out.tc(m.Block.TC)
+		out.coin(m.Block.Coin)
+		out.handOver(m.HandOver)
 	case *types.TimeoutMsg:
-		add(m.Body, types.Rank{Epoch: m.Body.Epoch, Era: m.Body.Era, View: m.Body.View}, types.NewBitmap(m.Signer))
-		qc(&m.Cert)
-		tc(m.LastTC)
-		coin(m.Coin)
-		handOver(m.HandOver)
+		out.add(m.Body, types.Rank{Epoch: m.Body.Epoch, Era: m.Body.Era, View: m.Body.View}, types.NewBitmap(m.Signer))
+		out.qc(&m.Cert)
+		out.tc(m.LastTC)
+		out.coin(m.Coin)
+		out.handOver(m.HandOver)
 	case *types.TCMsg:
-		tc(&m.TC)
+		out.tc(&m.TC)
 	case *types.TimeoutPartMsg:
 		if m.Part.View == types.ViewEra { // With hubs, an era timeout only travels in this form.
-			tc(&m.Part)
+			out.tc(&m.Part)
 		}
 	case *types.QCMsg:
-		qc(&m.QC)
-		coin(m.Coin)
+		out.qc(&m.QC)
+		out.coin(m.Coin)
 	case *types.HandOverMsg:
-		handOver(&m.HandOver)
+		out.handOver(&m.HandOver)
 	case *types.LaneDoneMsg:
-		qc(&m.Cert)
+		out.qc(&m.Cert)
 	case *types.CoinShareMsg:
-		add(m.Body, types.Rank{Epoch: m.Body.Epoch, Era: m.Body.Era}, types.NewBitmap(m.Signer))
+		out.add(m.Body, types.Rank{Epoch: m.Body.Epoch, Era: m.Body.Era}, types.NewBitmap(m.Signer))
 	case *types.SumMsg:
 		if _, complaint := m.Body.(types.Complaint); !complaint {
-			add(m.Body, m.Slot().Rank(), m.Signers)
+			out.add(m.Body, m.Slot().Rank(), m.Signers)
 		}
 	case *types.CoinMsg:
-		coin(&m.Coin)
-		qc(m.Best)
+		out.coin(&m.Coin)
+		out.qc(m.Best)
 	}
 	return out
+}
+
+// provenList collects the statements of a message. Its methods ignore a nil certificate.
+type provenList []provenStatement
+
+func (l *provenList) add(s types.Statement, r types.Rank, operators types.Bitmap) {
+	*l = append(*l, provenStatement{s, r, operators})
+}
+
+func (l *provenList) qc(q *types.QC) {
+	if q != nil {
+		l.add(q.Vote(), q.Rank(), q.Signers)
+	}
+}
+
+func (l *provenList) coin(c *types.CoinCert) {
+	if c != nil {
+		l.add(types.Coin{Epoch: c.Epoch, Era: c.Era}, types.Rank{Epoch: c.Epoch, Era: c.Era}, c.Signers)
+	}
+}
+
+func (l *provenList) tc(t *types.TC) {
+	if t == nil {
+		return
+	}
+	for i := range t.Groups {
+		l.add(t.Timeout(&t.Groups[i]), t.Rank(), t.Groups[i].Signers)
+	}
+	l.qc(&t.Highest)
+	l.coin(t.Coin)
+}
+
+func (l *provenList) handOver(h *types.HandOver) {
+	if h != nil {
+		l.qc(&h.First)
+		l.qc(&h.Second)
+		l.coin(h.Coin)
+	}
 }
