@@ -13,11 +13,15 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
 // peerInfoTTL is how long a peer's version is cached. A peer that has not yet signed its readiness for an upgrade is
-// asked more often.
+// asked in every round.
 const peerInfoTTL = time.Minute
+
+// checksPerRound is how often a Coordinator checks for a new statement between two rounds.
+const checksPerRound = 8
 
 // Signer signs the statement that this operator is ready for a new protocol version.
 type Signer interface {
@@ -41,7 +45,7 @@ type Config struct {
 	Ask        func(ctx context.Context, to types.Address, request []byte) ([]byte, error)
 	// Gather returns the verified sum of the signatures on a statement. It replaces Ask in an epoch with hubs.
 	Gather func(context.Context, types.Ready) (types.Part, error)
-	Every  time.Duration // The time between two rounds of requests.
+	Every  time.Duration // The time between two rounds of requests for the same statement.
 	Now    func() time.Time
 	Log    zerolog.Logger
 }
@@ -166,8 +170,6 @@ func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 
 // Run queries the other operators until ctx ends. It notifies the state machine once enough of them are ready.
 func (c *Coordinator) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
-	ticker := time.NewTicker(c.cfg.Every)
-	defer ticker.Stop()
 	for {
 		c.checkElected(ctx)
 		want, wanted := c.Due()
@@ -178,12 +180,24 @@ func (c *Coordinator) Run(ctx context.Context, deliver func(context.Context, hot
 				return err
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-ticker.C:
+		if err := c.awaitRound(ctx, want); err != nil {
+			return err
 		}
 	}
+}
+
+// awaitRound waits for the time between two rounds, or until a statement other than last is due. A statement is only
+// useful before the root of its epoch, so rounds at fixed times could miss that part of every short epoch.
+func (c *Coordinator) awaitRound(ctx context.Context, last types.Ready) error {
+	for range checksPerRound {
+		if err := clock.Sleep(ctx, c.cfg.Every/checksPerRound); err != nil {
+			return err
+		}
+		if want, ok := c.Due(); ok && want != last {
+			break
+		}
+	}
+	return nil
 }
 
 // round queries every operator whose response is missing or stale.
@@ -256,7 +270,7 @@ func (c *Coordinator) due(to types.Address, com verify.Committee, wanted bool) b
 	wait := peerInfoTTL
 	if i, member := com.Index(to); wanted && member {
 		if _, signed := c.signed[i]; !signed {
-			wait = c.cfg.Every
+			wait = 0
 		}
 	}
 	if now := c.cfg.Now(); now.Sub(c.asked[to]) >= wait {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -130,6 +131,44 @@ func TestCoordinatorCertifiesAtNinetyPercent(t *testing.T) {
 		t.Fatal("a header has proposed it already")
 	}
 }
+
+// Each epoch lasts as long as the time between two rounds, and the node starts shortly before the end of one.
+func TestCoordinatorCertifiesEarlyInEveryEpoch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const epoch = time.Second
+		n, began := newCluster(t, 2, 2), time.Now()
+		first, _ := n.nodes[0].cfg.Committees.Committee(0)
+		for _, c := range n.nodes {
+			c.cfg.Now, c.cfg.Committees = time.Now, sameCommittee{first}
+			c.cfg.Verifier = verify.New(verify.Config{Domain: types.Domain{ChainID: 1}, Committees: c.cfg.Committees,
+				Crypto: verify.BLS{}})
+			c.cfg.Agenda = func() (hotshot.Agenda, error) {
+				agenda := n.agenda
+				agenda.Now.Epoch = types.Epoch(time.Since(began) / epoch)
+				return agenda, nil
+			}
+		}
+		n.announce(2, began)
+		time.Sleep(epoch * 9 / 10)
+		ctx, cancel := context.WithTimeout(t.Context(), 4*epoch)
+		defer cancel()
+		early := map[types.Epoch]bool{}
+		err := n.nodes[0].Run(ctx, func(_ context.Context, e hotshot.Event) error {
+			if time.Since(began)%epoch < epoch/4 {
+				early[e.(hotshot.ProtocolReady).Epoch] = true
+			}
+			return nil
+		})
+		if !errors.Is(err, context.DeadlineExceeded) || len(early) != 4 {
+			t.Fatalf("epochs with an early certificate: %v, want 1 to 4 (%v)", early, err)
+		}
+	})
+}
+
+// sameCommittee has the same committee in every epoch.
+type sameCommittee struct{ com verify.Committee }
+
+func (s sameCommittee) Committee(types.Epoch) (verify.Committee, bool) { return s.com, true }
 
 // An outdated node must report its status from the announcement onward, and must not sign.
 func TestUpgradeStatusReportsOutdatedNode(t *testing.T) {
