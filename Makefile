@@ -162,7 +162,7 @@ bench-blobs: ## benchmark blobs on simulated wide-area links; the last scenario 
 	$(MAKE) bench-wan WAN='$(foreach network,$(BLOBS),$(network);for=8;for=10)'
 
 .PHONY: bench-hub-blobs
-bench-hub-blobs: ## model three designs for blobs among 14,000 operators with hubs (1 minute)
+bench-hub-blobs: ## model blobs among 14,000 operators with hubs (1 minute)
 	go test -run '^$$' -bench '^BenchmarkBlobsThroughHubs$$' -benchtime 1x ./operator/internal/blobs
 
 bench-repair: ## measure the time and traffic with which an operator restores its shares of blobs

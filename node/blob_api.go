@@ -91,9 +91,6 @@ func blobRejection(failures []error) error {
 		}
 	}
 	kind := kinds[slices.Index(order, best.Answer.Reason)]
-	if strings.HasSuffix(best.Answer.Error, api.ErrBlobsWithHubs.Error()) { // Hubs have no reason of their own.
-		return fmt.Errorf("%w: %w", kind, api.ErrBlobsWithHubs)
-	}
 	return fmt.Errorf("%w at the operators: %s", kind, strings.TrimPrefix(best.Answer.Error, kind.Error()+": "))
 }
 

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -214,23 +213,6 @@ func TestFullNodeForwardsBlobs(t *testing.T) {
 	_, err := nodes.SubmitBlob(t.Context(), v, 42, [][]byte{make([]byte, o.MaxBlob())})
 	if response, ok := errors.AsType[*client.Error](err); !ok || response.Answer.Reason != schema.ReasonBodyLarge {
 		t.Errorf("a blob above the operator's limit: %v", err)
-	}
-}
-
-// operatorWithHubs rejects blobs as an operator does in a network with hubs.
-type operatorWithHubs struct{ api.Blobs }
-
-func (operatorWithHubs) SubmitBlob(context.Context, types.NamespaceID, []byte) (schema.OrderedBlob, error) {
-	return schema.OrderedBlob{}, fmt.Errorf("%w: %w", api.ErrBlobsOff, api.ErrBlobsWithHubs)
-}
-
-func TestFullNodeAdvisesNoOtherNodeForABlobWithHubs(t *testing.T) {
-	t.Parallel()
-	o := blobchaintest.New(t, 3)
-	r := run(t, o.Chain, openDisk(t, t.TempDir()), node.Keep{}, o.Serve(operatorWithHubs{o}))
-	_, err := await(t, r.url, 1).SubmitBlob(t.Context(), nil, 42, [][]byte{[]byte("hello")})
-	if text := fmt.Sprint(err); !strings.Contains(text, "hubs") || strings.Contains(text, "another node") {
-		t.Errorf("got %v", err)
 	}
 }
 

@@ -15,11 +15,6 @@ func (n *Node) blobService() api.Service {
 	s := api.Service{ID: string(progress.Blobs), Name: "Blobs", Status: api.Up,
 		Description: fmt.Sprintf("this node signs receipts and has its shares of blobs (%d shares are missing, and "+
 			"%d older blocks are not checked yet)", n.blobs.Missing(), n.blobScan.Unchecked())}
-	if n.hasHubs() {
-		s.Description = fmt.Sprintf("a network with hubs accepts no blobs, and this node has its shares of earlier "+
-			"ones (%d shares are missing, and %d older blocks are not checked yet)", n.blobs.Missing(),
-			n.blobScan.Unchecked())
-	}
 	var problems []string
 	if err := n.receiptProblem(); err != nil {
 		problems = append(problems, "this node signs no receipts for blobs: "+err.Error())

@@ -66,18 +66,30 @@ func (n *Node) openBlobs(v *apiview.View) error {
 		Network:      n.network,
 		Reservations: n.reservations != nil,
 		Log:          n.deps.Log,
-		HubsDue:      n.hubsAreDue,
 		HasHubs:      n.hasHubs,
+		LeafHubs:     n.leafHubs,
+		Connected:    n.network.IsConnected,
 	}
 	if n.relays != nil {
 		cfg.Upload = n.uploadBlob
 	}
 	n.blobs = blobs.New(cfg)
 	n.blobs.Handle(n.network)
+	if n.deps.Start.allowsHubs() {
+		n.blobs.HandleHubs(n.network)
+	}
 	n.registry.MustRegister(n.blobs.Metrics()...)
 	n.blobScan = blobs.NewScan(n.blobs, limits.FetchMBPerSec<<20)
 	n.registry.MustRegister(n.blobMetrics()...)
 	n.server.ServeBlobs(blobAPI{n})
+	return nil
+}
+
+// leafHubs implements blobs.Config.LeafHubs.
+func (n *Node) leafHubs() []types.Address {
+	if e := n.progress.Epoch(); n.tables.Role(e) == epochs.RoleLeaf {
+		return n.tables.OwnHubs(e)
+	}
 	return nil
 }
 

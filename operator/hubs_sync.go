@@ -9,8 +9,8 @@ import (
 
 // This file wires the startup checks and the optional features for a network with hubs (docs/internals/hubs.md).
 
-// closingBlocks is the number of blocks before an epoch with hubs in which a node already rejects ciphertexts, fair
-// transactions and blobs. The work for those that it has accepted can then finish in the mesh.
+// closingBlocks is the number of blocks before an epoch with hubs in which a node already rejects ciphertexts and
+// fair transactions. The work for those that it has accepted can then finish in the mesh.
 const closingBlocks = 64
 
 // hubsAreDue reports whether a submission that is accepted now might be handled in an epoch with hubs.

@@ -25,7 +25,7 @@ const (
 	ReasonStreams     = "too_many_streams"         // Too many streams are open.
 	ReasonUnavailable = "unavailable"              // The data is still being retrieved, or the disk fails. Retry.
 	ReasonPruned      = "pruned"                   // The node no longer stores the data. Use an archive node.
-	ReasonBlobsOff    = "blobs_disabled"           // The network has hubs or is too old, or the node accepts no blobs.
+	ReasonBlobsOff    = "blobs_disabled"           // The network is too old, or the node accepts no blobs.
 	ReasonBlobQuota   = "blob_quota"               // The entry node has used up its storage quota for blobs.
 	ReasonNoIndex     = "no_index"                 // The node lacks the index that this search needs.
 	ReasonInternal    = "internal"                 // The node had an internal error, and has logged it.

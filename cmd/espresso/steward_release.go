@@ -17,8 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-const hubsWarning = `warning: encryption, fair ordering, blobs and preconfirmations do not work in an epoch with hubs
-warning: rollups must replace blobs with ordinary transactions, which carry less data; earlier blobs stay readable
+const hubsWarning = `warning: encryption, fair ordering and preconfirmations do not work in an epoch with hubs
 warning: builders do not work with hubs, and preconfers can lose the covers of promises that are pending when hubs start
 warning: any operator that has registered a socket may become a hub, and then needs more bandwidth and storage
 `

@@ -31,8 +31,6 @@ var (
 	ErrBlobLarge = errors.New("the blob is too large")
 	ErrBlobQuota = errors.New("the storage quota for blobs is used up")
 	ErrBlobBusy  = errors.New("the blob is not final")
-	// ErrBlobsWithHubs is wrapped together with ErrBlobsOff if no node of the network accepts blobs.
-	ErrBlobsWithHubs = errors.New("a network with hubs does not support them")
 )
 
 const (
@@ -102,9 +100,6 @@ func (s *Server) checkUpload(r *http.Request) error {
 // blobError converts the errors of SubmitBlob to responses, and returns other errors unchanged.
 func blobError(err error) error {
 	switch {
-	case errors.Is(err, ErrBlobsWithHubs):
-		return httpErrorf(http.StatusNotImplemented, schema.ReasonBlobsOff,
-			"Split the data into ordinary transactions. No node of this network accepts blobs.", "%v", err)
 	case errors.Is(err, ErrBlobsOff):
 		return httpErrorf(http.StatusNotImplemented, schema.ReasonBlobsOff,
 			"Submit ordinary transactions, or use another node.", "%v", err)

@@ -58,23 +58,6 @@ func TestBlobRoutesExplainRejections(t *testing.T) {
 	f.refused(http.MethodGet, "/v0/availability/blob/1/2/-1", "", "", 400, schema.ReasonBadRequest)
 }
 
-func TestBlobRouteAdvisesNoOtherNodeWithHubs(t *testing.T) {
-	f := start(t, limits())
-	server, err := api.New(f.node, prometheus.NewRegistry(), zerolog.Nop(), time.Now, limits())
-	if err != nil {
-		t.Fatal(err)
-	}
-	server.ServeBlobs(rejectingBlobs{fmt.Errorf("%w: %w", api.ErrBlobsOff, api.ErrBlobsWithHubs)})
-	running := httptest.NewServer(server.Handler())
-	defer running.Close()
-	f.base = running.URL
-	status, _, body := f.call(http.MethodPost, "/v0/submit/blob/0", "application/octet-stream", "\x00\x00\x00\x01a")
-	if text := string(body); status != 501 || !strings.Contains(text, "hubs") ||
-		!strings.Contains(text, "ordinary transactions") || strings.Contains(text, "another node") {
-		t.Errorf("got %d: %s", status, text)
-	}
-}
-
 // slowBlobs counts reads, which last until they are canceled.
 type slowBlobs struct {
 	rejectingBlobs

@@ -12,15 +12,26 @@ import (
 // This file reaches the data of blobs at operators without a socket, after the network has selected hubs.
 
 // retrieveBlob fetches a blob from a relay or from the operators that this node can dial. If that is not enough and the
-// network has hubs, it asks the groups for the missing shares, and finally for the proof of a bad encoding.
+// network has hubs, it asks the groups for the missing shares, and finally for the proof of a bad encoding. If the blob
+// was dispersed through hubs, it starts with the groups, because no relay has it and few operators are connected.
 func (l *Layer) retrieveBlob(ctx context.Context, e *epoch, b *types.Block) (*retrievalResult, error) {
 	direct, err := l.newRetrieval(ctx, e, b, readBlob)
 	if err != nil {
 		return nil, err
 	}
-	got, err := direct.run(ctx)
-	r, now := hubRetrieval{direct, b}, l.current(b.Slot.Epoch)
+	now := l.current(b.Slot.Epoch)
 	hubs := l.hubs(now)
+	if hubs != nil && l.hubs(b.Slot.Epoch) != nil && !direct.recovery.Ready() {
+		if got, err := (hubRetrieval{direct, b}).recoverFromGroups(ctx, now); !errors.Is(err, ErrUnavailable) ||
+			ctx.Err() != nil {
+			return got, err
+		}
+		if direct, err = l.newRetrieval(ctx, e, b, readBlob); err != nil {
+			return nil, err
+		}
+	}
+	r := hubRetrieval{direct, b}
+	got, err := direct.run(ctx)
 	if hubs == nil || !errors.Is(err, ErrUnavailable) {
 		return got, err
 	}
@@ -50,6 +61,12 @@ func (r hubRetrieval) fetchGroupProof(ctx context.Context, now types.Epoch,
 	return r.checkProof(ctx, proof)
 }
 
+// IsBlobRequest reports whether a request to a HubServer is for the data of a blob, which must yield the uplink.
+func IsBlobRequest(raw []byte) bool {
+	q, err := decodeHubRequest(raw)
+	return err == nil && (q.Kind == kindBlobGroup || q.Kind == kindBlobProof)
+}
+
 // serveBlob responds to a request for the data of a blob in a group.
 func (s *HubServer) serveBlob(ctx context.Context, from types.Address, q hubRequest) []byte {
 	s.layer.mu.Lock()
@@ -59,7 +76,7 @@ func (s *HubServer) serveBlob(ctx context.Context, from types.Address, q hubRequ
 	case l == nil:
 		return notFound()
 	case q.Kind == kindBlobGroup:
-		return s.serveGroup(ctx, l, from, q)
+		return s.serveGroup(ctx, l, &s.blobQuota, from, q)
 	}
 	e, members := l.connectedMembers(q)
 	if len(members) == 0 || !s.proofQuota.allow(from, len(members)*requestCost+int(q.Size)) {

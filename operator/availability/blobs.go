@@ -101,6 +101,26 @@ func (b *Blobs) MaxShare() (size int) {
 	return size
 }
 
+// MaxShares returns the size of the shares of the largest blob for the operators first to end-1, or 0 if the epoch is
+// not open.
+func (b *Blobs) MaxShares(number types.Epoch, first, end types.OperatorIndex) (size int) {
+	e, err := b.layer.epoch(number)
+	for i := first; err == nil && i < end; i++ {
+		size += e.params.ShareLen(i, blob.MaxSize)
+	}
+	return size
+}
+
+// VerifyShareOf is like VerifyShare, for the share of another member.
+func (b *Blobs) VerifyShareOf(ctx context.Context, r blob.Receipt, of types.OperatorIndex, share []byte) error {
+	e, err := b.layer.epoch(r.Epoch)
+	if err != nil {
+		return err
+	}
+	_, err = b.layer.verifyShare(ctx, e, r.Claim(), of, share)
+	return reject(err)
+}
+
 // VerifyShare checks that share is this node's share of a blob. Invalid input results in a *Refusal.
 func (b *Blobs) VerifyShare(ctx context.Context, r blob.Receipt, share []byte) error {
 	e, err := b.layer.epoch(r.Epoch)

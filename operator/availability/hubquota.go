@@ -12,6 +12,8 @@ import (
 const (
 	groupRate          = 512 << 10
 	groupRatePerCaller = groupRate / 4
+	// blobGroupRate replaces groupRate for blobs, whose readers must keep up with all authors. One caller may use half.
+	blobGroupRate = 2 << 20
 	// groupBurst is how far ahead of a rate a request may start.
 	groupBurst = 4 * time.Second
 	// requestCost is what the request for a share counts in addition to the share.
@@ -21,6 +23,8 @@ const (
 // groupQuota limits the requests for the shares of a group. One request can exceed any burst, so it records until when
 // the earlier ones have used up each rate. It is safe for concurrent use.
 type groupQuota struct {
+	forBlobs bool
+
 	mu      sync.Mutex // guards the fields below
 	total   time.Time
 	callers map[types.Address]time.Time
@@ -42,7 +46,11 @@ func (q *groupQuota) allow(caller types.Address, bytes int) bool {
 		q.callers = map[types.Address]time.Time{}
 	}
 	maps.DeleteFunc(q.callers, func(_ types.Address, until time.Time) bool { return until.Before(now) })
-	rate := min(groupRatePerCaller, groupRate/2/time.Duration(max(1, len(q.callers))))
-	q.total, q.callers[caller] = charge(q.total, groupRate), charge(q.callers[caller], rate)
+	total, perCaller := time.Duration(groupRate), time.Duration(groupRatePerCaller)
+	if q.forBlobs {
+		total, perCaller = blobGroupRate, blobGroupRate/2
+	}
+	rate := min(perCaller, total/2/time.Duration(max(1, len(q.callers))))
+	q.total, q.callers[caller] = charge(q.total, total), charge(q.callers[caller], rate)
 	return true
 }

@@ -70,7 +70,11 @@ func (r hubRetrieval) recoverFromGroups(ctx context.Context, now types.Epoch) (*
 	asking, enough := context.WithCancel(ctx)
 	defer enough()
 	var requests sync.WaitGroup
-	slots, sources := make(chan struct{}, max(2, hubs.Groups()/2)), r.groupSources(hubs, r.isBlob || r.l.isHub(now))
+	atOnce := hubs.Groups() / 2
+	if r.isBlob { // Surplus responses would halve the rate at which a node can read blobs.
+		atOnce = hubs.Groups() / 8
+	}
+	slots, sources := make(chan struct{}, max(2, atOnce)), r.groupSources(hubs, r.isBlob || r.l.isHub(now))
 	for k := 0; k < len(sources) && acquire(asking, slots) == nil && asking.Err() == nil; k++ {
 		from := sources[g.asked%len(sources)]
 		g.asked++

@@ -31,6 +31,7 @@ type HubServer struct {
 	idleUntil time.Time
 	// proofQuota is separate from quota, which the caller has just used up for the shares of the same blob.
 	proofQuota groupQuota
+	blobQuota  groupQuota
 
 	mu      sync.Mutex   // guards encoded
 	encoded []*Dispersal // newest last
@@ -39,7 +40,8 @@ type HubServer struct {
 // NewHubServer returns a server for a layer that has a Topology. The arguments limit and enable the fetching of
 // payloads on behalf of leaves, as in NewReader.
 func NewHubServer(l *Layer, bytesPerSecond int, blockAt func(types.Height) *types.Block) *HubServer {
-	return &HubServer{layer: l, reader: NewReader(l, bytesPerSecond, blockAt), encoding: make(chan struct{}, 1)}
+	return &HubServer{layer: l, reader: NewReader(l, bytesPerSecond, blockAt), encoding: make(chan struct{}, 1),
+		blobQuota: groupQuota{forBlobs: true}}
 }
 
 // Serve responds to an authenticated operator's request. Invalid input results in a *Refusal.
@@ -49,7 +51,7 @@ func (s *HubServer) Serve(ctx context.Context, from types.Address, raw []byte) (
 		return nil, reject(err)
 	}
 	if q.Kind == kindGroup {
-		return s.serveGroup(ctx, s.layer, from, q), nil
+		return s.serveGroup(ctx, s.layer, &s.quota, from, q), nil
 	}
 	if q.Kind == kindBlobGroup || q.Kind == kindBlobProof {
 		return s.serveBlob(ctx, from, q), nil
@@ -161,7 +163,8 @@ func (s *HubServer) remember(d *Dispersal) {
 
 // serveGroup returns the shares of the connected members of a group. Each request causes one to each of those members,
 // so it counts toward a quota, unless both sides are hubs.
-func (s *HubServer) serveGroup(ctx context.Context, l *Layer, from types.Address, q hubRequest) []byte {
+func (s *HubServer) serveGroup(ctx context.Context, l *Layer, quota *groupQuota, from types.Address,
+	q hubRequest) []byte {
 	com, open := l.cfg.Topology.Table(q.Now)
 	if !open || com.Hubs() == nil || int(q.Of) >= com.Hubs().Groups() || q.Now+1 < l.cfg.Topology.Epoch() {
 		return notFound()
@@ -173,7 +176,7 @@ func (s *HubServer) serveGroup(ctx context.Context, l *Layer, from types.Address
 			return l.collectGroup(context.WithoutCancel(ctx), q, func(int) bool { return true }), nil
 		})
 	} else {
-		result = l.collectGroup(ctx, q, func(cost int) bool { return s.quota.allow(from, cost) })
+		result = l.collectGroup(ctx, q, func(cost int) bool { return quota.allow(from, cost) })
 	}
 	if shares, _ := result.([]byte); len(shares) > 0 {
 		return found(shares)

@@ -18,9 +18,6 @@ import (
 // and its reference, unless nothing is sent.
 func (g *Gate) SubmitBlob(ctx context.Context, service *blobs.Service, ns types.NamespaceID,
 	data []byte) (ordered schema.OrderedBlob, err error) {
-	if err := service.CheckHubs(); err != nil { // The other rejections would advise another node.
-		return ordered, err
-	}
 	reference := blob.ReferenceSize(g.cfg.Tables.Newest().N())
 	if reference > g.cfg.TxBytes {
 		return ordered, fmt.Errorf("%w: a reference has %d bytes, and this node's transactions at most %d",

@@ -40,24 +40,22 @@ func (s *Service) CheckBlock(ctx context.Context, h types.Height) (int, error) {
 // listMissing does the work of CheckBlock, and returns the receipts of the shares that are stored or listed.
 func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []blob.Receipt, size int, _ error) {
 	e := s.Params.EpochOf(h)
+	if s.hadHubs(ctx, e) {
+		return s.checkWithHubs(ctx, h)
+	}
 	if s.hasNoShares(ctx, e) && (e == 0 || h > s.lastReference(e-1) || s.hasNoShares(ctx, e-1)) {
 		return nil, 0, nil
 	}
 	references, size, err := s.readReferences(ctx, h)
-	if err == nil {
-		err = s.spareHubs(ctx, e, size)
-	}
 	if err != nil {
 		return nil, 0, err
 	}
 	references = slices.DeleteFunc(references, func(r orderedReference) bool { return s.hasNoShares(ctx, r.Epoch) })
 	isMissing := func(r orderedReference) bool { return !s.Store.retains(r.ID(), h) }
-	if uint64(h) > s.arrived.Load() && slices.ContainsFunc(references, isMissing) {
-		tip := s.Chain.Tip()
-		if err := clock.Sleep(ctx, s.arrivalTime); err != nil {
+	if slices.ContainsFunc(references, isMissing) {
+		if err := s.awaitArrival(ctx, h); err != nil {
 			return nil, 0, err
 		}
-		s.arrived.Store(uint64(tip))
 	}
 	recorded := map[blob.ID]bool{} // One receipt is enough, because confirmDamage reads all references of the block.
 	for _, r := range references {
@@ -79,6 +77,19 @@ func (s *Service) listMissing(ctx context.Context, h types.Height) (receipts []b
 	return receipts, size, nil
 }
 
+// awaitArrival returns once the shares for the block at height h are no longer in transit.
+func (s *Service) awaitArrival(ctx context.Context, h types.Height) error {
+	if uint64(h) <= s.arrived.Load() {
+		return nil
+	}
+	tip := s.Chain.Tip()
+	if err := clock.Sleep(ctx, s.arrivalTime); err != nil {
+		return err
+	}
+	s.arrived.Store(uint64(tip))
+	return nil
+}
+
 // hasNoShares reports whether an epoch is known to have no blobs, or none of which this node holds a share.
 func (s *Service) hasNoShares(ctx context.Context, e types.Epoch) bool {
 	com, err := s.Chain.Committee(ctx, e)
@@ -87,7 +98,7 @@ func (s *Service) hasNoShares(ctx context.Context, e types.Epoch) bool {
 
 func (s *Service) holdsShares(com *committee.Committee) bool {
 	_, member := com.Index(s.Self)
-	return member && com.Protocol() >= blob.Protocol && com.Hubs() == nil
+	return member && com.Protocol() >= blob.Protocol
 }
 
 // Position returns a reader of what SavePosition has saved. The reader has failed if the file is missing or damaged.

@@ -53,6 +53,9 @@ func (s *Service) collect(ctx context.Context, d dispersal) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	if com.Hubs() != nil {
+		return s.collectFromHubs(ctx, com, d)
+	}
 	// This node's own share comes first, so that a blob beyond the quota is rejected before anything is sent.
 	own, err := s.accept(ctx, s.Self, d.Receipt, d.share(self), d.percent)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// This file models three designs for blobs in a network with hubs (docs/adr/0034-blobs-with-hubs.md). None is built.
+// This file models blobs in a large network with hubs (docs/adr/0034-blobs-with-hubs.md).
 
 const (
 	benchOperators = 14_000
@@ -27,20 +27,16 @@ const (
 	ordinaryRate                                = 1e6
 	orderTime                                   = 2.0 // Seconds until a reference that enters at a leaf is final.
 
-	diskRate = 200e9 / (14 * 24 * 3600) // What 200 GB retain for 14 days, in bytes per second.
+	dialTime = 8 * oneWayDelay // Seconds until a request can be sent to a hub that is not connected.
+	// A reader asks readWindow groups at once. A hub collects readQuota bytes per second for it, and each share counts
+	// readCharge extra. These are the values of package availability.
+	readWindow, readQuota, readCharge = 8, 1 << 20, 1 << 10
+
+	diskRate = 100e9 / (14 * 24 * 3600) // What the open half of 200 GB retains for 14 days, in bytes per second.
 	offline  = 0.02                     // The fraction of the operators that miss the dispersal of a blob.
 	// lostDisks is the number of operators that lose a share during its retention, if 2% lose their disk in a year.
 	lostDisks = benchOperators * 0.02 * 14 / 365
 )
-
-// hubDesign is one way to pass blobs through hubs. The hubs of a group take turns.
-type hubDesign struct {
-	name string
-	// hubEncodes is set if the author sends the whole blob to each group, instead of that group's shares.
-	hubEncodes bool
-	// hubRetains is set if a hub stores the shares of offline leaves. Those leaves otherwise download the whole blob.
-	hubRetains bool
-}
 
 // BenchmarkBlobsThroughHubs is run by `make bench-hub-blobs`.
 func BenchmarkBlobsThroughHubs(b *testing.B) {
@@ -65,79 +61,78 @@ func (c *blobCosts) report(b *testing.B) {
 		"encode %.0f ms, aggregate %.1f ms, verify %.1f ms, read %.0f ms", sum(c.requests)/1e6,
 		slices.Max(c.requests)/1e3, c.reference/1e3, c.readBytes/1e6, c.readShares, 1e3*c.encode, 1e3*c.aggregate,
 		1e3*c.verify, 1e3*c.read)
-	for _, d := range []hubDesign{{"hub encodes", true, false}, {"author encodes", false, false},
-		{"hub retains", false, true}} {
-		rate, limit := slowest(c.rates(d, offline, lostDisks))
-		unrepaired, unrepairedLimit := slowest(c.rates(d, 0, 0))
-		b.Logf("modeled: %-14s final after %5.1f s; %.2f MB/s (%s); %.2f with 10%% offline; %.2f without repair (%s); "+
-			"%.2f at the hubs", d.name, c.latency(d), rate/1e6, limit, minOf(c.rates(d, 0.1, lostDisks))/1e6,
-			unrepaired/1e6, unrepairedLimit, c.rates(d, offline, lostDisks)["hub uplink"]/1e6)
-	}
+	rates := c.rates(offline, lostDisks)
+	rate, limit := slowest(rates)
+	final, sent := c.latency()
+	b.Logf("modeled: final after %.1f s; %.2f MB/s (%s); %.2f with 10%% offline; %.2f at the hubs; %.2f for one "+
+		"author; %.2f if hubs held no shares", final, rate/1e6, limit, minOf(c.rates(0.1, lostDisks))/1e6,
+		min(rates["hub uplink"], rates["hub downlink"], rates["hub CPU"])/1e6, c.size/sent/1e6,
+		minOf(c.rates(0, lostDisks+offline*benchOperators))/1e6)
 }
 
 // rates returns the bytes of blobs per second that each resource allows, if there are enough authors. The hub is one
-// of the group with the most data, and has the largest share itself. Each blob has one reader.
-func (c *blobCosts) rates(d hubDesign, offline, lostDisks float64) map[string]float64 {
-	var hub hubLoad
-	group := slices.MaxFunc(c.groups(), func(a, b []float64) int { return cmp.Compare(sum(a), sum(b)) })
-	const turn = 1.0 / committee.HubsPerGroup
-	if d.hubEncodes {
-		hub.receive(turn, c.size)
-		hub.cpu += turn * c.encode
-	} else {
-		hub.receive(turn, sum(group))
-	}
-	hub.receive(1-turn, slices.Max(group))
-	for _, request := range group {
-		hub.exchange(turn, request, float64(len(types.Signature{})))
-	}
-	hub.cpu += turn * c.aggregate
-	// A leaf that lacks a share gets the reference without its padding.
-	repairs := offline*benchOperators + lostDisks
-	hubs, signed := float64(len(c.com.Hubs().All())), float64(len(blob.Magic)+2*blob.ReceiptSize+benchOperators/8)
-	hub.send(repairs/hubs, signed)
-	if d.hubRetains { // The retained shares are already counted above.
-		repairs = lostDisks
-	}
-	reads := (1 + repairs) / hubs
-	hub.exchange(reads*c.readShares, blob.ReceiptSize, c.readBytes/c.readShares)
-	hub.send(reads, c.readBytes)
-	ordinary := c.reference / ordinaryRate // The reference costs as much as this many seconds of the ordinary load.
+// of the group with the most data, and has the largest share itself. Each blob has one reader, and the given number of
+// operators download it to restore their shares.
+func (c *blobCosts) rates(offline, repairs float64) map[string]float64 {
+	hubs, groups := float64(len(c.com.Hubs().All())), float64(c.com.Hubs().Groups())
+	hub := c.dispersal(offline)
+	// The shares of whole groups are read. Hubs collect a window of groups in vain, and send half of those.
+	groupBytes, groupShares := sum(c.requests)/groups-requestHeader*benchOperators/groups, benchOperators/groups
+	collected, sent, reads := c.readGroups+readWindow, c.readGroups+readWindow/2, (1+repairs)/hubs
+	hub.exchange(reads*collected*groupShares, blob.ReceiptSize, groupBytes/groupShares)
+	hub.send(reads*sent, groupBytes)
+	hub.send(reads, ordinaryRate+c.reference) // A leaf also needs the payload of the block, which takes one second.
+	ordinary := c.reference / ordinaryRate    // The reference costs as much as this many seconds of the ordinary load.
 	median := slices.Sorted(slices.Values(c.requests))[benchOperators/2]
 	return map[string]float64{
 		"hub uplink":      c.size * (mostUsed - uplinkUsed) / (hub.up/linkRate + ordinary*uplinkUsed),
 		"hub downlink":    c.size * (mostUsed - downlinkUsed) / (hub.down/linkRate + ordinary*downlinkUsed),
 		"hub CPU":         c.size * (mostUsed - cpuUsed) / (hub.cpu + ordinary*cpuUsed),
 		"leaf disk":       c.size * diskRate / float64(costOf(int64(median)-requestHeader+headerSize)),
-		"reader downlink": c.size * mostUsed * linkRate / onWire(c.readBytes+c.reference),
+		"read quota":      c.size * hubs * readQuota / (collected * (groupBytes + groupShares*readCharge)),
+		"reader downlink": c.size * mostUsed * linkRate / onWire(sent*groupBytes+ordinaryRate+c.reference),
 		"reader CPU":      c.size * mostUsed / (c.read + c.verify),
 	}
 }
 
-// latency returns the seconds until a blob is final, if it is the only one and its author is a leaf. The author sends
-// to one group after the other, and each hub forwards with the part of its uplink that the ordinary load leaves.
-func (c *blobCosts) latency(d hubDesign) float64 {
-	type receipt struct{ at, weight float64 }
-	var receipts []receipt
-	sent, weights := c.encode, c.com.Weights()
-	for _, group := range c.groups() {
-		upload, encode, weight := sum(group), 0.0, 0.0
-		if d.hubEncodes {
-			upload, encode = c.size, c.encode/(1-cpuUsed)
-		}
-		for _, w := range weights[:len(group)] {
-			weight += (1 - offline) * float64(w)
-		}
-		sent, weights = sent+onWire(upload)/linkRate, weights[len(group):]
-		forward := onWire(sum(group)) / ((1 - uplinkUsed) * linkRate)
-		receipts = append(receipts, receipt{sent + encode + forward + c.aggregate + 4*oneWayDelay, weight})
+// dispersal returns what a blob costs the busiest hub without its reads. The hubs of a group take turns.
+func (c *blobCosts) dispersal(offline float64) (hub hubLoad) {
+	const turn = 1.0 / committee.HubsPerGroup
+	group := slices.MaxFunc(c.groups(), func(a, b []float64) int { return cmp.Compare(sum(a), sum(b)) })
+	hub.receive(turn, sum(group))
+	hub.receive(1-turn, offline*sum(group)) // At most all other hubs try to reach the offline members too.
+	hub.receive(1-turn, slices.Max(group))
+	for _, request := range group {
+		hub.exchange(turn*(1-offline), request, float64(len(types.Signature{})))
+		hub.exchange(offline, request, float64(idSize)) // Each of those hubs later sends the share that it holds.
 	}
-	slices.SortFunc(receipts, func(a, b receipt) int { return cmp.Compare(a.at, b.at) })
-	missing := float64(c.com.Quorum())
-	for ; receipts[0].weight < missing; receipts = receipts[1:] {
-		missing -= receipts[0].weight
+	// Every leaf requests a range of lists again until the range is complete. A block takes one second.
+	repeats := listBlocks/2/listDelay.Seconds() + 1
+	hub.up += float64(len(group)) * repeats * blob.ReceiptSize
+	hub.cpu += turn*c.aggregate + c.verify
+	return hub
+}
+
+// latency returns the seconds until a blob is final and until all its shares are sent, if it is the only one and its
+// author is a leaf. The author dials groupRequests hubs at a time, and its uplink is idle while it waits for them. Each
+// hub forwards with the part of its uplink that the ordinary load leaves.
+func (c *blobCosts) latency() (final, sent float64) {
+	missing, weights := float64(c.com.Quorum()), c.com.Weights()
+	sent = c.encode
+	for wave := range slices.Chunk(c.groups(), groupRequests) {
+		forward, needed := 0.0, missing > 0
+		for _, group := range wave {
+			for _, w := range weights[:len(group)] {
+				missing -= (1 - offline) * float64(w)
+			}
+			sent, weights = sent+onWire(sum(group))/linkRate, weights[len(group):]
+			forward += onWire(sum(group)) / ((1 - uplinkUsed) * linkRate) / float64(len(wave))
+		}
+		if sent += dialTime + forward + c.aggregate + 4*oneWayDelay; needed {
+			final = sent + orderTime
+		}
 	}
-	return receipts[0].at + orderTime
+	return final, sent
 }
 
 // groups returns the sizes of the requests for each group.

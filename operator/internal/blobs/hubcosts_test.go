@@ -3,6 +3,7 @@ package blobs
 import (
 	"bytes"
 	"encoding/binary"
+	"math"
 	"math/rand/v2"
 	"syscall"
 	"testing"
@@ -25,8 +26,8 @@ type blobCosts struct {
 	size      float64
 	requests  []float64 // The request for each operator's receipt, with its share.
 	reference float64
-	// readBytes and readShares are what a reader downloads. It omits unusually large shares, as in a mesh.
-	readBytes, readShares float64
+	// These are what a reader needs. It gets the shares of whole groups, so readGroups is an average.
+	readBytes, readShares, readGroups float64
 
 	encode, aggregate, verify, read float64
 }
@@ -127,11 +128,10 @@ func (c *blobCosts) decode(enc *savoiardi.Encoder, b *blobtest.Blob) []byte {
 	recovery := must(savoiardi.NewRecovery(code, claim))
 	c.readBytes, c.readShares = 0, 0
 	for i := types.OperatorIndex(code.Operators() - 1); !recovery.Ready(); i-- {
-		if _, shards := code.Range(i); shards*code.Operators() <= 2*code.N {
-			share := must(code.DecodeShare(i, claim.Size, b.Shares[i]))
-			must(0, recovery.Add(must(code.Verify(claim, i, share))))
-			c.readBytes, c.readShares = c.readBytes+float64(len(b.Shares[i])), c.readShares+1
-		}
+		share := must(code.DecodeShare(i, claim.Size, b.Shares[i]))
+		must(0, recovery.Add(must(code.Verify(claim, i, share))))
+		c.readBytes, c.readShares = c.readBytes+float64(len(b.Shares[i])), c.readShares+1
 	}
+	c.readGroups = math.Ceil(float64(c.com.Hubs().Groups()*code.K) / float64(code.N))
 	return must(recovery.Recover(enc, code.KeepNone()))
 }

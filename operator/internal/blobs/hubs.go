@@ -2,30 +2,19 @@ package blobs
 
 import (
 	"context"
-	"fmt"
+	"maps"
+	"sync"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// An epoch with hubs has no new blobs (docs/adr/0034-blobs-with-hubs.md). The service still serves, checks and restores
-// its shares of earlier ones.
+// With hubs, an author sends the shares of each group to one of its hubs (hubsend.go). That hub passes them on, and
+// returns the sum of the receipts (hubpass.go). It holds the shares that it cannot deliver (hubheld.go). A leaf learns
+// from its hubs which blobs were ordered (hublists.go). See docs/internals/blobs.md, "With hubs".
 
-// hubReadRate limits the bytes per second at which payloads of an epoch with hubs are searched for references. All
-// members of the previous epoch search the same ones, and the leaves among them download those from their hubs.
-const hubReadRate = 64 << 10
-
-var errHubs = fmt.Errorf("%w: %w", api.ErrBlobsOff, api.ErrBlobsWithHubs)
-
-// CheckHubs returns an error if no blob can be submitted because the network has hubs, or is about to.
-func (s *Service) CheckHubs() error {
-	if s.HubsDue != nil && s.HubsDue() {
-		return errHubs
-	}
-	return nil
-}
+// suspectTime is how long a peer is avoided after a fault.
+const suspectTime = 10 * time.Minute
 
 func (s *Service) hasHubs() bool { return s.HasHubs != nil && s.HasHubs() }
 
@@ -35,10 +24,41 @@ func (s *Service) hadHubs(ctx context.Context, e types.Epoch) bool {
 	return err == nil && com.Hubs() != nil
 }
 
-// spareHubs waits after a payload of this size has been read, if its epoch has hubs.
-func (s *Service) spareHubs(ctx context.Context, e types.Epoch, size int) error {
-	if !s.hadHubs(ctx, e) {
-		return nil
+// term identifies a set of hubs. It is zero if there are none.
+type term struct {
+	epoch   types.Epoch
+	draw    uint64
+	hasHubs bool
+}
+
+// term returns the term of the next block.
+func (s *Service) term(ctx context.Context) term {
+	com, err := s.Chain.Committee(ctx, s.Params.EpochOf(s.Chain.Tip()+1))
+	if err != nil || com.Hubs() == nil {
+		return term{}
 	}
-	return clock.Sleep(ctx, time.Duration(size)*time.Second/hubReadRate)
+	return term{com.Epoch(), com.Hubs().Draw(), true}
+}
+
+// suspects holds the operators that have recently caused a fault. It is safe for concurrent use.
+type suspects struct {
+	mu    sync.Mutex // Guards since.
+	since map[types.Address]time.Time
+}
+
+func (s *suspects) add(operator types.Address) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.since == nil {
+		s.since = map[types.Address]time.Time{}
+	}
+	maps.DeleteFunc(s.since, func(_ types.Address, at time.Time) bool { return time.Since(at) >= suspectTime })
+	s.since[operator] = time.Now()
+}
+
+func (s *suspects) has(operator types.Address) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	at, found := s.since[operator]
+	return found && time.Since(at) < suspectTime
 }

@@ -1,71 +1,269 @@
 package blobs
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"slices"
+	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-func withHubs(mesh *committee.Committee) *committee.Committee {
-	return mesh.WithTerms(committee.Terms{Protocol: mesh.Protocol(), Dialable: types.SetOf(types.NewBitmap(1))})
-}
-
-func TestServiceWithHubsRejectsBlobsAndReadsNoPayloads(t *testing.T) {
-	f := newFixture(t)
-	b := f.newBlob(1, 0)
-	f.want(f.send(1, b), nil)
-	hubs, mesh := true, f.table
-	f.HubsDue = func() bool { return hubs }
-	f.want(f.submit(1, false, 1), errHubs)
-	f.HasHubs, f.table = f.HubsDue, withHubs(mesh)
-	f.want(f.send(1, f.newBlob(1, 1)), errHubs)
-	_, err := f.CheckBlock(t.Context(), 1)
-	f.want(err, nil)
-	f.advance(100, b) // The share is retained, because a block that was not read may refer to it.
-	f.free = 0
-	if f.want(f.ReceiptProblem(f.table), nil); f.payloadReads.Load() > 0 {
-		t.Errorf("%d payloads were read", f.payloadReads.Load())
-	}
-	hubs, f.table, f.free = false, mesh, 1<<30
-	f.want(f.submit(2, false, 1), nil)
-}
-
-// laterHubs is a chain that has hubs after epoch 0.
-type laterHubs struct{ *fixture }
-
-func (c laterHubs) Committee(_ context.Context, e types.Epoch) (*committee.Committee, error) {
-	if e > 0 {
-		return withHubs(c.table), nil
-	}
-	return c.table, nil
-}
-
-// The second reference is in the first epoch with hubs, which is the last one that its receipts cover.
-func TestServiceWithHubsRestoresTheSharesOfEarlierBlobs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t)
-		f.Chain, f.HasHubs = laterHubs{f}, func() bool { return true }
-		early, late := f.newBlob(3, 1), f.newBlob(3, 2)
-		f.served = map[blob.ID]*blobtest.Blob{early.ID(): early, late.ID(): late}
-		f.orderAt(5, early)
-		f.orderAt(20, late)
-		began := time.Now()
-		for _, h := range []types.Height{5, 20, 33} {
-			_, err := f.CheckBlock(t.Context(), h)
-			f.want(err, nil)
+// hubFaults returns the ways in which a hub can fail an author.
+func hubFaults() map[string]func(hub *Service) handler {
+	claim := func(result byte) func(*Service) handler {
+		return func(*Service) handler {
+			return func(_ context.Context, _ types.Address, body []byte) ([]byte, error) {
+				results := bytes.Repeat([]byte{result}, len(must(decodeGroupRequest(body)).members))
+				return groupResponse{sumOfKeys(0, 1).Sign(types.Hash{}), results}.encode(), nil
+			}
 		}
-		if reads, took := f.payloadReads.Load(), time.Since(began); reads != 2 || took == 0 {
-			t.Errorf("%d payloads were read in %v, want 2 at a limited rate", reads, took)
+	}
+	return map[string]func(*Service) handler{
+		"silence":    func(*Service) handler { return silent },
+		"forged sum": claim(memberSigned),
+		"no attempt": claim(memberFailed),
+		"malformed":  claim(memberFull + 1),
+		"wrong shares": func(hub *Service) handler {
+			return func(ctx context.Context, from types.Address, body []byte) ([]byte, error) {
+				q := must(decodeGroupRequest(body))
+				for _, share := range q.shares[1:] { // The first receipt must be added to those of other hubs.
+					share[9] ^= 1
+				}
+				return hub.Pass(ctx, from, q.encode(), false)
+			}
+		},
+	}
+}
+
+func TestAuthorNeedsOneWorkingHubOfEachGroup(t *testing.T) {
+	for name, fault := range hubFaults() {
+		runCluster(t, func(c *cluster) {
+			b := c.newBlob(1, 1)
+			for _, hub := range c.nodes[4].hubsInTurn(c.table, 1, b.Commitment)[:clusterHubs-1] {
+				c.replaced[hub[0]]["blob-group"] = fault(c.nodes[hub[0]])
+			}
+			if _, err := c.disperse(b); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		})
+	}
+}
+
+// One of the hubs fails only the last leaf, whose receipt the blob does not need.
+func TestAuthorDeliversTheSharesThatOneHubOmits(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		b := c.newBlob(1, 1)
+		first := c.nodes[4].hubsInTurn(c.table, 1, b.Commitment)[0]
+		c.replaced[first[0]]["blob-group"] = func(ctx context.Context, from types.Address, body []byte) ([]byte, error) {
+			time.Sleep(time.Second)
+			q := must(decodeGroupRequest(body))
+			if k := slices.Index(q.members, lastLeaf); k >= 0 {
+				q.shares[k][9] ^= 1
+			}
+			return c.nodes[first[0]].Pass(ctx, from, q.encode(), false)
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		f.repairShares(ctx)
-		f.advance(40, early, late)
+		if _, err := c.disperse(b); err != nil || c.withoutShare(b) != nil {
+			t.Errorf("the operators %v have no share: %v", c.withoutShare(b), err)
+		}
+	})
+}
+
+func TestAuthorAvoidsASilentHubAfterOneBlob(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		b := c.newBlob(1, 1)
+		c.replaced[c.nodes[4].hubsInTurn(c.table, 1, b.Commitment)[0][0]]["blob-group"] = silent
+		first, err := c.disperse(b)
+		if second, again := c.disperse(b); first == 0 || second > 0 || errors.Join(err, again) != nil {
+			t.Errorf("the blobs took %v and %v: %v", first, second, errors.Join(err, again))
+		}
+	})
+}
+
+func TestAuthorReportsThatAllHubsFail(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		for hub := range clusterHubs {
+			c.replaced[hub]["blob-group"] = hubFaults()["no attempt"](nil)
+		}
+		_, err := c.disperse(c.newBlob(1, 1))
+		if c.want(err, api.ErrBlobBusy); !strings.Contains(err.Error(), "hubs") {
+			t.Errorf("the error does not name the hubs: %v", err)
+		}
+	})
+}
+
+func TestHubOmitsAForgedReceiptAndASilentMember(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		c.replaced[1]["blob-receipt"] = silent
+		c.replaced[lastLeaf]["blob-receipt"] = func(context.Context, types.Address, []byte) ([]byte, error) {
+			sig := c.keys[lastLeaf].Sign(types.Hash{})
+			return sig[:], nil
+		}
+		if took, err := c.disperse(c.newBlob(1, 1)); err != nil || took > stragglerTime {
+			t.Errorf("the blob took %v: %v", took, err)
+		}
+	})
+}
+
+func TestHubsAndLeavesRejectOperatorsInTheWrongRole(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		b := c.newBlob(1, 1)
+		pass := func(hub int, author byte, members ...types.OperatorIndex) error {
+			q := groupRequest{Receipt: b.Receipt, percent: wholeQuota, members: members}
+			for _, i := range members {
+				q.shares = append(q.shares, b.Shares[min(i, lastLeaf)])
+			}
+			_, err := c.nodes[hub].Pass(c.t.Context(), types.Address{author}, q.encode(), false)
+			return err
+		}
+		c.want(pass(5, 4, 6), api.ErrBlobBusy)
+		c.want(pass(0, 4, 4, 5), api.ErrBlobBusy)
+		c.want(pass(0, 4, 8, 9), api.ErrBlobBusy)
+		c.want(pass(0, 99, 6), api.ErrBlobsOff)
+		_, err := c.nodes[5].Receive(c.t.Context(), p2p.Caller{Operator: types.Address{4}},
+			encodeRequest(b.Receipt, wholeQuota, b.Shares[5]))
+		if c.want(err, api.ErrBlobBusy); len(c.withoutShare(b)) != clusterSize {
+			t.Error("a share was stored")
+		}
+	})
+}
+
+// The leaf has space for 128 small shares. Each seat has a budget of 8 of them in each of two epochs.
+func TestLeafLimitsEachSeatOnceHalfOfItsSpaceIsUsed(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		leaf, serial := c.nodes[lastLeaf], byte(0)
+		leaf.Store.limits.Bytes = 128 * minCost
+		fill := func(e types.Epoch, seat byte, part float64) (count int) {
+			for ; ; count++ {
+				serial++
+				id, h := blob.ID{Epoch: e, Commitment: types.Hash{serial}}, header{author: types.Address{seat}}
+				if err := leaf.Store.keep(id, h, part/4, 2, []byte{1}); err != nil {
+					c.want(err, api.ErrBlobQuota)
+					return count
+				}
+			}
+		}
+		got := []int{fill(0, 1, 1), fill(0, 2, 0.5), fill(0, 2, 1), fill(1, 1, 1)}
+		c.want(errors.Join(leaf.Store.seal(0), leaf.Store.load()), nil)
+		if got = append(got, fill(0, 2, 1), fill(1, 1, 1)); !slices.Equal(got, []int{64, 4, 4, 8, 0, 0}) {
+			t.Errorf("the leaf accepted %v shares", got)
+		}
+	})
+}
+
+// A seat's budget has space for four shares, and the open half is full.
+func TestHubLeavesPartOfItsBudgetToOtherAuthors(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		store := c.nodes[lastLeaf].Store
+		store.limits.Bytes, store.limits.Free = 2*4*4*minCost*(retainedBlocks/16), func() uint64 { return 1 << 60 }
+		store.total.Store(store.limits.Bytes / 2)
+		var got []byte
+		for k, author := range []byte{4, 4, 4, 5, 6, 7} {
+			b := c.newBlob(1, k)
+			q := groupRequest{b.Receipt, wholeQuota, []types.OperatorIndex{lastLeaf}, b.Shares[lastLeaf:]}
+			raw := must(c.nodes[0].Pass(c.t.Context(), types.Address{author}, q.encode(), false))
+			got = append(got, must(decodeGroupResponse(raw, 1)).results...)
+		}
+		if !slices.Equal(got, []byte{memberSigned, memberSigned, memberFull, memberSigned, memberSigned, memberFull}) {
+			t.Errorf("the results are %v", got)
+		}
+	})
+}
+
+func TestLeafRetainsItsSharesWithoutAReference(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		b, leaf := c.newBlob(1, 1), c.nodes[lastLeaf]
+		_, err := c.disperse(b)
+		leaf.HasHubs, c.horizon = nil, 32
+		c.want(errors.Join(err, leaf.settle(c.t.Context(), 40), leaf.prune(40)), nil)
+		if c.withoutShare(b) != nil || c.payloadReads.Load() > 0 {
+			t.Error("the leaf has deleted its share, or has read a payload")
+		}
+		c.horizon = 33
+		if c.want(leaf.prune(40), nil); c.withoutShare(b) == nil || leaf.Store.total.Load() != 0 {
+			t.Error("the leaf stores an expired share")
+		}
+	})
+}
+
+func TestLeafGetsAMissedShareFromAHub(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		c.offline[lastLeaf] = true
+		b := c.order()
+		c.replaced[0]["blob-held"] = func(context.Context, types.Address, []byte) ([]byte, error) {
+			return b.Shares[0], nil
+		}
+		_, err := c.nodes[lastLeaf].CheckBlock(c.t.Context(), 2)
+		if err != nil || c.withoutShare(b) != nil || c.payloadReads.Load()+c.fetches.Load() > 0 {
+			t.Errorf("the leaf lacks its share, or has downloaded more than that: %v", err)
+		}
+	})
+}
+
+// The leaf has lost its disk, so no hub holds its share.
+func TestLeafFindsALostShareDespiteAWrongList(t *testing.T) {
+	for _, name := range []string{"honest", "omits", "invents"} {
+		runCluster(t, func(c *cluster) {
+			b := c.order()
+			c.nodes[lastLeaf], c.served = c.newNode(lastLeaf), map[blob.ID]*blobtest.Blob{b.ID(): b}
+			leaf, faults := c.nodes[lastLeaf], map[string]handler{"omits": listing(),
+				"invents": listing(b.Receipt, c.newBlob(1, 2).Receipt)}
+			c.replaced[0]["blob-lists"] = faults[name]
+			_, err := leaf.CheckBlock(c.t.Context(), 2)
+			if c.want(errors.Join(err, leaf.repairAll(c.t.Context())), nil); c.withoutShare(b) != nil {
+				t.Errorf("%s: the leaf has not restored its share", name)
+			}
+			_, err = leaf.CheckBlock(c.t.Context(), 2)
+			if reads := c.payloadReads.Load(); err != nil || reads != 1 || leaf.Missing() > 0 {
+				t.Errorf("%s: %d payloads were read, and %d shares are missing: %v", name, reads, leaf.Missing(), err)
+			}
+		})
+	}
+}
+
+func TestLeafDoesNotTrustTheListOfOneHub(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		c.order()
+		leaf := c.newNode(lastLeaf)
+		c.offline, c.replaced[0]["blob-lists"] = map[int]bool{1: true, 2: true, 3: true}, listing()
+		_, err := leaf.CheckBlock(c.t.Context(), 2)
+		c.want(err, errUnlisted)
+		time.Sleep(unlistedAge)
+		if _, err = leaf.CheckBlock(c.t.Context(), 2); err != nil || leaf.Missing() != 1 {
+			t.Errorf("%d shares are missing: %v", leaf.Missing(), err)
+		}
+	})
+}
+
+func FuzzHubMessages(f *testing.F) {
+	heights := heightRange{1, 3}
+	f.Add((&groupRequest{members: []types.OperatorIndex{1, 2}, shares: [][]byte{{1}, {2}}}).encode())
+	f.Add(groupResponse{results: []byte{memberSigned, memberFull}}.encode())
+	f.Add(encodeID(blob.ID{Epoch: 1}))
+	f.Add(heights.encode())
+	f.Add(encodeLists(heights, segment{1: nil, 3: {{From: 1}}}))
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		check := func(err error, encode func() []byte) {
+			if err == nil && len(raw) < protoLists.MaxResponse/2 && !bytes.Equal(encode(), raw) {
+				t.Fatal("the encoding is not canonical")
+			}
+		}
+		q, err := decodeGroupRequest(raw)
+		check(err, q.encode)
+		response, err := decodeGroupResponse(raw, 2)
+		check(err, response.encode)
+		id, err := decodeID(raw)
+		check(err, func() []byte { return encodeID(id) })
+		asked, err := decodeHeightRange(raw)
+		check(err, asked.encode)
+		lists, err := decodeLists(heights, raw)
+		check(err, func() []byte { return encodeLists(heights, lists) })
 	})
 }

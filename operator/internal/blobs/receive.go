@@ -32,6 +32,7 @@ func (s *Service) Receive(ctx context.Context, from p2p.Caller, request []byte) 
 			return nil, p2p.ErrNotFound
 		}
 	}
+	s.awaitEpoch(ctx, r.Epoch)
 	sig, err := s.accept(ctx, from.Operator, r, share, request[blob.ReceiptSize])
 	s.metrics.receipts.WithLabelValues(resultOf(err)).Inc()
 	if errors.Is(err, api.ErrBlobQuota) {
@@ -41,12 +42,11 @@ func (s *Service) Receive(ctx context.Context, from p2p.Caller, request []byte) 
 }
 
 // accept verifies a share, syncs it to disk, and only then signs its receipt. The author may use the given percentage
-// of its quota.
+// of its quota. In an epoch with hubs, the author is the hub that passes the share on.
 func (s *Service) accept(ctx context.Context, author types.Address, r blob.Receipt, share []byte,
 	percent uint8) (sig types.Signature, err error) {
-	until := r.Until(&s.Params)
-	if !r.Covers(&s.Params, r.From) || until <= s.Chain.Tip() {
-		return sig, fmt.Errorf("%w: height %d is too old, or is not in epoch %d", api.ErrBlobBusy, r.From, r.Epoch)
+	if err := s.checkWindow(r); err != nil {
+		return sig, err
 	}
 	com, index, err := s.committeeOf(ctx, r.Epoch, author)
 	if err := errors.Join(err, r.Check()); err != nil {
@@ -55,13 +55,20 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	if err := s.Data.VerifyShare(ctx, r, share); err != nil {
 		return sig, err
 	}
-	err = s.Store.put(r.ID(), header{author, r.From, until}, float64(percent)/wholeQuota*stakeOf(com, index), share)
+	part := stakeOf(com, index)
+	if com.Hubs() == nil {
+		err = s.Store.put(r.ID(), header{author, r.From, r.Until(&s.Params)}, float64(percent)/wholeQuota*part, share)
+	} else if seat := s.seatOf(com, index); seat >= 0 {
+		part, err = 1.0/committee.HubsPerGroup, s.keep(r.ID(), r, seat, percent, share)
+	} else {
+		return sig, fmt.Errorf("%w: operator %s is not a hub of operator %s", api.ErrBlobBusy, author, s.Self)
+	}
 	if err == nil {
 		sig, err = s.signInTurn(ctx, r)
 	}
 	weight := 1.0
 	if errors.Is(err, api.ErrBlobQuota) && author != s.Self {
-		weight = stakeOf(com, index) // A faulty author can use up its own quota, which must not raise an alarm.
+		weight = part // A faulty author can use up its own quota, which must not raise an alarm.
 	}
 	s.health.noteReceipt(author, weight, err)
 	if err == nil || errors.Is(err, api.ErrBlobQuota) || errors.Is(err, api.ErrBlobBusy) {
@@ -69,6 +76,14 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	}
 	s.warn(err, "failed to store a blob's share or to sign its receipt; check the disk and the signer")
 	return sig, fmt.Errorf("%w: operator %s cannot store or sign", api.ErrBlobBusy, s.Self)
+}
+
+// checkWindow fails if a blob with this receipt can no longer be ordered.
+func (s *Service) checkWindow(r blob.Receipt) error {
+	if !r.Covers(&s.Params, r.From) || r.Until(&s.Params) <= s.Chain.Tip() {
+		return fmt.Errorf("%w: height %d is too old, or is not in epoch %d", api.ErrBlobBusy, r.From, r.Epoch)
+	}
+	return nil
 }
 
 // signInTurn signs one receipt at a time. A remote signer has one queue, in which a vote would wait for all of them.
@@ -90,9 +105,6 @@ func (s *Service) committeeOf(ctx context.Context, e types.Epoch,
 	if com.Protocol() < blob.Protocol {
 		return nil, 0, fmt.Errorf("%w: they need protocol %d, and the network still runs protocol %d", api.ErrBlobsOff,
 			blob.Protocol, com.Protocol())
-	}
-	if com.Hubs() != nil {
-		return nil, 0, errHubs
 	}
 	index, member := com.Index(author)
 	if !member {

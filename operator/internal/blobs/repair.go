@@ -125,7 +125,7 @@ func (s *Service) repair(ctx context.Context, r blob.Receipt) error {
 }
 
 // restore downloads a blob, and stores the share for the given fraction of the stake, or the proof of a bad
-// encoding. It downloads nothing if that is known not to fit.
+// encoding. It downloads nothing if that is known not to fit, and only the share if a hub holds that.
 func (s *Service) restore(ctx context.Context, r blob.Receipt, stake float64) error {
 	if err := s.Store.checkSpace(int64(redundancy * stake * float64(r.Size))); err != nil {
 		return err
@@ -137,6 +137,9 @@ func (s *Service) restore(ctx context.Context, r blob.Receipt, stake float64) er
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
 	defer cancel()
+	if share := s.fetchHeld(ctx, r); share != nil {
+		return s.Store.restore(r.ID(), header{unknownAuthor, r.From, r.Until(&s.Params)}, share)
+	}
 	share, sound, err := s.Data.Restore(ctx, r)
 	if err != nil {
 		return err

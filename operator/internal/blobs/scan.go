@@ -36,7 +36,8 @@ type Scan struct {
 	ordered        *orderedList
 	verify         func(context.Context, types.Height, []blob.Receipt, map[blob.ID]bool) error
 	check          func(context.Context, types.Height) (size int, _ error)
-	bytesPerSecond int // The limit for reading older payloads.
+	hasHubs        func() bool // It may be nil.
+	bytesPerSecond int         // The limit for reading older payloads.
 	log            zerolog.Logger
 
 	mu        sync.Mutex // Is held to change next, so that it is saved together with the matching gaps.
@@ -47,7 +48,7 @@ type Scan struct {
 // NewScan returns a scan for a service. It reads older payloads at the given rate.
 func NewScan(s *Service, bytesPerSecond int) *Scan {
 	return &Scan{chain: s.Chain, store: s.Store, ordered: s.ordered, verify: s.verifyShares, check: s.CheckBlock,
-		bytesPerSecond: bytesPerSecond, log: s.Log}
+		hasHubs: s.HasHubs, bytesPerSecond: bytesPerSecond, log: s.Log}
 }
 
 // Unchecked returns an upper bound on the number of older blocks that are not checked yet.
@@ -84,6 +85,10 @@ func (s *Scan) load() {
 	if s.unchecked.Decode(r); r.Finish() != nil {
 		s.next = 1
 		s.unchecked.Remove(0, all)
+	}
+	// A restart loses the lists of the last segment, which leaves may request.
+	if s.next > 1 && s.next > segmentStart(s.next) && s.hasHubs != nil && s.hasHubs() {
+		s.unchecked.Add(indexer.Gap{From: segmentStart(s.next), To: s.next - 1})
 	}
 }
 

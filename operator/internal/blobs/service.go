@@ -29,6 +29,7 @@ type Chain interface {
 	Await(ctx context.Context, h types.Height) error
 	// IsCurrent reports whether height h is one of the newest in the whole network.
 	IsCurrent(h types.Height) bool
+	Block(ctx context.Context, h types.Height) (*types.Block, error)
 	// Payload returns a block's payload with the table that its commitment covers, or neither if it is badly encoded.
 	// It fails if this node cannot read the payload.
 	Payload(ctx context.Context, h types.Height) ([]byte, []types.Namespace, error)
@@ -57,10 +58,11 @@ type Config struct {
 	// Reservations is set if this node offers reservations. Free blobs then only get half of its quota.
 	Reservations bool
 	Log          zerolog.Logger
-	// HubsDue reports whether a submission might be handled in an epoch with hubs. It may be nil.
-	HubsDue func() bool
 	// HasHubs reports whether the next block is in an epoch with hubs. It may be nil.
 	HasHubs func() bool
+	// LeafHubs returns this node's hubs if it is a leaf now. Only a chain with hubs needs it and Connected.
+	LeafHubs  func() []types.Address
+	Connected func(types.Address) bool
 }
 
 // Service disperses, stores and serves blobs. It is safe for concurrent use.
@@ -81,7 +83,14 @@ type Service struct {
 	arrivalTime time.Duration
 	arrived     atomic.Uint64 // The shares for the blocks up to this height are no longer in transit.
 
-	mu sync.Mutex // Guards references.
+	groupSlots   map[bool]*semaphore.Weighted // For reserved blobs, and for free ones.
+	failedHubs   suspects                     // They have not returned a valid sum of receipts.
+	forgers      suspects                     // They have sent this hub an invalid receipt.
+	wrongListers suspects                     // They have sent this leaf a wrong list.
+	lists        listCache
+
+	mu     sync.Mutex // Guards the fields below.
+	passed map[passKey]int
 	// references holds the index of a reference to each blob, for the recent heights that have been read.
 	references map[types.Height]map[blob.ID]int
 }
@@ -101,6 +110,11 @@ func New(cfg Config) *Service {
 		reads:       make(chan blobRead, maxQueuedReads),
 		arrivalTime: arrivalTime,
 		references:  map[types.Height]map[blob.ID]int{},
+		passed:      map[passKey]int{},
+		groupSlots: map[bool]*semaphore.Weighted{
+			false: semaphore.NewWeighted(groupRequests),
+			true:  semaphore.NewWeighted(groupRequests),
+		},
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
 	"github.com/espresso-avs/espresso/core/bls"
@@ -32,6 +33,7 @@ type fixture struct {
 	extension             types.Height // the blocks that this node retains beyond the promised period
 	blocks                map[types.Height]payload.Transaction
 	free                  uint64
+	began                 time.Time                  // the timestamp of all blocks
 	padding               int                        // the additional bytes of a submitted blob
 	replies               map[byte][]byte            // replace the signatures of other operators
 	served                map[blob.ID]*blobtest.Blob // the blobs whose shares the other operators have
@@ -39,7 +41,7 @@ type fixture struct {
 }
 
 func newFixture(t testing.TB) *fixture {
-	f := &fixture{t: t, blocks: map[types.Height]payload.Transaction{}, free: 1 << 30}
+	f := &fixture{t: t, blocks: map[types.Height]payload.Transaction{}, free: 1 << 30, began: time.Now()}
 	var members []committee.Member
 	for i, weight := range []types.Weight{1, 2, 1, 1} {
 		key, _ := bls.NewSecretKey(rand.NewChaCha8([32]byte{byte(i)}))
@@ -84,6 +86,12 @@ func (f *fixture) Await(_ context.Context, h types.Height) error { f.tip = h; re
 
 func (f *fixture) Committee(context.Context, types.Epoch) (*committee.Committee, error) {
 	return f.table, nil
+}
+
+func (f *fixture) Block(_ context.Context, h types.Height) (*types.Block, error) {
+	b := &types.Block{}
+	b.Header.PayloadSize, b.Header.TimestampMs = uint64(len(f.blocks[h].Data)), uint64(f.began.UnixMilli())
+	return b, nil
 }
 
 func (f *fixture) Payload(_ context.Context, h types.Height) ([]byte, []types.Namespace, error) {

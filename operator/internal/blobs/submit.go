@@ -35,7 +35,7 @@ const (
 // wholeQuota is an author's quota in percent.
 const wholeQuota = 100
 
-// maxAttempts is how often a blob is dispersed if its reference expires before it is ordered.
+// maxAttempts is how often a blob is dispersed if its reference expires before it is ordered, or if hubs change.
 const maxAttempts = 3
 
 var errExpired = fmt.Errorf("%w: its receipts expired before the chain ordered them", api.ErrBlobBusy)
@@ -70,18 +70,17 @@ func (s *Service) Submit(ctx context.Context, sub Submission) (ordered schema.Or
 
 // attempt disperses a blob for the next heights, and orders its reference.
 func (s *Service) attempt(ctx context.Context, sub Submission, r blob.Receipt) (none schema.OrderedBlob, err error) {
-	if err := s.CheckHubs(); err != nil {
-		return none, err
-	}
 	release, err := s.admit(ctx, sub)
 	if err != nil {
 		return none, err
 	}
 	r.From = s.Chain.Tip() + 1
 	r.Epoch = s.Params.EpochOf(r.From)
+	began := s.term(ctx)
 	tx, err := s.disperse(ctx, sub, r)
 	release()
-	if errors.Is(err, api.ErrBlobBusy) && ctx.Err() == nil && s.Chain.Tip() >= r.Until(&s.Params) {
+	if errors.Is(err, api.ErrBlobBusy) && ctx.Err() == nil &&
+		(s.Chain.Tip() >= r.Until(&s.Params) || s.term(ctx) != began) {
 		return none, errExpired
 	}
 	if err != nil {
@@ -172,8 +171,10 @@ func (s *Service) order(ctx context.Context, sub Submission, data []byte) (none 
 	for {
 		tip := s.Chain.Tip()
 		at, err := s.Chain.Transaction(ctx, hash)
+		// A current or former leaf cannot tell whether a transaction that it does not find is final.
+		unknown := errors.Is(err, api.ErrUnavailable) && (s.hasHubs() || s.hadHubs(ctx, ref.Epoch))
 		switch {
-		case err != nil && !errors.Is(err, api.ErrNotFound):
+		case err != nil && !errors.Is(err, api.ErrNotFound) && !unknown:
 			return none, err
 		case err == nil && at.Height <= tip && ref.Covers(&s.Params, at.Height):
 			_, _ = s.referencesAt(ctx, at.Height) // This only lets an immediate repetition find the reference.

@@ -49,6 +49,10 @@ func (s *sim) newVerifier() *client.Verifier {
 	return client.Trust(s.start.Domain, s.start.Params, operatortest.OwnTable(s.start.Tables[0]))
 }
 
+// hasBlobsWithHubs reports whether a scenario with hubs has blobs. It draws no random number, and excludes the fixed
+// seeds that have found other faults, so that those keep their scenarios.
+func (g *simGenerator) hasBlobsWithHubs() bool { return g.Seed%16 >= 7 && g.Seed%16 <= 12 }
+
 // followBlobs starts the rollup that reads blobs.
 func (s *sim) followBlobs() {
 	r, nodes := &simReader{name: "the rollup with blobs"}, s.newClient(s.operatorURLs()...)
@@ -121,7 +125,9 @@ func (s *sim) sendBadBlob(p *simProcess, fault string) {
 		}
 		switch s.counts[fault]++; fault {
 		case simUnreferenced:
-			s.blobLog.unreferenced = append(s.blobLog.unreferenced, b.Receipt)
+			if table.Hubs() == nil { // With hubs, operators retain every share.
+				s.blobLog.unreferenced = append(s.blobLog.unreferenced, b.Receipt)
+			}
 			return
 		case simBadReference:
 			s.blobLog.forged = append(s.blobLog.forged, b.ID())

@@ -85,6 +85,9 @@ func (g *simGenerator) chooseHubs() {
 	if g.Traffic = []string{simOrdinary}; g.chance(50) {
 		g.Traffic = append(g.Traffic, simReserved)
 	}
+	if g.hasBlobsWithHubs() {
+		g.Traffic = append(g.Traffic, simBlobs)
+	}
 	if g.add(simEvent{Do: "hubs-on"}); g.Seed%2 == 1 {
 		g.add(simEvent{At: g.faultsAt + r.IntN(60), Do: "hubs-off"})
 		for _, kind := range []string{simFair, simEncrypted} {
@@ -237,16 +240,14 @@ func (o *simOperator) checkPeersAreHubs() error {
 	return nil
 }
 
-// checkFeaturesAreOff fails unless the node rejects a fair transaction, a ciphertext and a blob, and names hubs as the
-// reason.
+// checkFeaturesAreOff fails unless the node rejects a fair transaction and a ciphertext, and names hubs as the reason.
 func (s *sim) checkFeaturesAreOff(o *simOperator) {
-	nodes, errs := s.newClient(o.url()), make([]error, 3)
+	errs := make([]error, 2)
 	errs[0] = s.submitTo(o, s.newTx(simFair, simNamespaces[simFair], 100))
 	ciphertext := s.newTx(simEncrypted, simNamespaces[simEncrypted], encrypted.MinBytes)
 	copy(ciphertext.Data, "espresso/cipher\x01")
 	errs[1] = s.submitTo(o, ciphertext)
-	s.withoutTurn(func() { _, errs[2] = nodes.SubmitBlob(s.t.Context(), nil, simNamespaces[simBlobs], [][]byte{{1}}) })
-	for i, kind := range []string{simFair, simEncrypted, simBlobs} {
+	for i, kind := range []string{simFair, simEncrypted} {
 		if errs[i] == nil || !strings.Contains(errs[i].Error(), "hubs") {
 			s.failf("node %d does not reject %s traffic because of hubs: %v", o.index, kind, errs[i])
 		}
