@@ -12,6 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
@@ -89,6 +90,7 @@ type Aggregator struct {
 	state       *state
 	sources     *failover.Group[Source]
 	progress    *progress
+	warning     rate.Sometimes // Limits the warnings about failed steps.
 
 	best      *types.Checkpoint
 	bestSince time.Time // The L1 time at which best was received.
@@ -126,7 +128,8 @@ func New(set Settings, d Deps) (*Aggregator, error) {
 		return nil, err
 	}
 	a := &Aggregator{set: set, d: d, lightClient: light, state: s, roots: map[types.Epoch]*Proof{},
-		peerTxs: map[common.Address]pendingTx{}, progress: newProgress(time.Now, set.Poll)}
+		peerTxs: map[common.Address]pendingTx{}, progress: newProgress(time.Now, set.Poll),
+		warning: rate.Sometimes{Interval: time.Minute}}
 	// A proof of extension takes two requests.
 	a.sources = failover.Of(failover.Options{Timeout: 2 * set.Timeout, Skip: failover.DefaultSkip}, d.Sources,
 		Source.String)
@@ -182,14 +185,20 @@ func (a *Aggregator) Step(ctx context.Context) error {
 		return failure
 	}
 	if failure != nil && ctx.Err() == nil {
-		// A single failed step is not worth a warning. It is normal, for example while the operators start.
-		level := zerolog.InfoLevel
-		if again {
-			level = zerolog.WarnLevel
-		}
-		a.d.Log.WithLevel(level).Err(failure).Msg("cannot post checkpoints at the moment")
+		a.logFailure(failure, again)
 	}
 	return nil
+}
+
+// logFailure logs why a step has failed. A single failure is normal, for example while the operators start, so only
+// repeated ones cause a warning, and at most one per minute.
+func (a *Aggregator) logFailure(failure error, again bool) {
+	const message = "cannot post checkpoints at the moment"
+	if !again {
+		a.d.Log.Info().Err(failure).Msg(message)
+		return
+	}
+	a.warning.Do(func() { a.d.Log.Warn().Err(failure).Msg(message) })
 }
 
 // ErrDisk means that the state file cannot be written. The aggregator must stop, because it cannot track what it has

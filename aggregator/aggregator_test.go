@@ -26,6 +26,7 @@ func runScenarios(t *testing.T, w *testChain) {
 		{"KilledBetweenPersistAndSendPostsOnce", killedBetweenPersistAndSendPostsOnce},
 		{"NewerCheckpointSupersedesOneThatWaits", newerCheckpointSupersedesOneThatWaits},
 		{"LiesOfOperatorsAreNotPosted", liesOfOperatorsAreNotPosted},
+		{"AStallCausesOneWarning", aStallCausesOneWarning},
 		{"SomebodyElsePostedIt", somebodyElsePostedIt},
 		{"AnOrphanedCheckpointIsPostedAgain", anOrphanedCheckpointIsPostedAgain},
 		{"NoEpochRootIsSkipped", noEpochRootIsSkipped},
@@ -128,6 +129,26 @@ type lyingOperator struct {
 }
 
 func (l *lyingOperator) Latest(context.Context) (*types.Checkpoint, error) { return l.latest() }
+
+func aStallCausesOneWarning(t *testing.T, w *testChain) {
+	p := w.newProcess(t, &lyingOperator{&honestOperator{t: t, w: w}, func() (*types.Checkpoint, error) {
+		return nil, errors.New("offline")
+	}})
+	p.start()
+	defer p.kill()
+	for range 5 {
+		p.decide()
+	}
+	var levels []string
+	for line := range strings.Lines(p.log.String()) {
+		if strings.Contains(line, "cannot post checkpoints") {
+			levels = append(levels, strings.Split(line, `"`)[3])
+		}
+	}
+	if got := fmt.Sprint(levels); got != "[info warn]" {
+		t.Errorf("five failed steps were logged as %s, want [info warn]:\n%s", got, &p.log)
+	}
+}
 
 // One honest operator is enough, even if the others return false data, lag or do not respond.
 func liesOfOperatorsAreNotPosted(t *testing.T, w *testChain) {

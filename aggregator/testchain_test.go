@@ -1,6 +1,7 @@
 package aggregator_test
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"math/big"
@@ -250,6 +251,7 @@ type process struct {
 	posts      func(aggregator.Poster) aggregator.Poster // Optionally wraps the transaction manager.
 	checker    *tablecheck.Checker                       // Optional.
 	aggregator *aggregator.Aggregator
+	log        bytes.Buffer // The aggregator's log.
 }
 
 func (tc *testChain) newProcess(t testing.TB, sources ...aggregator.Source) *process {
@@ -287,7 +289,7 @@ func (p *process) start() {
 		Domain: p.w.Start.Domain, Genesis: p.w.Start.Committee,
 		Tables: []operatorapi.TableSource{p.tables}, Sources: p.sources,
 		L1: p.wire, LightClient: cmp.Or(p.remote, p.w.Deployment.LightClient), Remote: p.remote != common.Address{},
-		Poster: posts, Log: zerolog.Nop(),
+		Poster: posts, Log: zerolog.New(zerolog.SyncWriter(&p.log)),
 		Metrics: aggregator.NewMetrics(), TableCheck: p.checker,
 	})
 	if err != nil {
