@@ -164,6 +164,7 @@ func TestEncryptionKeyIgnoresDealingFromEpochWithHubs(t *testing.T) {
 	c := newKeyedChain(t, 16)
 	c.Amend = func(b *types.Block) {
 		b.Header.Flags |= types.FlagHubs
+		b.Header.CoinSeed, b.Header.BeaconProof = types.Hash{}, b.Header.CoinSeed
 		if b.Height == 17 {
 			b.SetHubNote(types.HubNote{Schedule: types.Hash{1}})
 		}

@@ -133,7 +133,7 @@ func proveNoDealing(ctx context.Context, from source, v *Verifier, e types.Epoch
 			if block.Hash() != want {
 				return unproven("%s: the header at height %d is not in the chain", from.base, until-1)
 			}
-			if !block.Header.CoinSeed.IsZero() && !block.WithHubs() { // A sample's dealing is not a key.
+			if !block.Header.CoinSeed.IsZero() {
 				return unproven("%s: the node withheld the dealing of height %d", from.base, block.Height)
 			}
 			want, until = block.Parent, until-1

@@ -2802,10 +2802,10 @@ components:
         flags: {type: integer, description: Bit flags. The lowest bit marks a closing block. The next bit marks a block of protocol 5 or later.}
         da_certificate: {$ref: '#/components/schemas/Hash', description: 'The hash of the DA certificate, or zero if there is none'}
         proposer: {type: integer, description: The proposer's index in the stake table}
-        coin_seed: {$ref: '#/components/schemas/Hash', description: 'In at most one header per epoch, identifies the common coin for the next epoch''s fallback eras. In the genesis block, the seed. Otherwise zero.'}
+        coin_seed: {$ref: '#/components/schemas/Hash', description: 'In at most one header of an epoch without hubs, identifies the common coin for the next epoch''s fallback eras. In the genesis block, the seed. Otherwise zero.'}
         beacon_input: {$ref: '#/components/schemas/Hash', description: 'The input of the randomness beacon, whose output selects the leaders two epochs later. Only set in the child of the epoch root.'}
         beacon_output: {$ref: '#/components/schemas/Hash', description: 'The hash of the VDF output for beacon_input, set in one later header. Otherwise zero.'}
-        beacon_proof: {$ref: '#/components/schemas/Hash', description: 'The hash of the VDF proof, set together with beacon_output'}
+        beacon_proof: {$ref: '#/components/schemas/Hash', description: 'The hash of the VDF proof, set together with beacon_output. With hubs and without an output, it can identify the next epoch''s common coin.'}
     L1Ref:
       type: object
       description: An Ethereum block

@@ -134,7 +134,7 @@ func (f *follower) fetchDealings(ctx context.Context, entries []archive.Entry) m
 // dealingHash returns the hash of an epoch's dealing, or zero if no stored block and no entry commits to one.
 func (f *follower) dealingHash(ctx context.Context, e types.Epoch, entries []archive.Entry) types.Hash {
 	for i := range entries {
-		if b := entries[i].Block; b.Slot.Epoch == e-1 && !b.Header.CoinSeed.IsZero() && !b.WithHubs() {
+		if b := entries[i].Block; b.Slot.Epoch == e-1 && !b.Header.CoinSeed.IsZero() {
 			return b.Header.CoinSeed
 		}
 	}

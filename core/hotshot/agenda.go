@@ -85,12 +85,12 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 		out = a.afterEpoch()
 	}
 	h := &b.Header
-	switch {
-	case h.CoinSeed.IsZero():
-	case out.isOffer(h.CoinSeed):
-		out.Offer = CoinOffer{ID: h.CoinSeed, Height: b.Height}
+	switch dealing := b.NextDealing(); {
+	case dealing.IsZero():
+	case out.isOffer(dealing):
+		out.Offer = CoinOffer{ID: dealing, Height: b.Height}
 	default:
-		out.Next.Coin = h.CoinSeed
+		out.Next.Coin = dealing
 	}
 	if due := out.beaconDue(); due != nil {
 		due.BeaconOutput = h.BeaconOutput

@@ -22,7 +22,7 @@ const (
 	namingHeights   = 64
 	minNamingStride = 4
 	// offerZeros is the number of zero bytes with which the ID of an offer starts. It is infeasible to find a dealing
-	// with such a hash, so a client that does not know about offers cannot be given an encryption key for one.
+	// with such a hash.
 	offerZeros = 12
 )
 
@@ -32,14 +32,14 @@ type CoinOffer struct {
 	Height types.Height
 }
 
-// OfferID returns the value of Header.CoinSeed that offers a dealing for an epoch, given the dealing's hash.
+// OfferID returns the value of Words.NextDealing that offers a dealing for an epoch, given the dealing's hash.
 func OfferID(e types.Epoch, coin types.Hash) types.Hash {
 	id := types.Keccak(coin[:], binary.BigEndian.AppendUint64(nil, uint64(e)))
 	clear(id[:offerZeros])
 	return id
 }
 
-// isOffer reports whether a header's nonzero CoinSeed is an offer.
+// isOffer reports whether a block's nonzero NextDealing is an offer.
 func (a *Agenda) isOffer(seed types.Hash) bool {
 	return a.Now.Dialable != "" && [offerZeros]byte(seed[:offerZeros]) == [offerZeros]byte{}
 }
@@ -72,7 +72,7 @@ func (m *Machine) mayOffer(b *types.Block, a *Agenda, com verify.Committee) bool
 // allowsCoinSeed reports whether a block may name or offer the dealing in its header, if there is one. With hubs, a
 // lane may not, because its voters may have no hub from which to fetch the dealing.
 func (m *Machine) allowsCoinSeed(b *types.Block, a *Agenda, com verify.Committee) bool {
-	switch seed := b.Header.CoinSeed; {
+	switch seed := b.NextDealing(); {
 	case seed.IsZero():
 		return true
 	case !a.wantsCoin() || a.Now.Dialable != "" && !b.Slot.Era.Steady():

@@ -42,11 +42,11 @@ func newOfferChain(t *testing.T) *offerChain {
 func (c *offerChain) block(offset types.Height, seed types.Hash) *types.Block {
 	b := &types.Block{}
 	b.Slot, b.Height = types.Slot{Epoch: 1, View: 9}, c.cfg.Params.First(1)+offset
-	b.Header.Proposer, b.Header.CoinSeed = c.hubs.Gatherer(uint64(offset/128)), seed
+	b.Header = types.Header{Flags: types.FlagHubs, Proposer: c.hubs.Gatherer(uint64(offset / 128)), BeaconProof: seed}
 	return b
 }
 
-// proposes returns the machine's CoinSeed for a block whose parent is from the given view.
+// proposes returns the dealing that the machine names or offers in a block whose parent is from the given view.
 func (c *offerChain) proposes(b *types.Block, parentView types.View) types.Hash {
 	parent := &blockNode{block: &types.Block{}}
 	parent.block.Slot = types.Slot{Epoch: 1, Era: b.Slot.Era, View: parentView}

@@ -74,7 +74,7 @@ func (m *Machine) onProtocolReady(e ProtocolReady) {
 // makes one request per proposal, so invalid dealings from Byzantine proposers cannot displace the request for an
 // honest one.
 func (m *Machine) holdsNamedCoin(n *blockNode) bool {
-	named := n.block.Header.CoinSeed
+	named := n.block.NextDealing()
 	if named.IsZero() || n.agenda.isOffer(named) || slices.Contains(m.roots.coins, named) ||
 		slices.Contains(m.roots.early, named) {
 		return true
@@ -198,7 +198,6 @@ func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 		h.BeaconInput = beacon.Input(&b.Cert)
 	}
 	m.reinstate(b, parent)
-	h.CoinSeed = m.ownCoinSeed(b, &a, parent)
 	if r := m.roots.ready; r != nil && a.After.isUpgrade(r.Protocol, r.HubsFrom) &&
 		b.Height <= m.cfg.Params.Root(b.Slot.Epoch) {
 		h.Propose(r.Protocol)
@@ -209,6 +208,11 @@ func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 		if out, evaluated := m.beacons[due.BeaconInput]; evaluated {
 			h.BeaconOutput, h.BeaconProof, b.Beacon = out.Result.OutputHash(), out.Result.ProofHash(), out.Encode()
 		}
+	}
+	if !m.usesHubs() {
+		h.CoinSeed = m.ownCoinSeed(b, &a, parent)
+	} else if h.BeaconOutput.IsZero() { // See Words.NextDealing.
+		h.BeaconProof = m.ownCoinSeed(b, &a, parent)
 	}
 	return true
 }

@@ -31,13 +31,13 @@ type Header struct {
 	// expiry.
 	NextTable Hash
 	// CoinSeed is the hash of the secret sharing (dealing) behind the next epoch's common coin (Rule R10). At most one
-	// header per epoch sets it. In the genesis block, it is the leader seed of epochs 0 and 1.
+	// header per epoch sets it, and none with hubs. In the genesis block, it is the leader seed of epochs 0 and 1.
 	CoinSeed Hash
 	// BeaconInput is the input of the randomness beacon: the hash of the QC for the epoch root, the block that fixes a
 	// future stake table. Only the block after the root sets it.
 	BeaconInput  Hash
 	BeaconOutput Hash // Hash of the randomness beacon's output. Set once per epoch.
-	BeaconProof  Hash // Hash of the proof for that output.
+	BeaconProof  Hash // Hash of the proof for that output. With hubs, see also Words.NextDealing.
 }
 
 // Words holds the hashed fields of a block. They are all that a contract or a light client needs to see.

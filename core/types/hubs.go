@@ -12,6 +12,16 @@ const NoHubs uint16 = 0xffff
 // WithHubs reports whether the block has FlagHubs.
 func (w *Words) WithHubs() bool { return w.Header.Flags&FlagHubs != 0 }
 
+// NextDealing returns the hash with which the block names a dealing for the next epoch, the ID with which it offers
+// one, or zero. With hubs, that value is in BeaconProof if the block has no beacon output. Released readers ignore it
+// there, whereas they would wait for an encryption key if it were in CoinSeed.
+func (w *Words) NextDealing() Hash {
+	if w.WithHubs() && w.Header.BeaconOutput.IsZero() {
+		return w.Header.BeaconProof
+	}
+	return w.Header.CoinSeed
+}
+
 // HubsFrom returns the committee size at which hubs start, if the header selects one for the epoch after next.
 // Otherwise it returns zero.
 func (h *Header) HubsFrom() uint16 { return uint16(h.Flags >> hubsShift) }

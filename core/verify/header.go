@@ -29,6 +29,9 @@ func (c *check) header(b *types.Block) error {
 	if e := p.EpochOf(b.Height); b.Height == 0 || e != b.Slot.Epoch {
 		return rejectf(HeaderParent, "height %d is not in epoch %d", b.Height, b.Slot.Epoch)
 	}
+	if b.WithHubs() && !h.CoinSeed.IsZero() {
+		return rejectf(HeaderFields, "a block with hubs must not name an encryption key")
+	}
 	root := p.Root(b.Slot.Epoch)
 	if b.Height != root && !h.NextTable.IsZero() { // omitting the table at its height keeps the previous one
 		return rejectf(HeaderFields, "stake table at height %d, but the epoch root is at %d", b.Height, root)
@@ -85,7 +88,9 @@ func (c *check) closing(b *types.Block) error {
 // verified only after the signatures.
 func (c *check) beacon(b *types.Block) error {
 	h := &b.Header
-	if h.BeaconOutput.IsZero() != h.BeaconProof.IsZero() || h.BeaconOutput.IsZero() != (len(b.Beacon) == 0) {
+	hasOutput := !h.BeaconOutput.IsZero()
+	hasProof := !h.BeaconProof.IsZero() && (hasOutput || !b.WithHubs()) // See Words.NextDealing.
+	if hasOutput != hasProof || hasOutput != (len(b.Beacon) > 0) {
 		return rejectf(HeaderBeacon, "the VDF output, proof and data must be present together")
 	}
 	if len(b.Beacon) == 0 {

@@ -19,6 +19,12 @@ func TestHubFieldsNeedTheirProtocolAndCertificate(t *testing.T) {
 		}
 	}
 	note := func(b *types.Block) { b.SetHubNote(types.HubNote{Schedule: types.Hash{1}}) }
+	dealing := func(flags uint64, coinSeed, beaconProof byte) func(*types.Block) {
+		return func(b *types.Block) {
+			b.Header.Flags |= flags
+			b.Header.CoinSeed[0], b.Header.BeaconProof[0] = coinSeed, beaconProof
+		}
+	}
 	for name, c := range map[string]struct {
 		active types.Protocol
 		change func(*types.Block)
@@ -29,6 +35,9 @@ func TestHubFieldsNeedTheirProtocolAndCertificate(t *testing.T) {
 		"only an upgrade signed": {hubs, selects(hubs, 9, 0), verify.BadSignature},
 		"with the upgrade":       {old, selects(hubs, 9, 9), verify.HeaderFields},
 		"no certificate":         {hubs, func(b *types.Block) { b.Header.SelectHubs(9) }, verify.HeaderFields},
+		"dealing with hubs":      {hubs, dealing(types.FlagHubs, 0, 1), ""},
+		"key with hubs":          {hubs, dealing(types.FlagHubs, 1, 0), verify.HeaderFields},
+		"lone proof in a mesh":   {hubs, dealing(0, 0, 1), verify.HeaderBeacon},
 		"note":                   {hubs, note, ""},
 		"note in old protocol":   {old, note, verify.BadDA},
 		"empty note":             {hubs, func(b *types.Block) { b.SetHubNote(types.HubNote{}) }, verify.BadDA},

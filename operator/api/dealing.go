@@ -64,7 +64,7 @@ func (x *DealingIndex) Find(ctx context.Context, e types.Epoch) (types.Hash, typ
 			pruned, search.next = err, before.First
 		case err != nil:
 			return types.Hash{}, 0, err
-		case b.Header.CoinSeed.IsZero() || b.WithHubs(): // A sample's dealing is not an encryption key.
+		case b.Header.CoinSeed.IsZero():
 			search.next++
 		default:
 			search.found = b.Header.CoinSeed

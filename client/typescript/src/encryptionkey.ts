@@ -46,8 +46,7 @@ async function proveNoDealing(v: Verifier, epoch: number, get: Get): Promise<und
     must(headers.length === count, "the node sent the wrong number of headers");
     for (const header of headers.reverse()) {
       must(equal(hashHeader(header), want), "a header is not in the chain");
-      const hubs = (BigInt(header.fields.flags) & 4n) === 4n; // The dealing of an epoch with hubs is not a key.
-      must(hubs || fromHex(header.fields.coin_seed, 32).every((b) => b === 0), "the node withheld the dealing");
+      must(fromHex(header.fields.coin_seed, 32).every((b) => b === 0), "the node withheld the dealing");
       want = fromTagged("BLOCK", header.fields.parent);
     }
     until -= count;
