@@ -70,9 +70,9 @@ func (r hubRetrieval) recoverFromGroups(ctx context.Context, now types.Epoch) (*
 	asking, enough := context.WithCancel(ctx)
 	defer enough()
 	var requests sync.WaitGroup
-	atOnce := hubs.Groups() / 2
+	atOnce, silence := hubs.Groups()/2, groupTimeout+r.hedge()
 	if r.isBlob { // Surplus responses would halve the rate at which a node can read blobs.
-		atOnce = hubs.Groups() / 8
+		atOnce, silence = hubs.Groups()/8, silence+r.l.budget().SendTime(int(r.claim.Size))
 	}
 	slots, sources := make(chan struct{}, max(2, atOnce)), r.groupSources(hubs, r.isBlob || r.l.isHub(now))
 	for k := 0; k < len(sources) && acquire(asking, slots) == nil && asking.Err() == nil; k++ {
@@ -81,7 +81,7 @@ func (r hubRetrieval) recoverFromGroups(ctx context.Context, now types.Epoch) (*
 		requests.Go(func() {
 			free := sync.OnceFunc(func() { <-slots })
 			defer free()
-			defer time.AfterFunc(groupTimeout+r.hedge(), free).Stop() // A silent source must not delay the next one.
+			defer time.AfterFunc(silence, free).Stop() // A silent source must not delay the next one.
 			if g.addAll(asking, r.fetchGroup(asking, now, from)) {
 				enough()
 			}

@@ -113,6 +113,36 @@ func TestWideAreaBlobsSurviveTheLossOfAllHubs(t *testing.T) {
 	})
 }
 
+// Nine of 13 operators have no socket, so the reader needs the shares that the four hubs collect.
+func TestWideAreaLeafReadsBlobsFasterThanOneAuthorSendsThem(t *testing.T) {
+	testsize.FullOnly(t)
+	t.Parallel()
+	const settings = "n=13,hubs=1,closed=9,downmbit=50,p2p.uplink_mbit=50,consensus.min_block_interval=1s" + smallDisk
+	runWAN(t, settings, func(t *testing.T, w *wan) {
+		const size, readers, each = 2_000_000, 4, 5
+		w.play("for=2")
+		var reads []func(int)
+		for range readers * each {
+			_, read := w.orderBlob(4, size)
+			reads = append(reads, read)
+		}
+		began := time.Now()
+		var running sync.WaitGroup
+		for part := range slices.Chunk(reads, each) {
+			running.Go(func() {
+				for _, read := range part {
+					read(12)
+				}
+			})
+		}
+		running.Wait()
+		rate := size * readers * each / time.Since(began).Seconds() / 1e6
+		if t.Logf("the leaf read %.1f MB/s", rate); rate < 2 {
+			t.Error("want at least 2 MB/s")
+		}
+	})
+}
+
 // Only two of seven operators have a socket, so a leaf that has lost its share needs those of other leaves.
 func TestWideAreaBlobsSurviveTheSelectionOfHubs(t *testing.T) {
 	testsize.Slow(t)
