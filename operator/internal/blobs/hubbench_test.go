@@ -81,7 +81,7 @@ func (c *blobCosts) rates(offline, repairs float64) map[string]float64 {
 	collected, sent, reads := c.readGroups+readWindow, c.readGroups+readWindow/2, (1+repairs)/hubs
 	hub.exchange(reads*collected*groupShares, blob.ReceiptSize, groupBytes/groupShares)
 	hub.send(reads*sent, groupBytes)
-	hub.send(reads, ordinaryRate+c.reference) // A leaf also needs the payload of the block, which takes one second.
+	hub.send(reads, ordinaryRate+c.reference) // The reader or its hub also needs the block, which takes one second.
 	ordinary := c.reference / ordinaryRate    // The reference costs as much as this many seconds of the ordinary load.
 	median := slices.Sorted(slices.Values(c.requests))[benchOperators/2]
 	return map[string]float64{

@@ -3,6 +3,7 @@ package blobs
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 )
 
 // This file finds the shares that this node lacks for a block of an epoch with hubs. The result of such a check is the
-// block's list, which has the receipt of the first valid reference to each blob. All nodes get the same one.
+// block's list, which has the receipt of the first valid reference to each blob.
 
 const (
 	// agreeingHubs is the number of hubs whose lists a leaf needs, so that one faulty hub cannot hide a blob.
@@ -23,10 +24,10 @@ const (
 	unlistedRate = 16 << 10
 )
 
-var errUnlisted = errors.New("too few hubs have listed the blobs of the block")
+var errUnlisted = errors.New("too few hubs have listed or proven the blobs of the block")
 
-// checkWithHubs implements listMissing for a block of an epoch with hubs. A leaf only reads the payload if the lists of
-// its hubs differ, or if they name a share that it cannot get from a hub.
+// checkWithHubs implements listMissing for a block of an epoch with hubs. No fault of an author or a hub makes a leaf
+// read a new payload, because the requests of a whole group would fill the uplinks of its hubs.
 func (s *Service) checkWithHubs(ctx context.Context, h types.Height) (list []blob.Receipt, size int, _ error) {
 	hubs := s.LeafHubs()
 	if len(hubs) == 0 {
@@ -36,60 +37,83 @@ func (s *Service) checkWithHubs(ctx context.Context, h types.Height) (list []blo
 	if err != nil || b.Header.PayloadSize < uint64(blob.ReferenceSize(1)) {
 		return nil, 0, err
 	}
+	list, err = s.checkLists(ctx, hubs, h, int(b.Header.PayloadSize))
+	if !errors.Is(err, errUnlisted) || time.Since(time.UnixMilli(int64(b.Header.TimestampMs))) < unlistedAge {
+		return list, 0, err
+	}
+	if err := clock.Sleep(ctx, time.Duration(b.Header.PayloadSize)*time.Second/unlistedRate); err != nil {
+		return nil, 0, err
+	}
+	return s.checkPayload(ctx, h)
+}
+
+// checkLists merges the lists of a leaf's hubs for a block with a payload of this size. It fetches or records the
+// shares that the leaf lacks.
+func (s *Service) checkLists(ctx context.Context, hubs []types.Address, h types.Height,
+	size int) (list []blob.Receipt, _ error) {
 	lists, err := s.listsAt(ctx, hubs, h)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
-	if list, same := commonList(lists); same && s.obtainListed(ctx, h, list) {
-		if len(lists) >= min(agreeingHubs, len(hubs)) {
-			return list, 0, nil
-		}
-		if time.Since(time.UnixMilli(int64(b.Header.TimestampMs))) < unlistedAge {
-			return nil, 0, errUnlisted
-		}
-		if err := clock.Sleep(ctx, time.Duration(b.Header.PayloadSize)*time.Second/unlistedRate); err != nil {
-			return nil, 0, err
-		}
-	}
-	if list, size, err = s.checkPayload(ctx, h); err != nil {
-		return nil, 0, err
-	}
+	listers := map[blob.Receipt][]types.Address{}
 	for hub, claimed := range lists {
-		if !slices.Equal(claimed, list) {
+		if !s.isPossible(ctx, claimed, h, size) {
 			s.wrongListers.add(hub)
+			continue
+		}
+		for _, r := range claimed {
+			if !slices.Contains(listers[r], hub) {
+				listers[r] = append(listers[r], hub)
+			}
 		}
 	}
-	return list, size, nil
-}
-
-// commonList returns one of the lists, and reports whether all of them are equal.
-func commonList(lists map[types.Address][]blob.Receipt) (common []blob.Receipt, same bool) {
-	first := true
-	for _, list := range lists {
-		if !first && !slices.Equal(list, common) {
-			return nil, false
+	needed := min(agreeingHubs, len(hubs))
+	for r, named := range listers {
+		agreed := len(named) >= needed
+		switch {
+		case agreed && (!s.lacks(ctx, h, r) || s.obtainHeld(ctx, r)):
+		case s.isProven(ctx, named, referenceQuery{h, r}, size):
+			if s.lacks(ctx, h, r) {
+				err = errors.Join(err, s.missing.add(r))
+			}
+		case agreed:
+			return nil, errUnlisted
+		default:
+			s.wrongListers.add(named[0])
+			continue
 		}
-		common, first = list, false
+		list = append(list, r)
 	}
-	return common, true
+	maps.DeleteFunc(lists, func(hub types.Address, _ []blob.Receipt) bool { return s.wrongListers.has(hub) })
+	if len(lists) < needed {
+		return nil, errUnlisted
+	}
+	return list, errors.Join(err, ctx.Err())
 }
 
-// obtainListed reports whether this node has all its shares for a list, after it has fetched those that hubs hold. The
-// list is not proven, so these shares count toward a quota.
-func (s *Service) obtainListed(ctx context.Context, h types.Height, list []blob.Receipt) bool {
+// isPossible reports whether a payload of this size at height h can have valid references for all receipts.
+func (s *Service) isPossible(ctx context.Context, list []blob.Receipt, h types.Height, size int) bool {
 	for _, r := range list {
 		if r.Check() != nil || !r.Covers(&s.Params, h) {
 			return false
 		}
-		if !s.lacks(ctx, h, r) {
-			continue
+		com, err := s.Chain.Committee(ctx, r.Epoch)
+		if err != nil {
+			continue // No hub can prove the reference to this node either.
 		}
-		share := s.fetchHeld(ctx, r)
-		if share == nil || s.keep(r.ID(), r, lateAccount, wholeQuota, share) != nil {
-			return false
-		}
-		s.restored.Add(1)
+		size -= blob.ReferenceSize(com.N())
 	}
+	return size >= 0
+}
+
+// obtainHeld stores the share that a hub holds for this node, and reports whether it has. The receipt is not proven, so
+// the share counts toward a quota.
+func (s *Service) obtainHeld(ctx context.Context, r blob.Receipt) bool {
+	share := s.fetchHeld(ctx, r)
+	if share == nil || s.keep(r.ID(), r, lateAccount, wholeQuota, share) != nil {
+		return false
+	}
+	s.restored.Add(1)
 	return true
 }
 

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -32,9 +33,10 @@ type handler func(ctx context.Context, from types.Address, body []byte) ([]byte,
 // operators 0 to 3 are the hubs of both. Operator i has the address {i}.
 type cluster struct {
 	*fixture
-	nodes    []*Service
-	offline  map[int]bool
-	replaced [clusterSize]map[string]handler // By the name of the protocol.
+	nodes     []*Service
+	offline   map[int]bool
+	leafReads atomic.Int32                    // The payloads that leaves have read.
+	replaced  [clusterSize]map[string]handler // By the name of the protocol.
 }
 
 func runCluster(t *testing.T, test func(*cluster)) {
@@ -68,7 +70,7 @@ func (c *cluster) newNode(i int) *Service {
 		Self:    types.Address{byte(i)},
 		Params:  c.Params,
 		Crypto:  verify.BLS{},
-		Chain:   c.fixture,
+		Chain:   clusterChain{c, i},
 		Store:   store,
 		Data:    must(availability.NewBlobs(layer, store.Share, c.fixture, 1<<20)),
 		Network: clusterLink{c, types.Address{byte(i)}},
@@ -86,6 +88,19 @@ func (c *cluster) newNode(i int) *Service {
 	})
 	c.want(s.load(), nil)
 	return s
+}
+
+// clusterChain is one node's view of the chain.
+type clusterChain struct {
+	*cluster
+	node int
+}
+
+func (c clusterChain) Payload(ctx context.Context, h types.Height) ([]byte, []types.Namespace, error) {
+	if c.node >= clusterHubs {
+		c.leafReads.Add(1)
+	}
+	return c.fixture.Payload(ctx, h)
 }
 
 // clusterLink is one node's network.
@@ -107,6 +122,8 @@ func (l clusterLink) Request(ctx context.Context, to types.Address, p p2p.Protoc
 		return s.serveHeld(ctx, caller, body)
 	case p.Name == protoLists.Name:
 		return s.serveLists(ctx, caller, body)
+	case p.Name == protoReferences.Name:
+		return s.serveReferences(ctx, caller, body)
 	case p.Name == groupProtocol(false).Name:
 		return s.Pass(ctx, l.from, body, false)
 	}
@@ -141,7 +158,6 @@ func (c *cluster) order() *blobtest.Blob {
 		_, err := hub.CheckBlock(c.t.Context(), 2)
 		c.want(err, nil)
 	}
-	c.payloadReads.Store(0)
 	clear(c.offline)
 	return b
 }

@@ -1,6 +1,7 @@
 package blobs
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"sync"
@@ -12,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// This file passes the lists of blocks from hubs to leaves. Every node saves them, so any of them can become a hub.
+// This file passes the lists of blocks from hubs to leaves. Every node saves them, because it may become a hub.
 
 const (
 	// listBlocks is the most blocks in one request. It divides segmentBlocks.
@@ -117,4 +118,48 @@ func (s *Service) serveLists(_ context.Context, _ p2p.Caller, request []byte) ([
 		return nil, err
 	}
 	return encodeLists(q, s.ordered.read(segmentStart(q.first))), nil
+}
+
+// isProven reports whether one of the hubs sends a valid reference for a query. The block's payload has this size. The
+// reference may not be in that block, but a quorum stores the blob in any case.
+func (s *Service) isProven(ctx context.Context, hubs []types.Address, q referenceQuery, size int) bool {
+	com, err := s.Chain.Committee(ctx, q.Epoch)
+	if err != nil {
+		return false
+	}
+	tx := make([]byte, blob.ReferenceSize(com.N()))
+	for _, hub := range hubs {
+		if s.wrongListers.has(hub) {
+			continue
+		}
+		raw, _ := s.Network.Request(ctx, hub, protoReferences, q.encode()) // A failure is like an empty response.
+		for r, left := types.NewReader(raw), size/len(tx); left > 0 && r.Len() > 0 && r.Err() == nil; left-- {
+			clear(tx)
+			copy(tx, r.Var(len(tx)))
+			if ref, err := s.verifier(ctx).Verify(q.height, q.Namespace, tx); err == nil && ref.Receipt == q.Receipt {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// serveReferences returns a block's references with one receipt. Each has a length prefix, and lacks its padding. It
+// does not verify them, because a whole group may request the same ones.
+func (s *Service) serveReferences(ctx context.Context, _ p2p.Caller, request []byte) ([]byte, error) {
+	q, err := decodeReferenceQuery(request)
+	if err != nil {
+		return nil, err
+	}
+	if len(s.LeafHubs()) > 0 || !s.hasHubs() {
+		return nil, p2p.ErrNotFound
+	}
+	references, _, err := s.readReferences(ctx, q.height)
+	w := types.Writer{}
+	for _, r := range references {
+		if r.Receipt == q.Receipt {
+			w.Var(bytes.TrimRight(r.tx, "\x00"))
+		}
+	}
+	return w.Bytes(), err
 }

@@ -61,14 +61,14 @@ func TestAuthorNeedsOneWorkingHubOfEachGroup(t *testing.T) {
 func TestAuthorDeliversTheSharesThatOneHubOmits(t *testing.T) {
 	runCluster(t, func(c *cluster) {
 		b := c.newBlob(1, 1)
-		first := c.nodes[4].hubsInTurn(c.table, 1, b.Commitment)[0]
-		c.replaced[first[0]]["blob-group"] = func(ctx context.Context, from types.Address, body []byte) ([]byte, error) {
+		first := c.nodes[4].hubsInTurn(c.table, 1, b.Commitment)[0][0]
+		c.replaced[first]["blob-group"] = func(ctx context.Context, from types.Address, body []byte) ([]byte, error) {
 			time.Sleep(time.Second)
 			q := must(decodeGroupRequest(body))
 			if k := slices.Index(q.members, lastLeaf); k >= 0 {
 				q.shares[k][9] ^= 1
 			}
-			return c.nodes[first[0]].Pass(ctx, from, q.encode(), false)
+			return c.nodes[first].Pass(ctx, from, q.encode(), false)
 		}
 		if _, err := c.disperse(b); err != nil || c.withoutShare(b) != nil {
 			t.Errorf("the operators %v have no share: %v", c.withoutShare(b), err)
@@ -183,7 +183,7 @@ func TestLeafRetainsItsSharesWithoutAReference(t *testing.T) {
 		_, err := c.disperse(b)
 		leaf.HasHubs, c.horizon = nil, 32
 		c.want(errors.Join(err, leaf.settle(c.t.Context(), 40), leaf.prune(40)), nil)
-		if c.withoutShare(b) != nil || c.payloadReads.Load() > 0 {
+		if c.withoutShare(b) != nil || c.leafReads.Load() > 0 {
 			t.Error("the leaf has deleted its share, or has read a payload")
 		}
 		c.horizon = 33
@@ -201,31 +201,51 @@ func TestLeafGetsAMissedShareFromAHub(t *testing.T) {
 			return b.Shares[0], nil
 		}
 		_, err := c.nodes[lastLeaf].CheckBlock(c.t.Context(), 2)
-		if err != nil || c.withoutShare(b) != nil || c.payloadReads.Load()+c.fetches.Load() > 0 {
+		if err != nil || c.withoutShare(b) != nil || c.leafReads.Load()+c.fetches.Load() > 0 {
 			t.Errorf("the leaf lacks its share, or has downloaded more than that: %v", err)
 		}
 	})
 }
 
 // The leaf has lost its disk, so no hub holds its share.
-func TestLeafFindsALostShareDespiteAWrongList(t *testing.T) {
-	for _, name := range []string{"honest", "omits", "invents"} {
+func TestLeafFindsALostShareDespiteWrongLists(t *testing.T) {
+	for _, name := range []string{"honest", "three omit", "one invents", "one lists too many"} {
 		runCluster(t, func(c *cluster) {
-			b := c.order()
+			b, other := c.order(), c.newBlob(1, 2).Receipt
 			c.nodes[lastLeaf], c.served = c.newNode(lastLeaf), map[blob.ID]*blobtest.Blob{b.ID(): b}
-			leaf, faults := c.nodes[lastLeaf], map[string]handler{"omits": listing(),
-				"invents": listing(b.Receipt, c.newBlob(1, 2).Receipt)}
-			c.replaced[0]["blob-lists"] = faults[name]
+			leaf, lists := c.nodes[lastLeaf], map[string][]handler{"three omit": {listing(), listing(), listing()},
+				"one invents": {listing(other)}, "one lists too many": {listing(b.Receipt, other)}}
+			for hub, list := range lists[name] {
+				c.replaced[hub]["blob-lists"] = list
+				c.replaced[hub]["blob-references"] = func(context.Context, types.Address, []byte) ([]byte, error) {
+					w := types.Writer{}
+					w.Var(c.blocks[2].Data) // It is valid, but for another receipt.
+					return w.Bytes(), nil
+				}
+			}
 			_, err := leaf.CheckBlock(c.t.Context(), 2)
 			if c.want(errors.Join(err, leaf.repairAll(c.t.Context())), nil); c.withoutShare(b) != nil {
 				t.Errorf("%s: the leaf has not restored its share", name)
 			}
-			_, err = leaf.CheckBlock(c.t.Context(), 2)
-			if reads := c.payloadReads.Load(); err != nil || reads != 1 || leaf.Missing() > 0 {
-				t.Errorf("%s: %d payloads were read, and %d shares are missing: %v", name, reads, leaf.Missing(), err)
+			saved := leaf.ordered.read(1)[2]
+			if c.leafReads.Load() > 0 || !slices.Equal(saved, []blob.Receipt{b.Receipt}) {
+				t.Errorf("%s: the leaf has read %d payloads, and has saved %v", name, c.leafReads.Load(), saved)
 			}
 		})
 	}
+}
+
+func TestLeafRepairsNothingThatHubsCannotProve(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		c.order()
+		for hub := range clusterHubs {
+			c.replaced[hub]["blob-lists"] = listing(c.newBlob(1, 2).Receipt)
+		}
+		_, err := c.nodes[lastLeaf].CheckBlock(c.t.Context(), 2)
+		if c.want(err, errUnlisted); c.nodes[lastLeaf].Missing() > 0 || c.leafReads.Load() > 0 {
+			t.Error("the leaf has recorded the share as missing, or has read the payload")
+		}
+	})
 }
 
 func TestLeafDoesNotTrustTheListOfOneHub(t *testing.T) {
@@ -248,6 +268,7 @@ func FuzzHubMessages(f *testing.F) {
 	f.Add(groupResponse{results: []byte{memberSigned, memberFull}}.encode())
 	f.Add(encodeID(blob.ID{Epoch: 1}))
 	f.Add(heights.encode())
+	f.Add(referenceQuery{height: 1}.encode())
 	f.Add(encodeLists(heights, segment{1: nil, 3: {{From: 1}}}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		check := func(err error, encode func() []byte) {
@@ -263,6 +284,8 @@ func FuzzHubMessages(f *testing.F) {
 		check(err, func() []byte { return encodeID(id) })
 		asked, err := decodeHeightRange(raw)
 		check(err, asked.encode)
+		query, err := decodeReferenceQuery(raw)
+		check(err, query.encode)
 		lists, err := decodeLists(heights, raw)
 		check(err, func() []byte { return encodeLists(heights, lists) })
 	})

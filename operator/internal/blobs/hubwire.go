@@ -22,6 +22,9 @@ var (
 	// protoLists returns the receipts of the valid references in a range of blocks.
 	protoLists = p2p.Protocol{Name: "blob-lists", MaxRequest: 8 + 1, MaxResponse: 1 << 20, Timeout: 3 * time.Second,
 		Concurrent: 128, PerPeer: 4, Rate: 100, Turn: p2p.TurnBlobReads}
+	// protoReferences returns the references for one entry of such a list.
+	protoReferences = p2p.Protocol{Name: "blob-references", MaxRequest: 8 + blob.ReceiptSize, MaxResponse: 1 << 20,
+		Timeout: readTimeout, Concurrent: 64, PerPeer: 4, Rate: 50, Turn: p2p.TurnBlobReads}
 )
 
 // groupProtocol returns a protocol that Pass serves. A silent hub delays a blob by up to twice its timeout.
@@ -48,6 +51,7 @@ func (s *Service) HandleHubs(network *p2p.Network) {
 		return s.Store.shareSize(id)
 	}}, s.serveHeld)
 	network.Handle(protoLists, s.serveLists)
+	network.Handle(protoReferences, s.serveReferences)
 }
 
 // groupRequest asks a hub for the receipts of some members of one group.
@@ -148,6 +152,25 @@ func decodeHeightRange(b []byte) (q heightRange, _ error) {
 	if q.last = q.first + types.Height(r.U8()); q.first == 0 || q.last+1 <= q.first || q.last-q.first >= listBlocks {
 		r.Fail("heights %d to %d", q.first, q.last)
 	}
+	return q, r.Finish()
+}
+
+// referenceQuery is a request of protoReferences.
+type referenceQuery struct {
+	height types.Height
+	blob.Receipt
+}
+
+func (q referenceQuery) encode() []byte {
+	w := types.Writer{}
+	w.U64(uint64(q.height))
+	q.Write(&w)
+	return w.Bytes()
+}
+
+func decodeReferenceQuery(b []byte) (referenceQuery, error) {
+	r := types.NewReader(b)
+	q := referenceQuery{types.Height(r.U64()), blob.ReadReceipt(r)}
 	return q, r.Finish()
 }
 

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
@@ -17,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator/internal/operatortest"
 )
 
@@ -47,6 +49,14 @@ func (s *sim) supports(kind string) bool {
 
 func (s *sim) newVerifier() *client.Verifier {
 	return client.Trust(s.start.Domain, s.start.Params, operatortest.OwnTable(s.start.Tables[0]))
+}
+
+// A node loses its disk in both seeds. The first one has a faulty author, and the second one turns hubs off.
+func TestWholeNodeSimulationPassesSeedsWithHubsAndBlobs(t *testing.T) {
+	runSimIfRequested(t)
+	testsize.FullOnly(t)
+	t.Parallel()
+	runSimSeeds(t, simFirstHubSeed+8, simFirstHubSeed+9)
 }
 
 // hasBlobsWithHubs reports whether a scenario with hubs has blobs. It draws no random number, and excludes the fixed
