@@ -21,7 +21,7 @@ func (n *Node) parts() *inspect.Node {
 		Evidence: n.evidence, Tables: n.tables, Registry: n.registry, Progress: n.progress, Network: n.network,
 		Pool: n.pool, Batches: n.batches, Data: n.data, Epochs: n.epochs, Doppelganger: n.doppelganger,
 		Vouchers: n.vouchers, Proposer: n.proposer, Upgrade: n.upgrade, Consensus: n.consensus,
-		Reservations: n.reservations, Server: n.server, Blobs: n.blobs, Indexer: n.indexer,
+		Reservations: n.reservations, Server: n.server, Blobs: n.blobs, Indexer: n.indexer, ViaHubs: n.viaHubs,
 
 		NewView: n.inspectView, Close: n.close, TxLimit: n.txLimit, ReopenEpoch: n.reopenEpoch,
 		DACommittee: n.daCommittee, Membership: n.membership, Archive: n.archive, BlobScan: n.blobScan,

@@ -22,6 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/membership"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
+	"github.com/espresso-avs/espresso/operator/internal/viahubs"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/proposer"
@@ -87,6 +88,7 @@ type Node struct {
 	Server       *api.Server
 	Blobs        *blobs.Service
 	BlobScan     *blobs.Scan
+	ViaHubs      *viahubs.Service
 
 	NewView     func() *View
 	Close       func() error // Closes a node that has not run.

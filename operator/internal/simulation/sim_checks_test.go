@@ -163,7 +163,7 @@ func (s *sim) checkPending(tx *simTx) {
 		if tx.kind == simFair || tx.kind == simEncrypted || tx.kind == simPaid || tx.kind == simBlobs {
 			excuse = o.protected
 		}
-		if (tx.entry == nil || tx.entry == o) && excuse.isOverdue(tx.accepted, simDeliveryLimit+failover) {
+		if (tx.entry == nil || tx.entry == o) && excuse.isOverdue(tx.accepted, tx.deliveryLimit()+failover) {
 			s.failf("%v was not delivered", tx)
 		}
 	}

@@ -34,6 +34,7 @@ var simActions = map[string]func(*sim, simEvent){
 	"hubs-on":          (*sim).turnHubsOn,
 	"hubs-off":         (*sim).turnHubsOff,
 	"crash-hubs":       (*sim).crashHubs,
+	"censor":           onEachNode((*simOperator).censor),
 	"no-checkpoints":   func(s *sim, e simEvent) { s.sleepSeconds(e.For) },
 	"l1-stall":         (*sim).impairEthereum,
 	"l1-unreachable":   (*sim).impairEthereum,

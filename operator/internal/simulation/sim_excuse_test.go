@@ -117,7 +117,7 @@ func (s *sim) updateExcuses() {
 		}
 		table, canSync := s.withNewestHubs(s.currentTable()), (*simOperator).canSync
 		quorum := s.hasQuorum(o.zone, canSync)
-		lostHubs := table.Protocol() >= types.ProtocolHubs && (!quorum || s.lacksMostHubs(table, o.zone)) &&
+		lostHubs := table.Protocol() >= types.ProtocolHubs && (!quorum || s.lacksMostHubs(o.zone)) &&
 			s.canReplaceHubs(o.zone, canSync)
 		affected := o.hubLoss.update(lostHubs, s.term) || !o.works() || !o.hasRegisteredKey() || !o.canSync() ||
 			!quorum && !lostHubs || quorum && !o.hasHub(table, canSync)

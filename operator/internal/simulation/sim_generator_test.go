@@ -79,6 +79,7 @@ func newSimScenario(seed uint64) *simScenario {
 	g.chooseDataCenter()
 	g.addJunk(rand.New(rand.NewPCG(seed, 57)))
 	g.addDiskLosses(rand.New(rand.NewPCG(seed, 11)))
+	g.addCensorship(rand.New(rand.NewPCG(seed, 60)))
 	slices.SortStableFunc(g.Events, func(a, b simEvent) int { return a.At - b.At })
 	return &g.simScenario
 }

@@ -54,6 +54,7 @@ func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 	testsize.FullOnly(t)
 	t.Parallel()
 	runSimSeeds(t, simFirstHubSeed+4, simFirstHubSeed+5, simFirstHubSeed+6,
+		simFirstHubSeed+14,   // Most hubs of a new epoch are on the other side of a partition.
 		simFirstHubSeed+1010, // A new operator becomes a hub before it has fetched the previous epoch.
 		simFirstHubSeed+2001, // One of four hubs is offline for many epochs.
 		simFirstHubSeed+3009, // A node accepts a fair transaction, and then syncs through old epochs with hubs.

@@ -125,6 +125,12 @@ func (s *sim) recordTables(n *inspect.Node, epoch types.Epoch) {
 func (s *sim) addBlock(b *simBlock) {
 	if b.Slot.Era > s.blocks[s.height()].Slot.Era && b.Slot.Lane != 0 {
 		s.counts["fallback eras"]++
+		if table, ok := s.simLedger.Committee(b.Slot.Epoch); ok && b.WithHubs() && table.Dealt() != nil {
+			s.counts["fallback eras with hubs and a dealt coin"]++
+		}
+	}
+	if _, ok := b.Overdue(); ok {
+		s.counts["overdue batches"]++
 	}
 	b.at = time.Now()
 	s.blocks, s.orderedSize = append(s.blocks, b), s.orderedSize+len(b.payload)

@@ -52,6 +52,9 @@ type simOperator struct {
 	slow       atomic.Bool  // If set, the indexer makes no progress.
 	fault      atomic.Int32 // The authorFault for its batches.
 
+	censored      atomic.Bool // If set, all hubs refuse its transactions.
+	censoredUntil time.Time
+
 	lineFaults int          // The number of events that drop its connections or keep it offline.
 	outages    atomic.Int32 // The number of events that keep it offline.
 
@@ -189,6 +192,7 @@ func (o *simOperator) runProcess(ctx context.Context, p *simProcess) error {
 	}
 	parts := inspect.PartsOf(node)
 	p.store.Store(parts.Disk)
+	parts.ViaHubs.Handle(simCensor{parts.Network, s})
 	s.withTurn(func() { p.node, p.view, p.advanced, p.expected = parts, parts.NewView(), time.Now(), time.Now() })
 	s.spawn(func() { o.watchPromises(p) })
 	running, stop := context.WithCancel(context.WithoutCancel(ctx))

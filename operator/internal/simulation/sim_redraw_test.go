@@ -72,16 +72,18 @@ func (s *sim) canReplaceHubs(zone int, counts func(*simOperator) bool) bool {
 	})
 }
 
-// lacksMostHubs reports whether more than half of a table's hubs do not work on one side of a partition. Most views
-// then fail, so the operators may have to replace the hubs although every group has one.
-func (s *sim) lacksMostHubs(table *committee.Committee, zone int) bool {
-	working := 0
-	for _, o := range s.operators {
-		if i, ok := o.votesIn(table, zone); ok && table.Hubs().Has(i) {
-			working++
+// lacksMostHubs reports whether more than half of the hubs for the next blocks do not work on one side of a partition.
+// Most views then fail, so the operators may have to replace the hubs although every group has one.
+func (s *sim) lacksMostHubs(zone int) bool {
+	return !s.holdsForNextBlocks(func(table *committee.Committee) bool {
+		working := 0
+		for _, o := range s.operators {
+			if i, ok := o.votesIn(table, zone); ok && table.Hubs().Has(i) {
+				working++
+			}
 		}
-	}
-	return table.Hubs() != nil && 2*working < len(table.Hubs().All())
+		return table.Hubs() == nil || 2*working >= len(table.Hubs().All())
+	})
 }
 
 // holdsForNextBlocks checks the table of the current epoch. Near the end of that epoch, it also checks the next one.

@@ -187,7 +187,7 @@ func runSimProcess(t *testing.T) {
 // A printed scenario must describe the same run when it is read again, and the fixed seeds must use every event.
 func TestSimScenariosRoundTripAndCoverAllEvents(t *testing.T) {
 	unused := maps.Clone(simActions)
-	withHubs := []uint64{simFirstHubSeed, simFirstHubSeed + 1, simFirstHubSeed + 4}
+	withHubs := []uint64{simFirstHubSeed, simFirstHubSeed + 1, simFirstHubSeed + 2, simFirstHubSeed + 4}
 	for _, seed := range slices.Concat(simFixedSeeds, withHubs) {
 		want, got := newSimScenario(seed), &simScenario{}
 		if err := decodeKnownYAML(want.String(), got); err != nil || !reflect.DeepEqual(got, want) {
