@@ -226,9 +226,9 @@ contract-mutants: ## check that the Foundry invariants find each removed safegua
 devnet: ## run four restaked operators on a private L1
 	go run ./cmd/espresso devnet
 
-launch-test: ## run docs/admin/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
+launch-test: ## run docs/admin/launch.md on anvil (needs npm) and under the Amsterdam rules; CHAINS=anvil selects one
 	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
-	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run TestLaunchGuide ./internal/testutil/launchtest
+	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run 'TestLaunchGuide/$(CHAINS)' ./internal/testutil/launchtest
 
 rollup-test: ## run docs/rollups/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 func TestDevnetBotProfitsOnlyOnAnOrdinaryRollup(t *testing.T) {
+	testsize.FullOnly(t)
 	t.Parallel()
 	profited := map[any]bool{}
 	out := &events{watch: func(e map[string]any) {

@@ -106,6 +106,7 @@ func TestDevnetSlashesDoubleSignerByTheConfiguredShare(t *testing.T) {
 
 // The scenario counts the fallback eras that each transaction needs, so it does not depend on the machine's speed.
 func TestDevnetIncludesTransactionsDespiteBribedLeaders(t *testing.T) {
+	testsize.FullOnly(t)
 	t.Parallel()
 	out := &events{}
 	runDevnet(t, out, func(c *devnet.Config) { c.Bribed, c.BlockTime = true, time.Second })

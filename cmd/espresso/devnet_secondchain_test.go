@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
 // The devnet itself checks that the contract returns the submitted transaction, that the stake tables on both chains
 // are equal, and that the aggregator has lost no ETH.
 func TestDevnetVerifiesANamespaceOnASecondChain(t *testing.T) {
+	testsize.FullOnly(t)
 	t.Parallel()
 	out := &events{}
 	runDevnet(t, out, func(c *devnet.Config) {

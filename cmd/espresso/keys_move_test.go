@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/app/onboard"
 	"github.com/espresso-avs/espresso/internal/health/incident"
+	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
@@ -226,6 +227,7 @@ func (m *movingNode) useSystemdLayout() {
 // A node joins a running chain, and moves in both layouts. In between, its key is slashed while it is offline. The
 // acknowledgement must survive the second move.
 func TestNodeMovesAndIsStoppedByASlashAsTheGuideDescribes(t *testing.T) {
+	testsize.FullOnly(t)
 	t.Parallel()
 	d := startDevnet(t, func(c *devnet.Config) {
 		joinable(c)

@@ -114,7 +114,7 @@ func TestWideAreaOnlyAcceptedBlobsAndTransactionsOpenNamespaces(t *testing.T) {
 
 // Each namespace adds a row to a proposal, which the leader uploads to every operator.
 func TestWideAreaFloodOfNamespacesDoesNotSlowTheChain(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=7,mbit=2,p2p.uplink_mbit=2,entry=1,tx=1000,kB=5", func(t *testing.T, w *wan) {
 		w.play("for=1")
@@ -128,7 +128,7 @@ func TestWideAreaFloodOfNamespacesDoesNotSlowTheChain(t *testing.T) {
 
 // One transaction is larger than the whole limit, which the flood keeps full.
 func TestWideAreaFloodDoesNotLockOutALargeTransaction(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=4,mbit=4,p2p.uplink_mbit=4", func(t *testing.T, w *wan) {
 		submit := func(ns types.NamespaceID, size int) error {

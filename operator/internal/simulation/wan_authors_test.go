@@ -164,7 +164,7 @@ func (w *wan) sendToOne(from, to int, seq uint64) {
 // Just under a third of the authors take turns to deliver large batches to the next leader alone. They abandon those
 // batches, and each one starts only after the others have been noticed.
 func TestWideAreaBatchesForLeaderAloneDoNotSlowOthers(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	n := int(testsize.Of(t, "WAN_OPERATORS", 16, 7))
 	runWAN(t, fmt.Sprint("entry=2,kB=4,tx=200,n=", n), func(t *testing.T, w *wan) {

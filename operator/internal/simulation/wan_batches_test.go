@@ -135,7 +135,7 @@ func TestWideAreaLeadersBuyBlocksWhileBatchesArePending(t *testing.T) {
 
 // Transactions that fill only a part of a batch, or that are larger than one, must not keep an author's window small.
 func TestWideAreaLargeTransactionsOpenTheWindow(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	loads := []string{"mbit=50,tx=1000000", "mbit=1000,tx=65536"}
 	for _, load := range loads[:testsize.Choose(2, 1)] {
@@ -152,7 +152,7 @@ func TestWideAreaLargeTransactionsOpenTheWindow(t *testing.T) {
 
 // Two authors fill the uplinks of a quorum, and so keep the queue of the last operator long.
 func TestWideAreaSlowAuthorIsNotStarved(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=7,mbit=4,slow=1,slowmbit=3.2,entry=2,kB=400,tx=2000", func(t *testing.T, w *wan) {
 		const slow, seconds = 6, 8

@@ -79,7 +79,7 @@ func TestBlobIsReadAlthoughItsRetrievalOutlastsARequest(t *testing.T) {
 }
 
 func TestBlobFloodDoesNotStallASlowUplinkOfUnknownSpeed(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=6,mbit=8,entry=6,kB=20,blobkB=6000"+smallDisk, func(t *testing.T, w *wan) {
 		w.play("for=2,blobkB=0")

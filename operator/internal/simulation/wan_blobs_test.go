@@ -137,7 +137,7 @@ func TestBlobFloodDelaysNeitherVotesNorTransactions(t *testing.T) {
 
 // The blobs use half of each uplink, whose speed is not configured.
 func TestBurstsOfBlobsDoNotSlowTheChain(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=7,entry=7,kB=20,blobkB=7000,downmbit=200"+smallDisk, func(t *testing.T, w *wan) {
 		if r := w.play("for=4"); r.BlocksPerSecond < 6 || r.Blobs.Throughput < 4000 || r.Blobs.Latency > 1.5 {

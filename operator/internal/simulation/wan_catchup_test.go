@@ -9,7 +9,7 @@ import (
 // A small instance of the late node in docs/internals/performance.md. A node that fetched one payload per round trip
 // would gain only a few blocks per second on the chain.
 func TestWideAreaLateNodeCatchesUp(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=4,entry=2,down=1,epoch=64,kB=20,tx=512,storage.shares_only=true,storage.recent_payloads=5s",
 		func(t *testing.T, w *wan) {

@@ -21,7 +21,7 @@ type fairFlood struct {
 }
 
 func TestWideAreaFairOrderServesARollupDuringAFlood(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	for name, f := range map[string]fairFlood{
 		"Tiny":     {kB: 2, txBytes: 8, namespaces: 4096},

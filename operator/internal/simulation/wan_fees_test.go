@@ -42,7 +42,7 @@ var wanPrices = []int{90, 45, 9, 180}
 // time by paying, duty transactions must be included without paying, and a payer that buys all the space it can must
 // leave half of the capacity to the spam. A payer that can wait must pay the lowest operator's price.
 func TestWideAreaFeesUnderSpam(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	const smallBlocks = "mbit=200,kB=1300,tx=2000,payload.max_bytes=65536,payload.max_transaction=32000"
 	scenarios := []struct {

@@ -130,7 +130,7 @@ func (w *wan) loadTenNamespaces(kBPerSecond int, d time.Duration) (total int) {
 // The download of a reader includes HTTP, the proofs, and the empty blocks before and after the load. Operator 0
 // collects the signatures for soundness certificates, and operator 4 usually has to fetch them.
 func TestReaderAtTheTipDownloadsLessThanAFifthOfTenNamespaces(t *testing.T) {
-	testsize.Slow(t)
+	testsize.FullOnly(t)
 	t.Parallel()
 	runWAN(t, "n=7,entry=7,mbit=1000", func(t *testing.T, w *wan) {
 		full := w.startFullNode(5)
