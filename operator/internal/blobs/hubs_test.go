@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -57,21 +58,16 @@ func TestAuthorNeedsOneWorkingHubOfEachGroup(t *testing.T) {
 	}
 }
 
-// One of the hubs fails only the last leaf, whose receipt the blob does not need.
-func TestAuthorDeliversTheSharesThatOneHubOmits(t *testing.T) {
+func TestAuthorTriesASecondHubAfterTheQuorum(t *testing.T) {
 	runCluster(t, func(c *cluster) {
-		b := c.newBlob(1, 1)
-		first := c.nodes[4].hubsInTurn(c.table, 1, b.Commitment)[0][0]
-		c.replaced[first]["blob-group"] = func(ctx context.Context, from types.Address, body []byte) ([]byte, error) {
-			time.Sleep(time.Second)
-			q := must(decodeGroupRequest(body))
-			if k := slices.Index(q.members, lastLeaf); k >= 0 {
-				q.shares[k][9] ^= 1
-			}
-			return c.nodes[first].Pass(ctx, from, q.encode(), false)
-		}
-		if _, err := c.disperse(b); err != nil || c.withoutShare(b) != nil {
-			t.Errorf("the operators %v have no share: %v", c.withoutShare(b), err)
+		b, author := c.newBlob(1, 1), c.nodes[4]
+		c.replaced[author.hubsInTurn(c.table, 1, b.Commitment)[0][0]]["blob-group"] = hubFaults()["no attempt"](nil)
+		d := dispersal{Receipt: b.Receipt, share: func(i types.OperatorIndex) []byte { return b.Shares[i] }}
+		var hasQuorum atomic.Bool
+		hasQuorum.Store(true)
+		author.sendToGroup(c.t.Context(), c.table, d, 1, &hasQuorum, make(chan groupReceipts, clusterHubs))
+		if got := c.withoutShare(b); !slices.Equal(got, []int{0, 1, 2, 3, 4}) {
+			t.Errorf("the operators %v have no share, want only the other group", got)
 		}
 	})
 }

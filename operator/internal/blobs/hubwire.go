@@ -149,7 +149,8 @@ func (q heightRange) encode() []byte {
 func decodeHeightRange(b []byte) (q heightRange, _ error) {
 	r := types.NewReader(b)
 	q.first = types.Height(r.U64())
-	if q.last = q.first + types.Height(r.U8()); q.first == 0 || q.last+1 <= q.first || q.last-q.first >= listBlocks {
+	q.last = q.first + types.Height(r.U8())
+	if q.first == 0 || q.last+1 <= q.first || q.last-q.first >= listBlocks {
 		r.Fail("heights %d to %d", q.first, q.last)
 	}
 	return q, r.Finish()
