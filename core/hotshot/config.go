@@ -34,9 +34,9 @@ type Config struct {
 	// HasOtherKey reports whether an epoch's stake table lists Operator with a key that this node does not hold. The
 	// node only observes such an epoch. It may be nil.
 	HasOtherKey func(types.Epoch) bool
-	// RecordCheck is set if the node's checks at startup are still running. The machine then follows the chain, but
-	// signs and persists nothing. It calls the function after each event, until that reports a result.
-	RecordCheck func() (done, outdated bool)
+	// AwaitRecordCheck is set if the node's checks at startup are still running. The machine then follows the chain,
+	// but signs and persists nothing until it gets RecordChecked.
+	AwaitRecordCheck bool
 }
 
 // Validate returns an error that lists all invalid settings.

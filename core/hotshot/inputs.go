@@ -157,8 +157,9 @@ const MaxWaiting = 64
 // at a rank that its key cannot have reached.
 type RecordRecovery struct{ Max types.Rank }
 
-// RecordChecked makes the machine call Config.RecordCheck without waiting for another event.
-type RecordChecked struct{}
+// RecordChecked reports the result of the checks at startup. The machine ignores it unless Config.AwaitRecordCheck is
+// set. It treats an outdated safety record as lost.
+type RecordChecked struct{ Outdated bool }
 
 func (Start) event()               {}
 func (Received) event()            {}

@@ -27,6 +27,8 @@ type Machine struct {
 	epochOpen    bool          // the committee of the safety record's epoch is known
 	canSign      bool          // this node is in the committee and has its safety record
 	recordLost   bool          // the safety record, which shows what the key has signed, is lost
+	startedLost  bool          // the safety record was already lost when the machine was created
+	awaitsCheck  bool          // the record counts as lost until RecordChecked arrives
 	recoveryRank *types.Rank
 	heldRecord   *Record // an intact safety record that the stored chain has not reached (see holdRecord)
 
@@ -91,7 +93,8 @@ func newMachine(cfg Config, found DiskState, rules ruleset) (*Machine, error) {
 		cfg.ExchangeUpTo = committee.ExchangeUpTo
 	}
 	m := &Machine{cfg: cfg, genesis: cfg.Genesis.Hash(), rules: rules, storedBlocks: found.Blocks,
-		beacons: make(map[types.Hash]beacon.Output), recordLost: found.Record == nil}
+		beacons: make(map[types.Hash]beacon.Output), recordLost: found.Record == nil || cfg.AwaitRecordCheck,
+		startedLost: found.Record == nil, awaitsCheck: cfg.AwaitRecordCheck}
 	m.rec = *NewRecord(m.genesis)
 	if found.Record != nil {
 		m.rec = *found.Record
@@ -198,6 +201,8 @@ func (m *Machine) handle(in Input) error {
 		return m.onBeacon(e)
 	case RecordRecovery:
 		m.onRecordRecovery(e.Max)
+	case RecordChecked:
+		return m.onRecordChecked(e)
 	case WaitingTransactions:
 		m.onWaiting(e.Transactions)
 	}

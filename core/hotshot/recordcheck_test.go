@@ -13,9 +13,9 @@ func TestMachineSignsOnlyAfterItsRecordIsConfirmed(t *testing.T) {
 	for name, c := range map[string]struct{ lost, outdated, signs bool }{
 		"current": {signs: true}, "outdated": {outdated: true}, "lost": {lost: true},
 	} {
-		cl, done := newCluster(t, 4), false
+		cl := newCluster(t, 4)
 		cfg, found := cl.cfg, hotshot.DiskState{Record: hotshot.NewRecord(cl.genesis.Hash())}
-		cfg.Operator, cfg.RecordCheck = cl.table(0).Operator(0), func() (bool, bool) { return done, c.outdated }
+		cfg.Operator, cfg.AwaitRecordCheck = cl.table(0).Operator(0), true
 		if cfg.Committees = (verify.FixedCommittees{cl.table(0)}); c.lost {
 			found.Record = nil
 		}
@@ -29,8 +29,7 @@ func TestMachineSignsOnlyAfterItsRecordIsConfirmed(t *testing.T) {
 		if len(effectsOfType[hotshot.Sign](effects))+len(effectsOfType[hotshot.Persist](effects)) > 0 {
 			t.Errorf("%s: before the result, the effects are %+v", name, effects)
 		}
-		done = true
-		effects = slices.Concat(h.step("", hotshot.RecordChecked{}), h.step("", timeout))
+		effects = slices.Concat(h.step("", hotshot.RecordChecked{Outdated: c.outdated}), h.step("", timeout))
 		if signs := len(effectsOfType[hotshot.Sign](effects)) > 0; signs != c.signs {
 			t.Errorf("%s: after the result, the effects are %+v", name, effects)
 		}

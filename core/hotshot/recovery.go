@@ -26,7 +26,7 @@ func mayRecover(r *Record, m types.Rank) bool {
 // tryRecovery lets a node that lost its safety record resume signing, once it is past anything that its key can have
 // signed (see mayRecover).
 func (m *Machine) tryRecovery() {
-	if !m.recordLost || m.heldRecord != nil || m.cfg.RecordCheck != nil || m.recoveryRank == nil ||
+	if !m.recordLost || m.heldRecord != nil || m.awaitsCheck || m.recoveryRank == nil ||
 		!m.rules.mayRecover(&m.rec, *m.recoveryRank) {
 		return
 	}
@@ -47,7 +47,6 @@ func (m *Machine) onRecordRecovery(r types.Rank) {
 // holdRecord sets an intact safety record aside if the store was replaced, and lacks the stake tables that lead to the
 // record's epoch. The node follows the chain as an observer meanwhile, so it neither signs nor overwrites the record.
 func (m *Machine) holdRecord() {
-	m.awaitRecordCheck()
 	if m.rec.Epoch <= m.forks.tip.block.Slot.Epoch+1 || m.rec.HandOver == nil {
 		return
 	}
@@ -60,37 +59,22 @@ func (m *Machine) holdRecord() {
 // releaseRecord continues from the held safety record once the node has opened the epoch before it. The state is then
 // the same as after a restart at that point. The record contains the handover, which peers may not have received.
 func (m *Machine) releaseRecord() error {
-	if err := m.finishRecordCheck(); err != nil {
-		return err
-	}
 	if m.heldRecord == nil || !m.epochOpen || m.rec.Epoch+1 != m.heldRecord.Epoch {
 		return nil
 	}
-	m.rec, m.heldRecord, m.recordLost = *m.heldRecord, nil, m.cfg.RecordCheck != nil
+	m.rec, m.heldRecord, m.recordLost = *m.heldRecord, nil, m.awaitsCheck
 	m.resetEpoch()
 	return m.decideLastBlock("")
 }
 
-// awaitRecordCheck makes the node an observer while Config.RecordCheck has no result.
-func (m *Machine) awaitRecordCheck() {
-	check := m.cfg.RecordCheck
-	if check != nil && m.recordLost { // No result makes a lost record usable.
-		m.cfg.RecordCheck = func() (done, outdated bool) { done, _ = check(); return done, true }
-	}
-	m.recordLost = m.recordLost || check != nil
-}
-
-// finishRecordCheck applies the result of Config.RecordCheck. An outdated record stays lost. With a current one, the
+// onRecordChecked applies the result of the checks at startup. An outdated record stays lost. With a current one, the
 // state is the same as after a restart in the view that the node has reached.
-func (m *Machine) finishRecordCheck() error {
-	if m.cfg.RecordCheck == nil {
+func (m *Machine) onRecordChecked(e RecordChecked) error {
+	if !m.awaitsCheck {
 		return nil
 	}
-	done, outdated := m.cfg.RecordCheck()
-	if !done {
-		return nil
-	}
-	if m.cfg.RecordCheck = nil; outdated {
+	outdated := e.Outdated || m.startedLost // No result makes a lost record usable.
+	if m.awaitsCheck = false; outdated {
 		m.heldRecord = nil
 	}
 	if m.recordLost = outdated || m.heldRecord != nil; m.recordLost || !m.epochOpen {

@@ -23,15 +23,6 @@ type startupChecks struct {
 	outdated bool // Valid once done is closed.
 }
 
-func (s *startupChecks) result() (done, outdated bool) {
-	select {
-	case <-s.done:
-		return true, s.outdated
-	default:
-		return false, false
-	}
-}
-
 // runChecks waits until peers are connected, the saved voting state has been checked against them, and no other process
 // has been seen signing with this key.
 func (c *Consensus) runChecks(ctx context.Context, checks *startupChecks) (err error) {
@@ -51,7 +42,7 @@ func (c *Consensus) runChecks(ctx context.Context, checks *startupChecks) (err e
 	case <-c.cfg.Doppelganger.Cleared():
 	}
 	close(checks.done)
-	return c.Deliver(ctx, hotshot.RecordChecked{})
+	return c.Deliver(ctx, hotshot.RecordChecked{Outdated: checks.outdated})
 }
 
 // runMachine starts the state machine after the checks. If those need the current epoch, it starts the machine at once,
@@ -62,9 +53,9 @@ func (c *Consensus) runMachine(ctx context.Context, checks *startupChecks) (err 
 		return ctx.Err()
 	case <-checks.done:
 	case <-c.cfg.Doppelganger.Following():
-		c.cfg.Machine.RecordCheck = checks.result
+		c.cfg.Machine.AwaitRecordCheck = true
 	}
-	if c.cfg.Machine.RecordCheck != nil || checks.outdated {
+	if c.cfg.Machine.AwaitRecordCheck || checks.outdated {
 		if c.loop.machine, err = c.newMachine(); err != nil {
 			return err
 		}
