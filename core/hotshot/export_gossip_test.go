@@ -3,6 +3,7 @@ package hotshot
 import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 )
 
 // These mutations each break a rule of the fallback over gossip. Tests pass them to Broken.
@@ -20,8 +21,26 @@ var (
 	WaitsForLanes = func(r *Rules, _ Config) {
 		r.hasWaitedForLanes = func(*committee.Lanes, int) bool { return false }
 	}
-	IgnoresOmission = func(r *Rules, _ Config) { r.omitsOverdue = func(*Machine) bool { return false } }
-	LanesCensor     = func(r *Rules, _ Config) { r.proposesOverdue = func(types.Slot) bool { return false } }
+	IgnoresOmission  = func(r *Rules, _ Config) { r.omitsOverdue = func(*Machine) bool { return false } }
+	LanesCensor      = func(r *Rules, _ Config) { r.proposesOverdue = func(types.Slot) bool { return false } }
+	KeepsTies        = func(r *Rules, _ Config) { r.breakTie = func(_, _ []byte) int { return 0 } }
+	OldBlocksCount   = func(r *Rules, _ Config) { r.isRecent = func(*Machine, *types.Block) bool { return true } }
+	ElectsDrawnLane  = func(r *Rules, _ Config) { r.hasDealtCoin = func(*Machine) bool { return false } }
+	NeverListsAbsent = func(r *Rules, _ Config) {
+		r.isSecondOfEra = func(types.Slot, *types.Block) bool { return false }
+	}
+	AlwaysListsAbsent = func(r *Rules, _ Config) {
+		r.isSecondOfEra = func(_ types.Slot, parent *types.Block) bool { return parent.Height > 0 }
+	}
+	AnyHubOffers = func(r *Rules, _ Config) {
+		r.mayOffer = func(*Machine, *types.Block, *Agenda, verify.Committee) bool { return true }
+	}
+	NamesInEveryView = func(r *Rules, _ Config) {
+		r.isNamingSlot = func(_ *Machine, _, _ *types.Block) bool { return true }
+	}
+	VotesWithoutDealing = func(r *Rules, _ Config) {
+		r.holdsNamedCoin = func(*Machine, *blockNode) bool { return true }
+	}
 )
 
 // LeadersCensor makes a node ignore overdue batches whenever it leads a view, as if every new hub were bribed.

@@ -22,7 +22,7 @@ func (m *Machine) hasDealtCoin() bool {
 // electedLane returns the lane that wins the current fallback era, or zero if this node does not know it yet.
 func (m *Machine) electedLane() types.Lane {
 	e := &m.gossip.era
-	if e.elected == 0 && !m.hasDealtCoin() {
+	if e.elected == 0 && !m.rules.hasDealtCoin(m) {
 		e.elected = m.committee.Drawn(m.rec.Era)
 	}
 	return e.elected
@@ -33,7 +33,7 @@ func (m *Machine) signCoinShare() {
 	switch {
 	case !m.usesHubs():
 		m.sign(coinStatement(m.committee, m.rec.Epoch, m.rec.Era))
-	case m.hasDealtCoin():
+	case m.rules.hasDealtCoin(m):
 		m.sign(types.Toss{Epoch: m.rec.Epoch, Era: m.rec.Era})
 	default:
 		m.signElection()

@@ -42,15 +42,20 @@ type gossipRoute struct{ directRoute }
 func (gossipRoute) send(m *Machine, v *types.VoteMsg) { m.publishStatement(v.Body, v.Sig) }
 
 // noteProgress records that a block is final. If that is from a later era, this node has missed a coin. It then
-// complains at once, because its neighbors respond with the coin. An old timestamp does not count as progress, because
-// leaders could otherwise censor by stopping the rounds of overdue batches.
+// complains at once, because its neighbors respond with the coin.
 func (m *Machine) noteProgress(b *types.Block) {
 	switch {
 	case b.Slot.Epoch == m.rec.Epoch && b.Slot.Era > m.rec.Era:
 		m.gossip.era.progressMs = 0
-	case b.Header.TimestampMs+stalledTaus*m.cfg.TauMs > m.nowMs:
+	case m.rules.isRecent(m, b):
 		m.gossip.era.progressMs = m.nowMs
 	}
+}
+
+// isRecent reports whether a final block counts as progress. One with an old timestamp does not, because leaders could
+// otherwise censor by stopping the rounds of overdue batches.
+func (m *Machine) isRecent(b *types.Block) bool {
+	return b.Header.TimestampMs+stalledTaus*m.cfg.TauMs > m.nowMs
 }
 
 // hubsHaveFailed reports whether this node has a reason to complain in a steady era.

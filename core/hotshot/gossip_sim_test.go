@@ -11,12 +11,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// standbyNetwork returns 24 operators, of which 16 are hubs. The last four have most of the stake and no socket.
-func standbyNetwork(t *testing.T) sim.Config {
-	operators, err := sim.NewOperators(append(slices.Repeat([]types.Weight{1}, 20), 8, 8, 8, 8)...)
+func operatorsOf(t *testing.T, weights ...types.Weight) *sim.Operators {
+	operators, err := sim.NewOperators(weights...)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return operators
+}
+
+// standbyNetwork returns 24 operators, of which 16 are hubs. The last four have most of the stake and no socket.
+func standbyNetwork(t *testing.T) sim.Config {
+	operators := operatorsOf(t, append(slices.Repeat([]types.Weight{1}, 20), 8, 8, 8, 8)...)
 	return sim.Config{Operators: operators, HubsFrom: 1, NoSocket: []types.OperatorIndex{20, 21, 22, 23}, Busy: true,
 		Blocks: 3, DelayMs: 50, GapTau: 100}
 }
@@ -89,10 +94,70 @@ func allLeadersCensor(t *testing.T, seed uint64, changes ...func(*hotshot.Rules,
 	return res.Violation
 }
 
+// gossipFails loses all messages until each operator's heaviest aggregate is its own complaint. All stakes are equal,
+// and the first era commits nothing.
+func gossipFails(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg := sim.Config{Operators: operatorsOf(t, slices.Repeat([]types.Weight{1}, 16)...), HubsFrom: 1, Busy: true,
+		Blocks: 1, DelayMs: 50}
+	cfg.Drop = func(d sim.Delivery) bool {
+		p, ok := d.Message.(*types.ProposalMsg)
+		return d.AtMs < 16_000 || ok && p.Block.Slot.Era == 0
+	}
+	return runChanged(t, cfg, seed, changes).Violation
+}
+
+// timestampsFreeze has hubs whose clocks are an hour behind, so that they copy the parent's timestamp. A leaf's second
+// batch needs a new round, which only a lane can start.
+func timestampsFreeze(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg := standbyNetwork(t)
+	cfg.Operators = operatorsOf(t, append(slices.Repeat([]types.Weight{1}, 20), 1e5, 1e5, 1e5, 1e5)...)
+	cfg.Script = func(c *sim.Control) {
+		hourMs := uint64(3_600_000)
+		for op := range types.OperatorIndex(20) {
+			c.Skew(op, -hourMs)
+		}
+		c.After(100, func() { c.AnnounceOverdue(23) })
+	}
+	count, res := timesOrdered(t, cfg, seed, 35_000, changes...)
+	if res.Violation == "" && count != 1 {
+		return fmt.Sprintf("censored: the batch was ordered %d times", count)
+	}
+	return res.Violation
+}
+
+// hubsAreAbsent takes seven of the 20 operators with a socket offline. About six of those are hubs.
+func hubsAreAbsent(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg, failed := standbyNetwork(t), 0
+	cfg.Down, cfg.Blocks = []types.OperatorIndex{0, 3, 6, 9, 12, 15, 18}, 40
+	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
+		if b := d.Block; b.Height > 4 && b.TC != nil {
+			failed++
+		}
+	}
+	const runs = 3
+	for k := range uint64(runs) {
+		if res := runChanged(t, cfg, runs*seed+k, changes); res.Violation != "" {
+			return res.Violation
+		}
+	}
+	if failed > runs {
+		return fmt.Sprintf("%d views failed after the fourth block, in %d runs", failed, runs)
+	}
+	return ""
+}
+
+// sampleDeals runs into the third epoch. Two twins may name a dealing that does not exist.
+func sampleDeals(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg := sim.Config{Operators: operatorsOf(t, 1, 1, 1, 1, 1, 1, 1), HubsFrom: 1, Busy: true, EpochBlocks: 32,
+		Blocks: 66, DelayMs: 100, Twins: []types.OperatorIndex{0, 1}}
+	return runChanged(t, cfg, seed, changes).Violation
+}
+
 func TestFallbackOverGossipSurvivesFaultyHubs(t *testing.T) {
 	for name, scenario := range map[string]gossipScenario{
 		"all hubs stop": allHubsStop, "faulty operators complain": faultyOperatorsComplain,
-		"all leaders censor": allLeadersCensor,
+		"all leaders censor": allLeadersCensor, "gossip fails": gossipFails,
+		"timestamps freeze": timestampsFreeze, "hubs are absent": hubsAreAbsent, "a sample deals": sampleDeals,
 	} {
 		for seed := range uint64(3) {
 			if problem := scenario(t, seed); problem != "" {
@@ -115,14 +180,24 @@ func TestSimulatorKillsMutantsOfGossip(t *testing.T) {
 		"the coin waits for dead lanes":  {hotshot.WaitsForLanes, allHubsStop, "liveness"},
 		"omission causes no complaint":   {hotshot.IgnoresOmission, allLeadersCensor, "censored"},
 		"lanes omit overdue batches":     {hotshot.LanesCensor, allLeadersCensor, "censored"},
+		"ties are not broken":            {hotshot.KeepsTies, gossipFails, "liveness"},
+		"old timestamps are progress":    {hotshot.OldBlocksCount, timestampsFreeze, "censored"},
+		"elections ignore the tosses":    {hotshot.ElectsDrawnLane, allHubsStop, "but the coin elects"},
+		"no block lists absent hubs":     {hotshot.NeverListsAbsent, hubsAreAbsent, "views failed"},
+		"any block lists absent hubs":    {hotshot.AlwaysListsAbsent, hubsAreAbsent, "lists absent hubs"},
+		"any hub offers a dealing":       {hotshot.AnyHubOffers, sampleDeals, "offers a dealing"},
+		"any view names a dealing":       {hotshot.NamesInEveryView, sampleDeals, "names a dealing"},
+		"voters lack the dealing":        {hotshot.VotesWithoutDealing, sampleDeals, "never dealt"},
 	} {
-		var problem string
-		for seed := uint64(0); seed < 20 && !strings.Contains(problem, c.want); seed++ {
-			problem = c.scenario(t, seed, c.mutant)
-		}
-		if !strings.Contains(problem, c.want) {
-			t.Errorf("%s: the last run ended with %q, want %q", name, problem, c.want)
-		}
+		t.Run(name, func(t *testing.T) {
+			var problem string
+			for seed := uint64(0); seed < 20 && !strings.Contains(problem, c.want); seed++ {
+				problem = c.scenario(t, seed, c.mutant)
+			}
+			if !strings.Contains(problem, c.want) {
+				t.Errorf("the last run ended with %q, want %q", problem, c.want)
+			}
+		})
 	}
 }
 
@@ -134,24 +209,5 @@ func TestHonestHubsOrderOverdueBatchesWithoutComplaints(t *testing.T) {
 	if count, res := timesOrdered(t, cfg, 1, 50_000); count != 1 || res.Complaints != 0 || res.Violation != "" {
 		t.Fatalf("the batch was ordered %d times, with %d complaints and the violation %q", count, res.Complaints,
 			res.Violation)
-	}
-}
-
-// Seven of the 20 operators with a socket are offline, and about six of those are hubs.
-func TestAbsentHubsFailFewViews(t *testing.T) {
-	cfg, failed, runs := standbyNetwork(t), 0, 10
-	cfg.Down, cfg.Blocks = []types.OperatorIndex{0, 3, 6, 9, 12, 15, 18}, 40
-	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
-		if b := d.Block; b.Height > 4 && b.TC != nil {
-			failed++
-		}
-	}
-	for seed := range uint64(runs) {
-		if res := runChanged(t, cfg, seed, nil); res.Violation != "" {
-			t.Fatalf("seed %d: %s", seed, res.Violation)
-		}
-	}
-	if failed > runs {
-		t.Fatalf("%d views failed after the fourth block, in %d runs", failed, runs)
 	}
 }

@@ -1,7 +1,6 @@
 package hotshot
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/binary"
 	"fmt"
@@ -201,7 +200,7 @@ func asVote(msg types.Message) *types.VoteMsg {
 func (m *Machine) addGroupSum(c *collection, group int, msg types.Message, passOn Effect) error {
 	best, signers := &c.best[group], signersIn(msg)
 	weight := m.stakeOf(signers)
-	order := cmp.Or(cmp.Compare(weight, best.weight), bytes.Compare(signers, signersIn(best.msg)))
+	order := cmp.Or(cmp.Compare(weight, best.weight), m.rules.breakTie(signers, signersIn(best.msg)))
 	if order <= 0 {
 		if m.hasPassed(best.sentMs, forwardTaus*m.cfg.TauMs) {
 			if best.sentMs = m.nowMs; order < 0 {

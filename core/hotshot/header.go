@@ -75,7 +75,7 @@ func (m *Machine) matchesLocalView(n *blockNode) bool {
 		late = h.L1.Number > m.committee.Expires()
 	}
 	if h.TimestampMs > m.nowMs+maxAheadMs || h.PayloadSize > 0 && late || !m.rootTableMatches(n) ||
-		!m.holdsNamedCoin(n) || m.namesStaleL1(n.block) {
+		!m.rules.holdsNamedCoin(m, n) || m.namesStaleL1(n.block) {
 		return false
 	}
 	return m.namesFinalL1(n)

@@ -51,9 +51,14 @@ func (m *Machine) scheduleNamedBy(b *types.Block, parent *blockNode, com verify.
 // seen the votes of that era's hubs. If any block could list absent hubs, faulty leaders would keep suspending the
 // honest ones.
 func (m *Machine) mayListAbsent(b *types.Block, parent *blockNode) bool {
-	p, first := parent.block.Slot, parent.block.Words.Justify
-	return b.WithHubs() && b.Slot.Lane == 0 && !b.Closing() && !m.isRoot(b) && parent.block.Height > 0 &&
-		p.Epoch == b.Slot.Epoch && p.Era == b.Slot.Era && (first.IsHandOver() || first.Era != p.Era)
+	return b.WithHubs() && b.Slot.Lane == 0 && !b.Closing() && !m.isRoot(b) &&
+		m.rules.isSecondOfEra(b.Slot, parent.block)
+}
+
+// isSecondOfEra reports whether the parent of a block in slot s is the first block of that slot's era.
+func isSecondOfEra(s types.Slot, parent *types.Block) bool {
+	p, first := parent.Slot, parent.Words.Justify
+	return parent.Height > 0 && p.Epoch == s.Epoch && p.Era == s.Era && (first.IsHandOver() || first.Era != p.Era)
 }
 
 // absentHubs returns the hubs that have neither signed a certificate in this node's block nor sent it anything.

@@ -78,7 +78,7 @@ func (m *Machine) allowsCoinSeed(b *types.Block, a *Agenda, com verify.Committee
 	case !a.wantsCoin() || a.Now.Dialable != "" && !b.Slot.Era.Steady():
 		return false
 	default:
-		return !a.isOffer(seed) || m.mayOffer(b, a, com)
+		return !a.isOffer(seed) || m.rules.mayOffer(m, b, a, com)
 	}
 }
 
@@ -88,9 +88,9 @@ func (m *Machine) ownCoinSeed(b *types.Block, a *Agenda, parent *blockNode) type
 	isOffered := func(coin types.Hash) bool { return OfferID(a.Next.Epoch, coin) == a.Offer.ID }
 	switch {
 	case !a.wantsCoin() || hubs && !b.Slot.Era.Steady():
-	case len(r.coins) > 0 && (!hubs || m.isNamingSlot(b, parent)):
+	case len(r.coins) > 0 && (!hubs || m.rules.isNamingSlot(m, b, parent.block)):
 		return r.coins[0]
-	case len(r.early) > 0 && !slices.ContainsFunc(r.early, isOffered) && m.mayOffer(b, a, m.committee):
+	case len(r.early) > 0 && !slices.ContainsFunc(r.early, isOffered) && m.rules.mayOffer(m, b, a, m.committee):
 		return OfferID(a.Next.Epoch, r.early[0])
 	}
 	return types.Hash{}
@@ -98,7 +98,7 @@ func (m *Machine) ownCoinSeed(b *types.Block, a *Agenda, parent *blockNode) type
 
 // isNamingSlot reports whether a hub may name a dealing in its block. It does so in the first attempt at a few heights,
 // so that a dealing which no quorum has cannot stall the chain.
-func (m *Machine) isNamingSlot(b *types.Block, parent *blockNode) bool {
-	stride, p := max(m.cfg.Params.EpochBlocks/namingHeights, minNamingStride), parent.block.Slot
+func (m *Machine) isNamingSlot(b, parent *types.Block) bool {
+	stride, p := max(m.cfg.Params.EpochBlocks/namingHeights, minNamingStride), parent.Slot
 	return uint64(b.Height)%stride == 0 && p.Epoch == b.Slot.Epoch && p.Era == b.Slot.Era && p.View+1 == b.Slot.View
 }

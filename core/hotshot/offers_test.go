@@ -33,7 +33,7 @@ func newOfferChain(t *testing.T) *offerChain {
 	dialable := committee.Dialable(slices.Repeat([]string{"socket"}, len(members)))
 	com = com.WithTerms(committee.Terms{Protocol: types.ProtocolHubs, Dialable: dialable})
 	m := &Machine{cfg: Config{Params: types.Params{EpochBlocks: 1024}}, committee: com, epochOpen: true}
-	m.rec.Epoch = 1
+	m.rec.Epoch, m.rules = 1, defaultRules
 	return &offerChain{m, Agenda{Now: Plan{Epoch: 1, Dialable: dialable}, Next: Plan{Epoch: 2, Dialable: dialable}},
 		com.Hubs()}
 }

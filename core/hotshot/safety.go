@@ -1,10 +1,12 @@
 package hotshot
 
 import (
+	"bytes"
 	"fmt"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 )
 
 // ruleset holds the predicates on which safety depends. They are fields so that tests can break one at a time.
@@ -71,6 +73,13 @@ type ruleset struct {
 	hasWaitedForLanes func(lanes *committee.Lanes, ticks int) bool
 	omitsOverdue      func(m *Machine) bool
 	proposesOverdue   func(s types.Slot) bool
+	breakTie          func(signers, others []byte) int
+	isRecent          func(m *Machine, b *types.Block) bool
+	hasDealtCoin      func(m *Machine) bool
+	isSecondOfEra     func(s types.Slot, parent *types.Block) bool
+	mayOffer          func(m *Machine, b *types.Block, a *Agenda, com verify.Committee) bool
+	isNamingSlot      func(m *Machine, b, parent *types.Block) bool
+	holdsNamedCoin    func(m *Machine, n *blockNode) bool
 
 	// laneRootNeedsL1 makes the block that fixes a future stake table read it from Ethereum even in a fallback era,
 	// contrary to Rule R13. Tests set it to behave like release 0.2.0.
@@ -106,6 +115,13 @@ var defaultRules = ruleset{
 	hasWaitedForLanes: hasWaitedForLanes,
 	omitsOverdue:      omitsOverdue,
 	proposesOverdue:   func(types.Slot) bool { return true },
+	breakTie:          bytes.Compare,
+	isRecent:          (*Machine).isRecent,
+	hasDealtCoin:      (*Machine).hasDealtCoin,
+	isSecondOfEra:     isSecondOfEra,
+	mayOffer:          (*Machine).mayOffer,
+	isNamingSlot:      (*Machine).isNamingSlot,
+	holdsNamedCoin:    (*Machine).holdsNamedCoin,
 }
 
 // justify returns the certificates for a proposal in slot s (Rule R2): the QC of the previous view, or else the high QC
