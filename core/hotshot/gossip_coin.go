@@ -64,7 +64,11 @@ func (m *Machine) computeElection(c *collection) error {
 	if e.elected != 0 || dealt == nil || c.weight < m.committee.Blocking() {
 		return nil
 	}
-	var all types.TossesMsg
+	count := 0
+	for _, best := range c.best {
+		count += signersIn(best.msg).Count()
+	}
+	all := types.TossesMsg{Tosses: make([]types.Signature, 0, count)}
 	for _, best := range c.best { // The groups are in ascending order, so the tosses are too.
 		if group, ok := best.msg.(*types.TossesMsg); ok {
 			all.Signers, all.Tosses = all.Signers.Or(group.Signers), append(all.Tosses, group.Tosses...)

@@ -93,8 +93,8 @@ func (r *replica) answerEvaluateBeacon(e hotshot.EvaluateBeacon) {
 }
 
 func (r *replica) onDecide(e hotshot.Decide) {
-	last := e.Blocks[len(e.Blocks)-1]
-	r.disk.pending, r.tipMs = append(r.disk.pending, &last), last.Block.Header.TimestampMs
+	last := &e.Blocks[len(e.Blocks)-1]
+	r.disk.pending, r.tipMs = append(r.disk.pending, last), last.Block.Header.TimestampMs
 	for _, d := range e.Blocks {
 		r.w.addToTrace(uint64(d.Block.Height), uint64(d.Hash[0])<<8|uint64(d.Hash[1]))
 	}

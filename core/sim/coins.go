@@ -152,8 +152,16 @@ func (r *replica) answerFetchDealing(e hotshot.FetchDealing) {
 }
 
 // elected returns the lane (one operator's chain) that wins a fallback era. It computes the common coin with all
-// operators' keys.
+// operators' keys, once for each era.
 func (si *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
+	known := si.epochs[e].elected
+	if known[era] == 0 {
+		known[era] = si.computeElected(e, era)
+	}
+	return known[era]
+}
+
+func (si *Simulation) computeElected(e types.Epoch, era types.Era) types.Lane {
 	at := si.epochs[e]
 	dealt := at.com.Dealt()
 	if dealt == nil {
@@ -161,9 +169,9 @@ func (si *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
 	}
 	var all types.Bitmap
 	var tosses []types.Signature
+	digest := si.digest(types.Toss{Epoch: e, Era: era})
 	for index, op := range at.operatorOf {
-		all, tosses = all.With(types.OperatorIndex(index)),
-			append(tosses, si.scheme.toss(op, types.Digest(si.separator, types.Toss{Epoch: e, Era: era})))
+		all, tosses = all.With(types.OperatorIndex(index)), append(tosses, si.scheme.toss(op, digest))
 	}
 	value, err := dealt.Value(all, tosses)
 	if err != nil {

@@ -13,7 +13,7 @@ type disk struct {
 	blocks    map[types.Hash]*types.Block
 	recent    []stored // The blocks at or above the last decided height.
 	tip       *hotshot.Decided
-	epochs    map[types.Epoch]bool // Epochs whose stake tables are stored.
+	epochs    map[types.Epoch]bool // The epochs after the first whose stake tables are stored.
 	handOvers map[types.Epoch]*types.HandOverMsg
 	pending   []any // Unsynced writes, of type stored or *hotshot.Decided.
 	full      bool
@@ -27,7 +27,7 @@ type stored struct {
 func newDisk(genesis types.Hash) disk {
 	return disk{
 		record: hotshot.NewRecord(genesis), blocks: map[types.Hash]*types.Block{},
-		epochs: map[types.Epoch]bool{0: true}, handOvers: map[types.Epoch]*types.HandOverMsg{},
+		epochs: map[types.Epoch]bool{}, handOvers: map[types.Epoch]*types.HandOverMsg{},
 	}
 }
 

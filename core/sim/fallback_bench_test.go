@@ -16,13 +16,13 @@ import (
 // faultMs is when the hubs stop, or when a leaf announces its overdue batch.
 const faultMs = 2000
 
-// BenchmarkFaultyHubs is like BenchmarkHubs, with hubs that forge aggregates, stop, censor, or are offline at the start
-// of an epoch. HUBS_OPERATORS changes the number of operators.
+// BenchmarkFaultyHubs is like BenchmarkHubs, with a leader that fails, and with hubs that forge aggregates, stop,
+// censor, or are offline for an epoch. HUBS_OPERATORS changes the number of operators.
 func BenchmarkFaultyHubs(b *testing.B) {
 	if os.Getenv("HUBS_BENCH") == "" {
-		b.Skip("this benchmark takes hours; run make bench-faulty-hubs")
+		b.Skip("this benchmark takes an hour; run make bench-faulty-hubs")
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(100))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(12 << 30))
 	s := hubScenario{n: int(testsize.Of(b, "HUBS_OPERATORS", 14000, 14000))}
 	weights := s.weights()
 	operators := newOperators(b, weights...)
@@ -30,7 +30,7 @@ func BenchmarkFaultyHubs(b *testing.B) {
 		name string
 		run  func(*testing.B, sim.Config, uint64)
 	}{
-		{"forge", benchForgers}, {"stop", benchStoppedHubs},
+		{"leader", benchFailedLeader}, {"forge", benchForgers}, {"stop", benchStoppedHubs},
 		{"censor", benchCensoringHubs}, {"absent", benchAbsentHubs},
 	} {
 		for seed := uint64(1); seed <= 3; seed++ {
@@ -59,13 +59,37 @@ func benchForgers(b *testing.B, cfg sim.Config, seed uint64) {
 	reportHubBlocks(b, res, len(res.Nodes))
 }
 
-// benchAbsentHubs starts an epoch with 10% of the stake offline, and none of it suspended.
-func benchAbsentHubs(b *testing.B, cfg sim.Config, seed uint64) {
-	cfg.Down, cfg.Links.Unsuspended, cfg.Blocks = percentOfOperators(b, 10, seed), true, 40
+// benchFailedLeader takes the leader of one view offline.
+func benchFailedLeader(b *testing.B, cfg sim.Config, seed uint64) {
+	cfg.Links.FailedView = 5
 	res := runWithoutViolation(b, cfg, seed).Links
-	last := res.Blocks[cfg.Blocks-1]
-	reportHubBlocks(b, res, len(res.Nodes)-len(cfg.Down))
-	b.ReportMetric(float64(int(last.View)-cfg.Blocks), "failed-views")
+	reportHubBlocks(b, res, len(res.Nodes))
+}
+
+// benchAbsentHubs runs a whole epoch and the first blocks of the next one, with 10% of the stake offline. No hub is
+// suspended at the start. HUBS_EPOCH_BLOCKS changes the length of an epoch.
+func benchAbsentHubs(b *testing.B, cfg sim.Config, seed uint64) {
+	length := types.DefaultParams().EpochBlocks
+	cfg.EpochBlocks = testsize.Of(b, "HUBS_EPOCH_BLOCKS", length, length)
+	cfg.Down, cfg.Links.Unsuspended, cfg.Blocks = percentOfOperators(b, 10, seed), true, int(cfg.EpochBlocks)+8
+	res := runWithoutViolation(b, cfg, seed)
+	failed, before := 0, sim.BlockTimes{}
+	for height, t := range res.Links.Blocks {
+		if t.Epoch != before.Epoch || t.Era != before.Era {
+			before.View = 0
+		}
+		if skipped := int(t.View - before.View - 1); skipped > 0 {
+			failed += skipped
+			b.Logf("%d views failed before height %d, in epoch %d", skipped, height+1, t.Epoch)
+		}
+		before = t
+	}
+	reportHubLoads(b, res)
+	reportHubBlocks(b, res.Links, len(res.Links.Nodes)-len(cfg.Down))
+	b.ReportMetric(float64(failed), "failed-views")
+	b.ReportMetric(float64(res.GapMs), "ms-longest-gap") // This one includes the first blocks.
+	b.ReportMetric(float64(res.Era), "highest-era")
+	b.ReportMetric(float64(res.VirtualMs)/1000, "s-in-total")
 }
 
 func benchStoppedHubs(b *testing.B, cfg sim.Config, seed uint64) {

@@ -12,10 +12,19 @@ import (
 
 // gossipMessage is one published message. A replica receives it at most once.
 type gossipMessage struct {
-	*wireMessage
-	topic    hotshot.Topic
-	shared   bool // See linkModel.decode.
-	arrivals arrivals
+	wireMessage // Its event is a hotshot.Gossiped, or nil if machines ignore the message.
+	topic       hotshot.Topic
+	mesh        *mesh // Set if Config.Links is.
+	arrivals    arrivals
+}
+
+func newGossipMessage(l *wireMessage, topic hotshot.Topic) *gossipMessage {
+	g := &gossipMessage{wireMessage: *l, topic: topic}
+	g.event = nil
+	if received, ok := l.event.(hotshot.Received); ok {
+		g.event = hotshot.Gossiped{Topic: topic, Received: received}
+	}
+	return g
 }
 
 // arrivals holds the time at which a message reaches each of its topic's subscribers, or zero if it does not. Most
@@ -80,7 +89,7 @@ func (si *Simulation) publish(from *replica, e hotshot.Gossip) {
 	if si.links != nil {
 		si.links.publish(from, e)
 	} else if l := si.decode(from, e.Message); l != nil {
-		g := &gossipMessage{wireMessage: l, topic: e.Topic}
+		g := newGossipMessage(l, e.Topic)
 		g.arrivals.improve(from.id, len(si.replicas), 1)
 		si.forward(from, g)
 	}
@@ -89,7 +98,7 @@ func (si *Simulation) publish(from *replica, e hotshot.Gossip) {
 // forward sends a message to the neighbors that subscribe to its topic, unless another copy is on its way to them.
 func (si *Simulation) forward(from *replica, g *gossipMessage) {
 	if si.links != nil {
-		si.links.forward(from, g)
+		si.links.forward()
 		return
 	}
 	e := si.epochs[g.msg.Epoch()]
@@ -106,9 +115,8 @@ func (si *Simulation) forward(from *replica, g *gossipMessage) {
 }
 
 func (r *replica) receiveGossip(from *replica, g *gossipMessage) {
-	l := *g.wireMessage
-	if received, ok := l.event.(hotshot.Received); ok {
-		l.event, r.gossiped = hotshot.Gossiped{Topic: g.topic, Received: received}, g
-		r.receive(from, &l)
+	if g.event != nil {
+		r.gossiped = g
+		r.receive(from, &g.wireMessage)
 	}
 }

@@ -12,13 +12,17 @@ import (
 
 // dialable returns the members of a stake table that have a socket.
 func (si *Simulation) dialable(table *committee.Committee) types.OperatorSet {
+	if known, ok := si.dialables[table]; ok {
+		return known
+	}
 	sockets, closed := make([]string, table.N()), types.NewBitmap(si.cfg.NoSocket...)
 	for i := range sockets {
 		if !closed.Has(si.cfg.Operators.index[table.Operator(types.OperatorIndex(i))]) {
 			sockets[i] = "socket"
 		}
 	}
-	return committee.Dialable(sockets)
+	si.dialables[table] = committee.Dialable(sockets)
+	return si.dialables[table]
 }
 
 // hubs returns the hubs of the latest era that a replica has entered in this epoch, or nil.

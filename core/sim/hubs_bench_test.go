@@ -19,7 +19,7 @@ type hubScenario struct {
 	n       int
 	unequal bool         // The i-th largest stake is proportional to 1/i.
 	offline types.Weight // The percentage of the stake that is offline.
-	failed  types.View   // A view whose leader is offline, and not suspended yet.
+	failed  types.View   // A view whose leader fails.
 }
 
 // The costs of batches, which the model does not simulate. The environment variables in the benchmark override them.

@@ -159,3 +159,15 @@ func TestLinksLimitTheSpeedOfHubs(t *testing.T) {
 		t.Errorf("milliseconds to finality by link speed: %v", times)
 	}
 }
+
+// A leader that is offline from the start would be listed as absent, and fail no view.
+func TestLinksFailOneLeaderAndChangeEpochs(t *testing.T) {
+	cfg := hubNetwork(t, 40)
+	cfg.EpochBlocks, cfg.Blocks, cfg.DelayMs, cfg.Costs = 16, 18, 10, &sim.Measured
+	cfg.Links = &sim.Links{KB: 6250, LoadKB: 10, FailedView: 5}
+	blocks := runWithoutViolation(t, cfg, 1).Links.Blocks
+	if blocks[3].View != 4 || blocks[4].View != 6 || blocks[17].Epoch != 1 {
+		t.Errorf("blocks 4 and 5 are from views %d and %d, and block 18 is from epoch %d", blocks[3].View,
+			blocks[4].View, blocks[17].Epoch)
+	}
+}

@@ -25,12 +25,22 @@ type stakeChange struct {
 type l1Chain struct {
 	operators *Operators
 	changes   []stakeChange // In ascending order of L1 block.
+	refs      []types.L1Ref // The blocks that replicas have read, starting at l1Start-1.
 }
 
 func l1Ref(number uint64) types.L1Ref {
 	var b [8]byte
 	binary.BigEndian.PutUint64(b[:], number)
 	return types.L1Ref{Number: number, Hash: types.Keccak([]byte("l1"), b[:])}
+}
+
+// between returns the blocks after one number, up to and including another. The caller must not modify them.
+func (l *l1Chain) between(after, last uint64) []types.L1Ref {
+	const first = l1Start - 1
+	for n := first + uint64(len(l.refs)); n <= last; n++ {
+		l.refs = append(l.refs, l1Ref(n))
+	}
+	return l.refs[after+1-first : last+1-first]
 }
 
 // l1Head returns the newest finalized L1 block at the given time.

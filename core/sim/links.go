@@ -3,29 +3,27 @@ package sim
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/core/verify"
 )
 
 // Links models the network of a large committee with hubs (docs/internals/hubs-performance.md). Each node has one queue
 // for its uplink, one for its downlink and one for its processor. Packets are never lost, and there is no slow start.
 // Payloads and batches are only sizes.
 //
-// It requires Config.Costs, Config.DelayMs and a single epoch with hubs. The only faults are offline operators, forged
-// aggregates and censoring hubs.
+// It requires Config.Costs, Config.DelayMs hubs in every epoch, and stakes that do not change. The only faults are
+// offline operators, forged aggregates and censoring hubs.
 type Links struct {
 	KB        uint64 // The speed of every node's link in each direction, in kB/s.
 	BatchKB   uint64 // The part of KB that batches occupy at a hub.
 	LoadKB    uint64 // The transactions that are submitted, in kB/s.
 	NoteBytes int    // The size of the batch references that hubs receive with a proposal.
 	EncodeNs  uint64 // The time in which a hub builds and encodes a payload.
-	// FailedView takes the leader of that view offline. The hubs in Config.Down fail no view, because they are
-	// suspended from the start.
+	// FailedView takes the leader of that view offline when it is about to propose. The hubs in Config.Down fail no
+	// view, because they are suspended from the start.
 	FailedView types.View
 	// Unsuspended makes the hubs in Config.Down lead, as they do at the start of an epoch.
 	Unsuspended bool
@@ -46,6 +44,7 @@ type LinkResult struct {
 
 // BlockTimes holds the times of a block, in milliseconds since the start.
 type BlockTimes struct {
+	Epoch   types.Epoch
 	Era     types.Era
 	View    types.View
 	Payload types.Hash
@@ -73,14 +72,13 @@ const shareFrameBytes = 10
 // linkModel is the state of a run with Links. Its methods for hooks do nothing if it is nil.
 type linkModel struct {
 	Links
-	w         *Simulation
-	code      *savoiardi.Params
-	decoded   map[types.Hash]*wireMessage // Proposals and certificates, which many hubs send.
-	verified  [][4]*wireMessage           // The last of those that each operator has verified.
-	receiving []uint64                    // The time in microseconds until which each operator's downlink is busy.
-	built     map[types.Slot]BlockTimes
-	sent      uint64
-	gossip    gossipModel
+	w        *Simulation
+	code     *savoiardi.Params
+	decoded  map[string]*wireMessage // The messages that several replicas may send, by frame.
+	verified [][4]*copies            // The last proposals and certificates that each operator has verified.
+	built    map[types.Slot]BlockTimes
+	sent     uint64
+	gossip   gossipModel
 }
 
 // startLinks sets up the model, if the configuration has one.
@@ -89,22 +87,20 @@ func (si *Simulation) startLinks() error {
 	if cfg.Links == nil {
 		return nil
 	}
-	if cfg.Costs == nil || cfg.DelayMs == 0 || cfg.EpochBlocks != 0 || e.table.Hubs() == nil ||
-		cfg.Links.BatchKB >= cfg.Links.KB {
-		return errors.New("the link model needs costs, a fixed delay, one epoch with hubs, and KB above BatchKB")
+	if cfg.Costs == nil || cfg.DelayMs == 0 || cfg.Churn || e.table.Hubs() == nil || cfg.Links.BatchKB >= cfg.Links.KB {
+		return errors.New("the link model needs costs, a fixed delay, fixed stakes, hubs, and KB above BatchKB")
 	}
 	code, err := savoiardi.NewParams(e.table.Weights())
 	if err != nil {
 		return fmt.Errorf("compute the sizes of shares: %w", err)
 	}
 	n := len(cfg.Operators.members)
-	si.links = &linkModel{Links: *cfg.Links, w: si, code: code, decoded: map[types.Hash]*wireMessage{},
-		verified: make([][4]*wireMessage, n), receiving: make([]uint64, n), built: map[types.Slot]BlockTimes{}}
+	si.links = &linkModel{Links: *cfg.Links, w: si, code: code, decoded: map[string]*wireMessage{},
+		verified: make([][4]*copies, n), built: map[types.Slot]BlockTimes{}}
 	si.res.Links = &LinkResult{Nodes: make([]NodeLoad, n), Gossip: make([]NodeLoad, n)}
 	for _, i := range e.table.Hubs().All() {
 		si.res.Links.Nodes[e.operatorOf[i]].Hub = true
 	}
-	e.com = sharedWeights{e.table, e.table.Weights()}
 	si.links.suspendOfflineHubs()
 	return nil
 }
@@ -135,20 +131,15 @@ func (l *linkModel) suspendOfflineHubs() {
 	for _, r := range w.replicas {
 		r.disk.tip = tip
 	}
-	if l.FailedView > 0 {
-		if r := w.replicaOf(e.operatorOf[lead.Of(e.com, types.Slot{View: l.FailedView})]); r != nil {
-			r.away = true
-		}
-	}
 }
 
 // send uploads a message to each recipient in turn. Offline recipients cost nothing, because they are not connected.
 func (l *linkModel) send(from *replica, m types.Message, members []types.OperatorIndex) {
-	w, e := l.w, l.w.epochs[0]
+	w, e := l.w, l.w.epochs[m.Epoch()]
 	if votes, ok := m.(*types.GroupVotesMsg); ok && l.Forgers.Has(from.op) {
 		m = forgedForWholeGroup(e.table.Hubs(), *votes)
 	}
-	msg, shared := l.decode(from, m)
+	msg := l.decode(from, m)
 	for _, i := range members {
 		to := w.replicaOf(e.operatorOf[i])
 		if msg == nil || to == nil || to.away || !w.mayReach(from, to, m) {
@@ -160,7 +151,7 @@ func (l *linkModel) send(from *replica, m types.Message, members []types.Operato
 		} else if ok {
 			size += shareFrameBytes + l.code.ShareLen(i, p.Block.Header.PayloadSize)
 		}
-		l.transmit(from, to, size, func() { l.process(from, to, msg, size, shared) })
+		l.transmit(from, to, size, func() { l.process(from, to, msg, size) })
 	}
 }
 
@@ -174,36 +165,12 @@ func forgedForWholeGroup(h *committee.Hubs, votes types.GroupVotesMsg) *types.Gr
 	return &votes
 }
 
-// decode verifies a message once for all of its receivers. A proposal or certificate is shared, which means that all
-// hubs that forward it get the same result. Its cost includes all of its certificates. Timeouts only pay for their own
-// signatures, because their receivers have cached the certificate.
-func (l *linkModel) decode(from *replica, m types.Message) (msg *wireMessage, shared bool) {
-	w, v := l.w, l.w.verifier
-	w.frame = types.AppendMessage(w.frame[:0], m)
-	msg = &wireMessage{msg: m, size: len(w.frame)}
-	switch m.(type) {
-	case *types.ProposalMsg, *types.QCMsg, *types.TCMsg, *types.CoinMsg:
-		id := types.Keccak(w.frame)
-		if known := l.decoded[id]; known != nil {
-			return known, true
-		}
-		l.decoded[id], v, shared = msg, verify.New(w.checks), true
-	}
-	var err error
-	if msg.check = w.measure(func() { msg.event, err = hotshot.Decode(v, w.frame) }); err != nil {
-		w.violate("honest replica %s sent an invalid message: %v", from.name, err)
-		return nil, false
-	}
-	return msg, shared
-}
-
 // transmit passes a frame through the sender's processor and uplink and the receiver's downlink, and then calls done.
 func (l *linkModel) transmit(from, to *replica, size int, done func()) {
 	w, bytes := l.w, l.upload(from, to, size)
 	w.after((from.sending+999)/1000-w.nowMs+w.cfg.DelayMs+w.linkDelay(from, to), func() {
-		busy := &l.receiving[to.op]
-		*busy = max(*busy, w.nowMs*1000) + l.micros(to, bytes)
-		l.after(*busy/1000-w.nowMs, done)
+		to.receiving = max(to.receiving, w.nowMs*1000) + l.micros(to, bytes)
+		l.after(to.receiving/1000-w.nowMs, done)
 	})
 }
 
@@ -227,23 +194,9 @@ func (l *linkModel) micros(r *replica, bytes uint64) uint64 {
 }
 
 // process charges for a received message and delivers it.
-func (l *linkModel) process(from, to *replica, msg *wireMessage, size int, shared bool) {
-	cost := l.w.costs.costs.frame(size) + l.checkCost(to, msg, shared)
+func (l *linkModel) process(from, to *replica, msg *wireMessage, size int) {
+	cost := l.w.costs.costs.frame(size) + l.checkCost(to, msg)
 	l.after(to.addWork(Voting, cost), func() { to.receive(from, msg) })
-}
-
-// checkCost returns the cost of verifying a message. A further copy of a shared one costs one signature check.
-func (l *linkModel) checkCost(to *replica, msg *wireMessage, shared bool) uint64 {
-	if !shared {
-		return msg.check
-	}
-	seen := &l.verified[to.op]
-	if slices.Contains(seen[:], msg) {
-		return l.w.costs.costs.Check
-	}
-	copy(seen[1:], seen[:])
-	seen[0] = msg
-	return msg.check
 }
 
 // after is like Simulation.after, but saves the event if there is no delay.
@@ -266,6 +219,11 @@ func (l *linkModel) roundTrip(a, b *replica) uint64 {
 // buildPayload responds with the load that has been submitted since the previous block was built. Transactions that
 // arrived during an earlier era are not modeled.
 func (l *linkModel) buildPayload(r *replica, e hotshot.BuildPayload) {
+	if e.Slot == (types.Slot{View: l.FailedView}) {
+		r.away = true
+		r.crash()
+		return
+	}
 	w, sinceMs, atMs := l.w, uint64(0), l.w.nowMs-startMs
 	if len(e.Undecided) > 0 {
 		sinceMs = l.built[e.Undecided[0].Block.Slot].BuiltMs
@@ -304,7 +262,8 @@ func (l *linkModel) noteFinal(d *hotshot.Decided) {
 	res := l.w.res.Links
 	if int(d.Block.Height) > len(res.Blocks) {
 		times := l.built[d.Block.Slot]
-		times.Era, times.View, times.Payload = d.Block.Slot.Era, d.Block.Slot.View, d.Block.Header.Payload
+		s := d.Block.Slot
+		times.Epoch, times.Era, times.View, times.Payload = s.Epoch, s.Era, s.View, d.Block.Header.Payload
 		res.Blocks = append(res.Blocks, times)
 	}
 	b := &res.Blocks[d.Block.Height-1]

@@ -22,9 +22,7 @@ const (
 	// hopStepMs is the step to which the arrival of a message is rounded up. A replica then handles several messages
 	// in a row, which makes a large run several times faster.
 	hopStepMs = 20
-	// tossNs is the time to verify one toss in a list, and also that to use it in the coin's value. It is half of the
-	// measured time for both, with 4,667 tosses.
-	tossNs = 566_000
+	chunkHops = 256
 )
 
 // mesh holds the subscribers of a topic, and the mesh peers of each. It refers to subscribers by their positions.
@@ -37,34 +35,34 @@ type mesh struct {
 // hop is a message that reaches a subscriber.
 type hop struct {
 	g        *gossipMessage
-	from     *replica
-	to       int32 // The position in the mesh.
-	atMs     uint32
-	id       int32 // The receiver's position in Simulation.replicas.
-	verified bool
+	from, to int32  // Positions in Simulation.replicas.
+	position int32  // The receiver's position in the mesh.
+	atMs     uint32 // The time of arrival since the start, or zero once the receiver has verified the message.
 }
 
 // gossipModel is the state of gossip in a run with Links.
 type gossipModel struct {
-	meshes []*mesh          // By topic plus one. They are built for the first message.
-	hops   map[uint64][]hop // By time. One event handles them all, which is much faster than an event for each.
-	sender *replica         // The neighbor that sent the message that is being handled.
+	// hops holds the hops of each step since the start, in chunks. One event handles a whole step, which is much faster
+	// than an event for each hop.
+	hops    [][][]hop
+	sorted  []hop // The buffer of byReceiver.
+	current hop   // The hop that is being handled.
 
 	first   *gossipMessage // The first message in the global topic.
 	firstMs uint64
 }
 
-// meshOf returns a topic's mesh.
-func (l *linkModel) meshOf(topic hotshot.Topic) *mesh {
-	if l.gossip.meshes == nil {
-		l.buildMeshes()
+// meshOf returns the mesh in which a message travels.
+func (l *linkModel) meshOf(m types.Message, topic hotshot.Topic) *mesh {
+	e := l.w.epochs[m.Epoch()]
+	if e.meshes == nil {
+		l.buildMeshes(e)
 	}
-	return l.gossip.meshes[topic+1]
+	return e.meshes[topic+1]
 }
 
-func (l *linkModel) buildMeshes() {
-	w, e := l.w, l.w.epochs[0]
-	hubs, connected := e.table.Hubs(), map[*replica][]*replica{}
+func (l *linkModel) buildMeshes(e *epoch) {
+	w, hubs, connected := l.w, e.table.Hubs(), map[*replica][]*replica{}
 	subscribers := make([][]*replica, 1+hubs.Groups())
 	for _, r := range w.replicas {
 		subscribers[0] = append(subscribers[0], r)
@@ -78,9 +76,8 @@ func (l *linkModel) buildMeshes() {
 			}
 		}
 	}
-	l.gossip.hops = map[uint64][]hop{}
 	for _, list := range subscribers {
-		l.gossip.meshes = append(l.gossip.meshes, l.newMesh(list, connected))
+		e.meshes = append(e.meshes, l.newMesh(list, connected))
 	}
 }
 
@@ -101,111 +98,116 @@ func (l *linkModel) newMesh(subscribers []*replica, connected map[*replica][]*re
 }
 
 func (l *linkModel) publish(from *replica, e hotshot.Gossip) {
-	if msg, shared := l.decode(from, e.Message); msg != nil {
-		g, m := &gossipMessage{wireMessage: msg, topic: e.Topic, shared: shared}, l.meshOf(e.Topic)
-		g.arrivals.improve(m.position[from], len(m.subscribers), 1)
-		if l.gossip.first == nil && e.Topic == hotshot.GlobalTopic {
-			l.gossip.first, l.gossip.firstMs = g, l.w.nowMs
-		}
-		l.sendToMesh(from, nil, g)
+	msg := l.decode(from, e.Message)
+	if msg == nil {
+		return
 	}
+	g := newGossipMessage(msg, e.Topic)
+	g.mesh = l.meshOf(e.Message, e.Topic)
+	position := g.mesh.position[from]
+	g.arrivals.improve(position, len(g.mesh.subscribers), 1)
+	if l.gossip.first == nil && e.Topic == hotshot.GlobalTopic {
+		l.gossip.first, l.gossip.firstMs = g, l.w.nowMs
+	}
+	l.sendToMesh(g, position, nil)
 }
 
-func (l *linkModel) forward(from *replica, g *gossipMessage) { l.sendToMesh(from, l.gossip.sender, g) }
+// forward passes on the message that is being handled.
+func (l *linkModel) forward() {
+	h := &l.gossip.current
+	l.sendToMesh(h.g, int(h.position), l.w.replicas[h.from])
+}
 
-// sendToMesh uploads a message to each mesh peer in turn. Every copy uses the links and the processors, but only the
-// first one to arrive is verified.
-func (l *linkModel) sendToMesh(from, except *replica, g *gossipMessage) {
-	w, m, size := l.w, l.meshOf(g.topic), g.size+gossipOverhead
-	cost := w.costs.costs.frame(size)
-	for _, j := range m.peers[m.position[from]] {
+// sendToMesh uploads a message to each mesh peer of a subscriber in turn. Every copy uses the links and the processors,
+// but only the first one to arrive is verified.
+func (l *linkModel) sendToMesh(g *gossipMessage, position int, except *replica) {
+	w, m, size := l.w, g.mesh, g.size+gossipOverhead
+	from, cost := m.subscribers[position], w.costs.costs.frame(size)
+	for _, j := range m.peers[position] {
 		to := m.subscribers[j]
 		if to == except || to.away {
 			continue
 		}
 		bytes := l.upload(from, to, size)
-		busy := &l.receiving[to.op]
-		*busy = max(*busy, w.nowMs*1000) + l.micros(to, bytes)
+		to.receiving = max(to.receiving, w.nowMs*1000) + l.micros(to, bytes)
 		to.addWork(Voting, cost)
 		sent, received := &w.res.Links.Gossip[from.op], &w.res.Links.Gossip[to.op]
 		sent.Up, sent.CPU = sent.Up+bytes, sent.CPU+cost
 		received.Down, received.CPU = received.Down+bytes, received.CPU+cost
-		atMs := max((from.sending+999)/1000+w.cfg.DelayMs+w.linkDelay(from, to), *busy/1000)
+		atMs := max((from.sending+999)/1000+w.cfg.DelayMs+w.linkDelay(from, to), to.receiving/1000)
 		if g.arrivals.improve(j, len(m.subscribers), uint32(atMs-startMs)) {
-			l.schedule(atMs, hop{g: g, from: from, to: int32(j), atMs: uint32(atMs - startMs), id: int32(to.id)})
+			l.schedule(atMs, hop{g, int32(from.id), int32(to.id), int32(j), uint32(atMs - startMs)})
 		}
 	}
 }
 
+// schedule adds a hop to the first step that is not before the given time.
 func (l *linkModel) schedule(atMs uint64, h hop) {
-	atMs += hopStepMs - 1 - (atMs-1)%hopStepMs
-	list, scheduled := l.gossip.hops[atMs]
-	if l.gossip.hops[atMs] = append(list, h); scheduled {
-		return
+	step := (atMs - startMs + hopStepMs - 1) / hopStepMs
+	for uint64(len(l.gossip.hops)) <= step {
+		l.gossip.hops = append(l.gossip.hops, nil)
 	}
-	l.w.after(atMs-l.w.nowMs, func() {
-		list := l.gossip.hops[atMs]
-		delete(l.gossip.hops, atMs)
-		order := make([]uint64, len(list))
-		for k := range list {
-			order[k] = uint64(list[k].id)<<32 | uint64(k)
+	chunks := l.gossip.hops[step]
+	if chunks == nil {
+		l.w.after(startMs+step*hopStepMs-l.w.nowMs, func() { l.runStep(step) })
+	}
+	if chunks == nil || len(chunks[len(chunks)-1]) == chunkHops {
+		chunks = append(chunks, make([]hop, 0, chunkHops))
+		l.gossip.hops[step] = chunks
+	}
+	last := &chunks[len(chunks)-1]
+	*last = append(*last, h)
+}
+
+func (l *linkModel) runStep(step uint64) {
+	chunks := l.gossip.hops[step]
+	l.gossip.hops[step] = nil
+	for _, h := range l.byReceiver(chunks) {
+		l.arrive(h)
+	}
+}
+
+// byReceiver returns the hops that no other copy has overtaken, with a stable sort by receiver. The result is valid
+// until the next call.
+func (l *linkModel) byReceiver(chunks [][]hop) []hop {
+	next, total := make([]int, len(l.w.replicas)), 0
+	for k := range chunks {
+		chunks[k] = slices.DeleteFunc(chunks[k], func(h hop) bool {
+			return h.atMs != 0 && h.g.arrivals.of(int(h.position)) != h.atMs
+		})
+		for _, h := range chunks[k] {
+			next[h.to]++
 		}
-		slices.Sort(order)
-		for _, k := range order {
-			l.arrive(list[uint32(k)])
+	}
+	for i, count := range next {
+		next[i], total = total, total+count
+	}
+	sorted := slices.Grow(l.gossip.sorted[:0], total)[:total]
+	for _, chunk := range chunks {
+		for _, h := range chunk {
+			sorted[next[h.to]] = h
+			next[h.to]++
 		}
-	})
+	}
+	l.gossip.sorted = sorted
+	return sorted
 }
 
 func (l *linkModel) arrive(h hop) {
-	w, to := l.w, l.w.replicas[h.id]
-	if !h.verified {
-		if h.g.arrivals.of(int(h.to)) != h.atMs {
-			return // Another copy has overtaken this one.
-		}
-		cost := l.checkCost(to, h.g.wireMessage, h.g.shared) + to.tossCost(h.g.msg)
+	w, to := l.w, l.w.replicas[h.to]
+	if h.atMs != 0 {
+		cost := l.checkCost(to, &h.g.wireMessage) + to.tossCost(h.g.msg)
 		w.res.Links.Gossip[to.op].CPU += cost
 		if backlogMs := to.addWork(Voting, cost); backlogMs > shortBacklogMs {
-			h.verified = true
+			h.atMs = 0
 			l.schedule(w.nowMs+backlogMs, h)
 			return
 		}
 	}
-	if l.gossip.sender = h.from; h.g == l.gossip.first {
+	if l.gossip.current = h; h.g == l.gossip.first {
 		w.res.Links.SpreadMs = append(w.res.Links.SpreadMs, w.nowMs-l.gossip.firstMs)
 	}
-	to.receiveGossip(h.from, h.g)
-}
-
-// tossCost returns the time to verify those tosses in a message that are new to the replica.
-func (r *replica) tossCost(m types.Message) (ns uint64) {
-	list, ok := m.(*types.TossesMsg)
-	if !ok {
-		return 0
-	}
-	for len(r.tosses) <= int(list.Body.Era/2) {
-		r.tosses = append(r.tosses, nil)
-	}
-	known := &r.tosses[list.Body.Era/2]
-	for i := range list.Signers.All() {
-		if !known.Has(i) {
-			*known, ns = known.With(i), ns+tossNs
-		}
-	}
-	if ns > 0 {
-		ns += r.w.costs.costs.Check - tossNs
-	}
-	return ns
-}
-
-// chargeElection charges for computing a dealt coin from the tosses of a third of the operators, before a replica signs
-// the result.
-func (l *linkModel) chargeElection(r *replica, s types.Statement) {
-	if _, ok := s.(types.Election); ok && l != nil && l.w.epochs[0].com.Dealt() != nil {
-		ns := tossNs * uint64(len(l.receiving)/3+1)
-		l.w.res.Links.Gossip[r.op].CPU += ns
-		r.addWork(Voting, ns)
-	}
+	to.receiveGossip(w.replicas[h.from], h.g)
 }
 
 // fetchPayload downloads the payload of an overdue batch from a neighbor, unless the replica has it, and encodes it to

@@ -102,15 +102,15 @@ func eraOf(s types.Statement) types.Rank {
 
 func (o *oracle) onDecided(r *replica, e hotshot.Decide) {
 	w := o.w
-	for _, d := range e.Blocks {
-		o.checkDecided(r, &d)
-		w.links.noteFinal(&d)
+	for i := range e.Blocks {
+		o.checkDecided(r, &e.Blocks[i])
+		w.links.noteFinal(&e.Blocks[i])
 	}
 	r.reportCommitted(e)
 	if !o.marked && w.cfg.ChaosMs == 0 {
 		o.noteGST()
 	}
-	last := e.Blocks[len(e.Blocks)-1]
+	last := &e.Blocks[len(e.Blocks)-1]
 	if seen := o.proven[last.Hash]; e.Child == nil || seen == e.Cert.Slot {
 		return
 	}

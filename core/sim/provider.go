@@ -117,10 +117,7 @@ func (r *replica) sendFinalizedL1() {
 		return
 	}
 	p.sawNotice = p.sawNotice || p.serves(r.w.nowMs, l1Start, p.LogBlocks)
-	var refs []types.L1Ref
-	for n := max(r.seenL1, head-maxL1Gap) + 1; n <= head; n++ {
-		refs = append(refs, l1Ref(n))
-	}
+	refs := r.w.l1.between(max(r.seenL1, head-maxL1Gap), head)
 	r.seenL1 = head
 	r.step("", hotshot.L1Finalized{L1: refs})
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
@@ -9,15 +10,21 @@ import (
 
 // replica is a simplified node: one state machine with its disk, timers and event loop.
 type replica struct {
-	w             *Simulation
-	op            types.OperatorIndex // Index in Config.Operators.
+	// Every copy of a message uses these fields, so they share a cache line.
+	w         *Simulation
+	op        types.OperatorIndex // Index in Config.Operators.
+	away      bool                // The replica stays offline until this is cleared.
+	isHub     bool                // Whether it is a hub in its machine's era.
+	id        int
+	busy      uint64 // Time in nanoseconds until which it is busy, if Config.Costs is set.
+	sending   uint64 // Time in microseconds until which its uplink is busy, if its speed is limited.
+	receiving uint64 // The same for its downlink, if Config.Links is set.
+
 	twin          bool
 	name          hotshot.Peer // Name in the trace.
 	peer          hotshot.Peer // Identity on the network, which twins share.
-	id            int
 	part          int
 	aheadMs       uint64           // Clock offset from the true time. Negative offsets wrap around.
-	away          bool             // The replica stays offline until this is cleared.
 	machine       *hotshot.Machine // Nil while the replica is down.
 	boots         uint64           // Incremented on each start and stop, which cancels earlier callbacks.
 	timers        map[hotshot.TimerKind]uint64
@@ -27,12 +34,9 @@ type replica struct {
 	seenL1        uint64
 	provider      provider
 	signedFalsely map[types.Statement]bool
-	count         int    // Number of effects so far at which a crash can be scheduled.
-	busy          uint64 // Time in nanoseconds until which it is busy, if Config.Costs is set.
-	sending       uint64 // Time in microseconds until which its uplink is busy, if its speed is limited.
+	count         int // Number of effects so far at which a crash can be scheduled.
 
 	era      types.Rank     // The epoch and era that the machine is in.
-	isHub    bool           // Whether it is a hub in that era.
 	tipMs    uint64         // The timestamp of its newest final block.
 	gossiped *gossipMessage // The latest message that it has received over gossip.
 	payloads []types.Hash   // The overdue batches that it has, if Config.Links is set.
@@ -107,7 +111,7 @@ func (r *replica) step(from hotshot.Peer, e hotshot.Event) {
 		r.noteEra()
 		r.execute(effects)
 		if r.machine != nil {
-			r.inbox = r.inbox[1:]
+			r.inbox = slices.Delete(r.inbox, 0, 1) // This reuses the memory.
 		}
 	}
 }

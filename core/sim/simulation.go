@@ -28,10 +28,11 @@ type Simulation struct {
 	protocol  types.Protocol // Protocol version of epoch 0.
 	l1        l1Chain
 	epochs    map[types.Epoch]*epoch
-	planned   map[types.Epoch]*committee.Committee // Stake tables that finalized blocks have fixed.
-	tables    map[types.Hash]*committee.Committee  // Stake tables by commitment.
-	read      map[[2]uint64]*committee.Committee   // Stake tables by epoch and L1 block.
-	kept      map[[2]uint64]bool                   // Whether that epoch and L1 block keep the previous table.
+	planned   map[types.Epoch]*committee.Committee       // Stake tables that finalized blocks have fixed.
+	tables    map[types.Hash]*committee.Committee        // Stake tables by commitment.
+	read      map[[2]uint64]*committee.Committee         // Stake tables by epoch and L1 block.
+	kept      map[[2]uint64]bool                         // Whether that epoch and L1 block keep the previous table.
+	dialables map[*committee.Committee]types.OperatorSet // The results of dialable.
 	beacons   map[types.Hash][]byte
 	dealt     map[types.Epoch]*epochDealings
 	coins     map[types.Hash]committee.Coin // Common coins by their hash in headers.
@@ -94,8 +95,8 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 	w := &Simulation{cfg: cfg, rng: rand.New(rand.NewPCG(seed, 0x657370726573736f)), nowMs: startMs, trace: traceStart,
 		proposed: map[types.Hash]uint64{},
 		epochs:   map[types.Epoch]*epoch{}, planned: map[types.Epoch]*committee.Committee{},
-		tables: map[types.Hash]*committee.Committee{},
-		read:   map[[2]uint64]*committee.Committee{}, kept: map[[2]uint64]bool{}, beacons: map[types.Hash][]byte{},
+		tables: map[types.Hash]*committee.Committee{}, dialables: map[*committee.Committee]types.OperatorSet{},
+		read: map[[2]uint64]*committee.Committee{}, kept: map[[2]uint64]bool{}, beacons: map[types.Hash][]byte{},
 		dealt: map[types.Epoch]*epochDealings{}, coins: map[types.Hash]committee.Coin{},
 		digests: map[types.Statement]types.Hash{}, verified: map[types.Hash]verify.Verified[*types.Block]{}}
 	w.res.Seed, w.res.Effects = seed, make([]int, len(cfg.Operators.members))

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"unique"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -15,7 +16,7 @@ type statementLog struct {
 
 // epochStatements holds the statements that one key signed in one epoch. No offense spans epochs.
 type epochStatements struct {
-	votes     map[types.Slot]types.Vote
+	votes     map[types.Slot]unique.Handle[types.Vote]
 	more      map[types.Vote]struct{} // Votes other than the first in their slot.
 	timeouts  map[types.Timeout]struct{}
 	proposals map[types.Slot]types.Hash
@@ -33,8 +34,8 @@ func newStatementLog(w *Simulation) statementLog {
 func (l *statementLog) statementsOf(op types.OperatorIndex, e types.Epoch) *epochStatements {
 	p := l.epochs[op][e]
 	if p == nil {
-		p = &epochStatements{map[types.Slot]types.Vote{}, map[types.Vote]struct{}{}, map[types.Timeout]struct{}{},
-			map[types.Slot]types.Hash{}}
+		p = &epochStatements{map[types.Slot]unique.Handle[types.Vote]{}, map[types.Vote]struct{}{},
+			map[types.Timeout]struct{}{}, map[types.Slot]types.Hash{}}
 		l.epochs[op][e] = p
 		delete(l.epochs[op], e-4) // Old epochs are no longer needed.
 	}
@@ -47,14 +48,14 @@ func (l *statementLog) add(op types.OperatorIndex, s types.Statement) {
 	case types.Vote:
 		p := l.statementsOf(op, s.Slot.Epoch)
 		first, known := p.votes[s.Slot]
-		if _, again := p.more[s]; again || known && first == s {
+		if _, again := p.more[s]; again || known && first.Value() == s {
 			return
 		}
 		if known {
 			l.offenses[op] = fmt.Sprintf("E1: two votes for %s", s.Slot)
 			p.more[s] = struct{}{}
 		} else {
-			p.votes[s.Slot] = s
+			p.votes[s.Slot] = unique.Make(s)
 		}
 		for t := range p.timeouts {
 			l.checkUnderReporting(op, s, t)
@@ -66,7 +67,7 @@ func (l *statementLog) add(op types.OperatorIndex, s types.Statement) {
 		}
 		p.timeouts[s] = struct{}{}
 		for _, v := range p.votes {
-			l.checkUnderReporting(op, v, s)
+			l.checkUnderReporting(op, v.Value(), s)
 		}
 		for v := range p.more {
 			l.checkUnderReporting(op, v, s)

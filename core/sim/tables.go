@@ -17,15 +17,20 @@ type epoch struct {
 	isMember   []bool
 	operatorOf []types.OperatorIndex // Operator index of each committee member.
 
-	era      types.Era         // The latest era that a replica has entered.
-	draws    []*committee.Hubs // The hubs up to that era.
-	groups   [][]int           // The results of groupsOf.
-	dialable types.Bitmap      // Set by groupsOf.
+	era      types.Era                // The latest era that a replica has entered.
+	draws    []*committee.Hubs        // The hubs up to that era.
+	groups   [][]int                  // The results of groupsOf.
+	dialable types.Bitmap             // Set by groupsOf.
+	meshes   []*mesh                  // By topic plus one, if Config.Links is set. They are built for the first message.
+	elected  map[types.Era]types.Lane // The results of Simulation.elected.
 }
 
 func (si *Simulation) newEpoch(table *committee.Committee) *epoch {
 	e := &epoch{com: table, table: table, indexOf: make([]types.OperatorIndex, len(si.cfg.Operators.members)),
-		isMember: make([]bool, len(si.cfg.Operators.members))}
+		isMember: make([]bool, len(si.cfg.Operators.members)), elected: map[types.Era]types.Lane{}}
+	if si.cfg.Links != nil {
+		e.com = sharedWeights{table, table.Weights()}
+	}
 	if si.cfg.Committee != nil {
 		e.com = si.cfg.Committee(table)
 	}
@@ -64,7 +69,7 @@ func (r replicaCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
 	return openedCommittees{r.r.w}.Committee(e)
 }
 
-func (r *replica) knowsEpoch(e types.Epoch) bool { return r.disk.epochs[e] }
+func (r *replica) knowsEpoch(e types.Epoch) bool { return e == 0 || r.disk.epochs[e] }
 
 // answerReadTable handles hotshot.ReadTable. It returns the stake table at an L1 block, or keeps the previous table if
 // there is too little stake. If the Ethereum endpoint does not serve that block's state, it retries until the block
