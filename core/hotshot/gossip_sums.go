@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"fmt"
@@ -57,6 +58,9 @@ func signersIn(msg types.Message) (signers types.Bitmap) {
 	case *types.TossesMsg:
 		return msg.Signers
 	case *types.TimeoutPartMsg:
+		if len(msg.Part.Groups) == 1 {
+			return msg.Part.Groups[0].Signers
+		}
 		for i := range msg.Part.Groups {
 			signers = signers.Or(msg.Part.Groups[i].Signers)
 		}
@@ -199,7 +203,10 @@ func asVote(msg types.Message) *types.VoteMsg {
 // millions of ever heavier subsets, so this node passes on at most one per view timeout.
 func (m *Machine) addGroupSum(c *collection, group int, msg types.Message, passOn Effect) error {
 	best, signers := &c.best[group], signersIn(msg)
-	weight := m.stakeOf(signers)
+	weight := best.weight
+	if !bytes.Equal(signers, signersIn(best.msg)) { // Most aggregates are further copies of the heaviest one.
+		weight = m.stakeOf(signers)
+	}
 	order := cmp.Or(cmp.Compare(weight, best.weight), m.rules.breakTie(signers, signersIn(best.msg)))
 	if order <= 0 {
 		if m.hasPassed(best.sentMs, forwardTaus*m.cfg.TauMs) {

@@ -95,8 +95,8 @@ func (b Bitmap) Or(o Bitmap) Bitmap {
 	if len(b) < len(o) {
 		b = append(b, make([]byte, len(o)-len(b))...)
 	}
-	for i, x := range o {
-		b[i] |= x
+	for i := o.leadingZeros(); i < len(o); i++ {
+		b[i] |= o[i]
 	}
 	return b
 }
@@ -120,9 +120,15 @@ func (b Bitmap) trim() Bitmap {
 	return b
 }
 
+// zeroBytes is compared with a bitmap in one vectorized step.
+var zeroBytes [128]byte
+
 // leadingZeros returns a number of leading bytes that are zero, in steps of eight. The bitmap of a group is mostly
 // such bytes.
 func (b Bitmap) leadingZeros() (n int) {
+	for n+len(zeroBytes) <= len(b) && [len(zeroBytes)]byte(b[n:]) == zeroBytes {
+		n += len(zeroBytes)
+	}
 	for n+8 <= len(b) && binary.LittleEndian.Uint64(b[n:]) == 0 {
 		n += 8
 	}

@@ -85,3 +85,12 @@ func TestBitmapIsCanonical(t *testing.T) {
 		t.Fatalf("members %v", members)
 	}
 }
+
+func TestBitmapSkipsLeadingZerosOfAnyLength(t *testing.T) {
+	for i := range types.OperatorIndex(2200) {
+		b := types.NewBitmap(i, i+9)
+		if got := types.NewBitmap(0).Or(b); b.Count() != 2 || !reflect.DeepEqual(got, types.NewBitmap(0, i, i+9)) {
+			t.Fatalf("operators %d and %d: counted %d, and the union with 0 is %v", i, i+9, b.Count(), got)
+		}
+	}
+}
