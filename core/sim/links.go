@@ -105,15 +105,6 @@ func (si *Simulation) startLinks() error {
 	return nil
 }
 
-// sharedWeights lets all machines share one list of weights, which saves 1.5 GB with 14,000 of them.
-type sharedWeights struct {
-	*committee.Committee
-	weights []types.Weight
-}
-
-// Weights implements verify.Committee.
-func (s sharedWeights) Weights() []types.Weight { return s.weights }
-
 // suspendOfflineHubs starts all replicas with the schedule that they would have after each offline hub failed a view.
 func (l *linkModel) suspendOfflineHubs() {
 	w, e := l.w, l.w.epochs[0]

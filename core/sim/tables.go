@@ -26,11 +26,9 @@ type epoch struct {
 }
 
 func (si *Simulation) newEpoch(table *committee.Committee) *epoch {
-	e := &epoch{com: table, table: table, indexOf: make([]types.OperatorIndex, len(si.cfg.Operators.members)),
+	shared := &sharedCommittee{table, table.Weights(), map[types.Slot]types.OperatorIndex{}}
+	e := &epoch{com: shared, table: table, indexOf: make([]types.OperatorIndex, len(si.cfg.Operators.members)),
 		isMember: make([]bool, len(si.cfg.Operators.members)), elected: map[types.Era]types.Lane{}}
-	if si.cfg.Links != nil {
-		e.com = sharedWeights{table, table.Weights()}
-	}
 	if si.cfg.Committee != nil {
 		e.com = si.cfg.Committee(table)
 	}
@@ -43,6 +41,27 @@ func (si *Simulation) newEpoch(table *committee.Committee) *epoch {
 		e.operatorOf = append(e.operatorOf, si.cfg.Operators.index[table.Member(types.OperatorIndex(i)).Operator])
 	}
 	return e
+}
+
+// sharedCommittee lets all machines share what each would otherwise compute. Sharing the weights saves 1.5 GB with
+// 14,000 machines.
+type sharedCommittee struct {
+	*committee.Committee
+	weights []types.Weight
+	leaders map[types.Slot]types.OperatorIndex
+}
+
+// Weights implements verify.Committee.
+func (s *sharedCommittee) Weights() []types.Weight { return s.weights }
+
+// Leader implements verify.Committee.
+func (s *sharedCommittee) Leader(at types.Slot) types.OperatorIndex {
+	leader, known := s.leaders[at]
+	if !known {
+		leader = s.Committee.Leader(at)
+		s.leaders[at] = leader
+	}
+	return leader
 }
 
 // openedCommittees provides every committee that any replica has started an epoch with. Messages are verified once
