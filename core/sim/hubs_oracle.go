@@ -61,12 +61,12 @@ func (o *hubOracle) checkAbsent(b *types.Block) {
 // an epoch, which are at least four blocks apart (docs/internals/gossip.md#the-coin).
 func (o *hubOracle) checkDealing(b *types.Block) {
 	w, h, e := o.w, &b.Header, o.w.epochs[b.Slot.Epoch]
-	if !b.WithHubs() || h.CoinSeed.IsZero() {
+	if !b.WithHubs() || b.NextDealing().IsZero() {
 		return
 	}
 	next := b.Slot.Epoch + 1
 	isOffer := w.dealt[next] != nil && slices.ContainsFunc(w.dealt[next].coins, func(coin types.Hash) bool {
-		return hotshot.OfferID(next, coin) == h.CoinSeed
+		return hotshot.OfferID(next, coin) == b.NextDealing()
 	})
 	part := uint64(b.Height-w.params.First(b.Slot.Epoch)) / max(w.params.EpochBlocks/8, 64)
 	isHonest := !slices.Contains(w.cfg.Twins, e.operatorOf[h.Proposer])
