@@ -21,7 +21,7 @@ type epoch struct {
 	draws    []*committee.Hubs        // The hubs up to that era.
 	groups   [][]int                  // The results of groupsOf.
 	dialable types.Bitmap             // Set by groupsOf.
-	meshes   []*mesh                  // By topic plus one, if Config.Links is set. They are built for the first message.
+	meshes   []*mesh                  // The results of linkModel.meshOf, by topic plus one.
 	elected  map[types.Era]types.Lane // The results of Simulation.elected.
 }
 
