@@ -38,16 +38,29 @@ func Explore(in Instance, stop Law) (Result, error) {
 	}
 	res := Result{Broken: map[Law]int{}, Example: map[Law]string{}}
 	x := explorer{rules: r, res: &res, seed: maphash.MakeSeed(), verdicts: map[certified]uint8{}}
-	level := []state{start()}
+	level := states{{start()}}
 	for _, l := range r.layers {
 		level = x.next(level, l)
-		res.States += len(level)
-		res.Widest = max(res.Widest, len(level))
+		res.States += len(x.seen)
+		res.Widest = max(res.Widest, len(x.seen))
 		if res.Broken[stop] > 0 {
 			break
 		}
 	}
 	return res, nil
+}
+
+// states is a list in chunks. A single slice would spend a third of the search on copying itself as it grows.
+type states [][]state
+
+const chunkStates = 1024
+
+func (l *states) add(s *state) {
+	if len(*l) == 0 || len((*l)[len(*l)-1]) == chunkStates {
+		*l = append(*l, make([]state, 0, chunkStates))
+	}
+	last := &(*l)[len(*l)-1]
+	*last = append(*last, *s)
 }
 
 // explorer computes the states of each layer, a step in which every replica signs at most one statement, from those of
@@ -58,25 +71,25 @@ type explorer struct {
 	seed      maphash.Seed
 	seen      map[[2]uint64]struct{} // Canonical states in this layer, each keyed by two independent hashes.
 	verdicts  map[certified]uint8
-	out       []state
+	out       states
 	described uint8 // Bit mask of the invariants whose violation has an example.
 }
 
 // next returns the states after the signing step l. Each replica in turn either does nothing or makes one of its
 // choices. Certificates then form, and obsolete statements are dropped.
-func (e *explorer) next(level []state, l layer) []state {
-	e.seen, e.out = make(map[[2]uint64]struct{}, 2*len(level)), nil
-	for i := range level {
-		s := level[i]
-		if e.untilConvicted && e.convicts(&s, e.endorsedCerts(&s, nil)) {
-			continue
+func (e *explorer) next(level states, l layer) states {
+	e.seen, e.out = make(map[[2]uint64]struct{}, 2*len(e.seen)), nil
+	for _, chunk := range level {
+		for i, s := range chunk {
+			switch {
+			case e.untilConvicted && e.convicts(&s, e.endorsedCerts(&s, nil)):
+			case l.kind == handOver:
+				e.handOvers(&s, l.slot)
+				e.add(s, l)
+			default:
+				e.chooseInTurn(&chunk[i], s, 0, 0, l)
+			}
 		}
-		if l.kind == handOver {
-			e.handOvers(&s, l.slot)
-			e.add(s, l)
-			continue
-		}
-		e.chooseInTurn(&level[i], s, 0, 0, l)
 	}
 	return e.out
 }
@@ -142,7 +155,7 @@ func (e *explorer) add(s state, l layer) {
 		return
 	}
 	e.seen[key] = struct{}{}
-	e.out = append(e.out, s)
+	e.out.add(&s)
 	bits, known := e.verdicts[s.certified]
 	if !known {
 		bits = e.violations(&s)
