@@ -4,16 +4,21 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // This file reaches the data of blobs at operators without a socket, after the network has selected hubs.
 
-// retrieveBlob fetches a blob from a relay or from the operators that this node can dial. If that is not enough and the
-// network has hubs, it asks the groups for the missing shares, and finally for the proof of a bad encoding. If the blob
-// was dispersed through hubs, it starts with the groups, because no relay has it and few operators are connected.
+// proofDelay is how long a node only requests the shares of a blob. Trying every source of shares can take longer than
+// a read may last, so it then also requests the proof of a bad encoding.
+const proofDelay = 30 * time.Second
+
+// retrieveBlob fetches a blob from a relay or from the operators that this node can dial. If the network has hubs, it
+// also asks the groups for shares, and for the proof of a bad encoding.
 func (l *Layer) retrieveBlob(ctx context.Context, e *epoch, b *types.Block) (*retrievalResult, error) {
 	direct, err := l.newRetrieval(ctx, e, b, readBlob)
 	if err != nil {
@@ -21,23 +26,49 @@ func (l *Layer) retrieveBlob(ctx context.Context, e *epoch, b *types.Block) (*re
 	}
 	now := l.current(b.Slot.Epoch)
 	hubs := l.hubs(now)
-	if hubs != nil && l.hubs(b.Slot.Epoch) != nil && !direct.recovery.Ready() {
-		if got, err := (hubRetrieval{direct, b}).recoverFromGroups(ctx, now); !errors.Is(err, ErrUnavailable) ||
-			ctx.Err() != nil {
+	if hubs == nil || direct.recovery.Ready() {
+		return direct.run(ctx)
+	}
+	if got := direct.storedProof(ctx); got != nil {
+		return got, nil
+	}
+	sharesEnded, r := make(chan struct{}), l.newHubRetrieval(e, b) // Only the first attempt may use direct.
+	shares := attempt{run: func(ctx context.Context) (*retrievalResult, error) {
+		defer close(sharesEnded)
+		return hubRetrieval{direct, b}.recoverBlob(ctx, now)
+	}}
+	proof := attempt{run: func(ctx context.Context) (*retrievalResult, error) {
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-sharesEnded:
+		case <-time.After(proofDelay):
+		}
+		return r.findGroupProof(ctx, now, hubs)
+	}}
+	return r.firstOf(ctx, []attempt{shares, proof})
+}
+
+// recoverBlob tries a relay and the operators that this node can dial, and then the groups. If the blob was dispersed
+// through hubs, it starts with the groups, because no relay has it and few operators are connected.
+func (r hubRetrieval) recoverBlob(ctx context.Context, now types.Epoch) (got *retrievalResult, err error) {
+	if r.l.hubs(r.key.Epoch) != nil {
+		if got, err = r.recoverFromGroups(ctx, now); !errors.Is(err, ErrUnavailable) || ctx.Err() != nil {
 			return got, err
 		}
-		if direct, err = l.newRetrieval(ctx, e, b, readBlob); err != nil {
+		if r.retrieval, err = r.l.newRetrieval(ctx, r.e, r.block, readBlob); err != nil {
 			return nil, err
 		}
 	}
-	r := hubRetrieval{direct, b}
-	got, err := direct.run(ctx)
-	if hubs == nil || !errors.Is(err, ErrUnavailable) {
+	if got, err = r.run(ctx); !errors.Is(err, ErrUnavailable) {
 		return got, err
 	}
-	if got, err = r.recoverFromGroups(ctx, now); !errors.Is(err, ErrUnavailable) {
-		return got, err
-	}
+	return r.recoverFromGroups(ctx, now)
+}
+
+// findGroupProof asks the sources of all groups for the proof of a bad encoding.
+func (r hubRetrieval) findGroupProof(ctx context.Context, now types.Epoch,
+	hubs *committee.Hubs) (*retrievalResult, error) {
 	var attempts []attempt
 	for _, from := range r.groupSources(hubs, true) {
 		// The attempt names no source, because an invalid proof is not the fault of the node that forwards it.

@@ -183,11 +183,8 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 	if r.recovery.Ready() {
 		return r.decode(ctx)
 	}
-	// A damaged or unreadable proof is fetched again.
-	if proof, _ := r.l.store.BadEncoding(r.key.Epoch, r.key.Commitment); proof != nil {
-		if got, err := r.checkProof(ctx, proof); err == nil {
-			return got, nil
-		}
+	if got := r.storedProof(ctx); got != nil {
+		return got, nil
 	}
 	r.openTier(ctx)
 	timer := time.NewTimer(r.hedge())
@@ -215,6 +212,14 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 			}
 		}
 	}
+}
+
+// storedProof returns this node's proof of a bad encoding, or nil if that is missing, unreadable or damaged.
+func (r *retrieval) storedProof(ctx context.Context) (got *retrievalResult) {
+	if proof, _ := r.l.store.BadEncoding(r.key.Epoch, r.key.Commitment); proof != nil {
+		got, _ = r.checkProof(ctx, proof)
+	}
+	return got
 }
 
 // openTier starts requests to the next kind of source, in the order relay, whole payloads, shares. After the last kind,
