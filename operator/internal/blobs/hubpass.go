@@ -109,7 +109,8 @@ func (s *Service) maxGroupRequest() int {
 	return requestHeader + 4 + most
 }
 
-// askMembers returns one response for each member of a request, in the same order. It dials no member.
+// askMembers returns one response for each member of a request, in the same order. It dials no member. It sends no
+// invalid share, because a tiny request could otherwise cause one request for each member.
 func (s *Service) askMembers(ctx context.Context, com *committee.Committee, q *groupRequest,
 	reserved bool) []response {
 	ctx, stop := context.WithCancel(ctx)
@@ -118,7 +119,7 @@ func (s *Service) askMembers(ctx context.Context, com *committee.Committee, q *g
 	sent, total := make([]int, len(q.members)), 0 // The bytes that use the uplink.
 	for k, i := range q.members {
 		to := com.Operator(i)
-		if to != s.Self && s.Connected(to) {
+		if to != s.Self && s.Connected(to) && s.Data.VerifyShareOf(ctx, q.Receipt, i, q.shares[k]) == nil {
 			sent[k], total = len(q.shares[k]), total+len(q.shares[k])
 		}
 		go func() {

@@ -26,9 +26,9 @@ func (s *Service) hadHubs(ctx context.Context, e types.Epoch) bool {
 
 // term identifies a set of hubs. It is zero if there are none.
 type term struct {
-	epoch   types.Epoch
-	draw    uint64
-	hasHubs bool
+	epoch  types.Epoch
+	draw   uint64
+	groups int
 }
 
 // term returns the term of the next block.
@@ -37,7 +37,7 @@ func (s *Service) term(ctx context.Context) term {
 	if err != nil || com.Hubs() == nil {
 		return term{}
 	}
-	return term{com.Epoch(), com.Hubs().Draw(), true}
+	return term{com.Epoch(), com.Hubs().Draw(), com.Hubs().Groups()}
 }
 
 // suspects holds the operators that have recently caused a fault. It is safe for concurrent use.

@@ -4,13 +4,17 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/blob"
+	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/testutil/blobtest"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -80,6 +84,56 @@ func TestAuthorAvoidsASilentHubAfterOneBlob(t *testing.T) {
 		if second, again := c.disperse(b); first == 0 || second > 0 || errors.Join(err, again) != nil {
 			t.Errorf("the blobs took %v and %v: %v", first, second, errors.Join(err, again))
 		}
+	})
+}
+
+// A hub can extend a request beyond the submission's deadline by reading it slowly.
+func TestAuthorAvoidsAHubThatOutlastsASubmission(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		b, author := c.newBlob(1, 1), c.nodes[4]
+		c.replaced[author.hubsInTurn(c.table, 1, b.Commitment)[0][0]]["blob-group"] = func(ctx context.Context,
+			_ types.Address, _ []byte) ([]byte, error) {
+			time.Sleep(26 * time.Second)
+			return nil, ctx.Err()
+		}
+		for _, want := range []error{api.ErrBlobBusy, nil} {
+			ctx, cancel := context.WithTimeout(c.t.Context(), 25*time.Second)
+			_, err := author.Collect(ctx, b.Receipt, func(i types.OperatorIndex) []byte { return b.Shares[i] })
+			if cancel(); !errors.Is(err, want) {
+				t.Errorf("got %v, want %v", err, want)
+			}
+			time.Sleep(time.Minute)
+		}
+	})
+}
+
+func TestAuthorAdmitsFewerSmallBlobsIfThereAreManyGroups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, random := newFixture(t), rand.NewChaCha8([32]byte{})
+		members := make([]committee.Member, 300) // They form 16 groups.
+		for i := range members {
+			key := must(bls.NewSecretKey(random)).Public()
+			members[i] = committee.Member{Operator: types.Address{byte(i >> 8), byte(i)}, Key: key, Weight: 1}
+		}
+		f.table = must(committee.New(0, types.Hash{}, members)).WithTerms(committee.Terms{
+			Protocol: types.ProtocolHubs, Dialable: types.SetOf(firstOperators(clusterHubs))})
+		for k := range 9 {
+			if _, err := f.admit(t.Context(), Submission{Data: []byte{1}}); (err == nil) != (k < 8) {
+				t.Errorf("blob %d: %v", k, err)
+			}
+		}
+	})
+}
+
+func TestHubPassesOnNoInvalidShare(t *testing.T) {
+	runCluster(t, func(c *cluster) {
+		c.replaced[lastLeaf]["blob-receipt"] = func(context.Context, types.Address, []byte) ([]byte, error) {
+			c.t.Error("the leaf has received a request")
+			return nil, nil
+		}
+		q := groupRequest{c.newBlob(1, 1).Receipt, wholeQuota, []types.OperatorIndex{lastLeaf}, [][]byte{{1}}}
+		_, err := c.nodes[0].Pass(c.t.Context(), types.Address{4}, q.encode(), false)
+		c.want(err, nil)
 	})
 }
 

@@ -21,6 +21,9 @@ const (
 	// groupRequests is the number of requests that an author has open at hubs, for free blobs and for reserved ones. A
 	// leaf dials those hubs, and has 32 places for such connections.
 	groupRequests = 16
+	// queuedGroups is the number of groups that the free blobs of an author may wait for together. With more, each
+	// blob of a steady load would spend its whole timeout waiting for those requests.
+	queuedGroups = 8 * groupRequests
 	// hubsAfterQuorum is the number of a group's hubs that must have tried to reach a member, even if the blob does not
 	// need its receipt. One faulty hub could otherwise make all members of its group download the whole blob.
 	hubsAfterQuorum = 2
@@ -72,9 +75,15 @@ func (s *Service) sendToGroup(ctx context.Context, com *committee.Committee, d d
 		if len(missing) == 0 || responded >= hubsAfterQuorum && hasQuorum.Load() || ctx.Err() != nil {
 			return
 		}
+		slots := s.groupSlots[d.reserved]
+		if slots.Acquire(ctx, 1) != nil {
+			return
+		}
+		began := time.Now()
 		got, err := s.askHub(ctx, com, d, hub, missing)
-		if err != nil {
-			if ctx.Err() == nil {
+		if slots.Release(1); err != nil {
+			// A hub that reads slowly extends its timeout, possibly until the submission has failed.
+			if ctx.Err() == nil || time.Since(began) > groupProtocol(d.reserved).Timeout {
 				s.failedHubs.add(hub)
 			}
 			continue
@@ -105,11 +114,6 @@ func (s *Service) hubsInTurn(com *committee.Committee, group int, commitment typ
 // askHub sends a hub the shares of some members, and verifies the sum of their receipts.
 func (s *Service) askHub(ctx context.Context, com *committee.Committee, d dispersal, hub types.Address,
 	members []types.OperatorIndex) (got groupReceipts, err error) {
-	slots := s.groupSlots[d.reserved]
-	if err := slots.Acquire(ctx, 1); err != nil {
-		return got, err
-	}
-	defer slots.Release(1)
 	q := groupRequest{Receipt: d.Receipt, percent: d.percent, members: members}
 	for _, i := range members {
 		q.shares = append(q.shares, d.share(i))

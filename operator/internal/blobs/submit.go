@@ -94,7 +94,8 @@ func (s *Service) admit(ctx context.Context, sub Submission) (release func(), er
 	if sub.Reserved {
 		return func() {}, nil
 	}
-	weight := int64(min(max(len(sub.Data), dispersalBytes/16), dispersalBytes/2))
+	least := max(dispersalBytes/16, s.term(ctx).groups*dispersalBytes/queuedGroups)
+	weight := int64(min(max(len(sub.Data), least), dispersalBytes/2))
 	ctx, cancel := context.WithTimeout(ctx, queueTimeout)
 	defer cancel()
 	if !s.freeRate.Allow() || s.freeBytes.Acquire(ctx, weight) != nil {
