@@ -13,7 +13,7 @@ ROUNDS ?= 3
 .PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
 .PHONY: bench-reservations flood-test soak-test
 .PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
-.PHONY: services-test guide-test hubs-test hub-loss-test
+.PHONY: services-test guide-test hubs-test hub-loss-test hubs-upgrade-test
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -94,7 +94,7 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 # The parts of extended-test. They include every target named *-test that `.ci/run --full` does not run.
 ALL_TESTS := $(shell sed -n 's/^\([a-z0-9-]*-test\):.*/\1/p' Makefile)
 EXTENDED ?= vulncheck \
-  $(filter-out extended-test containers-test fork-test launch-test network-test rollup-test,$(ALL_TESTS)) \
+  $(filter-out extended-test containers-test fork-test hubs-upgrade-test launch-test network-test rollup-test,$(ALL_TESTS)) \
   contract-mutants release-check race fuzz node-sim hunt
 
 extended-test: FOR = 10m
@@ -329,6 +329,9 @@ upgrade-test: $(RELEASED)/espresso ## run docs/running/upgrading.md on a 0.3.0 n
 
 fork-test: $(RELEASED_040)/espresso ## upgrade a 0.4.0 network under load, then fork an epoch that its light client lacks and see the slash
 	RELEASED="$(abspath $(RELEASED_040))" go test -v -count 1 -timeout 30m -run TestForkOfAHiddenEpoch ./internal/testutil/launchtest
+
+hubs-upgrade-test: build $(RELEASED_040)/espresso ## upgrade a 0.4.0 network under load, select hubs, and use its older programs
+	bin/espresso devnet --upgrade-from "$(abspath $(RELEASED_040))/espresso" --hubs
 
 released-test: $(RELEASED)/espresso $(RELEASED_040)/espresso ## run the programs of 0.3.0 and 0.4.0 on the contracts of this release, and upgrade those of 0.4.0
 	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/testutil/launchtest

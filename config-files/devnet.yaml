@@ -122,7 +122,8 @@ bribed_leaders: false
 
 # Path of an older release's binary, which creates the network and runs it at first. The devnet then upgrades one
 # service at a time under load, and activates the newest protocol that the old contracts allow. This raises
-# l1_block_time to 2.5s, because version 0.1.0 only polls Ethereum every 4 seconds.
+# l1_block_time to 2.5s, because version 0.1.0 only polls Ethereum every 4 seconds. With hubs, the devnet only upgrades
+# the operators, and then selects hubs (docs/start/devnet.md).
 upgrade_from: ""
 
 # Blocks per epoch. 0 uses 128, or 600 with load, or about ten seconds of blocks with churn.

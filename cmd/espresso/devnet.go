@@ -127,7 +127,8 @@ func scenarioFlags() []cli.Flag {
 			Usage: "Make all leaders propose empty blocks, show that transactions are still included, and exit"},
 		&cli.PathFlag{Name: "upgrade-from",
 			Usage: "Start the network with the older release's binary `PROGRAM`, upgrade one service at a time under " +
-				"load, activate the new protocol, and verify the run"},
+				"load, activate the new protocol, and verify the run. With --hubs, only upgrade the operators, " +
+				"select hubs, and check that the older release's other programs keep working"},
 	}
 }
 
@@ -165,11 +166,11 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	if cfg.Fork || c.Bool("fork") {
 		cfg.SpeedUpFork()
 	}
+	if cfg.Hubs = cfg.Hubs || c.Bool("hubs"); cfg.Hubs {
+		cfg.PrepareHubs()
+	}
 	if cfg.UpgradeFrom != "" || c.IsSet("upgrade-from") {
 		cfg.PrepareUpgrade()
-	}
-	if cfg.Hubs || c.Bool("hubs") {
-		cfg.PrepareHubs()
 	}
 	if cmp.Or(c.String("kill"), cfg.Kill) == "hubs" {
 		cfg.PrepareKillHubs()

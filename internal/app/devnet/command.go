@@ -44,8 +44,12 @@ func (p *participant) keyFlags(more ...string) []string {
 
 // sendAs runs a command that sends transactions to the devnet's Ethereum from a participant's account.
 func (d *Network) sendAs(ctx context.Context, p *participant, result any, args ...string) error {
-	return d.runAs(ctx, p, result, args,
-		p.keyFlags("--broadcast", "--rpc", d.l1.HTTP(), "--deployment", d.path("deployment.json")))
+	return d.runAs(ctx, p, result, args, p.keyFlags(append([]string{"--broadcast"}, d.l1Flags()...)...))
+}
+
+// l1Flags returns the flags with which a command finds the devnet's contracts.
+func (d *Network) l1Flags() []string {
+	return []string{"--rpc", d.l1.HTTP(), "--deployment", d.path("deployment.json")}
 }
 
 // runAs runs `espresso ARGS FLAGS --json` for a participant, and decodes the output into result unless that is nil.
@@ -59,7 +63,7 @@ func (d *Network) runAs(ctx context.Context, p *participant, result any, args, f
 	var out bytes.Buffer
 	var err error
 	if d.cfg.Processes {
-		err = runProcess(ctx, &out, all, func(pid int) {
+		err = runProcess(ctx, &out, "", all, func(pid int) {
 			fields["pid"] = pid
 			started()
 		})
@@ -84,11 +88,24 @@ func commandName(args []string) string {
 	return name
 }
 
-// runProcess runs this binary until it exits. If it fails, the error contains its standard error.
-func runProcess(ctx context.Context, out io.Writer, args []string, started func(pid int)) error {
-	binary, err := os.Executable()
+// binaryOrSelf returns binary, or the path of this binary if it is empty.
+func binaryOrSelf(binary string) (string, error) {
+	if binary != "" {
+		return binary, nil
+	}
+	self, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find the espresso binary: %w", err)
+		return "", fmt.Errorf("find the espresso binary: %w", err)
+	}
+	return self, nil
+}
+
+// runProcess runs binary, or this binary if that is empty, until it exits. If it fails, the error contains its standard
+// error.
+func runProcess(ctx context.Context, out io.Writer, binary string, args []string, started func(pid int)) error {
+	binary, err := binaryOrSelf(binary)
+	if err != nil {
+		return err
 	}
 	var messages bytes.Buffer
 	cmd := exec.CommandContext(ctx, binary, args...)

@@ -193,6 +193,8 @@ func (c *Config) params() types.Params {
 		p.EpochBlocks = c.Epoch
 	case c.killsHubs():
 		p.EpochBlocks = killHubsEpoch
+	case c.upgradesToHubs():
+		p.EpochBlocks = upgradeHubsEpoch
 	case (c.Churn || c.Hubs) && c.Load > 0, c.UpgradeFrom != "", (c.Encrypted || c.FrontRun) && c.Load > 0:
 		p.EpochBlocks = churnLoadedEpoch
 	case c.Encrypted || c.FrontRun:

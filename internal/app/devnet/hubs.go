@@ -51,7 +51,6 @@ func (c *Config) validateHubs(check func(bool, string)) {
 	reject(c.Cocoa, "--cocoa", "the hubs distribute the payloads")
 	reject(c.Bribed, "--bribed-leaders", "that scenario checks the fallback of a mesh")
 	reject(c.Fork, "--fork", "that scenario needs a socket for every operator")
-	reject(c.UpgradeFrom != "", "--upgrade-from", "older releases need a socket for every operator")
 }
 
 // hasSocket reports whether operator i of a new devnet accepts connections.
@@ -62,15 +61,16 @@ func (c *Config) checkStoredSockets(dir string, sockets []string) error {
 	switch created := slices.Contains(sockets, enroll.NoSocket); {
 	case created && !c.Hubs:
 		return fmt.Errorf("the network in %s was created with --hubs; pass that flag again", dir)
-	case !created && c.Hubs:
+	case !created && c.Hubs && c.UpgradeFrom == "":
 		return fmt.Errorf("the network in %s was created without --hubs; use a new --data-dir", dir)
 	}
 	return nil
 }
 
-// selectHubs announces, as the AVS admin, that every committee has hubs. It does nothing without --hubs.
+// selectHubs announces, as the AVS admin, that every committee has hubs. It does nothing without --hubs, or if the
+// operators must be upgraded first.
 func (d *Network) selectHubs(ctx context.Context) error {
-	if !d.cfg.Hubs {
+	if !d.cfg.Hubs || d.cfg.UpgradeFrom != "" {
 		return nil
 	}
 	return d.announce(ctx, d.deployment.Domain().NewestProtocol(), 1)

@@ -24,6 +24,10 @@ type hubCheckpoints struct {
 	signed  map[types.Address]bool // the signers of all full certificates up to these blocks, whether posted or not
 }
 
+func newHubCheckpoints() *hubCheckpoints {
+	return &hubCheckpoints{epochs: map[types.Epoch]bool{}, signed: map[types.Address]bool{}}
+}
+
 // verifyHubs waits until the light client has accepted a block with hubs, and until every operator without a socket has
 // signed a full certificate of such a block. It does nothing after the hubs were killed, because a leaf without a
 // working hub cannot sign one.
@@ -31,7 +35,7 @@ func (d *session) verifyHubs(ctx context.Context) error {
 	if d.cfg.killsHubs() {
 		return nil
 	}
-	found := &hubCheckpoints{epochs: map[types.Epoch]bool{}, signed: map[types.Address]bool{}}
+	found := newHubCheckpoints()
 	var missing []string
 	if err := d.waitOnChain(ctx, func() (bool, error) {
 		if err := d.readHubCheckpoints(ctx, found); err != nil {

@@ -31,7 +31,7 @@ type load struct {
 	mu       sync.Mutex
 	accepted map[types.Hash]uint64         // the sequence number of each accepted transaction
 	began    map[types.Hash]time.Time      // submission times, only recorded if latency is measured
-	takenBy  map[types.Hash]*client.Client // the node that accepted each one, only recorded if hubs are killed
+	takenBy  map[types.Hash]*client.Client // the node that accepted each one, only recorded if nodes are stopped
 	rejected int
 	lastErr  error // the error of the last rejected submission
 }
@@ -141,9 +141,21 @@ func (l *load) submit(ctx context.Context, n uint64) {
 	if l.d.cfg.offlineCount() > 0 {
 		l.began[hash] = began
 	}
-	if l.d.cfg.killsHubs() {
+	if l.d.cfg.killsHubs() || l.d.cfg.UpgradeFrom != "" {
 		l.takenBy[hash] = node
 	}
+}
+
+// acceptedBy returns the transactions that a node has accepted.
+func (l *load) acceptedBy(node *client.Client) (hashes []types.Hash) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for hash, by := range l.takenBy {
+		if by == node {
+			hashes = append(hashes, hash)
+		}
+	}
+	return hashes
 }
 
 // forgetLostNodes exempts the transactions that the killed hubs have accepted from the final verification.

@@ -128,11 +128,15 @@ func (d *Network) sockets() ([]string, error) {
 		}
 		out = append(out, a)
 	}
-	raw, err := json.Marshal(out)
+	return out, d.storeSockets(out)
+}
+
+func (d *Network) storeSockets(sockets []string) error {
+	raw, err := json.Marshal(sockets)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return out, os.WriteFile(d.path(socketsFile), raw, 0o600)
+	return os.WriteFile(d.path(socketsFile), raw, 0o600)
 }
 
 func (o *Operator) loadKey(dep *deploy.Deployment) (err error) {

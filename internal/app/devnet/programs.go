@@ -130,12 +130,9 @@ func (d *Network) start(ctx context.Context, l *runningProgram) error {
 	if !d.cfg.Processes {
 		return p.run(ctx)
 	}
-	binary := l.binary
-	if binary == "" {
-		var err error
-		if binary, err = os.Executable(); err != nil {
-			return fmt.Errorf("find the espresso binary: %w", err)
-		}
+	binary, err := binaryOrSelf(l.binary)
+	if err != nil {
+		return err
 	}
 	cmd := exec.CommandContext(ctx, binary, p.args...)
 	cmd.Stderr = os.Stderr
@@ -148,7 +145,7 @@ func (d *Network) start(ctx context.Context, l *runningProgram) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
-	if d.cfg.killsHubs() {
+	if d.cfg.killsHubs() || d.cfg.upgradesToHubs() {
 		// Ethereum runs in this process. If it only got the CPU time of one node, requests to it would time out.
 		lowerPriority(cmd.Process.Pid)
 	}

@@ -40,9 +40,10 @@ type step func(*session, context.Context) error
 // scenarios lists all scenarios, in the order in which their steps run.
 var scenarios = []*scenario{
 	&forkScenario,
-	&hubsScenario,
-	&doubleSignScenario,
 	&upgradeScenario,
+	&hubsScenario,
+	&upgradeHubsScenario,
+	&doubleSignScenario,
 	&builderScenario,
 	&marketplaceScenario,
 	&newestProtocolScenario,

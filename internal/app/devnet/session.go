@@ -21,6 +21,7 @@ type session struct {
 	ending    chan struct{} // closed when the run has reached its end
 	hubsSince types.Epoch   // the first epoch with hubs in this run
 	resumedAt types.Height  // a height that was decided after the hubs were killed
+	fullNodes []fullNode    // only set with --upgrade-from and --hubs
 }
 
 // runScenarios waits for the first block, and then runs the selected scenarios.

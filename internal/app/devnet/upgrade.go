@@ -46,8 +46,7 @@ var upgradeScenario = scenario{
 // Settings of the upgrade scenario.
 const (
 	upgradeLoad = 100 // transactions per second
-	// drain is how long an operator receives no transactions before it is stopped. The other operators have a copy of
-	// its pending transactions after about 330 ms.
+	// drain is the time within which the submissions to an operator end, once it gets no new ones.
 	drain = 2 * time.Second
 	// nearTip is the number of blocks that a restarted operator may be behind and still count as recovered.
 	nearTip = 30
@@ -56,9 +55,14 @@ const (
 	upgradeBlockTime = 2500 * time.Millisecond
 )
 
-// PrepareUpgrade changes the defaults to those of the upgrade scenario.
+// PrepareUpgrade changes the defaults to those of the upgrade scenario. With hubs, the network is slower, so that two
+// cores can run its processes.
 func (c *Config) PrepareUpgrade() {
 	c.Processes, c.Load, c.BlockTime = true, upgradeLoad, max(c.BlockTime, upgradeBlockTime)
+	if c.Hubs {
+		c.Load, c.Timeout = upgradeHubsLoad, max(c.Timeout, upgradeHubsTimeout)
+		c.Interval = max(c.Interval, upgradeHubsInterval)
+	}
 }
 
 // startOldRelease runs the older binary to create the contracts, keys, configuration files and first blocks, unless dir
@@ -96,7 +100,8 @@ type downtime struct {
 }
 
 // upgrade replaces the older release's programs with this binary, one at a time and under load. It then announces this
-// release, and waits until the network runs the newest protocol that its contracts allow.
+// release, and waits until the network runs the newest protocol that its contracts allow. With --hubs, it only
+// replaces the operators, and then selects hubs.
 func (d *session) upgrade(ctx context.Context) error {
 	var before *schema.Status
 	if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
@@ -106,10 +111,20 @@ func (d *session) upgrade(ctx context.Context) error {
 	}); err != nil {
 		return fmt.Errorf("read the status of the older release: %w", err)
 	}
+	if err := d.startOldFullNodes(ctx); err != nil {
+		return err
+	}
 	for i, s := range d.operators[:d.cfg.Operators] {
 		if err := d.replaceOperator(ctx, d.group, i); err != nil {
 			return fmt.Errorf("replace %s: %w", s.name, err)
 		}
+	}
+	protocol := max(before.Upgrade.Protocol, types.ProtocolBase) // 0.1.0 reports no protocol
+	if d.cfg.Hubs {
+		if err := d.checkLostViews(ctx, protocol); err != nil {
+			return err
+		}
+		return d.upgradeToHubs(ctx)
 	}
 	for _, name := range []string{"aggregator", "slasher"} {
 		d.replace(ctx, d.group, name)
@@ -118,7 +133,7 @@ func (d *session) upgrade(ctx context.Context) error {
 	if err := d.changeProtocol(ctx); err != nil {
 		return err
 	}
-	return d.checkLostViews(ctx, max(before.Upgrade.Protocol, types.ProtocolBase)) // 0.1.0 reports no protocol
+	return d.checkLostViews(ctx, protocol)
 }
 
 // replace stops a program and restarts it with this binary.
@@ -128,20 +143,39 @@ func (d *Network) replace(ctx context.Context, group *errgroup.Group, name strin
 	d.running[name] = d.launch(ctx, group, old.program)
 }
 
-// replaceOperator stops sending transactions to an operator, replaces its programs, and waits until it has recovered.
-func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i int) error {
+// replaceOperator upgrades an operator, and records how long it was stopped.
+func (d *session) replaceOperator(ctx context.Context, group *errgroup.Group, i int) error {
+	gone, status, err := d.restartOperator(ctx, group, i)
+	if err != nil {
+		return err
+	}
+	d.downtimes = append(d.downtimes, gone)
+	name, took := d.operators[i].name, gone.to.Sub(gone.from)
+	d.events.emit("replaced", map[string]any{"program": name, "took_ms": took.Milliseconds(), "height": status.Height},
+		"%s now runs this release, %.1f s after the older one was stopped", name, took.Seconds())
+	return nil
+}
+
+// restartOperator stops sending transactions to an operator, and waits until its pending ones are decided, as
+// docs/running/upgrading.md requires. It then restarts its programs with this binary, and waits until it has recovered.
+func (d *session) restartOperator(ctx context.Context, group *errgroup.Group,
+	i int) (gone downtime, last schema.Status, _ error) {
 	name, node := d.operators[i].name, d.nodes[i]
 	d.drained.Store(int32(i) + 1)
 	defer d.drained.Store(0)
 	if err := clock.Sleep(ctx, drain); err != nil {
-		return err
+		return gone, last, err
 	}
-	gone := downtime{operator: types.Address(d.l1.Account(accountOperators + i).Address), from: time.Now()}
+	for _, tx := range d.load.acceptedBy(node) {
+		if _, err := d.nodes[0].Decided(ctx, tx, waitTimeout); err != nil { // The archive finds old ones too.
+			return gone, last, fmt.Errorf("wait for its transaction %s: %w", tx, err)
+		}
+	}
+	gone = downtime{operator: types.Address(d.l1.Account(accountOperators + i).Address), from: time.Now()}
 	if d.cfg.Signers {
 		d.replace(ctx, group, signerName(name))
 	}
 	d.replace(ctx, group, name)
-	var last schema.Status
 	if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
 		tip, err := d.stableOperators()[0].Height(ctx)
 		if err != nil {
@@ -154,14 +188,11 @@ func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i 
 		last = *s
 		return s.Upgrade.Speaks >= types.ProtocolLatest && s.Height+nearTip >= uint64(tip) && s.Health == "healthy", nil
 	}); err != nil {
-		return fmt.Errorf("the node is at height %d, and its health is %q: %w", last.Height, last.Health, err)
+		return gone, last, fmt.Errorf("the node is at height %d, and its health is %q: %w", last.Height, last.Health,
+			err)
 	}
 	gone.to = time.Now()
-	d.downtimes = append(d.downtimes, gone)
-	d.events.emit("replaced", map[string]any{"program": name, "took_ms": gone.to.Sub(gone.from).Milliseconds(),
-		"height": last.Height},
-		"%s now runs this release, %.1f s after the older one was stopped", name, gone.to.Sub(gone.from).Seconds())
-	return nil
+	return gone, last, nil
 }
 
 // newestProtocol returns the newest protocol that the network can activate without replacing its slasher contract.
@@ -182,7 +213,11 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 	if err := d.announceProtocol(ctx, types.ProtocolLatest); err != nil {
 		return err
 	}
-	return d.awaitProtocol(ctx)
+	want, err := d.newestProtocol(ctx)
+	if err != nil {
+		return err
+	}
+	return d.awaitProtocol(ctx, want)
 }
 
 // announceProtocol announces this release with a protocol version that may activate immediately.
@@ -214,13 +249,10 @@ func (d *Network) announce(ctx context.Context, p types.Protocol, hubsFrom uint1
 	return nil
 }
 
-// awaitProtocol waits until every operator runs the newest protocol that the contracts allow. The chain may already run
-// it, so it also waits for a whole epoch after the announcement, in which no newer protocol may be scheduled.
-func (d *Network) awaitProtocol(ctx context.Context) error {
-	want, err := d.newestProtocol(ctx)
-	if err != nil {
-		return err
-	}
+// awaitProtocol waits until every operator runs want, which is the newest protocol that the contracts allow. The chain
+// may already run it, so it also waits for a whole epoch after the announcement, in which no newer protocol may be
+// scheduled.
+func (d *Network) awaitProtocol(ctx context.Context, want types.Protocol) error {
 	var last schema.Upgrade
 	var announcedAt uint64 // the height at which a node first reported the announcement
 	for _, node := range d.nodes {

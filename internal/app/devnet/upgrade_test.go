@@ -1,9 +1,20 @@
 package devnet
 
 import (
+	"errors"
 	"testing"
 	"time"
 )
+
+func TestUpgradeWithHubsAcceptsTheSocketsOfTheOlderRelease(t *testing.T) {
+	c := DefaultConfig()
+	c.Hubs, c.UpgradeFrom = true, "old"
+	c.PrepareHubs()
+	c.PrepareUpgrade()
+	if err := errors.Join(c.Validate(), c.checkStoredSockets("dir", []string{"127.0.0.1:9470"})); err != nil {
+		t.Error(err)
+	}
+}
 
 func TestPrepareUpgradeNeverShortensTheBlockTime(t *testing.T) {
 	for given, want := range map[time.Duration]time.Duration{
