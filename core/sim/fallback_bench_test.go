@@ -20,7 +20,7 @@ const faultMs = 2000
 // censor, or are offline for an epoch. HUBS_OPERATORS changes the number of operators.
 func BenchmarkFaultyHubs(b *testing.B) {
 	if os.Getenv("HUBS_BENCH") == "" {
-		b.Skip("this benchmark takes an hour; run make bench-faulty-hubs")
+		b.Skip("this benchmark takes hours; run make bench-faulty-hubs")
 	}
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(12 << 30))
 	s := hubScenario{n: int(testsize.Of(b, "HUBS_OPERATORS", 14000, 14000))}
