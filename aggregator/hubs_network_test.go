@@ -97,8 +97,7 @@ func newHubNetwork(t *testing.T, f *avstest.Fixture, next *committee.Committee,
 	n.chain = &apitest.Chain{Domain: start.Domain, Epochs: start.Params, Blocks: []*types.Block{start.Block},
 		Tables: map[types.Epoch]*committee.Committee{}}
 	n.cfg = hotshot.Config{Genesis: start.Block, Params: start.Params, Protocol: types.ProtocolHubs,
-		Newest: types.ProtocolHubs, Committees: &n.tables, Crypto: verify.BLS{}, TauMs: 2000,
-		HubsFrom: uint16(next.N())}
+		Committees: &n.tables, Crypto: verify.BLS{}, TauMs: 2000, HubsFrom: uint16(next.N())}
 	n.verifier = verify.New(verify.Config{Domain: start.Domain, Genesis: start.Block.Hash(), Committees: &n.tables,
 		Crypto: verify.BLS{}, Params: start.Params})
 	sockets := make([]string, next.N())

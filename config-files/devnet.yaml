@@ -95,7 +95,7 @@ front_run: false
 flood: false
 
 # Select hubs, and register half of the operators without a socket (docs/start/devnet.md). This raises operators to at
-# least 8, and shortens an epoch to 16 blocks, or to 256 under load. Hubs are not released.
+# least 8, and shortens an epoch to 16 blocks, or to 256 under load.
 hubs: false
 
 # Start a second EVM chain with a light client, a checkpoint fund and an aggregator, and verify a namespace proof on it.

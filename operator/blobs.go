@@ -75,9 +75,7 @@ func (n *Node) openBlobs(v *apiview.View) error {
 	}
 	n.blobs = blobs.New(cfg)
 	n.blobs.Handle(n.network)
-	if n.deps.Start.allowsHubs() {
-		n.blobs.HandleHubs(n.network)
-	}
+	n.blobs.HandleHubs(n.network)
 	n.registry.MustRegister(n.blobs.Metrics()...)
 	n.blobScan = blobs.NewScan(n.blobs, limits.FetchMBPerSec<<20)
 	n.registry.MustRegister(n.blobMetrics()...)

@@ -56,17 +56,12 @@ func (n *Node) openViaHubs() error {
 		Spread:    int(n.self[len(n.self)-1]),
 		Now:       n.deps.Now,
 	})
-	if n.deps.Start.allowsHubs() {
-		n.viaHubs.Handle(n.network)
-	}
+	n.viaHubs.Handle(n.network)
 	return n.registry.Register(n.overdueBatches)
 }
 
 // announceOverdue gets the transactions ordered that hubs omit, until ctx ends or the store fails.
 func (n *Node) announceOverdue(ctx context.Context) error {
-	if !n.deps.Start.allowsHubs() {
-		return nil
-	}
 	return n.viaHubs.RunOverdue(ctx, viahubs.Overdue{
 		ViewTimeout: n.cfg.Consensus.ViewTimeout,
 		MaxBytes:    int(n.deps.Start.Params.MaxOverdue()),

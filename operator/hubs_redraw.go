@@ -26,7 +26,7 @@ func (n *Node) term() types.Epoch {
 // followDraws expires the batches after each new draw, and lets a new hub start to retrieve its window. It returns when
 // ctx ends or the disk fails.
 func (n *Node) followDraws(ctx context.Context) error {
-	for entered := types.Epoch(0); n.deps.Start.allowsHubs() && clock.Sleep(ctx, drawPoll) == nil; {
+	for entered := types.Epoch(0); clock.Sleep(ctx, drawPoll) == nil; {
 		term := n.term()
 		if _, draw := batch.SplitTerm(term); draw == 0 || term == entered {
 			continue

@@ -24,7 +24,7 @@ func (n *Node) newestBlock() (*types.Block, error) { return n.disk.BlockAt(n.dis
 // checkpointHasHubs implements recovery.Config.CheckpointHasHubs.
 func (n *Node) checkpointHasHubs(ctx context.Context) bool {
 	source, ok := n.deps.L1.(history.CheckpointSource)
-	if !ok || n.deps.Start.Domain.NewestProtocol() < types.ProtocolPadded {
+	if !ok {
 		return false
 	}
 	a, err := source.LatestAnchor(ctx)

@@ -70,10 +70,6 @@ func (n *Node) openTables() (err error) {
 
 // openNetwork starts listening for other operators. No peer is served before Run.
 func (n *Node) openNetwork() error {
-	if len(n.cfg.P2P.Listen) == 0 && !n.deps.Start.allowsHubs() {
-		return errors.New("p2p.listen: give at least one multiaddr such as /ip4/0.0.0.0/tcp/9470, because this " +
-			"network cannot have hubs")
-	}
 	identity, err := p2p.LoadIdentity(filepath.Join(n.cfg.DataDir, "identity"))
 	if err != nil {
 		return err
@@ -86,9 +82,7 @@ func (n *Node) openNetwork() error {
 		Now:    n.deps.Now, Log: n.deps.Log, Metrics: n.registry, Simulation: n.deps.simulation.Network,
 		Uplink: int(n.cfg.P2P.UplinkMbit * 1e6 / 8), PortMapping: n.cfg.P2P.PortMapping,
 		Timing: p2p.Timing{ViewTimeout: n.cfg.Consensus.ViewTimeout, L1Delay: n.cfg.Consensus.L1Delay},
-	}
-	if n.deps.Start.allowsHubs() {
-		cfg.Gossip = n.receiveGossip
+		Gossip: n.receiveGossip,
 	}
 	n.network, err = p2p.New(cfg)
 	return err
@@ -149,9 +143,7 @@ func (n *Node) openData() (err error) {
 	n.network.Handle(protoRanges, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.data.ServeRange(ctx, b)
 	})
-	if n.deps.Start.allowsHubs() {
-		n.serveHubData()
-	}
+	n.serveHubData()
 	return n.openPayloadReader()
 }
 
@@ -167,7 +159,7 @@ func (n *Node) openEpochs() (err error) {
 		Disk: n.disk, Data: n.data, Relays: n.relays, Network: n.network, Admitted: n.admitted,
 		Peers: n.connectedPeers, Verifier: n.verifier, Sign: n.signer.Sign, Dir: n.cfg.DataDir,
 		Retry: n.cfg.Consensus.ViewTimeout, Refresh: n.cfg.P2P.Refresh, Now: n.deps.Now, Log: n.deps.Log,
-		MeshOnly: !start.allowsHubs(), SetGossipTopics: n.network.SetGossipTopics,
+		SetGossipTopics: n.network.SetGossipTopics,
 	})
 	return err
 }
@@ -256,9 +248,8 @@ func (n *Node) openConsensus() (err error) {
 	checkRecord := n.deps.wrapRecordCheck(n.recovery.CheckRecord, n.doppelganger)
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
-			Protocol: n.deps.Start.protocol(), Newest: n.deps.Start.Domain.NewestProtocol(),
-			HubsFrom: n.deps.Start.HubsFrom, Dialable: n.deps.Start.Tables[0].Dialable(),
-			Committees: n.tables, Crypto: n.deps.crypto(),
+			Protocol: n.deps.Start.protocol(), HubsFrom: n.deps.Start.HubsFrom,
+			Dialable: n.deps.Start.Tables[0].Dialable(), Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
 			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.membership.HasOtherKey},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,

@@ -25,9 +25,6 @@ type Start struct {
 
 func (s *Start) protocol() types.Protocol { return max(s.Protocol, types.ProtocolBase) }
 
-// allowsHubs reports whether this release lets the network select hubs.
-func (s *Start) allowsHubs() bool { return s.Domain.NewestProtocol() >= types.ProtocolHubs }
-
 // firstSchedule returns the epoch schedule at block 0.
 func (s *Start) firstSchedule() hotshot.Agenda {
 	return hotshot.FirstAgenda(s.Genesis, s.protocol()).WithHubs(s.HubsFrom, s.Tables[0].Dialable())

@@ -21,7 +21,7 @@ func (n *Node) joinUpgrades() {
 	n.electedGate = l1reader.NewElectedGate(n.deps.L1, n.signer, n.deps.Log)
 	every := max(n.cfg.Consensus.ViewTimeout, time.Second)
 	n.upgrade = upgrade.New(upgrade.Config{
-		Self: n.self, Version: n.deps.Version, Latest: n.deps.Start.Domain.NewestProtocol(), Signer: n.signer,
+		Self: n.self, Version: n.deps.Version, Latest: types.ProtocolLatest, Signer: n.signer,
 		CheckElected: n.electedGate.Check,
 		Agenda:       func() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(n.disk.Tip().Agenda) },
 		Committees:   n.tables, Verifier: n.verifier, Peers: n.connectedPeers,

@@ -74,7 +74,7 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.BoolFlag{Name: "processes", Usage: "Run each service in a separate process"},
 		&cli.BoolFlag{Name: "hubs",
 			Usage: "Select hubs, run half of the operators as leaves without an open port, and print the roles in " +
-				"each epoch; the default is then 8 operators (hubs are not released)"},
+				"each epoch; the default is then 8 operators"},
 		&cli.BoolFlag{Name: "cocoa", Usage: "Run a Cocoa relay, which distributes large payloads"},
 		&cli.StringFlag{Name: "builder", Usage: "Let the operators use the block builder that you run at `URL`"},
 		&cli.Uint64Flag{Name: "data-price", Usage: "Price that the operators charge builders for each KiB, in `GWEI`"},

@@ -109,7 +109,7 @@ func (c *devnetChain) check(err error) {
 	}
 }
 
-// checkLightClient checks the kind of light client, and that the chain runs the newest protocol.
+// checkLightClient checks the kind of light client, and that the chain runs the protocol with which it starts.
 func (c *devnetChain) checkLightClient() {
 	strict, err := deployment.IsStrict(c.opts, c.eth, c.LightClient)
 	c.check(err)
@@ -117,9 +117,9 @@ func (c *devnetChain) checkLightClient() {
 	c.check(err)
 	status, err := node.Status(c.t.Context())
 	c.check(err)
-	if strict != c.sample.StrictCheckpoints || status.Upgrade.Protocol != types.ProtocolLatest {
+	if strict != c.sample.StrictCheckpoints || status.Upgrade.Protocol != types.ProtocolElected {
 		c.t.Errorf("strict checkpoints are %t on the devnet and %t in the sample, and it runs protocol %d of %d",
-			strict, c.sample.StrictCheckpoints, status.Upgrade.Protocol, types.ProtocolLatest)
+			strict, c.sample.StrictCheckpoints, status.Upgrade.Protocol, types.ProtocolElected)
 	}
 }
 

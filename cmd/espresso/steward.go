@@ -41,7 +41,7 @@ func stewardCommand() *cli.Command {
 							"90% of the stake supports it"},
 					&cli.StringFlag{Name: "hubs-from",
 						Usage: "Use hubs in committees of at least `N` operators, or \"off\" to stop using them " +
-							"(implies --protocol 5, which only a devnet can run)"},
+							"(implies --protocol 5)"},
 					&cli.PathFlag{Name: "file", Required: true, Usage: "Released `FILE`, whose SHA-256 hash is " +
 						"announced"},
 					&cli.StringFlag{Name: "deadline", Required: true, Usage: "Upgrade deadline as a `DATE` in UTC, " +

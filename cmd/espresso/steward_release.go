@@ -35,12 +35,12 @@ func release(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
+	protocol, err := announcedProtocol(c.Uint("protocol"), hubsFrom)
+	if err != nil {
+		return err
+	}
 	warned := false // The plan may be built more than once.
 	return runAdminCommand(c, "", func(s *adminSession) ([]deploy.Step, error) {
-		protocol, err := announcedProtocol(s.d.Domain(), c.Uint("protocol"), hubsFrom)
-		if err != nil {
-			return nil, err
-		}
 		if hubsFrom != 0 && hubsFrom != types.NoHubs && !warned {
 			note(c, hubsWarning)
 			warned = true
@@ -67,21 +67,17 @@ func parseHubsFrom(c *cli.Context) (uint16, error) {
 }
 
 // announcedProtocol returns the protocol that a notice names. It returns an error if this binary cannot run that
-// protocol on the network, or if the protocol has no hubs although the notice selects them.
-func announcedProtocol(network types.Domain, protocol uint, hubsFrom uint16) (types.Protocol, error) {
-	newest := network.NewestProtocol()
+// protocol, or if the protocol has no hubs although the notice selects them.
+func announcedProtocol(protocol uint, hubsFrom uint16) (types.Protocol, error) {
 	if hubsFrom != 0 {
 		protocol = cmp.Or(protocol, uint(types.ProtocolHubs))
 	}
 	switch {
-	case hubsFrom != 0 && newest < types.ProtocolHubs:
-		return 0, fmt.Errorf("--hubs-from is not supported on chain %d: hubs need protocol %d, which is not released "+
-			"and only runs on a devnet", network.ChainID, types.ProtocolHubs)
 	case hubsFrom != 0 && protocol < uint(types.ProtocolHubs):
 		return 0, fmt.Errorf("--hubs-from needs protocol %d, but --protocol is %d", types.ProtocolHubs, protocol)
-	case protocol > uint(newest):
+	case protocol > uint(types.ProtocolLatest):
 		return 0, fmt.Errorf("--protocol %d is not supported: this binary supports up to %d; announce a release with "+
-			"that release's own binary", protocol, newest)
+			"that release's own binary", protocol, types.ProtocolLatest)
 	}
 	return types.Protocol(protocol), nil
 }

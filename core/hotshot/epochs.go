@@ -83,7 +83,7 @@ func (m *Machine) requestCommittee() error {
 			ErrState,
 			m.forks.tip.block.Height, a.Next.Epoch, m.rec.Epoch)
 	}
-	if p := a.Next.Protocol; p > max(m.cfg.Newest, types.ProtocolLatest) {
+	if p := a.Next.Protocol; p > types.ProtocolLatest {
 		m.out.add(UnsupportedProtocol{Epoch: a.Next.Epoch, Protocol: p})
 		return nil
 	}

@@ -74,7 +74,8 @@ func (cl *cluster) secondLaneBlock(lane types.Lane) *types.Block {
 		Signers: types.NewBitmap(0, 1, 2)}
 	return &types.Block{Words: types.Words{Slot: types.Slot{Era: 1, View: 2, Lane: lane}, Height: parent.Height + 2,
 		Parent: cert.Block, Justify: cert.Slot,
-		Header: types.Header{Proposer: types.OperatorIndex(lane - 1), Payload: cl.genesis.Header.Payload}}, Cert: cert}
+		Header: types.Header{Proposer: types.OperatorIndex(lane - 1), Payload: cl.genesis.Header.Payload,
+			Flags: cl.flags()}}, Cert: cert}
 }
 
 // coinOf returns the common coin of a fallback era.
@@ -239,7 +240,7 @@ func erasOpenWithACertificate(h *cluster) {
 	parent := h.decidedAt(3)
 	b := &types.Block{Words: types.Words{Slot: types.Slot{Era: 2, View: 1}, Height: parent.Height + 1,
 		Parent: parent.Hash(), Justify: parent.Slot,
-		Header: types.Header{Proposer: 1, Payload: h.genesis.Header.Payload}}, Cert: certOf(parent)}
+		Header: types.Header{Proposer: 1, Payload: h.genesis.Header.Payload, Flags: h.flags()}}, Cert: certOf(parent)}
 	n := len(votes(r))
 	h.receive(1, 0, &types.ProposalMsg{Block: b})
 	if !slices.Contains(r.reasons, verify.NotJustified) || len(votes(r)) != n {

@@ -133,7 +133,8 @@ func TestForeignHandOverCertificateIsRejected(t *testing.T) {
 		"QC":      &types.QCMsg{QC: false1},
 		"proposal": &types.ProposalMsg{Block: &types.Block{Words: types.Words{Slot: types.Slot{Epoch: 1, View: 91},
 			Height: epochBlocks + 1, Parent: types.Hash{1},
-			Justify: types.HandOverSlot(1), Header: types.Header{Proposer: 91 % 4, Payload: h.genesis.Header.Payload}},
+			Justify: types.HandOverSlot(1),
+			Header:  types.Header{Proposer: 91 % 4, Payload: h.genesis.Header.Payload, Flags: h.flags()}},
 			Cert: false1, TC: tc}},
 	} {
 		r.reasons = nil

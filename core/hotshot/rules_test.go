@@ -17,10 +17,18 @@ func (cl *cluster) child(view types.View, parent *types.Block, tree types.Tree, 
 	return &types.Block{
 		Words: types.Words{Slot: slot, Height: parent.Height + 1, Parent: parent.Hash(), Justify: parent.Slot,
 			Header: types.Header{Payload: cl.genesis.Header.Payload, L1: parent.Header.L1, TimestampMs: cl.nowMs,
-				TreeRoot: tree.Root(),
+				TreeRoot: tree.Root(), Flags: cl.flags(),
 				Proposer: types.OperatorIndex(uint64(view) % uint64(len(cl.nodes)))}},
 		Cert: certOf(parent), TC: tc,
 	}
+}
+
+// flags returns the flags of an ordinary block under the cluster's protocol.
+func (cl *cluster) flags() uint64 {
+	if cl.cfg.Protocol >= types.ProtocolPadded {
+		return types.FlagPadded
+	}
+	return 0
 }
 
 // certOf returns a certificate that trustingCrypto accepts.

@@ -58,7 +58,7 @@ func (r *replica) boot() {
 		Protocol:   w.protocol,
 		Committees: replicaCommittees{r}, Crypto: w.scheme, TauMs: w.cfg.TauMs, L1DelayMs: 2 * l1Ms,
 		TreeFrom: w.cfg.TreeFrom, ExchangeUpTo: w.cfg.Exchange,
-		Newest: w.protocol, HubsFrom: w.cfg.HubsFrom, Dialable: w.epochs[0].table.Dialable()}
+		HubsFrom: w.cfg.HubsFrom, Dialable: w.epochs[0].table.Dialable()}
 	if w.cfg.TauOf != nil {
 		cfg.TauMs = w.cfg.TauOf(r.op)
 	}

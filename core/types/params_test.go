@@ -51,12 +51,3 @@ func TestCoinSeedMatchesABIEncoding(t *testing.T) {
 		t.Fatalf("%s, want %s", got, want)
 	}
 }
-
-func TestOnlyTheDevnetRunsAnUnreleasedProtocol(t *testing.T) {
-	for chain, want := range map[uint64]types.Protocol{1: types.ProtocolLatest, 11155111: types.ProtocolLatest,
-		31337: types.ProtocolPadded} {
-		if got := (types.Domain{ChainID: chain}).NewestProtocol(); got != want {
-			t.Errorf("chain %d may run protocol %d, want %d", chain, got, want)
-		}
-	}
-}

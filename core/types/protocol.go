@@ -17,25 +17,13 @@ const (
 	// fallback block is slashable (Rule R14).
 	ProtocolElected Protocol = 4
 	// ProtocolPadded makes readers ignore decryption keys, lists and cut-offs that are too small for the work of
-	// checking them. It is not released, and may still change (see Domain.NewestProtocol).
+	// checking them.
 	ProtocolPadded Protocol = 5
 	// ProtocolHubs lets a network select hubs (docs/internals/hubs.md). It is the same version as ProtocolPadded.
 	ProtocolHubs = ProtocolPadded
-	// ProtocolLatest is the newest version that this release supports on every network.
-	ProtocolLatest = ProtocolElected
+	// ProtocolLatest is the newest version that this release supports.
+	ProtocolLatest = ProtocolPadded
 )
-
-// devnetChainID is the Ethereum chain id of the devnet and of the tests.
-const devnetChainID = 31337
-
-// NewestProtocol returns the newest version that a node may run on this network. Only the devnet and the tests run a
-// version that is not released, because a later release could give the same number other rules.
-func (d Domain) NewestProtocol() Protocol {
-	if d.ChainID == devnetChainID {
-		return ProtocolPadded
-	}
-	return ProtocolLatest
-}
 
 // Bits of Header.Flags.
 const (

@@ -43,7 +43,7 @@ func newDealtCommittee(t testing.TB, n int) (*testCommittee, *countingCoin) {
 		t.Fatal(err)
 	}
 	m := &countingCoin{Coin: table.Coin(d)}
-	w.com = w.com.WithTerms(committee.Terms{Coin: m, Protocol: types.ProtocolLatest})
+	w.com = w.com.WithTerms(committee.Terms{Coin: m, Protocol: types.ProtocolElected})
 	w.verifier = w.newVerifier()
 	return w, m
 }

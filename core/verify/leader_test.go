@@ -19,22 +19,22 @@ func TestReinstatementNeedsAnEarlierVoteOfTheOperator(t *testing.T) {
 	later.Slot.View, elsewhere.Slot.Epoch = 2, 1
 	forged := alive(3, voted)
 	forged.Sig = w.sign(2, voted)
-	const latest = types.ProtocolLatest
+	const elected = types.ProtocolElected
 	for name, c := range map[string]struct {
 		protocol types.Protocol
 		who      types.OperatorIndex
 		vote     *types.Signed[types.Vote]
 		want     verify.Reason
 	}{
-		"its vote":                 {latest, 3, alive(3, voted), ""},
+		"its vote":                 {elected, 3, alive(3, voted), ""},
 		"in protocol 2":            {types.ProtocolSuspension, 3, alive(3, voted), ""},
 		"an epoch without":         {types.ProtocolBase, 3, alive(3, voted), verify.HeaderFields},
-		"no vote":                  {latest, 3, nil, verify.Malformed}, // fails to decode
-		"another operator's":       {latest, 3, alive(2, voted), verify.HeaderFields},
-		"a forged one":             {latest, 3, forged, verify.BadSignature},
-		"of the block's own slot":  {latest, 3, alive(3, later), verify.HeaderFields},
-		"of another epoch":         {latest, 3, alive(3, elsewhere), verify.HeaderFields},
-		"an operator that is none": {latest, 99, alive(3, voted), verify.HeaderFields},
+		"no vote":                  {elected, 3, nil, verify.Malformed}, // fails to decode
+		"another operator's":       {elected, 3, alive(2, voted), verify.HeaderFields},
+		"a forged one":             {elected, 3, forged, verify.BadSignature},
+		"of the block's own slot":  {elected, 3, alive(3, later), verify.HeaderFields},
+		"of another epoch":         {elected, 3, alive(3, elsewhere), verify.HeaderFields},
+		"an operator that is none": {elected, 99, alive(3, voted), verify.HeaderFields},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w.com = w.com.WithTerms(committee.Terms{Protocol: c.protocol})

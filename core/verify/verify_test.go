@@ -39,7 +39,7 @@ func newTestCommitteeOf(t testing.TB, n int) *testCommittee {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
+	w.com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolElected})
 	w.genesis = types.Genesis(types.GenesisParams{TimestampMs: 1000, EmptyPayload: types.Hash{5}})
 	w.verifier = w.newVerifier()
 	return w

@@ -59,7 +59,7 @@ func proposal(w *epochstest.Genesis) (m *types.ProposalMsg, leader int) {
 	b.Words = types.Words{Slot: slot, Height: 1, Parent: justify.Block, Justify: justify.Slot,
 		Header: types.Header{Payload: savoiardi.EmptyCommitment,
 			PayloadSize: 10, Proposer: index, TreeRoot: types.EmptyTree().Append(w.Block.Hash()).Root(),
-			L1: w.Block.Header.L1, TimestampMs: 2}}
+			L1: w.Block.Header.L1, TimestampMs: 2, Flags: types.FlagPadded}}
 	for i := range w.Members {
 		if w.Members[i].Operator == w.Tables[0].Operator(index) {
 			leader = i

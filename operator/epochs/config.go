@@ -51,9 +51,6 @@ type Config struct {
 	Refresh   time.Duration // How often the operator set is read from L1.
 	Now       func() time.Time
 	Log       zerolog.Logger
-	// MeshOnly is set if the network cannot select hubs. The node then connects to all operators, however many there
-	// are, because its checks at startup need a quorum.
-	MeshOnly bool
 	// SetGossipTopics receives the topics that this node must subscribe to. It must not block, and may be nil.
 	SetGossipTopics func(topics []string)
 }
@@ -68,8 +65,7 @@ func New(cfg Config) (*Epochs, error) {
 		peerManager: newPeerManager(cfg.Tables, cfg.Admitted, cfg.Network, cfg.L1, cfg.Refresh, cfg.Log),
 		log:         cfg.Log, now: cfg.Now,
 	}
-	e.peerManager.active, e.peerManager.meshOnly = e.activeTables, cfg.MeshOnly
-	e.peerManager.setTopics = cfg.SetGossipTopics
+	e.peerManager.active, e.peerManager.setTopics = e.activeTables, cfg.SetGossipTopics
 	e.beacon = newBeaconEvaluator(cfg.Dir, beacon.Squarings(cfg.Params.BeaconSteps), e.isBeaconTurn, cfg.Now, cfg.Log)
 	e.coins = e.newDealer(&cfg)
 	e.peerManager.learnSockets(cfg.Genesis[0].Members(), cfg.Sockets)

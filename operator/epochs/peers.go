@@ -30,7 +30,6 @@ type peerManager struct {
 	l1        TableSource
 	every     time.Duration // The minimum time between two reads of L1.
 	log       zerolog.Logger
-	meshOnly  bool                          // See Config.MeshOnly.
 	active    func() []*committee.Committee // See Epochs.activeTables.
 	setTopics func([]string)                // See Config.SetGossipTopics.
 
@@ -145,10 +144,7 @@ func (p *peerManager) applyPeers() {
 		tables, active, outside = nil, nil, p.registered
 	}
 	all := p.socketsOf(tables, outside)
-	topology := topology{required: map[types.Address]p2p.Peering{}}
-	if !p.meshOnly {
-		topology = newTopology(p.tables.self, p.withReplacedHubs(active), len(all))
-	}
+	topology := newTopology(p.tables.self, p.withReplacedHubs(active), len(all))
 	p.overlay.follow(p.tables.self, active)
 	outsideOverlay, topics := p.overlay.addTo(topology), p.overlay.topics
 	for _, a := range p.scouts {

@@ -115,16 +115,6 @@ func TestPeerManagerFollowsTheTopology(t *testing.T) {
 	}
 }
 
-// The checks at startup need a quorum of the registered operators, although the genesis table may be much smaller.
-func TestPeerManagerDialsEveryOperatorIfHubsAreNotAllowed(t *testing.T) {
-	f := newTopologyTest(t, 1000)
-	p, peers := f.manager(f.registered[999].Operator, f.mesh)
-	p.meshOnly = true
-	if p.applyPeers(); peers.count(p2p.PeeringMesh) != len(f.registered) {
-		t.Errorf("%d of %d operators are in the mesh", peers.count(p2p.PeeringMesh), len(f.registered))
-	}
-}
-
 func TestPeerManagerForgetsARemovedSocket(t *testing.T) {
 	f := newTopologyTest(t, 64)
 	p, peers := f.manager(f.registered[0].Operator, f.mesh)

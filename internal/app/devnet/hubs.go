@@ -73,7 +73,7 @@ func (d *Network) selectHubs(ctx context.Context) error {
 	if !d.cfg.Hubs || d.cfg.UpgradeFrom != "" {
 		return nil
 	}
-	return d.announce(ctx, d.deployment.Domain().NewestProtocol(), 1)
+	return d.announce(ctx, types.ProtocolLatest, 1)
 }
 
 // awaitHubs starts to print the roles, and waits until the chain is in an epoch with hubs.

@@ -223,7 +223,7 @@ func TestRunReportsEachInjectedFaultWithItsRemedy(t *testing.T) {
 			onlyFault(t, p.runDoctor(t, c.from, c.to, c.machine), c.check, c.remedy)
 		})
 	}
-	p.announce(t, fmt.Sprint("v8.0.0+protocol.", uint8(p.Deployment.Domain().NewestProtocol())))
+	p.announce(t, fmt.Sprint("v8.0.0+protocol.", uint8(types.ProtocolLatest)))
 	if r := p.runDoctor(t, "", "", nil); r.Grade != doctor.OK {
 		t.Errorf("with the newest protocol that this network may run: %+v", r)
 	}

@@ -18,7 +18,7 @@ import (
 // HubsSelected reports whether the AVS admin's newest selection of hubs, up to the L1 block final, turns them on. It
 // returns an error if that selection could be in blocks whose logs the endpoints do not have.
 func HubsSelected(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment, final uint64) (bool, error) {
-	if d.Domain().NewestProtocol() < types.ProtocolHubs || final < d.DeployedAtBlock {
+	if final < d.DeployedAtBlock {
 		return false, nil
 	}
 	found, _, err := ethlogs.Newest(ctx, d.DeployedAtBlock, final, func(from, to uint64) ([]registry.Release, error) {

@@ -9,17 +9,12 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
 )
 
 // CheckNoSocket returns an error unless an operator of the network may register without a socket. The network must
 // have selected hubs, because in a mesh, other operators would have to relay that operator's connections forever.
 func CheckNoSocket(ctx context.Context, d *deploy.Deployment, urls []string) error {
-	if d.Domain().NewestProtocol() < types.ProtocolHubs {
-		return fmt.Errorf("a socket is required on chain %d, because hubs are not released and only run on a devnet",
-			d.ChainID)
-	}
 	l1, err := chain.New(chain.Config{URLs: urls, ChainID: d.ChainID, Log: zerolog.Nop()})
 	if err != nil {
 		return err

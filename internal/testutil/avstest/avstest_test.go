@@ -57,8 +57,8 @@ func isFraction(decimal string, of1e18 *big.Int) bool {
 // If this test or the next one fails, change the defaults in package chaintest, which deploys all fixtures.
 func TestDefaultsHaveTheRulesOfTheSamples(t *testing.T) {
 	f := avstest.New(t, avstest.Options{Operators: 1})
-	if f.Start.Protocol != types.ProtocolLatest {
-		t.Errorf("the chain starts with protocol %d, want %d", f.Start.Protocol, types.ProtocolLatest)
+	if f.Start.Protocol != types.ProtocolElected {
+		t.Errorf("the chain starts with protocol %d, want %d", f.Start.Protocol, types.ProtocolElected)
 	}
 	strict := must(must(bindings.NewLightClientCaller(f.Deployment.LightClient, f.L1.Client())).STRICT(nil))
 	share := must(must(bindings.NewEquivocationSlasherCaller(f.Deployment.Slasher, f.L1.Client())).SHARE(nil))

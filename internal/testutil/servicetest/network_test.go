@@ -188,7 +188,7 @@ func (n *network) startSequencer(w *workspace) {
 	n.startOperator(w)
 	n.nearGenesis = freezeSequencer(w, n.api)
 	protocol := n.nearGenesis.status.Upgrade.Protocol
-	must(w.t, require(protocol == types.ProtocolLatest, "the network runs protocol %d", protocol))
+	must(w.t, require(protocol == types.ProtocolElected, "the network runs protocol %d", protocol))
 }
 
 func (n *network) startAggregator(w *workspace) {

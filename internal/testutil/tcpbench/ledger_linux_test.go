@@ -54,8 +54,8 @@ func startLedger(t *testing.T, n *network) *ledger {
 	for _, s := range n.sites {
 		status, err := s.client.Status(t.Context())
 		must(t, err)
-		if status.Upgrade.Protocol != types.ProtocolLatest {
-			t.Fatalf("the chain runs protocol %d, want %d", status.Upgrade.Protocol, types.ProtocolLatest)
+		if status.Upgrade.Protocol != types.ProtocolElected {
+			t.Fatalf("the chain runs protocol %d, want %d", status.Upgrade.Protocol, types.ProtocolElected)
 		}
 		siteOf[uint32(status.Index)] = s.index
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// NewestProtocol is the version that the tests of whole nodes run. It may be one that is not released.
-var NewestProtocol = types.Domain{ChainID: 31337}.NewestProtocol()
+// NewestProtocol is the version that the tests of whole nodes run.
+const NewestProtocol = types.ProtocolLatest
 
 // OwnTable returns a private copy of a stake table, as a separate process would have. With a shared table, one node's
 // cached keys would speed up all the others.

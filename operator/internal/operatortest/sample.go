@@ -89,9 +89,9 @@ func CheckSampleDeployment(t *testing.T, root string, protocol types.Protocol, p
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The harnesses are ahead of the sample while a protocol is not released.
-	if got := sample.protocol(t, root); got != fmt.Sprint(types.ProtocolLatest) {
-		t.Errorf("the sample starts with protocol %s, want %d", got, types.ProtocolLatest)
+	// The harnesses start with the protocol that the sample's admin activates after the launch.
+	if got := sample.protocol(t, root); got != fmt.Sprint(types.ProtocolElected) {
+		t.Errorf("the sample starts with protocol %s, want %d", got, types.ProtocolElected)
 	}
 	for _, got := range []types.Protocol{protocol, tables[0].Protocol(), tables[1].Protocol()} {
 		if got != NewestProtocol {

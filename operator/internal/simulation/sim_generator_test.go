@@ -106,7 +106,7 @@ func (g *simGenerator) chooseNetwork() {
 		g.add(simEvent{At: g.IntN(g.faultsAt + 30), Do: "upgrade"})
 	}
 	if first == operatortest.NewestProtocol && rand.New(rand.NewPCG(g.Seed, 58)).IntN(5) == 0 {
-		first, g.final = types.ProtocolLatest, types.ProtocolLatest // Real networks run the released protocol.
+		first, g.final = types.ProtocolElected, types.ProtocolElected // New networks start with this protocol.
 	}
 	g.Checkpoint = pickOne(r, 5, 20, 60)
 	g.PrunedL1 = g.chance(70) && first >= 3 // Protocol 2 can need an archive endpoint at an epoch root.
