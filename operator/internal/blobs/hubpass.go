@@ -97,7 +97,7 @@ func (s *Service) awaitEpoch(ctx context.Context, e types.Epoch) {
 func (s *Service) maxGroupRequest() int {
 	now, most := s.Params.EpochOf(s.Chain.Tip()+1), 0
 	for e := now - min(now, 1); e <= now+1; e++ {
-		com, self, err := s.committeeOf(context.Background(), e, s.Self)
+		com, self, err := s.committeeOf(context.Background(), e, s.Self) //nolint:forbidigo // it only reads local data
 		if err != nil || com.Hubs() == nil {
 			continue
 		}
