@@ -133,6 +133,7 @@ func (s *sim) addBlock(b *simBlock) {
 		s.counts["overdue batches"]++
 	}
 	b.at = time.Now()
+	s.notef("chain", "%v", b)
 	s.blocks, s.orderedSize = append(s.blocks, b), s.orderedSize+len(b.payload)
 	s.payloads[types.Availability{Epoch: b.Slot.Epoch, Payload: b.Header.Payload}] = b.Height
 	for tx := range b.transactions() {
@@ -194,8 +195,9 @@ func (l *simLedger) accept(tx *simTx) {
 }
 
 func (tx *simTx) String() string {
-	text := fmt.Sprintf("the %s transaction of %d bytes in namespace %d that was accepted %.0f s ago", tx.kind,
-		len(tx.Data), tx.Namespace, time.Since(tx.accepted).Seconds())
+	hash := tx.Hash()
+	text := fmt.Sprintf("the %s transaction %x of %d bytes in namespace %d that was accepted %.0f s ago", tx.kind,
+		hash[:4], len(tx.Data), tx.Namespace, time.Since(tx.accepted).Seconds())
 	if tx.entry != nil {
 		text += fmt.Sprint(" by node ", tx.entry.index)
 	}

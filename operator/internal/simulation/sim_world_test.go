@@ -37,6 +37,7 @@ type sim struct {
 	began         time.Time
 	ethereum      *simEthereum
 	audit         simAudit
+	timeline      simTimeline
 	blobLog       simBlobLog
 	buyer         *simBuyer // Nil without reserved traffic.
 	operators     []*simOperator
@@ -68,7 +69,7 @@ func newSim(t *testing.T, scenario *simScenario) *sim {
 	s := &sim{wan: newWANHosts(t, scenario.Network), scenario: scenario, turn: make(chan struct{}, 1),
 		random: rand.New(rand.NewPCG(scenario.Seed, 2)), began: time.Now(), active: map[string]int{},
 		counts: map[string]int{}, healthChecked: map[*simOperator]bool{}, loads: map[int]time.Time{},
-		draws: map[types.Epoch]uint64{}}
+		draws: map[types.Epoch]uint64{}, timeline: newSimTimeline()}
 	s.turn <- struct{}{}
 	if len(scenario.Operators) != len(s.hosts) {
 		t.Fatalf("the scenario lists %d operators, but n is %d", len(scenario.Operators), len(s.hosts))
@@ -169,7 +170,9 @@ func (s *sim) failf(format string, args ...any) {
 func (s *sim) runEvent(e simEvent) {
 	s.counts[e.Do]++
 	s.active[e.Do]++
+	s.notef("event", "%s of %v begins", e.Do, e.Nodes)
 	simActions[e.Do](s, e)
+	s.notef("event", "%s of %v ends", e.Do, e.Nodes)
 	s.active[e.Do]--
 }
 

@@ -1,0 +1,75 @@
+package simulation
+
+import (
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// This file prints the timeline of a run if NODE_LOG is set. A replay is not exact, so a rare failure must be explained
+// from the run in which it occurred.
+
+// simSlowTransaction is the age from which the timeline lists the nodes that hold a transaction.
+const simSlowTransaction = 5 * time.Second
+
+// simTimeline holds the last state that was printed for each subject. It is nil if nothing is printed.
+type simTimeline map[string]string
+
+func newSimTimeline() simTimeline {
+	if os.Getenv(simLogVariable) == "" {
+		return nil
+	}
+	return simTimeline{}
+}
+
+// notef prints the state of a subject if it has changed.
+func (s *sim) notef(subject, format string, args ...any) {
+	if s.timeline == nil {
+		return
+	}
+	if state := fmt.Sprintf(format, args...); state != s.timeline[subject] {
+		s.timeline[subject] = state
+		_, _ = fmt.Fprintf(s.t.Output(), "%6.1f s, %s: %s\n", time.Since(s.began).Seconds(), subject, state)
+	}
+}
+
+// noteStates runs every second.
+func (s *sim) noteStates() {
+	if s.timeline == nil {
+		return
+	}
+	for _, o := range s.operators {
+		s.notef(fmt.Sprint("node ", o.index), "%s", o.describeState())
+	}
+	for hash, tx := range s.submitted {
+		if tx.accepted.IsZero() || time.Since(tx.accepted) < simSlowTransaction {
+			continue
+		}
+		if holders := s.holdersOf(hash); len(holders) > 0 || tx.delivered == 0 {
+			s.notef(fmt.Sprintf("transaction %x", hash[:4]), "delivered at %d, held by %v", tx.delivered, holders)
+		}
+	}
+}
+
+func (o *simOperator) describeState() string {
+	p := o.serving()
+	if p == nil {
+		return "not serving"
+	}
+	n := p.node
+	return fmt.Sprintf("%v at %v, decided %d, indexed %d to %d, %d peers, holds back transactions: %t",
+		n.Tables.Role(n.Progress.Epoch()), p.view.Status().Rank, n.Disk.Tip().Height, n.Indexer.CompleteFrom(),
+		n.Progress.IndexedHeight(), n.Network.Connected(), n.Pool.IsBlind())
+}
+
+// holdersOf returns the nodes that have a transaction in their mempool.
+func (s *sim) holdersOf(tx types.Hash) (nodes []int) {
+	for _, o := range s.operators {
+		if p := o.serving(); p != nil && p.node.Pool.Waits(tx) {
+			nodes = append(nodes, o.index)
+		}
+	}
+	return nodes
+}
