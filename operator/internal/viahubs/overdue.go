@@ -31,7 +31,14 @@ const (
 	staleTaus = 30
 	// repeatTaus is the time between two announcements in one round.
 	repeatTaus = 8
+	// newHubsTaus is how long the first announcement waits after a lane's block, because the new hubs may work. It is
+	// less than outageTaus, so that the lanes of the next fallback era have the batch.
+	newHubsTaus = 8
 )
+
+// maxReturns is how often a withheld transaction returns to the hubs after an outage. Without a limit, bribed hubs
+// could censor it by causing outages.
+const maxReturns = 2
 
 // A batch can no longer be ordered after expiryBlocks blocks that are more than acceptedRounds after its last
 // announcement. Operators wait for a batch for 24 blocks, and may then still propose it in a lane.
@@ -62,6 +69,9 @@ type author struct {
 	missed types.Height // The node was cut off or behind up to this height.
 	list   []*transfer  // The withheld transfers that are still pending.
 	batch  *ownBatch    // Nil unless a batch may still be ordered.
+
+	returned types.Hash // The oldest transaction that last returned to the hubs after an outage.
+	returns  int        // How often it has returned.
 }
 
 // ownBatch is the payload with the transactions of author.list.
@@ -95,8 +105,13 @@ func (a *author) order(ctx context.Context) (err error) {
 		waited := a.ages.clock - began
 		wanted := len(a.list) > 0 && waited < giveUpTaus*a.ViewTimeout && a.maySign()
 		switch {
+		case a.returnsToHubs():
+			a.ages.marks = nil
+			return nil
 		case a.batch != nil && wanted && len(a.list) == a.batch.count:
 			err = a.announce(ctx)
+		case a.batch != nil && !a.hasAnnounced():
+			a.batch = nil
 		case a.batch != nil && len(a.list) > 0: // The transactions must stay withheld until the batch expires.
 		case !wanted:
 			if len(a.list) > 0 {
@@ -112,6 +127,25 @@ func (a *author) order(ctx context.Context) (err error) {
 	}
 	return err
 }
+
+// returnsToHubs reports whether the withheld transactions should go to the hubs again, and counts that. This is the
+// case if hubs lead again after an outage. Outages make all leaves withhold at once, but a round only orders one batch.
+func (a *author) returnsToHubs() bool {
+	if len(a.list) == 0 || a.ages.grace == 0 || a.hasAnnounced() || a.followsLane() ||
+		!a.cfg.Chain.IsRecent(a.height) {
+		return false
+	}
+	if oldest := a.list[0].hash; oldest != a.returned {
+		a.returned, a.returns = oldest, 0
+	}
+	a.returns++
+	return a.returns <= maxReturns
+}
+
+func (a *author) hasAnnounced() bool { return a.batch != nil && !a.batch.sentAt.IsZero() }
+
+// followsLane reports whether the newest block is from a fallback era.
+func (a *author) followsLane() bool { return a.tip != nil && !a.tip.Slot.Era.Steady() }
 
 // poll waits for a moment, and then processes the new blocks.
 func (a *author) poll(ctx context.Context) error {
@@ -268,6 +302,9 @@ func (a *author) build(ctx context.Context) error {
 
 // announce announces the batch at the start of each round, and after every repeatTaus.
 func (a *author) announce(ctx context.Context) error {
+	if !a.hasAnnounced() && a.followsLane() && a.cfg.Now().Sub(a.ages.advancedAt) < newHubsTaus*a.ViewTimeout {
+		return nil
+	}
 	own, m := a.batch, a.batch.message
 	if a.tip != nil {
 		m.Body.Round = types.OverdueRound(a.tip.Header.TimestampMs)

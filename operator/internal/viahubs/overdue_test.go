@@ -65,6 +65,18 @@ func (w *authorWorld) grow(taus int) {
 	}
 }
 
+// failEras stalls the chain several times, and ends each stall with the block of a lane.
+func (w *authorWorld) failEras(count int) {
+	for range count {
+		w.change(time.Minute, func() {})
+		w.change(testTau, func() {
+			w.decide(testTx(1, 1000+len(w.blocks)))
+			w.term.Draw++
+			w.blocks[len(w.blocks)-1].Slot.Era = 1
+		})
+	}
+}
+
 func (w *authorWorld) expectBatches(sizes ...int) {
 	w.t.Helper()
 	var got []int
@@ -160,17 +172,44 @@ func TestAuthorWaitsLongerAfterOneOutageButNotAfterSeveral(t *testing.T) {
 		w.change(time.Minute, func() {})
 		w.grow(graceTaus - 2)
 		w.expectBatches()
-		for range 2 {
-			w.change(time.Minute, func() {})
-			w.grow(1)
+		w.failEras(2)
+		w.change(newHubsTaus*testTau, func() {})
+		if w.expectBatches(1); len(w.announced) == 0 {
+			t.Error("the next lanes do not have the batch")
 		}
-		w.expectBatches(1)
 	})
 	runAuthor(t, func(w *authorWorld) {
 		w.submit(testTx(1, 1), mempool.Lane{})
 		w.change(time.Minute, func() {})
 		w.grow(graceTaus + withholdTaus)
 		w.expectBatches()
+	})
+}
+
+func TestAuthorReturnsToHubsThatLeadAfterSeveralOutages(t *testing.T) {
+	for _, outages := range []int{2, 3} {
+		runAuthor(t, func(w *authorWorld) {
+			w.submit(testTx(1, 1), mempool.Lane{})
+			w.failEras(outages)
+			w.change(0, func() { w.received = nil })
+			if w.grow(10); len(w.received) == 0 || len(w.announced) > 0 {
+				t.Errorf("after %d outages, hubs received %v, and the leaf announced %v", outages, w.received,
+					w.announced)
+			}
+		})
+	}
+}
+
+func TestAuthorAnnouncesAlthoughHubsLeadBrieflyAfterEachOutage(t *testing.T) {
+	runAuthor(t, func(w *authorWorld) {
+		w.submit(testTx(1, 1), mempool.Lane{})
+		for range maxReturns + 3 {
+			w.failEras(1)
+			w.grow(2)
+		}
+		if len(w.announced) == 0 {
+			t.Error("the hubs can censor the transaction forever")
+		}
 	})
 }
 
