@@ -10,7 +10,6 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -106,18 +105,18 @@ func (n *Node) hubsForSubmissions() (term viahubs.Term, leaf bool, hubs []types.
 
 // acceptFromLeaf implements viahubs.Config.Accept. A leaf may assume faster hubs than this node does, so it gets the
 // rate of this hub's own link if that is higher.
-func (n *Node) acceptFromLeaf(ctx context.Context, from types.Address, txs []payload.Transaction,
-	reserved bool) []error {
+func (n *Node) acceptFromLeaf(ctx context.Context, from types.Address, s *viahubs.Submission) (results []error) {
 	table, known := n.tables.Table(n.progress.Epoch())
 	if !known || epochs.RoleIn(table, n.self) != epochs.RoleHub || n.pool.IsBlind() {
 		return nil
 	}
 	rate := 0
-	if reserved && capacity.MaySell(table, from) {
+	if s.Reserved && capacity.MaySell(table, from) {
 		rate = max(n.reservable(table, capacity.HomeLink(n.cfg.Reservations.NetworkMbit)),
 			n.reservable(table, n.network))
 	}
-	return n.admission.SubmitForLeaf(ctx, from, txs, rate)
+	n.pool.Receive(s.Unread, func() { results = n.admission.SubmitForLeaf(ctx, from, s.Txs, rate) })
+	return results
 }
 
 // withHubsLike returns a planned stake table with hubs if the current one has them. A planned table does not list its

@@ -10,12 +10,12 @@ import (
 // setup.
 func (p *Pool) Watch() <-chan struct{} { return p.watch() }
 
-// HoldsShared reports whether the pool has a transaction that it got before the node became a leaf, or from an expired
-// batch. It counts all earlier transactions too.
+// HoldsShared reports whether the pool has a transaction that it got before the node became a leaf, from a peer or from
+// an expired batch. It counts all earlier transactions too.
 func (p *Pool) HoldsShared() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.value.Len() > 0 && (p.route != routeHubs || p.value.Oldest() < p.sharedBefore)
+	return p.receiving > 0 || p.value.Len() > 0 && (p.route != routeHubs || p.value.Oldest() < p.sharedBefore)
 }
 
 // IsBlind reports whether the pool holds back its transactions, because the node's index lags behind that of the hubs.

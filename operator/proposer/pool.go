@@ -28,6 +28,8 @@ type Pool struct {
 	// isBlind reports whether the transactions may be in blocks that neither this node nor the leaders have indexed.
 	// The pool then passes none of them to other operators. It is only set during setup.
 	isBlind func() bool
+	// completeFrom is Config.CompleteFrom. It is only set during setup.
+	completeFrom func() types.Height
 
 	mu          sync.Mutex
 	value       *mempool.Pool
@@ -41,6 +43,7 @@ type Pool struct {
 	expired        map[types.Epoch][]types.Hash // By term. See Requeue.
 	readBefore     types.Epoch                  // See releaseExpired.
 	sharedBefore   uint64                       // See HoldsShared. It is an arrival number.
+	receiving      int                          // The number of running calls of Receive.
 }
 
 // poolTick records how many transactions had arrived and how many views had passed at one of the pool's periodic age
@@ -59,7 +62,8 @@ var _ batches.Pool = (*Pool)(nil)
 // is called.
 func NewPool(l mempool.Limits, chain batches.Chain) *Pool {
 	return &Pool{value: mempool.New(l), chain: chain, aged: make(chan struct{}, 1),
-		expired: map[types.Epoch][]types.Hash{}, isBlind: func() bool { return false }}
+		expired: map[types.Epoch][]types.Hash{}, isBlind: func() bool { return false },
+		completeFrom: func() types.Height { return 0 }}
 }
 
 // watch returns a channel that holds a token whenever the pool may have new transactions. It must only be called during

@@ -51,6 +51,8 @@ type Config struct {
 	KnowsWindow func(parent types.Height) bool
 	// WindowStart returns the first block that all leaders of an epoch have indexed. It may be nil.
 	WindowStart func(types.Epoch) types.Height
+	// CompleteFrom returns the height from which the index has no gap. It may be nil.
+	CompleteFrom func() types.Height
 	// HoldsForHubs reports whether the path of a leaf still owns some pending transactions. It may be nil.
 	HoldsForHubs func() bool
 	Progress     *progress.Progress
@@ -85,6 +87,9 @@ func New(cfg Config) *Proposer {
 	if cfg.WindowStart != nil && cfg.KnowsWindow != nil {
 		cfg.Pool.isBlind = p.isBlind
 	}
+	if cfg.CompleteFrom != nil {
+		cfg.Pool.completeFrom = cfg.CompleteFrom
+	}
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
 	p.resender = &resender{forwarder: p.forwarder, own: p.forwarded, uncertifiedFor: cfg.Batches.UncertifiedFor,
@@ -96,7 +101,7 @@ func New(cfg Config) *Proposer {
 		readTimeout: cfg.ViewTimeout / 8, knowsWindow: cfg.KnowsWindow}
 	p.router = &router{self: cfg.Self, pool: cfg.Pool, peers: cfg.Batches.Peers(), requester: cfg.Network,
 		committee: p.twoHopCommittee, limit: cfg.Limit, timeout: 3 * cfg.ViewTimeout / 2, now: cfg.Now,
-		view: p.forwarder.currentView, authors: cfg.Batches.Authors}
+		view: p.forwarder.currentView, authors: cfg.Batches.Authors, indexed: cfg.Progress.IndexedHeight}
 	p.duties, p.dutiesChanged = newDutyQueues(cfg.Now), make(chan struct{}, 1)
 	p.own = &payloadComposer{limit: cfg.Limit, largest: int(cfg.Params.MaxPayload / hotshot.FullPart),
 		viewTimeout: cfg.ViewTimeout, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches, duties: p.duties,

@@ -1,8 +1,10 @@
 package proposer
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -47,7 +49,8 @@ const (
 	crowdedTime = time.Minute
 )
 
-// protoCollect is the protocol for sending transactions to a collector. It has the format of protoForward.
+// protoCollect is the protocol for sending transactions to a collector. It has the format of protoForward. In place of
+// the view, it has the first height that the sender has not indexed. Version 0.4.0 sends zero, and ignores that field.
 var protoCollect = p2p.Protocol{Name: "collect", MaxRequest: protoForward.MaxRequest, MaxResponse: 1,
 	Timeout: 2 * time.Second, Concurrent: 256, PerPeer: 16, Rate: 100}
 
@@ -64,8 +67,9 @@ type router struct {
 	limit     int           // The size of the pending transactions at which this node accepts none from peers.
 	timeout   time.Duration // How long a collector has to get a transaction ordered.
 	now       func() time.Time
-	view      func() types.Rank // Returns the current view.
-	authors   func(n int) int   // Returns how many of n operators are creating batches.
+	view      func() types.Rank   // Returns the current view.
+	authors   func(n int) int     // Returns how many of n operators are creating batches.
+	indexed   func() types.Height // Returns the newest block whose transactions have left the pool.
 
 	mu           sync.Mutex // Guards the fields below, and orders the changes of the pool's route.
 	busyUntil    time.Time  // Until then, this node has too many transactions to forward them to leaders.
@@ -91,8 +95,10 @@ func (r *router) run(ctx context.Context) error {
 		if collector == (types.Address{}) {
 			continue // The pool's route does not show that, because another goroutine may have updated it since.
 		}
+		unread := r.indexed() + 1
 		if txs, hashes := r.pool.takeForCollector(busyBytes, maxForwardTxs, !author); len(txs) > 0 {
-			requests.Go(func() { r.sendToCollector(ctx, collector, txs, hashes, batches.Count(com), author) })
+			request := encodeForward(types.Slot{View: types.View(unread)}, txs)
+			requests.Go(func() { r.sendToCollector(ctx, collector, request, hashes, batches.Count(com), author) })
 		}
 	}
 }
@@ -158,13 +164,13 @@ func (r *router) collector(com *committee.Committee, now time.Time) (types.Addre
 
 // sendToCollector asks a collector to batch transactions. If it rejects them, or they are not final in time, they take
 // another route. A collector can therefore only delay a transaction. There are n authors at most.
-func (r *router) sendToCollector(ctx context.Context, to types.Address, txs []payload.Transaction, hashes []types.Hash,
+func (r *router) sendToCollector(ctx context.Context, to types.Address, request []byte, hashes []types.Hash,
 	n int, author bool) {
 	timeout, pause := r.timeout, ownBatchTime
 	if !author { // Under load, the collector has a backlog, and leaders have little space for forwarded transactions.
 		timeout, pause = overdueAfter, collectedTime
 	}
-	response, err := r.requester.Request(ctx, to, protoCollect, encodeForward(types.Slot{}, txs))
+	response, err := r.requester.Request(ctx, to, protoCollect, request)
 	accepted := err == nil && len(response) == 1 && response[0] == 1
 	if accepted && clock.Sleep(ctx, timeout+2*twohop.Interval(n, 1)) != nil {
 		return
@@ -200,14 +206,17 @@ func (r *router) avoidCollectors(d time.Duration, failed bool) {
 
 // serveCollect handles a protoCollect request. The response is one byte, which is 1 if the transactions were accepted.
 func (r *router) serveCollect(_ context.Context, _ p2p.Caller, body []byte) ([]byte, error) {
-	_, txs, err := decodeForward(body)
+	slot, txs, err := decodeForward(body)
 	if err != nil {
 		return nil, err
 	}
-	if !r.collect(txs, payload.Hashes(txs)) {
-		return []byte{0}, nil
-	}
-	return []byte{1}, nil
+	response := []byte{0}
+	r.pool.Receive(cmp.Or(types.Height(slot.View), math.MaxUint64), func() {
+		if r.collect(txs, payload.Hashes(txs)) {
+			response[0] = 1
+		}
+	})
+	return response, nil
 }
 
 // collect adds the transactions of a peer to this node's next batch. It returns false if this node does not send

@@ -45,6 +45,7 @@ func testRouter(t *testing.T, n int, roundTrip time.Duration) *router {
 	com = com.WithTerms(committee.Terms{Expires: com.Expires(), Protocol: types.ProtocolLatest})
 	return &router{self: members[0].Operator, pool: testPool(), peers: fakeLinks{roundTrip: roundTrip},
 		limit: 1 << 20, timeout: 3 * time.Second, now: time.Now,
+		indexed:   func() types.Height { return 9 },
 		authors:   func(n int) int { return n },
 		view:      func() types.Rank { return types.Rank{View: 1} },
 		committee: func() (*committee.Committee, bool) { return com, true }}

@@ -34,7 +34,7 @@ func (i *Indexer) omits(b *types.Block) bool {
 	if !b.WithHubs() || b.Header.PayloadSize == 0 || i.retain.Archive {
 		return false
 	}
-	if i.HoldsShared() && !i.isFromAbsence(b) || i.isNewHub() && !i.precedesRedrawWindow(b.Height) {
+	if i.HoldsShared() || i.isNewHub() && !i.precedesRedrawWindow(b.Height) {
 		return false
 	}
 	e := b.Slot.Epoch

@@ -113,6 +113,9 @@ func TestIndexerOmitsOnlyWhatTheNodeDoesNotNeed(t *testing.T) {
 	if x.HoldsShared = func() bool { return true }; omits(1) {
 		t.Error("a payload is omitted although the node holds transactions from its time as a hub")
 	}
+	if x.absence.Store(&absence{until: time.Now().Add(time.Hour)}); omits(1) {
+		t.Error("a payload from the node's absence is omitted, although a peer may have passed its transactions on")
+	}
 	x.HoldsShared = func() bool { return false }
 	if x.retain.Archive = true; omits(1) {
 		t.Error("an archive omits a payload")

@@ -2,6 +2,7 @@ package viahubs
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -103,7 +104,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 // send makes one request, and reports whether the hub accepted all transactions. One that no hub has accepted yet
 // returns to the pool, where the transactions of other namespaces can overtake it.
 func (s *sender) send(ctx context.Context, term Term, hub types.Address, list []*transfer) (all bool) {
-	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, encodeSubmit(list, s.isReserved))
+	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, s.submission(list).encode())
 	responded := err == nil && len(response) == len(list)
 	now, all := s.cfg.Now(), responded
 	var back []types.Hash
@@ -131,6 +132,16 @@ func (s *sender) send(ctx context.Context, term Term, hub types.Address, list []
 	s.mu.Unlock()
 	notify(s.handed)
 	return all
+}
+
+func (s *sender) submission(list []*transfer) *Submission {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	out := &Submission{Reserved: s.isReserved, Unread: math.MaxUint64}
+	for _, t := range list {
+		out.Txs, out.Unread = append(out.Txs, t.tx), min(out.Unread, t.checked+1)
+	}
+	return out
 }
 
 func sizeOf(list []*transfer) (size int) {

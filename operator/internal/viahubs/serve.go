@@ -22,12 +22,12 @@ func (s *Service) Handle(r p2p.Registrar) {
 }
 
 func (s *Service) serveSubmit(ctx context.Context, from p2p.Caller, body []byte) ([]byte, error) {
-	txs, reserved, err := decodeSubmit(body)
+	request, err := decodeSubmission(body)
 	if err != nil {
 		return nil, err
 	}
-	response := make([]byte, len(txs)) // A node that is not a hub rejects all of them.
-	for i, err := range s.cfg.Accept(ctx, from.Operator, txs, reserved) {
+	response := make([]byte, len(request.Txs)) // A node that is not a hub rejects all of them.
+	for i, err := range s.cfg.Accept(ctx, from.Operator, request) {
 		r, refused := errors.AsType[*mempool.Refusal](err)
 		if err == nil || refused && (r.Reason == mempool.Duplicate || r.Reason == mempool.Decided) {
 			response[i] = 1

@@ -58,8 +58,8 @@ type Config struct {
 	// Hubs returns the current term, whether the node is a leaf in it, and those of its hubs that are connected.
 	Hubs func() (t Term, leaf bool, hubs []types.Address)
 	// Accept passes the transactions of a leaf to this hub's admission gate, and returns one result for each. It
-	// returns nil if this node is not a hub, or cannot pass them on.
-	Accept func(ctx context.Context, from types.Address, txs []payload.Transaction, reserved bool) []error
+	// returns nil if this node is not a hub, cannot pass them on, or cannot determine whether they are final.
+	Accept func(ctx context.Context, from types.Address, s *Submission) []error
 	// Timeout is how long a hub has to get a transaction ordered. It doubles with each attempt, up to maxDoublings.
 	Timeout time.Duration
 	Spread  int // Selects the first hub, and should differ between leaves.

@@ -67,8 +67,8 @@ func runWorld(t *testing.T, test func(w *world)) {
 			blocks: []*types.Block{{}}, data: []*availability.Data{{Sound: true}}}
 		for i := range 3 {
 			w.hubs = append(w.hubs, New(Config{Pool: proposer.NewPool(mempool.Limits{}, nil), Chain: chain{w, false},
-				Accept: func(_ context.Context, _ types.Address, txs []payload.Transaction, reserved bool) []error {
-					return w.accept(receipt{i, reserved}, len(txs))
+				Accept: func(_ context.Context, _ types.Address, s *Submission) []error {
+					return w.accept(receipt{i, s.Reserved}, s)
 				}}))
 		}
 		w.leaf = New(Config{Pool: w.pool, Chain: chain{w, true}, Requester: w, Hubs: w.ownHubs, Timeout: testTimeout,
@@ -124,10 +124,11 @@ func (w *world) expect(pending, reads int, received ...receipt) {
 	}
 }
 
-func (w *world) accept(r receipt, count int) []error {
+func (w *world) accept(r receipt, s *Submission) []error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.demoted {
+	count := len(s.Txs)
+	if w.demoted || w.from > s.Unread {
 		return nil
 	}
 	if r.hub < w.rejects {
@@ -350,6 +351,18 @@ func TestLeafReadsNoBlocksForATransactionThatNoHubHasReceived(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The transaction may be final in a block that neither the leaf nor its hubs have read.
+func TestLeafThatIsBehindTheIndexOfItsHubsGetsNothingAccepted(t *testing.T) {
+	runWorld(t, func(w *world) {
+		w.change(0, func() { w.from = 2 })
+		w.submit(testTx(1, 1), mempool.Lane{})
+		w.expect(1, 0)
+		if w.change(time.Second, func() { w.decide(testTx(1, 2)) }); len(w.received) != 1 {
+			t.Errorf("after the leaf has caught up, the hubs have received %v", w.received)
+		}
+	})
 }
 
 // slowChain counts the payloads that are being read.

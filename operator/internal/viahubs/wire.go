@@ -23,7 +23,7 @@ const (
 var (
 	// protoSubmit passes transactions from a leaf to a hub. The response has one byte for each, which is 1 if the hub
 	// holds the transaction or knows that it is final.
-	protoSubmit = p2p.Protocol{Name: "leaf-submit", MaxRequest: 8 + batch.MaxBytes + maxTxs*txHeader,
+	protoSubmit = p2p.Protocol{Name: "leaf-submit", MaxRequest: 16 + batch.MaxBytes + maxTxs*txHeader,
 		MaxResponse: maxTxs, Timeout: 2 * time.Second, Concurrent: 128, PerPeer: 4, Rate: 100}
 	// protoLocate requests the heights of final transactions.
 	protoLocate = p2p.Protocol{Name: "leaf-locate", MaxRequest: 16 + maxTxs*hashSize,
@@ -45,24 +45,32 @@ func newReader(b []byte) *types.Reader {
 	return r
 }
 
-func encodeSubmit(list []*transfer, reserved bool) []byte {
+// Submission is the request in which a leaf passes transactions to a hub.
+type Submission struct {
+	Txs      []payload.Transaction
+	Reserved bool
+	Unread   types.Height // The first block that the leaf has not searched for all of Txs.
+}
+
+func (s *Submission) encode() []byte {
 	w := newWriter()
-	w.Option(reserved)
-	w.U32(uint32(len(list)))
-	for _, t := range list {
-		w.U64(uint64(t.tx.Namespace))
-		w.Var(t.tx.Data)
+	w.Option(s.Reserved)
+	w.U64(uint64(s.Unread))
+	w.U32(uint32(len(s.Txs)))
+	for _, tx := range s.Txs {
+		w.U64(uint64(tx.Namespace))
+		w.Var(tx.Data)
 	}
 	return w.Bytes()
 }
 
-func decodeSubmit(b []byte) (txs []payload.Transaction, reserved bool, err error) {
+func decodeSubmission(b []byte) (*Submission, error) {
 	r := newReader(b)
-	reserved = r.Option()
+	s := &Submission{Reserved: r.Option(), Unread: types.Height(r.U64())}
 	for range r.Count(maxTxs, txHeader) {
-		txs = append(txs, payload.Transaction{Namespace: types.NamespaceID(r.U64()), Data: r.Var(batch.MaxBytes)})
+		s.Txs = append(s.Txs, payload.Transaction{Namespace: types.NamespaceID(r.U64()), Data: r.Var(batch.MaxBytes)})
 	}
-	return txs, reserved, r.Finish()
+	return s, r.Finish()
 }
 
 // query is a request of protoLocate.
