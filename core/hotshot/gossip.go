@@ -226,6 +226,12 @@ func (m *Machine) onGossipTimer() error {
 		if err := m.publishSums(c); err != nil || !m.isCurrent(at.Epoch, at.Era) {
 			return err
 		}
+		if c.quorumMs == 0 {
+			continue
+		}
+		if err := m.certifySums(c); err != nil || !m.isCurrent(at.Epoch, at.Era) {
+			return err
+		}
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package hotshot
 import (
 	"fmt"
 	"maps"
+	"math/bits"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -42,6 +43,29 @@ func (m *Machine) signCoinShare() {
 
 func (m *Machine) signElection() {
 	m.sign(types.Election{Epoch: m.rec.Epoch, Era: m.rec.Era, Lane: m.electedLane()})
+}
+
+// firstCoinBuilders is the number of members that build the coin's certificate as soon as they can.
+const firstCoinBuilders = 16
+
+// awaitsCoinTurn reports whether a collection with a quorum is an election whose certificate this node may not build
+// yet, and then sets the timer. The number of members whose turn has come doubles with each half of a view timeout.
+//
+// The others get a certificate over gossip. Each member attaches its certificate to its next timeout, and with 14,000
+// operators, a hub would need a whole view timeout to verify a different one for each leaf.
+func (m *Machine) awaitsCoinTurn(c *collection) bool {
+	if _, ok := c.body.(types.Election); !ok {
+		return false
+	}
+	if c.quorumMs == 0 {
+		c.quorumMs = m.nowMs
+	}
+	turn := bits.Len64(m.turnPosition(c.slot, uint64(m.committee.N())) / firstCoinBuilders)
+	if m.hasPassed(c.quorumMs, uint64(turn)*m.cfg.TauMs/2) {
+		return false
+	}
+	m.setGossipTimer()
+	return true
 }
 
 // joinTosses merges lists of tosses that have no signer in common.

@@ -117,6 +117,9 @@ func (m *Machine) certifySums(c *collection) error {
 	if c.body == nil {
 		return m.certifyEraTimeouts(c)
 	}
+	if m.awaitsCoinTurn(c) {
+		return nil
+	}
 	var parts []types.Message
 	for _, best := range c.best {
 		parts = append(parts, best.msg)

@@ -20,13 +20,14 @@ import (
 
 // collection holds the verified signatures on one statement.
 type collection struct {
-	slot    types.Slot
-	body    types.Statement // nil for era timeouts and tosses
-	singles [][]single      // by the position of the group in gossipState.groups, and then of the signer in the group
-	lacking bool            // the aggregate of this node's group may lack one of the singles
-	best    []groupSum      // the heaviest aggregate of each group
-	weight  types.Weight    // the stake of best
-	held    []int           // the groups whose heaviest aggregate this node has not passed on yet
+	slot     types.Slot
+	body     types.Statement // nil for era timeouts and tosses
+	singles  [][]single      // by the position of the group in gossipState.groups, and then of the signer in the group
+	lacking  bool            // the aggregate of this node's group may lack one of the singles
+	best     []groupSum      // the heaviest aggregate of each group
+	weight   types.Weight    // the stake of best
+	held     []int           // the groups whose heaviest aggregate this node has not passed on yet
+	quorumMs uint64          // when the aggregates of an election first had a quorum, or zero
 }
 
 // single is one operator's signature, with the time at which this node last passed it on.
@@ -255,12 +256,16 @@ func (m *Machine) stakeOf(signers types.Bitmap) (stake types.Weight) {
 // turnMs returns how long this node waits for other members to publish an aggregate. The number of members whose turn
 // has come doubles with each half of a view timeout.
 func (m *Machine) turnMs(s types.Slot) uint64 {
+	first, end := m.hubs.all.Members(m.gossip.groups[0])
+	return uint64(max(1, bits.Len64(m.turnPosition(s, uint64(end-first))))) * m.cfg.TauMs / 2
+}
+
+// turnPosition returns this node's position among n consecutive members that take turns. It differs for each slot.
+func (m *Machine) turnPosition(s types.Slot, n uint64) uint64 {
 	var w types.Writer
 	w.Slot(s)
-	first, end := m.hubs.all.Members(m.gossip.groups[0])
 	random := types.Keccak(w.Bytes())
-	position := (uint64(m.self) + uint64(binary.BigEndian.Uint32(random[:]))) % uint64(end-first)
-	return uint64(max(1, bits.Len64(position))) * m.cfg.TauMs / 2
+	return (uint64(m.self) + uint64(binary.BigEndian.Uint32(random[:]))) % n
 }
 
 // publishSums extends and repeats the aggregate of this node's group, whenever that is this node's turn.
@@ -297,7 +302,7 @@ func (m *Machine) extendGroupSum(c *collection, turnMs uint64) error {
 	if lacksOwn && m.hasPassed(own.sentMs, repeatTaus*m.cfg.TauMs) {
 		m.publishSignature(own.msg) // The other members must have missed it.
 	}
-	var missing []types.Message
+	missing := make([]types.Message, 0, 256) // A constant capacity avoids an allocation on each tick of the timer.
 	first, _ := m.hubs.all.Members(group)
 	due := false
 	for k, one := range c.singles[0] {
