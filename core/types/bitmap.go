@@ -69,7 +69,7 @@ func (b Bitmap) And(o Bitmap) Bitmap {
 
 // Intersects reports whether the sets share a member.
 func (b Bitmap) Intersects(o Bitmap) bool {
-	for i := range min(len(b), len(o)) {
+	for i := o.leadingZeros(); i < min(len(b), len(o)); i++ {
 		if b[i]&o[i] != 0 {
 			return true
 		}
@@ -79,7 +79,8 @@ func (b Bitmap) Intersects(o Bitmap) bool {
 
 // Within reports whether b is a subset of o.
 func (b Bitmap) Within(o Bitmap) bool {
-	for i, x := range b {
+	for i := b.leadingZeros(); i < len(b); i++ {
+		x := b[i]
 		if i < len(o) {
 			x &^= o[i]
 		}
