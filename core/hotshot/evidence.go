@@ -24,6 +24,7 @@ type evidenceWindow struct {
 	certs     map[types.Slot]*types.QC
 	timeouts  map[types.OperatorIndex][]*types.TimeoutMsg
 	tcs       map[types.Rank][]*types.TC
+	signers   types.Bitmap // the keys of votes and timeouts
 	sweptView types.View
 }
 
@@ -52,7 +53,7 @@ func (w *evidenceWindow) addVote(m *Machine, v *types.VoteMsg) {
 	mine := w.votes[v.Signer]
 	if mine == nil {
 		mine = map[types.Slot][]*types.VoteMsg{}
-		w.votes[v.Signer] = mine
+		w.votes[v.Signer], w.signers = mine, w.signers.With(v.Signer)
 	}
 	for i, o := range mine[s] {
 		if i+1 == copiesPerVoter || o.Signed == v.Signed {
@@ -133,10 +134,7 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 			w.findUnderReports(m, q, t)
 		}
 	}
-	if len(w.votes)+len(w.timeouts) == 0 {
-		return // A leaf sees no single signatures, and need not visit thousands of signers.
-	}
-	for i := range q.Signers.All() {
+	for i := range q.Signers.And(w.signers).All() { // With hubs, a node sees the single signatures of few signers.
 		for _, v := range w.votes[i][q.Slot] {
 			if v.Body != q.Vote() { // the conflicting vote may only be known as part of q
 				m.out.add(Accuse{E1, q.Slot.Epoch, types.NewBitmap(i), m.asEvidence(q), v, nil})
@@ -168,7 +166,7 @@ func (w *evidenceWindow) addTimeout(m *Machine, t *types.TimeoutMsg) {
 			return
 		}
 	}
-	w.timeouts[t.Signer] = append(w.timeouts[t.Signer], t)
+	w.timeouts[t.Signer], w.signers = append(w.timeouts[t.Signer], t), w.signers.With(t.Signer)
 	by := types.NewBitmap(t.Signer)
 	for _, votes := range w.votes[t.Signer] {
 		for _, v := range votes {

@@ -35,6 +35,9 @@ func isSteadyVote(s types.Statement) bool {
 }
 
 func (o *outbox) flush(r *Record, rules *ruleset, lost bool) []Effect {
+	if len(o.stores)+len(o.signs)+len(o.rest) == 0 && !o.persist {
+		return nil
+	}
 	all := make([]Effect, 0, len(o.stores)+1+len(o.signs)+len(o.rest))
 	all = append(all, o.stores...)
 	if (len(o.signs) > 0 || o.persist) && !lost {
