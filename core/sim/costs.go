@@ -75,8 +75,7 @@ func (m meteredScheme) Aggregate(sigs []types.Signature) (types.Signature, error
 // Verify implements verify.Crypto.
 func (m meteredScheme) Verify(claims ...verify.Claim) error {
 	for i := range claims {
-		n := claims[i].Signers.Count()
-		m.l.spent += uint64(min(n, claims[i].Committee.N()-n)) * m.l.costs.Key
+		m.l.spent += m.l.costs.keys(&claims[i])
 		if i == 0 {
 			m.l.spent += m.l.costs.Check
 		} else {
@@ -127,6 +126,12 @@ func (r *replica) addWait(ns uint64) uint64 {
 
 // treeFrom returns the smallest committee size that uses an aggregation tree.
 func (si *Simulation) treeFrom() int { return cmp.Or(si.cfg.TreeFrom, committee.TreeFrom) }
+
+// keys returns the time to add up the signers' keys, or to subtract the other keys from the committee's sum.
+func (c *Costs) keys(claim *verify.Claim) uint64 {
+	n := claim.Signers.Count()
+	return uint64(min(n, claim.Committee.N()-n)) * c.Key
+}
 
 func (c *Costs) frame(size int) uint64 { return c.Message + c.KB*uint64(size)/1000 }
 

@@ -93,26 +93,35 @@ func benchAbsentHubs(b *testing.B, cfg sim.Config, seed uint64) {
 }
 
 func benchStoppedHubs(b *testing.B, cfg sim.Config, seed uint64) {
-	cfg.Blocks = 8
 	cfg.Script = func(c *sim.Control) { c.After(faultMs, func() { c.StopHubs() }) }
-	res := runWithoutViolation(b, cfg, seed).Links
+	res := runUntilNewHubs(b, cfg, seed)
 	b.ReportMetric(percentile(res.SpreadMs, 50), "ms-spread")
 	b.ReportMetric(percentile(res.SpreadMs, 95), "ms-spread-p95")
 	reportFirstFinal(b, res, "s-to-resume", func(t sim.BlockTimes) bool { return t.Era > 0 })
-	reportFirstFinal(b, res, "s-to-new-hubs", func(t sim.BlockTimes) bool { return t.Era > 0 && t.Era.Steady() })
 	reportFallbackLoad(b, res)
 }
 
 func benchCensoringHubs(b *testing.B, cfg sim.Config, seed uint64) {
 	var batch types.Hash
-	cfg.Censoring, cfg.GapTau, cfg.Blocks = true, 100, 1
+	cfg.Censoring, cfg.GapTau = true, 100
 	cfg.Script = func(c *sim.Control) {
 		c.After(faultMs, func() { batch = c.AnnounceOverdue(c.Leaf()) })
 	}
 	cfg.UntilOverdue = true
-	res := runWithoutViolation(b, cfg, seed).Links
+	res := runUntilNewHubs(b, cfg, seed)
 	reportFirstFinal(b, res, "s-to-final", func(t sim.BlockTimes) bool { return t.Payload == batch })
 	reportFallbackLoad(b, res)
+}
+
+// runUntilNewHubs runs until every node has finalized three blocks of the hubs that the first fallback era has drawn.
+func runUntilNewHubs(b *testing.B, cfg sim.Config, seed uint64) *sim.LinkResult {
+	cfg.Blocks, cfg.Links.NewHubBlocks = 1, 3
+	res := runWithoutViolation(b, cfg, seed)
+	isNew := func(t sim.BlockTimes) bool { return t.Era == 2 }
+	reportFirstFinal(b, res.Links, "s-to-new-hubs", isNew)
+	blocks := res.Links.Blocks[slices.IndexFunc(res.Links.Blocks, isNew):]
+	b.ReportMetric(float64(int(blocks[len(blocks)-1].View)-len(blocks)), "failed-views-of-new-hubs")
+	return res.Links
 }
 
 // reportFirstFinal reports the time from the fault until the median node has finalized the first matching block.

@@ -67,6 +67,18 @@ func (a *arrivals) of(subscriber int) uint32 {
 	return 0
 }
 
+// appendAll appends the arrivals at several subscribers. In such a short loop, the processor's cache misses overlap.
+func (a *arrivals) appendAll(times []uint32, subscribers []int) []uint32 {
+	for _, i := range subscribers {
+		if a.all != nil {
+			times = append(times, a.all[i])
+		} else {
+			times = append(times, a.of(i))
+		}
+	}
+	return times
+}
+
 // groupsOf returns the groups whose topics an operator subscribes to. It returns nil outside the committee.
 func (e *epoch) groupsOf(op types.OperatorIndex) []int {
 	if e.groups == nil {

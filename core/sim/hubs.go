@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -136,11 +135,5 @@ func (c *Control) StopHubs() int {
 
 // replicaOf returns an operator's first replica, or nil if the operator is in Config.Down.
 func (si *Simulation) replicaOf(op types.OperatorIndex) *replica {
-	i, found := slices.BinarySearchFunc(si.replicas, op, func(r *replica, op types.OperatorIndex) int {
-		return cmp.Compare(r.op, op)
-	})
-	if !found {
-		return nil
-	}
-	return si.replicas[i]
+	return si.byOperator[op]
 }

@@ -171,3 +171,19 @@ func TestLinksFailOneLeaderAndChangeEpochs(t *testing.T) {
 			blocks[4].View, blocks[17].Epoch)
 	}
 }
+
+func TestLinksRequireBlocksOfTheNewHubs(t *testing.T) {
+	cfg := hubNetwork(t, 40)
+	cfg.Operators = newOperators(t, slices.Repeat([]types.Weight{1, 1, 10}, 14)[:40]...)
+	cfg.Blocks, cfg.DelayMs, cfg.TauMs, cfg.Costs = 1, 10, 1000, &sim.Measured
+	cfg.Links = &sim.Links{KB: 6250, LoadKB: 10, NewHubBlocks: 3}
+	cfg.Script = func(c *sim.Control) { c.After(20, func() { c.StopHubs() }) }
+	if blocks := runWithoutViolation(t, cfg, 1).Links.Blocks; blocks[len(blocks)-3].Era != 2 {
+		t.Errorf("the run ended after the blocks %v", blocks)
+	}
+	cfg.Links.BatchKB = cfg.Links.KB - 1 // Hubs are too slow for a block, but the leaves have a quorum.
+	cfg.Links.NoteBytes = 10_000
+	if res := run(t, cfg, 1); !strings.Contains(res.Violation, "liveness") {
+		t.Errorf("hubs that commit nothing caused the violation %q", res.Violation)
+	}
+}

@@ -29,6 +29,9 @@ type Links struct {
 	Unsuspended bool
 	// Forgers claim the whole group in each aggregate of votes that they send, with an invalid signature.
 	Forgers types.Bitmap
+	// NewHubBlocks extends the run until that many blocks of the era after the first fallback era are final. It is a
+	// violation if that era ends first.
+	NewHubBlocks int
 }
 
 // LinkResult holds the measurements of a run with Links.
@@ -72,13 +75,13 @@ const shareFrameBytes = 10
 // linkModel is the state of a run with Links. Its methods for hooks do nothing if it is nil.
 type linkModel struct {
 	Links
-	w        *Simulation
-	code     *savoiardi.Params
-	decoded  map[string]*wireMessage // The messages that several replicas may send, by frame.
-	verified [][4]*copies            // The last proposals and certificates that each operator has verified.
-	built    map[types.Slot]BlockTimes
-	sent     uint64
-	gossip   gossipModel
+	w       *Simulation
+	code    *savoiardi.Params
+	decoded map[string]*wireMessage // The messages that several replicas may send, by frame.
+	numbers map[claimID]uint32      // The results of numberOf.
+	built   map[types.Slot]BlockTimes
+	sent    uint64
+	gossip  gossipModel
 }
 
 // startLinks sets up the model, if the configuration has one.
@@ -96,7 +99,7 @@ func (si *Simulation) startLinks() error {
 	}
 	n := len(cfg.Operators.members)
 	si.links = &linkModel{Links: *cfg.Links, w: si, code: code, decoded: map[string]*wireMessage{},
-		verified: make([][4]*copies, n), built: map[types.Slot]BlockTimes{}}
+		numbers: map[claimID]uint32{}, built: map[types.Slot]BlockTimes{}}
 	si.res.Links = &LinkResult{Nodes: make([]NodeLoad, n), Gossip: make([]NodeLoad, n)}
 	for _, i := range e.table.Hubs().All() {
 		si.res.Links.Nodes[e.operatorOf[i]].Hub = true
@@ -167,7 +170,7 @@ func (l *linkModel) transmit(from, to *replica, size int, done func()) {
 
 // upload passes a frame through the sender's processor and uplink, and returns its size on the wire.
 func (l *linkModel) upload(from, to *replica, size int) uint64 {
-	w, bytes := l.w, uint64(size+packetOverhead*(1+size/packetBytes))
+	w, bytes := l.w, wireBytes(size)
 	w.res.Links.Nodes[from.op].Up += bytes
 	w.res.Links.Nodes[to.op].Down += bytes
 	w.res.Messages, l.sent = w.res.Messages+1, l.sent+bytes
@@ -175,6 +178,8 @@ func (l *linkModel) upload(from, to *replica, size int) uint64 {
 	from.sending = max(from.sending, from.busy/1000) + l.micros(from, bytes)
 	return bytes
 }
+
+func wireBytes(size int) uint64 { return uint64(size + packetOverhead*(1+size/packetBytes)) }
 
 // micros returns the time for which the bytes occupy one direction of a replica's link.
 func (l *linkModel) micros(r *replica, bytes uint64) uint64 {
@@ -243,6 +248,22 @@ func (l *linkModel) obtainShare(r *replica, e hotshot.ObtainShares) {
 	}
 	r.addWait(l.w.costs.costs.Record)
 	r.answerAfter(0, hotshot.SharesAvailable{Block: e.Hash})
+}
+
+// newHubsGoal returns the height that Links.NewHubBlocks requires, or one beyond the chain if that is not known yet.
+func (l *linkModel) newHubsGoal() types.Height {
+	if l == nil || l.NewHubBlocks == 0 {
+		return 0
+	}
+	if l.w.res.Era > 2 {
+		l.w.violate("liveness: the new hubs were replaced before %d of their blocks were final", l.NewHubBlocks)
+	}
+	blocks := l.w.res.Links.Blocks
+	before := len(blocks)
+	for before > 0 && blocks[before-1].Era == 2 {
+		before--
+	}
+	return types.Height(before + l.NewHubBlocks)
 }
 
 // noteFinal records that one more replica has finalized a block.

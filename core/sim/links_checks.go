@@ -14,61 +14,153 @@ import (
 // measured time for both, with 4,667 tosses.
 const tossNs = 566_000
 
-// copies tracks the receivers of a message that a node does not verify completely for a second time.
-type copies struct {
-	isAggregate bool         // Otherwise it is a proposal or a certificate.
-	verifiedBy  types.Bitmap // The operators that have the aggregate in their caches.
+// cacheEntries is the size of one generation of the cache in package verify.
+const cacheEntries = 1024
+
+// signatureCheck is one of the signatures that a node with an empty cache verifies in a message.
+type signatureCheck struct {
+	keysNs uint64 // The time to add up the signers' keys.
+	entry  uint32 // The number of the certificate or aggregate, or zero if nodes do not cache this signature.
+}
+
+// nodeCache models the cache of one node's verifier. Its sets hold the numbers from signatureCheck, because real
+// verifiers would have to hash every copy of a message.
+type nodeCache struct {
+	recent, older types.Bitmap
+	count         int // The size of recent.
+}
+
+func (c *nodeCache) has(entry uint32) bool {
+	return c.recent.Has(types.OperatorIndex(entry)) || c.older.Has(types.OperatorIndex(entry))
+}
+
+func (c *nodeCache) add(entry uint32) {
+	if entry == 0 || c.recent.Has(types.OperatorIndex(entry)) {
+		return
+	}
+	if c.count == cacheEntries {
+		c.older, c.recent, c.count = c.recent, c.older[:0], 0
+	}
+	c.recent, c.count = c.recent.With(types.OperatorIndex(entry)), c.count+1
+}
+
+// verify returns the time that this node needs for the signatures of a message, and caches them.
+func (c *nodeCache) verify(costs *Costs, checks []signatureCheck) (ns uint64) {
+	pairing := costs.Check
+	for _, s := range checks {
+		if !c.has(s.entry) {
+			ns, pairing = ns+s.keysNs+pairing, costs.More
+		}
+	}
+	for _, s := range checks {
+		c.add(s.entry)
+	}
+	return ns
+}
+
+// claimID identifies a signature.
+type claimID struct {
+	digest  types.Hash
+	signers string
+	sig     types.Signature
+}
+
+func idOf(c *verify.Claim) claimID { return claimID{c.Digest, string(c.Signers), c.Sig} }
+
+// numberOf returns the number of a valid certificate or aggregate, starting at 1.
+func (l *linkModel) numberOf(id claimID) uint32 {
+	if l.numbers[id] == 0 {
+		l.numbers[id] = uint32(len(l.numbers) + 1)
+	}
+	return l.numbers[id]
+}
+
+// claimRecorder records the signatures that a verifier checks.
+type claimRecorder struct {
+	scheme
+	valid  map[claimID]uint32
+	claims []verify.Claim
+}
+
+// Verify implements verify.Crypto.
+func (r *claimRecorder) Verify(claims ...verify.Claim) error {
+	r.claims = append(r.claims, claims...)
+	return r.scheme.Verify(slices.DeleteFunc(slices.Clone(claims), func(c verify.Claim) bool {
+		return c.Signers.Count() > 1 && r.valid[idOf(&c)] != 0
+	})...)
 }
 
 // decode verifies a message once for all of its receivers, and returns nil if it is invalid. All replicas that send the
-// same proposal, certificate or aggregate share the result. The cost of a proposal or certificate includes all of its
-// certificates. Timeouts only pay for their own signatures, because their receivers have cached the certificate.
+// same proposal, certificate or aggregate share the result.
 func (l *linkModel) decode(from *replica, m types.Message) *wireMessage {
-	w, v := l.w, l.w.verifier
+	w := l.w
 	w.frame = types.AppendMessage(w.frame[:0], m)
 	if known := l.decoded[string(w.frame)]; known != nil {
 		return known
 	}
-	msg, isShared := &wireMessage{msg: m, size: len(w.frame)}, false
-	switch m := m.(type) {
-	case *types.ProposalMsg, *types.QCMsg, *types.TCMsg, *types.CoinMsg, *types.HandOverMsg:
-		v, msg.copies, isShared = verify.New(w.checks), &copies{}, true
-	case *types.SumMsg:
-		if isShared = m.Signers.Count() > 1; isShared {
-			msg.copies = &copies{isAggregate: true}
-		}
-	case *types.TossesMsg:
-		isShared = len(m.Tosses) > 1
-	case *types.OverdueMsg:
-		isShared = true
-	}
+	msg := &wireMessage{msg: m, size: len(w.frame)}
 	var err error
-	if msg.check = w.measure(func() { msg.event, err = hotshot.Decode(v, w.frame) }); err != nil {
+	switch m.(type) {
+	case *types.VoteMsg, *types.GroupVotesMsg, *types.TossesMsg: // answerCertify and tossCost charge for these.
+		msg.event, err = hotshot.Decode(w.verifier, w.frame)
+	default:
+		msg.event, msg.checks, err = l.listChecks(w.frame)
+	}
+	if err != nil {
 		w.violate("honest replica %s sent an invalid message: %v", from.name, err)
 		return nil
 	}
-	if isShared {
+	if received, ok := msg.event.(hotshot.Received); ok {
+		msg.msg = received.Message.Value() // One copy is faster to read than two.
+	}
+	if hasSeveralSenders(m) {
 		l.decoded[string(w.frame)] = msg
 	}
 	return msg
 }
 
-// checkCost returns the cost of verifying a message. A further copy of an aggregate is free, and that of a proposal or
-// certificate costs one signature check.
-func (l *linkModel) checkCost(to *replica, msg *wireMessage) uint64 {
-	switch c, seen := msg.copies, &l.verified[to.op]; {
-	case c == nil:
-	case c.verifiedBy.Has(to.op):
-		return 0
-	case c.isAggregate:
-		c.verifiedBy = c.verifiedBy.With(to.op)
-	case slices.Contains(seen[:], c):
-		return l.w.costs.costs.Check
-	default:
-		copy(seen[1:], seen[:])
-		seen[0] = c
+func hasSeveralSenders(m types.Message) bool {
+	switch m := m.(type) {
+	case *types.ProposalMsg, *types.QCMsg, *types.TCMsg, *types.CoinMsg, *types.HandOverMsg, *types.OverdueMsg,
+		*types.LaneDoneMsg:
+		return true
+	case *types.SumMsg:
+		return m.Signers.Count() > 1
+	case *types.TossesMsg:
+		return len(m.Tosses) > 1
+	case *types.TimeoutPartMsg:
+		return len(m.Part.Groups) > 1 || m.Part.Groups[0].Signers.Count() > 1
 	}
-	return msg.check
+	return false
+}
+
+// listChecks decodes a frame with a new verifier, and lists the signatures that it checks. Those that it does not
+// check again for a second copy are the ones that nodes cache.
+func (l *linkModel) listChecks(frame []byte) (hotshot.Event, []signatureCheck, error) {
+	cfg, recorder := l.w.checks, &claimRecorder{scheme: l.w.scheme, valid: l.numbers}
+	cfg.Crypto = recorder
+	v := verify.New(cfg)
+	event, err := hotshot.Decode(v, frame)
+	checks := make([]signatureCheck, len(recorder.claims))
+	if received, ok := event.(hotshot.Received); ok {
+		_, err = v.Message(received.Message.Value())
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	for i := range checks {
+		c, s := &recorder.claims[i], &checks[i]
+		s.keysNs = l.w.costs.costs.keys(c)
+		if !slices.ContainsFunc(recorder.claims[len(checks):], func(o verify.Claim) bool { return o.Sig == c.Sig }) {
+			s.entry = l.numberOf(idOf(c))
+		}
+	}
+	return event, checks, nil
+}
+
+// checkCost returns the time that a replica needs to verify a message.
+func (l *linkModel) checkCost(to *replica, msg *wireMessage) uint64 {
+	return to.cache.verify(&l.w.costs.costs, msg.checks)
 }
 
 // tossCost returns the time to verify those tosses in a message that are new to the replica.
@@ -96,8 +188,8 @@ func (r *replica) tossCost(m types.Message) (ns uint64) {
 // the result.
 func (l *linkModel) chargeElection(r *replica, s types.Statement) {
 	if e, ok := s.(types.Election); ok && l != nil && l.w.epochs[e.Epoch].com.Dealt() != nil {
-		ns := tossNs * uint64(len(l.verified)/3+1)
-		l.w.res.Links.Gossip[r.op].CPU += ns
-		r.addWork(Voting, ns)
+		ns := tossNs * uint64(len(l.w.cfg.Operators.members)/3+1)
+		r.gossip.CPU += ns
+		r.addWait(ns)
 	}
 }

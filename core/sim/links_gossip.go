@@ -45,8 +45,9 @@ type gossipModel struct {
 	// hops holds the hops of each step since the start, in chunks. One event handles a whole step, which is much faster
 	// than an event for each hop.
 	hops    [][][]hop
-	sorted  []hop // The buffer of byReceiver.
-	current hop   // The hop that is being handled.
+	spare   [][]hop // The chunks of earlier steps.
+	sorted  []hop   // The buffer of byReceiver.
+	current hop     // The hop that is being handled.
 
 	first   *gossipMessage // The first message in the global topic.
 	firstMs uint64
@@ -122,22 +123,46 @@ func (l *linkModel) forward() {
 // but only the first one to arrive is verified.
 func (l *linkModel) sendToMesh(g *gossipMessage, position int, except *replica) {
 	w, m, size := l.w, g.mesh, g.size+gossipOverhead
-	from, cost := m.subscribers[position], w.costs.costs.frame(size)
-	for _, j := range m.peers[position] {
+	from, cost, bytes := m.subscribers[position], w.costs.costs.frame(size), wireBytes(size)
+	upMicros, copies := l.micros(from, bytes), uint64(0)
+	earliest := g.arrivals.appendAll(make([]uint32, 0, 32), m.peers[position])
+	for k, j := range m.peers[position] {
 		to := m.subscribers[j]
 		if to == except || to.away {
 			continue
 		}
-		bytes := l.upload(from, to, size)
-		to.receiving = max(to.receiving, w.nowMs*1000) + l.micros(to, bytes)
-		to.addWork(Voting, cost)
-		sent, received := &w.res.Links.Gossip[from.op], &w.res.Links.Gossip[to.op]
-		sent.Up, sent.CPU = sent.Up+bytes, sent.CPU+cost
-		received.Down, received.CPU = received.Down+bytes, received.CPU+cost
+		downMicros := upMicros
+		if to.isHub != from.isHub {
+			downMicros = l.micros(to, bytes)
+		}
+		from.addWait(cost)
+		from.sending, copies = max(from.sending, from.busy/1000)+upMicros, copies+1
+		to.addWait(cost)
+		to.receiving = max(to.receiving, w.nowMs*1000) + downMicros
+		to.gossip.Down, to.gossip.CPU = to.gossip.Down+bytes, to.gossip.CPU+cost
+		if earliest[k] != 0 && uint64(earliest[k]) <= from.sending/1000-startMs {
+			continue
+		}
 		atMs := max((from.sending+999)/1000+w.cfg.DelayMs+w.linkDelay(from, to), to.receiving/1000)
 		if g.arrivals.improve(j, len(m.subscribers), uint32(atMs-startMs)) {
 			l.schedule(atMs, hop{g, int32(from.id), int32(to.id), int32(j), uint32(atMs - startMs)})
 		}
+	}
+	from.gossip.Up, from.gossip.CPU = from.gossip.Up+copies*bytes, from.gossip.CPU+copies*cost
+	w.res.Messages, l.sent = w.res.Messages+int(copies), l.sent+copies*bytes
+}
+
+// reportGossip adds the replicas' work for gossip to the result.
+func (l *linkModel) reportGossip() {
+	if l == nil {
+		return
+	}
+	res := &l.w.res
+	for _, r := range l.w.replicas {
+		total, g := &res.Links.Nodes[r.op], r.gossip
+		total.Up, total.Down, total.CPU = total.Up+g.Up, total.Down+g.Down, total.CPU+g.CPU
+		res.Links.Gossip[r.op] = g
+		res.Work[Voting].CPU += g.CPU
 	}
 }
 
@@ -152,11 +177,20 @@ func (l *linkModel) schedule(atMs uint64, h hop) {
 		l.w.after(startMs+step*hopStepMs-l.w.nowMs, func() { l.runStep(step) })
 	}
 	if chunks == nil || len(chunks[len(chunks)-1]) == chunkHops {
-		chunks = append(chunks, make([]hop, 0, chunkHops))
+		chunks = append(chunks, l.gossip.emptyChunk())
 		l.gossip.hops[step] = chunks
 	}
 	last := &chunks[len(chunks)-1]
 	*last = append(*last, h)
+}
+
+func (m *gossipModel) emptyChunk() (chunk []hop) {
+	last := len(m.spare) - 1
+	if last < 0 {
+		return make([]hop, 0, chunkHops)
+	}
+	chunk, m.spare = m.spare[last], m.spare[:last]
+	return chunk[:0]
 }
 
 func (l *linkModel) runStep(step uint64) {
@@ -189,7 +223,7 @@ func (l *linkModel) byReceiver(chunks [][]hop) []hop {
 			next[h.to]++
 		}
 	}
-	l.gossip.sorted = sorted
+	l.gossip.sorted, l.gossip.spare = sorted, append(l.gossip.spare, chunks...)
 	return sorted
 }
 
@@ -197,8 +231,8 @@ func (l *linkModel) arrive(h hop) {
 	w, to := l.w, l.w.replicas[h.to]
 	if h.atMs != 0 {
 		cost := l.checkCost(to, &h.g.wireMessage) + to.tossCost(h.g.msg)
-		w.res.Links.Gossip[to.op].CPU += cost
-		if backlogMs := to.addWork(Voting, cost); backlogMs > shortBacklogMs {
+		to.gossip.CPU += cost
+		if backlogMs := to.addWait(cost); backlogMs > shortBacklogMs {
 			h.atMs = 0
 			l.schedule(w.nowMs+backlogMs, h)
 			return

@@ -71,8 +71,8 @@ type wireMessage struct {
 	event hotshot.Event
 	size  int
 	check uint64 // Verification cost per receiver, if Config.Costs is set.
-	// copies is set if Config.Links is, and if several replicas may send the message.
-	copies *copies
+	// checks replaces check if Config.Links is set.
+	checks []signatureCheck
 }
 
 // decode encodes a message, and then decodes and verifies it as a receiver would. It returns nil if it is rejected.

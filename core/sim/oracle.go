@@ -293,7 +293,7 @@ func (o *oracle) highest() types.Height { return types.Height(len(o.chain) - 1) 
 // satisfied reports whether every honest member of the newest committee has finalized the given number of blocks beyond
 // the height at GST. Leaves without a working hub are exempt.
 func (o *oracle) satisfied(blocks int) bool {
-	goal := o.goal + types.Height(blocks)
+	goal := max(o.goal+types.Height(blocks), o.w.links.newHubsGoal())
 	if o.fork != "" || !o.marked || o.highest() < goal || o.w.cfg.UntilOverdue && len(o.overdue) == 0 ||
 		o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs || o.w.nowMs <= o.l1BackMs {
 		return false

@@ -10,15 +10,16 @@ import (
 
 // replica is a simplified node: one state machine with its disk, timers and event loop.
 type replica struct {
-	// Every copy of a message uses these fields, so they share a cache line.
+	// Every copy of a message uses these fields, so they are adjacent in memory.
 	w         *Simulation
 	op        types.OperatorIndex // Index in Config.Operators.
 	away      bool                // The replica stays offline until this is cleared.
 	isHub     bool                // Whether it is a hub in its machine's era.
 	id        int
-	busy      uint64 // Time in nanoseconds until which it is busy, if Config.Costs is set.
-	sending   uint64 // Time in microseconds until which its uplink is busy, if its speed is limited.
-	receiving uint64 // The same for its downlink, if Config.Links is set.
+	busy      uint64   // Time in nanoseconds until which it is busy, if Config.Costs is set.
+	sending   uint64   // Time in microseconds until which its uplink is busy, if its speed is limited.
+	receiving uint64   // The same for its downlink, if Config.Links is set.
+	gossip    NodeLoad // Its work for gossip, if Config.Links is set.
 
 	twin          bool
 	name          hotshot.Peer // Name in the trace.
@@ -40,6 +41,7 @@ type replica struct {
 	tipMs    uint64         // The timestamp of its newest final block.
 	gossiped *gossipMessage // The latest message that it has received over gossip.
 	payloads []types.Hash   // The overdue batches that it has, if Config.Links is set.
+	cache    nodeCache      // The certificates that it has verified, if Config.Links is set.
 	tosses   []types.Bitmap // The tosses that it has verified, by era/2, if Config.Links is set.
 }
 

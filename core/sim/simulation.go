@@ -16,47 +16,48 @@ const startMs = 1_700_000_000_000
 
 // Simulation is the state of one run.
 type Simulation struct {
-	cfg       Config
-	rng       *rand.Rand
-	nowMs     uint64
-	frame     []byte // Reusable buffer for the last encoded message.
-	gstMs     uint64
-	queue     queue
-	seq       uint64
-	scheme    scheme
-	params    types.Params
-	protocol  types.Protocol // Protocol version of epoch 0.
-	l1        l1Chain
-	epochs    map[types.Epoch]*epoch
-	planned   map[types.Epoch]*committee.Committee       // Stake tables that finalized blocks have fixed.
-	tables    map[types.Hash]*committee.Committee        // Stake tables by commitment.
-	read      map[[2]uint64]*committee.Committee         // Stake tables by epoch and L1 block.
-	kept      map[[2]uint64]bool                         // Whether that epoch and L1 block keep the previous table.
-	dialables map[*committee.Committee]types.OperatorSet // The results of dialable.
-	beacons   map[types.Hash][]byte
-	dealt     map[types.Epoch]*epochDealings
-	coins     map[types.Hash]committee.Coin // Common coins by their hash in headers.
-	verifier  *verify.Verifier
-	checks    verify.Config                                // Configuration of verifier.
-	costs     *costMeter                                   // Nil if processing takes no time.
-	verified  map[types.Hash]verify.Verified[*types.Block] // Cache of verified fetched blocks.
-	domain    types.Domain
-	separator types.Hash
-	digests   map[types.Statement]types.Hash // Cache of recent digests.
-	genesis   *types.Block
-	replicas  []*replica
-	offline   types.OperatorIndex // The operator that goes offline if Config.Away is set.
-	loss      float64
-	double    float64
-	crash     float64
-	slowMs    uint64
-	chaos     chaos
-	load      float64    // Fraction of payload requests that find transactions.
-	links     *linkModel // Nil unless Config.Links is set.
-	oracle    oracle
-	trace     trace
-	res       Result
-	proposed  map[types.Hash]uint64 // Time at which each block was proposed.
+	cfg        Config
+	rng        *rand.Rand
+	nowMs      uint64
+	frame      []byte // Reusable buffer for the last encoded message.
+	gstMs      uint64
+	queue      queue
+	seq        uint64
+	scheme     scheme
+	params     types.Params
+	protocol   types.Protocol // Protocol version of epoch 0.
+	l1         l1Chain
+	epochs     map[types.Epoch]*epoch
+	planned    map[types.Epoch]*committee.Committee       // Stake tables that finalized blocks have fixed.
+	tables     map[types.Hash]*committee.Committee        // Stake tables by commitment.
+	read       map[[2]uint64]*committee.Committee         // Stake tables by epoch and L1 block.
+	kept       map[[2]uint64]bool                         // Whether that epoch and L1 block keep the previous table.
+	dialables  map[*committee.Committee]types.OperatorSet // The results of dialable.
+	beacons    map[types.Hash][]byte
+	dealt      map[types.Epoch]*epochDealings
+	coins      map[types.Hash]committee.Coin // Common coins by their hash in headers.
+	verifier   *verify.Verifier
+	checks     verify.Config                                // Configuration of verifier.
+	costs      *costMeter                                   // Nil if processing takes no time.
+	verified   map[types.Hash]verify.Verified[*types.Block] // Cache of verified fetched blocks.
+	domain     types.Domain
+	separator  types.Hash
+	digests    map[types.Statement]types.Hash // Cache of recent digests.
+	genesis    *types.Block
+	replicas   []*replica
+	byOperator []*replica          // See replicaOf.
+	offline    types.OperatorIndex // The operator that goes offline if Config.Away is set.
+	loss       float64
+	double     float64
+	crash      float64
+	slowMs     uint64
+	chaos      chaos
+	load       float64    // Fraction of payload requests that find transactions.
+	links      *linkModel // Nil unless Config.Links is set.
+	oracle     oracle
+	trace      trace
+	res        Result
+	proposed   map[types.Hash]uint64 // Time at which each block was proposed.
 }
 
 // Run runs the simulation for a configuration and seed. A violated invariant is reported in the result, not as an
@@ -67,6 +68,7 @@ func Run(cfg Config, seed uint64) (Result, error) {
 		return Result{}, err
 	}
 	w.runEvents()
+	w.links.reportGossip()
 	w.res.VirtualMs = w.nowMs - startMs
 	w.res.Trace = uint64(w.trace)
 	if w.res.Fork = w.oracle.fork != ""; w.res.Fork {
@@ -214,6 +216,7 @@ func (si *Simulation) pickOffline(bad map[types.OperatorIndex]bool) types.Operat
 // startReplicas creates one replica for each online operator, and two for a twin, a Byzantine operator that uses its
 // key in both.
 func (si *Simulation) startReplicas() {
+	si.byOperator = make([]*replica, len(si.cfg.Operators.members))
 	for i := range si.cfg.Operators.members {
 		op := types.OperatorIndex(i)
 		if slices.Contains(si.cfg.Down, op) {
@@ -221,6 +224,7 @@ func (si *Simulation) startReplicas() {
 		}
 		twin := slices.Contains(si.cfg.Twins, op)
 		si.addReplica(op, twin, fmt.Sprintf("%d", i))
+		si.byOperator[op] = si.replicas[len(si.replicas)-1]
 		if twin {
 			si.addReplica(op, twin, fmt.Sprintf("%d'", i))
 		}
@@ -237,7 +241,11 @@ func (si *Simulation) addReplica(op types.OperatorIndex, twin bool, name string)
 
 // maxEvents returns the number of events after which a run is aborted.
 func (si *Simulation) maxEvents() int {
-	return 2_000_000 + 2_000*si.cfg.Blocks*len(si.replicas) + int(si.cfg.PlayMs)
+	blocks := si.cfg.Blocks
+	if si.links != nil {
+		blocks += si.links.NewHubBlocks
+	}
+	return 2_000_000 + 2_000*blocks*len(si.replicas) + int(si.cfg.PlayMs)
 }
 
 func (si *Simulation) runEvents() {
