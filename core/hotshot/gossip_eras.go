@@ -60,7 +60,14 @@ func (m *Machine) isRecent(b *types.Block) bool {
 
 // hubsHaveFailed reports whether this node has a reason to complain in a steady era.
 func (m *Machine) hubsHaveFailed() bool {
-	return m.nowMs >= m.gossip.era.progressMs+stalledTaus*m.cfg.TauMs || m.rules.omitsOverdue(m)
+	return m.nowMs >= m.gossip.era.progressMs+stalledTaus*m.cfg.TauMs || m.rules.omitsOverdue(m) ||
+		rootHasFailed(m)
+}
+
+// rootHasFailed reports whether several leaders have failed to get the epoch root certified. Ethereum is then probably
+// unreachable, so only a lane can propose the root (Rule R13), and waiting for further leaders would not help.
+func rootHasFailed(m *Machine) bool {
+	return m.progress.failedViews >= maxFailedViews && m.beforeRoot(m.head())
 }
 
 // checkHubs complains if the hubs have failed, and times out the era once enough operators have complained.
