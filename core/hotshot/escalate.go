@@ -212,7 +212,7 @@ func (m *Machine) resetEra() {
 	if m.usesHubs() {
 		_, member := m.membership()
 		m.joinHubs(member)
-		m.forgiveOverdue()
+		m.rules.forgiveOverdue(m)
 	}
 	m.restartView()
 }

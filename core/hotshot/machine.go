@@ -271,7 +271,7 @@ func (m *Machine) applyRules() error {
 	}
 	m.tryRecovery()
 	m.serveGroups()
-	m.passOnLanes()
+	m.rules.passOnLanes(m)
 	if !m.canSign {
 		return nil
 	}

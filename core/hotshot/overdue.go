@@ -106,7 +106,7 @@ func (m *Machine) noteAnnouncement(batch *types.OverdueMsg) *overdueRound {
 	if r == nil || slices.Contains(m.overdue.ordered, batch.Body.Payload) {
 		return nil
 	}
-	if m.priorityOf(batch.Signed) > max(r.ordered, r.priority) {
+	if m.rules.priorityOf(m, batch.Signed) > max(r.ordered, r.priority) {
 		return r
 	}
 	if r.priority > 0 {
@@ -124,21 +124,32 @@ func (m *Machine) onOverdue(from Peer, batch *types.OverdueMsg) {
 
 func (m *Machine) onOverdueStored(e OverdueStored) {
 	if r := m.noteAnnouncement(e.Batch); r != nil {
-		*r = overdueRound{round: r.round, ordered: r.ordered, priority: m.priorityOf(e.Batch.Signed), batch: e,
-			sinceMs: m.nowMs}
+		*r = overdueRound{round: r.round, ordered: r.ordered, priority: m.rules.priorityOf(m, e.Batch.Signed),
+			batch: e, sinceMs: m.nowMs}
 		m.announceOverdue(r)
 	}
 }
 
 // announceOverdue publishes a round's batch unless it has just done so, and starts to wait for it if it is recent.
 func (m *Machine) announceOverdue(r *overdueRound) {
-	if now := m.currentRound(); !r.counted && r.round+countedRounds >= now && r.round <= now+countedAhead {
+	if !r.counted && m.rules.isNearTip(r.round, m.currentRound()) {
 		r.counted, r.sinceMs, r.sinceBlocks = true, m.nowMs, m.overdue.blocks
 	}
 	if m.hasPassed(r.sentMs, forwardTaus*m.cfg.TauMs) {
 		r.sentMs = m.nowMs
 		m.out.add(Gossip{GlobalTopic, r.batch.Batch})
 	}
+}
+
+// isNearTip reports whether a batch that arrives in the round now can cause a complaint.
+func isNearTip(round, now uint64) bool {
+	return round+countedRounds >= now && round <= now+countedAhead
+}
+
+// isRoundExpired reports whether a round can be removed. A counted batch stays, because the wait for it can take longer
+// than its round is accepted.
+func isRoundExpired(r *overdueRound, now uint64) bool {
+	return !r.counted && r.round+acceptedRounds < now
 }
 
 // settleOverdue removes the batches that final blocks have ordered, and the old rounds. It announces the batches that
@@ -152,9 +163,7 @@ func (m *Machine) settleOverdue(blocks []Decided) {
 		}
 	}
 	now := m.currentRound()
-	o.rounds = slices.DeleteFunc(o.rounds, func(r *overdueRound) bool {
-		return !r.counted && r.round+acceptedRounds < now
-	})
+	o.rounds = slices.DeleteFunc(o.rounds, func(r *overdueRound) bool { return m.rules.isRoundExpired(r, now) })
 	for _, r := range o.rounds {
 		if r.counted && r.round+acceptedRounds >= now {
 			m.announceOverdue(r)
@@ -170,7 +179,7 @@ func (m *Machine) noteOrdered(b *types.Block) {
 	}
 	o.ordered = append(o.ordered[max(0, len(o.ordered)-rememberedOverdue+1):], b.Header.Payload)
 	if r := m.roundOf(s.Body.Round); r != nil {
-		r.ordered = max(r.ordered, m.priorityOf(s))
+		r.ordered = max(r.ordered, m.rules.priorityOf(m, s))
 	}
 	for _, r := range o.rounds {
 		if r.priority > 0 && m.orders(b, r) {
@@ -183,7 +192,7 @@ func (m *Machine) noteOrdered(b *types.Block) {
 func (m *Machine) orders(b *types.Block, r *overdueRound) bool {
 	s, ok := b.Overdue()
 	return ok && (s.Body.Payload == r.batch.Batch.Body.Payload ||
-		s.Body.Round == r.round && m.priorityOf(s) >= r.priority)
+		s.Body.Round == r.round && m.rules.satisfiesRound(m.rules.priorityOf(m, s), r.priority))
 }
 
 // forgiveOverdue stops waiting for all batches, because the era has new hubs. They can still be proposed.
@@ -198,9 +207,13 @@ func (m *Machine) forgiveOverdue() {
 func omitsOverdue(m *Machine) bool {
 	return slices.ContainsFunc(m.overdue.rounds, func(r *overdueRound) bool {
 		blocks, taus := m.overdue.blocks-r.sinceBlocks, (max(m.nowMs, r.sinceMs)-r.sinceMs)/m.cfg.TauMs
-		late := blocks >= omittedBlocks && taus >= omittedTaus || blocks >= slowBlocks && taus >= slowTaus
-		return r.counted && late && !m.isTableExpired(m.forks.tip.block.Header.L1)
+		return r.counted && m.rules.isOmitted(blocks, taus) && !m.isTableExpired(m.forks.tip.block.Header.L1)
 	})
+}
+
+// isOmitted reports whether a batch has waited too long after the given numbers of blocks and view timeouts.
+func isOmitted(blocks int, taus uint64) bool {
+	return blocks >= omittedBlocks && taus >= omittedTaus || blocks >= slowBlocks && taus >= slowTaus
 }
 
 // overduePayload returns the batch that has waited longest, among those that the pending proposal's ancestors do not
@@ -214,7 +227,7 @@ func (m *Machine) overduePayload() (Payload, bool) {
 	var oldest *overdueRound
 	ancestors := m.forks.undecided(p.parent)
 	for _, r := range m.overdue.rounds {
-		if r.priority > 0 && (oldest == nil || r.sinceMs < oldest.sinceMs) &&
+		if r.priority > 0 && (oldest == nil || m.rules.goesFirst(r, oldest)) &&
 			!slices.ContainsFunc(ancestors, func(a Store) bool { return m.orders(a.Block, r) }) {
 			oldest = r
 		}

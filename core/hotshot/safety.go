@@ -73,6 +73,14 @@ type ruleset struct {
 	hasWaitedForLanes func(lanes *committee.Lanes, ticks int) bool
 	omitsOverdue      func(m *Machine) bool
 	proposesOverdue   func(s types.Slot) bool
+	priorityOf        func(m *Machine, s types.Signed[types.Overdue]) int
+	satisfiesRound    func(ordered, waiting int) bool
+	isNearTip         func(round, now uint64) bool
+	isRoundExpired    func(r *overdueRound, now uint64) bool
+	isOmitted         func(blocks int, taus uint64) bool
+	goesFirst         func(r, other *overdueRound) bool
+	forgiveOverdue    func(m *Machine)
+	passOnLanes       func(m *Machine)
 	breakTie          func(signers, others []byte) int
 	isRecent          func(m *Machine, b *types.Block) bool
 	hasDealtCoin      func(m *Machine) bool
@@ -115,6 +123,14 @@ var defaultRules = ruleset{
 	hasWaitedForLanes: hasWaitedForLanes,
 	omitsOverdue:      omitsOverdue,
 	proposesOverdue:   func(types.Slot) bool { return true },
+	priorityOf:        (*Machine).priorityOf,
+	satisfiesRound:    func(ordered, waiting int) bool { return ordered >= waiting },
+	isNearTip:         isNearTip,
+	isRoundExpired:    isRoundExpired,
+	isOmitted:         isOmitted,
+	goesFirst:         func(r, other *overdueRound) bool { return r.sinceMs < other.sinceMs },
+	forgiveOverdue:    (*Machine).forgiveOverdue,
+	passOnLanes:       (*Machine).passOnLanes,
 	breakTie:          bytes.Compare,
 	isRecent:          (*Machine).isRecent,
 	hasDealtCoin:      (*Machine).hasDealtCoin,

@@ -38,11 +38,25 @@ func (r *replica) announceOverdue(commitment types.Hash) {
 		return
 	}
 	w.after(4*w.cfg.TauMs, func() { r.announceOverdue(commitment) })
+	r.announceInRound(commitment, types.OverdueRound(r.tipMs))
+}
+
+// AnnounceOverdueOnce makes an operator announce a new overdue batch in only one round, which is age rounds before that
+// of its newest final block. It returns the batch's commitment.
+func (c *Control) AnnounceOverdueOnce(op types.OperatorIndex, age uint64) types.Hash {
+	commitment := types.Keccak(fmt.Append(nil, "overdue once", op, age, c.w.nowMs))
+	if r := c.w.replicaOf(op); r != nil {
+		r.announceInRound(commitment, types.OverdueRound(r.tipMs)-age)
+	}
+	return commitment
+}
+
+func (r *replica) announceInRound(commitment types.Hash, round uint64) {
 	if r.machine == nil {
 		return
 	}
-	if e := w.epochs[r.machine.Rank().Epoch]; e != nil && e.isMember[r.op] {
-		s := types.Overdue{Epoch: e.table.Epoch(), Round: types.OverdueRound(r.tipMs), Payload: commitment}
+	if e := r.w.epochs[r.machine.Rank().Epoch]; e != nil && e.isMember[r.op] {
+		s := types.Overdue{Epoch: e.table.Epoch(), Round: round, Payload: commitment}
 		r.payloads = append(r.payloads[:0], commitment)
 		r.step("", overdueStored(&types.OverdueMsg{Size: overdueBytes,
 			Signed: types.Signed[types.Overdue]{Body: s, Signer: e.indexOf[r.op], Sig: r.signUnguarded(s)}}))
