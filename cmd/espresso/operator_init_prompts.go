@@ -45,10 +45,10 @@ func initQuestions(c *cli.Context) []initQuestion {
 
 // socketQuestion returns the question for the socket. It offers the answer "none" if the network allows that.
 func socketQuestion(c *cli.Context) initQuestion {
-	checkNone := func() error {
+	checkNone := func() (warning string, _ error) {
 		d, err := deploy.Load(c.Path("deployment"))
 		if err != nil {
-			return err
+			return "", err
 		}
 		return onboard.CheckNoSocket(c.Context, d, c.StringSlice("rpc"))
 	}
@@ -57,16 +57,22 @@ func socketQuestion(c *cli.Context) initQuestion {
 		label: "Public HOST:PORT of this machine, such as node.example.org:9470",
 		check: trimmed(func(text string) error {
 			if text == enroll.NoSocket {
-				return checkNone()
+				_, err := checkNone()
+				return err
 			}
 			return onboard.CheckSocket(text)
 		}),
 		hint: func() string {
-			if checkNone() != nil {
+			warning, err := checkNone()
+			if err != nil {
 				return ""
 			}
+			if warning != "" {
+				warning = "warning: " + warning + "\n"
+			}
 			return "This network has selected hubs. Answer \"none\" to run without an open port. With an address, " +
-				"the node\ncan be drawn as a hub, which needs more bandwidth (docs/operators/requirements.md).\n"
+				"the node\ncan be drawn as a hub, which needs more bandwidth (docs/operators/requirements.md).\n" +
+				warning
 		},
 	}
 }

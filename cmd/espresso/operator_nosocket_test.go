@@ -52,6 +52,9 @@ func TestOperatorNeedsNoSocketOnlyWhileHubsAreSelected(t *testing.T) {
 	if _, printed, err = answerInit(t, flags, "none"); err != nil || !strings.Contains(printed, `Answer "none"`) {
 		t.Errorf("with hubs: %v, and the dialog:\n%s", err, printed)
 	}
+	if !strings.Contains(printed, "may be a mesh") {
+		t.Errorf("the dialog has no warning before the deadline:\n%s", printed)
+	}
 	files, err := onboard.Init(t.Context(), o)
 	check(err)
 	if cfg, err := operator.LoadConfig(files.Config); err != nil || len(cfg.P2P.Listen) != 0 {
@@ -66,7 +69,7 @@ func TestOperatorNeedsNoSocketOnlyWhileHubsAreSelected(t *testing.T) {
 	if got := decode[enroll.Status](t, s.must("operator status --json"+on)); !got.Member || got.Socket != "none" {
 		t.Fatalf("the status is %+v", got)
 	}
-	expectRole(t, files.Config, doctor.OK)
+	expectRole(t, files.Config, doctor.Warning) // The deadline has not passed.
 	selectHubs(types.NoHubs)
 	expectRole(t, files.Config, doctor.Fault)
 	s.prints("operator register"+on, "nothing to do")

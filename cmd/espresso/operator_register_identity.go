@@ -87,10 +87,14 @@ func (e *operatorSession) checkChosenSocket(c *cli.Context) error {
 	if err != nil || p.Sets[0].Member && p.Socket == enroll.NoSocket {
 		return err
 	}
-	if err := onboard.CheckNoSocket(c.Context, e.cfg.Deployment, c.StringSlice("rpc")); err != nil {
+	warning, err := onboard.CheckNoSocket(c.Context, e.cfg.Deployment, c.StringSlice("rpc"))
+	if err != nil {
 		return fmt.Errorf("--socket none: %w", err)
 	}
-	note(c, "the operator will have no socket, so its node needs no open port and is never a hub\n")
+	note(c, "the operator will have no socket, so its node is never a hub and needs no open port with hubs\n")
+	if warning != "" {
+		note(c, "warning: %s\n", warning)
+	}
 	return nil
 }
 

@@ -36,7 +36,7 @@ func (c *checker) checkBandwidth(ctx context.Context, visitor *p2p.Visitor, reac
 		}
 		up, down, err = visitor.Bandwidth(ctx, peers)
 	}
-	if c.reportBandwidth(up, down, err); c.hubs && !c.hasNoSocket() && err == nil {
+	if c.reportBandwidth(up, down, err); c.hubsSelected && !c.hasNoSocket() && err == nil {
 		c.reportHubLink(up)
 	}
 }

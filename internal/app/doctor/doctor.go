@@ -32,24 +32,25 @@ type checker struct {
 	Options
 	report Report
 
-	cfg         operator.Config
-	deployment  *deploy.Deployment
-	node        *schema.Status    // The status of the running node.
-	otherNode   bool              // A different operator's node is using the API address.
-	stopped     bool              // Evidence against its key has stopped the node.
-	ethereum    *ethclient.Client // A client for the working endpoints.
-	l1          *chain.Chain      // The same endpoints, with their responses compared.
-	final       types.L1Ref       // The finalized L1 block.
-	key         *bls.PublicKey
-	status      *enroll.Status // The status of the operator that registered key.
-	members     []committee.Member
-	sockets     []string        // The p2p address of each registered operator, or "" if it has none.
-	hubs        bool            // The network has selected hubs.
-	ahead       []time.Duration // How far the local clock is ahead of each peer's.
-	internet    bool            // An Ethereum endpoint outside the local network has responded.
-	silent      bool            // An Ethereum endpoint has failed as it would if the line were down.
-	peersRemedy string          // The remedy if this machine cannot reach enough operators.
-	stalled     string          // A directory whose disk does not respond.
+	cfg          operator.Config
+	deployment   *deploy.Deployment
+	node         *schema.Status    // The status of the running node.
+	otherNode    bool              // A different operator's node is using the API address.
+	stopped      bool              // Evidence against its key has stopped the node.
+	ethereum     *ethclient.Client // A client for the working endpoints.
+	l1           *chain.Chain      // The same endpoints, with their responses compared.
+	final        types.L1Ref       // The finalized L1 block.
+	key          *bls.PublicKey
+	status       *enroll.Status // The status of the operator that registered key.
+	members      []committee.Member
+	sockets      []string        // The p2p address of each registered operator, or "" if it has none.
+	hubs         bool            // The network uses hubs, as far as the node or Ethereum shows.
+	hubsSelected bool            // The network uses hubs, or may do so later.
+	ahead        []time.Duration // How far the local clock is ahead of each peer's.
+	internet     bool            // An Ethereum endpoint outside the local network has responded.
+	silent       bool            // An Ethereum endpoint has failed as it would if the line were down.
+	peersRemedy  string          // The remedy if this machine cannot reach enough operators.
+	stalled      string          // A directory whose disk does not respond.
 }
 
 // Run performs all checks, and reports as unknown those that depend on a failed one. It usually takes about ten

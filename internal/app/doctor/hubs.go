@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
@@ -15,21 +16,56 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
-// HubsSelected reports whether the AVS admin's newest selection of hubs, up to the L1 block final, turns them on. It
-// returns an error if that selection could be in blocks whose logs the endpoints do not have.
-func HubsSelected(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment, final uint64) (bool, error) {
+// HubNotice is the AVS admin's newest selection of hubs. Ethereum does not show whether the chain has applied it.
+type HubNotice struct {
+	size       uint16 // The committee size at which hubs start.
+	deadline   time.Time
+	superseded bool // A later notice has a protocol but no selection, which cancels this one unless it was scheduled.
+}
+
+// ReadHubNotice returns the newest selection of hubs up to the L1 block final, or the zero value if there is none.
+// It returns an error if that selection could be in blocks whose logs the endpoints do not have.
+func ReadHubNotice(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment, final uint64) (HubNotice, error) {
 	if final < d.DeployedAtBlock {
-		return false, nil
+		return HubNotice{}, nil
 	}
 	found, _, err := ethlogs.Newest(ctx, d.DeployedAtBlock, final, func(from, to uint64) ([]registry.Release, error) {
 		return registry.Releases(ctx, l1, d, from, to)
 	})
-	for _, r := range slices.Backward(found) {
-		if size := r.HubsFrom(); size != 0 {
-			return size != types.NoHubs, nil
-		}
+	if notice := newestHubNotice(found); notice.size != 0 {
+		return notice, nil
 	}
-	return false, err
+	return HubNotice{}, err
+}
+
+func newestHubNotice(releases []registry.Release) HubNotice {
+	superseded := false
+	for _, r := range slices.Backward(releases) {
+		if size := r.HubsFrom(); size != 0 {
+			return HubNotice{size: size, deadline: r.Time(), superseded: superseded}
+		}
+		superseded = superseded || r.Protocol != 0
+	}
+	return HubNotice{}
+}
+
+func turnsHubsOn(size uint16) bool { return size != 0 && size != types.NoHubs }
+
+// TurnsHubsOn reports whether there is a selection, and it does not turn hubs off.
+func (n HubNotice) TurnsHubsOn() bool { return turnsHubsOn(n.size) }
+
+// MeshReason returns why a network with this many operators may be a mesh although the notice turns hubs on. It returns
+// "" if Ethereum shows no such reason.
+func (n HubNotice) MeshReason(now time.Time, operators int) string {
+	switch {
+	case n.superseded:
+		return "a later release notice has canceled the selection of hubs, unless the chain had already scheduled it"
+	case now.Before(n.deadline):
+		return "the selection of hubs does not apply before " + n.deadline.Format(time.RFC3339)
+	case operators < int(n.size):
+		return fmt.Sprintf("hubs start at %d operators, but only %d were found", n.size, operators)
+	}
+	return ""
 }
 
 // hasHubs reports whether a node with this role is in an epoch with hubs.
@@ -50,16 +86,44 @@ func (c *checker) hasNoSocket() bool {
 // checkRole finds out whether the network uses hubs, and reports the node's role. It reports nothing for an operator
 // with a socket on a network without hubs.
 func (c *checker) checkRole(ctx context.Context) {
+	var notice HubNotice
 	var err error
-	if c.hubs = c.node != nil && hasHubs(c.node.Role); !c.hubs && c.ethereum != nil {
-		c.hubs, err = HubsSelected(ctx, c.l1, c.deployment, c.final.Number)
+	if c.ethereum != nil && (c.node == nil || !hasHubs(c.node.Role)) {
+		notice, err = ReadHubNotice(ctx, c.l1, c.deployment, c.final.Number)
 	}
-	c.reportRole(c.hubs || c.ethereum != nil && err == nil)
+	c.reportRole(notice, c.ethereum != nil && err == nil)
 }
 
-// reportRole reports the node's role. known is false if it is unknown whether the network uses hubs.
-func (c *checker) reportRole(known bool) {
+// findHubs sets c.hubs and c.hubsSelected. If hubs are selected but may not be in use, it returns the reason. The
+// running node's status takes precedence over the notice.
+func (c *checker) findHubs(notice HubNotice) (meshReason string) {
+	if c.node != nil && hasHubs(c.node.Role) {
+		c.hubs, c.hubsSelected = true, true
+		return ""
+	}
+	isMesh := c.node != nil && c.node.Role == string(epochs.RoleMesh)
+	if isMesh && notice.superseded {
+		if h := c.node.Upgrade.Hubs; h == nil || !turnsHubsOn(h.Next) {
+			return "" // The selection was canceled before the chain scheduled it.
+		}
+		notice = HubNotice{size: c.node.Upgrade.Hubs.Next}
+	}
+	if c.hubsSelected = notice.TurnsHubsOn(); !c.hubsSelected {
+		return ""
+	}
+	if meshReason = notice.MeshReason(c.Machine.Now(), len(c.members)); meshReason == "" && isMesh {
+		meshReason = "the selected hubs have not started yet"
+	}
+	c.hubs = meshReason == ""
+	return meshReason
+}
+
+// reportRole reports the node's role. known is false if the notice could not be read.
+func (c *checker) reportRole(notice HubNotice, known bool) {
 	const check = "role"
+	const remedy = "open a port, set p2p.listen and p2p.socket, and register the address with " +
+		"`espresso operator socket`"
+	meshReason := c.findHubs(notice)
 	var now string
 	if c.node != nil && c.node.Role != "" {
 		now = fmt.Sprintf("%s in epoch %d; ", c.node.Role, c.node.Epoch)
@@ -70,11 +134,13 @@ func (c *checker) reportRole(known bool) {
 	case c.hubs:
 		c.ok(check, now+"with a socket, the node can be drawn as a hub in any epoch")
 	case !c.hasNoSocket():
+	case c.hubsSelected:
+		c.record(check, Warning, now+"the node has no socket, so peers must relay its connections in a mesh; "+
+			meshReason, "unless hubs are active or start soon, "+remedy)
 	case !known:
 		c.unknown(check, "the node has no socket, and the network's selection of hubs cannot be read")
 	default:
-		c.record(check, Fault, "the node has no socket, but this network has not selected hubs",
-			"open a port, set p2p.listen and p2p.socket, and register the address with `espresso operator socket`")
+		c.record(check, Fault, "the node has no socket, but this network has not selected hubs", remedy)
 	}
 }
 

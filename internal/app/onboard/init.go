@@ -55,7 +55,7 @@ func Init(ctx context.Context, o Options) (*Result, error) {
 	}
 	defer n.client.Close()
 	if cfg.P2P.Socket == enroll.NoSocket {
-		if err := CheckNoSocket(ctx, n.deployment, o.L1RPC); err != nil {
+		if _, err := CheckNoSocket(ctx, n.deployment, o.L1RPC); err != nil {
 			return nil, err
 		}
 	}
