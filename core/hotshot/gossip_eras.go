@@ -61,7 +61,7 @@ func (m *Machine) isRecent(b *types.Block) bool {
 // hubsHaveFailed reports whether this node has a reason to complain in a steady era.
 func (m *Machine) hubsHaveFailed() bool {
 	return m.nowMs >= m.gossip.era.progressMs+stalledTaus*m.cfg.TauMs || m.rules.omitsOverdue(m) ||
-		rootHasFailed(m)
+		m.rules.rootHasFailed(m)
 }
 
 // rootHasFailed reports whether several leaders have failed to get the epoch root certified. Ethereum is then probably

@@ -153,10 +153,22 @@ func sampleDeals(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hots
 	return runChanged(t, cfg, seed, changes).Violation
 }
 
+// ethereumIsOffline needs a lane to propose the epoch root.
+func ethereumIsOffline(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	p := sim.Provider{OfflineAt: 1, OfflineMs: 60_000}
+	cfg := sim.Config{Operators: operatorsOf(t, 1, 1, 1, 1), HubsFrom: 1, Busy: true, EpochBlocks: 16, Blocks: 14,
+		DelayMs: 50, Providers: map[types.OperatorIndex]sim.Provider{0: p, 1: p, 2: p, 3: p}}
+	res := runChanged(t, cfg, seed, changes)
+	if res.Violation == "" && (res.Era == 0 || res.GapMs > 12_000) {
+		return fmt.Sprintf("slow: reached era %d, with a gap of %d ms", res.Era, res.GapMs)
+	}
+	return res.Violation
+}
+
 func TestFallbackOverGossipSurvivesFaultyHubs(t *testing.T) {
 	for name, scenario := range map[string]gossipScenario{
 		"all hubs stop": allHubsStop, "faulty operators complain": faultyOperatorsComplain,
-		"all leaders censor": allLeadersCensor, "gossip fails": gossipFails,
+		"all leaders censor": allLeadersCensor, "gossip fails": gossipFails, "Ethereum is offline": ethereumIsOffline,
 		"timestamps freeze": timestampsFreeze, "hubs are absent": hubsAreAbsent, "a sample deals": sampleDeals,
 	} {
 		for seed := range uint64(3) {
@@ -180,6 +192,7 @@ func TestSimulatorKillsMutantsOfGossip(t *testing.T) {
 		"the coin waits for dead lanes":  {hotshot.WaitsForLanes, allHubsStop, "liveness"},
 		"omission causes no complaint":   {hotshot.IgnoresOmission, allLeadersCensor, "censored"},
 		"lanes omit overdue batches":     {hotshot.LanesCensor, allLeadersCensor, "censored"},
+		"a failed root is no reason":     {hotshot.WaitsAtRoot, ethereumIsOffline, "slow"},
 		"ties are not broken":            {hotshot.KeepsTies, gossipFails, "liveness"},
 		"old timestamps are progress":    {hotshot.OldBlocksCount, timestampsFreeze, "censored"},
 		"elections ignore the tosses":    {hotshot.ElectsDrawnLane, allHubsStop, "but the coin elects"},

@@ -81,6 +81,7 @@ type ruleset struct {
 	goesFirst         func(r, other *overdueRound) bool
 	forgiveOverdue    func(m *Machine)
 	passOnLanes       func(m *Machine)
+	rootHasFailed     func(m *Machine) bool
 	breakTie          func(signers, others []byte) int
 	isRecent          func(m *Machine, b *types.Block) bool
 	hasDealtCoin      func(m *Machine) bool
@@ -131,6 +132,7 @@ var defaultRules = ruleset{
 	goesFirst:         func(r, other *overdueRound) bool { return r.sinceMs < other.sinceMs },
 	forgiveOverdue:    (*Machine).forgiveOverdue,
 	passOnLanes:       (*Machine).passOnLanes,
+	rootHasFailed:     rootHasFailed,
 	breakTie:          bytes.Compare,
 	isRecent:          (*Machine).isRecent,
 	hasDealtCoin:      (*Machine).hasDealtCoin,
