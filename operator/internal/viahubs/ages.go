@@ -16,7 +16,8 @@ const (
 // ages measures how long the chain has ordered blocks while a transaction was pending.
 type ages struct {
 	tau        time.Duration
-	clock      time.Duration // The time in which the chain has advanced.
+	clock      time.Duration // The time in which the chain has advanced, plus outages.
+	outages    time.Duration // The part of clock that repeated outages have added.
 	grace      time.Duration // The time that must pass before the clock runs again.
 	advancedAt time.Time
 	marks      []arrivalMark // Oldest first.
@@ -26,6 +27,7 @@ type ages struct {
 type arrivalMark struct {
 	arrived uint64
 	clock   time.Duration
+	outages time.Duration
 }
 
 // advance records that the node has new blocks, and reports whether they end an outage. A second outage during the
@@ -35,7 +37,7 @@ func (a *ages) advance(now time.Time, arrived uint64) (outage bool) {
 	a.advancedAt, outage = now, passed > outageTaus*a.tau
 	switch {
 	case outage && a.grace > 0:
-		a.clock += withholdTaus * a.tau
+		a.clock, a.outages = a.clock+withholdTaus*a.tau, a.outages+withholdTaus*a.tau
 	case outage:
 		a.grace = graceTaus * a.tau
 	default:
@@ -44,9 +46,9 @@ func (a *ages) advance(now time.Time, arrived uint64) (outage bool) {
 	if n := len(a.marks); n > 0 && a.marks[n-1].clock == a.clock {
 		a.marks[n-1].arrived = arrived
 	} else if n == 0 || a.marks[n-1].arrived < arrived {
-		a.marks = append(a.marks, arrivalMark{arrived, a.clock})
+		a.marks = append(a.marks, arrivalMark{arrived, a.clock, a.outages})
 	}
-	for len(a.marks) > 1 && a.clock-a.marks[1].clock >= 2*withholdTaus*a.tau {
+	for len(a.marks) > 1 && a.withoutOutages(a.marks[1]) >= 2*withholdTaus*a.tau {
 		a.marks = a.marks[1:]
 	}
 	return outage
@@ -60,4 +62,26 @@ func (a *ages) olderThan(age time.Duration) (arrived uint64) {
 		}
 	}
 	return arrived
+}
+
+// omittedFor is like olderThan, but does not count outages.
+func (a *ages) omittedFor(age time.Duration) (arrived uint64) {
+	for _, m := range a.marks {
+		if a.withoutOutages(m) >= age {
+			arrived = m.arrived
+		}
+	}
+	return arrived
+}
+
+// forgiveOutages removes the past outages from all ages.
+func (a *ages) forgiveOutages() {
+	for i, m := range a.marks {
+		a.marks[i] = arrivalMark{m.arrived, a.clock - a.withoutOutages(m), a.outages}
+	}
+}
+
+// withoutOutages returns the part of a mark's age in which the chain has advanced.
+func (a *ages) withoutOutages(m arrivalMark) time.Duration {
+	return a.clock - m.clock - (a.outages - m.outages)
 }

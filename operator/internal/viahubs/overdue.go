@@ -36,8 +36,8 @@ const (
 	newHubsTaus = 8
 )
 
-// maxReturns is how often a withheld transaction returns to the hubs after an outage. Without a limit, bribed hubs
-// could censor it by causing outages.
+// maxReturns is how often withheld transactions return to the hubs after outages. Without a limit, bribed hubs could
+// censor them by causing outages.
 const maxReturns = 2
 
 // A batch can no longer be ordered after expiryBlocks blocks that are more than acceptedRounds after its last
@@ -70,8 +70,8 @@ type author struct {
 	list   []*transfer  // The withheld transfers that are still pending.
 	batch  *ownBatch    // Nil unless a batch may still be ordered.
 
-	returned types.Hash // The oldest transaction that last returned to the hubs after an outage.
-	returns  int        // How often it has returned.
+	returns        int    // How often transactions have returned to the hubs, while one of those below is pending.
+	returnedBefore uint64 // The arrival number below which transactions were pending at the first of those returns.
 }
 
 // ownBatch is the payload with the transactions of author.list.
@@ -106,7 +106,7 @@ func (a *author) order(ctx context.Context) (err error) {
 		wanted := len(a.list) > 0 && waited < giveUpTaus*a.ViewTimeout && a.maySign()
 		switch {
 		case a.returnsToHubs():
-			a.ages.marks = nil
+			a.ages.forgiveOutages()
 			return nil
 		case a.batch != nil && wanted && len(a.list) == a.batch.count:
 			err = a.announce(ctx)
@@ -129,17 +129,32 @@ func (a *author) order(ctx context.Context) (err error) {
 }
 
 // returnsToHubs reports whether the withheld transactions should go to the hubs again, and counts that. This is the
-// case if hubs lead again after an outage. Outages make all leaves withhold at once, but a round only orders one batch.
+// case if hubs lead again, and only outages have made the transactions old. Outages affect all leaves at once, but a
+// round only orders one batch.
 func (a *author) returnsToHubs() bool {
 	if len(a.list) == 0 || a.ages.grace == 0 || a.hasAnnounced() || a.followsLane() ||
-		!a.cfg.Chain.IsRecent(a.height) {
+		!a.cfg.Chain.IsRecent(a.height) || a.holdsBefore(a.ages.omittedFor(a.withholdAge())) {
 		return false
 	}
-	if oldest := a.list[0].hash; oldest != a.returned {
-		a.returned, a.returns = oldest, 0
+	if !a.holdsBefore(a.returnedBefore) {
+		a.returnedBefore, a.returns = a.cfg.Pool.Arrived(), 0
 	}
 	a.returns++
 	return a.returns <= maxReturns
+}
+
+// holdsBefore reports whether a transaction with a lower arrival number is pending.
+func (a *author) holdsBefore(arrived uint64) bool {
+	txs, _ := a.cfg.Pool.PeekOldest(arrived, a.MaxBytes, 1)
+	return len(txs) > 0
+}
+
+// withholdAge returns the age at which this node withholds a transaction.
+func (a *author) withholdAge() time.Duration {
+	if _, leaf, _ := a.cfg.Hubs(); !leaf {
+		return 2 * withholdTaus * a.ViewTimeout
+	}
+	return withholdTaus * a.ViewTimeout
 }
 
 func (a *author) hasAnnounced() bool { return a.batch != nil && !a.batch.sentAt.IsZero() }
@@ -224,11 +239,7 @@ func (a *author) withholdOldest() {
 	if !a.isCurrent() {
 		return
 	}
-	age := withholdTaus * a.ViewTimeout
-	if _, leaf, _ := a.cfg.Hubs(); !leaf {
-		age *= 2
-	}
-	txs, hashes := a.cfg.Pool.PeekOldest(a.ages.olderThan(age), a.MaxBytes, maxTxs)
+	txs, hashes := a.cfg.Pool.PeekOldest(a.ages.olderThan(a.withholdAge()), a.MaxBytes, maxTxs)
 	if len(txs) == 0 || !a.maySign() {
 		return
 	}

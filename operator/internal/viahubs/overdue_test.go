@@ -200,12 +200,27 @@ func TestAuthorReturnsToHubsThatLeadAfterSeveralOutages(t *testing.T) {
 	}
 }
 
-func TestAuthorAnnouncesAlthoughHubsLeadBrieflyAfterEachOutage(t *testing.T) {
+func TestAuthorKeepsWithholdingACensoredTransactionAfterAnOutage(t *testing.T) {
 	runAuthor(t, func(w *authorWorld) {
 		w.submit(testTx(1, 1), mempool.Lane{})
-		for range maxReturns + 3 {
+		w.grow(withholdTaus + quietTaus - 2)
+		w.failEras(1)
+		if w.grow(graceTaus + 5); len(w.announced) == 0 {
+			t.Error("the outage has restarted the wait")
+		}
+	})
+}
+
+// The hubs only order the oldest transaction each time.
+func TestAuthorAnnouncesAlthoughHubsLeadBrieflyAfterEachOutage(t *testing.T) {
+	runAuthor(t, func(w *authorWorld) {
+		for serial := range 10 {
+			w.submit(testTx(1, serial), mempool.Lane{})
+		}
+		for serial := range maxReturns + 3 {
 			w.failEras(1)
 			w.grow(2)
+			w.change(testTau, func() { w.decide(testTx(1, serial)) })
 		}
 		if len(w.announced) == 0 {
 			t.Error("the hubs can censor the transaction forever")
