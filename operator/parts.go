@@ -194,7 +194,7 @@ func (n *Node) openProposer() error {
 		Self: n.self, Domain: n.deps.Start.Domain, Params: n.deps.Start.Params, Limit: limit,
 		KnowsWindow:  func(parent types.Height) bool { return n.indexer.KnowsWindow(parent) },
 		WindowStart:  func(e types.Epoch) types.Height { return n.indexer.WindowStart(e) },
-		CompleteFrom: func() types.Height { return n.indexer.CompleteFrom() },
+		CompleteFrom: func() types.Height { return n.indexer.StaysCompleteFrom() },
 		HoldsForHubs: func() bool { return n.viaHubs.Holds() },
 		MinInterval:  timing.MinBlockInterval, ViewTimeout: timing.ViewTimeout, Tables: n.tables, Disk: n.disk,
 		Data: n.data, Batches: n.batches, Pool: n.pool, Buyer: buyer, Wrap: n.deps.wrapComposer(), Network: n.network,

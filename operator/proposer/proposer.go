@@ -51,7 +51,7 @@ type Config struct {
 	KnowsWindow func(parent types.Height) bool
 	// WindowStart returns the first block that all leaders of an epoch have indexed. It may be nil.
 	WindowStart func(types.Epoch) types.Height
-	// CompleteFrom returns the height from which the index has no gap. It may be nil.
+	// CompleteFrom returns the height from which the index has no gap, and will get none. It may be nil.
 	CompleteFrom func() types.Height
 	// HoldsForHubs reports whether the path of a leaf still owns some pending transactions. It may be nil.
 	HoldsForHubs func() bool

@@ -271,3 +271,18 @@ func TestIndexerReadsReleasedPresence(t *testing.T) {
 		n.restart(2000, true)
 	}, aroundJoin}})
 }
+
+// A peer that is just as far behind could otherwise pass the node a transaction from one of those blocks.
+func TestIndexerDoesNotPromiseTheBlocksThatItWillSkip(t *testing.T) {
+	runSyncingNode(t, func(n *syncingNode) {
+		n.restart(1000, false)
+		promised := n.StaysCompleteFrom()
+		n.decide(1000)
+		if n.must(n.skipToWindow()); n.Gaps().Size() == 0 || promised < n.CompleteFrom() {
+			t.Errorf("the node promised the blocks from %d, and skipped %v", promised, n.Gaps().List())
+		}
+		if n.progress.NoteIndexed(1000, 0, 0); n.StaysCompleteFrom() != n.CompleteFrom() {
+			t.Errorf("at the tip, the node only promises the blocks from %d", n.StaysCompleteFrom())
+		}
+	})
+}

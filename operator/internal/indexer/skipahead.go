@@ -2,6 +2,7 @@ package indexer
 
 import (
 	"errors"
+	"math"
 	"sort"
 	"time"
 
@@ -61,6 +62,16 @@ func (i *Indexer) skipToWindow() error {
 	}
 	i.ahead.reset()
 	return i.skip(at + types.Height(count))
+}
+
+// StaysCompleteFrom is like CompleteFrom, but returns the highest height while the indexer may still skip blocks from
+// the node's absence.
+func (i *Indexer) StaysCompleteFrom() types.Height {
+	b, err := i.disk.BlockAt(i.progress.IndexedHeight())
+	if err != nil || ProposedAt(b).Before(i.absence.Load().until.Add(-DuplicateWindow)) {
+		return math.MaxUint64
+	}
+	return i.CompleteFrom()
 }
 
 // isFromAbsence reports whether a block was proposed during the node's absence, and has no transaction that it held.
