@@ -66,7 +66,8 @@ func Count(c *committee.Committee) int {
 // hubCommittee is a committee of a term's hubs. Each has the weight 1, because they were already drawn by stake.
 type hubCommittee struct {
 	*committee.Committee
-	table *committee.Committee // The epoch's whole stake table.
+	table     *committee.Committee // The epoch's whole stake table.
+	leafStake float64              // See largestLeafStake.
 }
 
 func newHubCommittee(term types.Epoch, table *committee.Committee) (*hubCommittee, error) {
@@ -78,7 +79,8 @@ func newHubCommittee(term types.Epoch, table *committee.Committee) (*hubCommitte
 	if err != nil {
 		return nil, err
 	}
-	return &hubCommittee{c.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: table.Protocol()}), table}, nil
+	c = c.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: table.Protocol()})
+	return &hubCommittee{c, table, largestLeafStake(table)}, nil
 }
 
 // Quorum returns more than half of the hubs. Two quorums need no honest hub in common, because safety does not rest on

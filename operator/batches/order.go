@@ -29,6 +29,7 @@ type Resolved struct {
 // transactions must have been passed to NoteBlock. Otherwise Propose builds nothing, and returns those blocks in
 // unseen.
 func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen []types.Hash, err error) {
+	limit = ex.proposalLimit(limit)
 	for {
 		allow := ex.allowEarly()
 		ex.mu.Lock()

@@ -95,7 +95,7 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	largest, free := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes), twohop.FreeBytes(limit, ex.Authors(com.N()), queued)
 	var txs []payload.Transaction
 	var hashes []types.Hash
-	mixed := ex.mayAddFree(queued)
+	mixed := ex.mayAddFree(queued) && !ex.outrunsBlocks(com, author)
 	if mixed && (due || free >= largest && ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
 		txs, hashes = ex.lendAtLeastOne(limit, free)
 	} else if due {

@@ -23,6 +23,7 @@ const linkDelay = 50 * time.Millisecond
 
 // slowLinks delivers one-way messages after linkDelay. Tests that use it run in virtual time.
 type slowLinks struct {
+	uplink atomic.Int64 // In bytes per second, or 0 if it is unknown.
 	// alter may change a message, and returns false to drop it. It may be nil.
 	alter func(from, to types.OperatorIndex, m *twohop.Message) bool
 
@@ -43,7 +44,7 @@ func (r *replica) peers() Peers {
 
 func (slowPeers) IsConnected(types.Address) bool { return true }
 func (slowPeers) RoundTrip() time.Duration       { return 2 * linkDelay }
-func (slowPeers) Uplink() int                    { return 0 }
+func (p slowPeers) Uplink() int                  { return int(p.r.w.links.uplink.Load()) }
 
 func (p slowPeers) Queued() time.Duration {
 	if p.r.i > 0 {

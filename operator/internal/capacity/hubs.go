@@ -3,6 +3,7 @@ package capacity
 import (
 	"bytes"
 	"cmp"
+	"math"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
@@ -48,6 +49,12 @@ func MaySell(c *committee.Committee, operator types.Address) bool {
 		}
 	}
 	return ahead < maxSellers
+}
+
+// BlockBytes returns the size of a payload whose shares a hub can send at once, if its leaves have the given fraction
+// of the stake.
+func (b Budget) BlockBytes(leafStake float64) int {
+	return int(min(float64(b.bytesIn(leafBurst))/(shareExpansion*leafStake), math.MaxInt32))
 }
 
 // sellers returns the number of operators for which MaySell is true.

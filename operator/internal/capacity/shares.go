@@ -63,6 +63,9 @@ const (
 	earlyBurst = 125 * time.Millisecond
 	// copiesBurst is for sending a whole payload to every operator, instead of a share.
 	copiesBurst = 250 * time.Millisecond
+	// leafBurst is for the shares of one block that a hub sends to its leaves. Without it,
+	// TestWholeNodeSimulationPassesFloodsDuringAnOverload/LargeLeaves fails.
+	leafBurst = 60 * time.Millisecond
 	// listBurst is for the copies of the lists that are not delivered yet. Without it, the 99th percentile of
 	// TestWideAreaFairFloodBenchmark/ReservedFair doubles.
 	listBurst = time.Second

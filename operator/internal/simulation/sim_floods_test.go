@@ -39,12 +39,25 @@ events:
   - {at: 10, do: flood, for: 40, rate: 200, bytes: 16, namespaces: 64, fair: true}
 `
 
+// Here two leaves of one group have two thirds of the stake, so their shares are twice as large as the payload.
+const simFloodWithLargeLeaves = `
+seed: 1
+network: n=12,closed=2,epoch=32,protocol=5,skew=-1.5,mbit=10
+checkpoint: 20
+traffic: [ordinary, reserved]
+operators: [{config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'},
+  {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}]
+events:
+  - {at: 0, do: hubs-on}
+  - {at: 10, do: flood, for: 20, rate: 250, bytes: 5000, namespaces: 4096}
+`
+
 func TestWholeNodeSimulationPassesFloodsDuringAnOverload(t *testing.T) {
 	runSimIfRequested(t)
 	testsize.FullOnly(t)
 	t.Parallel()
 	for name, text := range map[string]string{"OneAuthor": simFairFloodInOverload,
-		"SlowAuthor": simFairFloodAtSlowAuthor} {
+		"SlowAuthor": simFairFloodAtSlowAuthor, "LargeLeaves": simFloodWithLargeLeaves} {
 		t.Run(name, func(t *testing.T) {
 			var scenario simScenario
 			if err := decodeKnownYAML(text, &scenario); err != nil {
