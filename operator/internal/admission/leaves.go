@@ -31,6 +31,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 	l := g.leaves.get(from, now)
 	l.forgetSettled(now, g.cfg.Pool.Waits)
 	share, results := g.leaves.share(now), make([]error, len(txs))
+	guaranteed := g.leaves.guaranteed(from)
 	for i, h := range payload.Hashes(txs) {
 		tx, cost := txs[i], len(txs[i].Data)+mempool.Overhead
 		results[i] = g.admit(ctx, submission{
@@ -38,6 +39,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 			size:      len(tx.Data),
 			cost:      cost,
 			payer:     &leafCharge{leaf: l, now: now, lane: mempool.Lane{Account: from, Rate: rate}},
+			hasShare:  l.fits(cost, guaranteed),
 			check: func(reserved bool) error {
 				if err := duplicateIf(g.isPending(h, reserved)); err != nil || reserved {
 					return err
@@ -114,6 +116,17 @@ func (s *leaves) share(now time.Time) int {
 	return s.limit / (len(s.busyAt) + 1) // One share stays free for a newcomer and for the hub's own clients.
 }
 
+// guaranteed returns the free bytes that a competing leaf may have pending even if the backlog is full. A leaf backs
+// off after each rejection, so the hub's own clients would otherwise take all space that becomes free.
+func (s *leaves) guaranteed(operator types.Address) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, competes := s.busyAt[operator]; !competes {
+		return 0
+	}
+	return s.limit / (len(s.busyAt) + 1)
+}
+
 // leaf is what one leaf uses at this hub. It is safe for concurrent use.
 type leaf struct {
 	mu      sync.Mutex // Guards the fields below.
@@ -155,6 +168,12 @@ func (l *leaf) forgetSettled(now time.Time, waits func(types.Hash) bool) {
 		}
 		return settled
 	})
+}
+
+func (l *leaf) fits(cost, share int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.bytes+cost <= share
 }
 
 func (l *leaf) checkShare(share int) error {

@@ -1,11 +1,15 @@
 package admission
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/batches"
+	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
 func TestLeafChargeLimitsALeafToItsRate(t *testing.T) {
@@ -44,5 +48,34 @@ func TestLeavesShareTheBacklogOnlyWhileTheyCompete(t *testing.T) {
 	}
 	if s.share(now.Add(2*contentionTime)) != 0 {
 		t.Error("the limit outlasts the competition")
+	}
+}
+
+type emptyChain struct{}
+
+func (emptyChain) Decided([]types.Hash) ([]types.Hash, error) { return nil, nil }
+
+func TestGateGivesALeafItsShareOfAFullBacklog(t *testing.T) {
+	exchange, err := batches.New(batches.Config{Dir: t.TempDir()}, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pool := proposer.NewPool(mempool.DefaultLimits(), emptyChain{})
+	g := New(Config{Pool: pool, Batches: exchange, Now: func() time.Time { return time.Unix(1000, 0) }})
+	g.link.read = func() link { return link{newNamespaces: 100} }
+	var txs []payload.Transaction
+	for i := range 40 {
+		txs = append(txs, payload.Transaction{Namespace: 1, Data: fmt.Appendf(nil, "%10000d", i)})
+	}
+	for _, tx := range txs[:20] { // These are from the hub's own clients.
+		if err := pool.Add(tx, tx.Hash()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for range 3 {
+		g.SubmitForLeaf(t.Context(), types.Address{1}, txs[20:], 0)
+	}
+	if count, _ := pool.Size(); count-20 != minAdmittedBytes/2/10_000 {
+		t.Errorf("the hub accepted %d of the leaf's transactions, want half of its limit", count-20)
 	}
 }

@@ -39,7 +39,8 @@ func (c Config) readLink() link {
 	}
 	com, known := c.Tables.Table(c.Epoch())
 	if known && epochs.RoleIn(com, c.Self) == epochs.RoleLeaf {
-		l.orderRate, l.transit = budget.OrderRate(true), l.transit+leafTransit
+		// The hubs divide the chain's rate, and a leaf only sends to one of them.
+		l.orderRate, l.transit = budget.OrderRate(true)/len(com.Hubs().All()), l.transit+leafTransit
 	}
 	if !c.IsMember() {
 		return l.outsideCommittee(c.IsRecent(), known && c.reachesLeaders(com))
