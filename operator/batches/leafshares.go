@@ -12,8 +12,9 @@ import (
 // This file fits blocks and batches to the hubs' uploads of shares. In a mesh, a block of references needs no upload. A
 // hub must send its leaves their shares within the view, and those grow with the leaves' stake.
 
-// pendingBlocks is the number of full blocks that pending batches may fill. Three of them are not final yet.
-const pendingBlocks = 4
+// pendingBlocks is the number of full blocks that pending batches may fill. A batch stays pending until its block is
+// final, so fewer would leave blocks partly empty.
+const pendingBlocks = 3
 
 // largestLeafStake returns the largest fraction of the stake that the leaves of one hub have.
 func largestLeafStake(table *committee.Committee) float64 {
@@ -32,7 +33,7 @@ func largestLeafStake(table *committee.Committee) float64 {
 func (ex *Exchange) blockBytes(com verify.Committee) int {
 	hubs, ok := com.(*hubCommittee)
 	if !ok || ex.cfg.Peers == nil {
-		return math.MaxInt
+		return math.MaxInt / pendingBlocks
 	}
 	return ex.budget(com).BlockBytes(hubs.leafStake)
 }
@@ -57,12 +58,16 @@ func (ex *Exchange) proposalLimit(limit int) int {
 	return min(size, limit)
 }
 
-// outrunsBlocks reports whether more batches are pending than the next blocks can order, and this node has its part of
-// them. An author's batches are ordered in sequence, so more free data would only delay its reserved data.
-func (ex *Exchange) outrunsBlocks(com verify.Committee, author batch.Author) bool {
-	size := ex.blockBytes(com)
+// spaceInBlocks returns how much free data an author may add to the pending batches. That is its part of the next
+// blocks, or the space that the other authors leave in them. An author's batches are ordered in sequence, so more would
+// only delay its reserved data.
+func (ex *Exchange) spaceInBlocks(com verify.Committee, author batch.Author) int {
+	space := pendingBlocks * ex.blockBytes(com)
 	ex.mu.Lock()
-	own := ex.pool.Backlog(author)
+	own := space/com.N() - ex.pool.Backlog(author)
 	ex.mu.Unlock()
-	return com.N()*own/pendingBlocks > size && ex.Bytes()/pendingBlocks > size
+	if own >= ex.cfg.Bytes {
+		return own
+	}
+	return max(own, space-ex.Bytes())
 }

@@ -13,7 +13,7 @@ import (
 // One leaf has almost all of the stake. At 10 Mbit/s, its hubs can then upload the shares of about 25 kB at once.
 func TestHubProposesOnlyWhatItsLeavesCanReceiveInTime(t *testing.T) {
 	for name, c := range map[string]struct{ count, size, proposed, mostPending int }{
-		"small transactions":    {100, 10_000, 2, 400_000},
+		"small transactions":    {100, 10_000, 2, 90_000},
 		"one large transaction": {1, 60_000, 1, 61_000},
 	} {
 		synctest.Test(t, func(t *testing.T) {

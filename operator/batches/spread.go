@@ -95,7 +95,8 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	largest, free := min(ex.window.MaxBatchBytes(), ex.cfg.Bytes), twohop.FreeBytes(limit, ex.Authors(com.N()), queued)
 	var txs []payload.Transaction
 	var hashes []types.Hash
-	mixed := ex.mayAddFree(queued) && !ex.outrunsBlocks(com, author)
+	free = min(free, ex.spaceInBlocks(com, author))
+	mixed := free >= 0 && ex.mayAddFree(queued)
 	if mixed && (due || free >= largest && ex.cfg.Pool.Fills(limit, batch.MaxTxs)) {
 		txs, hashes = ex.lendAtLeastOne(limit, free)
 	} else if due {

@@ -61,6 +61,8 @@ func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 		simFirstHubSeed+3021, // All holders of a certified batch restart just after a change of hubs.
 		simFirstHubSeed+3502, // The indexers of two hubs are several epochs behind.
 		simFirstHubSeed+3509, // A flood keeps the transactions of expired batches at a former hub.
+		simFirstHubSeed+7003, // Ethereum is unreachable at an epoch root.
+		simFirstHubSeed+7013, // A leaf competes with the clients of its hubs during a flood.
 	)
 }
 

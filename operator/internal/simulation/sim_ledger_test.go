@@ -173,7 +173,9 @@ func (s *sim) deliver(delivered payload.Transaction, h types.Height) {
 	if tx.delivered > 0 && !tx.mayRepeat {
 		s.failf("%v was delivered twice, by %v and by %v", tx, s.blocks[tx.delivered], s.blocks[h])
 	}
-	tx.delivered = h
+	if tx.delivered = h; !tx.accepted.IsZero() && time.Since(tx.accepted) > simSlowTransaction {
+		s.notef("delivered", "%v", tx)
+	}
 	delete(s.pending, delivered.Hash())
 	s.counts[tx.kind+" transactions"]++
 	if time.Since(tx.accepted) > simDeliveryLimit && !tx.accepted.IsZero() {
