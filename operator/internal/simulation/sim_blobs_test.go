@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,14 +83,24 @@ func (s *sim) followBlobs() {
 // submitBlob sends a free blob that begins with the given transaction. An idle and undisturbed node must accept it.
 func (s *sim) submitBlob(first *simTx) {
 	o, second := pickOne(s.random, s.operators...), s.newTx(simBlobs, first.Namespace, pickOne(s.random, 16, 60_000))
+	s.submitBlobTo(o, first, second)
+}
+
+// submitBlobTo follows the advice in the error of a censored leaf, and tries another node. The leaf needs longer to get
+// the reference ordered than a request may last.
+func (s *sim) submitBlobTo(o *simOperator, first, second *simTx) {
 	nodes, due, sent, err := s.newClient(o.url()), s.supports(simBlobs), time.Now(), error(nil)
 	s.withoutTurn(func() {
 		_, err = nodes.SubmitBlob(s.t.Context(), nil, first.Namespace, [][]byte{first.Data, second.Data})
 	})
-	if err == nil {
+	switch {
+	case err == nil:
 		s.accept(first)
 		s.accept(second)
-	} else if due && o.mustAccept(sent) && s.largestRecentLoad() == 0 {
+	case o.censoredUntil.After(sent) && strings.Contains(err.Error(), "has not ordered its reference"):
+		first.mayRepeat, second.mayRepeat = true, true
+		s.submitBlobTo(s.operators[(o.index+1)%len(s.operators)], first, second)
+	case due && o.mustAccept(sent) && s.largestRecentLoad() == 0:
 		s.failf("node %d rejects a blob: %v", o.index, err)
 	}
 }
