@@ -70,7 +70,7 @@ type author struct {
 	list   []*transfer  // The withheld transfers that are still pending.
 	batch  *ownBatch    // Nil unless a batch may still be ordered.
 
-	returns        int    // How often transactions have returned to the hubs, while one of those below is pending.
+	returns        int    // The number of returns to the hubs since returnedBefore was set.
 	returnedBefore uint64 // The arrival number below which transactions were pending at the first of those returns.
 }
 
