@@ -39,13 +39,15 @@ func (s *sim) crashHubs(e simEvent) {
 	onEachNode((*simOperator).restart)(s, e)
 }
 
-// noteTerms records the latest draw of each epoch that a node has entered, and the newest term of all.
+// noteTerms records the latest draw of each epoch that a node has entered, and the newest term of all. It also
+// records the tables of those epochs, because the ledger may only have a planned one, which has no hubs.
 func (s *sim) noteTerms() {
 	for _, o := range s.operators {
 		if p := o.serving(); p != nil {
 			e := p.node.Progress.Epoch()
-			if hubs := p.node.Tables.Hubs(e); hubs != nil {
-				s.draws[e] = max(s.draws[e], hubs.Draw())
+			if table, ok := p.node.Tables.Table(e); ok && table.Hubs() != nil {
+				s.tables.Store(e, table)
+				s.draws[e] = max(s.draws[e], table.Hubs().Draw())
 			}
 			s.term = batch.Later(s.term, batch.Term(e, s.draws[e]))
 		}
