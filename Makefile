@@ -123,7 +123,7 @@ bench-hubs: ## model up to 14,000 operators with hubs (10 minutes, 4 GB); select
 	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
 
 .PHONY: bench-faulty-hubs
-bench-faulty-hubs: ## model 14,000 operators with faulty hubs (about 2 hours, 13 GB); select with HUBS=regexp
+bench-faulty-hubs: ## model 14,000 operators with faulty hubs (about 2 hours, 18 GB); select with HUBS=regexp
 	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkFaultyHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
 
 .PHONY: hub-certificates-test

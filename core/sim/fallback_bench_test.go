@@ -22,7 +22,7 @@ func BenchmarkFaultyHubs(b *testing.B) {
 	if os.Getenv("HUBS_BENCH") == "" {
 		b.Skip("this benchmark takes hours; run make bench-faulty-hubs")
 	}
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(12 << 30))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(17 << 30))
 	s := hubScenario{n: int(testsize.Of(b, "HUBS_OPERATORS", 14000, 14000))}
 	weights := s.weights()
 	operators := newOperators(b, weights...)
