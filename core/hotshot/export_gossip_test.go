@@ -24,6 +24,7 @@ var (
 	IgnoresOmission  = func(r *Rules, _ Config) { r.omitsOverdue = func(*Machine) bool { return false } }
 	LanesCensor      = func(r *Rules, _ Config) { r.proposesOverdue = func(types.Slot) bool { return false } }
 	WaitsAtRoot      = func(r *Rules, _ Config) { r.rootHasFailed = func(*Machine) bool { return false } }
+	AllBuildCoin     = func(r *Rules, _ Config) { r.coinTurn = func(uint64) int { return 0 } }
 	KeepsTies        = func(r *Rules, _ Config) { r.breakTie = func(_, _ []byte) int { return 0 } }
 	OldBlocksCount   = func(r *Rules, _ Config) { r.isRecent = func(*Machine, *types.Block) bool { return true } }
 	ElectsDrawnLane  = func(r *Rules, _ Config) { r.hasDealtCoin = func(*Machine) bool { return false } }

@@ -48,6 +48,8 @@ func (m *Machine) signElection() {
 // firstCoinBuilders is the number of members that build the coin's certificate as soon as they can.
 const firstCoinBuilders = 16
 
+func coinTurn(position uint64) int { return bits.Len64(position / firstCoinBuilders) }
+
 // awaitsCoinTurn reports whether a collection with a quorum is an election whose certificate this node may not build
 // yet, and then sets the timer. The number of members whose turn has come doubles with each half of a view timeout.
 //
@@ -60,7 +62,7 @@ func (m *Machine) awaitsCoinTurn(c *collection) bool {
 	if c.quorumMs == 0 {
 		c.quorumMs = m.nowMs
 	}
-	turn := bits.Len64(m.turnPosition(c.slot, uint64(m.committee.N())) / firstCoinBuilders)
+	turn := m.rules.coinTurn(m.turnPosition(c.slot, uint64(m.committee.N())))
 	if m.hasPassed(c.quorumMs, uint64(turn)*m.cfg.TauMs/2) {
 		return false
 	}

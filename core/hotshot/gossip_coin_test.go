@@ -1,16 +1,24 @@
 package hotshot_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// No coin is delivered until every member has built its own certificate. That shows when each member's turn comes, and
-// that no member depends on the earlier ones.
 func TestCoinCertificateWithHubsIsBuiltInTurns(t *testing.T) {
+	if problem := coinsAreLost(t, 2); problem != "" {
+		t.Error(problem)
+	}
+}
+
+// coinsAreLost delivers no coin until every member has built its own certificate. That shows when each member's turn
+// comes, and that no member depends on the earlier ones.
+func coinsAreLost(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
 	const n, tauMs = 100, 1000
 	var builders types.Bitmap
 	var builtMs []uint64
@@ -24,13 +32,15 @@ func TestCoinCertificateWithHubsIsBuiltInTurns(t *testing.T) {
 		}
 		return builders.Has(d.From) && len(builtMs) < online && d.Message.Kind() != types.KindSum
 	}
-	if res := runChanged(t, cfg, 2, nil); res.Violation != "" || res.Era != 2 || len(builtMs) != online {
-		t.Fatalf("%d of %d members built a certificate, era %d: %s", len(builtMs), online, res.Era, res.Violation)
+	if res := runChanged(t, cfg, seed, changes); res.Violation != "" || res.Era != 2 || len(builtMs) != online {
+		return fmt.Sprintf("%d of %d members built a certificate, era %d: %s", len(builtMs), online, res.Era,
+			res.Violation)
 	}
 	if early, _ := slices.BinarySearch(builtMs, builtMs[0]+tauMs/4); early > 16 {
-		t.Errorf("%d members built a certificate at once", early)
+		return fmt.Sprintf("%d members built a certificate at once", early)
 	}
 	if lastMs := builtMs[online-1] - builtMs[0]; lastMs > 2*tauMs {
-		t.Errorf("the last member waited for %d ms", lastMs)
+		return fmt.Sprintf("the last member waited for %d ms", lastMs)
 	}
+	return ""
 }

@@ -64,8 +64,8 @@ func (m *Machine) hubsHaveFailed() bool {
 		m.rules.rootHasFailed(m)
 }
 
-// rootHasFailed reports whether several leaders have failed to get the epoch root certified. Ethereum is then probably
-// unreachable, so only a lane can propose the root (Rule R13), and waiting for further leaders would not help.
+// rootHasFailed reports whether the epoch root is next, and several views have failed since the last commit. Ethereum
+// is then probably unreachable, so only a lane can propose the root (Rule R13), and further leaders would not help.
 func rootHasFailed(m *Machine) bool {
 	return m.progress.failedViews >= maxFailedViews && m.beforeRoot(m.head())
 }

@@ -193,6 +193,7 @@ func TestSimulatorKillsMutantsOfGossip(t *testing.T) {
 		"omission causes no complaint":   {hotshot.IgnoresOmission, allLeadersCensor, "censored"},
 		"lanes omit overdue batches":     {hotshot.LanesCensor, allLeadersCensor, "censored"},
 		"a failed root is no reason":     {hotshot.WaitsAtRoot, ethereumIsOffline, "slow"},
+		"all members certify the coin":   {hotshot.AllBuildCoin, coinsAreLost, "a certificate at once"},
 		"ties are not broken":            {hotshot.KeepsTies, gossipFails, "liveness"},
 		"old timestamps are progress":    {hotshot.OldBlocksCount, timestampsFreeze, "censored"},
 		"elections ignore the tosses":    {hotshot.ElectsDrawnLane, allHubsStop, "but the coin elects"},

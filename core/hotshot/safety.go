@@ -82,6 +82,7 @@ type ruleset struct {
 	forgiveOverdue    func(m *Machine)
 	passOnLanes       func(m *Machine)
 	rootHasFailed     func(m *Machine) bool
+	coinTurn          func(position uint64) int
 	breakTie          func(signers, others []byte) int
 	isRecent          func(m *Machine, b *types.Block) bool
 	hasDealtCoin      func(m *Machine) bool
@@ -133,6 +134,7 @@ var defaultRules = ruleset{
 	forgiveOverdue:    (*Machine).forgiveOverdue,
 	passOnLanes:       (*Machine).passOnLanes,
 	rootHasFailed:     rootHasFailed,
+	coinTurn:          coinTurn,
 	breakTie:          bytes.Compare,
 	isRecent:          (*Machine).isRecent,
 	hasDealtCoin:      (*Machine).hasDealtCoin,
