@@ -55,8 +55,11 @@ func TestOperatorNeedsNoSocketOnlyWhileHubsAreSelected(t *testing.T) {
 	if !strings.Contains(printed, "may be a mesh") {
 		t.Errorf("the dialog has no warning before the deadline:\n%s", printed)
 	}
+	printed, o.Warn = "", func(message string) { printed += message }
 	files, err := onboard.Init(t.Context(), o)
-	check(err)
+	if check(err); !strings.Contains(printed, "may be a mesh") {
+		t.Errorf("init without a dialog warns %q", printed)
+	}
 	if cfg, err := operator.LoadConfig(files.Config); err != nil || len(cfg.P2P.Listen) != 0 {
 		t.Fatalf("the node listens on %v: %v", cfg.P2P.Listen, err)
 	}

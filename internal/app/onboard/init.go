@@ -55,8 +55,12 @@ func Init(ctx context.Context, o Options) (*Result, error) {
 	}
 	defer n.client.Close()
 	if cfg.P2P.Socket == enroll.NoSocket {
-		if _, err := CheckNoSocket(ctx, n.deployment, o.L1RPC); err != nil {
+		warning, err := CheckNoSocket(ctx, n.deployment, o.L1RPC)
+		if err != nil {
 			return nil, err
+		}
+		if warning != "" {
+			o.Warn(warning)
 		}
 	}
 	l := o.Layout
