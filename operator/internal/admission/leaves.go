@@ -31,7 +31,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 	l := g.leaves.get(from, now)
 	l.forgetSettled(now, g.cfg.Pool.Waits)
 	share, results := g.leaves.share(now), make([]error, len(txs))
-	guaranteed := g.leaves.guaranteed(from)
+	guaranteed, spare := g.leaves.guaranteed(from, now, g.cfg.Pool.Waits)
 	for i, h := range payload.Hashes(txs) {
 		tx, cost := txs[i], len(txs[i].Data)+mempool.Overhead
 		results[i] = g.admit(ctx, submission{
@@ -39,7 +39,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 			size:      len(tx.Data),
 			cost:      cost,
 			payer:     &leafCharge{leaf: l, now: now, lane: mempool.Lane{Account: from, Rate: rate}},
-			hasShare:  l.fits(cost, guaranteed),
+			hasShare:  spare > 0 && l.fits(cost, guaranteed),
 			check: func(reserved bool) error {
 				if err := duplicateIf(g.isPending(h, reserved)); err != nil || reserved {
 					return err
@@ -50,6 +50,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 				err := g.cfg.Pool.AddReserved(tx, h, lane)
 				if err == nil && lane.Rate == 0 {
 					l.addPending(h, cost)
+					spare -= cost
 				}
 				return err == nil, err
 			},
@@ -118,13 +119,18 @@ func (s *leaves) share(now time.Time) int {
 
 // guaranteed returns the free bytes that a competing leaf may have pending even if the backlog is full. A leaf backs
 // off after each rejection, so the hub's own clients would otherwise take all space that becomes free.
-func (s *leaves) guaranteed(operator types.Address) int {
+// That only applies while spare is positive, so that all leaves together do not exceed the limit a second time.
+func (s *leaves) guaranteed(operator types.Address, now time.Time, waits func(types.Hash) bool) (share, spare int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, competes := s.busyAt[operator]; !competes {
-		return 0
+		return 0, 0
 	}
-	return s.limit / (len(s.busyAt) + 1)
+	spare = s.limit
+	for _, l := range s.known {
+		spare -= l.forgetSettled(now, waits)
+	}
+	return s.limit / (len(s.busyAt) + 1), spare
 }
 
 // leaf is what one leaf uses at this hub. It is safe for concurrent use.
@@ -154,11 +160,12 @@ func (l *leaf) addPending(h types.Hash, cost int) {
 	l.pending, l.bytes = append(l.pending, pendingTx{h, cost}), l.bytes+cost
 }
 
-func (l *leaf) forgetSettled(now time.Time, waits func(types.Hash) bool) {
+// forgetSettled returns the cost of the transactions that remain.
+func (l *leaf) forgetSettled(now time.Time, waits func(types.Hash) bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if now.Sub(l.sweptAt).Abs() < sampleInterval {
-		return
+		return l.bytes
 	}
 	l.sweptAt = now
 	l.pending = slices.DeleteFunc(l.pending, func(tx pendingTx) bool {
@@ -168,12 +175,14 @@ func (l *leaf) forgetSettled(now time.Time, waits func(types.Hash) bool) {
 		}
 		return settled
 	})
+	return l.bytes
 }
 
+// fits reports whether a transaction is within the share. A leaf's only transaction may be larger.
 func (l *leaf) fits(cost, share int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.bytes+cost <= share
+	return l.bytes == 0 || l.bytes+cost <= share
 }
 
 func (l *leaf) checkShare(share int) error {
