@@ -175,6 +175,8 @@ type Exchange struct {
 	metrics     metrics
 	// lastMixed is this node's latest batch that was open to free data, for as long as it counts toward the window.
 	lastMixed atomic.Pointer[batch.Batch]
+	// lastMixedDigest still identifies that batch afterward. Only the producer uses it.
+	lastMixedDigest types.Hash
 
 	deferredReserved bool // whether the last batch had no space for reserved data; only the producer uses it
 	extraReserved    bool // whether the last call of lendExtra preferred reserved data; only the producer uses it

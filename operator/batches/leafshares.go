@@ -2,6 +2,7 @@ package batches
 
 import (
 	"math"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
@@ -38,36 +39,35 @@ func (ex *Exchange) blockBytes(com verify.Committee) int {
 	return ex.budget(com).BlockBytes(hubs.leafStake)
 }
 
-// proposalLimit lowers the size limit of a payload to blockBytes, but not below the size of any pending transaction.
-func (ex *Exchange) proposalLimit(limit int) int {
-	term, _ := ex.current()
-	com, _ := ex.cfg.Committees.Committee(term)
-	size := ex.blockBytes(com)
-	if size >= limit {
-		return limit
-	}
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	for _, digest := range ex.pool.Digests() {
-		if b, cert := ex.pool.Get(digest); cert != nil && b.Size() > size {
-			for _, tx := range b.Transactions() {
-				size = max(size, tx.Size())
-			}
-		}
-	}
-	return min(size, limit)
-}
-
-// spaceInBlocks returns how much free data an author may add to the pending batches. That is its part of the next
-// blocks, or the space that the other authors leave in them. An author's batches are ordered in sequence, so more would
-// only delay its reserved data.
+// spaceInBlocks returns how much free data this node may add to its pending batches, which can be negative. An author's
+// batches are ordered in sequence, so more than its part of the next blocks would only delay its reserved data.
+// Reserved data alone does not use up that part, because it could then keep free data out forever.
 func (ex *Exchange) spaceInBlocks(com verify.Committee, author batch.Author) int {
 	space := pendingBlocks * ex.blockBytes(com)
 	ex.mu.Lock()
-	own := space/com.N() - ex.pool.Backlog(author)
-	ex.mu.Unlock()
-	if own >= ex.cfg.Bytes {
-		return own
+	defer ex.mu.Unlock()
+	own := ex.pool.Backlog(author)
+	if b, _ := ex.pool.Get(ex.lastMixedDigest); b == nil && ex.lastMixed.Load() == nil {
+		own = 0
 	}
-	return max(own, space-ex.Bytes())
+	if space/com.N()-own >= ex.cfg.Bytes {
+		return ex.cfg.Bytes
+	}
+	others := make([]int, 0, com.N())
+	for i := range types.OperatorIndex(com.N()) {
+		if i != author.Operator {
+			others = append(others, ex.pool.Backlog(batch.Author{Epoch: author.Epoch, Operator: i}))
+		}
+	}
+	return equalPart(space, others) - own
+}
+
+// equalPart returns what one more author gets if the space is divided equally, as leaders do, and the others take no
+// more than their backlogs. A faulty author's backlog therefore counts as at most one part.
+func equalPart(space int, backlogs []int) int {
+	slices.Sort(backlogs)
+	for len(backlogs) > 0 && backlogs[0] < space/(len(backlogs)+1) {
+		space, backlogs = space-backlogs[0], backlogs[1:]
+	}
+	return space / (len(backlogs) + 1)
 }

@@ -6,20 +6,27 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
-// One leaf has almost all of the stake. At 10 Mbit/s, its hubs can then upload the shares of about 25 kB at once.
+// In this cluster, one leaf has almost all of the stake, so its hubs can upload the shares of about 25 kB at once.
+func newClusterWithLargeLeaf(t *testing.T) *cluster {
+	w := newHubCluster(t, []types.Weight{1000},
+		func(_, _ types.OperatorIndex, _ *twohop.Message) bool { return true }, span(12, 19))
+	w.links.uplink.Store(10e6 / 8)
+	return w
+}
+
 func TestHubProposesOnlyWhatItsLeavesCanReceiveInTime(t *testing.T) {
 	for name, c := range map[string]struct{ count, size, proposed, mostPending int }{
 		"small transactions":    {100, 10_000, 2, 90_000},
 		"one large transaction": {1, 60_000, 1, 61_000},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newHubCluster(t, []types.Weight{1000},
-				func(_, _ types.OperatorIndex, _ *twohop.Message) bool { return true }, span(12, 19))
-			w.links.uplink.Store(10e6 / 8)
+			w := newClusterWithLargeLeaf(t)
 			for i := range c.count {
 				must(t, w.nodes[14].submit(tx(1, fmt.Sprintf("%*d", c.size, i))))
 			}
@@ -32,6 +39,53 @@ func TestHubProposesOnlyWhatItsLeavesCanReceiveInTime(t *testing.T) {
 			if len(proposal.Txs) != c.proposed || leader.Bytes() > c.mostPending {
 				t.Errorf("%s: %d transactions are proposed, and batches have %d bytes", name, len(proposal.Txs),
 					leader.Bytes())
+			}
+		})
+	}
+}
+
+func TestHubProposesALargeTransactionAloneDuringAFlood(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newClusterWithLargeLeaf(t)
+		for i := range 120 {
+			must(t, w.nodes[12+i%6].submit(tx(1, fmt.Sprintf("%5000d", i))))
+		}
+		must(t, w.nodes[18].submit(tx(1, fmt.Sprintf("%60000d", 0))))
+		time.Sleep(10 * time.Second)
+		alone := 0
+		for range 200 {
+			p, _, err := w.nodes[19].x.Propose(nil, 4<<20)
+			if must(t, err); len(p.Data) > 60_000 && len(p.Txs) == 1 {
+				alone++
+			} else if len(p.Data) > 26_000 {
+				t.Fatalf("%d transactions with %d bytes are proposed", len(p.Txs), len(p.Data))
+			}
+		}
+		if alone == 0 {
+			t.Error("the large transaction was never proposed")
+		}
+	})
+}
+
+// A batch of four blocks stays pending. At the hub itself, it stands for reserved data.
+func TestHubBatchesFreeDataDespiteOneAuthorsBacklog(t *testing.T) {
+	for name, author := range map[string]types.OperatorIndex{"another hub": 7, "the same hub": 2} {
+		synctest.Test(t, func(t *testing.T) {
+			node := newClusterWithLargeLeaf(t).nodes[14]
+			term, _ := node.x.current()
+			b, err := batch.Make(batch.Author{Epoch: term, Operator: author}, 0,
+				[]payload.Transaction{tx(1, fmt.Sprintf("%100000d", 0))})
+			must(t, err)
+			node.x.mu.Lock()
+			must(t, node.x.pool.Add(b.Digest(), b))
+			node.x.mu.Unlock()
+			for i := range 20 {
+				must(t, node.submit(tx(1, fmt.Sprintf("%12000d", i))))
+			}
+			time.Sleep(10 * time.Second)
+			least := map[string]int{"another hub": 36_000, "the same hub": 12_000}[name]
+			if got := node.x.CertifiedBytes(); got < least || got > 90_000 {
+				t.Errorf("with a backlog of %s, %d bytes are certified", name, got)
 			}
 		})
 	}

@@ -3,6 +3,7 @@ package batches
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -29,12 +30,20 @@ type Resolved struct {
 // transactions must have been passed to NoteBlock. Otherwise Propose builds nothing, and returns those blocks in
 // unseen.
 func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen []types.Hash, err error) {
-	limit = ex.proposalLimit(limit)
+	term, _ := ex.current()
+	com, _ := ex.cfg.Committees.Committee(term)
+	size := ex.blockBytes(com)
 	for {
+		var refs []batch.Ref
+		var batches []*batch.Batch
 		allow := ex.allowEarly()
 		ex.mu.Lock()
 		unseen = ex.pool.UnknownBlocks(above)
-		refs, batches := ex.pool.ProposeEarly(above, limit, allow)
+		if size < limit {
+			refs, batches = ex.pool.ProposeSmall(above, size, limit, rand.Uint64())
+		} else {
+			refs, batches = ex.pool.ProposeEarly(above, limit, allow)
+		}
 		unverified := ex.pool.Unverified(refs)
 		ex.mu.Unlock()
 		if len(refs) == 0 {

@@ -109,6 +109,7 @@ func (ex *Exchange) makeTwoHopBatch(ctx context.Context, group *errgroup.Group, 
 	}
 	if ex.onlyReserved = !mixed; mixed {
 		ex.lastMixed.Store(b)
+		ex.lastMixedDigest = digest
 	}
 	ex.window.Sent(len(encoded))
 	ex.occupyQueue(com, len(encoded))

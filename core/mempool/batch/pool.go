@@ -189,21 +189,36 @@ func (po *Pool) isInBlocks(undecided []types.Hash, tx types.Hash) bool {
 // It returns nothing unless UnknownBlocks(undecided) is empty. The caller must verify the certificates that Unverified
 // returns for the result.
 func (po *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches []*Batch) {
-	return po.ProposeEarly(undecided, limit, func(types.Hash, *Batch) bool { return false })
+	return po.ProposeEarly(undecided, limit, onlyCertified)
 }
 
 // ProposeEarly is like Propose, but also selects batches without a certificate. It passes each author's uncertified
 // batches and their digests to allow, in sequence, until that returns false.
 func (po *Pool) ProposeEarly(undecided []types.Hash, limit int,
 	allow func(types.Hash, *Batch) bool) (refs []Ref, batches []*Batch) {
+	return po.propose(undecided, limit, limit, po.turns(allow))
+}
+
+// ProposeSmall is like Propose, for a limit that single transactions can exceed. The first transaction may have up to
+// largest bytes. The random number selects the first author, because the leaders do not know each other's turns, and
+// could all leave the same author for last.
+func (po *Pool) ProposeSmall(undecided []types.Hash, limit, largest int, random uint64) (refs []Ref, batches []*Batch) {
+	turns := po.turns(onlyCertified)
+	first := random % uint64(max(1, len(turns)))
+	return po.propose(undecided, limit, largest, slices.Concat(turns[first:], turns[:first]))
+}
+
+func onlyCertified(types.Hash, *Batch) bool { return false }
+
+func (po *Pool) propose(undecided []types.Hash, limit, largest int, turns []*turn) (refs []Ref, batches []*Batch) {
 	if len(po.UnknownBlocks(undecided)) > 0 {
 		return nil, nil
 	}
-	p := payloadBuild{capacity: limit, rows: map[types.NamespaceID]bool{}, shared: map[types.Hash]bool{}}
+	p := payloadBuild{capacity: limit, largest: largest, rows: map[types.NamespaceID]bool{},
+		shared: map[types.Hash]bool{}}
 	for _, b := range undecided {
 		p.below = append(p.below, po.blocks[b])
 	}
-	turns := po.turns(allow)
 	for open := slices.Clone(turns); len(open) > 0 && len(refs) < MaxRefs; {
 		t := open[0]
 		if len(refs) > 0 {
@@ -286,6 +301,7 @@ func compare(a, b Author) int {
 type payloadBuild struct {
 	below    []*blockTags // Transactions of the unfinalized ancestors.
 	capacity int
+	largest  int // The size up to which the first transaction may exceed the capacity.
 	count    int
 	rows     map[types.NamespaceID]bool
 	shared   map[types.Hash]bool // Selected transactions that are in more than one batch.
@@ -311,7 +327,8 @@ func (p *payloadBuild) pick(l *Pool, e *entry) (skip types.Bitmap, some, all boo
 			skip = skip.With(types.OperatorIndex(j))
 			continue
 		}
-		if tx.Size() > p.capacity || p.count == payload.MaxTransactions ||
+		fits := tx.Size() <= p.capacity || p.count == 0 && tx.Size() <= p.largest
+		if !fits || p.count == payload.MaxTransactions ||
 			len(p.rows) == types.MaxNamespaces && !p.rows[tx.Namespace] {
 			for rest := j; rest < len(b.txs); rest++ {
 				skip = skip.With(types.OperatorIndex(rest))

@@ -50,6 +50,7 @@ operators: [{config: '{}'}, {config: '{}'}, {config: '{}'}, {config: '{}'}, {con
 events:
   - {at: 0, do: hubs-on}
   - {at: 10, do: flood, for: 20, rate: 250, bytes: 5000, namespaces: 4096}
+  - {at: 10, do: load, for: 1, nodes: [3], rate: 1, bytes: 1000000, namespaces: 1}
 `
 
 func TestWholeNodeSimulationPassesFloodsDuringAnOverload(t *testing.T) {
