@@ -45,7 +45,7 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 	x, err := batches.New(batches.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Committees: holders, Crypto: n.deps.crypto(), Signer: n.signer,
 		Pool: p, Filled: p.Aged(), Chain: decidedIndex{n.disk}, Peers: n.deps.batchPeers(n.network),
-		Network: batches.Link{Network: n.network, Operator: holders.Operator},
+		Network: batches.Link{Network: n.network, Operator: holders.Operator}, IsRelayed: n.network.IsRelayed,
 		Blame: func(a batch.Author, err error) {
 			if operator, ok := holders.Operator(a.Epoch, a.Operator); ok && operator != n.self {
 				n.network.Cut(operator, p2p.Reason(verify.BadSignature), err.Error())

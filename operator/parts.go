@@ -132,6 +132,10 @@ func (n *Node) openData() (err error) {
 	n.data, err = availability.New(availability.Config{Relay: relay, MaxPayload: n.deps.Start.Params.MaxPayload,
 		Cores: runtime.GOMAXPROCS(0), Report: n.countRefusal, Reopen: n.reopenEpoch, DACommittee: n.daCommittee,
 		SharesOnly: n.cfg.Storage.sharesOnly(), Link: n.network, Topology: dataTopology{n},
+		IsRelayed: func(e types.Epoch, i types.OperatorIndex) bool {
+			operator, known := n.tables.Operator(e, i)
+			return known && n.network.IsRelayed(operator)
+		},
 		Rebuild: func(ctx context.Context, b *types.Block) { n.proposer.RebuildPayload(ctx, b) }},
 		store.Unsynced{Store: n.disk}, dataFetcher{n.links(), n.connectedPeers, n.self})
 	if err != nil {

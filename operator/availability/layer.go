@@ -65,6 +65,8 @@ type Config struct {
 	// Rebuild tries to store a block's payload from local data, such as batches, before peers are asked for it. It must
 	// not call Retrieve, and may be nil.
 	Rebuild func(context.Context, *types.Block)
+	// IsRelayed reports whether a member is connected through another operator. It is then asked last. It may be nil.
+	IsRelayed func(types.Epoch, types.OperatorIndex) bool
 	// Uplink returns this node's upload speed in bytes per second, or 0 if that is unknown. It may be nil.
 	//
 	// Deprecated: Set Link, which replaces it.
@@ -189,7 +191,7 @@ func New(cfg Config, store Store, fetcher Fetcher) (*Layer, error) {
 			cfg.Cores), cores: make(chan struct{}, cfg.Cores),
 		cutting: make(chan struct{}, 1),
 		epochs:  map[types.Epoch]*epoch{}, retrievals: map[retrievalKey]*retrievalCall{},
-		reputations: newReputations(cfg.PerPeer),
+		reputations: newReputations(cfg.PerPeer, cfg.IsRelayed),
 		arriving:    map[key]chan struct{}{}, unproposed: unproposedShares{shares: map[key]unproposedShare{},
 			by: map[source][]key{}},
 	}, nil

@@ -40,12 +40,13 @@ type reputation struct {
 // reputations tracks all sources. The mutex guards the map and its values, except for the token channels.
 type reputations struct {
 	perPeer int
+	relayed func(types.Epoch, types.OperatorIndex) bool // may be nil
 	mu      sync.Mutex
 	of      map[source]*reputation
 }
 
-func newReputations(perPeer int) *reputations {
-	return &reputations{perPeer: perPeer, of: map[source]*reputation{}}
+func newReputations(perPeer int, relayed func(types.Epoch, types.OperatorIndex) bool) *reputations {
+	return &reputations{perPeer: perPeer, relayed: relayed, of: map[source]*reputation{}}
 }
 
 func (r *reputations) get(from source) *reputation {
@@ -100,18 +101,21 @@ func (r *reputations) isTrusted(from source) bool {
 	return found == nil || !found.until.After(time.Now())
 }
 
-// sort moves penalized operators to the end of list, and otherwise preserves the order.
+// sort moves penalized and relayed operators to the end of list, and otherwise preserves the order.
 func (r *reputations) sort(e types.Epoch, list []types.OperatorIndex) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	now := time.Now()
-	late := func(i types.OperatorIndex) int {
-		if found := r.of[source{e, i}]; found != nil && found.until.After(now) {
-			return 1
+	var penalized, relayed []types.OperatorIndex
+	first := list[:0]
+	for _, i := range list {
+		switch {
+		case r.relayed != nil && r.relayed(e, i):
+			relayed = append(relayed, i)
+		case !r.isTrusted(source{e, i}):
+			penalized = append(penalized, i)
+		default:
+			first = append(first, i)
 		}
-		return 0
 	}
-	slices.SortStableFunc(list, func(a, b types.OperatorIndex) int { return late(a) - late(b) })
+	copy(list[len(first):], slices.Concat(penalized, relayed))
 }
 
 // forget deletes the state of an epoch's operators.

@@ -242,6 +242,22 @@ func TestRetrievePrefersThePayloadToALargerShare(t *testing.T) {
 	}
 }
 
+func TestRetrieveAsksARelayedProposerLast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newCluster(t, 1, 1, 1, 1, 1)
+		b, d, data := w.propose(0, 10_000)
+		w.accept(b, d)
+		w.layers[2].reputations.relayed = func(_ types.Epoch, i types.OperatorIndex) bool { return i == 0 }
+		w.act(func(ctx context.Context, raw []byte) ([]byte, error) {
+			t.Error("the relayed operator got a request")
+			return w.layers[0].Serve(ctx, raw)
+		}, 0)
+		if got, err := w.layers[2].Retrieve(t.Context(), b); err != nil || !bytes.Equal(got.Payload, data) {
+			t.Fatal(err)
+		}
+	})
+}
+
 func TestRetrieveTriesNextSourceAfterHedge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)

@@ -100,6 +100,8 @@ type Config struct {
 	// Recent returns the oldest term whose transactions the node could submit again without missing a block that has
 	// ordered them. Batches that a change of hubs has expired stay on disk for that long. If it is nil, they do not.
 	Recent func() types.Epoch
+	// IsRelayed reports whether an operator is connected through another one. It may be nil.
+	IsRelayed func(types.Address) bool
 
 	// Payload is the payload size that every leader of the chain supports (default batch.MaxBytes). Larger transactions
 	// are rejected.

@@ -191,7 +191,7 @@ func (ex *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
 		return nil, nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
 	self, member := com.Index(ex.cfg.Self)
-	for _, i := range from {
+	for _, i := range ex.directFirst(com, from) {
 		if member && i == self || int(i) >= com.N() {
 			continue
 		}

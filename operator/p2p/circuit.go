@@ -200,6 +200,15 @@ func (n *Network) connectOver(ctx context.Context, carrier *link, id peer.ID, t 
 	return n.admitAs(ctx, conn, t, addr)
 }
 
+// IsRelayed reports whether an operator is connected through a circuit. Data in a circuit cannot be overtaken, and uses
+// a third operator's uplink, so downloads should prefer other sources.
+func (n *Network) IsRelayed(operator types.Address) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	l := n.operators[operator]
+	return l != nil && l.circuit
+}
+
 // isCircuit reports whether a connection is relayed through another operator.
 func isCircuit(conn network.Conn) bool {
 	_, err := conn.RemoteMultiaddr().ValueForProtocol(ma.P_CIRCUIT)

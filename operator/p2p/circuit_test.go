@@ -66,6 +66,9 @@ func TestCircuitConnectsUnreachableOperators(t *testing.T) {
 		eventually(t, "all connected", func() bool { return n.Connected() == len(nodes)-1 })
 	}
 	a, b := nodes[0], nodes[1]
+	eventually(t, "only one operator is relayed", func() bool {
+		return a.IsRelayed(operatorAddress(1)) && !a.IsRelayed(operatorAddress(2))
+	})
 	body := make([]byte, 3<<20)
 	if _, err := rand.Read(body); err != nil {
 		t.Fatal(err)
