@@ -111,6 +111,7 @@ func (s *sim) updateExcuses() {
 		s.ethereumImpaired = time.Now()
 	}
 	s.noteTerms()
+	s.excuseLostCoins()
 	for _, o := range s.operators {
 		if o.lineFaults > 0 {
 			o.cutOff = time.Now()

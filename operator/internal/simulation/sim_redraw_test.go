@@ -47,7 +47,10 @@ func (s *sim) noteTerms() {
 			e := p.node.Progress.Epoch()
 			if table, ok := p.node.Tables.Table(e); ok && table.Hubs() != nil {
 				s.tables.Store(e, table)
-				s.draws[e] = max(s.draws[e], table.Hubs().Draw())
+				if draw := table.Hubs().Draw(); draw > s.draws[e] {
+					s.draws[e] = draw
+					s.excuseOfflineLanes(table, types.Era(2*draw-1))
+				}
 			}
 			s.term = batch.Later(s.term, batch.Term(e, s.draws[e]))
 		}

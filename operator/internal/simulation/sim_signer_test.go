@@ -114,6 +114,8 @@ type simAudit struct {
 	digests  sync.Map
 	doubtful sync.Map // The digests that a node has signed with a key that its operator has replaced.
 	batches  sync.Map // The hashes of the transactions of each signed batch, by digest.
+	// elections has the signed elections of lanes, and whether excuseLostCoins has seen each.
+	elections sync.Map
 
 	mu         sync.Mutex // Guards the fields below.
 	signed     map[types.Hash][]types.Statement
@@ -137,6 +139,9 @@ func (a *simAudit) record(key, digest types.Hash, statement types.Statement) typ
 	a.digests.Store(digest, nil)
 	switch statement.(type) {
 	case types.Vote, types.Proposal, types.Timeout:
+	case types.Election:
+		a.elections.LoadOrStore(statement, false)
+		return nil
 	default:
 		return nil
 	}
