@@ -65,7 +65,7 @@ type Config struct {
 	// Rebuild tries to store a block's payload from local data, such as batches, before peers are asked for it. It must
 	// not call Retrieve, and may be nil.
 	Rebuild func(context.Context, *types.Block)
-	// IsRelayed reports whether a member is connected through another operator. It is then asked last. It may be nil.
+	// IsRelayed reports whether a member is connected through another operator. It is then asked later. It may be nil.
 	IsRelayed func(types.Epoch, types.OperatorIndex) bool
 	// Uplink returns this node's upload speed in bytes per second, or 0 if that is unknown. It may be nil.
 	//

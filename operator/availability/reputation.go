@@ -101,21 +101,21 @@ func (r *reputations) isTrusted(from source) bool {
 	return found == nil || !found.until.After(time.Now())
 }
 
-// sort moves penalized and relayed operators to the end of list, and otherwise preserves the order.
+// sort moves relayed and then penalized operators to the end of list, and otherwise preserves the order.
 func (r *reputations) sort(e types.Epoch, list []types.OperatorIndex) {
 	var penalized, relayed []types.OperatorIndex
 	first := list[:0]
 	for _, i := range list {
 		switch {
-		case r.relayed != nil && r.relayed(e, i):
-			relayed = append(relayed, i)
 		case !r.isTrusted(source{e, i}):
 			penalized = append(penalized, i)
+		case r.relayed != nil && r.relayed(e, i):
+			relayed = append(relayed, i)
 		default:
 			first = append(first, i)
 		}
 	}
-	copy(list[len(first):], slices.Concat(penalized, relayed))
+	copy(list[len(first):], slices.Concat(relayed, penalized))
 }
 
 // forget deletes the state of an epoch's operators.

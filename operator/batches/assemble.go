@@ -118,7 +118,7 @@ func (ex *Exchange) forwardIfAllowed(com verify.Committee, self types.OperatorIn
 // forward sends a piece to all operators except the batch's author and sparedCircuits.
 func (ex *Exchange) forward(com verify.Committee, self types.OperatorIndex, h *twohop.Header, p twohop.Piece) {
 	message := (&twohop.Message{Kind: twohop.KindPiece, ID: h.ID(), Piece: p}).Encode()
-	spared := ex.sparedCircuits(com)
+	spared := ex.sparedCircuits(com, h, p.Index)
 	for to := range othersAfter(com, self) {
 		if to != h.Author.Operator && !spared.Has(to) {
 			ex.cfg.Peers.Send(com.Operator(to), p2p.ClassPiece, message)

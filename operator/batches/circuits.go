@@ -3,16 +3,17 @@ package batches
 import (
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
-// This file keeps batches out of circuits (docs/adr/0013-circuits-between-operators.md).
-
-// sparedCircuits returns the operators to which this node forwards no piece while its uplink is busy. The spare pieces
-// only make up for a few forwarders, so the result is empty if more than a quarter of the recipients are relayed.
-func (ex *Exchange) sparedCircuits(com verify.Committee) (relayed types.Bitmap) {
+// sparedCircuits returns the operators to which this node does not forward a piece, because they need a circuit and its
+// uplink is busy (docs/adr/0013-circuits-between-operators.md). Only the first round has spare pieces. Those make up
+// for a few forwarders, so the result is empty if more than a quarter of the recipients are relayed.
+func (ex *Exchange) sparedCircuits(com verify.Committee, h *twohop.Header, index int) (relayed types.Bitmap) {
 	if ex.cfg.IsRelayed == nil {
 		return nil
 	}
@@ -21,24 +22,30 @@ func (ex *Exchange) sparedCircuits(com verify.Committee) (relayed types.Bitmap) 
 			relayed = relayed.With(i)
 		}
 	}
-	if relayed == nil || 4*relayed.Count() > com.N()-2 || ex.cfg.Peers.Queued() == 0 {
+	if relayed == nil || 4*relayed.Count() > com.N()-2 || ex.cfg.Peers.Queued() == 0 ||
+		index >= h.Total-stakesOf(com).RetryTotal(h.Needed) {
 		return nil
 	}
 	return relayed
 }
 
-// directTries is the number of operators that are asked for a batch before one that needs a circuit.
-const directTries = 2
+// A node asks directTries other operators for a batch before one that needs a circuit. Together they get directTimeout,
+// because they may be faulty, and because possibly only the relayed operator has the batch.
+const (
+	directTries   = 2
+	directTimeout = 500 * time.Millisecond
+)
 
-// directFirst puts a few random operators with a direct connection before the first source, if that is relayed. A
-// download through its circuit would delay its next batches, which this node would then have to fetch too. Asking all
-// others first would take too long if only that source has the batch.
-func (ex *Exchange) directFirst(com verify.Committee, from []types.OperatorIndex) []types.OperatorIndex {
-	indirect := func(i types.OperatorIndex) bool { return int(i) >= com.N() || ex.cfg.IsRelayed(com.Operator(i)) }
-	if ex.cfg.IsRelayed == nil || len(from) == 0 || !indirect(from[0]) {
-		return from
+// directSources returns a few random operators with a direct connection, if the first source is relayed. A download
+// through its circuit would delay its next batches, which this node would then have to fetch too.
+func (ex *Exchange) directSources(com verify.Committee, from []types.OperatorIndex) []types.OperatorIndex {
+	relayed := func(i types.OperatorIndex) bool { return int(i) >= com.N() || ex.cfg.IsRelayed(com.Operator(i)) }
+	if ex.cfg.IsRelayed == nil || ex.cfg.Peers == nil || len(from) == 0 || !relayed(from[0]) {
+		return nil
 	}
-	direct := slices.DeleteFunc(slices.Clone(from), indirect)
+	direct := slices.DeleteFunc(slices.Clone(from), func(i types.OperatorIndex) bool {
+		return relayed(i) || !ex.cfg.Peers.IsConnected(com.Operator(i))
+	})
 	rand.Shuffle(len(direct), func(i, j int) { direct[i], direct[j] = direct[j], direct[i] })
-	return append(direct[:min(len(direct), directTries)], from...)
+	return direct[:min(len(direct), directTries)]
 }

@@ -12,21 +12,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/internal/twohop"
 )
 
-// relayFrom makes operator 0 reach the operators with an index of at least first through circuits.
-func (cl *cluster) relayFrom(first byte) {
-	synctest.Wait()
-	cl.nodes[0].x.cfg.IsRelayed = func(a types.Address) bool { return a[1] >= first }
-}
-
 func TestBusyForwarderSparesAFewCircuits(t *testing.T) {
 	for name, c := range map[string]struct {
 		firstRelayed byte
 		queued       time.Duration
+		lostPieces   int
 		recipients   int32
 	}{
-		"busy":          {8, time.Millisecond, 6},
-		"idle":          {8, 0, 8},
-		"many circuits": {7, time.Millisecond, 8},
+		"busy":          {8, time.Millisecond, 0, 6},
+		"idle":          {8, 0, 0, 8},
+		"many circuits": {7, time.Millisecond, 0, 8},
+		"retry round":   {8, time.Millisecond, 9, 6 + 8},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var pieces atomic.Int32
@@ -34,14 +30,15 @@ func TestBusyForwarderSparesAFewCircuits(t *testing.T) {
 				if from == 0 && m.Kind == twohop.KindPiece {
 					pieces.Add(1)
 				}
-				return true
+				return m.Kind != twohop.KindPiece || m.Piece.Index >= c.lostPieces
 			})
-			w.relayFrom(c.firstRelayed)
+			synctest.Wait()
+			w.nodes[0].x.cfg.IsRelayed = func(a types.Address) bool { return a[1] >= c.firstRelayed }
 			w.links.queued.Store(int64(c.queued))
 			must(t, w.nodes[1].submit(tx(1, strings.Repeat("large", 12_000))))
 			w.nodes[9].certified(1)
 			if got := pieces.Load(); got != c.recipients {
-				t.Errorf("%s: the piece was forwarded to %d operators, want %d", name, got, c.recipients)
+				t.Errorf("%s: %d pieces were forwarded, want %d", name, got, c.recipients)
 			}
 		})
 	}
@@ -50,7 +47,8 @@ func TestBusyForwarderSparesAFewCircuits(t *testing.T) {
 func TestFetchTriesDirectPeersBeforeARelayedProposer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newSlowCluster(t, 1, equalStakes(6), nil)
-		w.relayFrom(5)
+		synctest.Wait()
+		w.nodes[0].x.cfg.IsRelayed = func(a types.Address) bool { return a[1] == 5 }
 		var asked []types.OperatorIndex
 		w.faults(func(_ Kind, _, to types.OperatorIndex, _ []byte) ([]byte, error) {
 			asked = append(asked, to)

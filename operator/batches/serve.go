@@ -7,6 +7,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -190,8 +191,20 @@ func (ex *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
 	if !ok {
 		return nil, nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
+	if direct := ex.directSources(com, from); len(direct) > 0 {
+		short, cancel := context.WithTimeout(ctx, directTimeout)
+		defer cancel()
+		if b, encoded, err := ex.fetchInOrder(short, com, e, digest, direct, false); err == nil {
+			return b, encoded, nil
+		}
+	}
+	return ex.fetchInOrder(ctx, com, e, digest, from, proposed)
+}
+
+func (ex *Exchange) fetchInOrder(ctx context.Context, com verify.Committee, e types.Epoch, digest types.Hash,
+	from []types.OperatorIndex, proposed bool) (*batch.Batch, []byte, error) {
 	self, member := com.Index(ex.cfg.Self)
-	for _, i := range ex.directFirst(com, from) {
+	for _, i := range from {
 		if member && i == self || int(i) >= com.N() {
 			continue
 		}

@@ -48,12 +48,16 @@ func NewPlan(s Stakes, candidates []types.OperatorIndex, size int) *Plan {
 	if needed < 2 || !h.Fits(n) {
 		return nil
 	}
+	return &Plan{Needed: needed, Total: len(first) + s.RetryTotal(needed), First: first}
+}
+
+// RetryTotal returns the number of different pieces in the retry round. They have the highest indexes.
+func (s Stakes) RetryTotal(needed int) int {
 	retried := 0
-	for i := range types.OperatorIndex(n) {
+	for i := range types.OperatorIndex(len(s.Weights)) {
 		retried += s.RetryPieces(i, needed)
 	}
-	h.Total += divideUp(retried, s.RetryCopies(needed))
-	return &Plan{Needed: needed, Total: h.Total, First: first}
+	return divideUp(retried, s.RetryCopies(needed))
 }
 
 // RetryPieces returns the number of pieces that an operator forwards in the retry round. It is the operator's fraction
