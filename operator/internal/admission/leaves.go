@@ -31,7 +31,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 	l := g.leaves.get(from, now)
 	l.forgetSettled(now, g.cfg.Pool.Waits)
 	share, results := g.leaves.share(now), make([]error, len(txs))
-	guaranteed, spare := g.leaves.guaranteed(from, now, g.cfg.Pool.Waits)
+	guaranteed, least, spare := g.leaves.guaranteed(from, now, g.cfg.Pool.Waits)
 	for i, h := range payload.Hashes(txs) {
 		tx, cost := txs[i], len(txs[i].Data)+mempool.Overhead
 		results[i] = g.admit(ctx, submission{
@@ -39,7 +39,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 			size:      len(tx.Data),
 			cost:      cost,
 			payer:     &leafCharge{leaf: l, now: now, lane: mempool.Lane{Account: from, Rate: rate}},
-			hasShare:  spare > 0 && l.fits(cost, guaranteed),
+			hasShare:  l.fits(cost, least) || spare > 0 && l.fits(cost, max(cost, guaranteed)),
 			check: func(reserved bool) error {
 				if err := duplicateIf(g.isPending(h, reserved)); err != nil || reserved {
 					return err
@@ -119,18 +119,20 @@ func (s *leaves) share(now time.Time) int {
 
 // guaranteed returns the free bytes that a competing leaf may have pending even if the backlog is full. A leaf backs
 // off after each rejection, so the hub's own clients would otherwise take all space that becomes free.
-// That only applies while spare is positive, so that all leaves together do not exceed the limit a second time.
-func (s *leaves) guaranteed(operator types.Address, now time.Time, waits func(types.Hash) bool) (share, spare int) {
+// Once all leaves together have filled the limit, spare is no longer positive, and a leaf only gets least. Concurrent
+// requests can use the same spare bytes.
+func (s *leaves) guaranteed(operator types.Address, now time.Time,
+	waits func(types.Hash) bool) (share, least, spare int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, competes := s.busyAt[operator]; !competes {
-		return 0, 0
+		return 0, 0, 0
 	}
 	spare = s.limit
 	for _, l := range s.known {
 		spare -= l.forgetSettled(now, waits)
 	}
-	return s.limit / (len(s.busyAt) + 1), spare
+	return s.limit / (len(s.busyAt) + 1), s.limit / (len(s.known) + 1), spare
 }
 
 // leaf is what one leaf uses at this hub. It is safe for concurrent use.
@@ -178,11 +180,10 @@ func (l *leaf) forgetSettled(now time.Time, waits func(types.Hash) bool) int {
 	return l.bytes
 }
 
-// fits reports whether a transaction is within the share. A leaf's only transaction may be larger.
 func (l *leaf) fits(cost, share int) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.bytes == 0 || l.bytes+cost <= share
+	return l.bytes+cost <= share
 }
 
 func (l *leaf) checkShare(share int) error {

@@ -85,4 +85,8 @@ func TestGateGivesALeafItsShareOfAFullBacklog(t *testing.T) {
 			t.Errorf("leaf %d: got %v, but only the first one starts within the limit for all leaves", i, err)
 		}
 	}
+	small := []payload.Transaction{{Namespace: 1, Data: make([]byte, 1000)}}
+	if err := g.SubmitForLeaf(t.Context(), types.Address{2, 1}, small, 0)[0]; err != nil {
+		t.Errorf("other leaves keep a small transaction out: %v", err)
+	}
 }
