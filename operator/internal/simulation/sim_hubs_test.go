@@ -64,6 +64,7 @@ func TestWholeNodeSimulationPassesSeedsWithHubs(t *testing.T) {
 		simFirstHubSeed+7003, // Ethereum is unreachable at an epoch root.
 		simFirstHubSeed+7013, // A leaf competes with the clients of its hubs during a flood.
 		simFirstHubSeed+7037, // After hubs, the operators of a quorum need circuits during a flood.
+		simFirstHubSeed+7041, // An operator is offline in the fallback eras of several epoch roots.
 	)
 }
 

@@ -10,14 +10,18 @@ import (
 // This file has the excuse for a fallback era with hubs whose random draws select operators that the scenario keeps
 // offline. No fixed limit can hold for such eras, because any number of them can follow each other.
 
-// simLaneTaus is the number of view timeouts, plus one per draw, for which operators wait for offline lanes.
-const simLaneTaus = 8
+const (
+	// simLaneTaus is the number of view timeouts, plus one per draw, for which operators wait for offline lanes.
+	simLaneTaus = 8
+	// simExcusedEras limits the excuse to an epoch's first eight fallback eras. More suggest that a draw is not random.
+	simExcusedEras = 16
+)
 
 // excuseOfflineLanes adds the wait for offline lanes to the limit for delivery, at the start of a fallback era.
 func (s *sim) excuseOfflineLanes(table *committee.Committee, era types.Era) {
 	lanes := table.Hubs().Lanes(era)
 	for _, o := range s.operators {
-		if lanes.Draws() > 0 && !lanes.AreDone(s.votersIn(table, o.zone)) {
+		if era < simExcusedEras && lanes.Draws() > 0 && !lanes.AreDone(s.votersIn(table, o.zone)) {
 			o.restartDeliveryLimit(time.Duration(simLaneTaus+lanes.Draws()) * o.cfg.Consensus.ViewTimeout)
 		}
 	}
@@ -28,7 +32,7 @@ func (s *sim) excuseLostCoins() {
 	for key, checked := range s.audit.elections.Range {
 		e := key.(types.Election)
 		table, known := s.simLedger.Committee(e.Epoch)
-		if checked == true || !known {
+		if checked == true || !known || e.Era >= simExcusedEras {
 			continue
 		}
 		s.audit.elections.Store(e, true)
