@@ -72,6 +72,7 @@ type soldSimulation struct {
 	ties              [][]common.Hash // in the order of rollups
 	reference         *market.Stream  // reads every block, and forgets nothing
 	walletNodeCrashed bool
+	settling          bool // no more forced transactions are sent, because the run could end before they are final
 }
 
 // newSoldSimulation uses the seed to choose the version of the rules, the number of rollups, censorship and outages.
@@ -213,7 +214,7 @@ func (s *soldSimulation) nextBlock() {
 	for simL1Time(s.l1.head+1) <= s.nowMs/1000 {
 		s.l1.final = s.l1.head
 		s.l1.head++
-		if s.chance(4) {
+		if s.chance(4) && !s.settling {
 			s.useInbox()
 		}
 		if s.unposted == 0 && s.l1.lastCheckpoint() < s.sequencer.tip() {
@@ -281,7 +282,7 @@ func (s *soldSimulation) catchUp(n *simNode) {
 
 // settleSold ends all faults and stops the preconfers. Every node must then finalize the same blocks.
 func (s *soldSimulation) settleSold() {
-	s.censored, s.unposted = 0, 0
+	s.censored, s.unposted, s.settling = 0, 0, true
 	for end := s.nowMs + 1000*uint64(market.AnnounceAhead+4)*uint64(s.market.Round); s.nowMs < end; {
 		s.nextBlock()
 		s.resubmit()
