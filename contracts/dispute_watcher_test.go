@@ -121,8 +121,12 @@ func testWatcherClaimsCoverOfWithheldPromiseAcrossRestarts(t *testing.T, p *prom
 	promised := w.promise(round, withheld, 0, []byte("promised"))
 	w.addBlock(w.Start(round), w.published(zero)...)
 	w.finish(round)
+	for len(w.c.blocks)%256 != 0 { // The watcher then resumes exactly here, so it has read no earlier block.
+		w.addBlock(0)
+	}
 	w.want("")
 	w.addBlock(0, w.published(promised)...) // The user submits its promise after the round.
+	w.addLag(0)                             // These blocks show the restarted watcher that the round is closed.
 	w.restart()
 	w.want("challenge")
 	w.restart()
