@@ -96,8 +96,8 @@ fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 # The parts of extended-test. They include every target named *-test that `.ci/run --full` does not run.
 ALL_TESTS := $(shell sed -n 's/^\([a-z0-9-]*-test\):.*/\1/p' Makefile)
 EXTENDED ?= vulncheck \
-  $(filter-out extended-test containers-test fork-test hub-loss-test hubs-upgrade-test launch-test network-test \
-    rollup-test,$(ALL_TESTS)) \
+  $(filter-out extended-test containers-test fork-test hub-loss-test hubs-test hubs-upgrade-test launch-test \
+    network-test rollup-test,$(ALL_TESTS)) \
   contract-mutants release-check race fuzz node-sim hunt
 
 extended-test: FOR = 10m
