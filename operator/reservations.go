@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common/lru"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/operator/internal/apiview"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
+	"github.com/espresso-avs/espresso/operator/internal/indexer"
 	"github.com/espresso-avs/espresso/operator/internal/reservations"
 )
 
@@ -113,10 +115,24 @@ func (n *Node) reservable(table *committee.Committee, link capacity.Meter) int {
 	return capacity.In(link, table).Reservable(min(n.cfg.Payload.MaxBytes, int(n.deps.Start.Params.MaxPayload)))
 }
 
+// renewalIndexAge is how far the index may be behind when a reservation is renewed. Buyers have the same limit.
+const renewalIndexAge = 30 * time.Second
+
+// isCurrentForSale reports whether this node has caught up far enough to sell a rate. A flood on slow links delays the
+// index, but not reserved transactions, so it must not prevent a renewal.
+func (n *Node) isCurrentForSale(renewal bool) bool {
+	indexed := n.progress.IndexedHeight()
+	if current := n.isCurrent(indexed); current || !renewal {
+		return current
+	}
+	b, err := n.disk.BlockAt(indexed)
+	return err == nil && n.deps.Now().Sub(indexer.ProposedAt(b)) < renewalIndexAge && n.isRecent(n.disk.Tip().Height)
+}
+
 // sellableRate returns the rate in kB/s that this operator can deliver in all epochs whose stake table is known. The
 // estimate of the uplink varies with the load, so it only limits new sales. A flood could otherwise prevent renewals.
 func (n *Node) sellableRate(planned *lru.Cache[types.Epoch, *committee.Committee], renewal bool) uint64 {
-	if n.mustObserve() || !n.isCurrent(n.progress.IndexedHeight()) {
+	if n.mustObserve() || !n.isCurrentForSale(renewal) {
 		return 0
 	}
 	epoch, uplink := n.progress.Epoch(), capacity.Meter(n.network)
