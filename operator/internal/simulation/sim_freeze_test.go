@@ -18,13 +18,17 @@ var simTicks atomic.Int64
 func exitIfTimeStops() {
 	busy := regexp.MustCompile(`\[(runn|syscall|GC|preempted)[^\]\n]*synctest bubble`)
 	locked := regexp.MustCompile(`\[sync\.(RW)?Mutex[^\]\n]*synctest bubble`)
-	for last := int64(-1); ; time.Sleep(5 * time.Second) {
+	for last, frozen := int64(-1), 0; ; time.Sleep(5 * time.Second) {
 		if ticks := simTicks.Load(); ticks != last {
-			last = ticks
+			last, frozen = ticks, 0
 			continue
 		}
 		stacks := make([]byte, 64<<20)
 		if stacks = stacks[:runtime.Stack(stacks, true)]; busy.Match(stacks) || !locked.Match(stacks) {
+			frozen = 0
+			continue
+		}
+		if frozen++; frozen < 3 { // In one sample, the lock's holder may only be waiting for the runtime.
 			continue
 		}
 		fmt.Println("FAULT virtual time has stopped. A lock that is held across disk access must be a disklock.Mutex.")
