@@ -200,6 +200,10 @@ func (l *LightClient) readerCall(ctx context.Context, nodes *client.Client, p *s
 		absence, err := calldata.Absence(namespaces, params.Code, proof)
 		return absent(absence), err
 	}
+	if p.Soundness == nil && block.WithHubs() {
+		return call, errors.New("the node has no certificate that the block's payload was encoded correctly; " +
+			"a block with hubs only gets one if they hold more than a third of the stake, and leaves do not serve it")
+	}
 	if p.Soundness == nil {
 		return call, errors.New("the node has no certificate yet that the block's payload was encoded correctly; " +
 			"try again later")

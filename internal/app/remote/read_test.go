@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -26,5 +27,22 @@ func TestFitMovesNonSignersIntoParts(t *testing.T) {
 		bindings.NamespacesOpening{Row: common.Big0}, uint64(1)}, table})
 	if err != nil || len(r.Parts) != 2 || len(r.Data) == 0 || len(r.Data) > poster.MaxData {
 		t.Errorf("%d parts and a call of %d bytes, %v", len(r.Parts), len(r.Data), err)
+	}
+}
+
+// A block with hubs may never get a soundness certificate, so waiting for one may not help.
+func TestReaderCallExplainsAMissingCertificate(t *testing.T) {
+	_, nodes := forkAt5(t, "message")
+	for flags, want := range map[uint64]string{0: "try again later", types.FlagHubs: "a block with hubs"} {
+		block, err := nodes.NamespaceBlock(t.Context(), 5, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		block.Proof.Soundness = nil
+		block.Proof.Finality.Header.Fields.Flags |= flags
+		_, err = new(LightClient).readerCall(t.Context(), nodes, block.Proof, bindings.ILightClientBlockProof{}, 1)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
 	}
 }
