@@ -19,6 +19,8 @@ import (
 
 const hubsWarning = `warning: encryption, fair ordering and preconfirmations do not work in an epoch with hubs
 warning: builders do not work with hubs, and preconfers can lose the covers of promises that are pending when hubs start
+warning: users of encrypted or fair rollups should withdraw first, because those rollups' nodes cannot submit with hubs
+warning: contracts cannot read a block's namespaces unless its hubs hold more than a third of the stake
 warning: any operator that has registered a socket may become a hub, and then needs more bandwidth and storage
 `
 
