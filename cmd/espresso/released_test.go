@@ -31,8 +31,9 @@ func TestDevnetOfEveryReleaseResumes(t *testing.T) {
 	for i, r := range released.All {
 		for name, processes := range map[string]bool{"one process": false, "processes": true} {
 			t.Run(r.Release+" in "+name, func(t *testing.T) {
-				// The tests of each package open the files of all releases on every change.
-				if i < len(released.All)-1 || !processes {
+				// The tests of each package open the files of all releases on every change. The oldest release is
+				// the only one whose slashed stake is a token.
+				if i > 0 && i < len(released.All)-1 || !processes {
 					testsize.FullOnly(t)
 				}
 				dir := r.Unpack(t, ".")

@@ -236,7 +236,7 @@ func stakeOf(i int) *big.Int {
 	return new(big.Int).Mul(big.NewInt(int64(100+5*i)), big.NewInt(1e18))
 }
 
-// enroll registers every operator, with the same code as `espresso operator register`.
+// enroll mints the test tokens, and registers the operators of the genesis stake table.
 func (d *Network) enroll(ctx context.Context) error {
 	began := time.Now()
 	if err := d.mint(ctx); err != nil {
@@ -244,6 +244,25 @@ func (d *Network) enroll(ctx context.Context) error {
 	}
 	if err := d.mintForSecondSet(ctx); err != nil {
 		return fmt.Errorf("mint the token of operator set 1: %w", err)
+	}
+	if err := d.registerForGenesis(ctx); err != nil {
+		return err
+	}
+	d.events.emit("operators", map[string]any{"operators": d.cfg.Operators,
+		"took_ms": time.Since(began).Milliseconds()}, "%d operators are registered in the operator set",
+		d.cfg.Operators)
+	return nil
+}
+
+// registerForGenesis registers every operator, with the same code as `espresso operator register`. It does nothing once
+// the light client has started, because a resumed devnet must not undo a slash, a withdrawal or a departure.
+func (d *Network) registerForGenesis(ctx context.Context) error {
+	light, err := bindings.NewLightClientCaller(d.deployment.LightClient, d.l1.Client())
+	if err != nil {
+		return err
+	}
+	if first, err := light.HistoryEntry(&bind.CallOpts{Context: ctx}, new(big.Int)); err != nil || first != [32]byte{} {
+		return err
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range d.cfg.Operators {
@@ -255,13 +274,7 @@ func (d *Network) enroll(ctx context.Context) error {
 			return d.joinSecondSet(ctx, i, d.secondSetStake(i))
 		})
 	}
-	if err := group.Wait(); err != nil {
-		return err
-	}
-	d.events.emit("operators", map[string]any{"operators": d.cfg.Operators,
-		"took_ms": time.Since(began).Milliseconds()}, "%d operators are registered in the operator set",
-		d.cfg.Operators)
-	return nil
+	return group.Wait()
 }
 
 // mint mints the test tokens of each operator and of the spare account, unless the token has a supply, as that of the
