@@ -204,11 +204,15 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 			r.openTier(ctx)
 			timer.Reset(r.hedge())
 		case a := <-r.responses:
+			before := r.tier
 			if got, err := r.handleResponse(ctx, a); got != nil || err != nil {
 				return got, err
 			}
 			for len(r.pending) == 0 && r.openTier(ctx) {
 				r.requestShares(ctx)
+			}
+			if r.tier != before { // The rest of the failed tier's delay does not allow for the new transfer.
+				timer.Reset(r.hedge())
 			}
 		}
 	}
@@ -343,8 +347,6 @@ func (r *retrieval) handleResponse(ctx context.Context, a response) (*retrievalR
 		r.penalize(ctx, a)
 		if a.tier == fromWhole {
 			r.requestWhole(ctx)
-		} else if a.tier == fromRelay && r.tier == fromRelay {
-			r.openTier(ctx)
 		}
 		return nil, nil
 	case a.result != nil:

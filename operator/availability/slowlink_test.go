@@ -1,7 +1,9 @@
 package availability
 
 import (
+	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
@@ -31,6 +33,40 @@ func TestRetrievalAllowsForTransferTime(t *testing.T) {
 	if err != nil || blobs.layer.patience(1000) < l.patience(4_000_000) {
 		t.Errorf("a small share of a blob gets less time than the whole blob needs (%v)", err)
 	}
+}
+
+// A relay never has a payload that was proposed by reference. Its short delay must not apply to the next source.
+func TestRetrievalRestartsTheHedgeDelayAfterARelayMiss(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newCluster(t, 1, 1, 1, 1)
+		const miss = 200 * time.Millisecond
+		relay := newMemoryRelay()
+		relay.set(func(context.Context, []byte) ([]byte, error) {
+			time.Sleep(miss)
+			return nil, ErrUnavailable
+		})
+		w.withRelay(2, relay)
+		b, d, data := w.propose(0, 10_000)
+		w.accept(b, d)
+		w.act(hanging, 0)
+		if took, want := w.fetch(2, b, data)-miss, w.layers[2].cfg.Hedge; took != want {
+			t.Errorf("the download from the proposer is duplicated after %v, want %v", took, want)
+		}
+	})
+}
+
+// On a slow link, a payload comes from shares. A relay that lacks it must not cause further downloads.
+func TestRetrievalRequestsOneCopyAfterARelayMiss(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newCluster(t, 1, 1, 1, 1)
+		w.withRelay(2, newMemoryRelay())
+		w.layers[2].cfg.Uplink = func() int { return 100_000 }
+		b, d, data := w.propose(0, 200_000)
+		w.accept(b, d)
+		if w.fetch(2, b, data); len(w.asked) != 1 {
+			t.Errorf("the node asked the operators %v, although it only needs one more share", w.asked)
+		}
+	})
 }
 
 func TestObserverAllowsForTheSpeedOfItsLastDownload(t *testing.T) {
