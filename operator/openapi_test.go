@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -72,8 +73,8 @@ func (c apiCluster) server(i int) apiServer {
 }
 
 func (c apiCluster) exercise() {
-	l1, bribed := c.withCheckpoints(5), true
-	c.quiet, c.empty = true, func(s types.Slot) bool { return s.Era.Steady() && bribed }
+	l1, honest := c.withCheckpoints(5), new(atomic.Bool)
+	c.quiet, c.empty = true, func(s types.Slot) bool { return s.Era.Steady() && !honest.Load() }
 	c.vouchers = operatortest.RichPayers{}
 	c.run(0)
 	first := c.server(0)
@@ -86,7 +87,7 @@ func (c apiCluster) exercise() {
 		c.await(0, c.awaitTransaction(0, c.submit(0, 1, time.Now().String()))+2)
 		return first.get("/v0/evidence/fallback", new(any))
 	})
-	bribed = false
+	honest.Store(true)
 	c.signTwice(4)
 	c.doc.must(c.nodes[0].storeConflict(emptyHalt{}))
 

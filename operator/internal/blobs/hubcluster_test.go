@@ -144,6 +144,7 @@ func (c *cluster) disperse(b *blobtest.Blob) (took time.Duration, err error) {
 		c.want(invalid, nil)
 	}
 	time.Sleep(time.Minute)
+	synctest.Wait() // Sleeping does not order the late requests before the caller's changes to the fixture.
 	return took, err
 }
 
