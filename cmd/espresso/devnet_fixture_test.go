@@ -25,6 +25,8 @@ type events struct {
 	all   []map[string]any
 	part  []byte
 	watch func(map[string]any)
+
+	reached sync.Map // The keys name the conditions for which runningDevnet.until has returned.
 }
 
 func (e *events) Write(b []byte) (int, error) {
@@ -149,6 +151,7 @@ func (d *runningDevnet) until(what string, every time.Duration, holds func() boo
 		case <-time.After(every):
 		}
 	}
+	d.reached.Store(what, true)
 }
 
 // context returns a context that is canceled when the devnet ends.

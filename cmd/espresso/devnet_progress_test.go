@@ -24,7 +24,7 @@ var (
 	errAimless = errors.New("the devnet keeps deciding blocks, but does not reach its next step")
 )
 
-// progress tracks a devnet's height and its steps, which are the different kinds of event that it has printed.
+// progress tracks a devnet's height and its steps (see events.steps).
 type progress struct {
 	steps            int
 	height           types.Height
@@ -64,7 +64,7 @@ func whileAdvancing(ctx context.Context, out *events, run func(context.Context) 
 			case <-ctx.Done():
 				return
 			case <-time.After(progressInterval):
-				verdict = p.check(out.kinds(), devnetHeight(ctx, out))
+				verdict = p.check(out.steps(), devnetHeight(ctx, out))
 			}
 		}
 	})
@@ -74,13 +74,17 @@ func whileAdvancing(ctx context.Context, out *events, run func(context.Context) 
 	return errors.Join(verdict, err)
 }
 
-// kinds returns the number of different events.
-func (e *events) kinds() int {
+// steps returns the number of different events that the devnet has printed, and of different conditions that the test
+// has seen come true. A devnet prints no new kind of event while a test follows a guide.
+func (e *events) steps() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	names := map[any]bool{}
 	for _, event := range e.all {
 		names[event["event"]] = true
+	}
+	for what := range e.reached.Range {
+		names[what] = true
 	}
 	return len(names)
 }
