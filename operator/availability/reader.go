@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"golang.org/x/time/rate"
 
@@ -21,16 +20,6 @@ const (
 	readCacheBytes = 64 << 20
 	// minReadCost is the least that a payload counts toward the rate limit, because each one costs an encoding.
 	minReadCost = 16 << 10
-
-	// A read continues an earlier one if their heights differ by at most nearHeights. The heights of the last
-	// trackedReads reads from peers are remembered for that.
-	nearHeights  = 2 * readAheadBlocks
-	trackedReads = 4 * concurrentReads
-	// Such a read also fetches the payloads of the next readAheadBlocks blocks, in at most readAheadRanges ranges, and
-	// waits for them for at most readAheadTimeout.
-	readAheadBlocks  = 128
-	readAheadRanges  = 4
-	readAheadTimeout = 2 * time.Second
 )
 
 // Reader returns the payloads of decided blocks on a node that keeps only its shares. It fetches a deleted payload from
@@ -52,6 +41,7 @@ type Reader struct {
 	order   list.List // of cachedData, least recently used first
 	size    int
 	heights []types.Height // of the last reads from peers, newest last
+	window  uint64         // the most bytes that one read may fetch ahead
 	fetched uint64
 }
 
@@ -60,7 +50,7 @@ type Reader struct {
 func NewReader(l *Layer, bytesPerSecond int, blockAt func(types.Height) *types.Block) *Reader {
 	return &Reader{layer: l, why: readOnly, blockAt: blockAt, slots: make(chan struct{}, concurrentReads),
 		limiter: rate.NewLimiter(rate.Limit(bytesPerSecond), int(l.cfg.MaxPayload)+minReadCost),
-		cache:   map[key]*list.Element{}}
+		cache:   map[key]*list.Element{}, window: maxReadAhead}
 }
 
 // Read returns the payload of a decided block. The error wraps ErrUnavailable if peers do not provide it, or if a limit
@@ -86,9 +76,8 @@ func (r *Reader) Read(ctx context.Context, b *types.Block) (*Data, error) {
 	}
 	var ahead sync.WaitGroup
 	defer ahead.Wait()
-	for _, blocks := range r.planReadAhead(b) {
-		ahead.Go(func() { r.readAhead(ctx, blocks) })
-	}
+	ranges, size := r.planReadAhead(b)
+	ahead.Go(func() { r.readAhead(ctx, ranges, size) })
 	d, err := r.layer.retrieveFor(ctx, b, r.why)
 	if err == nil {
 		r.add(keyOf(b), d)
@@ -124,72 +113,6 @@ func (r *Reader) Fetched() uint64 {
 
 func readCost(b *types.Block) int {
 	return max(int(min(b.Header.PayloadSize, savoiardi.MaxPayload)), minReadCost)
-}
-
-// direction records a read at height h. It returns 1 or -1 if the read continues a recent one upward or downward along
-// the chain, and 0 otherwise.
-func (r *Reader) direction(h types.Height) (step int64) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, earlier := range r.heights {
-		if earlier < h && h-earlier <= nearHeights {
-			step = 1
-		} else if earlier > h && earlier-h <= nearHeights {
-			step = -1
-		}
-	}
-	r.heights = append(r.heights[max(0, len(r.heights)-trackedReads+1):], h)
-	return step
-}
-
-// planReadAhead returns the ranges to fetch together with b. It stops at the end of the epoch, at the first payload
-// that is in memory or on disk, and when the rate limit would make it wait.
-func (r *Reader) planReadAhead(b *types.Block) (ranges [][]*types.Block) {
-	step := r.direction(b.Height)
-	for k := int64(1); step != 0 && k <= readAheadBlocks && int64(b.Height)+k*step > 0; k++ {
-		next := r.blockAt(types.Height(int64(b.Height) + k*step))
-		if next == nil || next.Slot.Epoch != b.Slot.Epoch {
-			break
-		}
-		if next.Header.PayloadSize == 0 {
-			continue
-		}
-		extends := len(ranges) > 0 && FitsRange(ranges[len(ranges)-1], next)
-		if !extends && len(ranges) == readAheadRanges || next.Header.PayloadSize > RangeBytes || r.has(keyOf(next)) ||
-			!r.limiter.AllowN(time.Now(), readCost(next)) {
-			break
-		}
-		if !extends {
-			ranges = append(ranges, nil)
-		}
-		ranges[len(ranges)-1] = append(ranges[len(ranges)-1], next)
-	}
-	return ranges
-}
-
-func (r *Reader) has(k key) bool {
-	if r.cached(k) != nil {
-		return true
-	}
-	d, _ := r.layer.peek(k) // an error of the store is reported when the payload itself is read
-	return d != nil
-}
-
-// readAhead fetches a range into the cache. It leaves half of the caller's time for the rest of the request.
-func (r *Reader) readAhead(ctx context.Context, blocks []*types.Block) {
-	timeout := readAheadTimeout
-	if deadline, ok := ctx.Deadline(); ok {
-		timeout = min(timeout, time.Until(deadline)/2)
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	out := make([]*Data, len(blocks))
-	r.layer.fetchRange(ctx, blocks, out, readOnly)
-	for i, d := range out {
-		if d != nil {
-			r.add(keyOf(blocks[i]), d)
-		}
-	}
 }
 
 func (r *Reader) cached(k key) *Data {
