@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Every later transaction has a namespace of its own, whose ID is lower than that of the rollup.
+// Every later transaction has a namespace of its own.
 func TestLendDoesNotStarveOldNamespaceForNewOnes(t *testing.T) {
 	const rollup = 1 << 40
 	for _, size := range []int{8, 64 << 10} {
@@ -48,5 +48,17 @@ func TestPeekListsPendingTransactionsInAnyState(t *testing.T) {
 	}
 	if p.Drop(h[2:]); len(p.arrivals) != 1 {
 		t.Errorf("%d entries are listed for one transaction", len(p.arrivals))
+	}
+}
+
+func TestLendServesNewNamespacesInOrderOfArrival(t *testing.T) {
+	p, order := New(DefaultLimits()), []types.NamespaceID{9, 2, 7, 1}
+	for _, ns := range order {
+		mustAdd(t, p, tx(ns, 0, 100))
+	}
+	for _, want := range order {
+		if txs, _ := p.Lend(1<<20, 1, p.Arrived()); txs[0].Namespace != want {
+			t.Fatalf("got namespace %d, want %d", txs[0].Namespace, want)
+		}
 	}
 }

@@ -64,10 +64,7 @@ func (o *oracle) waiting() []types.NamespaceID {
 			}
 			return 1
 		}
-		if a < b {
-			return -1
-		}
-		return 1
+		return slices.Index(o.items, o.head(a)) - slices.Index(o.items, o.head(b))
 	})
 	return out
 }

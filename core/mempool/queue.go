@@ -18,7 +18,8 @@ type queue struct {
 	// served is the queue's virtual time for fair queuing: its start value plus the cost of the entries that were taken
 	// and not requeued.
 	served    uint64
-	heapIndex int // Index in the heap, or -1 if the queue is not in the heap.
+	first     uint64 // The sequence number of the first entry, as of the last call of updateQueue.
+	heapIndex int    // Index in the heap, or -1 if the queue is not in the heap.
 }
 
 func (q *queue) isLane() bool { return q.lane.Rate > 0 }
@@ -67,6 +68,9 @@ func (p *Pool) updateQueue(q *queue) {
 		}
 		return
 	}
+	if len(q.entries) > 0 {
+		q.first = q.entries[0].seq
+	}
 	switch {
 	case len(q.entries) > 0 && q.heapIndex < 0:
 		heap.Push(&p.waiting, q)
@@ -108,7 +112,8 @@ func (q *queue) returnEntries(entries []*entry) {
 
 func byArrival(a, b *entry) int { return cmp.Compare(a.seq, b.seq) }
 
-// fairQueue is a heap of queues, ordered by bytes served and then by namespace ID.
+// fairQueue is a heap of queues, ordered by bytes served and then by arrival. Ties are common, because new queues
+// start level with the first one. Breaking them by namespace ID would let a flood overtake all higher IDs.
 type fairQueue []*queue
 
 func (f fairQueue) Len() int { return len(f) }
@@ -117,7 +122,7 @@ func (f fairQueue) Less(i, j int) bool {
 	if f[i].served != f[j].served {
 		return f[i].served < f[j].served
 	}
-	return f[i].ns < f[j].ns
+	return f[i].first < f[j].first
 }
 
 func (f fairQueue) Swap(i, j int) {
