@@ -15,6 +15,9 @@ const (
 	doublingTime = time.Minute
 	// maxSampleGap is the longest time between two submissions over which ordered bytes are counted.
 	maxSampleGap = 30 * time.Second
+	// maxDebtSeconds limits the backlog in seconds of the rate, apart from what this node has accepted. Other nodes
+	// can order more than that rate, and their load would otherwise lock out this node's clients long after its end.
+	maxDebtSeconds = 20
 	// Beyond the limit, 1/sparePart of the rate is still accepted, and each namespace gets 1/sparePart of that. A flood
 	// in a few namespaces therefore does not lock out the others.
 	sparePart = 4
@@ -28,6 +31,7 @@ type soleBacklog struct {
 	at       time.Time // When bytes was last updated.
 	ordered  uint64    // link.ordered at that time.
 	bytes    float64
+	own      float64 // Like bytes, for the transactions that this node has accepted within the limit.
 	slowRate float64 // The rate at slowedAt, or 0 if the link has never been slower than assumed.
 	slowedAt time.Time
 
@@ -47,6 +51,7 @@ func (b *soleBacklog) admit(now time.Time, l link, ns types.NamespaceID, size in
 	rate := b.update(now, l)
 	limit := max(minAdmittedBytes, admitSeconds*rate)
 	if b.bytes <= limit {
+		b.own += float64(size)
 		return nil
 	}
 	if now.Sub(b.spareAt).Abs() >= time.Second {
@@ -74,6 +79,8 @@ func (b *soleBacklog) update(now time.Time, l link) (rate float64) {
 		b.bytes, b.ordered = 0, l.ordered
 	}
 	b.bytes = max(0, b.bytes+float64(l.ordered-min(l.ordered, b.ordered))-rate*elapsed.Seconds())
+	b.own = max(0, b.own-rate*elapsed.Seconds())
+	b.bytes = min(b.bytes, minAdmittedBytes+maxDebtSeconds*rate+b.own)
 	b.at, b.ordered = now, max(b.ordered, l.ordered)
 	return rate
 }

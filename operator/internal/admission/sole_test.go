@@ -25,3 +25,34 @@ func TestSoleBacklogLimitsAFloodToTheRateAndAdmitsOtherNamespaces(t *testing.T) 
 		}
 	}
 }
+
+func TestSoleBacklogEndsSoonAfterTheLoadOfOtherNodes(t *testing.T) {
+	const rate, loadEnd = 100_000, 100
+	var b soleBacklog
+	l := link{soleRate: rate}
+	for second := range int64(loadEnd + 30) {
+		if second < loadEnd {
+			l.ordered += 3 * rate
+		}
+		err := b.admit(time.Unix(second, 0), l, 1, 10_000)
+		if second == loadEnd && err == nil || second > loadEnd+maxDebtSeconds && err != nil {
+			t.Fatalf("%d s after the end of the load, the result is %v", second-loadEnd, err)
+		}
+	}
+}
+
+func TestSoleBacklogCountsAllOfItsOwnBurst(t *testing.T) {
+	var b soleBacklog
+	l := link{soleRate: 25_000}
+	for _, size := range []int{1e6, 1e6, 100} {
+		if err := b.admit(time.Unix(0, 0), l, 1, size); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.ordered = 2e6
+	for second := range int64(70) {
+		if b.admit(time.Unix(second, 0), l, 1, 10_000) == nil {
+			t.Fatalf("a burst that takes 80 s no longer counts after %d s", second)
+		}
+	}
+}
