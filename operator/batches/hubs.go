@@ -9,6 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
 
 // cachedCommittees is the number of terms whose hubs stay cached. An Exchange uses three terms at a time.
@@ -67,7 +68,7 @@ func Count(c *committee.Committee) int {
 type hubCommittee struct {
 	*committee.Committee
 	table     *committee.Committee // The epoch's whole stake table.
-	leafStake float64              // See largestLeafStake.
+	leafStake float64              // See capacity.LargestLeafStake.
 }
 
 func newHubCommittee(term types.Epoch, table *committee.Committee) (*hubCommittee, error) {
@@ -80,7 +81,7 @@ func newHubCommittee(term types.Epoch, table *committee.Committee) (*hubCommitte
 		return nil, err
 	}
 	c = c.WithTerms(committee.Terms{Expires: table.Expires(), Protocol: table.Protocol()})
-	return &hubCommittee{c, table, largestLeafStake(table)}, nil
+	return &hubCommittee{c, table, capacity.LargestLeafStake(table)}, nil
 }
 
 // Quorum returns more than half of the hubs. Two quorums need no honest hub in common, because safety does not rest on

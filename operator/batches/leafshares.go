@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -16,19 +15,6 @@ import (
 // pendingBlocks is the number of full blocks that pending batches may fill. A batch stays pending until its block is
 // final, so fewer would leave blocks partly empty.
 const pendingBlocks = 3
-
-// largestLeafStake returns the largest fraction of the stake that the leaves of one hub have.
-func largestLeafStake(table *committee.Committee) float64 {
-	var largest types.Weight
-	for _, hub := range table.Hubs().All() {
-		var stake types.Weight
-		for _, leaf := range table.Hubs().Leaves(hub) {
-			stake += table.Member(leaf).Weight
-		}
-		largest = max(largest, stake)
-	}
-	return float64(largest) / float64(table.Total())
-}
 
 // blockBytes returns the size of a payload whose shares every hub can upload in time. The committee may be nil.
 func (ex *Exchange) blockBytes(com verify.Committee) int {

@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"math"
 	"sync"
 	"time"
 
@@ -30,6 +31,9 @@ const (
 	// when a transaction is submitted, so the node may have been idle for the rest of the time since the last one.
 	// Without it, "n=4,mbit=10,entry=1,tx=16384;for=5,kB=1500;for=60;for=3,kB=600" rejects most of its last phase.
 	lastBlockTime = time.Second
+	// hubBlocks limits the pending transactions to this many blocks with hubs. Without it,
+	// TestWholeNodeSimulationPassesFloodsDuringAnOverload/LargeLeaves often fails.
+	hubBlocks = 8
 )
 
 const (
@@ -71,7 +75,7 @@ type throughputSample struct {
 func (a *backlog) admit(now time.Time, l link, ns types.NamespaceID, size int) error {
 	_, have := a.pool.Size()
 	rate, known := a.bytesPerSecond(now, l.transit, have > minAdmittedBytes)
-	limit := max(minAdmittedBytes, a.limit(l, rate, known))
+	limit := max(minAdmittedBytes, min(a.limit(l, rate, known), a.limitWithHubs(l, known)))
 	if have > limit && a.pool.BytesAhead(ns, min(size, limit/2)) > limit {
 		return &mempool.Refusal{Reason: mempool.Busy, Have: have, Limit: limit}
 	}
@@ -87,6 +91,19 @@ func (a *backlog) limit(l link, rate int, known bool) int {
 		return min(a.block, int((slowSeconds+transit)*float64(l.orderRate)))
 	}
 	return max(admitSeconds*rate, min(a.block, slowSeconds*rate)) + int(transit*float64(rate))
+}
+
+// limitWithHubs returns the bytes that may be pending if hubs limit the size of blocks. The link's rate is then far too
+// high as a first estimate, so the node takes an equal part until its throughput is known. The measured throughput is
+// also too high after a transaction that is larger than many blocks.
+func (a *backlog) limitWithHubs(l link, known bool) int {
+	switch {
+	case l.hubBlock == 0 || l.hubBlock >= a.block:
+		return math.MaxInt
+	case known:
+		return hubBlocks * l.hubBlock
+	}
+	return hubBlocks * l.hubBlock / l.competitors
 }
 
 // bytesPerSecond returns the rate at which the chain orders this node's transactions while it has a backlog. The rate

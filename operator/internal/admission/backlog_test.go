@@ -170,3 +170,17 @@ func TestAdmissionAddsTransitTimeUntilThroughputIsKnown(t *testing.T) {
 		t.Error("the limit is not three seconds plus two transit times")
 	}
 }
+
+func TestAdmissionFollowsTheSizeOfBlocksWithHubs(t *testing.T) {
+	a := newAdmissionTest(1000)
+	a.link.hubBlock, a.link.competitors = 100*kiB, 4
+	if a.refuses(200) || !a.refuses(201) {
+		t.Error("want a quarter of eight blocks until the throughput is known")
+	}
+	if a.run(10*time.Second, 5000); a.refuses(800) || !a.refuses(801) {
+		t.Error("want eight blocks, however high the throughput is")
+	}
+	if a.link.hubBlock = a.block; a.refuses(10_000) {
+		t.Error("the limit applies although the hubs allow whole blocks")
+	}
+}

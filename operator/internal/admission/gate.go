@@ -6,6 +6,7 @@ package admission
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -78,8 +79,8 @@ type submission struct {
 	payer     payer // If it is nil, the request's reservation pays.
 	// limitsNamespaces is set if accept has a stricter limit on new namespaces than the Gate.
 	limitsNamespaces bool
-	// hasShare is set if the submission fits into a part of the backlog that is set aside for its sender.
-	hasShare bool
+	// hasShare reports whether the submission fits into its sender's part of a full backlog. It may be nil.
+	hasShare func(limit int) bool
 	// check returns an error that the client must get even if the node is busy.
 	check func(reserved bool) error
 	// accept passes the submission to its service. If the lane is zero, it applies that service's limits on free
@@ -129,8 +130,10 @@ func (g *Gate) limitFree(s submission) (places.Opening, error) {
 	if l.behind || l.cutOff {
 		return places.Opening{}, api.ErrUnavailable
 	}
-	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil && !s.hasShare {
-		return places.Opening{}, err
+	if err := g.backlog.admit(now, l, s.namespace, s.size); err != nil {
+		if r, full := errors.AsType[*mempool.Refusal](err); !full || s.hasShare == nil || !s.hasShare(r.Limit) {
+			return places.Opening{}, err
+		}
 	}
 	if err := g.sole.admit(now, l, s.namespace, s.size); err != nil || s.limitsNamespaces {
 		return places.Opening{}, err

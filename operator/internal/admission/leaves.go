@@ -31,7 +31,16 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 	l := g.leaves.get(from, now)
 	l.forgetSettled(now, g.cfg.Pool.Waits)
 	share, results := g.leaves.share(now), make([]error, len(txs))
-	guaranteed, least, spare := g.leaves.guaranteed(from, now, g.cfg.Pool.Waits)
+	var guaranteed, least, spare int
+	computed := false
+	// The share applies from the first request. A leaf with a long round trip may not return within contentionTime.
+	hasShare := func(cost, limit int) bool {
+		if !computed && rate == 0 { // The leaf sends reserved data again, so that needs no share.
+			guaranteed, least, spare = g.leaves.guaranteed(from, now, limit, g.cfg.Pool.Waits)
+			computed = true
+		}
+		return l.fits(cost, least) || spare > 0 && l.fits(cost, max(cost, guaranteed))
+	}
 	for i, h := range payload.Hashes(txs) {
 		tx, cost := txs[i], len(txs[i].Data)+mempool.Overhead
 		results[i] = g.admit(ctx, submission{
@@ -39,7 +48,7 @@ func (g *Gate) SubmitForLeaf(ctx context.Context, from types.Address, txs []payl
 			size:      len(tx.Data),
 			cost:      cost,
 			payer:     &leafCharge{leaf: l, now: now, lane: mempool.Lane{Account: from, Rate: rate}},
-			hasShare:  l.fits(cost, least) || spare > 0 && l.fits(cost, max(cost, guaranteed)),
+			hasShare:  func(limit int) bool { return hasShare(cost, limit) },
 			check: func(reserved bool) error {
 				if err := duplicateIf(g.isPending(h, reserved)); err != nil || reserved {
 					return err
@@ -117,22 +126,23 @@ func (s *leaves) share(now time.Time) int {
 	return s.limit / (len(s.busyAt) + 1) // One share stays free for a newcomer and for the hub's own clients.
 }
 
-// guaranteed returns the free bytes that a competing leaf may have pending even if the backlog is full. A leaf backs
+// guaranteed returns the free bytes that a leaf may have pending although the backlog is at its limit. A leaf backs
 // off after each rejection, so the hub's own clients would otherwise take all space that becomes free.
 // Once all leaves together have filled the limit, spare is no longer positive, and a leaf only gets least. Concurrent
 // requests can use the same spare bytes.
-func (s *leaves) guaranteed(operator types.Address, now time.Time,
+func (s *leaves) guaranteed(operator types.Address, now time.Time, limit int,
 	waits func(types.Hash) bool) (share, least, spare int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, competes := s.busyAt[operator]; !competes {
-		return 0, 0, 0
+	competitors := len(s.busyAt)
+	if _, counted := s.busyAt[operator]; !counted {
+		competitors++
 	}
-	spare = s.limit
+	spare = limit
 	for _, l := range s.known {
 		spare -= l.forgetSettled(now, waits)
 	}
-	return s.limit / (len(s.busyAt) + 1), s.limit / (len(s.known) + 1), spare
+	return limit / (competitors + 1), limit / (len(s.known) + 1), spare
 }
 
 // leaf is what one leaf uses at this hub. It is safe for concurrent use.

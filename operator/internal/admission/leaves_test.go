@@ -72,15 +72,14 @@ func TestGateGivesALeafItsShareOfAFullBacklog(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range 3 {
+	for i := range 3 {
 		g.SubmitForLeaf(t.Context(), types.Address{1}, txs[20:], 0)
-	}
-	if count, _ := pool.Size(); count-20 != minAdmittedBytes/2/10_000 {
-		t.Errorf("the hub accepted %d of the leaf's transactions, want half of its limit", count-20)
+		if count, _ := pool.Size(); count-20 != minAdmittedBytes/2/10_000 {
+			t.Errorf("request %d: the hub has %d of the leaf's transactions, want half of its limit", i, count-20)
+		}
 	}
 	for i := range byte(30) { // Each of these is larger than a share.
 		large := []payload.Transaction{{Namespace: 1, Data: fmt.Appendf(nil, "%80000d", i)}}
-		g.SubmitForLeaf(t.Context(), types.Address{2, i}, large, 0)
 		if err := g.SubmitForLeaf(t.Context(), types.Address{2, i}, large, 0)[0]; (err == nil) != (i == 0) {
 			t.Errorf("leaf %d: got %v, but only the first one starts within the limit for all leaves", i, err)
 		}

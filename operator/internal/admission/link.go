@@ -20,6 +20,9 @@ type link struct {
 	newNamespaces float64 // See capacity.Budget.NewNamespaces.
 	// transit is the additional time that a transaction needs in a large committee, even if there is no backlog.
 	transit time.Duration
+	// With hubs, the shares of the leaves limit the size of a block to hubBlock. The number of nodes that may compete
+	// for it is competitors. Both are 0 without hubs.
+	hubBlock, competitors int
 	// behind is set if the node is outside the committee and is catching up, so that it knows no upcoming leader.
 	behind bool
 	// cutOff is set if the node is outside the committee, and may have no honest member to send transactions to.
@@ -38,7 +41,11 @@ func (c Config) readLink() link {
 		transit:       c.Batches.ExtraDelay(),
 	}
 	com, known := c.Tables.Table(c.Epoch())
+	if known && com.Hubs() != nil {
+		l.hubBlock, l.competitors = budget.BlockBytes(capacity.LargestLeafStake(com)), len(com.Hubs().All())
+	}
 	if known && epochs.RoleIn(com, c.Self) == epochs.RoleLeaf {
+		l.competitors = com.N()
 		// The hubs divide the chain's rate, and a leaf only sends to one of them.
 		l.orderRate, l.transit = budget.OrderRate(true)/len(com.Hubs().All()), l.transit+leafTransit
 	}

@@ -51,6 +51,19 @@ func MaySell(c *committee.Committee, operator types.Address) bool {
 	return ahead < maxSellers
 }
 
+// LargestLeafStake returns the largest fraction of the stake that the leaves of one hub have.
+func LargestLeafStake(table *committee.Committee) float64 {
+	var largest types.Weight
+	for _, hub := range table.Hubs().All() {
+		var stake types.Weight
+		for _, leaf := range table.Hubs().Leaves(hub) {
+			stake += table.Member(leaf).Weight
+		}
+		largest = max(largest, stake)
+	}
+	return float64(largest) / float64(table.Total())
+}
+
 // BlockBytes returns the size of a payload whose shares a hub can send at once, if its leaves have the given fraction
 // of the stake.
 func (b Budget) BlockBytes(leafStake float64) int {
