@@ -14,10 +14,12 @@ func TestLateSharesArriveDuringAnOverload(t *testing.T) {
 	t.Parallel()
 	runWAN(t, "n=7,mbit=8,entry=7,kB=20,blobkB=7000"+smallDisk, func(t *testing.T, w *wan) {
 		w.play("for=2,blobkB=0")
-		if r := w.play("for=14"); r.Blobs.Throughput < 700 || r.Blobs.Rejected == 0 {
-			t.Error("want an overload, with at least 700 kB/s of blobs")
+		// The first blobs all become final near the end of the load, so those of the next phase count too.
+		during, after := w.play("for=14").Blobs, w.play("for=20,kB=0,blobkB=0").Blobs
+		megabytes := (14*during.Throughput + 20*after.Throughput) / 1000
+		if t.Logf("%.0f MB of blobs are final", megabytes); megabytes < 40 || during.Rejected == 0 {
+			t.Error("want an overload, with at least 40 MB of blobs")
 		}
-		w.play("for=20,kB=0,blobkB=0")
 		var total float64
 		for i, node := range w.nodes {
 			families, err := node.Registry.Gather()
