@@ -59,9 +59,12 @@ func (o *simOperator) describeState() string {
 		return "not serving"
 	}
 	n := p.node
-	return fmt.Sprintf("%v at %v, decided %d, indexed %d to %d, %d peers, holds back transactions: %t",
+	_, pending := n.Pool.Size()
+	return fmt.Sprintf("%v at %v, decided %d, indexed %d to %d, %d peers, holds back transactions: %t, "+
+		"%d kB pending, uplink %d kB/s, queue %.1f s",
 		n.Tables.Role(n.Progress.Epoch()), p.view.Status().Rank, n.Disk.Tip().Height, n.Indexer.CompleteFrom(),
-		n.Progress.IndexedHeight(), n.Network.Connected(), n.Pool.IsBlind())
+		n.Progress.IndexedHeight(), n.Network.Connected(), n.Pool.IsBlind(), pending/1000, n.Network.Uplink()/1000,
+		n.Network.Queued().Seconds())
 }
 
 // holdersOf returns the nodes that have a transaction in their mempool.
