@@ -3,8 +3,6 @@ package fairorder
 import (
 	"cmp"
 
-	"golang.org/x/time/rate"
-
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
@@ -76,7 +74,7 @@ func (s *Service) countFree(id types.NamespaceID, tx *accepted, operators, limit
 	if ns := s.namespaces[id]; ns != nil {
 		ns.seniority = seniority // It applies to the pending transactions, even if this one is rejected.
 	}
-	if err := s.loadOn(id, seniority, limit).check(tx.size(), limit, s.freeLists.Limit()); err != nil {
+	if err := s.loadOn(id, seniority, limit).check(tx.size(), limit, s.maxQueued(s.cfg.Now())); err != nil {
 		return err
 	}
 	ns := s.open(id)
@@ -116,7 +114,7 @@ func (s *Service) loadOn(id types.NamespaceID, seniority uint64, limit int) load
 // namespace can only grow while it holds less than is still free, so a flood leaves space for other namespaces. Its
 // last transaction may exceed limit, because a large one would otherwise never fit. Two such transactions leave nothing
 // free, so the first transaction of a namespace may use a reserve. All junior namespaces together count like one.
-func (l load) check(size, limit int, lists rate.Limit) error {
+func (l load) check(size, limit, maxQueued int) error {
 	free := limit - l.senior - min(l.junior, limit/2)
 	if l.own == 0 {
 		free += min(limit, limit/8+l.large) // A flood in many namespaces would use up a larger one.
@@ -126,7 +124,7 @@ func (l load) check(size, limit int, lists rate.Limit) error {
 		return &mempool.Refusal{Reason: mempool.Full, Have: l.total, Limit: limit}
 	case l.own >= free || l.own+size > maxNamespaceBytes:
 		return &mempool.Refusal{Reason: mempool.NamespaceFull, Have: l.own, Limit: min(free, maxNamespaceBytes)}
-	case l.queued >= max(listBurst, int(lists)): // The transaction would wait too long for its list.
+	case l.queued >= maxQueued: // The transaction would wait too long for its list.
 		return &mempool.Refusal{Reason: mempool.Busy}
 	}
 	return nil

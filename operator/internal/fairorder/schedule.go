@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"golang.org/x/time/rate"
 
@@ -13,8 +14,9 @@ import (
 )
 
 const (
-	// These are the bounds of the number of free lists per second.
-	minListRate, maxListRate = 1, 1000 / fair.TickMs
+	// These are the bounds of the number of free lists per second. The lower one can exceed the lists' share of the
+	// uplink. If it is 1, TestWholeNodeSimulationPassesFloodsDuringAnOverload/SlowAuthor sometimes fails.
+	minListRate, maxListRate = 0.5, 1000 / fair.TickMs
 	// listBurst is the number of free lists that an operator may start at once.
 	listBurst = 8
 	// freeTurn is the interval, in lists, at which free transactions go before reserved ones.
@@ -25,6 +27,12 @@ const (
 type schedule struct {
 	freeLists *rate.Limiter
 	started   uint64 // the number of lists so far
+}
+
+// maxQueued returns the number of namespaces that may wait for a free list. They need at most listBurst seconds.
+func (s *schedule) maxQueued(now time.Time) int {
+	perSecond := float64(s.freeLists.Limit())
+	return int(max(perSecond, min(listBurst, s.freeLists.TokensAt(now)+listBurst*perSecond)))
 }
 
 // reservation is the state of an account whose reserved transactions are not all delivered.

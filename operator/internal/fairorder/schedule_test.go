@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/espresso-avs/espresso/core/fair"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/types"
@@ -43,11 +45,11 @@ func TestTinyTransactionsShareListsOnASlowUplink(t *testing.T) {
 		c := newChain(t, 1)
 		c.service.cfg.Link = capacity.HomeLink(0.1)
 		c.trickle(1, 2*maxListRate)
-		lists, txs := c.listsAfter(time.Second), 0
+		lists, txs := c.listsAfter(2*time.Second), 0
 		for _, l := range lists {
 			txs += len(l.Transactions)
 		}
-		if len(lists) > listBurst+3*minListRate+1 || txs != 2*maxListRate {
+		if len(lists) > listBurst+4*minListRate+1 || txs != 2*maxListRate {
 			t.Errorf("%d transactions are in %d lists", txs, len(lists))
 		}
 	})
@@ -66,7 +68,7 @@ func TestEstablishedNamespaceKeepsItsPlaceDuringAFlood(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if !slices.ContainsFunc(c.listsAfter(listBurst/2*time.Second/minListRate), func(l submittedList) bool {
+		if !slices.ContainsFunc(c.listsAfter(listBurst/2*time.Second), func(l submittedList) bool {
 			return l.namespace == testNamespace
 		}) {
 			t.Error("the transactions waited for the flood's lists")
@@ -158,5 +160,17 @@ func TestPendingListIsNotRepeatedWhileItIsOnItsWay(t *testing.T) {
 				t.Errorf("%s: the list was submitted %d times", name, copies)
 			}
 		})
+	}
+}
+
+func TestFreeListsStayNearTheirShareOfASlowUplink(t *testing.T) {
+	lists := freeListRate(types.ProtocolPadded, capacity.For(capacity.HomeLink(4), 7), 6, 7)
+	if lists > 0.5 {
+		t.Errorf("got %v free lists per second, although their share is about 0.4", lists)
+	}
+	s, now := schedule{freeLists: rate.NewLimiter(lists, listBurst)}, time.Unix(1000, 0)
+	idle := s.maxQueued(now)
+	if s.freeLists.AllowN(now, listBurst); idle != 8 || s.maxQueued(now) != 4 {
+		t.Errorf("%d namespaces may wait before a burst and %d after it, want 8 and 4", idle, s.maxQueued(now))
 	}
 }
