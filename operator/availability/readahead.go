@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -89,8 +90,9 @@ func (r *Reader) readAhead(ctx context.Context, ranges [][]*types.Block, size ui
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var all sync.WaitGroup
+	var received atomic.Uint64
 	for _, blocks := range ranges {
-		all.Go(func() { r.cacheRange(ctx, blocks) })
+		all.Go(func() { received.Add(r.cacheRange(ctx, blocks)) })
 	}
 	all.Wait()
 	r.mu.Lock()
@@ -101,16 +103,18 @@ func (r *Reader) readAhead(ctx context.Context, ranges [][]*types.Block, size ui
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		r.window = min(r.window, size/4*uint64(readAheadTimeout/max(timeout, time.Millisecond)))
 	case ctx.Err() == nil && time.Since(began) < timeout/2:
-		r.window = max(r.window, min(2*size, maxReadAhead))
+		r.window = max(r.window, min(2*received.Load(), maxReadAhead))
 	}
 }
 
-func (r *Reader) cacheRange(ctx context.Context, blocks []*types.Block) {
+func (r *Reader) cacheRange(ctx context.Context, blocks []*types.Block) (received uint64) {
 	out := make([]*Data, len(blocks))
 	r.layer.fetchRange(ctx, blocks, out, readOnly)
 	for i, d := range out {
 		if d != nil {
 			r.add(keyOf(blocks[i]), d)
+			received += uint64(len(d.Payload))
 		}
 	}
+	return received
 }

@@ -115,6 +115,9 @@ func (g *Gate) admit(ctx context.Context, s submission) error {
 	if err == nil {
 		used, err = s.accept(claim.Lane())
 	}
+	if err == nil {
+		g.sole.noteAccepted(s.size)
+	}
 	if !used {
 		claim.Refund()
 		opening.Cancel()

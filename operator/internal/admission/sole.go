@@ -31,7 +31,7 @@ type soleBacklog struct {
 	at       time.Time // When bytes was last updated.
 	ordered  uint64    // link.ordered at that time.
 	bytes    float64
-	own      float64 // Like bytes, for the transactions that this node has accepted within the limit.
+	own      float64 // Like bytes, for the transactions that this node has accepted.
 	slowRate float64 // The rate at slowedAt, or 0 if the link has never been slower than assumed.
 	slowedAt time.Time
 
@@ -51,7 +51,6 @@ func (b *soleBacklog) admit(now time.Time, l link, ns types.NamespaceID, size in
 	rate := b.update(now, l)
 	limit := max(minAdmittedBytes, admitSeconds*rate)
 	if b.bytes <= limit {
-		b.own += float64(size)
 		return nil
 	}
 	if now.Sub(b.spareAt).Abs() >= time.Second {
@@ -66,6 +65,12 @@ func (b *soleBacklog) admit(now time.Time, l link, ns types.NamespaceID, size in
 	return nil
 }
 
+func (b *soleBacklog) noteAccepted(size int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.own += float64(size)
+}
+
 // update adds the newly ordered bytes, subtracts the delivered ones, and returns the current rate.
 func (b *soleBacklog) update(now time.Time, l link) (rate float64) {
 	if l.overestimated {
@@ -76,7 +81,7 @@ func (b *soleBacklog) update(now time.Time, l link) (rate float64) {
 	}
 	elapsed := now.Sub(b.at).Abs()
 	if elapsed > maxSampleGap { // The node may not have been a quorum alone in the meantime.
-		b.bytes, b.ordered = 0, l.ordered
+		b.bytes, b.own, b.ordered = 0, 0, l.ordered
 	}
 	b.bytes = max(0, b.bytes+float64(l.ordered-min(l.ordered, b.ordered))-rate*elapsed.Seconds())
 	b.own = max(0, b.own-rate*elapsed.Seconds())

@@ -48,6 +48,7 @@ func TestSoleBacklogCountsAllOfItsOwnBurst(t *testing.T) {
 		if err := b.admit(time.Unix(0, 0), l, 1, size); err != nil {
 			t.Fatal(err)
 		}
+		b.noteAccepted(size)
 	}
 	l.ordered = 2e6
 	for second := range int64(70) {
