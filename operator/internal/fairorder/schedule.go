@@ -19,6 +19,8 @@ const (
 	minListRate, maxListRate = 0.5, 1000 / fair.TickMs
 	// listBurst is the number of free lists that an operator may start at once.
 	listBurst = 8
+	// queueSeconds limits the time for the free lists that are ahead of a new transaction.
+	queueSeconds = 8
 	// freeTurn is the interval, in lists, at which free transactions go before reserved ones.
 	freeTurn = 4
 )
@@ -29,10 +31,10 @@ type schedule struct {
 	started   uint64 // the number of lists so far
 }
 
-// maxQueued returns the number of namespaces that may wait for a free list. They need at most listBurst seconds.
+// maxQueued returns the number of namespaces that may wait for a free list.
 func (s *schedule) maxQueued(now time.Time) int {
 	perSecond := float64(s.freeLists.Limit())
-	return int(max(perSecond, min(listBurst, s.freeLists.TokensAt(now)+listBurst*perSecond)))
+	return int(max(perSecond, min(listBurst, s.freeLists.TokensAt(now)+queueSeconds*perSecond)))
 }
 
 // reservation is the state of an account whose reserved transactions are not all delivered.

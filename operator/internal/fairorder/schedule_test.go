@@ -68,7 +68,7 @@ func TestEstablishedNamespaceKeepsItsPlaceDuringAFlood(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if !slices.ContainsFunc(c.listsAfter(listBurst/2*time.Second), func(l submittedList) bool {
+		if !slices.ContainsFunc(c.listsAfter(4*time.Second), func(l submittedList) bool {
 			return l.namespace == testNamespace
 		}) {
 			t.Error("the transactions waited for the flood's lists")
