@@ -1,7 +1,7 @@
 # Enforces the import rules of docs/internals/architecture.md and the coding conventions.
 version: "2"
 run:
-  timeout: 1h # .ci/run gives the linter only the processor time that the tests leave.
+  timeout: 4h # .ci/run --full gives the linter only the processor time that hours of tests leave.
   tests: true
 linters:
   default: none
