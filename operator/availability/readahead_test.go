@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
@@ -42,6 +43,23 @@ func TestReaderFitsItsRangesToThePeersSpeed(t *testing.T) {
 		}
 		if read(count, 100*slow); len(w.ranges) == 0 || len(w.asked)+len(w.ranges) > 12 {
 			t.Errorf("the fast peer got %d requests for ranges and %d others", len(w.ranges), len(w.asked))
+		}
+	})
+}
+
+func TestReaderDoesNotReadFurtherAheadAfterARangeFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const count, size = 4, 20_000
+		w := newRangeCluster(t, 4, 1)
+		for range count {
+			w.add(size)
+		}
+		w.act(func(context.Context, []byte) ([]byte, error) { return nil, ErrUnavailable }, 3)
+		reader := w.reader(1 << 30)
+		reader.window = count * size
+		reader.readAhead(t.Context(), [][]*types.Block{w.blocks}, count*size)
+		if len(w.ranges) == 0 || reader.window != count*size {
+			t.Errorf("after %d failed requests, the window is %d, want %d", len(w.ranges), reader.window, count*size)
 		}
 	})
 }
