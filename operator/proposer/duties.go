@@ -31,8 +31,6 @@ const (
 	dutyInterval = 25 * time.Millisecond // The shortest time between two requests to a leader.
 	// dutyRate is the rate, in bytes per second, of the mempool lane for keys and cut-offs.
 	dutyRate = 64 << 10
-	// keyCopiesAfter is how long this node's batches may get no certificate before it also sends keys to leaders.
-	keyCopiesAfter = overdueAfter / 2
 )
 
 // protoDuties is the protocol for sending duty transactions to a leader. It has the format of protoForward.
@@ -217,7 +215,7 @@ func (p *Proposer) SubmitReservedDuty(tx payload.Transaction, lane mempool.Lane)
 // soon as a copy would, and copies would slow it down. If batches get no certificate, a key must not wait among the
 // overdue transactions, because readers drop a ciphertext whose key is late.
 func (p *Proposer) needsCopies(tx payload.Transaction) bool {
-	return !p.cfg.Pool.goesIntoBatch() || !fair.IsTagged(tx.Data) && p.resender.uncertifiedFor() >= keyCopiesAfter
+	return !p.cfg.Pool.goesIntoBatch() || !fair.IsTagged(tx.Data) && p.resender.uncertifiedFor() >= smallCopiesAfter
 }
 
 // serveDuties handles a protoDuties request.

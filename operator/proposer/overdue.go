@@ -14,6 +14,10 @@ const (
 	// overdueAfter is how long the oldest transaction may stay the same, or this node's batches may get no certificate.
 	// Age alone does not count, because sending a long but moving backlog twice would make an overload worse.
 	overdueAfter = 8 * time.Second
+	// smallCopiesAfter is how long this node's batches may get no certificate before it also sends keys, or a backlog
+	// of up to smallBacklog bytes, to leaders.
+	smallCopiesAfter = overdueAfter / 2
+	smallBacklog     = 16 << 10
 	// maxUploadGrace is the most that is added to overdueAfter on a slow uplink.
 	maxUploadGrace = 16 * time.Second
 	// maxBlindAge is the age up to which a node resends a transaction although it has not read the latest blocks. An

@@ -56,7 +56,7 @@ func (r *resender) run(ctx context.Context) error {
 func (r *resender) resend(ctx context.Context) {
 	pool, now := r.forwarder.pool, r.forwarder.now()
 	after := overdueAfter + r.uploadGrace()
-	before, found := pool.markOverdue(now, after, r.uncertifiedFor() >= after)
+	before, found := pool.markOverdue(now, after, r.batchesFail())
 	if !found || r.isLeaf != nil && r.isLeaf() {
 		r.misses = 0
 		return
@@ -81,6 +81,16 @@ func (r *resender) resend(ctx context.Context) {
 		}
 	}
 	r.next = max(r.next, next)
+}
+
+// batchesFail reports whether this node has waited long enough for a certificate. Copies of a small backlog cannot
+// cause an overload, so it waits less.
+func (r *resender) batchesFail() bool {
+	after := overdueAfter
+	if _, pending := r.forwarder.pool.Size(); pending <= smallBacklog {
+		after = smallCopiesAfter
+	}
+	return r.uncertifiedFor() >= after+r.uploadGrace()
 }
 
 // uploadGrace returns how long a slow uplink needs for all three rounds of the next batch. A copy for a leader would

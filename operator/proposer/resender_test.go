@@ -78,6 +78,25 @@ func TestResenderWaitsForUploadOfBatch(t *testing.T) {
 	}
 }
 
+func TestResenderCopiesOnlyASmallBacklogEarly(t *testing.T) {
+	for _, c := range []struct {
+		count       int
+		uncertified time.Duration
+		want        bool
+	}{
+		{10, 3 * time.Second, false},
+		{10, 5 * time.Second, true},
+		{200, 5 * time.Second, false},
+		{200, 9 * time.Second, true},
+	} {
+		r := newResendRun(t, c.count)
+		r.uncertifiedFor = func() time.Duration { return c.uncertified }
+		if sent := r.pass(1); (sent > 0) != c.want {
+			t.Errorf("after %v without a certificate, %d of %d transactions were resent", c.uncertified, sent, c.count)
+		}
+	}
+}
+
 func TestResenderIgnoresBacklogThatMoves(t *testing.T) {
 	r := newResendRun(t, 10)
 	for i := range r.txs {
