@@ -61,7 +61,7 @@ func locationIn(data *availability.Data, hash types.Hash) (at store.Location, fo
 }
 
 func (s *Service) locate(ctx context.Context, hub types.Address, q *query) (*locations, error) {
-	response, err := s.cfg.Requester.Request(ctx, hub, protoLocate, q.encode())
+	response, err := s.request(ctx, hub, protoLocate, q.encode())
 	if err != nil {
 		return nil, err
 	}

@@ -104,7 +104,7 @@ func (s *sender) next(connected bool) (list []*transfer) {
 // send makes one request, and reports whether the hub accepted all transactions. One that no hub has accepted yet
 // returns to the pool, where the transactions of other namespaces can overtake it.
 func (s *sender) send(ctx context.Context, term Term, hub types.Address, list []*transfer) (all bool) {
-	response, err := s.cfg.Requester.Request(ctx, hub, protoSubmit, s.submission(list).encode())
+	response, err := s.request(ctx, hub, protoSubmit, s.submission(list).encode())
 	responded := err == nil && len(response) == len(list)
 	now, all := s.cfg.Now(), responded
 	var back []types.Hash

@@ -80,6 +80,8 @@ type Service struct {
 	mu      sync.Mutex  // Guards the fields below, and those of the transfers.
 	pending []*transfer // Oldest first.
 	turn    int         // Selects the current hub.
+	// silent lists the hubs whose last request timed out, and when that happened.
+	silent map[types.Address]time.Time
 	// withheld lists the transfers that are meant for an overdue batch. They are checked, but not sent.
 	withheld map[types.Hash]bool
 }
@@ -116,6 +118,7 @@ func New(cfg Config) *Service {
 		lookups:  rate.NewLimiter(lookupRate, lookupRate),
 		handed:   make(chan struct{}, 1),
 		turn:     cfg.Spread,
+		silent:   map[types.Address]time.Time{},
 		withheld: map[types.Hash]bool{},
 	}
 	s.free = sender{s, false, cfg.Pool.Watch(), make(chan struct{}, 1), maxRequestBytes}
@@ -141,25 +144,6 @@ func (s *Service) Holds() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.pending) > 0
-}
-
-// currentHub returns the hub that gets this leaf's requests. It returns the zero address if there is none.
-func (s *Service) currentHub(hubs []types.Address) types.Address {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(hubs) == 0 {
-		return types.Address{}
-	}
-	return hubs[s.turn%len(hubs)]
-}
-
-// avoid selects the next hub, unless an earlier failure has already done so.
-func (s *Service) avoid(hub types.Address, hubs []types.Address) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(hubs) > 0 && hubs[s.turn%len(hubs)] == hub {
-		s.turn++
-	}
 }
 
 func notify(c chan struct{}) {

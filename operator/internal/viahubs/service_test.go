@@ -34,6 +34,9 @@ type world struct {
 	leaf *Service
 	hubs []*Service
 
+	lastIsSilent atomic.Bool  // Set if the last hub is connected, but does not respond.
+	timeouts     atomic.Int64 // The requests that have waited their whole timeout for it.
+
 	mu       sync.Mutex // Guards the fields below.
 	blocks   []*types.Block
 	data     []*availability.Data
@@ -153,6 +156,12 @@ func (w *world) ownHubs() (Term, bool, []types.Address) {
 func (w *world) Request(ctx context.Context, to types.Address, p p2p.Protocol, body []byte) ([]byte, error) {
 	if to[0] == 0 {
 		return nil, p2p.ErrNoPeer
+	}
+	if w.lastIsSilent.Load() && to[0] == 3 {
+		if clock.Sleep(ctx, p.Timeout) == nil {
+			w.timeouts.Add(1)
+		}
+		return nil, context.DeadlineExceeded
 	}
 	if p.Name == protoSubmit.Name {
 		w.mu.Lock()
