@@ -83,8 +83,8 @@ func (r *resender) resend(ctx context.Context) {
 	r.next = max(r.next, next)
 }
 
-// batchesFail reports whether this node has waited long enough for a certificate. Copies of a small backlog cannot
-// cause an overload, so it waits less.
+// batchesFail reports whether this node has waited long enough for a certificate. It waits less with a small backlog,
+// whose copies cost its uplink little.
 func (r *resender) batchesFail() bool {
 	after := overdueAfter
 	if _, pending := r.forwarder.pool.Size(); pending <= smallBacklog {

@@ -3,15 +3,12 @@ package viahubs
 import (
 	"context"
 	"maps"
-	"time"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
-
-// silentTimeouts is how long a leaf skips a hub that did not respond, in multiples of Config.Timeout. By default, that
-// covers the time until the network closes a dead connection. It must end, because the other hubs may censor.
-const silentTimeouts = 2
 
 // currentHub returns the hub that gets this leaf's requests, or the zero address if there is none. It skips silent hubs
 // unless all are silent. A silent hub makes the others look slow, so the leaf would otherwise keep returning to it.
@@ -21,11 +18,8 @@ func (s *Service) currentHub(hubs []types.Address) types.Address {
 	if len(hubs) == 0 {
 		return types.Address{}
 	}
-	maps.DeleteFunc(s.silent, func(_ types.Address, since time.Time) bool {
-		return s.cfg.Now().Sub(since).Abs() >= silentTimeouts*s.cfg.Timeout
-	})
 	for range hubs {
-		if _, silent := s.silent[hubs[s.turn%len(hubs)]]; !silent {
+		if !s.silent[hubs[s.turn%len(hubs)]] {
 			break
 		}
 		s.turn++
@@ -49,10 +43,40 @@ func (s *Service) request(ctx context.Context, hub types.Address, p p2p.Protocol
 	response, err := s.cfg.Requester.Request(ctx, hub, p, body)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now := s.cfg.Now(); err == nil {
+	if err == nil {
 		delete(s.silent, hub)
-	} else if now.Sub(began) > p.Timeout/2 {
-		s.silent[hub] = now
+	} else if s.cfg.Now().Sub(began) > p.Timeout/2 {
+		s.silent[hub] = true
+		notify(s.timedOut)
 	}
 	return response, err
+}
+
+// runProbing queries the silent hubs until they respond or disconnect, because the other hubs may censor. It returns
+// when ctx ends.
+func (s *Service) runProbing(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-s.timedOut:
+		}
+		for _, hub := range s.silentHubs() {
+			if _, err := s.locate(ctx, hub, &query{hashes: make([]types.Hash, 1)}); err != nil {
+				notify(s.timedOut)
+			}
+		}
+		if err := clock.Sleep(ctx, rejectBackoff); err != nil {
+			return err
+		}
+	}
+}
+
+// silentHubs returns the silent hubs that are still connected, and forgets the others.
+func (s *Service) silentHubs() []types.Address {
+	_, _, hubs := s.cfg.Hubs()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.silent, func(hub types.Address, _ bool) bool { return !slices.Contains(hubs, hub) })
+	return slices.Collect(maps.Keys(s.silent))
 }

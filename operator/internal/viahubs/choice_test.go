@@ -6,12 +6,12 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 )
 
-func TestLeafSkipsASilentHubAndLaterTriesItAgain(t *testing.T) {
+func TestLeafSkipsASilentHubUntilItResponds(t *testing.T) {
 	runWorld(t, func(w *world) {
 		w.lastIsSilent.Store(true)
 		w.change(0, func() { w.rejects = 2 })
 		w.submit(testTx(1, 1), mempool.Lane{})
-		w.change(2*testTimeout, func() {})
+		w.change(5*testTimeout, func() {})
 		if got := w.timeouts.Load(); got != 1 {
 			t.Errorf("the leaf has waited for the silent hub %d times, want 1", got)
 		}

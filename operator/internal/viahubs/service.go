@@ -76,12 +76,13 @@ type Service struct {
 	free     sender
 	reserved sender
 	handed   chan struct{} // Holds a token if transactions were handed to a hub.
+	timedOut chan struct{} // Holds a token if a hub may be silent.
 
 	mu      sync.Mutex  // Guards the fields below, and those of the transfers.
 	pending []*transfer // Oldest first.
 	turn    int         // Selects the current hub.
-	// silent lists the hubs whose last request timed out, and when that happened.
-	silent map[types.Address]time.Time
+	// silent lists the hubs that have not responded since a request timed out.
+	silent map[types.Address]bool
 	// withheld lists the transfers that are meant for an overdue batch. They are checked, but not sent.
 	withheld map[types.Hash]bool
 }
@@ -117,8 +118,9 @@ func New(cfg Config) *Service {
 		proving:  make(chan struct{}, 1),
 		lookups:  rate.NewLimiter(lookupRate, lookupRate),
 		handed:   make(chan struct{}, 1),
+		timedOut: make(chan struct{}, 1),
 		turn:     cfg.Spread,
-		silent:   map[types.Address]time.Time{},
+		silent:   map[types.Address]bool{},
 		withheld: map[types.Hash]bool{},
 	}
 	s.free = sender{s, false, cfg.Pool.Watch(), make(chan struct{}, 1), maxRequestBytes}
@@ -129,7 +131,7 @@ func New(cfg Config) *Service {
 // Run sends and settles this node's transactions whenever it is a leaf, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
-	for _, run := range []func(context.Context) error{s.free.run, s.reserved.run, s.runSettling} {
+	for _, run := range []func(context.Context) error{s.free.run, s.reserved.run, s.runSettling, s.runProbing} {
 		group.Go(func() error { return run(ctx) })
 	}
 	return group.Wait()
