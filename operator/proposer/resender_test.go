@@ -1,12 +1,15 @@
 package proposer
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/operator/epochs"
 	"github.com/espresso-avs/espresso/operator/internal/capacity"
 )
@@ -95,6 +98,17 @@ func TestResenderCopiesOnlyASmallBacklogEarly(t *testing.T) {
 			t.Errorf("after %v without a certificate, %d of %d transactions were resent", c.uncertified, sent, c.count)
 		}
 	}
+}
+
+func TestResenderCopiesReservedDataEarlyDespiteAFreeBacklog(t *testing.T) {
+	r := newResendRun(t, 200)
+	tx := payload.Transaction{Namespace: 5, Data: []byte("reserved")}
+	err := r.pool.AddReserved(tx, tx.Hash(), mempool.Lane{Rate: 1000})
+	r.uncertifiedFor = func() time.Duration { return 5 * time.Second }
+	if err == nil && r.pass(1) == 0 {
+		err = errors.New("nothing was resent after 5 s")
+	}
+	knownfailures.Expect(t, "reserved-without-certificates", "nothing was resent", err)
 }
 
 func TestResenderIgnoresBacklogThatMoves(t *testing.T) {

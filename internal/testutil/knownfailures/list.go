@@ -1,4 +1,7 @@
 package knownfailures
 
 // reasons has one entry for each fault of the product that a test reproduces. Remove the entry together with the fault.
-var reasons = map[string]string{}
+var reasons = map[string]string{
+	"reserved-without-certificates": "If batches get no certificate, reserved data waits 8 s with the free backlog. " +
+		"That leaves a leaf too little of its limit of 10 s.",
+}

@@ -35,7 +35,7 @@ type world struct {
 	hubs []*Service
 
 	lastIsSilent atomic.Bool  // Set if the last hub is connected, but does not respond.
-	timeouts     atomic.Int64 // The submissions that have waited their whole timeout for it.
+	timeouts     atomic.Int64 // The requests to it that have timed out, except for probes.
 
 	mu       sync.Mutex // Guards the fields below.
 	blocks   []*types.Block
@@ -158,7 +158,9 @@ func (w *world) Request(ctx context.Context, to types.Address, p p2p.Protocol, b
 		return nil, p2p.ErrNoPeer
 	}
 	if w.lastIsSilent.Load() && to[0] == 3 {
-		if clock.Sleep(ctx, p.Timeout) == nil && p.Name == protoSubmit.Name {
+		q, err := decodeQuery(body)
+		isProbe := p.Name == protoLocate.Name && err == nil && !q.prove
+		if clock.Sleep(ctx, p.Timeout) == nil && !isProbe {
 			w.timeouts.Add(1)
 		}
 		return nil, context.DeadlineExceeded
