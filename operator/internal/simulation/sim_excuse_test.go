@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -10,6 +11,9 @@ import (
 )
 
 // This file decides which nodes a fault excuses from the progress checks.
+
+// simNewBlockAge is the highest age of a block that shows that a node has caught up.
+const simNewBlockAge = simDeliveryLimit / 2
 
 // simExcuse records when a node could last not be expected to work.
 type simExcuse struct {
@@ -49,8 +53,20 @@ func (e simExcuse) isOverdue(began time.Time, limit time.Duration) bool {
 // simExcuses holds an operator's excuses for each part of its job.
 type simExcuses struct {
 	voting, indexing simExcuse // Only the node's own faults count, and the lack of a quorum.
+	caughtUp         time.Time // The time of the latest block that the node has served while it was new.
 	ordinary         simExcuse // It also covers the recovery of the operators that a quorum needs.
 	protected        simExcuse // It also covers their indexers, which cut-offs, key shares, builders and blobs need.
+}
+
+// noteServed takes the time of the node's newest block, which is zero if it serves none. It returns the time of the
+// latest new block. A node that is still catching up also passes blocks from after its fault, but has not recovered.
+// After simRecoveryLimit, any block counts, so that a lasting lag does not turn checks off.
+func (e *simExcuses) noteServed(newest time.Time) time.Time {
+	if newest.Before(e.caughtUp) || time.Since(newest) <= simNewBlockAge ||
+		time.Since(e.indexing.fault) > simRecoveryLimit {
+		e.caughtUp = newest
+	}
+	return e.caughtUp
 }
 
 // isOn reports whether the operator's node can run.
@@ -131,7 +147,7 @@ func (s *sim) updateExcuses() {
 		}
 		o.checkRecovery()
 		o.voting.update(affected || o.recordLost, o.hubLoss.lastWorked(voted))
-		o.indexing.update(affected || o.slow.Load(), o.hubLoss.lastWorked(served))
+		o.indexing.update(affected || o.slow.Load(), o.hubLoss.lastWorked(o.noteServed(served)))
 	}
 	for _, o := range s.operators {
 		o.ordinary = o.ordinary.merge(o.voting).merge(o.indexing).merge(s.excuseOfQuorum(o.zone, false))
@@ -175,6 +191,28 @@ func (o *simOperator) isUndisturbed() bool {
 // that fault has killed, and which the client has not closed yet.
 func (o *simOperator) mustAccept(sent time.Time) bool {
 	return o.isUndisturbed() && o.cutOff.Add(simKeepAlive-simNoticeLimit+time.Second).Before(sent)
+}
+
+func TestSimOldBlockNeitherEndsNorRenewsAnExcuse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var e simExcuses
+		e.indexing.update(true, time.Time{})
+		for i, c := range []struct {
+			age     time.Duration
+			settled bool
+		}{{25 * time.Second, false}, {time.Second, true}, {25 * time.Second, true}} {
+			time.Sleep(30 * time.Second)
+			e.indexing.update(false, e.noteServed(time.Now().Add(-c.age)))
+			if got := e.indexing.isSettled(); got != c.settled {
+				t.Errorf("step %d: the node has recovered: %t, want %t", i, got, c.settled)
+			}
+		}
+		e.indexing.update(true, e.noteServed(time.Time{}))
+		time.Sleep(simRecoveryLimit + time.Second)
+		if e.indexing.update(false, e.noteServed(time.Now().Add(-25*time.Second))); !e.indexing.isSettled() {
+			t.Error("a node that stays behind is still excused after the limit")
+		}
+	})
 }
 
 func TestSimExcuseEndsWithRecovery(t *testing.T) {
