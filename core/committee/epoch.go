@@ -16,6 +16,8 @@ type Terms struct {
 	// Dialable lists the operators from which the hubs are drawn. It is empty if the epoch has no hubs.
 	Dialable types.OperatorSet
 	Late     LateCoin // If it is not nil, it replaces Coin.
+	// Offline lists the dialable operators that some later draws of hubs avoid. The function Offline computes it.
+	Offline types.OperatorSet
 }
 
 // LateCoin is a dealt coin that a node may obtain after it has opened the epoch.

@@ -98,6 +98,10 @@ func newHubs(e *epochHubs, draw uint64, candidates types.Bitmap) *Hubs {
 	if draw > 0 {
 		h.salt = h.random('d', draw, 0)
 	}
+	// A proposer could otherwise remove exactly the honest winners. It can still choose among many random draws.
+	if avoided := e.avoidedIn(draw); avoided != nil {
+		h.salt = types.Keccak(h.salt[:], avoided)
+	}
 	groups, urn := GroupCount(c.N()), newUrn(c, h.shuffle('o', candidates))
 	var drawn []types.OperatorIndex
 	for k := range groups * HubsPerGroup {

@@ -60,8 +60,7 @@ func (h *Hubs) InEra(era types.Era) *Hubs {
 	}
 }
 
-// hubsOf returns a draw. An odd one excludes the hubs that have just failed, unless no other operator is dialable. An
-// even one excludes none, so that a series of failures cannot use up the honest operators. The caller must hold mu.
+// hubsOf returns a draw. The caller must hold mu.
 func (e *epochHubs) hubsOf(draw uint64) *Hubs {
 	if draw == 0 {
 		return e.first
@@ -77,20 +76,22 @@ func (e *epochHubs) hubsOf(draw uint64) *Hubs {
 	return h
 }
 
-func (e *epochHubs) candidates(draw uint64) (rest types.Bitmap) {
-	if draw%2 == 0 {
-		return e.dialable
+// candidates returns the operators that take part in a draw. An odd one excludes the hubs that have just failed. An
+// even one does not, so that a series of failures cannot use up the honest operators.
+func (e *epochHubs) candidates(draw uint64) types.Bitmap {
+	rest := e.dialable
+	if draw%2 == 1 {
+		rest = avoiding(rest, e.hubsOf(draw-1).set)
 	}
-	failed := e.hubsOf(draw - 1)
-	for i := range e.dialable.All() {
-		if !failed.Has(i) {
-			rest = rest.With(i)
-		}
+	return avoiding(rest, e.avoidedIn(draw))
+}
+
+// avoiding returns the operators that are not avoided, or all of them if that would leave none.
+func avoiding(operators, avoided types.Bitmap) types.Bitmap {
+	if operators.Within(avoided) {
+		return operators
 	}
-	if rest == nil {
-		return e.dialable
-	}
-	return rest
+	return operators.Without(avoided)
 }
 
 // WithEra returns the same table, except that its method Hubs returns the hubs of the given era. It returns c if those

@@ -41,6 +41,11 @@ type Agenda struct {
 	Next    Plan               // the following epoch
 	After   Plan               // the epoch after Next, whose stake table is unknown until late in the current epoch
 	Offer   CoinOffer          // the dealing that all nodes fetch for Next, if the current epoch has hubs
+	// Offline is committee.Terms.Offline of the current epoch.
+	Offline types.OperatorSet
+	// Missed lists the current epoch's dialable members that did not sign the certificate of its root. It is empty
+	// before the root's child.
+	Missed types.OperatorSet
 }
 
 // GenesisAgenda returns the schedule at block 0. The genesis table and seed apply to epochs 0 and 1.
@@ -135,6 +140,7 @@ const (
 	agendaBase     = 2 // all three epochs use ProtocolBase
 	agendaProtocol = 3 // adds each epoch's protocol and the suspended leaders
 	agendaHubs     = 4 // adds the selection of hubs, the dialable operators and the offer
+	agendaOffline  = 5 // adds Offline and Missed
 )
 
 // ErrAgenda is wrapped by every error of DecodeAgenda.
@@ -165,6 +171,10 @@ func EncodeAgenda(a Agenda) []byte {
 		w.Raw(a.Offer.ID[:])
 		w.U64(uint64(a.Offer.Height))
 	}
+	if version >= agendaOffline {
+		w.Bitmap(a.Offline.Bitmap())
+		w.Bitmap(a.Missed.Bitmap())
+	}
 	if version >= agendaProtocol && w.Option(a.Leaders != nil) {
 		writeLeaders(&w, a.Leaders)
 	}
@@ -175,8 +185,8 @@ func EncodeAgenda(a Agenda) []byte {
 func DecodeAgenda(b []byte) (Agenda, error) {
 	r := types.NewReader(b)
 	version := r.U8()
-	if version < agendaBase || version > agendaHubs {
-		r.Fail("unsupported version %d (this program reads %d to %d)", version, agendaBase, agendaHubs)
+	if version < agendaBase || version > agendaOffline {
+		r.Fail("unsupported version %d (this program reads %d to %d)", version, agendaBase, agendaOffline)
 	}
 	a := Agenda{Seed: r.Hash()}
 	for _, p := range a.plans() {
@@ -194,6 +204,9 @@ func DecodeAgenda(b []byte) (Agenda, error) {
 	}
 	if version >= agendaHubs {
 		a.Offer = CoinOffer{ID: r.Hash(), Height: types.Height(r.U64())}
+	}
+	if version >= agendaOffline {
+		a.Offline, a.Missed = types.SetOf(r.Bitmap()), types.SetOf(r.Bitmap())
 	}
 	if version >= agendaProtocol && r.Option() {
 		a.Leaders = readLeaders(r)
@@ -232,6 +245,9 @@ func readLeaders(r *types.Reader) *committee.Leaders {
 
 // version returns the oldest encoding version that can represent a.
 func (a *Agenda) version() uint8 {
+	if a.Offline != "" || a.Missed != "" {
+		return agendaOffline
+	}
 	for _, p := range a.plans() {
 		if p.HubsFrom != 0 || p.Dialable != "" {
 			return agendaHubs

@@ -218,6 +218,8 @@ type ReadTable struct {
 type OpenEpoch struct {
 	Plan Plan
 	Seed types.Hash // seed for leader election
+	// Missed is Agenda.Missed of the previous epoch. The caller passes it to committee.Offline.
+	Missed types.OperatorSet
 }
 
 // FetchHandOver requests the handover into an epoch, which proves that the previous epoch's last block is final. The

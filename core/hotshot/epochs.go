@@ -87,7 +87,7 @@ func (m *Machine) requestCommittee() error {
 		m.out.add(UnsupportedProtocol{Epoch: a.Next.Epoch, Protocol: p})
 		return nil
 	}
-	m.out.add(OpenEpoch{Plan: a.Next, Seed: a.NextSeed()})
+	m.out.add(OpenEpoch{Plan: a.Next, Seed: a.NextSeed(), Missed: a.Missed})
 	return nil
 }
 

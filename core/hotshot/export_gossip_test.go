@@ -34,7 +34,8 @@ var (
 	AlwaysListsAbsent = func(r *Rules, _ Config) {
 		r.isSecondOfEra = func(_ types.Slot, parent *types.Block) bool { return parent.Height > 0 }
 	}
-	AnyHubOffers = func(r *Rules, _ Config) {
+	ForgetsWhoSigned = func(r *Rules, _ Config) { r.namesSigners = func(*types.Block) bool { return false } }
+	AnyHubOffers     = func(r *Rules, _ Config) {
 		r.mayOffer = func(*Machine, *types.Block, *Agenda, verify.Committee) bool { return true }
 	}
 	NamesInEveryView = func(r *Rules, _ Config) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -29,7 +28,6 @@ type blockNode struct {
 
 // forks holds the tree of blocks above the last decided block (the tip), and the orphans whose ancestors are missing.
 type forks struct {
-	params   types.Params
 	tip      *blockNode
 	commit   *commitProof // the latest commit since the start, or nil
 	nodes    map[types.Hash]*blockNode
@@ -50,17 +48,15 @@ func newForks(cfg *Config, genesis types.Hash, tip *Decided) forks {
 	}
 	n := &blockNode{block: tip.Block, hash: tip.Hash, tree: tip.Tree, agenda: tip.Agenda, finalHeight: tip.Block.Height}
 	return forks{
-		params: cfg.Params, tip: n, nodes: map[types.Hash]*blockNode{n.hash: n},
+		tip: n, nodes: map[types.Hash]*blockNode{n.hash: n},
 		byHeight: map[types.Height][]*blockNode{n.block.Height: {n}},
 		proposed: map[types.Hash]struct{}{}, orphans: map[types.Hash]*orphan{}, waiting: map[types.Hash][]types.Hash{},
 	}
 }
 
-// attach adds a validated block below its parent. l is the state of leader suspensions after the block.
-func (f *forks) attach(b *types.Block, hash types.Hash, parent *blockNode, l committee.Leaders) *blockNode {
-	n := &blockNode{block: b, hash: hash, parent: parent, tree: parent.tree, agenda: parent.agenda.afterBlock(&f.params,
-		b), finalHeight: parent.finalHeight}
-	n.agenda.setLeaders(l)
+// attach adds a validated block below its parent. a is the schedule after the block.
+func (f *forks) attach(b *types.Block, hash types.Hash, parent *blockNode, a Agenda) *blockNode {
+	n := &blockNode{block: b, hash: hash, parent: parent, tree: parent.tree, agenda: a, finalHeight: parent.finalHeight}
 	if !b.Closing() {
 		n.tree = parent.tree.Append(hash) // the empty blocks that close an epoch are not part of the chain (Rule R12)
 	}

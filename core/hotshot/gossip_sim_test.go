@@ -1,6 +1,7 @@
 package hotshot_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -146,6 +147,21 @@ func hubsAreAbsent(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, ho
 	return ""
 }
 
+// mostSocketsAreOffline leaves the four operators that were not among the first hubs. Most random draws then fail, but
+// no later epoch may need more than two fallback eras.
+func mostSocketsAreOffline(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	cfg, problem := standbyNetwork(t), ""
+	cfg.EpochBlocks, cfg.Blocks, cfg.GapTau = 16, 60, 1000
+	cfg.Script = func(c *sim.Control) { c.After(200, func() { c.StopHubs() }) }
+	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
+		if s := d.Block.Slot; s.Era > 4 {
+			problem = fmt.Sprintf("slow: epoch %d reached era %d", s.Epoch, s.Era)
+		}
+	}
+	res := runChanged(t, cfg, seed, changes)
+	return cmp.Or(res.Violation, problem)
+}
+
 // sampleDeals runs into the third epoch. Two twins may name a dealing that does not exist.
 func sampleDeals(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
 	cfg := sim.Config{Operators: operatorsOf(t, 1, 1, 1, 1, 1, 1, 1), HubsFrom: 1, Busy: true, EpochBlocks: 32,
@@ -170,6 +186,7 @@ func TestFallbackOverGossipSurvivesFaultyHubs(t *testing.T) {
 		"all hubs stop": allHubsStop, "faulty operators complain": faultyOperatorsComplain,
 		"all leaders censor": allLeadersCensor, "gossip fails": gossipFails, "Ethereum is offline": ethereumIsOffline,
 		"timestamps freeze": timestampsFreeze, "hubs are absent": hubsAreAbsent, "a sample deals": sampleDeals,
+		"most sockets are offline": mostSocketsAreOffline,
 	} {
 		for seed := range uint64(3) {
 			if problem := scenario(t, seed); problem != "" {
@@ -199,6 +216,7 @@ func TestSimulatorKillsMutantsOfGossip(t *testing.T) {
 		"elections ignore the tosses":    {hotshot.ElectsDrawnLane, allHubsStop, "but the coin elects"},
 		"no block lists absent hubs":     {hotshot.NeverListsAbsent, hubsAreAbsent, "views failed"},
 		"any block lists absent hubs":    {hotshot.AlwaysListsAbsent, hubsAreAbsent, "lists absent hubs"},
+		"draws ignore who is offline":    {hotshot.ForgetsWhoSigned, mostSocketsAreOffline, "slow"},
 		"any hub offers a dealing":       {hotshot.AnyHubOffers, sampleDeals, "offers a dealing"},
 		"any view names a dealing":       {hotshot.NamesInEveryView, sampleDeals, "names a dealing"},
 		"voters lack the dealing":        {hotshot.VotesWithoutDealing, sampleDeals, "never dealt"},

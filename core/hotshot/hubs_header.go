@@ -42,9 +42,7 @@ func (m *Machine) scheduleNamedBy(b *types.Block, parent *blockNode, com verify.
 	if !b.WithHubs() || b.Closing() || b.Height != m.cfg.Params.First(b.Slot.Epoch) {
 		return types.Hash{}
 	}
-	a := parent.agenda.afterBlock(&m.cfg.Params, b)
-	a.setLeaders(m.leadersAfter(parent, com, b.Slot))
-	return ScheduleHash(EncodeAgenda(a))
+	return ScheduleHash(EncodeAgenda(m.agendaAfter(b, parent, com)))
 }
 
 // mayListAbsent reports whether b is the second block of a steady era with hubs. Its proposer is the first that has

@@ -180,7 +180,7 @@ func (m *Machine) signProposal(p Payload) {
 		m.rec.Proposed = b
 	}
 	m.sign(types.Proposal{Slot: b.Slot, Block: hash})
-	n := m.forks.attach(b, hash, parent, m.leadersAfter(parent, m.committee, b.Slot))
+	n := m.forks.attach(b, hash, parent, m.agendaAfter(b, parent, m.committee))
 	n.isAvailable, n.isProposed = true, true
 	m.out.stores = append(m.out.stores, Store{b, hash})
 	m.noteProposal(b.Slot)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/espresso-avs/espresso/core/beacon"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 )
@@ -162,6 +163,21 @@ func (n *blockNode) agendaFor(e types.Epoch) Agenda {
 	}
 	return n.agenda
 }
+
+// agendaAfter returns the complete schedule after b, whose committee is com.
+func (m *Machine) agendaAfter(b *types.Block, parent *blockNode, com verify.Committee) Agenda {
+	a := parent.agenda.afterBlock(&m.cfg.Params, b)
+	a.setLeaders(m.leadersAfter(parent, com, b.Slot))
+	a.Offline = committee.HubsOf(com).Offline()
+	if m.rules.namesSigners(b) {
+		a.Missed = types.SetOf(a.Now.Dialable.Bitmap().Without(b.Cert.Signers))
+	}
+	return a
+}
+
+// namesSigners reports whether all copies of b have the same signers in their certificate. That only holds for the
+// child of an epoch root, whose header has the hash of its certificate.
+func namesSigners(b *types.Block) bool { return !b.Closing() && !b.Header.BeaconInput.IsZero() }
 
 // checkEpochFields validates the header fields about future epochs. It depends only on the block and its parent.
 func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode, com verify.Committee) verify.Reason {

@@ -87,6 +87,7 @@ type ruleset struct {
 	isRecent          func(m *Machine, b *types.Block) bool
 	hasDealtCoin      func(m *Machine) bool
 	isSecondOfEra     func(s types.Slot, parent *types.Block) bool
+	namesSigners      func(b *types.Block) bool
 	mayOffer          func(m *Machine, b *types.Block, a *Agenda, com verify.Committee) bool
 	isNamingSlot      func(m *Machine, b, parent *types.Block) bool
 	holdsNamedCoin    func(m *Machine, n *blockNode) bool
@@ -139,6 +140,7 @@ var defaultRules = ruleset{
 	isRecent:          (*Machine).isRecent,
 	hasDealtCoin:      (*Machine).hasDealtCoin,
 	isSecondOfEra:     isSecondOfEra,
+	namesSigners:      namesSigners,
 	mayOffer:          (*Machine).mayOffer,
 	isNamingSlot:      (*Machine).isNamingSlot,
 	holdsNamedCoin:    (*Machine).holdsNamedCoin,

@@ -75,7 +75,7 @@ func (m *Machine) attachBlock(from Peer, b *types.Block, hash types.Hash, parent
 			f.dropWithDescendants(it.hash)
 			continue
 		}
-		n := f.attach(it.block, it.hash, it.parent, m.leadersAfter(it.parent, com, it.block.Slot))
+		n := f.attach(it.block, it.hash, it.parent, m.agendaAfter(it.block, it.parent, com))
 		m.out.stores = append(m.out.stores, Store{it.block, it.hash})
 		if err := m.applyQC(it.parent, &it.block.Cert); err != nil {
 			return err

@@ -77,8 +77,22 @@ func TestRedrawReachesWorkingHubs(t *testing.T) {
 		excludesAlways: lawEligible,
 	} {
 		for dialable := 3; dialable <= 6; dialable++ {
-			r := redrawing{dialable, 2, mutant}
-			expectLaw(t, r, want, drawState{hubs: 0b11, used: 0b11}, r.next, r.law)
+			r := redrawing{dialable, 2, mutant, 0}
+			expectLaw(t, r, want, drawState{}, r.next, r.law)
+		}
+	}
+}
+
+func TestRedrawAvoidsListedOperatorsWithoutExcludingThem(t *testing.T) {
+	for mutant, want := range map[redrawMutant]string{
+		rightRedraw: "",
+		ignoresList: lawAvoided,
+		listsEarly:  lawUnbiased,
+		listsAlways: lawEligible,
+	} {
+		for _, listed := range []uint{0b1, 0b11, 0b111, 0b1111} {
+			r := redrawing{5, 2, mutant, listed}
+			expectLaw(t, r, want, drawState{}, r.next, r.law)
 		}
 	}
 }
@@ -112,11 +126,12 @@ func TestBacklogServesEveryRoundInTime(t *testing.T) {
 }
 
 // hubsOfEquals returns the first hubs of n operators with equal stake, of which the first ones are dialable.
-func hubsOfEquals(t *testing.T, n, dialable int) *committee.Hubs {
+func hubsOfEquals(t *testing.T, n, dialable int, offline uint) *committee.Hubs {
 	t.Helper()
 	return equals(t, n).WithTerms(committee.Terms{
 		Protocol: types.ProtocolHubs,
 		Dialable: committee.Dialable(slices.Repeat([]string{"socket"}, dialable)),
+		Offline:  types.SetOf(bitmapOf(offline)),
 	}).Hubs()
 }
 
@@ -129,7 +144,7 @@ func bitmapOf(mask uint) (b types.Bitmap) {
 
 func TestCommitteeLanesMatchModel(t *testing.T) {
 	for _, n := range []int{4, 5, 8, 9, 33} {
-		hubs, l := hubsOfEquals(t, n, n), laneRules{operators: n}
+		hubs, l := hubsOfEquals(t, n, n, 0), laneRules{operators: n}
 		for j := 1; j <= 2*n; j++ {
 			lanes := hubs.Lanes(types.Era(2*j - 1))
 			draws := make([]int, l.lanes(j))
@@ -151,15 +166,16 @@ func TestCommitteeLanesMatchModel(t *testing.T) {
 }
 
 func TestCommitteeRedrawMatchesModel(t *testing.T) {
-	for dialable := 9; dialable <= 12; dialable++ {
-		hubs, r := hubsOfEquals(t, 12, dialable), redrawing{dialable: dialable, seats: 8}
-		s := drawState{isOdd: true}
+	for k := range 8 {
+		dialable, listed := 9+k/2, uint(k%2)*0b1111111
+		hubs, r := hubsOfEquals(t, 12, dialable, listed), redrawing{dialable: dialable, seats: 8, listed: listed}
+		var s drawState
 		for era := types.Era(0); era < 20; era += 2 {
 			var drawn uint
 			for _, i := range hubs.InEra(era).All() {
 				drawn |= 1 << i
 			}
-			after := drawState{!s.isOdd, drawn, s.used | drawn}
+			after := drawState{(s.number + 1) % 4, drawn, s.used | drawn}
 			if !slices.Contains(r.next(s), after) {
 				t.Fatalf("era %d has the hubs %b after %b, with %d dialable operators", era, drawn, s.hubs, dialable)
 			}

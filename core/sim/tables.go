@@ -16,6 +16,7 @@ type epoch struct {
 	indexOf    []types.OperatorIndex // Committee index of each operator.
 	isMember   []bool
 	operatorOf []types.OperatorIndex // Operator index of each committee member.
+	missed     types.OperatorSet     // The value in the first hotshot.OpenEpoch.
 
 	era      types.Era                // The latest era that a replica has entered.
 	draws    []*committee.Hubs        // The hubs up to that era.
@@ -176,13 +177,15 @@ func (r *replica) answerOpenEpoch(o hotshot.OpenEpoch) {
 		return
 	}
 	next := table.WithEpoch(e, o.Seed).WithTerms(committee.Terms{ReadAt: o.Plan.L1, Expires: expires,
-		CoinSeed: o.Plan.CoinSeed, Coin: coin, Protocol: o.Plan.Protocol, Dialable: o.Plan.Dialable})
+		CoinSeed: o.Plan.CoinSeed, Coin: coin, Protocol: o.Plan.Protocol, Dialable: o.Plan.Dialable,
+		Offline: committee.Offline(table.Members(), o.Plan.Dialable, w.epochs[e-1].table, o.Missed)})
 	first := w.epochs[e]
 	switch {
 	case first == nil:
 		w.epochs[e] = w.newEpoch(next)
+		w.epochs[e].missed = o.Missed
 	case first.table.Commitment() != next.Commitment() || first.table.Seed() != next.Seed() ||
-		first.table.ReadAt() != next.ReadAt():
+		first.table.ReadAt() != next.ReadAt() || first.missed != o.Missed:
 		w.oracle.onFork(fmt.Sprintf("agreement: replica %s opens epoch %d with different parameters", r.name, e))
 		return
 	}

@@ -67,6 +67,15 @@ func (b Bitmap) And(o Bitmap) Bitmap {
 	return out.trim()
 }
 
+// Without returns a new bitmap with the members of b that are not in o.
+func (b Bitmap) Without(o Bitmap) Bitmap {
+	out := b.Clone()
+	for i := range min(len(b), len(o)) {
+		out[i] &^= o[i]
+	}
+	return out.trim()
+}
+
 // Intersects reports whether the sets share a member.
 func (b Bitmap) Intersects(o Bitmap) bool {
 	for i := o.leadingZeros(); i < min(len(b), len(o)); i++ {

@@ -70,7 +70,7 @@ func (e *Epochs) serveRecords(body []byte) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(w.Bytes())+4+len(record) > maxListBytes { // The record of an epoch with hubs can have 2 kB.
+		if len(w.Bytes())+4+len(record) > maxListBytes { // The record of an epoch with hubs can have 4 kB.
 			break
 		}
 		w.Var(record)

@@ -243,5 +243,5 @@ func decodeSchedule(schedule []byte, epoch types.Epoch) (hotshot.Agenda, error) 
 // recordOf returns the record of a schedule's current epoch.
 func recordOf(a *hotshot.Agenda) *epochRecord {
 	return &epochRecord{table: a.Now.Table, seed: a.Seed, coinSeed: a.Now.CoinSeed, coin: a.Now.Coin, l1: a.Now.L1,
-		protocol: a.Now.Protocol, dialable: a.Now.Dialable}
+		protocol: a.Now.Protocol, dialable: a.Now.Dialable, offline: a.Offline}
 }

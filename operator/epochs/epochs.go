@@ -65,6 +65,9 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 			}
 			begun := epochRecord{table: o.Plan.Table, seed: o.Seed, coinSeed: o.Plan.CoinSeed, coin: o.Plan.Coin,
 				l1: o.Plan.L1, protocol: o.Plan.Protocol, dialable: o.Plan.Dialable}
+			if begun.offline, err = e.offlineIn(&o, r.members); err != nil {
+				return nil, err
+			}
 			if err := e.obtainDealing(ctx, &begun); err != nil {
 				return nil, err
 			}
@@ -85,6 +88,20 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 	}
 }
 
+// offlineIn returns committee.Terms.Offline for an epoch that is being opened.
+func (e *Epochs) offlineIn(o *hotshot.OpenEpoch, members []committee.Member) (_ types.OperatorSet, err error) {
+	if o.Missed == "" {
+		return "", nil
+	}
+	previous, isOpen := e.tables.Table(o.Plan.Epoch - 1)
+	if !isOpen {
+		if previous, err = e.storedCommittee(o.Plan.Epoch - 1); err != nil {
+			return "", err
+		}
+	}
+	return committee.Offline(members, o.Plan.Dialable, previous, o.Missed), nil
+}
+
 // buildCommittee returns an epoch's committee. Its table expires after half the slashable window, so that no vote stays
 // valid for longer than its stake is slashable.
 func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *decodedTable) (*committee.Committee, error) {
@@ -93,7 +110,7 @@ func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *decodedTab
 		return nil, err
 	}
 	terms := committee.Terms{ReadAt: o.l1, Expires: o.l1.Number + e.window/2, CoinSeed: o.coinSeed,
-		Protocol: o.protocol, Dialable: o.dialable}
+		Protocol: o.protocol, Dialable: o.dialable, Offline: o.offline}
 	switch {
 	case o.coin.IsZero():
 	case o.dialable != "":

@@ -16,6 +16,7 @@ type epochRecord struct {
 	l1       types.L1Ref // The L1 block at which the table was read.
 	protocol types.Protocol
 	dialable types.OperatorSet // The operators from which the hubs are drawn. It is empty without hubs.
+	offline  types.OperatorSet // Those of them that some later draws avoid.
 }
 
 // These are the format versions of an epochRecord. The older format is written whenever it is sufficient, so that
@@ -24,17 +25,24 @@ const (
 	epochRecordBase     = 2 // This format has no protocol version field, and implies types.ProtocolBase.
 	epochRecordProtocol = 3
 	epochRecordHubs     = 4
+	epochRecordOffline  = 5
 )
+
+func (e *epochRecord) version() uint8 {
+	switch {
+	case e.offline != "":
+		return epochRecordOffline
+	case e.dialable != "":
+		return epochRecordHubs
+	case e.protocol > types.ProtocolBase:
+		return epochRecordProtocol
+	}
+	return epochRecordBase
+}
 
 func (e *epochRecord) encode() []byte {
 	w := types.Writer{}
-	version := uint8(epochRecordBase)
-	if e.protocol > types.ProtocolBase {
-		version = epochRecordProtocol
-	}
-	if e.dialable != "" {
-		version = epochRecordHubs
-	}
+	version := e.version()
 	w.U8(version)
 	w.Raw(e.table[:])
 	w.Raw(e.seed[:])
@@ -48,15 +56,18 @@ func (e *epochRecord) encode() []byte {
 	if version >= epochRecordHubs {
 		w.Bitmap(e.dialable.Bitmap())
 	}
+	if version >= epochRecordOffline {
+		w.Bitmap(e.offline.Bitmap())
+	}
 	return w.Bytes()
 }
 
 func decodeEpochRecord(b []byte) (o epochRecord, err error) {
 	r := types.NewReader(b)
 	version := r.U8()
-	if version < epochRecordBase || version > epochRecordHubs {
+	if version < epochRecordBase || version > epochRecordOffline {
 		r.Fail("epoch record has version %d, but this release reads versions %d to %d", version, epochRecordBase,
-			epochRecordHubs)
+			epochRecordOffline)
 	}
 	o.table, o.seed, o.coinSeed, o.coin = r.Hash(), r.Hash(), r.Hash(), r.Hash()
 	o.l1 = types.L1Ref{Number: r.U64(), Hash: r.Hash()}
@@ -66,6 +77,12 @@ func decodeEpochRecord(b []byte) (o epochRecord, err error) {
 	}
 	if version >= epochRecordHubs {
 		o.dialable = types.SetOf(r.Bitmap())
+	}
+	if version >= epochRecordOffline {
+		o.offline = types.SetOf(r.Bitmap())
+	}
+	if r.Err() == nil && o.version() != version {
+		r.Fail("epoch record is encoded as version %d, expected %d", version, o.version())
 	}
 	return o, r.Finish()
 }

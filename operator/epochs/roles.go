@@ -99,7 +99,8 @@ type upcomingCache struct {
 
 // Upcoming returns the committee of the epoch after that of the newest decided block, and the number of blocks until
 // that epoch starts. Its seed, and therefore its hubs, change once when a header names the output of the randomness
-// beacon. Upcoming returns store.ErrNotFound if the stake table is not stored yet.
+// beacon. Only its first draw of hubs is valid, because it may lack Terms.Offline. Upcoming returns store.ErrNotFound
+// if the stake table is not stored yet.
 func (e *Epochs) Upcoming() (next *committee.Committee, blocksLeft uint64, err error) {
 	height := e.disk.Tip().Height
 	agenda, err := e.agenda()

@@ -23,7 +23,7 @@ func (w *wan) restartFromCheckpoint(i int) {
 	w.stop(i)
 	w.must(os.RemoveAll(filepath.Join(w.dirs[i], "store")))
 	l1, change := &operatortest.CheckpointL1{ChangingL1: w.l1}, w.change
-	other := w.nodes[map[bool]int{true: 1}[i == 0]]
+	other := w.nodes[slices.IndexFunc(w.nodes, func(n *inspect.Node) bool { return n != nil })]
 	l1.Post(w.t, other.Disk, other.Disk.Tip().Height)
 	w.change = func(w *wan, i int, deps *operator.Dependencies) {
 		cfg := operator.DefaultConfig()

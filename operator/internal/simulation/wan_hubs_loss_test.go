@@ -119,6 +119,46 @@ func TestWideAreaChainOf32SurvivesTheLossOfAllHubs(t *testing.T) {
 	runWAN(t, wanLargeLoss, killAllHubs)
 }
 
+// Eight of the ten dialable operators stay offline, so most random draws fail. A leaf that every quorum needs must get
+// the same hubs as the others from its store, and from a checkpoint.
+func TestWideAreaLaterEpochsAvoidTheKilledHubs(t *testing.T) {
+	testsize.FullOnly(t)
+	t.Parallel()
+	runWAN(t, wanSmallLoss+",epoch=32", func(t *testing.T, w *wan) {
+		l := newHubLoss(w)
+		var hubs []int
+		for _, i := range w.start.Tables[1].Hubs().All() {
+			hubs = append(hubs, int(i))
+		}
+		l.kill(hubs...)
+		l.awaitEpoch(2)
+		l.kill(l.leaf)
+		w.run(l.leaf)
+		l.awaitEpoch(3)
+		for hash, i := range l.accepted {
+			l.lost[hash] = l.lost[hash] || i == l.leaf
+		}
+		w.restartFromCheckpoint(l.leaf)
+		l.awaitEpoch(5)
+		l.leaf-- // This node still has all blocks.
+		l.checkOrderedOnce()
+	})
+}
+
+// awaitEpoch waits for the eighth block of an epoch. No epoch may need a third fallback era.
+func (l *hubLoss) awaitEpoch(e types.Epoch) {
+	for watched := l.leaf - 1; l.views[watched].Tip() < l.start.Params.First(e)+7; {
+		at := l.status(watched).Rank
+		if at.Era > 4 {
+			l.t.Fatalf("epoch %d needs a third fallback era", at.Epoch)
+		}
+		l.submitUntil(fmt.Sprint("progress after ", at), func() bool {
+			now := l.status(watched).Rank
+			return now.Epoch != at.Epoch || now.Era != at.Era || now.View > at.View+4
+		})
+	}
+}
+
 // Half of the hubs keep running without a network, and the others restart with their batches.
 func TestWideAreaFormerHubsOrderNothingTwiceWhenTheyReturn(t *testing.T) {
 	testsize.FullOnly(t)
