@@ -11,7 +11,7 @@ const (
 	// maxData is the maximum size of a share or payload record.
 	maxData = 1 << 30
 	// maxAgenda is a generous limit on the encoded parameters of the current and upcoming epochs (Decided.Agenda).
-	maxAgenda = 64 << 10
+	maxAgenda = 128 << 10
 	// maxTable is the maximum size of a stake table, whose rows each have an address, a key, a weight and a socket.
 	maxTable = types.MaxOperators * 1024
 )
