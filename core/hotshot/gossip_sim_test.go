@@ -2,6 +2,7 @@ package hotshot_test
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 )
 
 func operatorsOf(t *testing.T, weights ...types.Weight) *sim.Operators {
@@ -150,11 +152,16 @@ func hubsAreAbsent(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, ho
 // mostSocketsAreOffline leaves the four operators that were not among the first hubs. Most random draws then fail, but
 // no later epoch may need more than two fallback eras.
 func mostSocketsAreOffline(t *testing.T, seed uint64, changes ...func(*hotshot.Rules, hotshot.Config)) string {
+	return laterEpochsEndBy(t, 4, seed, changes)
+}
+
+// laterEpochsEndBy stops the first hubs for good, and reports a later epoch that exceeds the given era.
+func laterEpochsEndBy(t *testing.T, era types.Era, seed uint64, changes []func(*hotshot.Rules, hotshot.Config)) string {
 	cfg, problem := standbyNetwork(t), ""
 	cfg.EpochBlocks, cfg.Blocks, cfg.GapTau = 16, 60, 1000
 	cfg.Script = func(c *sim.Control) { c.After(200, func() { c.StopHubs() }) }
 	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
-		if s := d.Block.Slot; s.Era > 4 {
+		if s := d.Block.Slot; s.Epoch > 0 && s.Era > era {
 			problem = fmt.Sprintf("slow: epoch %d reached era %d", s.Epoch, s.Era)
 		}
 	}
@@ -194,6 +201,14 @@ func TestFallbackOverGossipSurvivesFaultyHubs(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestOfflineHubsCauseNoStallInLaterEpochs(t *testing.T) {
+	var err error
+	if problem := laterEpochsEndBy(t, 0, 0, nil); problem != "" {
+		err = errors.New(problem)
+	}
+	knownfailures.Expect(t, "offline-first-hubs", "slow: epoch", err)
 }
 
 func TestSimulatorKillsMutantsOfGossip(t *testing.T) {

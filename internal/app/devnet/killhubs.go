@@ -2,6 +2,7 @@ package devnet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ var killHubsScenario = scenario{
 }
 
 // hubLossTimeouts is the number of view timeouts within which finality must resume, and within which the accepted
-// transactions must be ordered. A fallback era ends after about 25 of them, and a new epoch can need another one.
+// transactions must be proven. A fallback era ends after about 25 of them, and a new epoch can need two more eras.
 const hubLossTimeouts = 120
 
 // hubLoss describes the killed hubs. It is immutable.
@@ -175,14 +176,41 @@ func (d *Network) checkOldPayloads(ctx context.Context, loss *hubLoss, blocks []
 // has already found in the chain.
 func (d *session) verifyHubLoss(ctx context.Context) error {
 	var stats aggregator.Stats
-	if err := d.waitOnChain(ctx, func() (bool, error) {
+	if err := pollUntil(ctx, hubLossTimeouts*d.cfg.Timeout, chainPollEvery, func() (bool, error) {
 		return d.probeAggregator(ctx, &stats) == nil && stats.OnChain >= d.resumedAt, nil
 	}); err != nil {
 		return fmt.Errorf("L1 has no checkpoint from after the hubs were killed: %w", err)
+	}
+	if err := d.checkFallbackEras(ctx); err != nil {
+		return err
 	}
 	d.events.emit("hubs_survived", map[string]any{"transactions": d.load.count(),
 		"checkpoint_height": stats.OnChain},
 		"all %d transactions that a survivor accepted were ordered, and none was submitted again; L1 has a checkpoint "+
 			"at height %d, after the kill", d.load.count(), stats.OnChain)
 	return nil
+}
+
+// checkFallbackEras returns an error if an epoch has needed a third fallback era since the kill. The hubs after the
+// second one must all be survivors.
+func (d *session) checkFallbackEras(ctx context.Context) error {
+	const thirdFallbackEra types.Era = 5
+	node, errEnd := d.hubLoss.Load().survivors[0], errors.New("reached the last header")
+	tip, err := node.Height(ctx)
+	if err != nil {
+		return err
+	}
+	err = node.Headers(ctx, min(d.resumedAt, tip), func(h *schema.Header) error {
+		switch words := h.Words(); {
+		case words.Slot.Era >= thirdFallbackEra:
+			return fmt.Errorf("epoch %d has needed more than two fallback eras", words.Slot.Epoch)
+		case words.Height >= tip:
+			return errEnd
+		}
+		return nil
+	})
+	if errors.Is(err, errEnd) {
+		return nil
+	}
+	return err
 }

@@ -28,19 +28,24 @@ type verifiedTxs struct {
 	tip         types.Height // the last height that was read
 	fullBlocks  int          // number of blocks with transactions
 	took        time.Duration
+	proofWait   time.Duration       // how long a block may lack its proofs
 	resubmitted map[types.Hash]bool // transactions that were submitted a second time
 	mu          sync.Mutex          // guards seen
 	seen        map[types.Hash]int
 }
 
 func newVerifiedTxs(d *Network, from types.Height) *verifiedTxs {
-	return &verifiedTxs{d: d, tip: from - min(from, 1), resubmitted: map[types.Hash]bool{}, seen: map[types.Hash]int{}}
+	return &verifiedTxs{d: d, tip: from - min(from, 1), proofWait: waitTimeout, resubmitted: map[types.Hash]bool{},
+		seen: map[types.Hash]int{}}
 }
 
 // waitForAll reads the chain until every accepted transaction of the load is decided, and returns an error if one was
 // decided twice. A lost transaction is an error, unless the node that accepted it may have been killed. It is then
 // submitted again.
 func (v *verifiedTxs) waitForAll(ctx context.Context, l *load) error {
+	if v.d.cfg.killsHubs() { // The newest blocks only get their proofs once new hubs lead.
+		v.proofWait = hubLossTimeouts * v.d.cfg.Timeout
+	}
 	all := func() (bool, error) { return v.hasAll(ctx, l) }
 	done, err := all() // has no timeout, because its duration depends on the chain's length
 	mayLose := v.d.kills.Load() > 0 && !v.d.cfg.killsHubs()
@@ -136,7 +141,7 @@ func (v *verifiedTxs) read(ctx context.Context, from, tip types.Height) error {
 func (v *verifiedTxs) block(ctx context.Context, verifier *client.Verifier, node *client.Client, b fullBlock) error {
 	var txs []payload.Transaction
 	var last error
-	err := waitUntil(ctx, waitTimeout, func() (bool, error) {
+	err := waitUntil(ctx, v.proofWait, func() (bool, error) {
 		var rejected *client.Error
 		var unreachable *url.Error
 		txs, last = Transactions(ctx, verifier, node, b.height)
