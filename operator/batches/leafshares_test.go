@@ -52,17 +52,18 @@ func TestHubProposesALargeTransactionAloneDuringAFlood(t *testing.T) {
 		}
 		must(t, w.nodes[18].submit(tx(1, fmt.Sprintf("%60000d", 0))))
 		time.Sleep(10 * time.Second)
-		alone := 0
-		for range 200 {
-			p, _, err := w.nodes[19].x.Propose(nil, 4<<20)
+		const hubs = 8
+		var last types.View
+		for view := range types.View(200) {
+			p, _, err := w.nodes[19].x.ProposeIn(view, nil, 4<<20)
 			if must(t, err); len(p.Data) > 60_000 && len(p.Txs) == 1 {
-				alone++
+				last = view
 			} else if len(p.Data) > 26_000 {
 				t.Fatalf("%d transactions with %d bytes are proposed", len(p.Txs), len(p.Data))
 			}
-		}
-		if alone == 0 {
-			t.Error("the large transaction was never proposed")
+			if view >= last+hubs {
+				t.Fatalf("the large transaction was not proposed between the views %d and %d", last, view)
+			}
 		}
 	})
 }

@@ -30,6 +30,13 @@ type Resolved struct {
 // transactions must have been passed to NoteBlock. Otherwise Propose builds nothing, and returns those blocks in
 // unseen.
 func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen []types.Hash, err error) {
+	return ex.ProposeIn(types.View(rand.Uint64()), above, limit)
+}
+
+// ProposeIn is like Propose for a known view. If blocks are small, the hubs go first in turn, so a transaction that
+// needs a whole payload waits for at most one view per hub.
+func (ex *Exchange) ProposeIn(view types.View, above []types.Hash, limit int) (r *Resolved, unseen []types.Hash,
+	err error) {
 	term, _ := ex.current()
 	com, _ := ex.cfg.Committees.Committee(term)
 	size := ex.blockBytes(com)
@@ -40,7 +47,8 @@ func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen 
 		ex.mu.Lock()
 		unseen = ex.pool.UnknownBlocks(above)
 		if size < limit {
-			refs, batches = ex.pool.ProposeSmall(above, size, limit, rand.Uint64())
+			first := batch.Author{Epoch: term, Operator: types.OperatorIndex(view % types.View(com.N()))}
+			refs, batches = ex.pool.ProposeSmall(above, size, limit, first, rand.Uint64())
 		} else {
 			refs, batches = ex.pool.ProposeEarly(above, limit, allow)
 		}

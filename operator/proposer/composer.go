@@ -42,7 +42,7 @@ func (p *Payload) note() batch.Note {
 // reliableMempool gives a leader the pending transactions that a quorum has stored in batches. It is implemented by
 // *batches.Exchange.
 type reliableMempool interface {
-	Propose(ancestorHashes []types.Hash, limit int) (*batches.Resolved, []types.Hash, error)
+	ProposeIn(view types.View, ancestorHashes []types.Hash, limit int) (*batches.Resolved, []types.Hash, error)
 	Ordered(ancestorHashes, txs []types.Hash) ([]bool, error)
 	Bytes() int
 }
@@ -160,7 +160,7 @@ func (d *draft) selectBatches(context.Context) (_ *Payload, err error) {
 		}
 		budget = d.limit - d.paid
 	}
-	if d.certified, _, err = d.c.batches.Propose(d.ancestors, budget); d.certified != nil {
+	if d.certified, _, err = d.c.batches.ProposeIn(d.request.Slot.View, d.ancestors, budget); d.certified != nil {
 		d.c.forwarded.discard(d.request.Slot, d.certified.Txs) // An overdue transaction can arrive on both paths.
 	}
 	return nil, err

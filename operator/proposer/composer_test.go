@@ -18,7 +18,7 @@ import (
 // pendingBatch is a reliableMempool that always has one small certified batch.
 type pendingBatch struct{ noBatches }
 
-func (pendingBatch) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
+func (pendingBatch) ProposeIn(types.View, []types.Hash, int) (*batches.Resolved, []types.Hash, error) {
 	return &batches.Resolved{Refs: []batch.Ref{{}}, Data: make([]byte, 100)}, nil, nil
 }
 
@@ -57,7 +57,7 @@ func TestComposerGivesBuildersTurnWhileBatchesArePending(t *testing.T) {
 // fullBatch is a reliableMempool that always has a large payload of certified batches.
 type fullBatch struct{ noBatches }
 
-func (fullBatch) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
+func (fullBatch) ProposeIn(types.View, []types.Hash, int) (*batches.Resolved, []types.Hash, error) {
 	return &batches.Resolved{Refs: []batch.Ref{{}}, Data: make([]byte, largePayload)}, nil, nil
 }
 

@@ -32,7 +32,7 @@ func (r *recordingDisperser) Disperse(_ context.Context, _ types.Slot,
 // noBatches is a reliableMempool without any transactions.
 type noBatches struct{}
 
-func (noBatches) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
+func (noBatches) ProposeIn(types.View, []types.Hash, int) (*batches.Resolved, []types.Hash, error) {
 	return nil, nil, nil
 }
 func (noBatches) Bytes() int                                  { return 0 }

@@ -111,7 +111,7 @@ func (d *draft) freeBytes(limit int) int {
 func (d *draft) fillFreePart(limit int) (free packer, taken []types.Hash, err error) {
 	free = d.clone()
 	addBatches := func() error {
-		b, _, err := d.c.batches.Propose(d.ancestors, limit-free.size)
+		b, _, err := d.c.batches.ProposeIn(d.request.Slot.View, d.ancestors, limit-free.size)
 		if b != nil {
 			free.addAll(slices.Collect(payload.All(b.Data, b.Table)), b.Txs, limit, builders.MaxSold)
 		}

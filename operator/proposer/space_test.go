@@ -39,7 +39,7 @@ type certifiedQueue struct {
 
 func (q certifiedQueue) Bytes() int { return totalSize(q.txs) }
 
-func (q certifiedQueue) Propose(_ []types.Hash, limit int) (*batches.Resolved, []types.Hash, error) {
+func (q certifiedQueue) ProposeIn(_ types.View, _ []types.Hash, limit int) (*batches.Resolved, []types.Hash, error) {
 	txs := q.txs
 	for totalSize(txs) > limit {
 		txs = txs[:len(txs)-1]

@@ -200,11 +200,15 @@ func (po *Pool) ProposeEarly(undecided []types.Hash, limit int,
 }
 
 // ProposeSmall is like Propose, for a limit that single transactions can exceed. The first transaction may have up to
-// largest bytes. The random number selects the first author, because the leaders do not know each other's turns, and
-// could all leave the same author for last.
-func (po *Pool) ProposeSmall(undecided []types.Hash, limit, largest int, random uint64) (refs []Ref, batches []*Batch) {
+// largest bytes. The preferred author goes first if it has a certified batch, and otherwise the random number selects
+// one. The leaders do not know each other's turns, so with those they could all leave the same author for last.
+func (po *Pool) ProposeSmall(undecided []types.Hash, limit, largest int, preferred Author,
+	random uint64) (refs []Ref, batches []*Batch) {
 	turns := po.turns(onlyCertified)
-	first := random % uint64(max(1, len(turns)))
+	first := slices.IndexFunc(turns, func(t *turn) bool { return t.author == preferred })
+	if first < 0 {
+		first = int(random % uint64(max(1, len(turns))))
+	}
 	return po.propose(undecided, limit, largest, slices.Concat(turns[first:], turns[:first]))
 }
 
