@@ -47,23 +47,27 @@ func TestHubProposesOnlyWhatItsLeavesCanReceiveInTime(t *testing.T) {
 func TestHubProposesALargeTransactionAloneDuringAFlood(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newClusterWithLargeLeaf(t)
-		for i := range 120 {
-			must(t, w.nodes[12+i%6].submit(tx(1, fmt.Sprintf("%5000d", i))))
+		for i := range 140 {
+			must(t, w.nodes[12+i%7].submit(tx(1, fmt.Sprintf("%5000d", i))))
 		}
-		must(t, w.nodes[18].submit(tx(1, fmt.Sprintf("%60000d", 0))))
+		must(t, w.nodes[19].submit(tx(1, fmt.Sprintf("%60000d", 0))))
 		time.Sleep(10 * time.Second)
-		const hubs = 8
+		const round = 9 // There are eight hubs.
 		var last types.View
+		positions := map[types.View]bool{}
 		for view := range types.View(200) {
 			p, _, err := w.nodes[19].x.ProposeIn(view, nil, 4<<20)
 			if must(t, err); len(p.Data) > 60_000 && len(p.Txs) == 1 {
-				last = view
+				last, positions[view%8] = view, true
 			} else if len(p.Data) > 26_000 {
 				t.Fatalf("%d transactions with %d bytes are proposed", len(p.Txs), len(p.Data))
 			}
-			if view >= last+hubs {
+			if view >= last+round {
 				t.Fatalf("the large transaction was not proposed between the views %d and %d", last, view)
 			}
+		}
+		if len(positions) != 8 {
+			t.Errorf("it was only proposed in the views %v of every eight", positions)
 		}
 	})
 }

@@ -33,8 +33,9 @@ func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen 
 	return ex.ProposeIn(types.View(rand.Uint64()), above, limit)
 }
 
-// ProposeIn is like Propose for a known view. If blocks are small, the hubs go first in turn, so a transaction that
-// needs a whole payload waits for at most one view per hub.
+// ProposeIn is like Propose for a known view. If blocks are small, the hubs go first in turn, because a transaction
+// that needs a whole payload only fits at its start. A round has an odd number of views. Leaders prefer other sources
+// in fixed views of every eight, and those must not always be the turns of the same hubs.
 func (ex *Exchange) ProposeIn(view types.View, above []types.Hash, limit int) (r *Resolved, unseen []types.Hash,
 	err error) {
 	term, _ := ex.current()
@@ -47,7 +48,7 @@ func (ex *Exchange) ProposeIn(view types.View, above []types.Hash, limit int) (r
 		ex.mu.Lock()
 		unseen = ex.pool.UnknownBlocks(above)
 		if size < limit {
-			first := batch.Author{Epoch: term, Operator: types.OperatorIndex(view % types.View(com.N()))}
+			first := batch.Author{Epoch: term, Operator: types.OperatorIndex(view % types.View(com.N()|1))}
 			refs, batches = ex.pool.ProposeSmall(above, size, limit, first, rand.Uint64())
 		} else {
 			refs, batches = ex.pool.ProposeEarly(above, limit, allow)
