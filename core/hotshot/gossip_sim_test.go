@@ -161,7 +161,7 @@ func laterEpochsEndBy(t *testing.T, era types.Era, seed uint64, changes []func(*
 	cfg.EpochBlocks, cfg.Blocks, cfg.GapTau = 16, 60, 1000
 	cfg.Script = func(c *sim.Control) { c.After(200, func() { c.StopHubs() }) }
 	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
-		if s := d.Block.Slot; s.Epoch > 0 && s.Era > era {
+		if s := d.Block.Slot; s.Era > 4 || s.Epoch > 0 && s.Era > era {
 			problem = fmt.Sprintf("slow: epoch %d reached era %d", s.Epoch, s.Era)
 		}
 	}

@@ -25,8 +25,9 @@ var killHubsScenario = scenario{
 	verify:   (*session).verifyHubLoss,
 }
 
-// hubLossTimeouts is the number of view timeouts within which finality must resume, and within which the accepted
-// transactions must be proven. A fallback era ends after about 25 of them, and a new epoch can need two more eras.
+// hubLossTimeouts is the number of view timeouts within which finality must resume. The waits for the accepted
+// transactions, for their proofs and for a checkpoint each have the same limit. A fallback era ends after about 25 view
+// timeouts, and a new epoch can need two more such eras.
 const hubLossTimeouts = 120
 
 // hubLoss describes the killed hubs. It is immutable.
@@ -191,10 +192,12 @@ func (d *session) verifyHubLoss(ctx context.Context) error {
 	return nil
 }
 
-// checkFallbackEras returns an error if an epoch has needed a third fallback era since the kill. The hubs after the
-// second one must all be survivors.
+// checkFallbackEras returns an error if an epoch has needed a third fallback era since the kill. That needs a
+// failure of hubs that are all survivors.
 func (d *session) checkFallbackEras(ctx context.Context) error {
 	const thirdFallbackEra types.Era = 5
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
+	defer cancel()
 	node, errEnd := d.hubLoss.Load().survivors[0], errors.New("reached the last header")
 	tip, err := node.Height(ctx)
 	if err != nil {

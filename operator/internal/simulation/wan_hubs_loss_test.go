@@ -134,15 +134,27 @@ func TestWideAreaLaterEpochsAvoidTheKilledHubs(t *testing.T) {
 		l.awaitEpoch(2)
 		l.kill(l.leaf)
 		w.run(l.leaf)
+		l.checkListedOffline(2, hubs)
 		l.awaitEpoch(3)
 		for hash, i := range l.accepted {
-			l.lost[hash] = l.lost[hash] || i == l.leaf
+			l.lost[hash] = l.lost[hash] || i == l.leaf && !l.knowsFinal(l.nodes[i], hash)
 		}
 		w.restartFromCheckpoint(l.leaf)
+		l.checkListedOffline(3, hubs)
 		l.awaitEpoch(5)
 		l.leaf-- // This node still has all blocks.
 		l.checkOrderedOnce()
 	})
+}
+
+// checkListedOffline checks that the leaf's table of an epoch lists the given operators as offline.
+func (l *hubLoss) checkListedOffline(e types.Epoch, operators []int) {
+	table, known := l.nodes[l.leaf].Tables.TableOrStored(e)
+	for _, i := range operators {
+		if !known || !table.Hubs().Offline().Bitmap().Has(types.OperatorIndex(i)) {
+			l.t.Fatalf("the leaf does not list operator %d as offline in epoch %d", i, e)
+		}
+	}
 }
 
 // awaitEpoch waits for the eighth block of an epoch. No epoch may need a third fallback era.
