@@ -28,9 +28,11 @@ func newCommittee(t testing.TB, epoch types.Epoch, weights ...types.Weight) comm
 func (c committee) encrypt(text string) []byte { return c.Encrypt(scope, []byte(text)) }
 
 // read returns block 1 as a reader delivers it if block 2 contains keys and no later block does.
-func (c committee) read(txs, keys [][]byte) []encrypted.Transaction {
+func (c committee) read(txs, keys [][]byte) []encrypted.Transaction { return c.readIn(false, txs, keys) }
+
+func (c committee) readIn(padded bool, txs, keys [][]byte) []encrypted.Transaction {
 	r := encrypted.NewReader(scope)
-	done := append(r.Next(1, &c.Public, txs), r.Next(2, &c.Public, keys)...)
+	done := append(r.NextIn(padded, 1, &c.Public, txs), r.NextIn(padded, 2, &c.Public, keys)...)
 	return append(done, r.Next(1+encrypted.Deadline, nil, nil)...)[0].Transactions
 }
 

@@ -10,18 +10,29 @@ import (
 )
 
 // FuzzReader checks that no other transaction can change the plaintext of a ciphertext, and that key transactions have
-// only one encoding.
+// only one encoding for each kind of block.
 func FuzzReader(f *testing.F) {
 	c := newCommittee(f, 5, 1, 1, 1, 1)
 	txs := [][]byte{c.encrypt("secret")}
-	f.Add(txs[0], c.Keys(scope, 1, txs)[0])
+	valid := c.Keys(scope, 1, txs)[0]
+	f.Add(txs[0], valid)
+	f.Add(txs[0], encrypted.PadKeys(valid))
 	f.Fuzz(func(t *testing.T, tx, keys []byte) {
-		got := c.read([][]byte{txs[0], tx}, [][]byte{keys})[0]
-		if got.Dropped == nil && string(got.Data) != "secret" {
-			t.Fatalf("decrypted to %q", got.Data)
+		padded := encrypted.PadKeys(keys)
+		for _, got := range []encrypted.Transaction{
+			c.read([][]byte{txs[0], tx}, [][]byte{keys})[0],
+			c.readIn(true, [][]byte{txs[0], tx}, [][]byte{padded})[0],
+		} {
+			if got.Dropped == nil && string(got.Data) != "secret" {
+				t.Fatalf("decrypted to %q", got.Data)
+			}
 		}
 		if k, err := encrypted.ParseKeys(keys); err == nil && !bytes.Equal(k.Encode(), keys) {
 			t.Fatal("the key transaction is not canonical")
+		}
+		k, err := encrypted.ParseKeysIn(true, padded)
+		if err == nil && !bytes.Equal(encrypted.PadKeys(k.Encode()), padded) {
+			t.Fatal("the padded key transaction is not canonical")
 		}
 	})
 }

@@ -219,6 +219,9 @@ func FuzzDecode(f *testing.F) {
 		if got := NewReader(testVerifier).Next(1, o, nil, [][]byte{tx}); len(got.Transactions) > 0 {
 			t.Fatalf("delivered %q without both a list and a cut-off", got.Transactions)
 		}
+		if got := NewReader(testVerifier).NextIn(true, 1, o, nil, [][]byte{tx, Pad(tx)}); len(got.Transactions) > 0 {
+			t.Fatalf("a padded block delivered %q without both a list and a cut-off", got.Transactions)
+		}
 	})
 }
 

@@ -353,6 +353,8 @@ func FuzzRecords(f *testing.F) {
 	f.Add(header{from: 1, until: 2}.encode())
 	f.Add(usage{{1}: 2}.encode())
 	f.Add([]byte{fileVersion})
+	f.Add(segment{3: {{}}}.encode(0))
+	f.Add(make([]byte, 4*segmentBlocks)) // This segment has no checksum yet, so its mutations can be valid.
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		for _, record := range [][]byte{raw, encodeRecord(raw)} {
 			if h, err := decodeHeader(record); err == nil && !bytes.Equal(h.encode(), record) {
@@ -360,6 +362,9 @@ func FuzzRecords(f *testing.F) {
 			}
 			if u, err := decodeUsage(record); err == nil && len(u.encode()) > len(record) {
 				t.Fatal("the usage has more entries than its record")
+			}
+			if s, err := decodeSegment(0, record); err == nil && !bytes.Equal(s.encode(0), record) {
+				t.Fatal("the segment is not canonical")
 			}
 		}
 	})
