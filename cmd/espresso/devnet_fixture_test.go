@@ -26,7 +26,7 @@ type events struct {
 	part  []byte
 	watch func(map[string]any)
 
-	reached sync.Map // The keys name the conditions for which runningDevnet.until has returned.
+	reached sync.Map // The keys name the test's steps, such as the conditions of runningDevnet.until.
 }
 
 func (e *events) Write(b []byte) (int, error) {

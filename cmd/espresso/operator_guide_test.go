@@ -83,7 +83,12 @@ func TestOperatorGuideLeadsFromJoiningUntilTheStakeIsBack(t *testing.T) {
 	server.enter("espresso operator status", "start the node again")
 	const eth = "### Get validators' ETH back"
 	validator.manage(eth, 0, "")
+	windowEnd := validator.status().Position.Sets[0].SlashableUntil
 	server.runUntil("the end of the node's duty", func() bool {
+		// The window can last longer than a devnet may go without a step, so each of its blocks counts as one.
+		if block, err := chain.eth.BlockNumber(t.Context()); err == nil && block <= windowEnd {
+			d.reached.Store(block, true)
+		}
 		health, _ := doctor.NodeHealth(t.Context(), server.api)
 		return len(health.Reasons) > 0 && strings.Contains(health.Reasons[0].Detail, "can be turned off")
 	})
