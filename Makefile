@@ -50,9 +50,10 @@ LINT := $(or $(wildcard bin/tools/bin/golangci-lint), \
   go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINT_VERSION))
 
 # Each clone has its own cache. The linter caches findings with their paths, before it applies any exclusion. With the
-# paths of another clone, it would report generated code and lines that are marked nolint.
+# paths of another clone, it would report generated code and lines that are marked nolint. GOGC saves processor
+# time, and GOMEMLIMIT bounds the memory that this costs.
 lint: ## check formatting, coding conventions and import rules
-	GOLANGCI_LINT_CACHE="$(CURDIR)/bin/lint-cache" $(LINT) run ./...
+	GOGC=400 GOMEMLIMIT=5GiB GOLANGCI_LINT_CACHE="$(CURDIR)/bin/lint-cache" $(LINT) run ./...
 
 # The randomized tests that `make hunt` runs (docs/internals/verification.md). Each entry is PACKAGE:PATTERN, for `go test -run`.
 LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos \
