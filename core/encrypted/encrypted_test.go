@@ -28,7 +28,9 @@ func newCommittee(t testing.TB, epoch types.Epoch, weights ...types.Weight) comm
 func (c committee) encrypt(text string) []byte { return c.Encrypt(scope, []byte(text)) }
 
 // read returns block 1 as a reader delivers it if block 2 contains keys and no later block does.
-func (c committee) read(txs, keys [][]byte) []encrypted.Transaction { return c.readIn(false, txs, keys) }
+func (c committee) read(txs, keys [][]byte) []encrypted.Transaction {
+	return c.readIn(false, txs, keys)
+}
 
 func (c committee) readIn(padded bool, txs, keys [][]byte) []encrypted.Transaction {
 	r := encrypted.NewReader(scope)
