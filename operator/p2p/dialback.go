@@ -6,9 +6,13 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A node asks a few peers at a time to dial its registered socket, however large the committee is.
+// A node asks a few peers at a time to dial its registered socket, however large the committee is. If at least four
+// peers have the socket's IP version, two successive checks begin with four different ones. Three faulty peers then
+// cannot hide a change from both.
 const (
 	spotWitnesses = 2 // The peers that confirm an earlier verdict. One faulty peer then cannot hide a change.
 	maxWitnesses  = 7 // The peers whose majority reaches a new verdict.
@@ -32,17 +36,22 @@ type witness struct {
 	able bool
 }
 
-// askPeers returns the peers' verdict on the registered socket, given the previous one. It returns socketUnknown if no
-// majority agrees. A problem must show in two successive rounds, because a short outage can fail all dials of one.
-func (n *Network) askPeers(ctx context.Context, text string, socket Socket, previous verdict) verdict {
-	witnesses, majority := n.witnesses(resolvedIPVersion(ctx, socket.Addr))
+// askPeers returns the peers' verdict on the registered socket, given the previous one in w, and updates w.asked. It
+// returns socketUnknown if no majority agrees. A problem must show in two successive rounds, because a short outage can
+// fail all dials of one.
+func (n *Network) askPeers(ctx context.Context, text string, socket Socket, w *socketWatch) verdict {
+	witnesses, majority := n.witnesses(resolvedIPVersion(ctx, socket.Addr), w.asked)
 	if len(witnesses) < majority {
 		return socketUnknown
 	}
 	spot := witnesses[:min(spotWitnesses, len(witnesses))]
+	w.asked = nil
+	for _, peer := range spot {
+		w.asked = append(w.asked, peer.operator)
+	}
 	first := n.dialBackAll(ctx, spot, text)
-	if previous != socketUnknown && first[previous] == len(spot) {
-		return previous
+	if w.verdict != socketUnknown && first[w.verdict] == len(spot) {
+		return w.verdict
 	}
 	for found, count := range n.dialBackAll(ctx, witnesses, text) {
 		if v := verdict(found); count >= majority && (v == socketOpen || first[v] > 0) {
@@ -54,7 +63,8 @@ func (n *Network) askPeers(ctx context.Context, text string, socket Socket, prev
 
 // witnesses returns up to maxWitnesses connected operators, preferring those with the given IP version, and how many of
 // them must agree. That number does not shrink if few peers are connected. The choice is random like a map's order.
-func (n *Network) witnesses(version int) (chosen []witness, majority int) {
+// Among equally preferred operators, those in asked come last.
+func (n *Network) witnesses(version int, asked []types.Address) (chosen []witness, majority int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	var others []witness
@@ -75,8 +85,21 @@ func (n *Network) witnesses(version int) (chosen []witness, majority int) {
 			break
 		}
 	}
-	chosen = slices.Concat(chosen, others)
+	chosen = slices.Concat(moveToEnd(chosen, asked), moveToEnd(others, asked))
 	return chosen[:min(maxWitnesses, len(chosen))], min(maxWitnesses, len(n.targets))/2 + 1
+}
+
+// moveToEnd returns the witnesses with the given operators last.
+func moveToEnd(witnesses []witness, operators []types.Address) []witness {
+	var front, back []witness
+	for _, w := range witnesses {
+		if slices.Contains(operators, w.operator) {
+			back = append(back, w)
+		} else {
+			front = append(front, w)
+		}
+	}
+	return append(front, back...)
 }
 
 // dialBackAll asks the witnesses at the same time, and counts their results.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -17,6 +18,7 @@ type gate struct {
 	address string
 	errno   atomic.Uintptr
 	dials   atomic.Int64
+	dialers sync.Map // The keys are the hosts that have dialed.
 }
 
 type gatedHost struct {
@@ -27,6 +29,7 @@ type gatedHost struct {
 func (h gatedHost) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if address == h.gate.address {
 		h.gate.dials.Add(1)
+		h.gate.dialers.Store(h.Simulation, true)
 		if errno := h.gate.errno.Load(); errno != 0 {
 			return nil, syscall.Errno(errno)
 		}
@@ -74,11 +77,32 @@ func TestSocketFollowsThePortDespiteFaultyPeers(t *testing.T) {
 						liar.AnswerReachWith(lie)
 					}
 					port.errno.Store(uintptr(errno))
+					time.Sleep(3 * time.Second) // The second check starts within a minute, and its dials take time.
 					expectReachable(t, node, open)
 				}
 			})
 		})
 	}
+}
+
+// If a pair were asked twice in a row, two faulty peers could hide a change for more than a minute.
+func TestSuccessiveSocketChecksAskDifferentPeers(t *testing.T) {
+	simulate(t, func(t *testing.T, s *simulated) {
+		node, port := addGated(s, 5, 0)
+		s.setPeers(node, s.peers)
+		time.Sleep(time.Minute)
+		for range 8 {
+			port.dialers.Clear()
+			time.Sleep(65 * time.Second)
+			peers := 0
+			for range port.dialers.Range {
+				peers++
+			}
+			if peers < 4 {
+				t.Fatalf("two checks asked %d peers, want at least 4", peers)
+			}
+		}
+	})
 }
 
 func TestSocketIsUnknownWithoutAMajorityThatCanTestIt(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
@@ -104,7 +105,8 @@ func (n *Network) registerReachable() error {
 type socketWatch struct {
 	verdict      verdict
 	verdictAt    time.Time
-	localProblem string // The result of dialOwnSocket.
+	asked        []types.Address // The peers in the first round of the previous check.
+	localProblem string          // The result of dialOwnSocket.
 	localAt      time.Time
 }
 
@@ -128,6 +130,7 @@ func (n *Network) watchRegistered(ctx context.Context) {
 		if text == "" {
 			continue
 		}
+		began := time.Now()
 		state, fresh := n.checkRegistered(ctx, text, &watch)
 		switch {
 		case ctx.Err() != nil || !n.registered.update(text, state):
@@ -139,7 +142,7 @@ func (n *Network) watchRegistered(ctx context.Context) {
 		delay := retry.Next()
 		if fresh {
 			retry.Reset()
-			delay = socketCheckInterval
+			delay = socketCheckInterval - time.Since(began)
 		}
 		timer.Reset(delay)
 	}
@@ -170,7 +173,7 @@ func (n *Network) checkRegistered(ctx context.Context, text string, w *socketWat
 		return socketState{problem: fmt.Sprintf("the registered socket has the network identity %s, but this node "+
 			"has %s; %s", socket.ID, n.host.ID(), socketAdvice)}, true
 	}
-	found := n.askPeers(ctx, text, socket, w.verdict)
+	found := n.askPeers(ctx, text, socket, w)
 	if fresh = found != socketUnknown; fresh || time.Since(w.verdictAt) >= verdictLife {
 		w.verdict, w.verdictAt = found, time.Now()
 	}
