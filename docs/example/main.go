@@ -24,7 +24,8 @@ func main() {
 	}
 }
 
-// show prints the transactions of each block of the namespace.
+// show prints the transactions of each block of the namespace. Any transaction can be ordered more than once, so a
+// rollup that executes them must discard duplicates, for example by nonce.
 func show(out io.Writer) func(*client.Namespace) error {
 	return func(block *client.Namespace) error {
 		for _, tx := range block.Transactions {
