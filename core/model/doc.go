@@ -44,6 +44,16 @@
 // them (Rule R14). It also fails if the contract weighs the groups of a TC separately, if a slasher only gets
 // checkpoints or no closing blocks, and with three mutants of the safety rules.
 //
+// # Proofs for readers
+//
+// A reader accepts all blocks of an epoch on seeing any QC of the next one, even from a lane that lost (Rule R15,
+// proofs.go). Every such block must have been committed, and must not conflict with a final block. Readers accept a
+// false block if the QC also proves anything of its own epoch, if the QC of a closing block or the commit of any lane
+// is enough, or if replicas vote before the handover.
+//
+// With a coalition that can fork, the handover behind a false proof must convict more than one third of the replicas.
+// The proof's own QC does not, so a slasher needs that handover.
+//
 // # Three exact reductions
 //
 //   - Order: a statement only depends on lower slots, and every replica signs in ascending order. Every order of events

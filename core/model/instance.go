@@ -35,6 +35,12 @@ const (
 	groupsNotMerged     // The contract weighs each group of a TC separately.
 	checkpointsOnly     // A slasher only gets the second QC of a commit, which is the one in a checkpoint.
 	closingBlocksUnread // A slasher does not get the certificates of closing blocks.
+	handOverUnread      // A slasher only gets the QC of a reader's proof, and not the handover before it.
+
+	ownBlockProven  // R15: a QC of the next epoch also proves its own block.
+	wholeTreeProven // R15: it proves all ancestors of its block, including those of its own epoch.
+	closingQCProves // R15: a QC for a closing block proves the epoch.
+	laneQCProves    // R15: a reader accepts the commit of any lane.
 )
 
 // Instance holds the size of a model to explore.
@@ -50,6 +56,8 @@ type Instance struct {
 
 	Mutant Mutant
 
+	// nextFallback adds the lanes of a fallback era after the views of the next epoch.
+	nextFallback bool
 	// coalition is the number of Byzantine replicas. Accountability is only checked if it is set.
 	coalition int
 	// untilConvicted skips the successors of states in which more than one third of the replicas contradict a QC. Every
@@ -141,7 +149,9 @@ func compile(in Instance) *rules {
 		r.slots = append(r.slots, slot{epoch: 1, rank: rank + 1, timeoutSet: -1, before: -1, handOver: true})
 		r.opening = len(r.slots) - 1
 		r.layers = append(r.layers, layer{kind: handOver, slot: r.opening})
-		r.steadyEra(1, 0, in.Next, -1, len(r.slots)-1)
+		if last = r.steadyEra(1, 0, in.Next, -1, r.opening); in.nextFallback {
+			r.addLanes(1, 1, last)
+		}
 	}
 	return r
 }
@@ -149,14 +159,20 @@ func compile(in Instance) *rules {
 // fallbackEra adds a fallback era after the given slot, and the views of the next steady era. It returns the last slot.
 func (r *rules) fallbackEra(era, views, after int) int {
 	rank := r.slots[after].rank
-	end := r.addTimeoutSet(timeouts, 0, int(rank)+1)
-	e1 := r.add(slot{era: era, view: 1, lane: elected, rank: rank + 1, timeoutSet: end, before: -1})
-	o1 := r.add(slot{era: era, view: 1, lane: other, rank: rank + 1, timeoutSet: end, before: -1})
-	r.add(slot{era: era, view: 2, lane: elected, rank: rank + 2, timeoutSet: -1, before: e1})
-	o2 := r.add(slot{era: era, view: 2, lane: other, rank: rank + 2, timeoutSet: -1, before: o1})
+	e1, o2 := r.addLanes(0, era, after)
 	set := r.addTimeoutSet(entry, 0, int(rank)+3)
 	r.layers[len(r.layers)-1].slot = e1
 	return r.steadyEra(0, era+1, views, set, o2)
+}
+
+// addLanes adds the era timeouts and the lanes of a fallback era. It returns their first and their last slot.
+func (r *rules) addLanes(epoch, era, after int) (first, last int) {
+	rank := r.slots[after].rank
+	end := r.addTimeoutSet(timeouts, epoch, int(rank)+1)
+	e1 := r.add(slot{epoch: epoch, era: era, view: 1, lane: elected, rank: rank + 1, timeoutSet: end, before: -1})
+	o1 := r.add(slot{epoch: epoch, era: era, view: 1, lane: other, rank: rank + 1, timeoutSet: end, before: -1})
+	r.add(slot{epoch: epoch, era: era, view: 2, lane: elected, rank: rank + 2, timeoutSet: -1, before: e1})
+	return e1, r.add(slot{epoch: epoch, era: era, view: 2, lane: other, rank: rank + 2, timeoutSet: -1, before: o1})
 }
 
 // steadyEra adds the views of an era with leaders, each with one signing step (layer) for votes and one for timeouts.

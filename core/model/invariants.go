@@ -11,12 +11,15 @@ const (
 	Framing                   // No honest replica commits a slashable offense (E1 or E3).
 	Progress                  // The next leader can find a certificate for any rank that a timeout reports.
 	Accountability            // After a fork, more than one third of the replicas contradict one QC.
+	readersAgree              // No block that a reader accepts by Rule R15 conflicts with a final block.
+	provenIsFinal             // Every such block has been committed.
 	lawCount
 )
 
 // String returns the name of the invariant.
 func (l Law) String() string {
-	return [...]string{"agreement", "lock", "uniqueness", "no framing", "progress", "accountability"}[l]
+	return [...]string{"agreement", "lock", "uniqueness", "no framing", "progress", "accountability",
+		"readers agree", "proven is final"}[l]
 }
 
 // violations returns a bit mask of the invariants that the certificates in a state violate.
@@ -47,7 +50,7 @@ func (r *rules) violations(s *state) (bits uint8) {
 	if bits&(1<<Agreement) != 0 && r.coalition > 0 && !r.forkIsSlashed(s, certs) {
 		bits |= 1 << Accountability
 	}
-	return bits
+	return bits | r.proofViolations(s, certs)
 }
 
 // endorsedCerts appends the endorsed certificates of a state to out, in ascending order.

@@ -112,7 +112,7 @@ func (r *rules) forget(s *state, l layer) {
 		}
 	}
 	if l.kind == votes && at.lane == other && at.view == 2 && !r.endorsed(cert(2*l.slot)) &&
-		r.Mutant != UnendorsedLane {
+		r.Mutant != UnendorsedLane && at.epoch == 0 { // Readers accept any QC of the next epoch.
 		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // Forget the certificates of this fallback chain's first block.
 		clear(s.certs[2*l.slot : 2*l.slot+2])
 	}
