@@ -2837,17 +2837,18 @@ components:
         view: {type: integer}
     Finality:
       type: object
-      description: 'A proof that a block is final, based on a single certificate (rule R6)'
+      description: 'A proof that a block is final, based on a single certificate (rule R15)'
       required: [height, hash, header, path, checkpoint]
       properties:
         height: {type: integer}
         hash: {$ref: '#/components/schemas/BlockHash'}
         header: {$ref: '#/components/schemas/Header'}
-        path: {type: array, items: {$ref: '#/components/schemas/Header'}, description: The headers from the block's child up to checkpoint.parent. Empty if the block is checkpoint.parent.}
+        path: {type: array, items: {$ref: '#/components/schemas/Header'}, description: The headers from the block's child up to checkpoint.parent. Empty if the block is checkpoint.parent or if tree_path is present.}
+        tree_path: {type: array, items: {$ref: '#/components/schemas/Hash'}, description: The block's Merkle path in the block tree of checkpoint.parent. Only present if no steady commit is near enough for path.}
         checkpoint: {$ref: '#/components/schemas/Checkpoint'}
     Checkpoint:
       type: object
-      description: A finality proof that can be posted to Ethereum. The other fields repeat the content of bytes for display.
+      description: A finality proof that can be posted to Ethereum. The child is from the next view of a steady era, or is a first block of the next epoch. The other fields repeat the content of bytes for display.
       required: [bytes, child, parent, certificate]
       properties:
         bytes: {$ref: '#/components/schemas/Hex', description: The canonical encoding}

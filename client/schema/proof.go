@@ -2,12 +2,14 @@ package schema
 
 import (
 	"encoding/hex"
+	"fmt"
 
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // MaxPath limits the number of headers in a finality proof that link the proven block to a later, certified one.
-const MaxPath = 512
+const MaxPath = finality.MaxHeaders
 
 // Hex is a byte slice that is encoded as 0x-prefixed hex.
 type Hex []byte
@@ -28,18 +30,46 @@ func (h *Hex) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// Finality proves that a block is final with a single quorum certificate (rule R6 in docs/internals/protocol.md).
+// Finality proves that a block is final with a single quorum certificate (rule R15 in docs/internals/protocol.md).
 //
 //	block ◄─ path[0] ◄─ … ◄─ checkpoint.parent ◄─ checkpoint.child ◄─ certificate
 //
-// If Path is empty, the block is checkpoint.parent. Otherwise Path holds the consecutive headers from the block's child
-// up to checkpoint.parent.
+// Path holds the consecutive headers from the block's child up to checkpoint.parent. If no steady commit is near enough
+// for that, TreePath holds the block's Merkle path in the tree of checkpoint.parent instead. If both are empty, the
+// block is checkpoint.parent.
 type Finality struct {
-	Height     uint64     `json:"height"`
-	Hash       BlockHash  `json:"hash"`
-	Header     Header     `json:"header"`
-	Path       []Header   `json:"path"`
-	Checkpoint Checkpoint `json:"checkpoint"`
+	Height     uint64       `json:"height"`
+	Hash       BlockHash    `json:"hash"`
+	Header     Header       `json:"header"`
+	Path       []Header     `json:"path"`
+	Checkpoint Checkpoint   `json:"checkpoint"`
+	TreePath   []types.Hash `json:"tree_path,omitempty"`
+}
+
+// NewFinality returns the JSON form of a proof.
+func NewFinality(p *finality.Proof) *Finality {
+	out := &Finality{Height: uint64(p.Block.Height), Hash: BlockHash(p.Block.Hash()), Header: NewHeader(&p.Block),
+		Path: make([]Header, len(p.Headers)), Checkpoint: NewCheckpoint(p.Checkpoint), TreePath: p.Path}
+	for i := range p.Headers {
+		out.Path[i] = NewHeader(&p.Headers[i])
+	}
+	return out
+}
+
+// Decode returns the proof in f, or an error if it is malformed. It verifies neither the links nor the checkpoint.
+func (f *Finality) Decode() (*finality.Proof, error) {
+	if len(f.Path) > MaxPath {
+		return nil, fmt.Errorf("path has %d headers, but the limit is %d", len(f.Path), MaxPath)
+	}
+	c, err := f.Checkpoint.Decode()
+	if err != nil {
+		return nil, fmt.Errorf("checkpoint: %w", err)
+	}
+	p := &finality.Proof{Block: f.Header.Words(), Path: f.TreePath, Checkpoint: c}
+	for i := range f.Path {
+		p.Headers = append(p.Headers, f.Path[i].Words())
+	}
+	return p, nil
 }
 
 // Checkpoint is a finality proof of the kind that the aggregator posts to Ethereum. Bytes is the output of

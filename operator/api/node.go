@@ -45,7 +45,7 @@ type Node interface {
 	// Checkpoint returns the finality proof for the block at height (rule R6 in docs/internals/protocol.md). Parent is
 	// that block, Child is its child in the next view, and Cert certifies Child. It returns ErrNotFound if the child is
 	// from a later view, or if the height is above the tip. The tip's child is not final yet, so the tip's proof is the
-	// one that consensus reported when it finalized the tip.
+	// one that consensus reported when it finalized the tip. On a full node, it may be an opening (rule R15).
 	Checkpoint(ctx context.Context, height types.Height) (*types.Checkpoint, error)
 	// Path returns the Merkle path of the block at height in the tree that the header at anchor commits to. It returns
 	// ErrNotFound unless anchor is above height and at most the tip.

@@ -10,34 +10,6 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// finality returns a block's finality proof. It consists of the proof for the first block at or above it that was
-// finalized directly, and the headers in between.
-func (s *Server) finality(ctx context.Context, b *types.Block) (*schema.Finality, error) {
-	out := &schema.Finality{Height: uint64(b.Height), Hash: schema.BlockHash(b.Hash()),
-		Header: schema.NewHeader(&b.Words), Path: []schema.Header{}}
-	tip := s.node.Tip()
-	for h := b.Height; h <= tip && h-b.Height <= schema.MaxPath; h++ {
-		if h > b.Height {
-			step, err := s.node.Block(ctx, h)
-			if err != nil {
-				return nil, err
-			}
-			out.Path = append(out.Path, schema.NewHeader(&step.Words))
-		}
-		c, err := s.node.Checkpoint(ctx, h)
-		if err == nil {
-			out.Checkpoint = schema.NewCheckpoint(c)
-			return out, nil
-		}
-		if !errors.Is(err, ErrNotFound) {
-			return nil, err
-		}
-	}
-	return nil, later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
-		"Retry after two more blocks have been finalized in consecutive views.", 1,
-		"height %d is decided, but has no finality proof yet", b.Height)
-}
-
 func (s *Server) checkpoint(r *http.Request) (any, error) {
 	b, err := s.blockAtHeight(r)
 	if err != nil {
@@ -71,26 +43,6 @@ func (s *Server) ancestry(r *http.Request) (any, error) {
 	}
 	return schema.Ancestry{Height: uint64(b.Height), Hash: schema.BlockHash(b.Hash()),
 		Anchor: schema.NewHeader(&anchor.Words), Path: append([]types.Hash{}, path...)}, nil
-}
-
-// checkpointLatest returns the newest finality proof, which the aggregator posts to the L1 light client.
-func (s *Server) checkpointLatest(r *http.Request) (any, error) {
-	ctx := r.Context()
-	for h, n := s.node.Tip(), 0; n <= schema.MaxPath; h, n = h-1, n+1 {
-		_, err := s.node.Checkpoint(ctx, h)
-		if errors.Is(err, ErrNotFound) && h > 0 {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		b, err := s.node.Block(ctx, h)
-		if err != nil {
-			return nil, err
-		}
-		return s.finality(ctx, b)
-	}
-	return nil, ErrNotFound
 }
 
 // resumption returns the statement that a quorum of the current stake must sign to restart an expired light client.

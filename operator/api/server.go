@@ -16,6 +16,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/atomicfile/diskwatch"
 	"github.com/espresso-avs/espresso/internal/httpx"
@@ -105,6 +106,7 @@ type Server struct {
 	unread  *httpx.Unread // limits the memory of responses being sent
 	recent  *explorer.Explorer
 	scanner *explorer.Scanner
+	prover  func() *finality.Prover // created on first use, because a new full node has no status yet
 	names   []schema.NamespaceName
 	full    func(top types.Height) ([]*types.Checkpoint, error) // source of full certificates, or nil
 	mux     *http.ServeMux
@@ -152,6 +154,7 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 		Chain: node, Moment: s.moment, Peers: node.Peers, News: node.News, Now: now,
 		Names: func() []schema.NamespaceName { return s.names },
 	})
+	s.prover = sync.OnceValue(func() *finality.Prover { return finality.NewProver(node.Status().Params) })
 	s.scanner, s.dealings = explorer.NewScanner(node, now), NewDealingIndex(node)
 	s.mux, s.refusals = http.NewServeMux(), map[string]func(int, schema.Error) any{}
 	s.own = s.routes(reg)

@@ -35,11 +35,14 @@ type Chain struct {
 	Bad   map[types.Hash][]byte                  // bad-encoding proofs, by commitment
 	Keys  []*bls.SecretKey
 	Amend func(*types.Block) // when set, changes each block before it is certified
+	// Fallback puts the next blocks into the elected lanes of fallback eras, so that they have no steady commit.
+	Fallback bool
 
 	t          testing.TB
 	genesis    *committee.Committee
 	encoder    *savoiardi.Encoder
 	tree       types.Tree
+	era        types.Era
 	view       types.View
 	dealings   map[types.Hash][]byte
 	extraDelay uint64 // additional milliseconds before the next block
@@ -103,7 +106,7 @@ func (c *Chain) openEpoch(e types.Epoch) {
 	c.must(err)
 	c.encoder, err = savoiardi.NewEncoder(c.Params)
 	c.must(err)
-	c.view = 0
+	c.era, c.view = 0, 0
 }
 
 // nextEpoch begins the next epoch if the newest block was the last one of its epoch.
@@ -129,6 +132,16 @@ func (c *Chain) Wait(d time.Duration) { c.extraDelay += uint64(d.Milliseconds())
 // SkipView leaves the next view without a block. The block before the gap then has no finality proof of its own,
 // because that requires a child in the very next view.
 func (c *Chain) SkipView() { c.view++ }
+
+func (c *Chain) nextSlot() types.Slot {
+	if c.Fallback == c.era.Steady() {
+		c.era, c.view = c.era+1, 0
+	} else if c.Fallback && c.view >= 2 {
+		c.era, c.view = c.era+2, 0
+	}
+	c.view++
+	return types.Slot{Epoch: c.Committee.Epoch(), Era: c.era, View: c.view, Lane: types.Lane(c.era % 2)}
+}
 
 // Append adds a block with these transactions and its certificate.
 func (c *Chain) Append(txs ...payload.Transaction) *types.Block {
@@ -163,9 +176,7 @@ func (c *Chain) AppendCommitment(commitment types.Hash, raw []byte, roots []type
 	if epoch != parent.Slot.Epoch {
 		cert = types.HandOverQC(epoch, parent.Hash())
 	}
-	c.view++
-	w := types.Words{Slot: types.Slot{Epoch: epoch, View: c.view}, Height: parent.Height + 1, Parent: parent.Hash(),
-		Justify: cert.Slot}
+	w := types.Words{Slot: c.nextSlot(), Height: parent.Height + 1, Parent: parent.Hash(), Justify: cert.Slot}
 	w.Header = types.Header{Payload: commitment, PayloadSize: uint64(len(raw)), L1: parent.Header.L1,
 		TimestampMs: parent.Header.TimestampMs + 250 + c.extraDelay,
 		TreeRoot:    c.tree.Root(), Proposer: c.Committee.Leader(w.Slot)}
@@ -279,13 +290,13 @@ func (c *Chain) consecutive(h int) bool {
 		return false
 	}
 	a, b := c.Blocks[h].Slot, c.Blocks[h+1].Slot
-	return a.Epoch == b.Epoch && b.View == a.View+1
+	return a.Epoch == b.Epoch && a.Era == b.Era && b.View == a.View+1
 }
 
 // Checkpoint returns the finality proof for the block at h, or false if it has none of its own, as when its child is
 // not from the next view.
 func (c *Chain) Checkpoint(h types.Height) (*types.Checkpoint, bool) {
-	if !c.consecutive(int(h)) {
+	if !c.consecutive(int(h)) || !c.Blocks[h].Slot.Era.Steady() {
 		return nil, false
 	}
 	return &types.Checkpoint{Child: c.Blocks[h+1].Words, Parent: c.Blocks[h].Words, Cert: c.Certs[h+1]}, true
