@@ -10,6 +10,7 @@ import (
 	"github.com/ethereum/go-ethereum/common/lru"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -58,7 +59,8 @@ func (a *anchorState) vouchesFor(b *types.Words) bool {
 		return true
 	}
 	hash := b.Hash()
-	return hash == a.Block || a.ancestors.Contains(hash)
+	_, known := a.ancestors.Get(hash) // One checkpoint can prove a whole epoch, so using it must keep it in the cache.
+	return hash == a.Block || known
 }
 
 // checkAnchored returns an error unless a valid certificate is enough to prove that b is final. It prevents the keys of
@@ -82,6 +84,20 @@ func (c *Chain) checkAgainstAnchor(b *types.Words) error {
 		return unproven("Ethereum has a different block at height %d", b.Height)
 	}
 	return nil
+}
+
+// checkLinksAgainstAnchor prevents a checkpoint after the anchor from proving an earlier block that the anchor's chain
+// does not contain. Headers must pass through the anchor. A Merkle path skips it, so its block needs a second proof.
+func (c *Chain) checkLinksAgainstAnchor(p *finality.Proof) error {
+	if len(p.Path) > 0 {
+		return c.checkAnchored(&p.Block)
+	}
+	for i := range p.Headers {
+		if err := c.checkAgainstAnchor(&p.Headers[i]); err != nil {
+			return err
+		}
+	}
+	return c.checkAgainstAnchor(&p.Block)
 }
 
 // proveAncestor verifies that b is an ancestor of the anchor, unless it is after the anchor.

@@ -17,7 +17,7 @@ type Blocks struct {
 	// is nil if the node has no certificate for that block yet.
 	Soundness []*types.AvailabilityCert
 	// Final is the finality proof of the last block. If a single quorum certificate cannot prove that block final, it
-	// is the proof of the first descendant for which one can.
+	// is the proof of a descendant. It may be an opening (see types.Checkpoint.IsOpening).
 	Final *types.Checkpoint
 }
 

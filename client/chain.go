@@ -234,24 +234,27 @@ func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base nodeURL,
 	if v.chain == nil {
 		return nil
 	}
-	block := f.Header.Words()
-	certified := &block
-	if c, err := f.Checkpoint.Decode(); err == nil {
-		certified = &c.Parent
+	p, err := f.Decode()
+	if err == nil { // Bound the epoch, so that a forged proof cannot make the client fetch any number of tables.
+		err = p.CheckEpochs(v.chain.params)
 	}
-	// Bound the epoch, so that a forged proof cannot make the client fetch an arbitrary number of tables.
-	to := max(block.Slot.Epoch, certified.Slot.Epoch)
-	if limit := v.chain.params.EpochOf(block.Height) + 1; to > limit {
-		return unproven("height %d is in epoch %d, but the proof refers to epoch %d", block.Height, limit-1, to)
+	if err != nil {
+		return fmt.Errorf("%s: %w", base, unproven("%w", err))
 	}
 	from := source{nodes, base}
-	if err := v.chain.proveAncestor(ctx, from, certified); err != nil {
+	if len(p.Path) > 0 {
+		err = v.chain.proveAncestor(ctx, from, &p.Block)
+	}
+	if err == nil {
+		err = v.chain.proveAncestor(ctx, from, &p.Checkpoint.Parent)
+	}
+	if err != nil {
 		return fmt.Errorf("%s: %w", base, err)
 	}
-	if err := v.chain.reach(ctx, from, block.Slot.Epoch); err != nil {
+	if err := v.chain.reach(ctx, from, p.Block.Slot.Epoch); err != nil {
 		return err
 	}
-	return v.chain.reach(ctx, from, certified.Slot.Epoch)
+	return v.chain.reach(ctx, from, p.Checkpoint.Child.Slot.Epoch)
 }
 
 // fetchRangeTables fetches the stake tables for the heights [from, until). It does nothing if the verifier has fixed

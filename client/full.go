@@ -65,7 +65,7 @@ func (f *fullSigners) upTo(ctx context.Context, top types.Height, epoch types.Ep
 			if len(added) == 0 {
 				continue // Most certificates have the same signers, so this saves most of the verification.
 			}
-			if f.verifier.Checkpoint(c) != nil {
+			if c.IsOpening() || f.verifier.Checkpoint(c) != nil {
 				break // The node is dishonest, so ignore the rest of its response.
 			}
 			for _, i := range added {

@@ -101,39 +101,57 @@ func reportsPruned(err error) bool {
 	return errors.As(err, &response) && response.Status == http.StatusGone
 }
 
-func (c *Client) countSigners(ctx context.Context, full *fullSigners, p *Participation, h, top types.Height) error {
-	v := full.verifier
+// sampledCertificate returns the verified QC that counts for a height, which is that of the next steady commit. If none
+// is near, it is the block's own QC, because one distant certificate would otherwise decide the rewards of an epoch.
+func (c *Client) sampledCertificate(ctx context.Context, v *Verifier, h, top types.Height) (*types.QC, error) {
 	proof, err := c.Finality(ctx, h)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
 		return v.fetchTables(ctx, c, base, proof)
 	}); err != nil {
-		return err
+		return nil, err
 	}
-	if _, err := v.Finality(proof); err != nil {
-		return fmt.Errorf("height %d: %w", h, err)
+	_, checkpoint, err := v.checkLinks(proof)
+	if err == nil {
+		err = v.Checkpoint(checkpoint)
 	}
-	checkpoint, err := proof.Checkpoint.Decode()
 	if err != nil {
-		return fmt.Errorf("height %d: %w", h, err)
+		return nil, fmt.Errorf("height %d: %w", h, err)
+	}
+	if len(proof.TreePath) > 0 {
+		child, err := c.Blocks(ctx, v, h+1, h+2)
+		if err != nil {
+			return nil, err
+		}
+		if q := &child.Blocks[0].Cert; !q.Slot.IsHandOver() {
+			return q, nil
+		}
 	}
 	// Nodes can hold different certificates for the newest block. Only a certificate inside a block is canonical.
 	if checkpoint.Parent.Height+2 > top {
-		return fmt.Errorf("height %d: its certificate is not in a finalized block yet: retry shortly", h)
+		return nil, fmt.Errorf("height %d: its certificate is not in a finalized block yet: retry shortly", h)
 	}
-	table, err := v.tables(checkpoint.Parent.Slot.Epoch)
+	return &checkpoint.Cert, nil
+}
+
+func (c *Client) countSigners(ctx context.Context, full *fullSigners, p *Participation, h, top types.Height) error {
+	cert, err := c.sampledCertificate(ctx, full.verifier, h, top)
 	if err != nil {
 		return err
 	}
-	late := full.upTo(ctx, h, checkpoint.Parent.Slot.Epoch)
+	table, err := full.verifier.tables(cert.Slot.Epoch)
+	if err != nil {
+		return err
+	}
+	late := full.upTo(ctx, h, cert.Slot.Epoch)
 	if len(late) > 0 {
 		p.Full++
 	}
 	for i := range types.OperatorIndex(table.N()) {
 		m := table.Member(i)
-		if checkpoint.Cert.Signers.Has(i) || late[m.Operator] {
+		if cert.Signers.Has(i) || late[m.Operator] {
 			p.Signed[m.Operator] += uint64(m.Weight)
 		} else {
 			p.Signed[m.Operator] += 0

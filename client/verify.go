@@ -8,6 +8,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
@@ -122,50 +123,21 @@ func (v *Verifier) Finality(f *schema.Finality) (*types.Words, error) {
 // checkLinks verifies all of a finality proof except its quorum certificate. It runs first, because hashes are much
 // cheaper to check than a BLS signature.
 func (v *Verifier) checkLinks(f *schema.Finality) (*types.Words, *types.Checkpoint, error) {
-	block := f.Header.Words()
-	if block.Hash() != types.Hash(f.Hash) || uint64(block.Height) != f.Height {
+	p, err := f.Decode()
+	if err != nil {
+		return nil, nil, unproven("%w", err)
+	}
+	if p.Block.Hash() != types.Hash(f.Hash) || uint64(p.Block.Height) != f.Height {
 		return nil, nil, unproven("the header at height %d does not hash to %s", f.Height, f.Hash)
 	}
-	top, err := v.followHeaders(&block, f.Path)
-	if err != nil {
-		return nil, nil, err
+	if err := p.CheckLinks(); err != nil {
+		return nil, nil, unproven("%w", err)
 	}
-	c, err := f.Checkpoint.Decode()
-	if err != nil {
-		return nil, nil, unproven("checkpoint: %w", err)
-	}
-	if c.Parent.Hash() != top.Hash() {
-		return nil, nil, unproven("the checkpoint is for block %s, but the headers lead to %s", c.Parent.Hash(),
-			top.Hash())
-	}
-	return &block, c, nil
+	return &p.Block, p.Checkpoint, v.chain.checkLinksAgainstAnchor(p)
 }
 
-// followHeaders checks that each header in path is the child of the previous one, starting at block, and returns the
-// last one.
-func (v *Verifier) followHeaders(block *types.Words, path []schema.Header) (*types.Words, error) {
-	if len(path) > schema.MaxPath {
-		return nil, unproven("path has %d headers, but the limit is %d", len(path), schema.MaxPath)
-	}
-	top := block
-	for i := range path {
-		if err := v.chain.checkAgainstAnchor(top); err != nil {
-			return nil, err
-		}
-		next := path[i].Words()
-		if next.Parent != top.Hash() || next.Height != top.Height+1 {
-			return nil, unproven("header %d does not follow height %d", i, top.Height)
-		}
-		if top.Closing() || next.Closing() {
-			return nil, unproven("a closing block is not part of the chain")
-		}
-		top = &next
-	}
-	return top, nil
-}
-
-// Checkpoint verifies that c.Parent is final, from a single quorum certificate for its child (rule R6 in
-// docs/internals/protocol.md).
+// Checkpoint verifies that c.Parent is final, from a single quorum certificate for its child (rule R15 in
+// docs/internals/protocol.md). It needs the stake table of the child's epoch.
 func (v *Verifier) Checkpoint(c *types.Checkpoint) error {
 	if c.Parent.Closing() {
 		return unproven("a closing block is not part of the chain")
@@ -173,11 +145,11 @@ func (v *Verifier) Checkpoint(c *types.Checkpoint) error {
 	if err := v.chain.checkAnchored(&c.Parent); err != nil {
 		return err
 	}
-	table, err := v.tables(c.Parent.Slot.Epoch)
+	table, err := v.tables(c.Child.Slot.Epoch)
 	if err != nil {
 		return err
 	}
-	if err := verify.Finality(v.domain, table, c); err != nil {
+	if err := finality.Verify(verify.BLS{}, v.domain, table, c); err != nil {
 		return unproven("certificate: %w", err)
 	}
 	return nil

@@ -111,11 +111,12 @@ func (d *dealings) download(ctx context.Context, e types.Epoch, hash types.Hash)
 	return raw, nil
 }
 
-// fetchDealings returns the dealings of the epochs that begin in entries. After a failure, it leaves the rest to
+// fetchDealings returns the dealings of the new epochs up to last. After a failure, it leaves the rest to
 // backfillDealings, so that new blocks do not wait.
-func (f *follower) fetchDealings(ctx context.Context, entries []archive.Entry) map[types.Epoch][]byte {
+func (f *follower) fetchDealings(ctx context.Context, last types.Epoch,
+	entries []archive.Entry) map[types.Epoch][]byte {
 	out := map[types.Epoch][]byte{}
-	for e := f.tables; e <= entries[len(entries)-1].Block.Slot.Epoch; e++ {
+	for e := f.tables; e <= last; e++ {
 		hash := f.dealingHash(ctx, e, entries)
 		if hash.IsZero() {
 			continue

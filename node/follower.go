@@ -225,7 +225,11 @@ func (f *follower) storeBlocks(ctx context.Context, s *source, got *client.Block
 // append stores blocks, makes them visible to the API, and prunes old payloads.
 func (f *follower) append(ctx context.Context, entries []archive.Entry, final *types.Checkpoint) error {
 	last := entries[len(entries)-1].Block
-	if err := f.storeTables(ctx, last.Slot.Epoch, f.fetchDealings(ctx, entries)); err != nil {
+	epoch := last.Slot.Epoch
+	if final.Parent.Height == last.Height { // Clients need the next epoch's table to verify an opening.
+		epoch = final.Child.Slot.Epoch
+	}
+	if err := f.storeTables(ctx, epoch, f.fetchDealings(ctx, epoch, entries)); err != nil {
 		return &archiveError{err}
 	}
 	f.view.verified.admit(entries)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -81,10 +82,27 @@ func (f *follower) next() types.Height {
 // frontier of the block tree.
 func (f *follower) fetchBlocks(ctx context.Context, s *source, from, until types.Height) (*client.Blocks, error) {
 	got, err := s.nodes.Blocks(ctx, f.blockVerifier, from, until)
+	if isUnavailable(err) {
+		if last := f.lastProvable(ctx, s); last >= from && last < until-1 {
+			got, err = s.nodes.Blocks(ctx, f.blockVerifier, from, last+1)
+		}
+	}
 	if err == nil && f.beginning() {
 		f.startTree, err = s.nodes.TreeBefore(ctx, &got.Blocks[0].Words)
 	}
 	return got, err
+}
+
+// lastProvable returns the highest block that a source claims to have a proof for. While only fallback eras commit,
+// that is below its tip. This node needs all blocks up to there before it can prove any of them to its own clients.
+func (f *follower) lastProvable(ctx context.Context, s *source) (last types.Height) {
+	if f.params.EpochBlocks > 0 {
+		last = finality.LastProven(f.params, types.Height(s.count.Load()-1))
+	}
+	if latest, err := s.nodes.Latest(ctx); err == nil {
+		last = max(last, types.Height(latest.Height))
+	}
+	return last
 }
 
 // checkFirstHeights reports a stall if the blocks of all working sources start after height next.

@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -204,13 +205,11 @@ func (v *view) Checkpoint(ctx context.Context, h types.Height) (*types.Checkpoin
 			return nil, err
 		}
 	}
-	next := b[0].Slot
-	next.View++
-	if b[1].Slot != next || !next.Era.Steady() || next.Lane != 0 || b[1].Justify != b[0].Slot ||
-		b[2].Justify != b[1].Slot {
+	c, err := finality.SteadyCommit(b[0], b[1], b[2])
+	if err != nil {
 		return nil, fmt.Errorf("%w: no single certificate proves height %d", api.ErrNotFound, h)
 	}
-	return &types.Checkpoint{Child: b[1].Words, Parent: b[0].Words, Cert: b[2].Cert}, nil
+	return c, nil
 }
 
 // Path implements api.Node.

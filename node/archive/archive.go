@@ -33,7 +33,7 @@ type Archive interface {
 	// Tip returns the end of the stored chain, or nil if the archive is empty.
 	Tip(ctx context.Context) (*Tip, error)
 	// Append adds entries to the chain atomically. The argument final is the finality proof of the last entry. If that
-	// block has no proof of its own, it is the proof of the first descendant that has one.
+	// block has no proof of its own, it is the proof of a descendant.
 	Append(ctx context.Context, entries []Entry, final *types.Checkpoint) error
 	// AddSoundness stores soundness certificates, which show that a payload is correctly erasure-coded, for blocks that
 	// were stored before their certificate was available.

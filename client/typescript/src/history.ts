@@ -23,7 +23,9 @@ export class History {
   vouchesFor(header: Header): boolean {
     if (Number(header.fields.height) > this.checkpoint.height) return true;
     const hash = hashHeader(header);
-    return equal(hash, this.checkpoint.block) || this.ancestors.has(toHex(hash));
+    const known = this.ancestors.delete(toHex(hash));
+    if (known) this.ancestors.add(toHex(hash)); // One checkpoint can prove a whole epoch, so it must stay cached.
+    return known || equal(hash, this.checkpoint.block);
   }
 
   /** Verifies that a block is the checkpoint or one of its ancestors, unless it is after the checkpoint. */
@@ -31,9 +33,8 @@ export class History {
     if (this.vouchesFor(header)) return;
     const [height, top, hash] = [Number(header.fields.height), this.checkpoint.height, hashHeader(header)];
     const proof = height < top ? await get<Ancestry>(`/v0/checkpoint/${height}/below/${top}`) : undefined;
-    const root = proof && treeRoot(top, height, hash, proof.path.map((node) => fromHex(node, 32)));
-    if (!proof || !root || !equal(hashHeader(proof.anchor), this.checkpoint.block) ||
-      !equal(root, fromHex(proof.anchor.fields.block_merkle_tree_root, 32))) {
+    if (!proof || !equal(hashHeader(proof.anchor), this.checkpoint.block) ||
+      !inTree(proof.anchor, header, proof.path)) {
       throw new FormError(`block ${height} is not an ancestor of the checkpoint on Ethereum`);
     }
     if (this.ancestors.size >= cachedAncestors) this.ancestors.delete(this.ancestors.values().next().value!);
@@ -56,6 +57,14 @@ export class History {
       if (at === 0 || named.some((b) => b !== 0)) return named;
     }
   }
+}
+
+/** Reports whether a Merkle path shows that a block is in the block tree of `top`. */
+export function inTree(top: Header, block: Header, path: string[]): boolean {
+  const [size, index] = [Number(top.fields.height), Number(block.fields.height)];
+  if (!Number.isSafeInteger(size) || !(index < size) || path.length > 64) return false;
+  const root = treeRoot(size, index, hashHeader(block), path.map((node) => fromHex(node, 32)));
+  return root !== undefined && equal(root, fromHex(top.fields.block_merkle_tree_root, 32));
 }
 
 // Returns the root that a Merkle path of the block tree leads to (RFC 9162), or undefined if its length is wrong.

@@ -101,6 +101,7 @@ export type Finality = {
   hash: BlockHash;
   header: Header;
   path: Array<Header>;
+  tree_path?: Array<Hash>;
   checkpoint: Checkpoint;
 };
 

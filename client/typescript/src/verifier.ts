@@ -4,7 +4,7 @@ import { equal, FormError, fromBase64, fromHex, fromTagged, tagged, type Integer
 import { Committee } from "./committee.js";
 import { checkBadEncoding, checkPayload } from "./encoding.js";
 import type { TrustedCheckpoint } from "./ethereum.js";
-import { History, type Get } from "./history.js";
+import { History, inTree, type Get } from "./history.js";
 import { Claim, sharesOf } from "./payload.js";
 import { Tables } from "./tables.js";
 import type { Finality, Header, NamespaceProof, Slot, Soundness, StakeTable } from "./types.js";
@@ -68,9 +68,10 @@ export class Verifier {
   prepare(proof: Finality, get: Get): Promise<void> {
     return checked(async () => {
       const [block, certified] = [proof.header, proof.checkpoint.parent];
-      const epochs = [block, certified].map((h) => Number(h.fields.slot.epoch));
+      const epochs = [block, proof.checkpoint.child].map((h) => Number(h.fields.slot.epoch));
       // The bound keeps a forged proof from causing any number of requests.
       must(Math.max(...epochs) <= this.epochOf(Number(block.fields.height)) + 1, "the proof refers to a later epoch");
+      if (proof.tree_path?.length) await this.history?.prove(block, get);
       await this.history?.prove(certified, get);
       for (const epoch of epochs) await this.reach(epoch, get);
     });
@@ -147,6 +148,12 @@ export class Verifier {
         equal(hash, fromTagged("BLOCK", proof.hash)) && BigInt(top.fields.height) === BigInt(proof.height),
         "the header does not match the block hash or height",
       );
+      if (proof.tree_path?.length) {
+        must(path.length === 0, "the proof has both headers and a Merkle path");
+        must(!closing(top) && inTree(c.parent, top, proof.tree_path), "the block is not in the checkpoint's tree");
+        this.anchored(top); // Unlike headers, a Merkle path does not pass through the trusted checkpoint.
+        [top, hash] = [c.parent, hashHeader(c.parent)];
+      }
       for (const next of [...path]) {
         const trusted = this.history?.checkpoint;
         const conflicts = trusted && Number(top.fields.height) === trusted.height && !equal(hash, trusted.block);
@@ -165,25 +172,33 @@ export class Verifier {
     });
   }
 
-  // Checks rule R6 for external verifiers: a quorum voted for the child, in the next view of the same steady era.
+  // The keys of an old epoch may have no stake left, so their certificate is not enough.
+  private anchored(block: Header): void {
+    if (!this.history) return;
+    const { slot, height } = block.fields;
+    must(Number(slot.epoch) === this.epochOf(Number(height)), "the height is not in the block's epoch");
+    must(this.history.vouchesFor(block), "the block is not known to be an ancestor of the checkpoint on Ethereum");
+  }
+
+  // Checks rule R15: a quorum voted for the child, which is from the next view of the same steady era, or is a first
+  // block of the next epoch.
   private certified(parent: Header, hash: Uint8Array, { child, certificate }: Finality["checkpoint"]): void {
     const [at, next] = [parent.fields.slot, child.fields.slot];
+    const opening = BigInt(next.epoch) === BigInt(at.epoch) + 1n;
     must(
-      BigInt(at.era) % 2n === 0n && BigInt(at.lane) === 0n && !closing(parent),
+      (opening || (BigInt(at.era) % 2n === 0n && BigInt(at.lane) === 0n)) && !closing(parent),
       "a single certificate cannot prove this block final",
     );
-    must(sameSlot(next, { ...at, view: String(BigInt(at.view) + 1n) }), "the child is not from the next view");
+    if (opening) must(BigInt(child.fields.height) === BigInt(parent.fields.height) + 1n, "the child does not follow");
+    else must(sameSlot(next, { ...at, view: String(BigInt(at.view) + 1n) }), "the child is not from the next view");
+    const justify = opening ? { epoch: next.epoch, era: 0, view: 0, lane: 0 } : at;
     must(
-      equal(fromTagged("BLOCK", child.fields.parent), hash) && sameSlot(child.fields.justify, at),
+      equal(fromTagged("BLOCK", child.fields.parent), hash) && sameSlot(child.fields.justify, justify),
       "the child does not carry the parent's certificate",
     );
-    if (this.history) {
-      // The keys of an old epoch may have no stake left, so their certificate is not enough.
-      must(Number(at.epoch) === this.epochOf(Number(parent.fields.height)), "the height is not in the block's epoch");
-      must(this.history.vouchesFor(parent), "the block is not known to be an ancestor of the checkpoint on Ethereum");
-    }
-    const table = this.table(Number(at.epoch));
-    const digest = voteDigest(this.domain, next, hashHeader(child), at);
+    this.anchored(parent);
+    const table = this.table(Number(next.epoch));
+    const digest = voteDigest(this.domain, next, hashHeader(child), justify);
     must(
       table.signed(certificate.signers.map(Number), table.quorum, digest, certificate.signature),
       "the quorum certificate is invalid",
