@@ -25,8 +25,8 @@ type Client struct { options }
 type Batch struct { Items []int; Limits struct { Bytes int } }
 `
 
-// offers returns the exported API of a source file, and a function that resolves its type aliases.
-func offers(t *testing.T, source string) (entries []compat.Entry, rename func(string) string) {
+// parse returns the exported API of a source file, and a function that resolves its type aliases.
+func parse(t *testing.T, source string) (_ *api, rename func(string) string) {
 	t.Helper()
 	files := token.NewFileSet()
 	f, err := parser.ParseFile(files, "p.go", source, 0)
@@ -40,13 +40,13 @@ func offers(t *testing.T, source string) (entries []compat.Entry, rename func(st
 	a, aliases := new(api), map[string]string{}
 	a.pkg(p)
 	addAliases(aliases, p)
-	return a.entries, func(meaning string) string { return renamed(aliases, meaning) }
+	return a, func(meaning string) string { return renamed(aliases, meaning) }
 }
 
 // Additions, and renames that keep an alias, are allowed. Every other change must be reported.
 func TestCheckReportsOnlyBreakingChanges(t *testing.T) {
-	old, _ := offers(t, released)
-	old = slices.DeleteFunc(old, func(e compat.Entry) bool { return e.Beyond })
+	before, _ := parse(t, released)
+	old := slices.DeleteFunc(before.entries, func(e compat.Entry) bool { return e.Beyond })
 	for change, c := range map[string]struct {
 		from, to string
 		want     string // An empty string means that the change is compatible.
@@ -56,7 +56,7 @@ func TestCheckReportsOnlyBreakingChanges(t *testing.T) {
 		"a function in a variable": {"func Open(path string) (*Store, error) { return nil, nil }",
 			"var Open = func(string) (*Store, error) { return nil, nil }", ""},
 		"new names":                    {"const Full", "func (Store) Put() {}\nfunc New() {}\nconst Full", ""},
-		"another limit":                {"= 5", "= 6", ""},
+		"a limit of the same type":     {"= 5", "= 6", ""},
 		"a removed function":           {"func Open", "func open", "p.Open (func"},
 		"a removed method":             {") Get(", ") get(", "p.Store.Get (method"},
 		"a removed constant":           {"Limit", "limit", "p.Limit (const uint64) was removed"},
@@ -78,8 +78,8 @@ func TestCheckReportsOnlyBreakingChanges(t *testing.T) {
 		"a slice behind a pointer":         {"Path string", "Path string; Tags *[]string", ""},
 		"a second slice":                   {"Items []int", "Items, More []int", ""},
 	} {
-		now, rename := offers(t, strings.ReplaceAll(released, c.from, c.to))
-		lost := strings.Join(compat.List{File: "p.txt", Now: now, Rename: rename}.Lost(old), "\n")
+		now, rename := parse(t, strings.ReplaceAll(released, c.from, c.to))
+		lost := strings.Join(compat.List{File: "p.txt", Now: now.entries, Rename: rename}.Lost(old), "\n")
 		if (c.want == "") != (lost == "") || !strings.Contains(lost, c.want) {
 			t.Errorf("%s: %q, want %q", change, lost, c.want)
 		}

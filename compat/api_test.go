@@ -12,6 +12,7 @@ import (
 // api collects the exported names of packages, with their types.
 type api struct {
 	entries []compat.Entry
+	values  []compat.Entry // The values of the constants whose entries only have their type.
 }
 
 func (a *api) add(name, meaning string, also ...string) {
@@ -40,9 +41,9 @@ func (a *api) object(name string, o types.Object) {
 	}
 }
 
-// constant records a constant's type. It also records the value of strings and enumerations. It omits the value of
-// other numbers and of constants such as types.ProtocolLatest, because those are limits, defaults and versions, which a
-// release may change.
+// constant records a constant's type, together with the value of a string or an enumeration, which can never change.
+// Other numbers and constants such as types.ProtocolLatest are limits, defaults and versions. Their values are recorded
+// separately, because changedConstants can allow a change.
 func (a *api) constant(name string, c *types.Const) {
 	kind := "const " + text(c.Type())
 	exact := kind + " " + c.Val().ExactString()
@@ -52,6 +53,7 @@ func (a *api) constant(name string, c *types.Const) {
 		a.add(name, exact)
 	} else {
 		a.add(name, kind, exact)
+		a.values = append(a.values, compat.Entry{Name: name, Meaning: c.Val().ExactString()})
 	}
 }
 

@@ -4,8 +4,9 @@
 // internal/, the exports of the TypeScript client, contract ABIs, REST routes, commands, configuration keys and
 // metrics. Each line holds a name and its type. Tests extract the same entries from the current code. A new name is
 // always allowed. If a name was removed or its type changed, the test fails, and the fix is to keep the old name as
-// an alias. A struct that could be compared with == must also stay comparable. `make offered` adds the names of a new
-// release, and never removes a line.
+// an alias. A struct that could be compared with == must also stay comparable. A constant must keep its value, unless
+// changed_test.go gives the reason for the change. `make offered` adds the names of a new release, and never removes a
+// line.
 //
 // The package is for tests only.
 package compat

@@ -42,8 +42,8 @@ func TestCheckReportsEveryRemovedName(t *testing.T) {
 	}
 }
 
-// goLists returns the exported names of all public packages. The generated bindings have a list of their own.
-func goLists(t *testing.T) []compat.List {
+// publicAPI returns the exported names of all public packages, and the aliased type of each alias.
+func publicAPI(t *testing.T) (*api, map[string]string) {
 	t.Helper()
 	packages := publicPackages(t)
 	x := load(t, packages...)
@@ -56,6 +56,13 @@ func goLists(t *testing.T) []compat.List {
 		a.pkg(p)
 		addAliases(aliases, p)
 	}
+	return a, aliases
+}
+
+// goLists returns the exported names of all public packages. The generated bindings have a list of their own.
+func goLists(t *testing.T) []compat.List {
+	t.Helper()
+	a, aliases := publicAPI(t)
 	var rest, generated []compat.Entry
 	for _, e := range a.entries {
 		if strings.HasPrefix(e.Name, bindings) {
