@@ -11,7 +11,7 @@ newest=$(printf '%s\n' "$released" "$version" | sort -V | tail -n 1)
 if [ -z "${REGISTRY:-}" ] || [ "$newest" = "$version" ]; then
   set -- --tag "$image:latest" "$@"
 fi
-# The binary reports the commit as its version, unless the commit has a tag.
+# The binary appends the commit to its version, unless the commit has a tag.
 docker build --file packaging/docker/Dockerfile --tag "$image:$version" \
   --build-arg "VERSION=$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null)" \
   --build-arg "COMMIT=$(git rev-parse HEAD 2>/dev/null)" \

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// The binary takes its version from the commit's tag, so the tag is compared if there is one.
+// A binary of a tagged commit takes its version from the tag, so the tag is also compared if there is one.
 func TestVersionsOfAllArtifactsAreEqual(t *testing.T) {
 	find := func(file, pattern string) string {
 		text, err := os.ReadFile(file)
@@ -21,6 +21,7 @@ func TestVersionsOfAllArtifactsAreEqual(t *testing.T) {
 	}
 	const chart, typescript = "helm/espresso-operator/Chart.yaml", "../client/typescript/"
 	versions := map[string]string{
+		"the binary":             find("../internal/build/build.go", `LastRelease = "v(.+)"`),
 		"the chart":              find(chart, `^version: (.+)`),
 		"the chart's image":      find(chart, `^appVersion: "(.+)"`),
 		"the TypeScript package": find(typescript+"package.json", `"version": "(.+)"`),
@@ -29,7 +30,7 @@ func TestVersionsOfAllArtifactsAreEqual(t *testing.T) {
 	// The command fails if the commit has no tag, or if the source came from an archive.
 	tag, err := exec.CommandContext(t.Context(), "git", "describe", "--tags", "--exact-match", "--match=v*").Output()
 	if err == nil {
-		versions["the binary"] = strings.Trim(string(tag), "v\n")
+		versions["the tag"] = strings.Trim(string(tag), "v\n")
 	}
 	want := find("../CHANGELOG.md", `^## (\d\S+)`)
 	for artifact, got := range versions {

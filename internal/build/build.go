@@ -15,12 +15,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
+// LastRelease is the newest release that this source contains. A build without a tag appends its commit to it.
+const LastRelease = "v0.5.0"
+
 // packaging/build.sh sets these variables in a release, because a source archive has no commit information.
 var release, commit, date string
 
 // Info describes a build.
 type Info struct {
-	Version   string           `json:"version"`            // A release such as v1.2.0, or otherwise the commit.
+	Version   string           `json:"version"`            // A release such as v1.2.0, or otherwise v1.2.0+COMMIT.
 	Commit    string           `json:"commit,omitempty"`   // 40 hex digits, or 12 if only those are known.
 	Date      string           `json:"date,omitempty"`     // The commit time in RFC 3339 format.
 	Modified  bool             `json:"modified,omitempty"` // Whether the source had uncommitted changes.
@@ -61,7 +64,7 @@ func describe(built *debug.BuildInfo, out Info) Info {
 	if tag == "(devel)" {
 		tag = ""
 	}
-	out.Version = cmp.Or(out.Version, tag, out.Commit[:min(len(out.Commit), 12)], "(devel)")
+	out.Version = cmp.Or(out.Version, tag, LastRelease+"+"+cmp.Or(out.Commit[:min(len(out.Commit), 12)], "devel"))
 	out.Go, out.Platform = runtime.Version(), runtime.GOOS+"/"+runtime.GOARCH
 	for p := types.ProtocolBase; p <= types.ProtocolLatest; p++ {
 		out.Protocols = append(out.Protocols, p)

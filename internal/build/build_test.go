@@ -19,14 +19,14 @@ func TestDescribeFindsAVersionForEveryKindOfBuild(t *testing.T) {
 	}{
 		"go install of a release": {module: "v1.2.0", want: Info{Version: "v1.2.0"}},
 		"go install of a commit": {module: "v1.2.1-0.20261224100000-0123456789ab",
-			want: Info{Version: hash[:12], Commit: hash[:12], Date: day}},
+			want: Info{Version: LastRelease + "+" + hash[:12], Commit: hash[:12], Date: day}},
 		"go build in a checkout": {module: "v0.0.0-20261224100000-0123456789ab+dirty", settings: vcs("true"),
-			want: Info{Version: hash[:12], Commit: hash, Date: day, Modified: true}},
+			want: Info{Version: LastRelease + "+" + hash[:12], Commit: hash, Date: day, Modified: true}},
 		"go build of a release": {module: "v1.2.0", settings: vcs("false"),
 			want: Info{Version: "v1.2.0", Commit: hash, Date: day}},
 		"packaging/build.sh": {module: "(devel)", told: Info{Version: "v1.2.0", Commit: hash, Date: day},
 			want: Info{Version: "v1.2.0", Commit: hash, Date: day}},
-		"no version control": {module: "(devel)", want: Info{Version: "(devel)"}},
+		"no version control": {module: "(devel)", want: Info{Version: LastRelease + "+devel"}},
 	} {
 		got := describe(&debug.BuildInfo{Main: debug.Module{Version: c.module}, Settings: c.settings}, c.told)
 		if got.Version != c.want.Version || got.Commit != c.want.Commit || got.Date != c.want.Date ||
