@@ -41,15 +41,20 @@ func openReleasedDump(t *testing.T, server *pgtest.Server, dir string) (*postgre
 }
 
 func TestArchiveOpensBlobsOfARelease(t *testing.T) {
-	dir := released.Blobs040.Unpack(t, ".")
-	id := blob.ID{Epoch: 4,
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedBlobs(t, released.Blobs040, 4, 74) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedBlobs(t, released.Blobs050, 7, 129) })
+}
+
+func checkReleasedBlobs(t *testing.T, scenario released.Scenario, epoch types.Epoch, next types.Height) {
+	dir := scenario.Unpack(t, ".")
+	id := blob.ID{Epoch: epoch,
 		Commitment: types.Hash(common.HexToHash("0xc587e2b0c6f53cfd658a0073d117b465950465e764a663a53f2287b5b6e85916"))}
 	check := func(t *testing.T, a archive.Blobs) {
 		if opening, err := a.Blob(t.Context(), id); err != nil || string(opening) != "\x00\x00\x00\x00\x06a blob" {
 			t.Errorf("the blob is %q: %v", opening, err)
 		}
-		if cursor, err := a.BlobCursor(t.Context()); err != nil || cursor != 74 {
-			t.Errorf("the cursor is %d, want 74: %v", cursor, err)
+		if cursor, err := a.BlobCursor(t.Context()); err != nil || cursor != next {
+			t.Errorf("the cursor is %d, want %d: %v", cursor, next, err)
 		}
 	}
 	t.Run("on disk", func(t *testing.T) { check(t, openReleasedDisk(t, filepath.Join(dir, "node-disk/chain"))) })
@@ -61,11 +66,27 @@ func TestArchiveOpensBlobsOfARelease(t *testing.T) {
 }
 
 func TestArchiveOpensBlobQueueOfARelease(t *testing.T) {
-	a := openReleasedDisk(t, released.Rare040.Unpack(t, "chain"))
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedBlobQueue(t, released.Rare040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedBlobQueue(t, released.Rare050) })
+}
+
+func checkReleasedBlobQueue(t *testing.T, scenario released.Scenario) {
+	a := openReleasedDisk(t, scenario.Unpack(t, "chain"))
 	var got []archive.QueuedBlob
 	err := a.EachQueuedBlob(t.Context(), func(b archive.QueuedBlob) { got = append(got, b) })
 	receipt := blob.Receipt{Epoch: 1, From: 20, Namespace: 42, Commitment: types.Hash{7}, Size: 10, Count: 1}
 	if want := []archive.QueuedBlob{{Receipt: receipt, Height: 22, Index: 3}}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("the queue is %+v, want %+v: %v", got, want, err)
+	}
+}
+
+func TestDatabaseOfAReleaseHasTheSameInventoryAsTheDisk(t *testing.T) {
+	testsize.Slow(t)
+	dir := released.Blobs050.Unpack(t, ".")
+	database, _ := openReleasedDump(t, pgtest.Start(t), dir)
+	got, err := database.Inventory(t.Context())
+	want, diskErr := openReleasedDisk(t, filepath.Join(dir, "node-disk/chain")).Inventory(t.Context())
+	if err != nil || diskErr != nil || len(got) == 0 || !slices.Equal(got, want) {
+		t.Errorf("got %s (%v), want %s (%v)", got, err, want, diskErr)
 	}
 }

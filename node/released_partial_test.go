@@ -16,6 +16,7 @@ func TestArchiveOpensPartialDataOfARelease(t *testing.T) {
 	recordings := map[released.Scenario]struct{ first, tip types.Height }{
 		released.Storage:    {73, 167},
 		released.Storage040: {70, 166},
+		released.Storage050: {71, 212},
 	}
 	t.Run("on disk", func(t *testing.T) {
 		for scenario, want := range recordings {

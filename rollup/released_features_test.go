@@ -82,6 +82,7 @@ func checkStoredSequencerBlocks(t *testing.T, n *evmnode.Node, sale *derive.Sale
 func TestEncryptedRollupOfAReleaseOpens(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { checkReleasedEncryptedRollup(t, released.Encrypted, derive.Version2) })
 	t.Run("0.4.0", func(t *testing.T) { checkReleasedEncryptedRollup(t, released.Encrypted040, derive.Version3) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedEncryptedRollup(t, released.Encrypted050, derive.Version3) })
 }
 
 func checkReleasedEncryptedRollup(t *testing.T, scenario released.Scenario, version uint64) {
@@ -127,5 +128,16 @@ func checkReleasedSale(t *testing.T, scenario released.Scenario, version uint64,
 	defer record.close()
 	if record.nextRound != nextRound || record.coverGwei != 0 {
 		t.Errorf("the preconfer continues in round %d with covers of %d gwei", record.nextRound, record.coverGwei)
+	}
+}
+
+func TestBlobRollupOfAReleaseOpens(t *testing.T) {
+	dir := released.Hubs050.Unpack(t, "blob-rollup")
+	n, genesis := openReleasedChain(t, dir, "genesis.json", "data", derive.Version4)
+	state, err := n.BlockChain().State()
+	ok(t, err)
+	received := state.GetBalance(common.HexToAddress("0x70997970c51812dc3a010c7d01b50e0d17dc79c8"))
+	if !genesis.Terms.Blobs || received.Uint64() != 1e18 {
+		t.Errorf("the terms are %+v, and the recipient of 1 ETH has %s wei", genesis.Terms, received)
 	}
 }

@@ -11,7 +11,12 @@ import (
 )
 
 func TestProofOfAReleaseIsValid(t *testing.T) {
-	dir := released.Blobs040.Unpack(t, "joining")
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedProof(t, released.Blobs040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedProof(t, released.Blobs050) })
+}
+
+func checkReleasedProof(t *testing.T, scenario released.Scenario) {
+	dir := scenario.Unpack(t, "joining")
 	d, loadErr := deployment.Load(filepath.Join(dir, "deployment.json"))
 	p, err := LoadProof(filepath.Join(dir, "proof.json"))
 	if err := errors.Join(err, loadErr); err != nil || len(p.PublicKey) != g1Bytes+g2Bytes {

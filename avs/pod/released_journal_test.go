@@ -13,6 +13,7 @@ import (
 func TestReadJournalFindsTheMinedDepositOfARelease(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { checkReleasedDeposit(t, released.Storage) })
 	t.Run("0.4.0", func(t *testing.T) { checkReleasedDeposit(t, released.Storage040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedDeposit(t, released.Storage050) })
 }
 
 func checkReleasedDeposit(t *testing.T, scenario released.Scenario) {

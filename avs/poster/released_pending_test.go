@@ -22,6 +22,10 @@ func TestReleasedJournalsKeepTheirPendingTransactions(t *testing.T) {
 		filepath.Join(released.Fork040.Unpack(t, "open"), "posts.json"):     "0xde9c0ac8436d1612",
 		filepath.Join(released.Storage040.Unpack(t, "."), "pending.json"):   "0x80a4f1eaa5d686e0",
 		filepath.Join(released.Encrypted040.Unpack(t, "."), "pending.json"): "0x618493843ce5f001",
+
+		filepath.Join(released.Fork050.Unpack(t, "open"), "posts.json"):     "0xaebcb69c090de7e5",
+		filepath.Join(released.Storage050.Unpack(t, "."), "pending.json"):   "0x80a4f1eaa5d686e0",
+		filepath.Join(released.Encrypted050.Unpack(t, "."), "pending.json"): "0x19b546f61a01806e",
 	} {
 		before, readErr := os.ReadFile(path)
 		j, err := loadJournal(file(path))

@@ -24,7 +24,12 @@ func (a addressOnly) Address() types.Address { return a.address }
 
 // A buyer that did not find its payments would pay for the same term again, and could exceed its limit.
 func TestOpenFindsThePaymentsOfARelease(t *testing.T) {
-	dir := released.Blobs040.Unpack(t, ".")
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedPayments(t, released.Blobs040, 1798548053) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedPayments(t, released.Blobs050, 1798837875) })
+}
+
+func checkReleasedPayments(t *testing.T, scenario released.Scenario, until uint64) {
+	dir := scenario.Unpack(t, ".")
 	d, err := deployment.Load(filepath.Join(dir, "deployment.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -47,7 +52,7 @@ func TestOpenFindsThePaymentsOfARelease(t *testing.T) {
 		t.Errorf("spent %d gwei, want 12000", got)
 	}
 	want := []payment{{
-		ReservationTerm: schema.ReservationTerm{KBPerSecond: 20, Until: 1798548053},
+		ReservationTerm: schema.ReservationTerm{KBPerSecond: 20, Until: until},
 		Operator:        types.Address(common.HexToAddress("0x7a2b51c10831e8604fbe8df6d51cd22f757c0277")),
 	}}
 	if got, err := openPayments(&b.cfg, url); err != nil || !slices.Equal(got.Terms, want) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
@@ -44,7 +45,9 @@ func TestDevnetOfEveryReleaseResumes(t *testing.T) {
 					// machine.
 					c.BlockTime = time.Second
 				})
-				resumed(t, cfg, func(ctx context.Context, out *events) error { return provesAll(ctx, t, r, dir, out) })
+				resumed(t, cfg, func(ctx context.Context, out *events) error {
+					return provesAll(ctx, t, r, dir, out, out.values("endpoint", "api"))
+				})
 				for _, path := range []string{"operator-0/data/evidence", "slasher/data/docket"} {
 					if stored, err := cases.Read(filepath.Join(dir, path)); err != nil || len(stored) != r.Cases {
 						t.Errorf("%s has %d cases, %v", path, len(stored), err)
@@ -53,6 +56,31 @@ func TestDevnetOfEveryReleaseResumes(t *testing.T) {
 			})
 		}
 	}
+}
+
+// Hubs and leaves must continue from their data, and the archive must still prove the earlier transactions. The other
+// operators prune the oldest ones during the test.
+func TestDevnetWithHubsOfAReleaseResumes(t *testing.T) {
+	testsize.FullOnly(t)
+	dir, recorded := released.Hubs050.Unpack(t, "."), released.Devnet{Height: 361, Transactions: 157}
+	awaitSockets(t, dir)
+	cfg := testDevnet(func(c *devnet.Config) {
+		c.DataDir, c.Hubs, c.Operators, c.Processes, c.BlockTime = dir, true, 8, true, time.Second
+	})
+	resumed(t, cfg, func(ctx context.Context, out *events) error {
+		urls := out.values("endpoint", "api")
+		for i, role := range []string{"hub", "hub", "hub", "hub", "leaf", "leaf", "leaf", "leaf"} {
+			node, err := client.New(urls[i : i+1])
+			if err != nil {
+				return err
+			}
+			avstest.Until(t, func() bool {
+				s, err := node.Status(ctx)
+				return err == nil && s.Role == role && s.Epoch > 11 // The recording ends in epoch 11.
+			})
+		}
+		return provesAll(ctx, t, recorded, dir, out, urls[:1])
+	})
 }
 
 // awaitSockets waits until the ports of the old devnet's operators are free. The ports are registered on its Ethereum
@@ -65,6 +93,9 @@ func awaitSockets(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	for _, s := range sockets {
+		if s == enroll.NoSocket {
+			continue
+		}
 		avstest.Until(t, func() bool {
 			l, err := net.Listen("tcp", s)
 			return err == nil && l.Close() == nil
@@ -97,13 +128,13 @@ func resumed(t *testing.T, cfg devnet.Config, checked func(context.Context, *eve
 	}
 }
 
-// provesAll fetches the transactions in an old release's devnet data from every operator, and verifies their proofs.
-func provesAll(ctx context.Context, t *testing.T, r released.Devnet, dir string, out *events) error {
+// provesAll fetches the transactions in an old release's devnet data from each of the URLs, and verifies their proofs.
+func provesAll(ctx context.Context, t *testing.T, r released.Devnet, dir string, out *events, urls []string) error {
 	verifier, err := follower(ctx, filepath.Join(dir, "deployment.json"), out.last(t, "l1")["http"].(string))
 	if err != nil {
 		return err
 	}
-	for _, url := range out.values("endpoint", "api") {
+	for _, url := range urls {
 		node, err := client.New([]string{url})
 		if err != nil {
 			return err

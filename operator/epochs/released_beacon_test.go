@@ -12,7 +12,12 @@ import (
 )
 
 func TestBeaconResumesTheProgressOfARelease(t *testing.T) {
-	b := &beaconEvaluator{dir: released.Rare040.Unpack(t, "."), delay: 1000}
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedBeacon(t, released.Rare040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedBeacon(t, released.Rare050) })
+}
+
+func checkReleasedBeacon(t *testing.T, scenario released.Scenario) {
+	b := &beaconEvaluator{dir: scenario.Unpack(t, "."), delay: 1000}
 	renameErr := os.Rename(filepath.Join(b.dir, "beacon.progress"), b.checkpointPath())
 	at, err := b.resumeEvaluation(types.Hash{1})
 	if err := errors.Join(err, renameErr); err != nil || at.Done() != 400 {

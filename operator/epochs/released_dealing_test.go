@@ -20,6 +20,7 @@ import (
 func TestReleasedEpochHasItsTableAndDealing(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { checkReleasedEpoch(t, released.Encrypted, 3) })
 	t.Run("0.4.0", func(t *testing.T) { checkReleasedEpoch(t, released.Encrypted040, 4) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedEpoch(t, released.Encrypted050, 5) })
 }
 
 func checkReleasedEpoch(t *testing.T, scenario released.Scenario, protocol types.Protocol) {

@@ -10,7 +10,12 @@ import (
 
 // The index of the recording has a segment file for block 5. Block 3 was indexed later, and is in no segment.
 func TestOpenUsesTheTransactionIndexOfARelease(t *testing.T) {
-	s, err := Open(released.Rare040.Unpack(t, "store"), SmallOptions())
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedIndex(t, released.Rare040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedIndex(t, released.Rare050) })
+}
+
+func checkReleasedIndex(t *testing.T, scenario released.Scenario) {
+	s, err := Open(scenario.Unpack(t, "store"), SmallOptions())
 	must(t, err)
 	defer closeStore(t, s)
 	want := map[types.Hash]Location{{0xff}: {3, 43, 1}}

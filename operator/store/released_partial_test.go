@@ -14,7 +14,7 @@ type storeContents struct {
 }
 
 // Operator 1 keeps only shares, and operator 2 prunes blocks. Operator 3 started from a checkpoint, and fetched the
-// rest.
+// rest. In the recording with hubs, operator 1 is a hub and operator 5 is a leaf.
 func TestOpenReadsPartialStoresOfARelease(t *testing.T) {
 	for _, c := range []struct {
 		scenario released.Scenario
@@ -27,6 +27,11 @@ func TestOpenReadsPartialStoresOfARelease(t *testing.T) {
 		{released.Storage040, "operator-1", storeContents{tip: 165, payloads: 9, onlyShares: 35}},
 		{released.Storage040, "operator-2", storeContents{first: 81, tip: 166, payloads: 24}},
 		{released.Storage040, "operator-3", storeContents{tip: 166, payloads: 45}},
+		{released.Storage050, "operator-1", storeContents{tip: 212, payloads: 21, onlyShares: 42}},
+		{released.Storage050, "operator-2", storeContents{first: 129, tip: 212, payloads: 26}},
+		{released.Storage050, "operator-3", storeContents{tip: 213, payloads: 64}},
+		{released.Hubs050, "operator-1", storeContents{tip: 365, payloads: 111}},
+		{released.Hubs050, "operator-5", storeContents{tip: 365, payloads: 35, onlyShares: 76}},
 	} {
 		t.Run(string(c.scenario)+" "+c.name, func(t *testing.T) {
 			s, err := Open(c.scenario.Unpack(t, c.name+"/data/store"), SmallOptions())

@@ -48,6 +48,7 @@ func TestReleasedSignerResumesAroundAFallbackEra(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { loadReleasedSigner(t, released.Signer).check(t, 4, nil) })
 	// Under protocol 4, the journal and the safety record have version 3 once a lane has been elected.
 	t.Run("0.4.0", func(t *testing.T) { loadReleasedSigner(t, released.Signer040).check(t, 8, types.ElectedLanes{5}) })
+	t.Run("0.5.0", func(t *testing.T) { loadReleasedSigner(t, released.Signer050).check(t, 4, types.ElectedLanes{2}) })
 }
 
 // check opens and imports each copy of the vault. After the fallback era, the signer knew the elected lanes, and timed

@@ -50,3 +50,27 @@ func checkReleasedFork(t *testing.T, scenario released.Scenario) {
 		}
 	}
 }
+
+// Starting with 0.5.0, a fork names the stake table in which its offenders were weighed, and has no proofs of finality.
+func TestReleasedStoreKeepsItsForkByWeight(t *testing.T) {
+	for moment, detail := range map[string]string{"open": "proof of the certificates", "slashed": "slash of a chunk"} {
+		dir := released.Fork050.Unpack(t, moment)
+		domain, table := releasedTable(t, filepath.Join(dir, "genesis.json"))
+		list, err := Read(filepath.Join(dir, "docket"))
+		if err != nil || len(list) != 2 {
+			t.Fatalf("%s: %d cases, %v", moment, len(list), err)
+		}
+		c := list[0]
+		j, err := evidence.DecodeJoint(c.Evidence)
+		if err != nil || c.State != Revealed || c.Detail != detail {
+			t.Fatalf("%s: the progress is %+v: %v", moment, c.Mark, err)
+		}
+		err = j.Verify(domain, func(types.Epoch) (*committee.Committee, error) { return table, nil })
+		if err != nil || j.Kind() != evidence.Fork || j.Guilty().Count() != 3 || j.ForkTable != table.Commitment() {
+			t.Errorf("%s: the evidence does not prove a fork by three operators of the table: %v", moment, err)
+		}
+		if j.ID(domain) != c.ID || !bytes.Equal(j.Encode(), c.Evidence) {
+			t.Errorf("%s: the ID or the encoding of the evidence changed", moment)
+		}
+	}
+}

@@ -30,7 +30,12 @@ func releasedTable(t *testing.T, path string) (types.Domain, *committee.Committe
 
 // Evidence that names elected lanes has version 2.
 func TestReleasedStoreKeepsEvidenceThatNamesLanes(t *testing.T) {
-	dir := released.Rare040.Unpack(t, ".")
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedLanes(t, released.Rare040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedLanes(t, released.Rare050) })
+}
+
+func checkReleasedLanes(t *testing.T, scenario released.Scenario) {
+	dir := scenario.Unpack(t, ".")
 	domain, table := releasedTable(t, filepath.Join(dir, "table.json"))
 	list, err := Read(filepath.Join(dir, "docket"))
 	if err != nil || len(list) != 2 {
@@ -54,7 +59,12 @@ func TestReleasedStoreKeepsEvidenceThatNamesLanes(t *testing.T) {
 
 // An operator stores the proof of its latest fallback commit next to its evidence store.
 func TestReleasedFallbackCommitIsValid(t *testing.T) {
-	dir := released.Signer040.Unpack(t, "operator-0/data")
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedFallbackCommit(t, released.Signer040, 5) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedFallbackCommit(t, released.Signer050, 2) })
+}
+
+func checkReleasedFallbackCommit(t *testing.T, scenario released.Scenario, lane types.Lane) {
+	dir := scenario.Unpack(t, "operator-0/data")
 	domain, table := releasedTable(t, filepath.Join(dir, "genesis.json"))
 	raw, err := os.ReadFile(filepath.Join(dir, "evidence.fallback"))
 	var stored schema.FallbackCommit
@@ -65,7 +75,7 @@ func TestReleasedFallbackCommitIsValid(t *testing.T) {
 	}
 	q := commit.Cert
 	if err := table.VerifyAggregate(q.Signers, domain.Digest(q.Vote()), q.Sig); err != nil ||
-		q.Block != commit.Child.Hash() || q.Slot.Era != 1 || q.Slot.Lane != 5 {
+		q.Block != commit.Child.Hash() || q.Slot.Era != 1 || q.Slot.Lane != lane {
 		t.Errorf("%+v does not commit the elected lane: %v", q, err)
 	}
 }

@@ -128,6 +128,8 @@ bids: {voucher_dir: vouchers}
 END
   "$binary" builder run --config net/builder.yaml &
   await "$binary" builder bid --deployment net/deployment.json "${account[@]}" --price 1000 --wait 1m 101:sell 102:buy
+  "$binary" vouchers redeem --dir net/vouchers --min 0 "${network[@]}" --ecdsa-keystore net/keys/builder.json \
+    --ecdsa-password-file net/keys/builder.password --broadcast
 }
 
 # save_pending_journal copies the journal of the latest background command, which is only pending for one L1 block.
@@ -157,8 +159,11 @@ record_storage() {
   sed -i 's/recent_payloads:.*/recent_payloads: 1s/' net/operator-1/operator.yaml
   start_operator 1
   stop_operator 2
+  echo 20 >net/retention-l1-blocks # Starting with 0.5.0, only this file can shorten the period.
   sed -i 's/^\( *\)retention_l1_blocks:.*/\1retention_l1_blocks: 20\n\1prune_blocks: true/' net/operator-2/operator.yaml
   start_operator 2
+  await status 8772 .height
+  echo 0 >net/retention-l1-blocks
   stop_operator 3
   mv net/operator-3/data/store removed-store
   start_operator 3
@@ -167,6 +172,7 @@ record_storage() {
   height=$("$binary" client submit --namespace 42 --text hello --wait 1m --json | jq -s 'last.height')
   "$binary" client table "${network[@]}" --epoch $(((height - 1) / 16)) >"$out/table.json"
   await "$binary" client verify --namespace 42 --height "$height" --table "$out/table.json" --save "$out/proof.json"
+  await compgen -G 'net/vouchers/collected-*'
   stop_all
   pg_dump --no-owner --no-privileges --inserts "$ESPRESSO_POSTGRES_URL" >"$out/database.sql"
   keep deployment.json operator-{1,2,3}/data/store node-disk vouchers keys
@@ -258,8 +264,61 @@ record_market() {
   keep deployment.json market/{buyer/data,rollup-4251,seller-1/rollup}
 }
 
+# run_blob_rollup creates a rollup that uses blobs, and runs its node until it has executed a transfer.
+run_blob_rollup() {
+  local account=(--ecdsa-keystore net/keys/operator.json --ecdsa-password-file net/keys/operator.password --broadcast)
+  local attesters
+  mapfile -t attesters < <(jq -r '.stake_table[:4][] | "--attester=" + .operator' net/operator-0/data/genesis.json)
+  "$binary" rollup new --blobs --chain-id 4300 --dir net/blob-rollup --deployment net/deployment.json \
+    --fund "0x$(jq -r .address net/keys/operator.json)=2" "${attesters[@]}" "${account[@]}"
+  "$binary" rollup run --config net/blob-rollup/rollup.yaml &
+  await "$binary" rollup send --amount 1 --to 0x70997970c51812dc3a010c7d01b50e0d17dc79c8 "${account[@]}"
+  kill $!
+}
+
+await_epochs() { await status 8770 ".epoch >= $(status 8770 .epoch) + $1"; }
+
+# Operators 0 to 3 are hubs, and the other four are leaves.
+record_hubs() {
+  start_devnet --hubs --processes --epoch-blocks 32 --load 1 --view-timeout 1s
+  await status 8777 '.role == "leaf"'
+  run_blob_rollup
+  await "$binary" client submit --namespace 42 --text 'a blob' --blob --wait 1m "${network[@]}"
+  # These two have most of the hubs' stake, so later epochs list them as offline.
+  stop_operator 2
+  stop_operator 3
+  await_epochs 2
+  start_operator 2
+  start_operator 3
+  await status 8773 '.health == "healthy"'
+  stop_operator 7
+  mv net/operator-7/data/store removed-store
+  start_operator 7
+  await status 8777 ".height > $(status 8770 .height) + 40"
+  stop_all
+  keep .
+}
+
+record_incident() {
+  local node=(--config net/operator-3/operator.yaml)
+  start_devnet --processes --epoch-blocks 16
+  await event started
+  "$binary" devnet sign-twice "${network[@]}" --bls-keystore net/operator-3/bls.json \
+    --bls-password-file net/operator-3/bls.password
+  await grep -q offense net/operator-3/data/evidence.stop
+  "$binary" operator acknowledge "${node[@]}"
+  start_operator 3
+  await grep -q boundary net/operator-3/data/evidence.stop
+  stop_all
+  "$binary" keys protect export "${node[@]}" --retire --out "$out/protection.json"
+  keep deployment.json operator-3
+}
+
 # For this scenario, BINARY is the program in testdata/rare.
 record_rare() { "$binary" "$out"; }
+
+# For this scenario, BINARY is the test in testdata/scan.
+record_scan() { RECORD_DIR=$out "$binary" -test.run TestRecordScan; }
 
 "record_$scenario"
 find out -name '*.yaml' -exec sed -i "s|$work|/devnet|" {} +

@@ -39,6 +39,7 @@ var All = []Devnet{
 	{Release: "0.2.0", Height: 143, Transactions: 57, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
 	{Release: "0.3.0", Height: 102, Transactions: 58, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
 	{Release: "0.4.0", Height: 149, Transactions: 64, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
+	{Release: "0.5.0", Height: 126, Transactions: 41, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
 }
 
 // Since returns the given release and all later ones. It fails the test if that release is unknown.

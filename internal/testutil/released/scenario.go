@@ -25,6 +25,19 @@ const (
 	Rare040      Scenario = "0.4.0-rare"
 )
 
+// These are the scenarios of version 0.5.0.
+const (
+	Signer050    Scenario = "0.5.0-signer"
+	Fork050      Scenario = "0.5.0-fork"
+	Storage050   Scenario = "0.5.0-storage"
+	Encrypted050 Scenario = "0.5.0-encrypted"
+	Blobs050     Scenario = "0.5.0-blobs"
+	Rare050      Scenario = "0.5.0-rare"
+	Hubs050      Scenario = "0.5.0-hubs"
+	Incident050  Scenario = "0.5.0-incident"
+	Scan050      Scenario = "0.5.0-scan"
+)
+
 // Unpack is like Devnet.Unpack.
 func (s Scenario) Unpack(t testing.TB, part string) string {
 	t.Helper()

@@ -15,6 +15,7 @@ import (
 func TestLoadReadsTheCertificatesOfARelease(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { checkReleasedCertificates(t, released.Encrypted) })
 	t.Run("0.4.0", func(t *testing.T) { checkReleasedCertificates(t, released.Encrypted040) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedCertificates(t, released.Encrypted050) })
 }
 
 func checkReleasedCertificates(t *testing.T, scenario released.Scenario) {

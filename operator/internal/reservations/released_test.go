@@ -15,9 +15,14 @@ import (
 )
 
 func TestBookOfAReleaseKeepsItsTermsAndKey(t *testing.T) {
-	file := filepath.Join(released.Blobs040.Unpack(t, "operator-0/data"), "reservations.json")
+	t.Run("0.4.0", func(t *testing.T) { checkReleasedBook(t, released.Blobs040, 1798548053) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedBook(t, released.Blobs050, 1798837875) })
+}
+
+func checkReleasedBook(t *testing.T, scenario released.Scenario, until int64) {
+	file := filepath.Join(scenario.Unpack(t, "operator-0/data"), "reservations.json")
 	before, readErr := os.ReadFile(file)
-	end := time.Unix(1798548053, 0)
+	end := time.Unix(until, 0)
 	b, err := Open(Config{File: file, Now: func() time.Time { return end.Add(-time.Minute) }})
 	if err := errors.Join(err, readErr); err != nil {
 		t.Fatal(err)

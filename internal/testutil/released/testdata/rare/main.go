@@ -20,6 +20,8 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/eth/renewal"
+	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/slashing/cases"
@@ -33,6 +35,7 @@ func main() {
 	writeEvidence()
 	writeIndex()
 	writeBlobQueue()
+	check(renewal.NewApproval(400, 50, types.Hash{1}, types.Hash{2}).Save(renewal.File(".")))
 	progress := must(beacon.New(types.Hash{1}, 1000)).Advance(400)
 	check(os.WriteFile("beacon.progress", progress.Encode(), 0o600))
 	must(deploy.Begin(context.Background(), backend{}, "deployment.json", 31337, common.Address{1}, []byte("config")))
@@ -83,6 +86,24 @@ func writeEvidence() {
 	must(docket.Add(single.ID(offender), offender, single.Encode()))
 	must(docket.Add(fork.ID(domain), types.Address{}, fork.Encode()))
 	check(docket.Close())
+
+	conflict, _ := branches.ConflictOf(halt{keys: keys})
+	check(os.WriteFile("evidence.conflict", must(json.Marshal(conflict)), 0o600))
+}
+
+// halt is the error of a node that has committed height 9 in view 1, and then sees another commit of it in view 5.
+type halt struct {
+	error
+	keys []*bls.SecretKey
+}
+
+func (h halt) Conflict(visit func(types.Height, [2]types.QC)) []*types.Block {
+	for _, view := range []types.View{5, 1} {
+		c := commit(h.keys, types.Slot{View: view}, 0, 1, 2)
+		first := types.QC{Slot: c.Parent.Slot, Block: c.Parent.Hash()}
+		visit(c.Parent.Height, [2]types.QC{certify(h.keys, first, 0, 1, 2), c.Cert})
+	}
+	return nil
 }
 
 // commit returns the signers' commit of a block at height 9.
@@ -90,13 +111,18 @@ func commit(keys []*bls.SecretKey, at types.Slot, signers ...types.OperatorIndex
 	parent := types.Words{Slot: at, Height: 9}
 	child := types.Words{Slot: at, Height: 10, Parent: parent.Hash(), Justify: at}
 	child.Slot.View++
-	cert := types.QC{Slot: child.Slot, Block: child.Hash(), Justify: at.Rank(), Signers: types.NewBitmap(signers...)}
+	cert := types.QC{Slot: child.Slot, Block: child.Hash(), Justify: at.Rank()}
+	return &types.Checkpoint{Parent: parent, Child: child, Cert: certify(keys, cert, signers...)}
+}
+
+func certify(keys []*bls.SecretKey, cert types.QC, signers ...types.OperatorIndex) types.QC {
+	cert.Signers = types.NewBitmap(signers...)
 	var signatures []types.Signature
 	for _, i := range signers {
 		signatures = append(signatures, keys[i].Sign(domain.Digest(cert.Vote())))
 	}
 	cert.Sig = must(bls.Aggregate(signatures))
-	return &types.Checkpoint{Parent: parent, Child: child, Cert: cert}
+	return cert
 }
 
 // writeIndex indexes enough transactions to fill a segment file, and then a block below those that the file covers.
