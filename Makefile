@@ -1,4 +1,5 @@
-# Each target performs its own setup. Run `make help` to list the targets.
+# Each target performs its own setup. Run `make help` to list the targets. The tests and checks are the rows of
+# .ci/scenarios, which the end of this file turns into targets.
 
 # These settings are those of .ci/run and of the released binary, so each dependency is compiled only once.
 export CGO_ENABLED ?= 0
@@ -8,15 +9,13 @@ FUZZTIME ?= 10s
 BENCH ?= .
 ROUNDS ?= 3
 
-.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus bench-wan bench-tcp
+.PHONY: help build release bench bench-rivals bench-consensus bench-wan bench-tcp
 .PHONY: bench-blobs bench-repair bench-hub-batches bench-hubs bench-roles bench-gossip
-.PHONY: plot contracts devnet launch-test rollup-test market-test preconfer-test bench-preconfer encryption-test
-.PHONY: bench-reservations flood-test soak-test
-.PHONY: node-sim replace-test upgrade-test fork-test released-test contract-mutants reasons offered
-.PHONY: services-test guide-test hubs-test hub-loss-test hubs-upgrade-test
+.PHONY: plot contracts devnet bench-preconfer bench-reservations reasons offered
 
 help: ## list the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 24
+	@.ci/table help
 
 build: ## build the static binary bin/espresso
 	CGO_ENABLED=0 go build -trimpath -o bin/espresso ./cmd/espresso
@@ -28,20 +27,13 @@ release: ## build binaries, Debian packages, an SBOM and checksums in dist/ (PLA
 image: ## build the container image under the names that the Helm chart and compose.yaml use (needs Docker)
 	packaging/image.sh
 
-release-check: ## check that a release is reproducible, and that its package can be installed and removed
-	packaging/check.sh
-
-test: ## run the first tier of the Go tests, which covers every package
+test:
 	go test ./...
-
-.PHONY: test-slow
-test-slow: ## run both tiers of the Go tests, including those that start whole networks
-	TEST_SIZE=slow go test -timeout 30m ./...
 
 # In Go 1.26, all timers of a testing/synctest test share one state in the race detector, which crashes when two threads
 # run expired timers at once. -cpu 1 prevents that, and the detector still finds missing synchronization. Code that
 # starts one goroutine per core then starts only one, so .ci/run also runs such code without -cpu 1.
-race: ## run all Go tests with the race detector (needs a C compiler)
+race:
 	CGO_ENABLED=1 TEST_SIZE=slow go test -race -cpu 1 -timeout 2h ./...
 
 # .ci/install-tools installs this version as a binary. Without that, the first run builds it from source.
@@ -52,7 +44,7 @@ LINT := $(or $(wildcard bin/tools/bin/golangci-lint), \
 # Each clone has its own cache. The linter caches findings with their paths, before it applies any exclusion. With the
 # paths of another clone, it would report generated code and lines that are marked nolint. GOGC saves processor
 # time, and GOMEMLIMIT bounds the memory that this costs.
-lint: ## check formatting, coding conventions and import rules
+lint:
 	GOGC=400 GOMEMLIMIT=5GiB GOLANGCI_LINT_CACHE="$(CURDIR)/bin/lint-cache" $(LINT) run ./...
 
 # The randomized tests that `make hunt` runs (docs/internals/verification.md). Each entry is PACKAGE:PATTERN, for `go test -run`.
@@ -65,59 +57,27 @@ LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpoc
   internal/evidencesource/branches:SimulatedFork contracts:SimulatedForks
 FOR ?= 30m
 
-hunt: ## run each randomized test for the duration FOR (default 30m); select tests with LAWS=core/sim:Soak
+hunt:
 	@set -e; for law in $(LAWS); do echo "== $$law"; \
 	  HUNT_FOR=$(FOR) go test -v -count 1 -parallel 64 -timeout 0 -run "$${law#*:}" "./$${law%:*}"; \
 	done
 
-node-sim: ## simulate whole nodes with new seeds for the duration FOR (default 30m)
-	HUNT_FOR=$(FOR) go test -v -count 1 -timeout 0 -run '^TestWholeNodeSimulation$$' ./operator/internal/simulation
-
-.PHONY: outage-test
-outage-test: ## check that all operators vote again after simulated outages of every length from 1 to 120 seconds
-	TEST_SIZE=full OUTAGE_STEP=1 go test -v -count 1 -timeout 0 -run AfterEveryOutage ./operator/internal/simulation
-
-.PHONY: durability-test
-durability-test: ## check that the simulation of whole nodes finds each removed sync before a signature
-	operator/sync-mutants.sh
-
-.PHONY: lifecycle-mutants-test
-lifecycle-mutants-test: ## check that the test of an operator's life cycle finds each mistake that is put into the commands
-	cmd/espresso/lifecycle-mutants.sh
-
-fuzz: ## run each fuzz target for FUZZTIME (default 10s)
+fuzz:
 	@set -e; for pkg in $$(go list ./...); do \
 	  for target in $$(go test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
 	    echo "$$pkg $$target"; go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x $$pkg; \
 	  done; \
 	done
 
-.PHONY: extended-test extended-list exhaustive-test vulncheck
-
-# The parts of extended-test. They include every target named *-test that `.ci/run --full` does not run.
-ALL_TESTS := $(shell sed -n 's/^\([a-z0-9-]*-test\):.*/\1/p' Makefile)
-EXTENDED ?= vulncheck \
-  $(filter-out extended-test containers-test fork-test hub-loss-test hubs-test hubs-upgrade-test launch-test \
-    network-test rollup-test,$(ALL_TESTS)) \
-  contract-mutants release-check race fuzz node-sim hunt
+.PHONY: extended-test extended-list
+EXTENDED ?= $(shell .ci/table names extended)
 
 extended-test: FOR = 10m
 extended-test: ## run the tests that `.ci/run --full` leaves out, which takes hours; select parts with EXTENDED='fuzz hunt'
-	.ci/install-tools
-	go build -C internal/app/altda/testdata/opclient -o "$(CURDIR)/bin/opclient" .
-	REQUIRE_TOOLS=1 ESPRESSO_OP_CLIENT="$(CURDIR)/bin/opclient" PATH="$$PATH:$(CURDIR)/bin/tools/bin" \
-	  $(MAKE) --keep-going FOR=$(FOR) $(EXTENDED)
+	FOR=$(FOR) .ci/run --extended $(EXTENDED)
 
 extended-list: ## list the parts of extended-test
 	@echo $(EXTENDED)
-
-exhaustive-test: ## run the largest models (needs 8 GB), every Ethereum outage, and the optional wide-area tests
-	MODEL_FULL=1 go test -count 1 -timeout 2h ./core/model
-	L1_OUTAGES=all WAN_SHARES=1 WAN_ENCRYPTED=n=16 go test -count 1 -timeout 2h \
-	  -run 'AfterEthereumOutage|WideAreaSharesOnly|WideAreaDecryptionDelay' ./operator ./operator/internal/simulation
-
-vulncheck: ## report known vulnerabilities in the Go code that this module calls (needs access to vuln.go.dev)
-	go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
 
 bench: ## run the benchmarks for docs/internals/performance.md; select them with BENCH=regexp
 	go test -run '^$$' -bench '$(BENCH)' -benchtime 2s ./core/... ./operator/... ./avs/enroll ./avs/deploy
@@ -129,11 +89,6 @@ bench-hubs: ## model up to 14,000 operators with hubs (10 minutes, 4 GB); select
 .PHONY: bench-faulty-hubs
 bench-faulty-hubs: ## model 14,000 operators with faulty hubs (about 2 hours, 18 GB); select with HUBS=regexp
 	HUBS_BENCH=1 go test -run '^$$' -bench '^BenchmarkFaultyHubs$$/$(HUBS)' -benchtime 1x -timeout 0 ./core/sim
-
-.PHONY: hub-certificates-test
-hub-certificates-test: ## verify certificates of 14,000 operators on Ethereum and in both clients, for three seeds
-	test -d client/typescript/node_modules || npm ci --prefix client/typescript
-	TEST_SIZE=full HUB_CERTIFICATE_SEEDS=3 go test -count 1 -v -timeout 30m -run HubCertificatesOf14000 ./aggregator
 
 bench-rivals: ## benchmark the data availability layer against comparable Go modules
 	cd bench/rivals && go test -run '^$$' -bench . -benchtime 1s -cpu 1 -timeout 20m
@@ -208,11 +163,6 @@ bench-tcp: build ## compare bench-wan with processes over real TCP (needs Linux,
 	go test -c -o bin/tcpbench.test ./internal/testutil/tcpbench
 	WAN_JSON=bin/simulated.json $(TCPBENCH) -test.run TestSimulationMatchesTCP
 
-.PHONY: network-test
-network-test: build ## cause the faults of home networks; select with SCENARIOS=regexp (needs what bench-tcp does, nft and conntrack)
-	go test -c -o bin/tcpbench.test ./internal/testutil/tcpbench
-	NETWORK_SCENARIOS='$(or $(SCENARIOS),.)' $(TCPBENCH) -test.run TestNetwork
-
 bench-preconfer: ## measure the latency of preconfirmed receipts at PRECONFER_RATE transactions per second (default 200)
 	go test -run '^$$' -bench PreconfirmationLatency -benchtime 1x ./cmd/espresso
 
@@ -223,19 +173,8 @@ contracts: ## compile and test the contracts, and regenerate artifacts and bindi
 	contracts/build.sh
 	contracts/build.sh --check
 
-contract-mutants: ## check that the Foundry invariants find each removed safeguard (needs npm)
-	contracts/build.sh --check
-	contracts/mutants.sh
-
 devnet: ## run four restaked operators on a private L1
 	go run ./cmd/espresso devnet
-
-launch-test: ## run docs/admin/launch.md on anvil (needs npm) and under the Amsterdam rules; CHAINS=anvil selects one
-	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
-	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run 'TestLaunchGuide/$(CHAINS)' ./internal/testutil/launchtest
-
-rollup-test: ## run docs/rollups/rollups.md on a devnet, with every service in its own process
-	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/testutil/launchtest
 
 OP_MODULE := internal/testutil/launchtest/testdata/opstack
 
@@ -246,18 +185,8 @@ bin/opstack/%: $(OP_MODULE)/go.mod
 	go build -C $(OP_MODULE) -pgo=off -o "$(CURDIR)/$@" $(PACKAGE)
 	touch $@
 
-.PHONY: op-programs op-test
+.PHONY: op-programs
 op-programs: bin/opstack/op-node bin/opstack/op-batcher bin/opstack/op-geth ## build the OP Stack in bin/opstack
-
-op-test: op-programs ## run docs/rollups/op-stack.md with op-node, op-batcher and op-geth (needs curl and jq)
-	OP_PROGRAMS="$(CURDIR)/bin/opstack" go test -v -count 1 -timeout 30m -run TestOPStackGuide ./internal/testutil/launchtest
-
-# The namespaces hold the test's machines and mounts, and end all of its processes.
-.PHONY: containers-test
-containers-test: ## run docs/operators/containers.md in mount namespaces (needs Linux, root, helm and docker-compose)
-	go mod download
-	CONTAINERS_TEST=1 go test -v -count 1 -timeout 20m -run TestContainersGuide \
-	  -exec 'unshare --net --mount --pid --fork --kill-child --mount-proc' ./internal/testutil/launchtest
 
 ETHEREUM := internal/testutil/ethereumtest
 BEACON := $(ETHEREUM)/testdata/beacon
@@ -272,74 +201,38 @@ $(BEACON)/dist/main.js: $(BEACON)/node_modules/.package-lock.json $(wildcard $(B
 bin/ethereum/geth: $(ETHEREUM)/testdata/geth/go.mod
 	CGO_ENABLED=0 go build -C $(<D) -trimpath -pgo=off -o "$(CURDIR)/$@" github.com/ethereum/go-ethereum/cmd/geth
 
-.PHONY: ethereum-test
-ethereum-test: build bin/ethereum/geth $(BEACON)/dist/main.js ## run the operator guides on geth and Lodestar (needs npm)
-	rm -rf bin/ethereum/_artifacts
-	PATH="$(CURDIR)/bin:$(CURDIR)/bin/ethereum:$$PATH" ETHEREUM_TEST=1 \
-	  go test -v -count 1 -timeout 1h -artifacts -outputdir "$(CURDIR)/bin/ethereum" ./$(ETHEREUM)
+.PHONY: anvil
+anvil:
+	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
 
-TRIALS ?= .
+client/typescript/node_modules:
+	npm ci --prefix client/typescript
 
-services-test: ## run every service against faulty dependencies; select with TRIALS=regexp, or TRIALS=ci
-	SERVICES_TEST='$(TRIALS)' go test -v -count 1 -timeout 0 -run TestServices ./internal/testutil/servicetest
+WALLETS := rollup/testdata/wallets/node_modules/.bin/cast
 
-preconfer-test: ## test a preconfer's process with wallets, and kill it PRECONFER_KILLS times (default 3; needs npm)
-	test -e rollup/testdata/wallets/node_modules/.bin/cast || npm ci --prefix rollup/testdata/wallets
-	PRECONFER_TEST=1 go test -v -count 1 -timeout 30m -run '^TestPreconfer' ./cmd/espresso
+$(WALLETS):
+	npm ci --prefix rollup/testdata/wallets
 
-guide-test: ## run the operator guide on the sample's sets, from joining over a move until the stake is back
-	TEST_SIZE=full go test -v -count 1 -timeout 20m -run TestOperatorGuideLeads ./cmd/espresso
-
-hubs-test: ## run 32 operators with hubs on real contracts and sockets, and slash a leaf; vary it with HUBS_SEED=number
-	TEST_SIZE=full go test -v -count 1 -timeout 30m -run TestDevnetWithHubsRuns32 ./cmd/espresso
-
-hub-loss-test: ## run 32 operator processes, kill all hubs under load, and check that the chain continues
-	TEST_SIZE=full go test -v -count 1 -timeout 40m -run TestDevnetSurvivesTheLossOfItsHubs ./cmd/espresso
-
-market-test: ## run docs/start/devnet-market.md, with every participant in its own process
-	MARKET_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetMarket ./cmd/espresso
-
-flood-test: ## flood a devnet on which one of two rollups has a reservation, with each participant in its own process
-	FLOOD_TEST=1 go test -v -count 1 -timeout 20m -run TestDevnetFlood ./cmd/espresso
-
-encryption-test: ## decrypt on a devnet with churn, kills and offline stake, and compare all readers (needs npm)
-	test -d client/typescript/node_modules || npm ci --prefix client/typescript
-	npm run build --prefix client/typescript
-	ENCRYPTION_TEST=1 go test -v -count 1 -timeout 20m -run TestEncryptionSurvivesFaults ./internal/testutil/launchtest
-
-SOAK ?= 50m
-
-soak-test: ## run a devnet under load for SOAK (default 50m), and check that memory and open files stay bounded
-	SOAK_TEST=$(SOAK) go test -v -count 1 -timeout 0 -run TestSoak ./internal/testutil/launchtest
-
-# The sources and the binaries of versions 0.3.0 and 0.4.0.
-RELEASED ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/d7212b97
-RELEASED_040 ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso/47a06f80
+# The sources and the binaries of versions 0.3.0, 0.4.0 and 0.5.0.
+RELEASES := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/espresso
+RELEASED ?= $(RELEASES)/d7212b97
+RELEASED_040 ?= $(RELEASES)/47a06f80
+RELEASED_050 ?= $(RELEASES)/a0404d49
+# The commit of the last release is in the first row of the changelog's table.
+LAST_COMMIT := $(shell awk -F'`' '/^\| [0-9]/ { print $$2; exit }' CHANGELOG.md)
+LAST_RELEASE ?= $(RELEASES)/$(LAST_COMMIT)
 
 $(RELEASED)/espresso: COMMIT = d7212b97
 $(RELEASED_040)/espresso: COMMIT = 47a06f80
-$(RELEASED)/espresso $(RELEASED_040)/espresso:
+$(RELEASED_050)/espresso: COMMIT = a0404d49
+$(LAST_RELEASE)/espresso: COMMIT = $(LAST_COMMIT)
+$(addsuffix /espresso,$(sort $(RELEASED) $(RELEASED_040) $(RELEASED_050) $(LAST_RELEASE))):
+	@git cat-file -e '$(COMMIT)^{commit}' || { echo "this clone lacks $(COMMIT); fetch the whole history" >&2; exit 1; }
 	mkdir -p "$(@D)"
 	git archive $(COMMIT) | tar x -C "$(@D)"
 	go build -C "$(@D)" -o espresso ./cmd/espresso
 
 OLD ?= $(RELEASED)/espresso
-
-replace-test: $(OLD) ## replace the light client and the slasher of a devnet that the binary OLD creates (default 0.3.0)
-	REPLACE_TEST="$(abspath $(OLD))" go test -v -count 1 -timeout 20m -run TestReplacementGuide ./internal/testutil/launchtest
-
-upgrade-test: $(RELEASED)/espresso ## run docs/running/upgrading.md on a 0.3.0 network under load, then fork it and see the slash
-	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 30m -run TestUpgradedNetwork ./internal/testutil/launchtest
-
-fork-test: $(RELEASED_040)/espresso ## upgrade a 0.4.0 network under load, then fork an epoch that its light client lacks and see the slash
-	RELEASED="$(abspath $(RELEASED_040))" go test -v -count 1 -timeout 30m -run TestForkOfAHiddenEpoch ./internal/testutil/launchtest
-
-hubs-upgrade-test: build $(RELEASED_040)/espresso ## upgrade a 0.4.0 network under load, select hubs, and use its older programs
-	bin/espresso devnet --upgrade-from "$(abspath $(RELEASED_040))/espresso" --hubs
-
-released-test: $(RELEASED)/espresso $(RELEASED_040)/espresso ## run the programs of 0.3.0 and 0.4.0 on the contracts of this release, and upgrade those of 0.4.0
-	RELEASED="$(abspath $(RELEASED))" go test -v -count 1 -timeout 20m -run TestReleasedPrograms ./internal/testutil/launchtest
-	RELEASED="$(abspath $(RELEASED_040))" go test -v -count 1 -timeout 20m -run TestReleased ./internal/testutil/launchtest
 
 reasons: ## regenerate docs/reference/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
@@ -354,11 +247,31 @@ offered: ## record the public API of a new release in compat/offered
 SITE_TOOLS := mdbook=0.5.2 mdbook-mermaid=0.17.0
 SITE_PATH := PATH="$(CURDIR)/bin/site-tools/bin:$$PATH"
 
-.PHONY: site
-site: ## build the manual as a searchable site in dist/site, and check its links (needs micromamba, or mdBook)
+site:
 	@for tool in $(SITE_TOOLS); do \
 	  $(SITE_PATH) $${tool%=*} --version 2>/dev/null | grep -q "[ v]$${tool#*=}$$" || \
 	    micromamba create -qy -p "$(CURDIR)/bin/site-tools" -c conda-forge $(SITE_TOOLS) || \
 	    { echo "install micromamba, or run: cargo install --locked $(subst =,@,$(SITE_TOOLS))" >&2; exit 1; }; \
 	done
 	$(SITE_PATH) go run ./docs/site
+
+# The rows of .ci/scenarios use these definitions.
+TRIALS ?= .
+SOAK ?= 50m
+RUN := go test -v -count 1
+GUIDES := ./internal/testutil/launchtest
+SIMULATION := ./operator/internal/simulation
+CONSENSUS := core/(hotshot|sim|model|verify)
+# These tests have their own rows, because 32 operators need the whole machine.
+LARGE_DEVNETS := TestDevnet(WithHubsRuns32|SurvivesTheLossOfItsHubs)
+# Reports of races need no DWARF. Instrumenting package sha3 is slow, and types.Keccak never shares a hash state.
+RACE := -race -gcflags=all=-dwarf=false -gcflags=golang.org/x/crypto/sha3=-race=false
+# $(call packages,PATTERN,REGEXP) lists the packages of a pattern, except for those whose directory matches.
+packages = $$(go list -e $(1) | grep -vxE "$$(go list -m)/($(2))")
+
+# $(shell) replaces line breaks, so .ci/table prints a marker for them.
+define newline
+
+
+endef
+$(eval $(subst <newline>,$(newline),$(shell .ci/table rules)))

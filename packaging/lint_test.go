@@ -29,7 +29,8 @@ func tool(t *testing.T, dir, name string, args ...string) string {
 }
 
 func TestScriptsAreClean(t *testing.T) {
-	scripts := []string{"debian/postinst", "debian/prerm", "debian/postrm"}
+	scripts := []string{"debian/postinst", "debian/prerm", "debian/postrm",
+		"../.ci/run", "../.ci/table", "../.ci/test-part", "../.ci/install-tools"}
 	for _, pattern := range []string{"*.sh", "debian/*.sh"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {

@@ -1,12 +1,15 @@
 package packaging_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"gopkg.in/yaml.v3"
 )
 
 // A binary of a tagged commit takes its version from the tag, so the tag is also compared if there is one.
@@ -46,4 +49,25 @@ func TestWorkflowsAreValid(t *testing.T) {
 		t.Fatal(workflows, err)
 	}
 	tool(t, ".", "actionlint", workflows...)
+}
+
+func TestReleaseWorkflowPublishesOnlyAfterBothChecks(t *testing.T) {
+	var workflow struct {
+		Jobs map[string]struct {
+			Needs    []string
+			Uses, If string
+			With     struct{ Tier string }
+		}
+	}
+	text, err := os.ReadFile("../.github/workflows/release.yml")
+	if err := errors.Join(err, yaml.Unmarshal(text, &workflow)); err != nil {
+		t.Fatal(err)
+	}
+	var checks []string
+	for _, name := range workflow.Jobs["publish"].Needs {
+		checks = append(checks, filepath.Base(workflow.Jobs[name].Uses)+":"+workflow.Jobs[name].With.Tier)
+	}
+	if got := strings.Join(checks, " "); got != "ci.yml: tier.yml:full" || workflow.Jobs["publish"].If != "" {
+		t.Errorf("the job publish has a condition, or only waits for %q", got)
+	}
 }

@@ -3,8 +3,8 @@ name: CI
 on:
   push:
     branches: [main]
-    tags: ["v*"]
   pull_request:
+  workflow_call: # release.yml calls this for a tag.
 
 permissions:
   contents: read
@@ -16,7 +16,7 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120 # A Go test that hangs prints its stacks after one hour.
     # .ci/install-tools installs Debian packages as root, and some tests create network namespaces.
     container:
       image: buildpack-deps:trixie

@@ -1,4 +1,5 @@
-# Publishes the container image and the Helm chart of a tag. docs/internals/releasing.md lists the settings.
+# Publishes the container image and the Helm chart of a tag, once its checks have passed.
+# docs/internals/releasing.md lists the settings.
 name: Release
 
 on:
@@ -9,7 +10,16 @@ permissions:
   contents: read
 
 jobs:
+  regular:
+    uses: ./.github/workflows/ci.yml
+
+  full:
+    uses: ./.github/workflows/tier.yml
+    with:
+      tier: full
+
   publish:
+    needs: [regular, full]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:

@@ -84,7 +84,7 @@ func TestDocsNameOnlyExistingTests(t *testing.T) {
 	for _, name := range filesWith(t, "_test.go") {
 		code.WriteString(" " + strings.Join(testName.FindAllString(read(t, name), -1), " "))
 	}
-	for _, page := range filesWith(t, ".md", ".sh", "Makefile", ".ci/run") {
+	for _, page := range filesWith(t, ".md", ".sh", "Makefile", ".ci/scenarios") {
 		for _, name := range testName.FindAllString(read(t, page), -1) {
 			if !strings.Contains(code.String(), " "+name) {
 				t.Errorf("%s mentions %s, which does not exist", page, name)
