@@ -107,6 +107,7 @@ func checkReleasedEncryptedRollup(t *testing.T, scenario released.Scenario, vers
 func TestSoldRollupAndPreconferOfAReleaseOpen(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { checkReleasedSale(t, released.Market, derive.Version2, 1137) })
 	t.Run("0.4.0", func(t *testing.T) { checkReleasedSale(t, released.Market040, derive.Version3, 1147) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedSale(t, released.Market050, derive.Version3, 1140) })
 }
 
 func checkReleasedSale(t *testing.T, scenario released.Scenario, version uint64, nextRound uint64) {

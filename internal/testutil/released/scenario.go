@@ -31,6 +31,7 @@ const (
 	Fork050      Scenario = "0.5.0-fork"
 	Storage050   Scenario = "0.5.0-storage"
 	Encrypted050 Scenario = "0.5.0-encrypted"
+	Market050    Scenario = "0.5.0-market"
 	Blobs050     Scenario = "0.5.0-blobs"
 	Rare050      Scenario = "0.5.0-rare"
 	Hubs050      Scenario = "0.5.0-hubs"

@@ -33,6 +33,7 @@ func loadReleased(t *testing.T, path string, d *deploy.Deployment) *Watcher {
 func TestWatcherLoadsTheOpenDisputesOfARelease(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { checkReleasedDisputes(t, released.Market, false) })
 	t.Run("0.4.0", func(t *testing.T) { checkReleasedDisputes(t, released.Market040, true) })
+	t.Run("0.5.0", func(t *testing.T) { checkReleasedDisputes(t, released.Market050, true) })
 }
 
 func checkReleasedDisputes(t *testing.T, scenario released.Scenario, padded bool) {
