@@ -15,12 +15,12 @@ import (
 const tossNs = 566_000
 
 // cacheEntries is the size of one generation of the cache in package verify.
-const cacheEntries = 1024
+const cacheEntries = 4096
 
 // signatureCheck is one of the signatures that a node with an empty cache verifies in a message.
 type signatureCheck struct {
 	keysNs uint64 // The time to add up the signers' keys.
-	entry  uint32 // The number of the certificate or aggregate, or zero if nodes do not cache this signature.
+	entry  uint32 // The number of the signature.
 }
 
 // nodeCache models the cache of one node's verifier. Its sets hold the numbers from signatureCheck, because real
@@ -35,7 +35,7 @@ func (c *nodeCache) has(entry uint32) bool {
 }
 
 func (c *nodeCache) add(entry uint32) {
-	if entry == 0 || c.recent.Has(types.OperatorIndex(entry)) {
+	if c.recent.Has(types.OperatorIndex(entry)) {
 		return
 	}
 	if c.count == cacheEntries {
@@ -67,7 +67,7 @@ type claimID struct {
 
 func idOf(c *verify.Claim) claimID { return claimID{c.Digest, string(c.Signers), c.Sig} }
 
-// numberOf returns the number of a valid certificate or aggregate, starting at 1.
+// numberOf returns the number of a valid signature, starting at 1.
 func (l *linkModel) numberOf(id claimID) uint32 {
 	if l.numbers[id] == 0 {
 		l.numbers[id] = uint32(len(l.numbers) + 1)
@@ -134,26 +134,18 @@ func hasSeveralSenders(m types.Message) bool {
 	return false
 }
 
-// listChecks decodes a frame with a new verifier, and lists the signatures that it checks. Those that it does not
-// check again for a second copy are the ones that nodes cache.
+// listChecks decodes a frame with a new verifier, and lists the signatures that it checks.
 func (l *linkModel) listChecks(frame []byte) (hotshot.Event, []signatureCheck, error) {
 	cfg, recorder := l.w.checks, &claimRecorder{scheme: l.w.scheme, valid: l.numbers}
 	cfg.Crypto = recorder
-	v := verify.New(cfg)
-	event, err := hotshot.Decode(v, frame)
-	checks := make([]signatureCheck, len(recorder.claims))
-	if received, ok := event.(hotshot.Received); ok {
-		_, err = v.Message(received.Message.Value())
-	}
+	event, err := hotshot.Decode(verify.New(cfg), frame)
 	if err != nil {
 		return nil, nil, err
 	}
+	checks := make([]signatureCheck, len(recorder.claims))
 	for i := range checks {
-		c, s := &recorder.claims[i], &checks[i]
-		s.keysNs = l.w.costs.costs.keys(c)
-		if !slices.ContainsFunc(recorder.claims[len(checks):], func(o verify.Claim) bool { return o.Sig == c.Sig }) {
-			s.entry = l.numberOf(idOf(c))
-		}
+		c := &recorder.claims[i]
+		checks[i] = signatureCheck{keysNs: l.w.costs.costs.keys(c), entry: l.numberOf(idOf(c))}
 	}
 	return event, checks, nil
 }

@@ -20,7 +20,7 @@ func TestLinksChargeEachNodeLikeItsOwnVerifier(t *testing.T) {
 		t.Fatal(err)
 	}
 	verifiers := []*verify.Verifier{verify.New(w.checks), verify.New(w.checks)}
-	for i := range 12 * cacheEntries {
+	for i := range 6 * cacheEntries {
 		election := types.Election{Era: types.Era(2*w.rng.IntN(3*cacheEntries) + 1), Lane: 1}
 		d, signers := w.digest(election), types.NewBitmap(0, 1, 2)
 		sig, _ := w.scheme.Aggregate([]types.Signature{w.scheme.sign(0, d), w.scheme.sign(1, d), w.scheme.sign(2, d)})

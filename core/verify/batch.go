@@ -1,6 +1,10 @@
 package verify
 
-import "github.com/espresso-avs/espresso/core/types"
+import (
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/types"
+)
 
 // Messages verifies many messages at once, such as the timeouts of a failed view. It checks all signatures in one
 // multi-pairing, and checks a certificate only once even if several messages carry it. If that fails, it bisects to
@@ -9,9 +13,10 @@ func (v *Verifier) Messages(ms []types.Message) (held []Verified[types.Message],
 	t := batchVerification{crypto: v.cfg.Crypto, checks: make([]check, len(ms)), errs: make([]error, len(ms)),
 		good: map[claimID]struct{}{}}
 	var shaped []int
-	for i, m := range ms {
-		t.checks[i].v = v
-		if t.errs[i] = t.checks[i].message(m); t.errs[i] == nil {
+	ms = slices.Clone(ms)
+	for i := range ms {
+		t.checks[i].v, ms[i] = v, trimMessage(ms[i])
+		if t.errs[i] = t.checks[i].message(ms[i]); t.errs[i] == nil {
 			shaped = append(shaped, i)
 		}
 	}

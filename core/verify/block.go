@@ -93,7 +93,7 @@ func (c *check) da(b *types.Block) error {
 		return err
 	}
 	statement := types.Availability{Epoch: b.DA.Epoch, Payload: b.DA.Payload}
-	c.claims = append(c.claims, Claim{com, b.DA.Signers, types.Digest(c.v.separator, statement), b.DA.Sig})
+	c.claim(com, b.DA.Signers, statement, b.DA.Sig)
 	return nil
 }
 

@@ -6,12 +6,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// cacheSize is the number of entries in each of the cache's two generations, about 100 KiB in total.
-const cacheSize = 1024
+// cacheSize is the number of entries in each of the cache's two generations, about 500 KiB in total. A fallback era
+// repeats up to four signatures per operator, so those of a mesh of 1,000 fit into one generation.
+const cacheSize = 4096
 
-// cache remembers valid certificates. The key is the hash of all of a certificate's bytes, including signers and
-// signature, so a hit cannot accept anything that the pairing would reject. When the newer generation is full, the
-// older one is evicted.
+// cache remembers valid signatures. The key is the hash of the digest, the signature and the signers, so a hit cannot
+// accept anything that the pairing would reject. When the newer generation is full, the older one is evicted.
 type cache struct {
 	mu       sync.Mutex // guards recent and older
 	recent   map[types.Hash]struct{}
@@ -26,14 +26,9 @@ func newCache(capacity int) *cache {
 func (c *cache) has(id types.Hash) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, ok := c.recent[id]; ok {
-		return true
-	}
-	if _, ok := c.older[id]; !ok {
-		return false
-	}
-	c.insert(id)
-	return true
+	_, recent := c.recent[id]
+	_, older := c.older[id]
+	return recent || older
 }
 
 func (c *cache) add(ids ...types.Hash) {
@@ -48,7 +43,7 @@ func (c *cache) add(ids ...types.Hash) {
 }
 
 func (c *cache) insert(id types.Hash) {
-	if len(c.recent) >= c.capacity {
+	if _, known := c.recent[id]; !known && len(c.recent) >= c.capacity {
 		c.older, c.recent = c.recent, make(map[types.Hash]struct{}, c.capacity)
 	}
 	c.recent[id] = struct{}{}

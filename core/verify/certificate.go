@@ -2,7 +2,7 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// qc checks a quorum certificate's form, stake and signature, unless the same bytes have been verified before.
+// qc checks a quorum certificate's form, stake and signature.
 func (c *check) qc(q *types.QC) error {
 	if q.Slot.IsHandOver() {
 		return c.opening(q)
@@ -14,11 +14,6 @@ func (c *check) qc(q *types.QC) error {
 	if err != nil {
 		return err
 	}
-	id := types.Keccak(types.EncodeQC(q))
-	if c.v.good.has(id) {
-		return nil
-	}
-	c.newlyVerified = append(c.newlyVerified, id)
 	return c.aggregate(com, com.Quorum(), q.Vote(), q.Signers, q.Sig)
 }
 
@@ -69,12 +64,6 @@ func (c *check) tc(t *types.TC) error {
 	if err := c.endorsed(&t.Highest, t.Coin); err != nil {
 		return err
 	}
-	w := types.Writer{}
-	w.TC(t)
-	id := types.Keccak(w.Bytes())
-	if c.v.good.has(id) {
-		return nil
-	}
 	if err := c.groups(com, t, com.Quorum()); err != nil {
 		return err
 	}
@@ -85,7 +74,6 @@ func (c *check) tc(t *types.TC) error {
 	if !t.Elected.IsZero() || len(t.Lanes) > 0 {
 		c.afterSignatures = append(c.afterSignatures, func() error { return electedLanes(com, t) })
 	}
-	c.newlyVerified = append(c.newlyVerified, id)
 	return c.qc(&t.Highest)
 }
 
@@ -105,8 +93,7 @@ func electedLanes(com Committee, t *types.TC) error {
 }
 
 // timeoutPart checks timeouts that an inner node of the tree has aggregated. The rules are those of a timeout
-// certificate, except that one signer is enough. The result is not cached, because the cache would then accept the same
-// bytes as a certificate.
+// certificate, except that one signer is enough.
 func (c *check) timeoutPart(t *types.TC) error {
 	if len(t.Lanes) > 0 {
 		return rejectf(Malformed, "an aggregate of timeouts lists elected lanes")
@@ -153,7 +140,7 @@ func (c *check) groups(com Committee, t *types.TC, threshold types.Weight) error
 		for s := range g.Signers.All() {
 			seen = seen.With(s)
 		}
-		c.claims = append(c.claims, Claim{com, g.Signers, types.Digest(c.v.separator, t.Timeout(g)), g.Sig})
+		c.claim(com, g.Signers, t.Timeout(g), g.Sig)
 	}
 	if total < threshold {
 		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", total, threshold)

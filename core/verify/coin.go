@@ -38,13 +38,6 @@ func (c *check) coin(k *types.CoinCert) error {
 	if err != nil {
 		return err
 	}
-	w := types.Writer{}
-	w.CoinCert(k)
-	id := types.Keccak(w.Bytes())
-	if c.v.good.has(id) {
-		return nil
-	}
-	c.newlyVerified = append(c.newlyVerified, id)
 	if committee.HubsOf(com) != nil {
 		return c.election(com, k)
 	}
@@ -112,9 +105,6 @@ func (c *check) justify(b *types.Block) error {
 		return rejectf(BadJustify, "the first block of lane %d lacks the certificate that ended era %d", s.Lane,
 			s.Era-1)
 	}
-	if s.Era.Steady() && b.TC != nil && b.TC.View == types.ViewEra {
-		return rejectf(BadJustify, "a block of a steady era carries an era timeout certificate")
-	}
 	return c.endorsed(&b.Cert, b.Coin)
 }
 
@@ -154,12 +144,18 @@ func (c *check) coinShare(m *types.CoinShareMsg) error {
 	if dealt == nil {
 		return c.signed(m.Body, m.Body.Epoch, m.Signer, m.Sig)
 	}
+	if err := c.member(m.Body.Epoch, m.Signer); err != nil {
+		return err
+	}
+	digest, signer := types.Digest(c.v.separator, types.Toss(m.Body)), types.NewBitmap(m.Signer)
+	if c.isVerified(digest[:], m.Sig[:], signer) {
+		return nil
+	}
 	c.afterSignatures = append(c.afterSignatures, func() error {
-		if err := dealt.Check(types.Digest(c.v.separator, types.Toss(m.Body)), types.NewBitmap(m.Signer),
-			[]types.Signature{m.Sig}); err != nil {
+		if err := dealt.Check(digest, signer, []types.Signature{m.Sig}); err != nil {
 			return &Error{BadSignature, err}
 		}
 		return nil
 	})
-	return c.member(m.Body.Epoch, m.Signer)
+	return nil
 }

@@ -87,7 +87,6 @@ func TestHandOverAcceptsOnlyConsecutiveCertifiedBlocks(t *testing.T) {
 			verify.BadSignature},
 		"changed words": {false, func(m *types.HandOverMsg) { m.HandOver.Last.Header.TimestampMs++ },
 			verify.BadHandOver},
-		"coin": {false, func(m *types.HandOverMsg) { m.HandOver.Coin = &types.CoinCert{} }, verify.BadCoin},
 		"unknown table": {false, func(m *types.HandOverMsg) {
 			m.Into = 8
 			m.HandOver.Last.Slot.Epoch, m.HandOver.Last.Height = 7, 128

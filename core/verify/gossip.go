@@ -20,13 +20,6 @@ func (c *check) sum(m *types.SumMsg) error {
 	if err != nil {
 		return err
 	}
-	if m.Signers.Count() > 1 { // Many nodes publish the same aggregate.
-		id := types.Keccak([]byte("sum"), types.EncodeMessage(m))
-		if c.v.good.has(id) {
-			return nil
-		}
-		c.newlyVerified = append(c.newlyVerified, id)
-	}
 	return c.aggregate(com, 1, m.Body, m.Signers, m.Sig)
 }
 

@@ -84,6 +84,9 @@ func (c *check) closing(b *types.Block) error {
 	return nil
 }
 
+// beaconTag takes the place of a signature's digest in the cache key of a VDF proof.
+var beaconTag = types.Keccak([]byte("beacon"))
+
 // beacon checks the VDF output and proof against their hashes in the header. The proof itself is expensive, so it is
 // verified only after the signatures.
 func (c *check) beacon(b *types.Block) error {
@@ -103,11 +106,9 @@ func (c *check) beacon(b *types.Block) error {
 	if out.Result.OutputHash() != h.BeaconOutput || out.Result.ProofHash() != h.BeaconProof {
 		return rejectf(HeaderBeacon, "the VDF data does not match the hashes in the header")
 	}
-	id := types.Keccak(b.Beacon)
-	if c.v.good.has(id) {
+	if c.isVerified(beaconTag[:], b.Beacon) {
 		return nil
 	}
-	c.newlyVerified = append(c.newlyVerified, id)
 	c.afterSignatures = append(c.afterSignatures, func() error {
 		if err := beacon.Verify(out.Input, beacon.Squarings(c.v.cfg.Params.BeaconSteps), out.Result); err != nil {
 			return &Error{HeaderBeacon, err}

@@ -35,8 +35,9 @@ func New(cfg Config) *Verifier {
 }
 
 // Message verifies a message completely, including its signatures. Use Claim for aggregates and vote requests. Errors
-// are of type *Error.
+// are of type *Error. The result omits attachments that the message does not need, which are not verified.
 func (v *Verifier) Message(m types.Message) (Verified[types.Message], error) {
+	m = trimMessage(m)
 	if err := v.run(func(c *check) error { return c.message(m) }); err != nil {
 		return Verified[types.Message]{}, err
 	}
@@ -86,8 +87,9 @@ func (c *check) message(m types.Message) error {
 }
 
 // Block verifies a block that was fetched by its hash. It does not need the leader's signature, because a certificate
-// or a descendant already vouches for that hash.
+// or a descendant already vouches for that hash. The result omits attachments that the block does not need.
 func (v *Verifier) Block(b *types.Block) (Verified[*types.Block], error) {
+	b = trimBlock(b)
 	if err := v.run(func(c *check) error { return c.block(b) }); err != nil {
 		return Verified[*types.Block]{}, err
 	}
@@ -120,7 +122,7 @@ type check struct {
 	v               *Verifier
 	claims          []Claim
 	afterSignatures []func() error // the most expensive checks
-	newlyVerified   []types.Hash   // cache keys to add if all checks pass
+	verified        []types.Hash   // cache keys to add if all checks pass
 }
 
 func (v *Verifier) run(rules func(*check) error) error {
@@ -143,7 +145,7 @@ func (c *check) finish() error {
 			return err
 		}
 	}
-	c.v.good.add(c.newlyVerified...)
+	c.v.good.add(c.verified...)
 	return nil
 }
 
@@ -166,6 +168,22 @@ func (c *check) member(e types.Epoch, i types.OperatorIndex) error {
 	return nil
 }
 
+// claim queues the check of a signature, unless the same one has been verified before. All signatures of a message pass
+// through here, so a repeated message costs no pairing.
+func (c *check) claim(com Committee, signers types.Bitmap, s types.Statement, sig types.Signature) {
+	if digest := types.Digest(c.v.separator, s); !c.isVerified(digest[:], sig[:], signers) {
+		c.claims = append(c.claims, Claim{com, signers, digest, sig})
+	}
+}
+
+// isVerified reports whether the cache has the signature, toss or VDF proof with the given bytes. If it does not, they
+// are added once all checks have passed. A signature's digest includes the epoch, so it also determines the committee.
+func (c *check) isVerified(parts ...[]byte) bool {
+	id := types.Keccak(parts...)
+	c.verified = append(c.verified, id)
+	return c.v.good.has(id)
+}
+
 // signed queues the check of one operator's signature.
 func (c *check) signed(s types.Statement, e types.Epoch, i types.OperatorIndex, sig types.Signature) error {
 	if err := c.member(e, i); err != nil {
@@ -175,7 +193,7 @@ func (c *check) signed(s types.Statement, e types.Epoch, i types.OperatorIndex, 
 	if err != nil {
 		return err
 	}
-	c.claims = append(c.claims, Claim{com, types.NewBitmap(i), types.Digest(c.v.separator, s), sig})
+	c.claim(com, types.NewBitmap(i), s, sig)
 	return nil
 }
 
@@ -189,7 +207,7 @@ func (c *check) aggregate(com Committee, threshold types.Weight, s types.Stateme
 	if w < threshold {
 		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", w, threshold)
 	}
-	c.claims = append(c.claims, Claim{com, signers, types.Digest(c.v.separator, s), sig})
+	c.claim(com, signers, s, sig)
 	return nil
 }
 

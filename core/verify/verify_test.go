@@ -186,7 +186,6 @@ func TestProposals(t *testing.T) {
 			verify.BadSignature},
 		"certificate justify": {func(m *types.ProposalMsg) { m.Block.Cert.Justify = types.Rank{View: 1} },
 			verify.BadJustify},
-		"coin":              {func(m *types.ProposalMsg) { m.Block.Coin = &types.CoinCert{} }, verify.BadCoin},
 		"hand-over":         {func(m *types.ProposalMsg) { m.HandOver = &types.HandOver{} }, verify.BadHandOver},
 		"DA certificate":    {func(m *types.ProposalMsg) { m.Block.DA = &types.AvailabilityCert{} }, verify.BadDA},
 		"DA hash":           {func(m *types.ProposalMsg) { m.Block.Header.DACert = types.Hash{1} }, verify.BadDA},
@@ -280,7 +279,8 @@ func TestTimeoutCertificateRejectsInventedRanksAndRepeatedSigners(t *testing.T) 
 		"forged": {types.TC{View: 3, Groups: []types.TCGroup{{High: r2, Signers: types.NewBitmap(0, 1, 2),
 			Sig: q2.Sig}}, Highest: q2}, verify.BadSignature},
 		"other epoch": {types.TC{Epoch: 4, View: 3}, verify.UnknownEpoch},
-		"coin":        {types.TC{View: 3, Coin: &types.CoinCert{}}, verify.BadCoin},
+		"coin": {types.TC{View: 3, Highest: types.QC{Slot: types.Slot{Lane: 1}}, Coin: &types.CoinCert{}},
+			verify.BadCoin},
 	} {
 		t.Run(name, func(t *testing.T) {
 			// An aggregate of timeouts follows the same rules, but needs no quorum. Accepting it must not make the

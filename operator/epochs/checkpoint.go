@@ -108,10 +108,11 @@ func (e *Epochs) decodeFirstBlock(raw []byte, trusted types.Hash) (*types.Block,
 func (e *Epochs) fetchFirstBlock(ctx context.Context, c *Checkpoint) (*types.Block, error) {
 	return fetchValid(ctx, e, protoEpochStart, uint64(c.Height), func(raw []byte) (*types.Block, error) {
 		first, err := e.decodeFirstBlock(raw, c.Block)
-		if err == nil {
-			_, err = e.verifier.Block(first)
+		if err != nil {
+			return nil, err
 		}
-		return first, err
+		verified, err := e.verifier.Block(first)
+		return verified.Value(), err
 	})
 }
 
