@@ -220,11 +220,11 @@ func oneVoteALaneSlot(h *cluster) {
 		other.Header.TimestampMs++
 		h.receive(2, 0, p)
 		h.receive(2, 0, &types.ProposalMsg{Block: other})
-		for range 4 {
+		for range 8 {
 			h.receive(2, 0, p)
 		}
 	}
-	if len(votes(h.nodes[0])) < 4 {
+	if len(votes(h.nodes[0])) < 2 {
 		h.t.Fatalf("votes %v", votes(h.nodes[0]))
 	}
 	h.wantNoDoubleSign(0)

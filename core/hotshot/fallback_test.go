@@ -341,7 +341,8 @@ func TestLaneVoteIsRepeatedOnlyForTheSameBlock(t *testing.T) {
 	}
 	h.deliveries = nil
 	h.receive(2, 0, first)
-	if got := mine(); len(got) != 2 || got[0] != got[1] || len(h.deliveries) != 1 || h.deliveries[0].to != 2 {
+	if got := mine(); len(got) != 1 || len(h.deliveries) != 1 || h.deliveries[0].to != 2 ||
+		h.deliveries[0].msg.(*types.VoteMsg).Body != got[0] {
 		t.Fatalf("votes %v, sent %d", got, len(h.deliveries))
 	}
 	// A block is rejected if it extends a lower QC than the one in the timeout certificate that started the fallback
@@ -384,7 +385,7 @@ func TestFallbackMessagesAreResentUntilTheCoin(t *testing.T) {
 			kinds[l.msg.Kind()]++
 		}
 	}
-	if kinds[types.KindTC] != 1 || kinds[types.KindProposal] != 2 || kinds[types.KindLaneDone] != 1 ||
+	if kinds[types.KindTC] != 1 || kinds[types.KindProposal] != 0 || kinds[types.KindLaneDone] != 1 ||
 		kinds[types.KindCoinShare] != 1 {
 		t.Fatalf("sent %v", kinds)
 	}

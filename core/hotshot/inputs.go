@@ -10,6 +10,9 @@ type Input struct {
 	NowMs uint64 // Unix time in milliseconds, on which safety does not depend
 	From  Peer   // the sender, for Received, Voted and BlocksFetched
 	Event Event
+	// More is set if the caller passes another input right after this one. Votes for lanes then wait for that input, so
+	// that many of them share one Persist.
+	More bool
 }
 
 // Event is something that the machine reacts to. The types below implement it.

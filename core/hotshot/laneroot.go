@@ -7,7 +7,7 @@ import "github.com/espresso-avs/espresso/core/types"
 // A lane proposes each block once, and a fallback era cannot time out. If a lane's root needed Ethereum state, and the
 // voters' providers had pruned that state, the lane would never be certified and the era would never end. A root in a
 // lane may therefore name table zero, which keeps the current table for one more epoch. Voters can check that without
-// Ethereum.
+// Ethereum. They only vote for it if leaders cannot renew the table (see renewal.go).
 //
 // A kept table also keeps its expiry (see Agenda.afterBlock), so the light client only accepts its certificates while
 // the stake behind it is slashable. Operators stop ordering payloads once they see that L1 has passed the expiry.
@@ -62,7 +62,7 @@ func (m *Machine) isProbablyPruned(l1 types.L1Ref) bool {
 func (m *Machine) laneRootMatches(n *blockNode) bool {
 	h := &n.block.Header
 	if h.NextTable.IsZero() {
-		return true
+		return m.mayKeepTable()
 	}
 	// The parent's L1 block counts as final even if this node has not seen it, because a quorum certified the parent.
 	if !m.namesFinalL1(n) {

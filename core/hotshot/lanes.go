@@ -16,6 +16,10 @@ type lanes struct {
 	ownShare     *types.CoinShareMsg
 	shares       []types.Signed[types.Coin]
 	shareSigners types.Bitmap // signers of shares
+	declined     bool         // this node has revealed the coin instead of voting to keep the stake table
+
+	// ownVotes holds this node's signed votes, so that repeating one needs no write and no signature.
+	ownVotes map[types.Slot]*types.VoteMsg
 
 	// recentL1 is the L1 block at which this node reads the stake table if the state of the L1 block that a proposed
 	// table refers to is pruned.
@@ -25,7 +29,9 @@ type lanes struct {
 	readTimeouts int
 }
 
-func newLanes() lanes { return lanes{best: map[types.Lane]*types.QC{}} }
+func newLanes() lanes {
+	return lanes{best: map[types.Lane]*types.QC{}, ownVotes: map[types.Slot]*types.VoteMsg{}}
+}
 
 // mayVoteLane reports whether this node may vote in a slot of a lane, which is one operator's chain in a fallback era
 // (Rule R9). It votes at most once per slot, and only in its current era. As in a steady era, two quorums overlap in an
@@ -90,8 +96,12 @@ func recordsLaneQC(s types.Slot) bool { return s.View == 2 }
 // resendLaneVote repeats this node's vote when a block of a fallback era is received again, because the vote may have
 // been lost (Rule R10). With hubs, publishSums does that instead.
 func (m *Machine) resendLaneVote(s types.Slot, hash types.Hash) {
-	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash && !m.usesHubs() {
-		m.sign(v)
+	switch v, voted := m.rec.laneVote(s); {
+	case !m.canSign || !voted || v.Block != hash || m.usesHubs():
+	case m.lanes.ownVotes[s] != nil:
+		m.sendVote(m.lanes.ownVotes[s])
+	default:
+		m.sign(v) // The node has restarted since it voted.
 	}
 }
 
@@ -148,14 +158,15 @@ func (m *Machine) revealCoin() {
 	}
 }
 
-// resendFallback resends all of this node's messages of the fallback era. It runs after every view timeout until the
-// coin is known (Rule R10).
+// resendFallback resends this node's messages of the fallback era. It runs after every view timeout until the coin is
+// known (Rule R10). A mesh omits certified blocks, because they need no more votes and carry payload shares.
 func (m *Machine) resendFallback() {
 	if t := m.rec.HighTC; t != nil {
 		m.broadcast(&types.TCMsg{TC: *t})
 	}
+	best := m.lanes.best[types.LaneOf(m.self)]
 	for _, p := range m.lanes.ownBlocks {
-		if p != nil {
+		if p != nil && (best == nil || best.Slot.View < p.Block.Slot.View || m.usesHubs()) {
 			m.broadcast(p)
 		}
 	}

@@ -150,7 +150,7 @@ func (m *Machine) Step(in Input) ([]Effect, error) {
 	m.nowMs = in.NowMs
 	err := m.handle(in)
 	if err == nil {
-		err = m.applyRules()
+		err = m.applyRules(in.More)
 	}
 	if err != nil {
 		m.fatal = err
@@ -250,7 +250,7 @@ func (m *Machine) onMessage(from Peer, in Received) error {
 
 // applyRules applies every rule whose conditions hold. It runs after each event, so the order of events does not
 // matter.
-func (m *Machine) applyRules() error {
+func (m *Machine) applyRules(moreInputs bool) error {
 	// Check for an era timeout first, because a TC formed from the same timeouts would hide the reason for it.
 	if m.timeoutsChanged {
 		if err := m.checkEscalation(); err != nil {
@@ -282,7 +282,9 @@ func (m *Machine) applyRules() error {
 		return err
 	}
 	m.propose()
-	m.voteForCandidates()
+	if !moreInputs || m.rec.Era.Steady() {
+		m.voteForCandidates()
+	}
 	return m.complain()
 }
 
@@ -402,7 +404,11 @@ func (m *Machine) onSigned(e Signed) error {
 		if !m.isCurrent(s.Slot.Epoch, s.Slot.Era) {
 			return nil
 		}
-		m.sendVote(&types.VoteMsg{Signed: types.Signed[types.Vote]{Body: s, Signer: m.self, Sig: e.Sig}})
+		vote := &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: s, Signer: m.self, Sig: e.Sig}}
+		if s.Slot.Lane != 0 {
+			m.lanes.ownVotes[s.Slot] = vote
+		}
+		m.sendVote(vote)
 	case types.Timeout:
 		return m.sendTimeout(s, e.Sig)
 	}

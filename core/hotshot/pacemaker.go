@@ -40,8 +40,11 @@ func (m *Machine) onQC(from Peer, q *types.QC) error {
 	}
 	n := m.forks.nodes[q.Block]
 	if n == nil {
-		// The certificate has already taken effect, although its block is missing and must be fetched.
-		m.fetchBlock(from, missingBlock{q.Block, 1})
+		// The certificate has already taken effect, although its block is missing. An older certificate's block only
+		// matters as an ancestor. Fetching it would let a peer occupy all workers by replaying the epoch's QCs.
+		if !q.Rank().Less(m.rec.HighQC.Rank()) {
+			m.fetchBlock(from, missingBlock{q.Block, 1})
+		}
 		return nil
 	}
 	return m.applyQC(n, q)
@@ -158,6 +161,9 @@ func (m *Machine) onViewTimer() error {
 		m.onLaneReadTimeout()
 		m.onLaneTimer()
 		return nil
+	}
+	if m.canSign && m.beforeRoot(m.head()) {
+		m.readNewTable() // If Ethereum is unreachable, the coming fallback era need not wait to find that out.
 	}
 	if err := m.repeatGroupTimeouts(); err != nil {
 		return err

@@ -37,6 +37,7 @@ type roots struct {
 	coins       []types.Hash   // hashes of the stored secret sharings for the next epoch's common coin
 	early       []types.Hash   // like coins, for those that this node may not name yet
 	ready       *ProtocolReady // set once enough operators support a newer protocol
+	renewal     renewal
 }
 
 func newRoots() roots { return roots{tables: map[tableQuery]tableResult{}} }

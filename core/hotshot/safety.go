@@ -95,6 +95,7 @@ type ruleset struct {
 	// laneRootNeedsL1 makes the block that fixes a future stake table read it from Ethereum even in a fallback era,
 	// contrary to Rule R13. Tests set it to behave like release 0.2.0.
 	laneRootNeedsL1 bool
+	maxDeclinedEras int // see renewal.go
 }
 
 var defaultRules = ruleset{
@@ -144,6 +145,8 @@ var defaultRules = ruleset{
 	mayOffer:          (*Machine).mayOffer,
 	isNamingSlot:      (*Machine).isNamingSlot,
 	holdsNamedCoin:    (*Machine).holdsNamedCoin,
+
+	maxDeclinedEras: maxDeclinedEras,
 }
 
 // justify returns the certificates for a proposal in slot s (Rule R2): the QC of the previous view, or else the high QC

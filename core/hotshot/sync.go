@@ -72,7 +72,7 @@ func (m *Machine) attachBlock(from Peer, b *types.Block, hash types.Hash, parent
 		}
 		if reason != "" {
 			m.reject(it.from, reason)
-			f.dropWithDescendants(it.hash)
+			m.dropInvalid(it.block, it.hash)
 			continue
 		}
 		n := f.attach(it.block, it.hash, it.parent, m.agendaAfter(it.block, it.parent, com))
@@ -99,6 +99,17 @@ func (m *Machine) attachBlock(from Peer, b *types.Block, hash types.Hash, parent
 		return m.applyQC(f.nodes[high.Block], high)
 	}
 	return nil
+}
+
+// dropInvalid drops a block that has failed its checks. The hash does not cover the vote that reinstates a leader, so
+// a peer can replace it with an older one. If such a block has a child, a quorum has accepted another copy. This node
+// then fetches that copy, and retains the descendants that it has downloaded.
+func (m *Machine) dropInvalid(b *types.Block, hash types.Hash) {
+	if b.Alive != nil && len(m.forks.waiting[hash]) > 0 {
+		m.fetchBlock("", missingBlock{hash: hash})
+		return
+	}
+	m.forks.dropWithDescendants(hash)
 }
 
 // forgetOrphans drops the orphans and block requests of the previous epoch.

@@ -280,3 +280,47 @@ func TestSyncRequestsAGapAgainAfterItsRequestWasEvicted(t *testing.T) {
 		t.Fatalf("requested %v, want block 2", r.fetch)
 	}
 }
+
+func TestSyncFetchesNothingForAReplayedCertificate(t *testing.T) {
+	h := newSuspendingCluster(t, 4)
+	h.run(8)
+	r := h.nodes[0]
+	r.fetch = nil
+	h.receive(1, 0, &types.QCMsg{QC: r.decided[3].Block.Cert})
+	if len(r.fetch) > 0 {
+		t.Errorf("requested %v", r.fetch)
+	}
+}
+
+// A peer replaces the vote that reinstates a leader with one that is too old. The block's hash stays the same.
+func TestSyncKeepsItsDownloadIfAPeerReplacesAReinstatingVote(t *testing.T) {
+	h := newSuspendingCluster(t, 4)
+	h.run(5)
+	for h.nodes[3].disconnected = true; h.nodes[0].height() < 12; {
+		h.turn()
+	}
+	h.nodes[3].disconnected, h.nowMs = false, h.nowMs+10_000
+	h.runLater(30, 100)
+	top := h.nodes[0].tip.Block.Cert
+
+	r := h.open(1, hotshot.DiskState{}, h.newTableSet())
+	h.nodes[1] = r
+	h.step(1, "", hotshot.Start{})
+	h.receive(0, 1, &types.QCMsg{QC: top})
+	chain := h.storedFor(r, top.Block, 64)
+	at := slices.IndexFunc(chain, func(b verify.Verified[*types.Block]) bool { return b.Value().Alive != nil })
+	honest, forged := chain[at], *chain[at].Value()
+	forged.Alive = &types.Signed[types.Vote]{Body: types.Vote{Slot: types.Slot{View: 1}}, Signer: 3}
+	var err error
+	if chain[at], err = r.verifier.Block(&forged); err != nil {
+		t.Fatal(err)
+	}
+	h.step(1, "", hotshot.BlocksFetched{Blocks: chain})
+	if last := r.fetch[len(r.fetch)-1]; r.height() >= forged.Height || last.Block != forged.Hash() {
+		t.Fatalf("after the forged copy, the node is at height %d and requests %v", r.height(), last)
+	}
+	h.step(1, "", hotshot.BlocksFetched{Blocks: []verify.Verified[*types.Block]{honest}})
+	if want := chain[0].Value().Height - 1; r.height() < want {
+		t.Errorf("the node is at height %d, want %d", r.height(), want)
+	}
+}

@@ -27,6 +27,9 @@ func (r *replica) misbehave(m types.Message) {
 	if r.w.cfg.SignAll {
 		r.signAll(e, m)
 	}
+	if r.w.timed != nil {
+		r.w.timed.react(r, e, m)
+	}
 	if r.w.cfg.ByzantineStep != nil {
 		r.w.cfg.ByzantineStep(&ByzantineReplica{e.indexOf[r.op], r}, m)
 	}
@@ -36,9 +39,6 @@ func (r *replica) misbehave(m types.Message) {
 // while reporting the lowest possible high QC, and reveals its coin share immediately. With hubs, it also complains,
 // and signs that every lane is elected.
 func (r *replica) signAll(e *epoch, m types.Message) {
-	if r.signedFalsely == nil {
-		r.signedFalsely = map[types.Statement]bool{}
-	}
 	switch m := m.(type) {
 	case *types.ProposalMsg:
 		r.voteForAnything(e, m.Block)
@@ -125,6 +125,9 @@ func (r *replica) alreadySigned(s types.Statement) bool {
 	}
 	if r.signedFalsely[s] {
 		return true
+	}
+	if r.signedFalsely == nil {
+		r.signedFalsely = map[types.Statement]bool{}
 	}
 	r.signedFalsely[s] = true
 	return false

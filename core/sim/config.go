@@ -65,6 +65,10 @@ type Config struct {
 	Providers     map[types.OperatorIndex]Provider
 	DrawProviders bool
 
+	// TimedFaults makes the twins time their timeouts, complaints and silences around each epoch's root or last block.
+	// Every root must still renew the stake table. It requires EpochBlocks, a stable network and working providers.
+	TimedFaults bool
+
 	Faults   Faults
 	Restarts float64 // Probability of a crash before each effect, after GST.
 

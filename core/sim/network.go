@@ -59,7 +59,7 @@ func (si *Simulation) enqueue(from *replica, m types.Message, to func(types.Oper
 // carries counts a message, and reports whether the network delivers it.
 func (si *Simulation) carries(from, to *replica, m types.Message) bool {
 	si.res.Messages++
-	if to.part != from.part || si.loss > 0 && si.rng.Float64() < si.loss {
+	if to.part != from.part || si.loss > 0 && si.rng.Float64() < si.loss || si.timed.drops(from, to, m) {
 		return false
 	}
 	return si.cfg.Drop == nil || !si.cfg.Drop(Delivery{from.op, to.op, m, si.nowMs - startMs})

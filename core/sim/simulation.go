@@ -52,8 +52,9 @@ type Simulation struct {
 	crash      float64
 	slowMs     uint64
 	chaos      chaos
-	load       float64    // Fraction of payload requests that find transactions.
-	links      *linkModel // Nil unless Config.Links is set.
+	load       float64      // Fraction of payload requests that find transactions.
+	links      *linkModel   // Nil unless Config.Links is set.
+	timed      *timedFaults // Nil unless Config.TimedFaults is set.
 	oracle     oracle
 	trace      trace
 	res        Result
@@ -128,6 +129,9 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 	w.gstMs = startMs + cfg.ChaosMs
 	w.load = w.drawLoad()
 	w.chaos.clocks = rand.New(rand.NewPCG(seed, 0x636c6f636b73))
+	if cfg.TimedFaults {
+		w.timed = newTimedFaults(w, seed)
+	}
 	w.oracle = newOracle(w)
 	w.startReplicas()
 	return w, w.startLinks()

@@ -144,6 +144,7 @@ func (si *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committ
 func (si *Simulation) decidedRoot(b *types.Block) {
 	e := b.Slot.Epoch + 2
 	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // A fallback block may keep the current table (Rule R13).
+		si.timed.checkKeptTable(b)
 		si.planned[e] = si.planned[e-1].WithEpoch(e, types.Hash{})
 		return
 	}
