@@ -123,7 +123,7 @@ func (ex *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) erro
 	message, missed := types.EncodeMessage(m), false
 	for i := range types.OperatorIndex(com.N()) {
 		if to := com.Member(i).Operator; to != ex.self {
-			missed = !ex.network.Send(to, p2p.ClassBulk, shares.EncodeProposal(message, i)) || missed
+			missed = !ex.network.SendOnce(to, p2p.ClassBulk, shares.EncodeProposal(message, i)) || missed
 		}
 	}
 	if missed && ex.relaySender != nil {

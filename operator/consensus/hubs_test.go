@@ -62,11 +62,23 @@ func TestReceivedSharesSurviveAFloodFromTheFirstSender(t *testing.T) {
 	shares, faulty, block := newReceivedShares(), types.Address{1}, types.Hash{0xff}
 	shares.put(faulty, block, receivedShare{share: []byte("share")})
 	shares.put(types.Address{2}, block, receivedShare{share: []byte("share")})
-	for i := range byte(2 * maxReceivedShares) {
-		shares.put(faulty, types.Hash{i}, receivedShare{})
+	for i := range 2 * maxReceivedShares {
+		shares.put(faulty, types.Hash{0, byte(i), byte(i >> 8)}, receivedShare{})
 	}
 	if got := shares.take(block); !bytes.Equal(got.share, []byte("share")) {
 		t.Error("the share was displaced")
+	}
+}
+
+func TestReceivedSharesHoldAllLanesWithinTheirBudget(t *testing.T) {
+	for size, want := range map[int]int{50 << 10: 200, 512 << 10: 32, 4 << 20: minReceivedShares} {
+		shares, share := newReceivedShares(), make([]byte, size)
+		for i := range byte(200) {
+			shares.put(types.Address{i}, types.Hash{i}, receivedShare{share: share})
+		}
+		if got := len(shares.recent); got != want {
+			t.Errorf("buffered %d shares of %d bytes, want %d", got, size, want)
+		}
 	}
 }
 

@@ -44,3 +44,15 @@ func (i inbox) deliverInput(ctx context.Context, in hotshot.Input) error {
 		return nil
 	}
 }
+
+// poll returns a waiting message or event, or false if there is none.
+func (i inbox) poll() (hotshot.Input, bool) {
+	select {
+	case in := <-i.inputs:
+		return in, true
+	case e := <-i.events:
+		return hotshot.Input{Event: e}, true
+	default:
+		return hotshot.Input{}, false
+	}
+}

@@ -252,6 +252,8 @@ func (in *ingress) keepShare(b *types.Block, from types.Address, p availability.
 		own.refs = note.Refs
 		in.batches.NoteReferences(hash, note.Refs)
 	}
-	in.shares.put(from, hash, own)
+	if b.Header.PayloadSize > 0 {
+		in.shares.put(from, hash, own)
+	}
 	return nil
 }

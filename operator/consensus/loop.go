@@ -118,11 +118,11 @@ func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error 
 		case <-ctx.Done():
 			return ctx.Err()
 		case in := <-l.inputs:
-			err = l.step(in)
+			err = l.stepWaiting(in)
 		case in := <-l.gossip:
 			err = l.stepGossip(in)
 		case e := <-l.events:
-			err = l.step(hotshot.Input{Event: e})
+			err = l.stepWaiting(hotshot.Input{Event: e})
 		case quickJobs <- quick:
 			l.quick.taken()
 		case slowJobs <- slow:
@@ -189,6 +189,24 @@ func (l *loop) queueFor(b *types.Block, usual *jobQueue) *jobQueue {
 		return &l.urgent
 	}
 	return usual
+}
+
+// maxGroupedInputs is the number of inputs after which waiting votes are signed, and timers and jobs get their turn.
+const maxGroupedInputs = 64
+
+// stepWaiting feeds an input to the state machine. In a fallback era, it adds the inputs that are already waiting, so
+// that their votes share one write. The slower the disk, the more votes each write covers.
+func (l *loop) stepWaiting(in hotshot.Input) error {
+	for count := 1; ; count++ {
+		var next hotshot.Input
+		if count < maxGroupedInputs && !l.machine.Rank().Era.Steady() {
+			next, in.More = l.poll()
+		}
+		if err := l.step(in); err != nil || !in.More {
+			return err
+		}
+		in = next
+	}
 }
 
 // step feeds one input to the state machine, followed by the signatures that it requests as a result.

@@ -8,9 +8,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxReceivedShares is the number of proposals whose payload shares are buffered. It can be small, because the state
-// machine requests a share either immediately or never.
-const maxReceivedShares = 16
+// These constants limit the proposals whose payload shares are buffered. The state machine requests a share as soon as
+// it has handled the proposal, or never. In a fallback era, the proposals of all lanes can be waiting for it, and each
+// evicted share would have to be downloaded again.
+const (
+	minReceivedShares = 16 // This many are buffered regardless of their size.
+	maxReceivedShares = 512
+	maxReceivedBytes  = 16 << 20
+)
 
 // receivedShare is the data that came with a proposal. It is this node's share of the erasure-coded payload, the whole
 // payload, or references to the transaction batches that make up the payload.
@@ -30,6 +35,7 @@ type receivedShares struct {
 type bufferedShare struct {
 	from  types.Address
 	block types.Hash
+	size  int // In bytes.
 	receivedShare
 }
 
@@ -41,9 +47,21 @@ func (r *receivedShares) put(from types.Address, block types.Hash, one receivedS
 	if slices.ContainsFunc(r.recent, func(s bufferedShare) bool { return s.from == from && s.block == block }) {
 		return
 	}
-	if r.recent = append(r.recent, bufferedShare{from, block, one}); len(r.recent) > maxReceivedShares {
+	size := cap(one.share)
+	for _, ref := range one.refs {
+		size += len(ref.Digest) + len(ref.Skip)
+	}
+	for r.recent = append(r.recent, bufferedShare{from, block, size, one}); r.isOverfull(); {
 		r.recent = dropFromLargest(r.recent, func(s bufferedShare) types.Address { return s.from })
 	}
+}
+
+func (r *receivedShares) isOverfull() bool {
+	size := 0
+	for i := range r.recent {
+		size += r.recent[i].size
+	}
+	return len(r.recent) > maxReceivedShares || len(r.recent) > minReceivedShares && size > maxReceivedBytes
 }
 
 // take removes all copies of the share for a block, and returns the first. It returns the zero value if there is none.

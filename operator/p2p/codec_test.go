@@ -138,3 +138,19 @@ func FuzzGossipFrame(f *testing.F) {
 		}
 	})
 }
+
+func TestSendOnceSkipsAQueuedFrame(t *testing.T) {
+	to, q, l := types.Address{1}, newQueue(8, 100), &link{}
+	l.queues[ClassBulk] = q
+	n := &Network{cfg: Config{Limits: DefaultLimits()}, operators: map[types.Address]*link{to: l}}
+	for range 2 {
+		for _, body := range []string{"a", "b", "a"} {
+			if !n.SendOnce(to, ClassBulk, []byte(body)) {
+				t.Fatalf("frame %q is not queued", body)
+			}
+		}
+		if got := q.take(nil, 100); len(got) != 2 {
+			t.Errorf("queued %q, want each frame once", got)
+		}
+	}
+}

@@ -192,6 +192,15 @@ func (n *Network) Send(to types.Address, class Class, body []byte) bool {
 	return n.push(l, class, body)
 }
 
+// SendOnce is like Send, but adds nothing while an identical frame is queued. Retransmissions then do not pile up on a
+// link that is too slow for them.
+func (n *Network) SendOnce(to types.Address, class Class, body []byte) bool {
+	n.mu.Lock()
+	l := n.operators[to]
+	n.mu.Unlock()
+	return l != nil && l.queues[class].contains(body) || n.Send(to, class, body)
+}
+
 // SendAll queues the same frame for several operators, without copying it or blocking. It returns the number of
 // operators for which it was queued.
 func (n *Network) SendAll(to []types.Address, class Class, body []byte) int {

@@ -1,6 +1,10 @@
 package p2p
 
-import "sync"
+import (
+	"bytes"
+	"slices"
+	"sync"
+)
 
 // queue holds the frames that are waiting to be sent to one peer. It never blocks the sender, and drops the oldest
 // frame if it is full. Frame bodies are shared between queues, and are never modified.
@@ -13,8 +17,8 @@ type queue struct {
 	bytes  int
 }
 
-func newQueue(frames, bytes int) *queue {
-	return &queue{maxFrames: frames, maxBytes: bytes, wake: make(chan struct{}, 1)}
+func newQueue(frames, size int) *queue {
+	return &queue{maxFrames: frames, maxBytes: size, wake: make(chan struct{}, 1)}
 }
 
 // push adds a frame, and returns the number of older frames that it dropped.
@@ -31,6 +35,13 @@ func (q *queue) push(body []byte) (dropped int) {
 	q.mu.Unlock()
 	q.signal()
 	return dropped
+}
+
+// contains reports whether an identical frame is queued.
+func (q *queue) contains(body []byte) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return slices.ContainsFunc(q.frames, func(frame []byte) bool { return bytes.Equal(frame, body) })
 }
 
 // signal wakes the queue's writer.
