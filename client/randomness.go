@@ -22,14 +22,14 @@ var ErrNoBeacon = errors.New("no block contains the randomness beacon's output")
 // package core/beacon). The delay of a devnet is too short for that.
 type Randomness struct {
 	Value  types.Hash   `json:"value"`
-	Epoch  types.Epoch  `json:"epoch"`  // the epoch whose leaders are drawn from Value
+	Epoch  types.Epoch  `json:"epoch"`  // the epoch whose leaders are drawn from Value, if it came before that epoch
 	After  types.Height `json:"after"`  // Value was unknown when blocks up to this height were built
 	Height types.Height `json:"height"` // height of the block that contains the output
 }
 
 // Randomness returns the first output of the randomness beacon that was unknown when the block at height after was
-// built. There is one output per epoch, so it can take up to two epochs to appear. Until then, the error wraps
-// ErrNoBeacon.
+// built. It can take two epochs to appear. Starting with protocol 6, it can also take two evaluations of the VDF. Until
+// then, the error wraps ErrNoBeacon.
 //
 // Randomness verifies the VDF proof, and that the input and the output are in finalized blocks. The verifier must be
 // based on a checkpoint or on the genesis table. Otherwise the error wraps ErrTable.
@@ -54,68 +54,94 @@ type beaconSearch struct {
 	verifier *Verifier
 	base     nodeURL
 	limits   schema.Limits
+	at       beaconProgress
+}
+
+// beaconProgress is the state of a search. The client retains it for each node, so that polling reads each header once.
+type beaconProgress struct {
+	after types.Height // the argument of Randomness
+	epoch types.Epoch  // the epoch whose root provides the input, unless an older input is still open at that root
+	next  types.Height // the first header that has not been searched
 }
 
 func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomness, error) {
 	params := &s.verifier.chain.params
-	epoch := params.EpochOf(after)
-	if after > params.Root(epoch) {
-		epoch++
+	s.at = beaconProgress{after: after, epoch: params.EpochOf(after)}
+	if after > params.Root(s.at.epoch) {
+		s.at.epoch++
 	}
-	root, last := params.Root(epoch), params.Last(epoch+1)
+	s.at.next = params.Root(s.at.epoch) + 2
+	stored, _ := s.nodes.beaconSearches.LoadAndDelete(s.base)
+	if earlier, ok := stored.(beaconProgress); ok && earlier.after == after {
+		s.at = earlier
+	}
 	var tip types.Height
 	if err := s.get(ctx, &tip, "/v0/status/block-height"); err != nil {
-		return nil, err
-	}
-	missing := fmt.Errorf("%w: it is due between heights %d and %d, and the node is at height %d", ErrNoBeacon, root+2,
-		last, tip)
-	if tip < max(after, root+2) {
-		return nil, missing
-	}
-	child, err := s.final(ctx, root+1)
-	if err != nil {
 		return nil, err
 	}
 	if err := s.get(ctx, &s.limits, "/v0/availability/limits"); err != nil {
 		return nil, err
 	}
-	page := types.Height(max(s.limits.Headers, 1))
-	for from, until := root+2, min(tip, last)+1; from < until; from += page {
-		findOutput, err := s.findOutput(ctx, child.Header.BeaconInput, from, min(from+page, until))
+	defer func() { s.nodes.beaconSearches.Store(s.base, s.at) }()
+	for tip >= max(after, s.at.next) {
+		block, err := s.nextOutput(ctx, s.at.next+min(types.Height(max(s.limits.Headers, 1)), tip-s.at.next+1))
 		if err != nil {
 			return nil, err
 		}
-		if findOutput != nil {
-			return &Randomness{beacon.Seed(epoch+2, findOutput.Header.BeaconOutput), epoch + 2, root,
-				findOutput.Height}, nil
-		}
-	}
-	return nil, missing
-}
-
-// findOutput returns the block in the heights [from, until) that contains the randomness beacon's output for input, or
-// nil. It has to compare inputs, because the last blocks of an epoch can contain the previous epoch's output.
-func (s *beaconSearch) findOutput(ctx context.Context, input types.Hash, from, until types.Height) (*types.Words,
-	error) {
-	var headers []schema.Header
-	if err := s.get(ctx, &headers, "/v0/availability/header/%d/%d", from, until); err != nil {
-		return nil, err
-	}
-	if uint64(len(headers)) != uint64(until-from) {
-		return nil, unproven("got %d headers, want %d", len(headers), until-from)
-	}
-	for i := range headers {
-		if headers[i].Words().Header.BeaconOutput.IsZero() {
+		if block == nil {
 			continue
 		}
-		block, err := s.final(ctx, from+types.Height(i))
-		if err != nil {
-			return nil, err
+		if found, err := s.classify(ctx, block); found != nil || err != nil {
+			return found, err
 		}
-		if its, err := s.inputOf(ctx, block); err != nil || its == input {
-			return block, err
+		s.at.next = max(block.Height+1, params.Root(s.at.epoch)+2)
+	}
+	return nil, fmt.Errorf("%w: it is due after height %d, and the node is at height %d", ErrNoBeacon,
+		params.Root(s.at.epoch)+1, tip)
+}
+
+// nextOutput advances the search to the next block below until that contains an output, and returns that block. It
+// returns nil if there is none.
+func (s *beaconSearch) nextOutput(ctx context.Context, until types.Height) (*types.Words, error) {
+	var headers []schema.Header
+	if err := s.get(ctx, &headers, "/v0/availability/header/%d/%d", s.at.next, until); err != nil {
+		return nil, err
+	}
+	if uint64(len(headers)) != uint64(until-s.at.next) {
+		return nil, unproven("got %d headers, want %d", len(headers), until-s.at.next)
+	}
+	for i := range headers {
+		if !headers[i].Words().Header.BeaconOutput.IsZero() {
+			return s.final(ctx, s.at.next)
+		}
+		s.at.next++
+	}
+	return nil, nil
+}
+
+// classify returns the result if block has the output for the wanted input. The headers of a search are not verified,
+// so it only moves on to a later input if block proves that an older input was still open. A node that hides an output
+// therefore cannot change the result.
+func (s *beaconSearch) classify(ctx context.Context, block *types.Words) (*Randomness, error) {
+	input, err := s.inputOf(ctx, block)
+	if err != nil {
+		return nil, err
+	}
+	params := &s.verifier.chain.params
+	for e := s.at.epoch; params.Root(e)+1 < block.Height; e++ {
+		child, err := s.final(ctx, params.Root(e)+1)
+		switch {
+		case err != nil:
+			return nil, err
+		case child.Header.BeaconInput != input:
+		case e == s.at.epoch:
+			return &Randomness{beacon.Seed(e+2, block.Header.BeaconOutput), e + 2, params.Root(e), block.Height}, nil
+		default:
+			return nil, fmt.Errorf("%w: the chain has passed the input at height %d without one", ErrNoBeacon,
+				params.Root(s.at.epoch)+1)
 		}
 	}
+	s.at.epoch = block.Slot.Epoch
 	return nil, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/espresso-avs/espresso/client"
@@ -21,10 +22,15 @@ const beaconSteps = 777
 // 35, 55 and 75 (the epoch roots). The first output is so late that it falls into the range of blocks for the second.
 // The third output is missing.
 func beacons(t *testing.T) *apitest.Chain {
+	return chainWithOutputs(t, map[types.Height]types.Height{37: 16, 39: 36, 90: 76}, 99)
+}
+
+// chainWithOutputs returns a chain with epochs of 20 blocks. carried maps the height of each output to that of its
+// input.
+func chainWithOutputs(t *testing.T, carried map[types.Height]types.Height, blocks int) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
 	c.Epochs.EpochBlocks, c.Epochs.BeaconSteps = 20, beaconSteps
-	carried := map[types.Height]types.Height{37: 16, 39: 36, 90: 76}
 	c.Amend = func(b *types.Block) {
 		if b.Height == c.Epochs.Root(b.Slot.Epoch)+1 {
 			b.Header.BeaconInput = beacon.Input(&b.Cert)
@@ -35,7 +41,7 @@ func beacons(t *testing.T) *apitest.Chain {
 			b.Beacon = out.Encode()
 		}
 	}
-	for range 99 {
+	for range blocks {
 		c.Append()
 	}
 	return c
@@ -116,5 +122,40 @@ func TestRandomnessRejectsForgedOutputs(t *testing.T) {
 		if err != nil || got.Height != 39 {
 			t.Errorf("%s, with an honest node beside: %+v, %v", name, got, err)
 		}
+	}
+}
+
+// Under protocol 6, the first input stays open until epoch 3, so the inputs at heights 36 and 56 do not count.
+func TestRandomnessFollowsAnInputThatStaysOpen(t *testing.T) {
+	c := chainWithOutputs(t, map[types.Height]types.Height{65: 16, 110: 76, 125: 116}, 150)
+	honest, v := serve(t, node(c)).URL, fromTableFile(c)
+	for after, want := range map[types.Height]client.Randomness{
+		15: {Epoch: 2, After: 15, Height: 65},
+		16: {Epoch: 5, After: 75, Height: 110},
+		70: {Epoch: 5, After: 75, Height: 110},
+		76: {Epoch: 7, After: 115, Height: 125},
+	} {
+		want.Value = beacon.Seed(want.Epoch, c.Blocks[want.Height].Header.BeaconOutput)
+		if got, err := dial(t, honest).Randomness(t.Context(), v, after); err != nil || *got != want {
+			t.Errorf("after %d: %+v, %v; want %+v", after, got, err, want)
+		}
+	}
+	var pages atomic.Int64
+	hidden := c.Blocks[110].Header.BeaconOutput.String()
+	liar := dial(t, tamperingServer(t, honest, func(path string, body []byte) []byte {
+		if !strings.Contains(path, "/availability/header/") {
+			return body
+		}
+		pages.Add(1)
+		return bytes.ReplaceAll(body, []byte(hidden), []byte(types.Hash{}.String()))
+	}).URL)
+	for _, after := range []types.Height{16, 70, 130, 130} {
+		pages.Store(0)
+		if got, err := liar.Randomness(t.Context(), v, after); !errors.Is(err, client.ErrNoBeacon) {
+			t.Errorf("after %d, with a hidden output: %+v, %v", after, got, err)
+		}
+	}
+	if pages.Load() > 0 {
+		t.Error("a repeated search read the same headers again")
 	}
 }

@@ -163,8 +163,11 @@ func (n *Node) openEpochs() (err error) {
 		Disk: n.disk, Data: n.data, Relays: n.relays, Network: n.network, Admitted: n.admitted,
 		Peers: n.connectedPeers, Verifier: n.verifier, Sign: n.signer.Sign, Dir: n.cfg.DataDir,
 		Retry: n.cfg.Consensus.ViewTimeout, Refresh: n.cfg.P2P.Refresh, Now: n.deps.Now, Log: n.deps.Log,
-		SetGossipTopics: n.network.SetGossipTopics,
+		SetGossipTopics: n.network.SetGossipTopics, SquaringDelay: n.deps.simulation.SquaringDelay,
 	})
+	if err == nil {
+		n.registry.MustRegister(n.epochs.Metrics()...)
+	}
 	return err
 }
 
@@ -253,6 +256,7 @@ func (n *Node) openConsensus() (err error) {
 	checkRecord := n.deps.wrapRecordCheck(n.recovery.CheckRecord, n.doppelganger)
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
+			Newest:   build.NewestProtocol(n.deps.Start.Domain),
 			Protocol: n.deps.Start.protocol(), HubsFrom: n.deps.Start.HubsFrom,
 			Dialable: n.deps.Start.Tables[0].Dialable(), Committees: n.tables, Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),

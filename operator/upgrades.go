@@ -6,6 +6,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/operator/internal/l1reader"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/operator/upgrade"
@@ -21,7 +22,7 @@ func (n *Node) joinUpgrades() {
 	n.electedGate = l1reader.NewElectedGate(n.deps.L1, n.signer, n.deps.Log)
 	every := max(n.cfg.Consensus.ViewTimeout, time.Second)
 	n.upgrade = upgrade.New(upgrade.Config{
-		Self: n.self, Version: n.deps.Version, Latest: types.ProtocolLatest, Signer: n.signer,
+		Self: n.self, Version: n.deps.Version, Latest: build.NewestProtocol(n.deps.Start.Domain), Signer: n.signer,
 		CheckElected: n.electedGate.Check,
 		Agenda:       func() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(n.disk.Tip().Agenda) },
 		Committees:   n.tables, Verifier: n.verifier, Peers: n.connectedPeers,

@@ -13,8 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// maxBeaconBackoff limits the time between two searches for the output of the randomness beacon. Each search reads up
-// to an epoch of blocks.
+// maxBeaconBackoff limits the time between two searches for the output of the randomness beacon.
 const maxBeaconBackoff = 30 * time.Second
 
 func clientRandomnessCommand() *cli.Command {
@@ -22,8 +21,8 @@ func clientRandomnessCommand() *cli.Command {
 		Name:      "randomness",
 		Usage:     "Print a verified random value that was unknown at a given height",
 		UsageText: "espresso client randomness --after 17 (--deployment FILE --rpc URL | --table FILE) [--wait 10m]",
-		Description: "The randomness beacon produces one value per epoch, which no leader can choose. The value is " +
-			"available up to two epochs after the given height.\n\nIn a lottery, for example, close the bets first, " +
+		Description: "The randomness beacon produces at most one value per epoch, which no leader can choose. On " +
+			"mainnet, the value can take several hours.\n\nIn a lottery, for example, close the bets first, " +
 			"and then pass the height of the last bet.",
 		Flags: nodeFlags(append(trustFlags(),
 			&cli.Uint64Flag{Name: "after", Usage: "Block `HEIGHT` at which the random value must still have been " +

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/avs/steward"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/build"
 )
 
 const hubsWarning = `warning: encryption, fair ordering and preconfirmations do not work in an epoch with hubs
@@ -37,12 +38,12 @@ func release(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	protocol, err := announcedProtocol(c.Uint("protocol"), hubsFrom)
-	if err != nil {
-		return err
-	}
 	warned := false // The plan may be built more than once.
 	return runAdminCommand(c, "", func(s *adminSession) ([]deploy.Step, error) {
+		protocol, err := announcedProtocol(build.NewestProtocol(s.d.Domain()), c.Uint("protocol"), hubsFrom)
+		if err != nil {
+			return nil, err
+		}
 		if hubsFrom != 0 && hubsFrom != types.NoHubs && !warned {
 			note(c, hubsWarning)
 			warned = true
@@ -70,16 +71,16 @@ func parseHubsFrom(c *cli.Context) (uint16, error) {
 
 // announcedProtocol returns the protocol that a notice names. It returns an error if this binary cannot run that
 // protocol, or if the protocol has no hubs although the notice selects them.
-func announcedProtocol(protocol uint, hubsFrom uint16) (types.Protocol, error) {
+func announcedProtocol(newest types.Protocol, protocol uint, hubsFrom uint16) (types.Protocol, error) {
 	if hubsFrom != 0 {
 		protocol = cmp.Or(protocol, uint(types.ProtocolHubs))
 	}
 	switch {
 	case hubsFrom != 0 && protocol < uint(types.ProtocolHubs):
 		return 0, fmt.Errorf("--hubs-from needs protocol %d, but --protocol is %d", types.ProtocolHubs, protocol)
-	case protocol > uint(types.ProtocolLatest):
+	case protocol > uint(newest):
 		return 0, fmt.Errorf("--protocol %d is not supported: this binary supports up to %d; announce a release with "+
-			"that release's own binary", protocol, types.ProtocolLatest)
+			"that release's own binary", protocol, newest)
 	}
 	return types.Protocol(protocol), nil
 }

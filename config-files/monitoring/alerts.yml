@@ -70,7 +70,25 @@ groups:
           summary: "{{ $labels.instance }} has not decided a block for two minutes"
           description: >-
             If only this node is affected, check its peer count and system clock. If all nodes are affected, the network
-            has lost its quorum. It resumes automatically once more than two thirds of the stake is online.
+            has lost its quorum. It resumes automatically once more than two thirds of the stake is online with intact
+            safety records.
+      - alert: EspressoStakeTableOld
+        expr: espresso_stake_table_age_ratio > 0.25
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: "The newest stake table of {{ $labels.instance }} has used over a quarter of its lifetime"
+          description: >-
+            The chain does not renew its stake table, and stops ordering transactions when the table expires. Check that
+            this node can read Ethereum's state, and that the leaders' views succeed.
+      - alert: EspressoBeaconLate
+        expr: espresso_beacon_output_missed == 1 or espresso_beacon_wait_seconds > 12 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has seen no output of the randomness beacon in time"
+          description: >-
+            The chain continues, but its leaders are predictable, and applications get no random value.
       - alert: EspressoOutdated
         expr: consensus_protocol_outdated == 1
         for: 5m

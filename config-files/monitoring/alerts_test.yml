@@ -604,3 +604,22 @@ tests:
       - expr: count(ALERTS{alertname="EspressoReservationNearLimit", alertstate="firing"})
         eval_time: 20m
         exp_samples: [{value: 1}]
+  - name: the chain keeps its stake table, and the beacon has no output
+    interval: 1m
+    input_series:
+      - {series: espresso_stake_table_age_ratio, values: '0.05x40 0.3x40'}
+      - {series: 'espresso_beacon_output_missed{instance="a"}', values: '0x40 1x40'}
+      - {series: 'espresso_beacon_wait_seconds{instance="b"}', values: '40000+60x80'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoStakeTableOld", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoStakeTableOld", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoBeaconLate", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBeaconLate", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{value: 2}]

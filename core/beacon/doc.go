@@ -44,11 +44,10 @@
 //     R7(b)). If T · s' > 20 tau, outputs arrive too late for grinding, regardless of the number of cores. With a
 //     smaller T, each of the attacker's machines gives it one attempt. A fallback era on an asynchronous network has no
 //     such time limit, but the attacker's lane must still be elected.
-//   - Finishing in time: 1.25 · T · s should be less than half an epoch on the slowest machine that you rely on, with a
-//     margin for a restart. One honest evaluator is enough.
-//   - Late output: the fallback seed is then known an epoch in advance, but cannot be chosen. To choose between the
-//     output and the fallback seed, an attacker must control every leader from the time the output appears until the
-//     end of epoch e+1.
+//   - Finishing in time: starting with protocol 6, an input stays open until it has an output. Before that, 1.25 · T · s
+//     should be less than half an epoch, with a margin for a restart. One honest evaluator is enough.
+//   - Late output: the fallback seed is then known in advance. An attacker that has the output before any honest
+//     operator can choose between the two seeds (see the ADR).
 //   - Early output: an attacker with faster hardware learns the leaders of epoch e+2 up to an epoch before the others,
 //     but cannot influence them.
 //
@@ -57,7 +56,7 @@
 // took 25 ns for a 1024-bit modulus. The table assumes s' = 10 ns, six times faster than any published hardware for
 // 2048 bits. This is a conservative estimate, not a proven bound.
 //
-//	tau     T for T · s' = 20 tau   at 1.4 µs   at 2.4 µs   shortest epoch (2.5 · T · s)
+//	tau     T for T · s' = 20 tau   at 1.4 µs   at 2.4 µs   shortest epoch before protocol 6 (2.5 · T · s)
 //	0.5 s   1.0 · 10^9                 23 min      40 min   1.0 to 1.7 h
 //	1 s     2.0 · 10^9                 47 min      80 min   1.9 to 3.3 h
 //	4 s     8.0 · 10^9                  3.1 h       5.3 h   7.8 to 13 h

@@ -22,7 +22,8 @@ type Plan struct {
 	// previous epoch names one.
 	Coin types.Hash
 	// BeaconInput is the input of the VDF. It is zero until the block after the epoch root, which fixes the stake
-	// table, exists, and always in epochs 0 and 1.
+	// table, exists, and always in epochs 0 and 1. Starting with protocol 6, an older input without an output
+	// replaces it.
 	BeaconInput  types.Hash
 	BeaconOutput types.Hash // BeaconOutput is the output of the VDF. It is zero until a header carries it.
 	Protocol     types.Protocol
@@ -77,6 +78,9 @@ func (a *Agenda) afterEpoch() Agenda {
 	out := Agenda{Seed: a.NextSeed(), Now: a.Next, Next: a.After, After: Plan{Epoch: a.After.Epoch + 1,
 		Protocol: a.After.Protocol, HubsFrom: a.After.HubsFrom}}
 	out.Next.CoinSeed = types.CoinSeed(out.Seed, out.Next.Epoch)
+	if a.keepsBeaconInput() {
+		out.Next.BeaconInput = a.Next.BeaconInput
+	}
 	return out
 }
 
@@ -125,14 +129,28 @@ func (a *Agenda) wantsCoin() bool {
 
 // beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with
 // an input but no output, so a header does not need to state which epoch its output belongs to.
+//
+// Starting with protocol 6, no block after the root may carry an output. Whether the input in the root's child counts
+// is then decided before that input exists.
 func (a *Agenda) beaconDue() *Plan {
+	if a.Now.Protocol >= types.ProtocolOpenBeacon && !a.After.Table.IsZero() {
+		return nil
+	}
 	for _, p := range []*Plan{&a.Next, &a.After} {
-		if !p.BeaconInput.IsZero() && p.BeaconOutput.IsZero() {
+		if p.AwaitsBeacon() {
 			return p
 		}
 	}
 	return nil
 }
+
+// keepsBeaconInput reports whether the open VDF input replaces the one from this epoch's root, if the epoch ends here.
+func (a *Agenda) keepsBeaconInput() bool {
+	return a.Now.Protocol >= types.ProtocolOpenBeacon && a.Next.AwaitsBeacon()
+}
+
+// AwaitsBeacon reports whether the epoch has a VDF input, but no output.
+func (p *Plan) AwaitsBeacon() bool { return !p.BeaconInput.IsZero() && p.BeaconOutput.IsZero() }
 
 // The first byte of an encoded Agenda is its version. The older version is written whenever it can represent the value,
 // so that an operator can still downgrade to a release that only reads that version.

@@ -15,6 +15,7 @@ type Config struct {
 	Genesis    *types.Block // block 0, from which epoch 0 starts (Rule R12)
 	Params     types.Params
 	Protocol   types.Protocol // protocol of epochs 0 and 1, where zero means types.ProtocolBase
+	Newest     types.Protocol // newest protocol that the node may run, where zero means types.ProtocolLatest
 	Committees verify.Committees
 	Crypto     verify.Crypto // used only to aggregate signatures
 	TauMs      uint64        // view timeout, called tau in the rules (Rules R1 and R4)

@@ -1,6 +1,7 @@
 package hotshot
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -83,7 +84,7 @@ func (m *Machine) requestCommittee() error {
 			ErrState,
 			m.forks.tip.block.Height, a.Next.Epoch, m.rec.Epoch)
 	}
-	if p := a.Next.Protocol; p > types.ProtocolLatest {
+	if p := a.Next.Protocol; p > min(cmp.Or(m.cfg.Newest, p), types.ProtocolLatest) {
 		m.out.add(UnsupportedProtocol{Epoch: a.Next.Epoch, Protocol: p})
 		return nil
 	}

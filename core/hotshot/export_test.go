@@ -160,6 +160,9 @@ var (
 // Orphans returns the number of orphan blocks and of pending block requests.
 func Orphans(m *Machine) (waiting, wanted int) { return len(m.forks.orphans), len(m.forks.missing) }
 
+// NameSchedule adds the note that a child of the machine's tip needs.
+func NameSchedule(m *Machine, b *types.Block) { m.fillHubFields(b, m.forks.tip) }
+
 // MayRecover exposes mayRecover to tests.
 func MayRecover(r *Record, m types.Rank) bool { return mayRecover(r, m) }
 

@@ -19,7 +19,8 @@ func (a Agenda) WithHubs(from uint16, dialable types.OperatorSet) Agenda {
 }
 
 // ScheduleHash returns the hash of an encoded schedule. The first block of an epoch with hubs names the hash of its own
-// schedule, because a node that starts from a checkpoint cannot reach a third of the stake to confirm it.
+// schedule, because a node that starts from a checkpoint cannot reach a third of the stake to confirm it. Starting
+// with protocol 6, every epoch does so, because that third could also lie.
 func ScheduleHash(encoded []byte) types.Hash {
 	return types.Keccak([]byte("espresso/schedule"), encoded)
 }
@@ -39,7 +40,8 @@ func candidatesFor(b *types.Block, hubsFrom uint16, read tableResult) types.Oper
 
 // scheduleNamedBy returns the schedule hash that b must name, or zero.
 func (m *Machine) scheduleNamedBy(b *types.Block, parent *blockNode, com verify.Committee) types.Hash {
-	if !b.WithHubs() || b.Closing() || b.Height != m.cfg.Params.First(b.Slot.Epoch) {
+	commits := b.WithHubs() || com.Protocol() >= types.ProtocolSchedule
+	if !commits || b.Closing() || b.Height != m.cfg.Params.First(b.Slot.Epoch) {
 		return types.Hash{}
 	}
 	return ScheduleHash(EncodeAgenda(m.agendaAfter(b, parent, com)))

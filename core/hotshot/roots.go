@@ -250,8 +250,11 @@ func (m *Machine) onBeacon(e BeaconEvaluated) error {
 // evaluateBeacons requests the VDF results whose input is decided and whose output is still missing.
 func (m *Machine) evaluateBeacons(a *Agenda) {
 	for _, p := range []*Plan{&a.Next, &a.After} {
-		if _, done := m.beacons[p.BeaconInput]; !done && !p.BeaconInput.IsZero() && p.BeaconOutput.IsZero() {
+		if _, done := m.beacons[p.BeaconInput]; !done && p.AwaitsBeacon() {
 			m.out.add(EvaluateBeacon{Epoch: p.Epoch, Input: p.BeaconInput})
+		}
+		if a.keepsBeaconInput() {
+			return
 		}
 	}
 }

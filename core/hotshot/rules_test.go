@@ -14,13 +14,17 @@ import (
 // child returns a valid block for the view that carries a certificate of its parent.
 func (cl *cluster) child(view types.View, parent *types.Block, tree types.Tree, tc *types.TC) *types.Block {
 	slot := types.Slot{View: view}
-	return &types.Block{
+	b := &types.Block{
 		Words: types.Words{Slot: slot, Height: parent.Height + 1, Parent: parent.Hash(), Justify: parent.Slot,
 			Header: types.Header{Payload: cl.genesis.Header.Payload, L1: parent.Header.L1, TimestampMs: cl.nowMs,
 				TreeRoot: tree.Root(), Flags: cl.flags(),
 				Proposer: types.OperatorIndex(uint64(view) % uint64(len(cl.nodes)))}},
 		Cert: certOf(parent), TC: tc,
 	}
+	if parent == cl.genesis {
+		hotshot.NameSchedule(cl.open(0, hotshot.DiskState{}, cl.newTableSet()).Machine, b)
+	}
+	return b
 }
 
 // flags returns the flags of an ordinary block under the cluster's protocol.

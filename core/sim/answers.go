@@ -89,7 +89,8 @@ func (r *replica) answerEvaluateBeacon(e hotshot.EvaluateBeacon) {
 		out = result.Encode()
 		w.beacons[e.Input] = out
 	}
-	r.answerAfter(w.rng.Uint64N(4*w.cfg.TauMs), hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: out})
+	r.answerAfter(w.cfg.BeaconMs+w.rng.Uint64N(4*w.cfg.TauMs),
+		hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: out})
 }
 
 func (r *replica) onDecide(e hotshot.Decide) {

@@ -14,7 +14,7 @@ import (
 func TestFinalBlocksCarryNoCertificateOfAnotherEpoch(t *testing.T) {
 	for _, hubsFrom := range []uint16{0, 1} {
 		cfg := sim.Config{Operators: newOperators(t, 1, 1, 1, 1, 1, 1, 1), HubsFrom: hubsFrom, EpochBlocks: 16,
-			Blocks: 100, Quiet: true, Twins: []types.OperatorIndex{1}}
+			Blocks: 100, Quiet: true, Twins: []types.OperatorIndex{1, 4}}
 		cfg.Drop = func(d sim.Delivery) bool { return d.AtMs < 15_000 && delayed(d) }
 		var old *types.Block
 		forged, final := map[types.Hash]bool{}, 0

@@ -50,11 +50,12 @@ type Config struct {
 	Churn        bool   // If Churn is set, operators join, leave and change their stake on L1.
 	Away         bool   // If Away is set, one operator goes offline for three epochs.
 	UndealtCoins bool   // No coin is generated jointly, so fallback winners are predictable.
+	BeaconMs     uint64 // Least time that the evaluation of the randomness beacon takes.
 	WindowL1     uint64 // L1 blocks until a stake table expires, or 0 for never.
 
 	// HubsFrom makes the network start with hubs if it has at least this many operators (docs/internals/hubs.md).
-	// SelectHubs gives the size that the operators select in each epoch, which applies two epochs later. Both replace
-	// Protocol with types.ProtocolHubs.
+	// SelectHubs gives the size that the operators select in each epoch, which applies two epochs later. Both raise
+	// Protocol to at least types.ProtocolHubs, and make the latest one the default.
 	HubsFrom   uint16
 	SelectHubs map[types.Epoch]uint16
 	NoSocket   []types.OperatorIndex // Operators that cannot be drawn as hubs.

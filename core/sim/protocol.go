@@ -29,7 +29,7 @@ func (r *replica) selectHubs() {
 	}
 	at := r.machine.Rank().Epoch
 	if e, size := w.epochs[at], w.cfg.SelectHubs[at]; e != nil && size != 0 {
-		r.passReady(e, types.Ready{Epoch: at, Protocol: types.ProtocolHubs, HubsFrom: size})
+		r.passReady(e, types.Ready{Epoch: at, Protocol: e.com.Protocol(), HubsFrom: size})
 	}
 	r.afterMs(w.cfg.TauMs/10, r.selectHubs)
 }

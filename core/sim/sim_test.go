@@ -19,7 +19,7 @@ func newOperators(t testing.TB, weights ...types.Weight) *sim.Operators {
 	return c
 }
 
-// protocolOf returns the protocol of a test that names none. Ten of 16 seeds run the latest one, including the first
+// protocolOf returns the protocol of a test that names none. Eight of 16 seeds run the latest one, including the first
 // four. The others cover the protocols that running networks still use.
 func protocolOf(seed uint64) types.Protocol {
 	switch seed % 16 {
@@ -29,6 +29,8 @@ func protocolOf(seed uint64) types.Protocol {
 		return types.ProtocolSuspension
 	case 12, 13:
 		return types.ProtocolKeptTable
+	case 6, 7:
+		return types.ProtocolPadded
 	}
 	return types.ProtocolLatest
 }

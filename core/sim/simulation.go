@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -90,7 +91,7 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 		cfg.GapTau = 60
 	}
 	if cfg.HubsFrom != 0 || cfg.SelectHubs != nil {
-		cfg.Protocol = types.ProtocolHubs
+		cfg.Protocol = max(cmp.Or(cfg.Protocol, types.ProtocolLatest), types.ProtocolHubs)
 	}
 	if cfg.DrawProviders && cfg.EpochBlocks > 0 {
 		cfg.Providers = drawProviders(seed, len(cfg.Operators.members), cfg.EpochBlocks)

@@ -36,7 +36,7 @@ type Header struct {
 	// BeaconInput is the input of the randomness beacon: the hash of the QC for the epoch root, the block that fixes a
 	// future stake table. Only the block after the root sets it.
 	BeaconInput  Hash
-	BeaconOutput Hash // Hash of the randomness beacon's output. Set once per epoch.
+	BeaconOutput Hash // Hash of the randomness beacon's output. At most one header sets it per input.
 	BeaconProof  Hash // Hash of the proof for that output. With hubs, see also Words.NextDealing.
 }
 

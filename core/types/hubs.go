@@ -49,7 +49,8 @@ type HubNote struct {
 	// Dialable is only set in an epoch root whose stake table will have hubs. It lists the members of that table that
 	// have registered a socket.
 	Dialable OperatorSet
-	// Schedule is only set in the first block of an epoch with hubs. It is the hash of that block's epoch schedule.
+	// Schedule is only set in the first block of an epoch with hubs, and of every epoch starting with ProtocolSchedule.
+	// It is the hash of that block's epoch schedule.
 	Schedule Hash
 	// Absent is only set in the second block of a steady era, unless that names a stake table. It lists the hubs from
 	// which the proposer has no vote. It uses the same bytes as Dialable.

@@ -21,8 +21,14 @@ const (
 	ProtocolPadded Protocol = 5
 	// ProtocolHubs lets a network select hubs (docs/internals/hubs.md). It is the same version as ProtocolPadded.
 	ProtocolHubs = ProtocolPadded
-	// ProtocolLatest is the newest version that this release supports.
-	ProtocolLatest = ProtocolPadded
+	// ProtocolOpenBeacon keeps an input of the randomness beacon open until a header has its output. It is not
+	// released, so only the devnet and the tests can activate it.
+	ProtocolOpenBeacon Protocol = 6
+	// ProtocolSchedule makes the first block of every epoch commit to its epoch schedule. It is the same version as
+	// ProtocolOpenBeacon.
+	ProtocolSchedule = ProtocolOpenBeacon
+	// ProtocolLatest is the newest version that this release implements.
+	ProtocolLatest = ProtocolOpenBeacon
 )
 
 // Bits of Header.Flags.

@@ -66,7 +66,7 @@ func describe(built *debug.BuildInfo, out Info) Info {
 	}
 	out.Version = cmp.Or(out.Version, tag, LastRelease+"+"+cmp.Or(out.Commit[:min(len(out.Commit), 12)], "devel"))
 	out.Go, out.Platform = runtime.Version(), runtime.GOOS+"/"+runtime.GOARCH
-	for p := types.ProtocolBase; p <= types.ProtocolLatest; p++ {
+	for p := types.ProtocolBase; p <= ReleasedProtocol; p++ {
 		out.Protocols = append(out.Protocols, p)
 	}
 	return out

@@ -225,7 +225,6 @@ func (ex *executor) decide(d hotshot.Decide) error {
 	blocks := make([]store.Decided, len(d.Blocks))
 	for i, b := range d.Blocks {
 		blocks[i] = store.Decided{Block: b.Block, Hash: b.Hash, Tree: b.Tree, Agenda: hotshot.EncodeAgenda(b.Agenda)}
-		ex.epochs.NoteDecided(b.Block.Beacon)
 		ex.proposer.NoteDecided(&b.Block.Words)
 	}
 	if c := d.Fallback; c != nil {
@@ -238,6 +237,7 @@ func (ex *executor) decide(d hotshot.Decide) error {
 	if err := ex.disk.Decide(blocks, d.Child, d.Cert); err != nil {
 		return err
 	}
+	ex.epochs.NoteDecided(nil)
 	ex.progress.NoteDecided(d)
 	ex.countVotes(d.Blocks)
 	ex.decided()

@@ -17,10 +17,10 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// In an epoch without hubs, no header commits to the suspended leaders, and they can depend on the whole chain. The
-// same holds for a seed that no beacon output determined. A node that lacks the old blocks therefore accepts these
-// values if operators with more than one third of the stake send the same bytes, because at least one of them is honest
-// (docs/operators/syncing.md).
+// Before protocol 6, no header of an epoch without hubs commits to the suspended leaders, and they can depend on the
+// whole chain. The same holds for a seed that no beacon output determined. A node that lacks the old blocks therefore
+// accepts these values if operators with more than one third of the stake send the same bytes, because at least one of
+// them is honest (docs/operators/syncing.md).
 
 // The responses of these protocols are lists of byte strings. An empty list means that the peer lacks the data.
 var (

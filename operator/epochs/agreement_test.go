@@ -19,8 +19,11 @@ import (
 // stand for an unreachable peer, an earlier release, and a peer without the data.
 type scriptedPeers []string
 
+// meshStart is the first block of epoch 2, in a chain with 16 blocks per epoch. It commits to no schedule.
+var meshStart = &types.Block{Words: types.Words{Slot: types.Slot{Epoch: 2}, Height: 33}}
+
 // Request implements p2p.Requester.
-func (s scriptedPeers) Request(_ context.Context, to types.Address, _ p2p.Protocol, _ []byte) ([]byte, error) {
+func (s scriptedPeers) Request(ctx context.Context, to types.Address, p p2p.Protocol, _ []byte) ([]byte, error) {
 	w := types.Writer{}
 	switch text := s[to[1]]; text {
 	case "offline":
@@ -29,6 +32,9 @@ func (s scriptedPeers) Request(_ context.Context, to types.Address, _ p2p.Protoc
 		return nil, multistream.ErrNotSupported[protocol.ID]{}
 	case "lacks":
 	default:
+		if p.Name == protoEpochStart.Name {
+			return startPeers{to: {first: meshStart}}.Request(ctx, to, p, nil)
+		}
 		w.Var([]byte(text))
 	}
 	return w.Bytes(), nil
@@ -56,9 +62,10 @@ func TestScheduleNeedsMoreThanAThirdOfTheStake(t *testing.T) {
 				}
 				return all
 			}}
+			e.params.EpochBlocks, e.peerManager = 16, &peerManager{}
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
-			got, _, err := e.awaitSchedule(ctx, table, &Checkpoint{})
+			got, _, err := e.awaitSchedule(ctx, table, &Checkpoint{Height: meshStart.Height, Block: meshStart.Hash()})
 			if string(got) != c.want || !errors.Is(err, c.err) {
 				t.Errorf("%s: got %q, %v; want %q, %v", name, got, err, c.want, c.err)
 			}

@@ -155,14 +155,16 @@ func (b *Backfill) storeRecord(ctx context.Context, child *types.Block) error {
 	} else if !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	if b.records[epoch] == nil && e.tables.knowsHubs() {
+	host, known := e.tables.TableOrStored(child.Slot.Epoch)
+	committed := known && host.Protocol() >= types.ProtocolSchedule
+	if b.records[epoch] == nil && (committed || e.tables.knowsHubs()) {
 		var err error
 		if b.records[epoch], err = e.requestRecord(ctx, e.tables.Newest(), child); err != nil {
 			return err
 		}
 	}
 	for _, table := range []*committee.Committee{e.tables.Newest(), b.started} {
-		if b.records[epoch] == nil {
+		if b.records[epoch] == nil && !committed {
 			for i, record := range e.agreedRecords(ctx, table, epoch, b.page, false) {
 				b.records[epoch-types.Epoch(i)] = record
 			}

@@ -3,13 +3,7 @@ package epochs
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
-	"runtime"
-	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -17,210 +11,176 @@ import (
 	"github.com/espresso-avs/espresso/core/beacon"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
-const (
-	// squaringsPerStep is how much of the verifiable delay function is computed between two checks of the context. It
-	// takes about 30 ms.
-	squaringsPerStep beacon.Squarings = 20_000
-	// checkpointInterval is how often the progress of the verifiable delay function is saved, and so the most that a
-	// crash can lose. A checkpoint is up to 1.1 MB, and an evaluation on mainnet takes more than an hour.
-	checkpointInterval = 5 * time.Minute
-)
+// shareInterval is how often a node sends an output to its peers while no decided block has it.
+const shareInterval = time.Minute
 
-// evaluationSlots limits the concurrent evaluations of the verifiable delay function in this process. It leaves one
-// core free for consensus, even if the process runs several operators, as a devnet does. Go polls the network late when
-// all cores are busy, which can make views time out.
-var evaluationSlots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
-
-// beaconEvaluator computes the randomness beacon by evaluating the verifiable delay function (VDF) in the background,
-// one input at a time. It saves its progress, so that it can resume after a restart. Consensus never waits for it,
-// because any operator's result will do, and an epoch without one uses a fallback seed (docs/internals/protocol.md,
-// section 5).
+// beaconEvaluator provides the output for the chain's open beacon input. It evaluates the verifiable delay function
+// (VDF) in the background if its turn comes, and otherwise waits for a peer's result. Consensus never waits for it,
+// because an epoch without an output uses a fallback seed (docs/internals/protocol.md, section 5).
 type beaconEvaluator struct {
-	dir    string
-	delay  beacon.Squarings
-	isTurn func(types.Epoch) bool // Reports whether this node should have started computing an epoch's seed.
-	now    func() time.Time
-	log    zerolog.Logger
+	self     types.Address
+	path     string // The file with the saved progress.
+	delay    beacon.Squarings
+	slowdown time.Duration // See Config.SquaringDelay.
+	task     func() (beaconTask, error)
+	share    func(context.Context, beacon.Output) // Sends an output to the connected operators.
+	log      zerolog.Logger
 
-	mu           sync.Mutex // Guards queue.
-	queue        []hotshot.EvaluateBeacon
-	queueChanged chan struct{} // Holds a token if the queue has changed, or the chain has grown while work is queued.
+	changed chan struct{}             // Holds a token if the chain has grown, or a peer has sent the output.
+	job     atomic.Pointer[beaconJob] // Nil if no input is open.
+	missed  atomic.Bool               // See beaconTask.
 }
 
-func newBeaconEvaluator(dir string, delay beacon.Squarings, isTurn func(types.Epoch) bool, now func() time.Time,
-	log zerolog.Logger) *beaconEvaluator {
-	return &beaconEvaluator{dir: dir, delay: delay, isTurn: isTurn, now: now, log: log,
-		queueChanged: make(chan struct{}, 1)}
-}
+// beaconJob is this node's state for one input.
+type beaconJob struct {
+	input  types.Hash
+	since  time.Time
+	output atomic.Pointer[beacon.Output] // The verified output, from this node or a peer.
 
-// maxEvaluations is the capacity of the queue of VDF evaluations. The random seeds of two epochs can be due at the same
-// time.
-const maxEvaluations = 4
-
-// enqueue adds a VDF evaluation. If the queue is full, it drops the oldest, which is obsolete by then.
-func (b *beaconEvaluator) enqueue(e hotshot.EvaluateBeacon) {
-	b.mu.Lock()
-	if !slices.Contains(b.queue, e) {
-		b.queue = append(b.queue, e)
-		b.queue = b.queue[max(0, len(b.queue)-maxEvaluations):]
-	}
-	b.mu.Unlock()
-	b.wake()
+	// Only beaconEvaluator.run accesses the remaining fields.
+	task      beaconTask
+	work      *evaluation
+	position  int // See beaconPosition.
+	member    bool
+	started   bool // This node's turn has come.
+	delivered bool // The state machine has the output.
+	sharedAt  time.Time
 }
 
 func (b *beaconEvaluator) wake() {
 	select {
-	case b.queueChanged <- struct{}{}:
+	case b.changed <- struct{}{}:
 	default:
 	}
 }
 
-// dropThrough removes the VDF evaluations for all epochs up to and including the given one, which has already begun.
-func (b *beaconEvaluator) dropThrough(through types.Epoch) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.queue = slices.DeleteFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return e.Epoch <= through })
-}
-
-// noteDecided handles a decided block and its VDF output, if it has one. It drops the evaluation for that output. It
-// also wakes the evaluator, because members start evaluating at different block heights (see isBeaconTurn) and this
-// node's may have come.
-func (b *beaconEvaluator) noteDecided(output []byte) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if len(b.queue) == 0 {
-		return
-	}
-	// Package verify ensures that any VDF output in a block decodes.
-	if out, err := beacon.DecodeOutput(output); err == nil {
-		b.queue = slices.DeleteFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return e.Input == out.Input })
-	}
-	b.wake()
-}
-
-// next returns the oldest queued VDF evaluation that this node should have started. Operators start one after another.
-func (b *beaconEvaluator) next() (hotshot.EvaluateBeacon, bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	i := slices.IndexFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return b.isTurn(e.Epoch) })
-	if i < 0 {
-		return hotshot.EvaluateBeacon{}, false
-	}
-	return b.queue[i], true
-}
-
-func (b *beaconEvaluator) remove(e hotshot.EvaluateBeacon) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.queue = slices.DeleteFunc(b.queue, func(o hotshot.EvaluateBeacon) bool { return o == e })
-}
-
-// isWanted reports whether the VDF evaluation e is still queued. It is removed once a block has its output or its epoch
-// begins.
-func (b *beaconEvaluator) isWanted(e hotshot.EvaluateBeacon) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.Contains(b.queue, e)
-}
-
-// run evaluates queued inputs until ctx ends or a disk operation fails.
-func (b *beaconEvaluator) run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
-	for {
-		e, ok := b.next()
-		if !ok {
-			select {
-			case <-ctx.Done():
-				return ctx.Err()
-			case <-b.queueChanged:
-			}
-			continue
+// run follows the chain's inputs until ctx ends or a disk operation fails.
+func (b *beaconEvaluator) run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) (err error) {
+	for err == nil {
+		select {
+		case <-ctx.Done():
+			err = ctx.Err()
+		case <-b.changed:
+			err = b.advance(ctx, deliver)
 		}
-		result, err := b.evaluate(ctx, e)
-		if err != nil {
+	}
+	if j := b.job.Load(); j != nil && j.started {
+		err = errors.Join(err, j.work.save())
+	}
+	return err
+}
+
+// advance works on the open input until the chain grows or there is nothing to do.
+func (b *beaconEvaluator) advance(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
+	j, err := b.followChain()
+	if j == nil {
+		return err
+	}
+	for more := true; more && j.output.Load() == nil && j.wantsStep(); more = len(b.changed) == 0 {
+		if err := j.work.step(ctx); err != nil {
 			return err
 		}
-		b.remove(e)
-		if result == nil {
-			continue
-		}
-		b.log.Debug().Uint64("epoch", uint64(e.Epoch)).Msg(
-			"computed the random value that determines an epoch's leaders")
-		if err := deliver(ctx, hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: result}); err != nil {
-			return err
+		if j.work.Finished() {
+			return b.finish(ctx, j, deliver)
 		}
 	}
+	return b.publish(ctx, j, deliver)
 }
 
-// evaluate returns the encoded VDF result, or nil if it is no longer needed.
-func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon) ([]byte, error) {
-	select {
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case evaluationSlots <- struct{}{}:
-		defer func() { <-evaluationSlots }()
-	}
-	at, err := b.resumeEvaluation(e.Input)
+// followChain returns the job for the open input, or nil if there is none.
+func (b *beaconEvaluator) followChain() (*beaconJob, error) {
+	task, err := b.task()
 	if err != nil {
 		return nil, err
 	}
-	saved := b.now()
-	for !at.Finished() {
-		if ctx.Err() != nil {
-			return nil, errors.Join(ctx.Err(), b.saveCheckpoint(at))
-		}
-		if !b.isWanted(e) {
-			return nil, nil
-		}
-		at = at.Advance(squaringsPerStep)
-		if now := b.now(); now.Sub(saved) >= checkpointInterval {
-			saved = now
-			if err := b.saveCheckpoint(at); err != nil {
-				return nil, err
-			}
-		}
+	if !b.missed.Swap(task.missed) && task.missed {
+		b.log.Warn().Msg("the randomness beacon had no output in time, so this epoch's leaders were predictable")
 	}
-	r, err := at.Result()
-	if err != nil {
-		// The VDF result is wrong, so the hardware or the saved progress is faulty. Another operator can provide the
-		// result.
-		b.log.Error().Err(err).Uint64("epoch", uint64(e.Epoch)).Msg(
-			"discarding the random value computed for leader election, because it failed verification")
-		return nil, b.removeCheckpoint()
+	j := b.job.Load()
+	if j != nil && j.input != task.input {
+		err, j = j.work.discard(), nil
+		b.job.Store(nil)
 	}
-	return r.Encode(), b.removeCheckpoint()
+	if err != nil || task.input.IsZero() {
+		return nil, err
+	}
+	if j == nil {
+		j = &beaconJob{input: task.input, since: time.Now()}
+		if j.work, err = resumeEvaluation(b.path, task.input, b.delay); err != nil {
+			return nil, err
+		}
+		j.work.slowdown, j.started = b.slowdown, j.work.Done() > 0
+		b.job.Store(j)
+	}
+	if j.task.host != task.host {
+		j.position, j.member = beaconPosition(task.host, b.self, task.input)
+	}
+	j.task = task
+	return j, nil
 }
 
-func (b *beaconEvaluator) checkpointPath() string { return filepath.Join(b.dir, "beacon") }
-
-// resumeEvaluation resumes the VDF from its saved progress if that is for this input, and starts a new evaluation
-// otherwise.
-func (b *beaconEvaluator) resumeEvaluation(input types.Hash) (beacon.Evaluation, error) {
-	raw, err := os.ReadFile(b.checkpointPath())
-	switch {
-	case err == nil:
-		if at, err := beacon.Decode(raw); err == nil && at.Input() == input && at.Delay() == b.delay {
-			return at, nil
-		}
-	case !errors.Is(err, fs.ErrNotExist):
-		return beacon.Evaluation{}, fmt.Errorf("read VDF checkpoint: %w", err)
+// wantsStep reports whether this node should work on the VDF now. The first step only measures its speed.
+func (j *beaconJob) wantsStep() bool {
+	work, measured := j.work.remaining()
+	times := beaconTimes{open: time.Since(j.since), left: j.task.left, work: work}
+	if !j.member || !times.canFinish() {
+		return false
 	}
-	return beacon.New(input, b.delay)
+	j.started = j.started || measured && times.isTurn(j.position)
+	return j.started || !measured
 }
 
-// saveCheckpoint atomically replaces the saved progress of the VDF evaluation.
-func (b *beaconEvaluator) saveCheckpoint(at beacon.Evaluation) error {
-	if err := atomicfile.Write(b.checkpointPath(), at.Encode(), 0o600); err != nil {
-		return fmt.Errorf("save VDF checkpoint: %w", err)
+// finish verifies and publishes this node's own result.
+func (b *beaconEvaluator) finish(ctx context.Context, j *beaconJob,
+	deliver func(context.Context, hotshot.Event) error) error {
+	result, err := j.work.Result()
+	if err != nil { // The hardware or the saved progress is faulty.
+		b.log.Error().Err(err).Msg("restarting the evaluation of the randomness beacon, because its result is invalid")
+		b.job.Store(nil)
+		return j.work.discard()
+	}
+	b.log.Debug().Msg("computed the random value that determines an epoch's leaders")
+	j.output.Store(&beacon.Output{Input: j.input, Result: result})
+	return b.publish(ctx, j, deliver)
+}
+
+// publish passes the output to the state machine, and to peers, because this node may not lead for a long time.
+func (b *beaconEvaluator) publish(ctx context.Context, j *beaconJob,
+	deliver func(context.Context, hotshot.Event) error) error {
+	out := j.output.Load()
+	if out == nil {
+		return nil
+	}
+	if !j.delivered {
+		if j.delivered = true; !j.work.Finished() {
+			j.sharedAt = time.Now() // A peer has just sent it to all of its own peers.
+		}
+		event := hotshot.BeaconEvaluated{Epoch: j.task.host.Epoch() + 1, Input: j.input, Result: out.Result.Encode()}
+		if err := deliver(ctx, event); err != nil {
+			return err
+		}
+	}
+	if time.Since(j.sharedAt) >= shareInterval {
+		b.share(ctx, *out)
+		j.sharedAt = time.Now()
 	}
 	return nil
 }
 
-func (b *beaconEvaluator) removeCheckpoint() error {
-	if err := os.Remove(b.checkpointPath()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove VDF checkpoint: %w", err)
+// accept handles a peer's encoded output. It ignores one that this node does not need, and returns an error if it is
+// invalid.
+func (b *beaconEvaluator) accept(raw []byte) error {
+	out, err := beacon.DecodeOutput(raw)
+	j := b.job.Load()
+	if err != nil || j == nil || j.input != out.Input || j.output.Load() != nil {
+		return err
 	}
+	if err := beacon.Verify(out.Input, b.delay, out.Result); err != nil {
+		return err
+	}
+	j.output.Store(&out)
+	b.wake()
 	return nil
 }

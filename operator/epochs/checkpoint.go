@@ -98,8 +98,8 @@ func (e *Epochs) decodeFirstBlock(raw []byte, trusted types.Hash) (*types.Block,
 		!types.VerifyTree(top.Header.TreeRoot, uint64(top.Height), uint64(first.Height), hash, path) {
 		return nil, errors.New("the block is not an ancestor of the checkpoint on Ethereum")
 	}
-	if first.WithHubs() && first.Height > 0 && (!first.HasHubNote() || first.DA.Hash() != first.Header.DACert) {
-		return nil, errors.New("the note about hubs does not match the header")
+	if named := first.Header.DACert; first.DA == nil && !named.IsZero() || first.DA != nil && first.DA.Hash() != named {
+		return nil, errors.New("the block's note or DA certificate does not match the header")
 	}
 	return first, nil
 }
@@ -180,7 +180,8 @@ func (e *Epochs) StartFrom(ctx context.Context, c *Checkpoint) error {
 
 // awaitSchedule returns the agreed schedule at the first block of table's epoch, and the records of that epoch and the
 // previous one. It returns ErrNoSchedule only if operators with more than one third of the stake lack the schedule, so
-// that dishonest operators cannot force a sync from genesis. It returns errCommitted if the epoch has hubs.
+// that dishonest operators cannot force a sync from genesis. It returns errCommitted if that block commits to the
+// schedule.
 func (e *Epochs) awaitSchedule(ctx context.Context, table *committee.Committee, c *Checkpoint) (schedule []byte,
 	records [][]byte, err error) {
 	var first *types.Block
@@ -192,12 +193,12 @@ func (e *Epochs) awaitSchedule(ctx context.Context, table *committee.Committee, 
 		if first == nil {
 			first = e.requestFirstBlock(ctx, c.Height, c.Block)
 		}
-		if first != nil && first.WithHubs() {
+		if first != nil && commitsToSchedule(first) {
 			return nil, nil, errCommitted
 		}
 		dial := first != nil // The network may have hubs by now, and this node may be connected to only a few members.
 		got := e.askMembers(ctx, table, protoSchedule, w.Bytes(), 1, dial)
-		if agreed := got.agreed(table); len(agreed) > 0 {
+		if agreed := got.agreed(table); len(agreed) > 0 && first != nil {
 			records = e.agreedRecords(ctx, table, table.Epoch(), 2, dial)
 			if len(records) == min(2, int(table.Epoch())-1) {
 				return agreed[0], records, nil

@@ -13,10 +13,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// The first block of an epoch with hubs commits to its schedule. A node that knows the hash of any block of that epoch
-// therefore needs only one peer to get the epoch's parameters (docs/operators/syncing.md).
+// The first block of an epoch commits to its schedule if the epoch has hubs, or protocol 6 or later. A node that knows
+// the hash of any block of that epoch then needs only one peer to get its parameters (docs/operators/syncing.md).
 
-// errCommitted ends the search for an agreed schedule, because the epoch has hubs.
+func commitsToSchedule(first *types.Block) bool { return !first.HubNote().Schedule.IsZero() }
+
+// errCommitted ends the search for an agreed schedule.
 var errCommitted = errors.New("the first block of the epoch commits to its schedule")
 
 // requestFirstBlock returns the first block of the epoch that contains a trusted block, or nil if no connected peer
@@ -34,7 +36,7 @@ func (e *Epochs) HadHubs(ctx context.Context, height types.Height, hash types.Ha
 	return first != nil && first.WithHubs()
 }
 
-// requestCommitted returns the schedule that the first block of an epoch with hubs commits to, and the epoch's record.
+// requestCommitted returns the schedule that the first block of an epoch commits to, and the epoch's record.
 // Both are nil if no connected peer provides the schedule.
 func (e *Epochs) requestCommitted(ctx context.Context, first *types.Block) (schedule, record []byte, err error) {
 	epoch := first.Slot.Epoch
@@ -56,14 +58,14 @@ func (e *Epochs) requestCommitted(ctx context.Context, first *types.Block) (sche
 }
 
 // requestRecord returns the record of the epoch that contains the parent of a trusted block, or nil if the peers do not
-// provide it. If that epoch has no hubs, the members of table must agree on the record.
+// provide it. If no block commits to it, the members of table must agree on the record.
 func (e *Epochs) requestRecord(ctx context.Context, table *committee.Committee, child *types.Block) ([]byte, error) {
 	first := e.requestFirstBlock(ctx, child.Height-1, child.Parent)
 	if first == nil {
 		return nil, nil
 	}
 	epoch := first.Slot.Epoch
-	if !first.WithHubs() {
+	if !commitsToSchedule(first) {
 		if agreed := e.agreedRecords(ctx, table, epoch, 1, true); len(agreed) > 0 {
 			return agreed[0], nil
 		}
@@ -76,7 +78,7 @@ func (e *Epochs) requestRecord(ctx context.Context, table *committee.Committee, 
 	return record, e.disk.PutMeta(fetchedScheduleKey(epoch), schedule)
 }
 
-// awaitCommitted is like awaitSchedule for an epoch with hubs.
+// awaitCommitted is like awaitSchedule for a schedule that a block commits to.
 func (e *Epochs) awaitCommitted(ctx context.Context, table *committee.Committee, c *Checkpoint) (schedule []byte,
 	records [][]byte, err error) {
 	var first *types.Block

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -22,7 +24,7 @@ type startPeers map[types.Address]struct {
 // Request implements p2p.Requester.
 func (s startPeers) Request(_ context.Context, to types.Address, p p2p.Protocol, _ []byte) ([]byte, error) {
 	w := types.Writer{}
-	if p.Name == protoSchedule.Name {
+	if p.Name != protoEpochStart.Name {
 		w.Var(s[to].schedule)
 		return w.Bytes(), nil
 	}
@@ -60,6 +62,26 @@ func TestCommittedScheduleNeedsOneHonestPeer(t *testing.T) {
 	}
 	if got, records, err := e.awaitCommitted(t.Context(), table, c); !bytes.Equal(got, schedule) || len(records) != 1 {
 		t.Errorf("got the wrong schedule, %d records, and the error %v", len(records), err)
+	}
+}
+
+// The whole stake removes the note from the first block of a mesh's epoch, and agrees on a false schedule.
+func TestCommittedScheduleCannotBeReplacedByAgreement(t *testing.T) {
+	g, first := epochstest.NewGenesis(t, 1), *meshStart
+	first.SetHubNote(types.HubNote{Schedule: types.Hash{1}})
+	bare, liar := first, g.Tables[0].Operator(0)
+	bare.DA = nil
+	for served, want := range map[*types.Block]error{&bare: context.DeadlineExceeded, &first: errCommitted} {
+		synctest.Test(t, func(t *testing.T) {
+			e := &Epochs{params: types.Params{EpochBlocks: 16}, requester: startPeers{liar: {served, []byte("false")}},
+				tables: &Tables{}, peers: func() []types.Address { return []types.Address{liar} }}
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			c := &Checkpoint{Height: first.Height, Block: first.Hash()}
+			if got, _, err := e.awaitSchedule(ctx, g.Tables[0].WithEpoch(2, types.Hash{}), c); !errors.Is(err, want) {
+				t.Errorf("got the schedule %q and the error %v, want %v", got, err, want)
+			}
+		})
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/espresso-avs/espresso/core/beacon"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
@@ -53,6 +52,9 @@ type Config struct {
 	Log       zerolog.Logger
 	// SetGossipTopics receives the topics that this node must subscribe to. It must not block, and may be nil.
 	SetGossipTopics func(topics []string)
+	// SquaringDelay is added to each squaring of the VDF, so that a simulation can give a short VDF the duration of a
+	// long one. It is zero in a real node.
+	SquaringDelay time.Duration
 }
 
 // New loads the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
@@ -66,7 +68,7 @@ func New(cfg Config) (*Epochs, error) {
 		log:         cfg.Log, now: cfg.Now,
 	}
 	e.peerManager.active, e.peerManager.setTopics = e.activeTables, cfg.SetGossipTopics
-	e.beacon = newBeaconEvaluator(cfg.Dir, beacon.Squarings(cfg.Params.BeaconSteps), e.isBeaconTurn, cfg.Now, cfg.Log)
+	e.beacon = e.newBeaconEvaluator(&cfg)
 	e.coins = e.newDealer(&cfg)
 	e.peerManager.learnSockets(cfg.Genesis[0].Members(), cfg.Sockets)
 	if err := e.openKnown(cfg.Genesis, cfg.Sockets, cfg.Tip); err != nil {
@@ -96,8 +98,8 @@ func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.
 	return group.Wait()
 }
 
-// EvaluateBeacon queues an evaluation of the verifiable delay function, which runs in the background.
-func (e *Epochs) EvaluateBeacon(b hotshot.EvaluateBeacon) { e.beacon.enqueue(b) }
+// EvaluateBeacon makes the node work on the decided chain's open beacon input, in the background.
+func (e *Epochs) EvaluateBeacon(hotshot.EvaluateBeacon) { e.beacon.wake() }
 
 // DealCoin starts the operators' joint setup of the next epoch's common coin.
 func (e *Epochs) DealCoin(d hotshot.DealCoin) { e.coins.Deal(d) }
@@ -109,9 +111,9 @@ func (e *Epochs) FetchDealing(f hotshot.FetchDealing) {
 	e.coins.Search(f, leader)
 }
 
-// NoteDecided handles a decided block, and stops computing the VDF output that the block carries. The output is nil if
-// the block has none.
-func (e *Epochs) NoteDecided(output []byte) { e.beacon.noteDecided(output) }
+// NoteDecided handles newly decided blocks, which can start or end the work on the beacon. It reads them from the
+// store, and ignores its argument.
+func (e *Epochs) NoteDecided([]byte) { e.beacon.wake() }
 
 // NoteFinalized records the latest finalized L1 block without blocking.
 func (e *Epochs) NoteFinalized(ref types.L1Ref) { e.peerManager.noteFinalized(ref) }

@@ -53,7 +53,6 @@ type Epochs struct {
 // OpenEpoch returns the job that executes a hotshot.OpenEpoch effect. The job fetches the epoch's stake table and coin
 // if necessary, stores them durably, and makes the committee available.
 func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.Event, error) {
-	e.beacon.dropThrough(o.Plan.Epoch)
 	if o.Plan.Dialable != "" {
 		e.coins.Stop() // This epoch may have no round that would end the previous one.
 	}

@@ -22,22 +22,39 @@ const maxDealingLag = time.Minute
 // hubDealings implements dealer.Hubs.
 type hubDealings struct{ e *Epochs }
 
-// Progress implements dealer.Hubs. The dealers are drawn from the output of the randomness beacon, because every other
-// seed is known before the stake table is fixed.
+// Progress implements dealer.Hubs.
 func (h hubDealings) Progress(epoch types.Epoch) (p dealer.Progress) {
 	e, tip := h.e, h.e.disk.Tip()
 	a, err := hotshot.DecodeAgenda(tip.Agenda)
 	current, open := e.tables.Table(epoch - 1)
-	if err != nil || !open || a.Next.Epoch != epoch || a.Next.BeaconOutput.IsZero() ||
-		!a.IsDealingTime(&e.params, tip.Height) || !e.isRecent(tip.Height) {
+	if err != nil || !open || a.Next.Epoch != epoch || !a.IsDealingTime(&e.params, tip.Height) ||
+		!e.isRecent(tip.Height) {
 		return p
 	}
-	p = dealer.Progress{Seed: a.NextSeed(), Offer: a.Offer.ID, Hubs: e.tables.OwnHubs(epoch - 1),
+	seed := e.dealerSeed(&a)
+	if seed.IsZero() {
+		return p
+	}
+	p = dealer.Progress{Seed: seed, Offer: a.Offer.ID, Hubs: e.tables.OwnHubs(epoch - 1),
 		IsHub: RoleIn(current, e.tables.self) == RoleHub}
 	if i, ok := a.Gatherer(&e.params, current.Hubs(), tip.Height+1); ok {
 		p.Gatherer = current.Operator(i)
 	}
 	return p
+}
+
+// dealerSeed returns the seed that draws the dealers of the next epoch's coin, or zero if there is none yet. It must
+// have been unknown when their stake table was fixed. That holds for the beacon's output, unless its input has stayed
+// open since an earlier epoch. The hash of this epoch's first block is then used, which only one leader can influence.
+func (e *Epochs) dealerSeed(a *hotshot.Agenda) types.Hash {
+	if a.Now.AwaitsBeacon() && a.Now.BeaconInput == a.Next.BeaconInput {
+		if first, err := e.disk.BlockAt(e.params.First(a.Now.Epoch)); err == nil {
+			return first.Hash()
+		}
+	} else if !a.Next.BeaconOutput.IsZero() {
+		return a.NextSeed()
+	}
+	return types.Hash{}
 }
 
 // isRecent reports whether the decided block at a height is at most maxDealingLag old.

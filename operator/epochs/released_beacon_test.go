@@ -2,7 +2,6 @@ package epochs
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -17,17 +16,16 @@ func TestBeaconResumesTheProgressOfARelease(t *testing.T) {
 }
 
 func checkReleasedBeacon(t *testing.T, scenario released.Scenario) {
-	b := &beaconEvaluator{dir: scenario.Unpack(t, "."), delay: 1000}
-	renameErr := os.Rename(filepath.Join(b.dir, "beacon.progress"), b.checkpointPath())
-	at, err := b.resumeEvaluation(types.Hash{1})
-	if err := errors.Join(err, renameErr); err != nil || at.Done() != 400 {
-		t.Fatalf("resumed after %d squarings, want 400: %v", at.Done(), err)
+	const delay = 1000
+	at, err := resumeEvaluation(filepath.Join(scenario.Unpack(t, "."), "beacon.progress"), types.Hash{1}, delay)
+	if err != nil || at.Done() != 400 {
+		t.Fatalf("did not resume after 400 squarings: %v", err)
 	}
 	for !at.Finished() {
-		at = at.Advance(b.delay)
+		at.Evaluation = at.Advance(delay)
 	}
 	result, err := at.Result()
-	if err := errors.Join(err, beacon.Verify(types.Hash{1}, b.delay, result)); err != nil {
+	if err := errors.Join(err, beacon.Verify(types.Hash{1}, delay, result)); err != nil {
 		t.Error(err)
 	}
 }

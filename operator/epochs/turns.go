@@ -1,42 +1,103 @@
 package epochs
 
 import (
+	"encoding/binary"
+	"math"
+	"time"
+
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// beaconShifts is the number of parts into which an epoch is divided, so that members start computing the next random
-// seed at different times. Every member starts by the middle of the epoch.
-const beaconShifts = 16
+// This file decides when an operator evaluates the beacon's verifiable delay function (VDF). One result is enough, so
+// the members start one after another. Nodes need not agree on these decisions.
 
-// isBeaconTurn reports whether this node should have started the VDF that yields an epoch's random seed. The output
-// must be included in a header of the previous epoch.
-func (e *Epochs) isBeaconTurn(epoch types.Epoch) bool {
-	host, open := e.tables.Table(epoch - 1)
-	tip := e.disk.Tip()
-	return open && tip != nil && isBeaconTurn(&e.params, host, e.tables.self, tip.Height+1)
+const (
+	// noDeadline is the time left for an input that stays open until it has an output.
+	noDeadline time.Duration = math.MaxInt64
+	// minTurn gives a result time to spread, even if the VDF is very short.
+	minTurn = time.Second
+	// turnsBeforeDeadline is the least number of members that start in time if the input has a deadline.
+	turnsBeforeDeadline = 4
+)
+
+// beaconTimes holds what a node knows about the timing of one VDF input.
+type beaconTimes struct {
+	open time.Duration // How long the node has known the input.
+	left time.Duration // The estimated time until no header can have the output, or noDeadline.
+	work time.Duration // The estimated time that the node needs to finish.
 }
 
-// isBeaconTurn reports whether an operator should have started the VDF for the next random seed by the given height.
-// One output is enough, so the members start one after another. While no block has the output, one more member starts
-// at each sixteenth of the epoch. All remaining members start at the halfway point, which is still early enough (see
-// package beacon). A silent, slow or dishonest operator therefore only causes a delay.
-func isBeaconTurn(p *types.Params, host *committee.Committee, operator types.Address, next types.Height) bool {
-	i, member := host.Index(operator)
-	if !member || RoleIn(host, operator) == RoleLeaf {
-		return false // Neither a non-member nor a leaf proposes a header that could carry the VDF output.
+// canFinish reports whether the node would have the output in time.
+func (t beaconTimes) canFinish() bool { return t.work < t.left }
+
+// isTurn reports whether the member at a position in the order should have started. One more member starts after each
+// half of an evaluation, so an offline or dishonest one only delays the output by that much.
+func (t beaconTimes) isTurn(position int) bool {
+	turn := max(t.work/2, minTurn)
+	if t.left != noDeadline {
+		turn = min(turn, (t.open+t.left-t.work)/turnsBeforeDeadline)
 	}
-	return uint64(next) >= uint64(p.First(host.Epoch()))+p.EpochBlocks*beaconShift(host, i)/beaconShifts
+	return t.open.Seconds() >= float64(position)*turn.Seconds()
 }
 
-// beaconShift returns the sixteenth of the epoch in which an operator starts to evaluate the beacon. The leaders of the
-// first eight views, which are drawn by stake, get the first eight. An attacker with a third of the stake gets all
-// eight in only one of 6,561 epochs, and the other members still finish in time.
-func beaconShift(c *committee.Committee, i types.OperatorIndex) uint64 {
-	for shift := range uint64(beaconShifts / 2) {
-		if c.Leader(types.Slot{Epoch: c.Epoch(), View: types.View(shift + 1)}) == i {
-			return shift
+// beaconPosition returns the number of members that start before an operator, or false if it is not a member. The order
+// is drawn by stake. Each member's draw is independent of the others, so the order survives a change of the table.
+func beaconPosition(c *committee.Committee, operator types.Address, input types.Hash) (position int, member bool) {
+	i, member := c.Index(operator)
+	if !member {
+		return 0, false
+	}
+	draw := func(m committee.Member) float64 {
+		hash := types.Keccak(input[:], m.Operator[:])
+		return -math.Log(float64(binary.BigEndian.Uint64(hash[:]))/(1<<64)) / float64(m.Weight)
+	}
+	own := draw(c.Member(i))
+	for _, m := range c.Members() {
+		if draw(m) < own {
+			position++
 		}
 	}
-	return beaconShifts / 2
+	return position, true
+}
+
+// beaconTask is the VDF input whose output the current epoch's headers may contain.
+type beaconTask struct {
+	input  types.Hash           // It is zero if there is no such input.
+	host   *committee.Committee // The current epoch's committee.
+	left   time.Duration        // See beaconTimes.
+	missed bool                 // The input for the current epoch's seed was dropped without an output.
+}
+
+// beaconTask returns the task at the newest decided block.
+func (e *Epochs) beaconTask() (beaconTask, error) {
+	a, err := e.agenda()
+	if err != nil {
+		return beaconTask{}, err
+	}
+	t := beaconTask{left: noDeadline, missed: a.Now.AwaitsBeacon() && a.Now.BeaconInput != a.Next.BeaconInput}
+	host, open := e.tables.Table(a.Now.Epoch)
+	if !open || !a.Next.AwaitsBeacon() {
+		return t, nil
+	}
+	if t.input, t.host = a.Next.BeaconInput, host; a.Now.Protocol < types.ProtocolOpenBeacon {
+		t.left = e.timeLeftIn(a.Now.Epoch)
+	}
+	return t, nil
+}
+
+// timeLeftIn estimates when an epoch ends, from the block rate over the last quarter of an epoch. It returns 0 if the
+// store lacks those blocks.
+func (e *Epochs) timeLeftIn(epoch types.Epoch) time.Duration {
+	tip, span, last := e.disk.Tip().Height, types.Height(e.params.EpochBlocks/4), e.params.Last(epoch)
+	newest, err := e.disk.BlockAt(tip)
+	if err != nil || tip < span || tip > last {
+		return 0
+	}
+	oldest, err := e.disk.BlockAt(tip - span)
+	if err != nil {
+		return 0
+	}
+	took := time.Duration(newest.Header.TimestampMs-oldest.Header.TimestampMs) * time.Millisecond
+	return took / time.Duration(span) * time.Duration(last-tip)
 }

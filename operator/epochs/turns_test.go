@@ -1,91 +1,44 @@
 package epochs
 
 import (
-	"context"
-	"errors"
-	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/rs/zerolog"
-
-	"github.com/espresso-avs/espresso/core/beacon"
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-// One member starts computing the next random seed at the beginning of the epoch, more follow, and all have started by
-// the middle. A non-member never starts.
-func TestIsBeaconTurnStaggersMembers(t *testing.T) {
-	p := types.DefaultParams()
-	members := epochstest.Members(t, 40)
+func TestBeaconPositionFollowsStakeAndSurvivesAChangeOfTheTable(t *testing.T) {
+	members := epochstest.Members(t, 11)
+	for i := range members {
+		members[i].Weight = 1
+	}
+	members[0].Weight = 30
+	all, fewer := beaconHost(t, members), beaconHost(t, members[:10])
+	first := 0
+	for i := range 1000 {
+		input := types.Hash{byte(i), byte(i >> 8)}
+		position, _ := beaconPosition(all, members[0].Operator, input)
+		if position == 0 {
+			first++
+		}
+		if later, _ := beaconPosition(fewer, members[0].Operator, input); later > position || later < position-1 {
+			t.Fatalf("one exit moved a member from position %d to %d", position, later)
+		}
+	}
+	if first < 700 || first > 800 {
+		t.Errorf("a member with 75%% of the stake is first for %d of 1,000 inputs", first)
+	}
+	if _, member := beaconPosition(fewer, members[10].Operator, types.Hash{}); member {
+		t.Error("an operator outside the table has a position")
+	}
+}
+
+func beaconHost(t *testing.T, members []committee.Member) *committee.Committee {
+	t.Helper()
 	host, err := committee.New(3, types.Hash{5}, members)
 	if err != nil {
 		t.Fatal(err)
 	}
-	working := func(next types.Height) (n int) {
-		for _, m := range members {
-			if isBeaconTurn(&p, host, m.Operator, next) {
-				n++
-			}
-		}
-		return n
-	}
-	first, before := p.First(3), 0
-	if n := working(first - 1); n != 0 {
-		t.Errorf("%d work before the epoch", n)
-	}
-	for done := types.Height(0); done <= p.Last(3)-first; done++ {
-		n := working(first + done)
-		shift := uint64(done+1) * beaconShifts / p.EpochBlocks
-		switch half := 2*uint64(done) >= p.EpochBlocks; {
-		case n < before:
-			t.Fatalf("%d work after %d blocks, %d did before", n, done, before)
-		case half && n != len(members), !half && (n == 0 || n > int(shift)+1):
-			t.Fatalf("%d of %d work after %d of %d blocks", n, len(members), done, p.EpochBlocks)
-		}
-		before = n
-	}
-	if isBeaconTurn(&p, host, types.Address{1, 2, 3}, p.Last(3)) {
-		t.Error("an outsider works")
-	}
-}
-
-// If the previous operator delivers no valid VDF output, the next one must compute it.
-func TestBeaconEvaluatorStartsOnItsTurn(t *testing.T) {
-	var turn atomic.Bool
-	e := hotshot.EvaluateBeacon{Epoch: 5, Input: types.Hash{7}}
-	b := newBeaconEvaluator(t.TempDir(), testDelay, func(types.Epoch) bool { return turn.Load() }, time.Now,
-		zerolog.Nop())
-	b.enqueue(e)
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	answers, ended := make(chan hotshot.BeaconEvaluated, 1), make(chan error, 1)
-	go func() {
-		ended <- b.run(ctx, func(_ context.Context, ev hotshot.Event) error {
-			if !turn.Load() {
-				t.Error("it worked before its turn")
-			}
-			answers <- ev.(hotshot.BeaconEvaluated)
-			return nil
-		})
-	}()
-	b.noteDecided(nil)
-	b.noteDecided(beacon.Output{Input: types.Hash{8}, Result: someResult(t)}.Encode())
-	turn.Store(true)
-	b.noteDecided(nil)
-	got := <-answers
-	result, err := beacon.DecodeResult(got.Result)
-	if err == nil {
-		err = beacon.Verify(e.Input, testDelay, result)
-	}
-	if err != nil || got.Input != e.Input {
-		t.Errorf("answer for %s: %v", got.Input, err)
-	}
-	stop()
-	if err := <-ended; !errors.Is(err, context.Canceled) {
-		t.Error(err)
-	}
+	return host
 }

@@ -161,9 +161,10 @@ func (c *Coordinator) dueUpTo(limit types.Protocol) (types.Ready, bool) {
 	switch p, from := min(r.Protocol, limit), r.HubsFrom(); {
 	case p > agenda.After.Protocol:
 		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: p}, true
-	case r.Protocol == agenda.After.Protocol && agenda.Now.Protocol >= types.ProtocolHubs && from != 0 &&
+	case r.Protocol > agenda.After.Protocol || agenda.After.Protocol > c.cfg.Latest:
+	case min(r.Protocol, agenda.Now.Protocol) >= types.ProtocolHubs && from != 0 &&
 		from != cmp.Or(agenda.After.HubsFrom, types.NoHubs):
-		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: r.Protocol, HubsFrom: from}, true
+		return types.Ready{Epoch: agenda.Now.Epoch, Protocol: agenda.After.Protocol, HubsFrom: from}, true
 	}
 	return types.Ready{}, false
 }

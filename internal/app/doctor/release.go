@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/registry"
-	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 )
 
@@ -23,7 +23,7 @@ func (c *checker) checkRelease(ctx context.Context) {
 		return
 	}
 	newest, err := c.newestRelease(ctx)
-	version, speaks := c.Version, types.ProtocolLatest
+	version, speaks := c.Version, build.NewestProtocol(c.deployment.Domain())
 	if c.node != nil { // The running node may be older than this binary.
 		version, speaks = c.node.Version, c.node.Upgrade.Speaks
 	}

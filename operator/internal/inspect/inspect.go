@@ -4,6 +4,7 @@ package inspect
 import (
 	"context"
 	"net/http"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -51,7 +52,8 @@ type Hooks struct {
 	Buyer    proposer.Buyer                    // Replaces the client for block builders.
 	Builders http.RoundTripper                 // Carries the requests to block builders.
 
-	PromisedPeriod uint64 // If it is not 0, it shortens the retention period, as a devnet does.
+	PromisedPeriod uint64        // If it is not 0, it shortens the retention period, as a devnet does.
+	SquaringDelay  time.Duration // See epochs.Config.
 
 	// Decryption changes the dependencies of the decryption service. The node only has the parts that precede it.
 	Decryption func(*Node, *decryption.Config)
