@@ -56,6 +56,11 @@ func (cl *cluster) twoBranches() (one, other []*types.Block) {
 		if h > 0 {
 			twin.Parent, twin.Cert = other[h-1].Hash(), cl.certify(&other[h-1].Words)
 		}
+		// The store loads the blocks of one height by hash. If the original came first, the high QC would finalize it,
+		// and the node would only report the copy as evidence.
+		for h == 2 && twin.Hash().String() > b.Hash().String() {
+			twin.Header.TimestampMs++
+		}
 		one, other, tree = append(one, b), append(other, &twin), tree.Append(twin.Hash())
 	}
 	return one, other

@@ -44,8 +44,8 @@
 //     R7(b)). If T · s' > 20 tau, outputs arrive too late for grinding, regardless of the number of cores. With a
 //     smaller T, each of the attacker's machines gives it one attempt. A fallback era on an asynchronous network has no
 //     such time limit, but the attacker's lane must still be elected.
-//   - Finishing in time: starting with protocol 6, an input stays open until it has an output. Before that, 1.25 · T · s
-//     should be less than half an epoch, with a margin for a restart. One honest evaluator is enough.
+//   - Finishing in time: starting with protocol 6, an input stays open until it has an output. Before that,
+//     1.25 · T · s should be less than half an epoch, with a margin for a restart. One honest evaluator is enough.
 //   - Late output: the fallback seed is then known in advance. An attacker that has the output before any honest
 //     operator can choose between the two seeds (see the ADR).
 //   - Early output: an attacker with faster hardware learns the leaders of epoch e+2 up to an epoch before the others,

@@ -24,7 +24,7 @@
 //	R12  epoch handover          epochs.go, roots.go, agenda.go
 //	R13  epoch roots             roots.go, laneroot.go
 //	R14  name the elected lanes  elected.go
-//	R15  renew the stake table   renewal.go
+//	R16  renew the stake table   renewal.go
 //	     leader suspension       leaders.go, reinstate.go
 //	     hubs and leaves         hubs.go, hubs_votes.go, hubs_timeouts.go, hubs_header.go
 //	     fallback without hubs   gossip.go, gossip_sums.go, gossip_eras.go, gossip_coin.go, overdue.go

@@ -34,7 +34,7 @@ type Rules = ruleset
 // in a fallback era, as release 0.2.0 did.
 func LaneRootNeedsL1(r *Rules, _ Config) { r.laneRootNeedsL1 = true }
 
-// AlwaysKeepsTable removes Rule R15, which release 0.5.0 lacks.
+// AlwaysKeepsTable removes Rule R16, which release 0.5.0 lacks.
 func AlwaysKeepsTable(r *Rules, _ Config) { r.maxDeclinedEras = 0 }
 
 // These mutations each break a consensus rule. Tests pass them to Broken.

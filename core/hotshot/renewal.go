@@ -1,6 +1,6 @@
 package hotshot
 
-// This file returns the epoch root to the leaders if a lane would keep the stake table without need (Rule R15).
+// This file returns the epoch root to the leaders if a lane would keep the stake table without need (Rule R16).
 //
 // Faulty operators can often choose when a fallback era begins, and a root in a lane keeps the table (Rule R13). A node
 // that can read a new table therefore reveals the coin instead of voting for such a root. The era then ends below the
@@ -18,7 +18,7 @@ const (
 	declineTaus = 6
 )
 
-// renewal is the state of Rule R15 for one epoch.
+// renewal is the state of Rule R16 for one epoch.
 type renewal struct {
 	query   tableQuery // the read that shows whether this node could vote for a leader's root
 	askedMs uint64

@@ -24,7 +24,7 @@ func TestRootIsOnlyKeptIfLeadersCannotRenewIt(t *testing.T) {
 	for name, c := range map[string]struct {
 		lostEras          types.Era
 		hubsFrom          uint16
-		released, offline int // operators without Rule R15, and without Ethereum
+		released, offline int // operators without Rule R16, and without Ethereum
 		wantEra           types.Era
 	}{
 		"one failed era":                 {lostEras: 1, wantEra: 2},

@@ -12,7 +12,8 @@ import (
 // The VDF takes about three epochs. Protocol 0 begins with protocol 1, and upgrades.
 func TestBeaconInputStaysOpenUntilItHasAnOutput(t *testing.T) {
 	params := types.Params{EpochBlocks: 16}
-	for protocol, want := range map[types.Protocol]bool{types.ProtocolPadded: false, types.ProtocolLatest: true, 0: true} {
+	hasOutputs := map[types.Protocol]bool{types.ProtocolPadded: false, types.ProtocolLatest: true, 0: true}
+	for protocol, want := range hasOutputs {
 		var open, output types.Hash
 		seeds := 0
 		cfg := sim.Config{Operators: newOperators(t, 1, 1, 1, 1), Protocol: protocol, EpochBlocks: 16, Blocks: 400,

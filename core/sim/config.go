@@ -3,6 +3,7 @@ package sim
 import (
 	"math/rand/v2"
 
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -79,6 +80,7 @@ type Config struct {
 	Byzantine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error)
 	Verifier  func(verify.Config) *verify.Verifier
 	Committee func(verify.Committee) verify.Committee
+	Prove     func(*finality.Prover, finality.Chain, *types.Words) (*finality.Proof, error)
 	EffectBug EffectBug
 
 	// These fields let a test script a run by hand.

@@ -13,6 +13,7 @@
 //     each runs the normal code (Bano et al., Twins, 2020). Twins can also run a Byzantine machine.
 //   - Epochs of 16 blocks end while the stake on L1 changes.
 //   - Leaders are delayed indefinitely or censor transactions, so that only fallback eras make progress.
+//   - Twins time their timeouts, complaints and silences around epoch roots and handovers.
 //   - Each operator has its own Ethereum provider, which can go offline at any height, lag, and prune state and logs
 //     (see Provider). Starting with protocol 3, the chain must continue even while all providers are offline.
 //   - With hubs, messages only travel along the epoch's topology, and twins can be drawn as hubs. A network can select
@@ -23,7 +24,8 @@
 // # Invariants
 //
 //   - Honest replicas agree, and their finalized chains only grow, even across restarts.
-//   - Every finalized block has a proof that a light client accepts (Rule R6).
+//   - Every finalized block has a proof that a reader accepts, at the latest once the next epoch has begun (Rule R15).
+//   - With Config.TimedFaults, every root renews the stake table unless its leaders are blocked (Rule R16).
 //   - Closing blocks are never part of the chain, and every height is in the right epoch.
 //   - The L1 block in a header was finalized. Each epoch root commits to the stake table at that L1 block, except that
 //     a root in a lane may keep the current table. All replicas open an epoch with the same table and seed.

@@ -41,7 +41,7 @@ func (e eras) within(n int) float64 {
 }
 
 // withoutDeclinedEras runs a simulation, and returns the fallback eras of each commit. It subtracts the three eras that
-// Rule R15 ends on purpose before each root that keeps the stake table.
+// Rule R16 ends on purpose before each root that keeps the stake table.
 func withoutDeclinedEras(t *testing.T, cfg sim.Config, seed uint64) eras {
 	params, kept := types.Params{EpochBlocks: cmp.Or(cfg.EpochBlocks, types.MaxEpochBlocks)}, 0
 	cfg.Grown = func(_ uint64, d *hotshot.Decided) {

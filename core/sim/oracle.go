@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
@@ -15,6 +16,7 @@ import (
 type oracle struct {
 	w            *Simulation
 	chain        []types.Hash              // The first block that an honest replica finalized at each height.
+	blocks       []*types.Block            // The blocks of chain, if the run has epochs.
 	top          map[int]types.Height      // Finalized height of each honest replica.
 	lastEra      []types.Rank              // The last era in which each operator signed.
 	proven       map[types.Hash]types.Slot // Blocks whose finality proof has been checked.
@@ -40,6 +42,7 @@ func newOracle(w *Simulation) oracle {
 		proven: map[types.Hash]types.Slot{}, fallbackEras: map[types.Rank]bool{}, verdicts: map[types.Message]error{},
 		lastMs: w.gstMs}
 	o.last, o.hubs, o.overdue = w.genesis, newHubOracle(w), map[types.Hash]bool{}
+	o.blocks = []*types.Block{w.genesis}
 	o.lastEra = make([]types.Rank, len(w.cfg.Operators.members))
 	o.received, o.signedLog = newStatementLog(w), newStatementLog(w)
 	bad, err := w.epochs[0].com.Weight(types.NewBitmap(w.cfg.Twins...))
@@ -153,6 +156,9 @@ func (o *oracle) checkDecided(r *replica, d *hotshot.Decided) {
 func (o *oracle) extendChain(d *hotshot.Decided) {
 	w, b := o.w, d.Block
 	o.chain = append(o.chain, d.Hash)
+	if w.cfg.EpochBlocks > 0 {
+		o.blocks = append(o.blocks, b)
+	}
 	if w.cfg.Grown != nil {
 		w.cfg.Grown(w.nowMs-startMs, d)
 	}
@@ -197,6 +203,19 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 		o.overdue[b.Header.Payload] = true
 	}
 	o.hubs.check(b)
+}
+
+// checkProofs checks that a reader which starts at genesis gets a valid proof for every block that is due.
+func (o *oracle) checkProofs() {
+	w := o.w
+	if len(o.blocks) == 1 || o.fork != "" || w.res.Violation != "" {
+		return
+	}
+	audit := finality.Audit{Crypto: w.scheme, Domain: w.domain, Params: w.params, Committees: openedCommittees{w},
+		Prove: w.cfg.Prove}
+	if err := audit.Check(o.blocks); err != nil {
+		w.violate("proofs: %v", err)
+	}
 }
 
 // checkLeader checks that a finalized block has the right proposer, and that it only ends a leader's suspension if that

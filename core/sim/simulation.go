@@ -70,6 +70,7 @@ func Run(cfg Config, seed uint64) (Result, error) {
 		return Result{}, err
 	}
 	w.runEvents()
+	w.oracle.checkProofs()
 	w.links.reportGossip()
 	w.res.VirtualMs = w.nowMs - startMs
 	w.res.Trace = uint64(w.trace)

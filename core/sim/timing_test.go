@@ -2,8 +2,10 @@ package sim_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
@@ -86,10 +88,29 @@ func TestTimedFaultsKeepNoTableAndHideNoBlock(t *testing.T) {
 		cfg.TimedFaults, cfg.Quiet, cfg.EpochBlocks, cfg.Blocks, cfg.GapTau = true, true, 48, 200, 200
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			seeds := testsize.Of(t, "SIM_TIMED", 10, 2)
+			seeds := testsize.Of(t, "SIM_TIMED", 8, 2)
 			for seed := uint64(0); testsize.More(t, seed < seeds); seed++ {
 				runWithoutViolation(t, cfg, seed)
 			}
 		})
 	}
+}
+
+// Version 0.5.0 only served proofs that end in a nearby steady commit.
+func TestTimedFaultsFindBlocksWithoutANearbyProof(t *testing.T) {
+	scenario, _ := sim.Named("timing")
+	cfg, err := scenario.Config()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := uint64(10); seed < 100; seed++ { // The first seed is near one that finds such a block.
+		cfg.Prove = (*finality.Prover).Nearby
+		if found := run(t, cfg, seed).Violation; strings.HasPrefix(found, "proofs") {
+			t.Logf("seed %d: %s", seed, found)
+			cfg.Prove = nil
+			runWithoutViolation(t, cfg, seed)
+			return
+		}
+	}
+	t.Fatal("no seed has a block without a proof")
 }

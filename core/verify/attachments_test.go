@@ -19,14 +19,16 @@ func (te *testCommittee) carriers(t *testing.T, tc *types.TC, coin *types.CoinCe
 
 func TestVerifierRemovesUnneededAttachments(t *testing.T) {
 	w := newTestCommittee(t)
-	want, sent := w.carriers(t, nil, nil), w.carriers(t, &types.TC{Epoch: 9, View: 1}, &types.CoinCert{Epoch: 9, Era: 1})
+	want := w.carriers(t, nil, nil)
+	sent := w.carriers(t, &types.TC{Epoch: 9, View: 1}, &types.CoinCert{Epoch: 9, Era: 1})
 	batch, errs := w.newVerifier().Messages(sent)
 	for i, m := range sent {
 		single, err := w.verifier.Message(m)
 		if err != nil || errs[i] != nil {
 			t.Fatalf("%T: %v, and in a batch: %v", m, err, errs[i])
 		}
-		isBare := func(m types.Message) bool { return bytes.Equal(types.EncodeMessage(m), types.EncodeMessage(want[i])) }
+		bare := types.EncodeMessage(want[i])
+		isBare := func(m types.Message) bool { return bytes.Equal(types.EncodeMessage(m), bare) }
 		if !isBare(single.Value()) || !isBare(batch[i].Value()) || isBare(m) {
 			t.Errorf("message %d (%T) still has an attachment, or the original has changed", i, m)
 		}

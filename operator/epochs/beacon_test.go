@@ -30,7 +30,8 @@ func mainnetBeacon(blocksPerSecond int) (evaluation, epoch time.Duration) {
 		ViewTimeout: 2 * time.Second, L1Delay: 30 * time.Second}
 	var p types.Params
 	mainnet.Fill(&p)
-	return time.Duration(p.BeaconSteps) * 1610, time.Duration(p.EpochBlocks) * time.Second / time.Duration(blocksPerSecond)
+	return time.Duration(p.BeaconSteps) * 1610 * time.Nanosecond,
+		time.Duration(p.EpochBlocks) * time.Second / time.Duration(blocksPerSecond)
 }
 
 // beaconNetwork runs the evaluators of a committee in virtual time.

@@ -14,7 +14,8 @@ func TestTableAgeFollowsTheNewestFixedTable(t *testing.T) {
 		genesis := types.Genesis(types.GenesisParams{L1: types.L1Ref{Number: 1000}})
 		a, hash := hotshot.GenesisAgenda(genesis), genesis.Hash()
 		a.After.L1.Number = fixedAt
-		e := &Epochs{window: 1000, disk: storetest.New(t), peerManager: &peerManager{finalized: types.L1Ref{Number: 1300}}}
+		e := &Epochs{window: 1000, disk: storetest.New(t),
+			peerManager: &peerManager{finalized: types.L1Ref{Number: 1300}}}
 		tip := store.Decided{Block: genesis, Hash: hash, Tree: types.EmptyTree().Append(hash),
 			Agenda: hotshot.EncodeAgenda(a)}
 		if err := e.disk.Decide([]store.Decided{tip}, nil, types.QC{}); err != nil {

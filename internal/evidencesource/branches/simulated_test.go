@@ -38,7 +38,7 @@ func TestForkThatOnlyStopsAReplicaContradictsOneQC(t *testing.T) {
 		t.Fatal(err)
 	}
 	scenarios := simfork.Scenarios(operators, 0, 1)
-	for name, seeds := range map[string][]uint64{"leaderless": {83, 241, 262, 293, 421, 428, 444},
+	for name, seeds := range map[string][]uint64{"leaderless": {83, 162, 175, 244, 262, 265, 444},
 		"after two epochs without leaders": {3, 33, 66, 67, 74}} {
 		for _, seed := range seeds {
 			r := simfork.Simulate(t, scenarios[name], seed)
