@@ -35,9 +35,9 @@ func (s *Server) checkpointLatest(r *http.Request) (any, error) {
 	return schema.NewFinality(&finality.Proof{Block: c.Parent, Checkpoint: c}), nil
 }
 
-// decidedChain is a Node for the duration of one request. It holds the context, because core takes none.
+// decidedChain is a Node for the duration of one request.
 type decidedChain struct {
-	ctx  context.Context
+	ctx  context.Context //nolint:containedctx // Package finality is pure, and takes no context.
 	node Node
 }
 
