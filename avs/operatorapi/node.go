@@ -134,6 +134,37 @@ func (n *Node) Path(ctx context.Context, height, anchor types.Height) ([]types.H
 	return a.Path, nil
 }
 
+// Block requests the decided block at a height, with its certificates.
+func (n *Node) Block(ctx context.Context, height types.Height) (*types.Block, error) {
+	body, err := n.Get(ctx, fmt.Sprintf("/v0/availability/leaf/%d", height), MaxTable)
+	if err != nil {
+		return nil, err
+	}
+	var leaf struct {
+		Bytes schema.Hex `json:"bytes"`
+	}
+	if err := json.Unmarshal(body, &leaf); err != nil {
+		return nil, fmt.Errorf("read the response of %s: %w", n, err)
+	}
+	b, err := types.DecodeBlock(leaf.Bytes)
+	if err != nil {
+		return nil, fmt.Errorf("block %d of %s: %w", height, n, err)
+	}
+	return b, nil
+}
+
+// Height requests the height of the newest decided block.
+func (n *Node) Height(ctx context.Context) (h types.Height, err error) {
+	body, err := n.Get(ctx, "/v0/status/block-height", 1<<10)
+	if err != nil {
+		return 0, err
+	}
+	if err := json.Unmarshal(body, &h); err != nil {
+		return 0, fmt.Errorf("read the response of %s: %w", n, err)
+	}
+	return h, nil
+}
+
 // Hex decodes 0x-prefixed hex.
 func Hex(text string) ([]byte, error) {
 	raw, ok := strings.CutPrefix(strings.TrimSpace(text), "0x")

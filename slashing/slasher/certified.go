@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/failover"
 )
 
-// The light client stops at an epoch without a steady commit, and offenders can cause such an epoch before they fork.
+// The light client can lack the table of a forked epoch, because it is behind or because offenders have stopped it.
 // The tables of later epochs then come from epoch roots with their own quorum certificates. Several roots of one epoch
 // can be certified, so each operator's chain is followed separately.
 

@@ -19,7 +19,7 @@ const blocksAboveFork = 24
 // readFinality adds the commits at the start of one branch, and the TCs that name their lanes as elected.
 func (r *forkReader) readFinality(ctx context.Context, part types.Height, tip finalTip) {
 	commit, err := tip.from.Final(ctx, part)
-	if err != nil {
+	if err != nil || commit.IsOpening() {
 		commit = tip.Commit // Only a fallback era has committed the block so far.
 	}
 	if commit != nil && commit.Parent.Height >= part {
@@ -32,7 +32,7 @@ func (r *forkReader) readFinality(ctx context.Context, part types.Height, tip fi
 		}
 		r.epochs[b.Slot.Epoch] = true
 		r.note(tip.from, r.AddBlock(b))
-		if c, err := tip.from.Final(ctx, h); err == nil {
+		if c, err := tip.from.Final(ctx, h); err == nil && !c.IsOpening() {
 			r.note(tip.from, r.AddCheckpoint(c))
 		}
 	}

@@ -157,7 +157,10 @@ func (s *Slasher) offerFork(ctx context.Context, part types.Height, a, b finalTi
 	r := s.newForkReader(ctx, a.from)
 	fork, err := branches.Locate(ctx, part, a.Tip, b.Tip)
 	r.problems = append(r.problems, err)
+	all := *others
 	r.readCertificates(ctx, &fork, others, a, b)
+	r.readHandOvers(ctx, fork.Epoch, part, a, b, all)
+	r.readHandOvers(ctx, fork.Epoch, part, b, a, all)
 	if !byWeight {
 		r.readFinality(ctx, part, a)
 		r.readFinality(ctx, part, b)
@@ -218,9 +221,15 @@ func (r *forkReader) readCertificates(ctx context.Context, fork *branches.Fork, 
 		r.problems = append(r.problems, err)
 		r.addAll(slices.Concat(tip.certificates, stored))
 	}
-	if forks, err := r.Forks(fork.Epoch); err == nil && len(forks) == 0 {
+	if r.lacksFork(fork.Epoch) {
 		r.addAll(others.request(ctx, fork))
 	}
+}
+
+// lacksFork reports whether more certificates are needed to prove a fork of an epoch.
+func (r *forkReader) lacksFork(epoch types.Epoch) bool {
+	forks, err := r.Forks(epoch)
+	return err == nil && len(forks) == 0
 }
 
 // offerAll stores the evidence that a transcript has for an epoch, starting with the forks.

@@ -18,10 +18,10 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/finality"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/ethlogs"
 	"github.com/espresso-avs/espresso/internal/evidencesource/branches"
-	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
 // Offenders can keep the last QC of a branch from all nodes, and only post it to the light client. The slasher
@@ -277,16 +277,16 @@ func (s *Slasher) compareChains(ctx context.Context, b *postedBlock, tips []fina
 // could fail the health check.
 func (s *Slasher) isFinal(ctx context.Context, from Source, b *types.Block) bool {
 	c, err := from.Final(ctx, b.Height)
-	if err != nil || !c.Cert.Slot.Era.Steady() || c.Parent.Closing() {
+	if err != nil {
 		return false
 	}
-	proof := evidence.Branch{Checkpoint: *c, Height: b.Height, Block: b.Hash()}
+	proof := finality.Proof{Block: b.Words, Checkpoint: c}
 	if c.Parent.Height != b.Height {
 		if proof.Path, err = from.Path(ctx, b.Height, c.Parent.Height); err != nil {
 			return false
 		}
 	}
-	return evidence.NewTranscript(s.d.Domain, s.tables.along(ctx, from)).AddFinal(b.Slot.Epoch, proof) == nil
+	return proof.CheckLinks() == nil && s.verifyCheckpoint(s.tables.along(ctx, from), c) == nil
 }
 
 // transactionReader is the part of an Ethereum client that L1 lacks. *ethclient.Client implements it.
@@ -308,13 +308,16 @@ func (s *Slasher) offerPosted(ctx context.Context, b *postedBlock, tip finalTip)
 	if err != nil {
 		return fmt.Errorf("read transaction %s: %w", b.tx, err)
 	}
-	transcript := evidence.NewTranscript(s.d.Domain, s.tables.along(ctx, tip.from))
+	tables, all := s.tables.along(ctx, tip.from), voters{s.operators.group, s.operators.group.Available()}
 	err = errors.New("its input does not have the checkpoint")
 	for _, c := range branches.Posted(tx.Data(), b.hash) {
-		if err = transcript.AddCheckpoint(c); err == nil {
-			return s.offerHidden(ctx, branches.CommitOf(c), c, tip,
-				&voters{s.operators.group, s.operators.group.Available()})
+		if err = s.verifyCheckpoint(tables, c); err != nil {
+			continue
 		}
+		if c.IsOpening() {
+			return s.offerOpening(ctx, c, tip, all)
+		}
+		return s.offerHidden(ctx, branches.CommitOf(c), c, tip, &all)
 	}
 	return fmt.Errorf("recover the certificate from transaction %s: %w", b.tx, err)
 }

@@ -119,21 +119,7 @@ func (n Node) FallbackCommit(ctx context.Context) (*types.Checkpoint, []types.Me
 
 // Block requests GET /v0/availability/leaf/{height}.
 func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, error) {
-	body, err := n.Get(ctx, fmt.Sprintf("/v0/availability/leaf/%d", height), maxResponseBytes)
-	if err != nil {
-		return nil, err
-	}
-	var leaf struct {
-		Bytes schema.Hex `json:"bytes"`
-	}
-	if err := json.Unmarshal(body, &leaf); err != nil {
-		return nil, fmt.Errorf("read the response of %s: %w", n, err)
-	}
-	b, err := types.DecodeBlock(leaf.Bytes)
-	if err != nil {
-		return nil, fmt.Errorf("block %d of %s: %w", height, n, err)
-	}
-	return b, nil
+	return n.Node.Block(ctx, height)
 }
 
 // chainSource adds the requests that only the REST API offers to a Source.
@@ -154,14 +140,7 @@ func (c chainSource) height(ctx context.Context) (h types.Height, err error) {
 	if !ok {
 		return 0, errors.ErrUnsupported
 	}
-	body, err := n.Get(ctx, "/v0/status/block-height", maxLine)
-	if err != nil {
-		return 0, err
-	}
-	if err := json.Unmarshal(body, &h); err != nil {
-		return 0, fmt.Errorf("read the response of %s: %w", n, err)
-	}
-	return h, nil
+	return n.Height(ctx)
 }
 
 // decodeCases decodes the last maxCases pieces of evidence in a response, which are the newest. It skips malformed

@@ -33,6 +33,8 @@ type Tip struct {
 	Node
 	Height types.Height
 	Commit *types.Checkpoint // The latest commit in a steady or a fallback era, or nil. A handover may be newer.
+	// HandOver replaces the node's own commits if it is set. A full node has none for an epoch of fallback eras.
+	HandOver *Commit
 }
 
 // Diverge returns the lowest height at which two nodes have decided different blocks, or 0 if they agree.
@@ -100,9 +102,12 @@ func (t Tip) firstFrom(ctx context.Context, low types.Height, rank types.Rank) (
 
 // commitFrom returns a commit of the given epoch that makes the block at a height final.
 func (t Tip) commitFrom(ctx context.Context, height types.Height, epoch types.Epoch) (*Commit, error) {
+	if t.HandOver != nil {
+		return t.HandOver, nil
+	}
 	first, _ := t.Final(ctx, height) // A fallback commit or a handover needs no checkpoint.
 	for _, c := range []*types.Checkpoint{first, t.Commit} {
-		if c != nil && c.Parent.Height >= height && c.Cert.Slot.Epoch == epoch {
+		if c != nil && !c.IsOpening() && c.Parent.Height >= height && c.Cert.Slot.Epoch == epoch {
 			return CommitOf(c), nil
 		}
 	}

@@ -37,7 +37,7 @@ func Posted(input []byte, block types.Hash) (found []*types.Checkpoint) {
 		}
 		certificate := call.follow(certificateWord)
 		x, y := certificate.word(signatureWord), certificate.word(signatureWord+1)
-		c.Cert = types.QC{Slot: c.Child.Slot, Block: c.Child.Hash(), Justify: c.Parent.Slot.Rank(),
+		c.Cert = types.QC{Slot: c.Child.Slot, Block: c.Child.Hash(), Justify: c.Child.Justify.Rank(),
 			Signers: certificate.signers(), Sig: types.Signature(append(x[:], y[:]...))}
 		found = append(found, c)
 	}

@@ -31,7 +31,7 @@ func fullCheckpoint(absent ...types.OperatorIndex) (*types.Checkpoint, *committe
 			BeaconInput: types.Hash{24}, BeaconOutput: types.Hash{25}, BeaconProof: types.Hash{26}}}
 	c := &types.Checkpoint{Parent: parent, Child: parent}
 	c.Child.Parent = parent.Hash()
-	c.Cert = types.QC{Slot: parent.Slot, Block: c.Child.Hash(), Justify: parent.Slot.Rank(),
+	c.Cert = types.QC{Slot: parent.Slot, Block: c.Child.Hash(), Justify: c.Child.Justify.Rank(),
 		Sig: types.Signature{1, 63: 2}}
 	var members []committee.Member
 	for i := range types.OperatorIndex(300) {
