@@ -70,6 +70,8 @@ mutant "a proven fork expires" EquivocationSlasher slashing/Cases.sol \
 mutant "a resume replaces a known table" StrictLightClient LightClient.sol '/require.*TableChanged/d' \
   "C16: the evidence"
 mutant "checkpoints need no consistency proof" StrictLightClient light/Checkpoints.sol '/checkExtends/d' "C17"
+mutant "openings need no consistency proof" StrictLightClient light/Checkpoints.sol \
+  's/Finality.checkExtends/if (c.child.slot.epoch == c.parent.slot.epoch) &/' "C17"
 mutant "old blocks need no delay" StrictLightClient light/Checkpoints.sol '/require.*OldBlockTooSoon/d' "C21: old"
 
 mutant "an attester's weight follows its stake" RollupBridge rollup/AttesterSet.sol \

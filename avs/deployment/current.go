@@ -162,6 +162,12 @@ func IsStrict(opts *bind.CallOpts, caller bind.ContractCaller, light common.Addr
 	return strict, nil
 }
 
+// AcceptsOpenings reports whether a light client accepts the first certificate of an epoch as a checkpoint for the
+// previous epoch. The contracts of version 0.5.0 and earlier do not.
+func AcceptsOpenings(opts *bind.CallOpts, caller bind.ContractCaller, light common.Address) (bool, error) {
+	return hasFunction(opts, caller, light, "OPENINGS()")
+}
+
 // HasAuditor reports whether a slasher contract audits stake tables, and accepts the timeouts of protocol 4 as
 // evidence. The contracts of version 0.3.0 and earlier do neither.
 func HasAuditor(opts *bind.CallOpts, caller bind.ContractCaller, slasher common.Address) (bool, error) {

@@ -132,7 +132,7 @@ var espressoMessages = map[string]string{
 	"WrongL1Block(uint64,bytes32)": "L1 block {0} does not have the hash {1}, is in the future, or is too old " +
 		"to be checked",
 	"EpochMismatch()": "the child block is in a different epoch than its parent: post a block " +
-		"whose child is in the same epoch",
+		"whose child is in the same epoch, or opens the next one if the light client has OPENINGS",
 	"NotSteady()": "the block is from a fallback era: post its first descendant from a steady " +
 		"era",
 	"ViewNotConsecutive()": "the child's view does not directly follow the parent's view, so it does " +

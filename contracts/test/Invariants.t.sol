@@ -68,6 +68,15 @@ contract InvariantsTest is World {
         require(bytes(handler.broken()).length == 0, handler.broken());
     }
 
+    function testTheHandlerPassesEpochsWithOpenings() public {
+        for (uint256 flaw = 1; flaw < 6; ++flaw) {
+            handler.opening(8 * flaw);
+            handler.opening(128 * flaw);
+        }
+        eq(handler.openings(), 5, "openings");
+        require(bytes(handler.broken()).length == 0, handler.broken());
+    }
+
     /// @dev A case that is proven in the last block of the slashable window has expired one block later. The reporter's
     /// commitment takes that one block, so the model must not expect a slash.
     function testACaseCanExpireBetweenItsProofAndItsExecution() public {

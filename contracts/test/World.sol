@@ -355,6 +355,13 @@ abstract contract World is Check {
         (child.height, child.parent, child.justify) = (parent.height + 1, Words.hashMemory(parent), parent.slot);
     }
 
+    /// @dev Makes `child` a first block of the epoch after `parent`, in any era.
+    function linkOpening(BlockWords memory child, BlockWords memory parent, uint256 seed) internal pure {
+        (uint64 epoch, uint64 era) = (parent.slot.epoch + 1, uint64(seed % 4));
+        (child.slot, child.justify) = (Slot(epoch, era, 1, uint32(era % 2 * (1 + seed % 5))), Slot(epoch, 0, 0, 0));
+        (child.height, child.parent) = (parent.height + 1, Words.hashMemory(parent));
+    }
+
     function commitDigest(BlockWords memory child) internal view returns (bytes32) {
         Slot memory j = child.justify;
         return this.voteOf(child.slot, Offences.VoteBody(Words.hashMemory(child), Rank(j.epoch, j.era, j.view_)));

@@ -55,7 +55,7 @@ func (b *branchSource) Final(ctx context.Context, h types.Height) (*types.Checkp
 		return nil, errors.New("not final")
 	}
 	parent, child := b.blocks[h], b.blocks[h+1]
-	if child.Slot.View != parent.Slot.View+1 {
+	if child.Slot.View != parent.Slot.View+1 && child.Slot.Epoch == parent.Slot.Epoch {
 		return b.Final(ctx, h+1)
 	}
 	cert := b.tip
@@ -94,8 +94,11 @@ func (f *slasherFixture) extendAt(b *branchSource, slot types.Slot, mark uint64,
 		Header: types.Header{TimestampMs: parent.Header.TimestampMs + mark, Payload: types.Hash{1},
 			L1: parent.Header.L1, TreeRoot: tree.Root()},
 	}, Cert: b.tip}
+	if slot.Epoch != parent.Slot.Epoch {
+		x.Justify, x.Cert = types.HandOverSlot(slot.Epoch), types.HandOverQC(slot.Epoch, x.Parent)
+	}
 	b.blocks = append(b.blocks, x)
-	b.tip = f.certificate(types.Vote{Slot: x.Slot, Block: x.Hash(), Justify: parent.Slot.Rank()}, signers...)
+	b.tip = f.certificate(types.Vote{Slot: x.Slot, Block: x.Hash(), Justify: x.Justify.Rank()}, signers...)
 }
 
 // pruned is an Ethereum node that has pruned its logs and returns empty lists, so the slasher must learn the outcome of

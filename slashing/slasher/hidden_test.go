@@ -23,6 +23,7 @@ type restNode struct {
 	chain    *branchSource
 	voted    []*types.Block // The blocks of other branches that it has stored.
 	conflict branches.Conflict
+	handOver *types.HandOverMsg
 }
 
 func (n restNode) serve(t *testing.T) slasher.Node {
@@ -50,8 +51,11 @@ func (n restNode) answer(r *http.Request) (any, error) {
 		return n.conflict, nil
 	case is("/v0/evidence/certificates/%d/%d/%d/%d", &h, &slot.Era, &slot.View, &slot.Lane):
 		list := []schema.Hex{}
+		if n.handOver != nil && n.handOver.HandOver.Last.Height != h {
+			n.handOver = nil
+		}
 		for _, m := range branches.Select(slices.DeleteFunc(slices.Concat(n.chain.blocks, n.voted),
-			func(b *types.Block) bool { return b.Height != h }), nil, slot) {
+			func(b *types.Block) bool { return b.Height != h }), n.handOver, slot) {
 			list = append(list, types.EncodeMessage(m))
 		}
 		return list, nil
@@ -61,7 +65,7 @@ func (n restNode) answer(r *http.Request) (any, error) {
 			return nil, err
 		}
 		return map[string]schema.Hex{"bytes": types.EncodeBlock(b)}, nil
-	case is("/v0/checkpoint/latest"):
+	case is("/v0/checkpoint/latest") && len(n.chain.blocks) > 0:
 		return finality(n.chain.Latest(r.Context()))
 	case is("/v0/checkpoint/%d", &h):
 		return finality(n.chain.Final(r.Context(), h))

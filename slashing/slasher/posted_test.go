@@ -125,6 +125,11 @@ func TestSubmitSlashesForConflictingProofOfFinality(t *testing.T) {
 	testsize.Slow(t)
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: 4, Window: 120}))
 	low, high := w.lowAndHigh()
+	submitProof(t, w, low, high)
+}
+
+// submitProof has operators 1 and 2 slashed for the latest checkpoint of low, which conflicts with a node's chain high.
+func submitProof(t *testing.T, w *slasherFixture, low, high *branchSource, otherNodes ...string) {
 	_, cfg := w.configure(w.laterTable())
 	cfg.Operators = []string{restNode{chain: high}.serve(t).URL}
 	ctx, stop := contextUntil(t)
@@ -144,6 +149,7 @@ func TestSubmitSlashesForConflictingProofOfFinality(t *testing.T) {
 	if c, err := offense.Verify(ctx, cfg, eth, proofOf(high)); err == nil {
 		t.Errorf("a block of the chain is evidence: %+v", c)
 	}
+	cfg.Operators = append(otherNodes, cfg.Operators...)
 	c, err := offense.Verify(ctx, cfg, eth, proofOf(low))
 	if w.must(err); c.Offence != "fork" || len(c.Operators) != 2 {
 		t.Fatalf("got %+v", c)

@@ -5,7 +5,7 @@ import {BlockTree} from "./BlockTree.sol";
 import {BlockWords, Slot, Words} from "./Words.sol";
 
 /// @title Finality
-/// @notice Checks the conditions under which a single certificate finalizes a block (Rules R6 and R12), and proofs that
+/// @notice Checks the conditions under which a single certificate finalizes a block (Rules R6 and R15), and proofs that
 /// a block is an ancestor of a final block.
 library Finality {
     using Words for BlockWords;
@@ -29,6 +29,16 @@ library Finality {
         require(epoch == parent.slot.epoch, EpochMismatch());
         require(era == parent.slot.era && era & 1 == 0 && child.slot.lane | parent.slot.lane == 0, NotSteady());
         require(child.slot.view_ == uint256(parent.slot.view_) + 1, ViewNotConsecutive());
+        require(!parent.closing(), ClosingParent());
+    }
+
+    /// @notice Reverts unless `child` is a first block of its epoch, and carries the handover for `parent`. Honest
+    /// operators only vote for such a block once `parent` is final, so its era and lane do not matter. The caller must
+    /// check that `parent` has the last height of the previous epoch.
+    function checkOpening(BlockWords calldata child, BlockWords calldata parent, bytes32 parentHash) internal pure {
+        require(child.parent == parentHash && child.height == uint256(parent.height) + 1, ParentMismatch());
+        Slot calldata justify = child.justify;
+        require(justify.epoch == child.slot.epoch && justify.era | justify.view_ | justify.lane == 0, JustifyMismatch());
         require(!parent.closing(), ClosingParent());
     }
 

@@ -50,6 +50,9 @@ abstract contract Checkpoints is ILightClient, Arguments {
     /// @dev The age in seconds above which a block is old. It is also the delay after an old checkpoint.
     uint256 private constant MAX_AGE = 300;
 
+    /// @notice Shows that a checkpoint may be an opening (see `checkpoint`). Earlier light clients lack this function.
+    bool public constant OPENINGS = true;
+
     bytes32 public immutable DOMAIN;
 
     /// @notice The contract that records the non-signers of certificates that are too large for one transaction.
@@ -68,7 +71,7 @@ abstract contract Checkpoints is ILightClient, Arguments {
     struct Head {
         uint64 height; // The height of the latest final block.
         uint64 due; // The epoch whose root must be posted next.
-        uint64 expires; // The expiry of that block's stake table, copied here to save a storage read.
+        uint64 expires; // The expiry of the stake table that proved it, copied here to save a storage read.
         uint48 l1Block; // The L1 block of the latest checkpoint, or zero before the start.
         uint16 entry; // The index of the latest final block in the history.
     }
@@ -140,17 +143,22 @@ abstract contract Checkpoints is ILightClient, Arguments {
         require(previous.hash() == history[head.entry], WrongPreviousBlock(head.height));
     }
 
-    /// @notice Finalizes `parent`. The certificate must show that a quorum of the epoch's stake table voted for
-    /// `child`, which is justified by `parent` and follows it in the next view of the same steady era (the
-    /// one-certificate form of Rule R6). It reverts if this would skip an epoch root. Use `checkpoints` in that case.
+    /// @notice Finalizes `parent`. The certificate must show that a quorum of the child's epoch voted for `child`. That
+    /// block either follows `parent` in the next view of the same steady era, or opens the next epoch (Rule R15). It
+    /// reverts if this would skip an epoch root. Use `checkpoints` in that case.
     function checkpoint(BlockWords calldata child, BlockWords calldata parent, Quorum.Certificate calldata certificate)
         external
     {
         require(!STRICT(), ConsistencyProofRequired());
         Ancestor[] calldata none;
+        // The optimizer copies `advance` for constant arguments, which would exceed the limit on the code size. It
+        // cannot tell that `zero` is a constant.
         assembly ("memory-safe") {
-            none.offset := 0
-            none.length := 0
+            let zero := iszero(calldatasize())
+            none.offset := zero
+            none.length := zero
+            child := add(child, zero)
+            parent := add(parent, zero)
         }
         advance(child, parent, certificate, none);
     }
@@ -173,18 +181,22 @@ abstract contract Checkpoints is ILightClient, Arguments {
         Ancestor[] calldata roots
     ) private {
         bytes32 parentHash = parent.hash();
-        Finality.checkCommit(child, parent, parentHash);
-        (uint64 height, uint64 epoch) = (parent.height, parent.slot.epoch);
+        (uint64 height, uint64 epoch) = (parent.height, child.slot.epoch); // The child's committee signs.
+        if (epoch == parent.slot.epoch) {
+            Finality.checkCommit(child, parent, parentHash);
+        } else {
+            require(epochOf(child.height) == epoch, Finality.EpochMismatch());
+            Finality.checkOpening(child, parent, parentHash);
+        }
         Head memory h = head;
         require(height > h.height, NotNewer(height, h.height));
-        require(epochOf(height) == epoch, HeightOutsideEpoch(height, epoch));
+        require(epochOf(height) == parent.slot.epoch, HeightOutsideEpoch(height, parent.slot.epoch));
         bytes32 table = epochs[epoch].table;
         require(table != 0, UnknownEpoch(epoch));
         if (epochOf(h.height) != epoch) h.expires = epochs[epoch].expires;
         require(clock() <= h.expires, TableExpired(epoch, h.expires));
-        // The vote's justify is the parent's rank, because checkCommit has verified that the child carries it.
         bytes32 digest =
-            Statements.vote(DOMAIN, Statements.hash(child.slot), child.hash(), Statements.rankOf(parent.slot));
+            Statements.vote(DOMAIN, Statements.hash(child.slot), child.hash(), Statements.rankOf(child.justify));
         verifyQuorum(certificate, table, digest);
 
         h.due = learn(parent, h.due, roots);

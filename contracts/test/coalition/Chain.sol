@@ -208,13 +208,43 @@ abstract contract Chain is Owner {
         bytes memory data = abi.encodeCall(light.extend, (list, previous, paths));
         if (bare) data = abi.encodeCall(light.checkpoints, (list));
         if (!submit(o, data)) return false;
-        if (o.words.height != root) return true;
+        if (o.words.height == root) noteRoot(o, due);
+        return true;
+    }
+
+    /// @dev Posts the next root and the rest of its epoch with a certificate of the next epoch.
+    function opening(uint256 seed) external {
+        form(seed);
+        (uint64 due, uint64 root) = light.nextRoot();
+        Offer memory o = offer(seed, root, draw(seed, "malicious", 2) == 0);
+        bytes32[] memory blocks = new bytes32[]((due + 1) * EPOCH_BLOCKS);
+        for (uint256 i = 0; i < root; ++i) {
+            blocks[i] = o.blocks[i];
+        }
+        blocks[root] = Words.hashMemory(o.words);
+        Arguments.Commit[] memory list = new Arguments.Commit[](1);
+        Arguments.Commit memory k = list[0];
+        k.roots = new Arguments.Ancestor[](1);
+        (k.roots[0].words, k.roots[0].path) = (o.words, Trees.path(blocks, root));
+        (k.parent.slot, k.parent.height) = (Slot(due, 1, 2, 1), uint64(blocks.length));
+        k.parent.treeRoot = Trees.root(blocks, 0, blocks.length);
+        (o.words, o.blocks) = (k.parent, blocks);
+        linkOpening(k.child, k.parent, seed);
+        k.certificate = certify(o, readings[readingOf[due + 1]].book, commitDigest(k.child));
+        bytes32[][] memory paths = new bytes32[][](1);
+        paths[0] = Trees.path(blocks, latest.height);
+        BlockWords memory previous = latest;
+        if (!submit(o, abi.encodeCall(light.extend, (list, previous, paths)))) return;
+        noteRoot(o, due);
+        emit Reached("opening");
+    }
+
+    function noteRoot(Offer memory o, uint64 due) private {
         if (o.malicious) {
             overrule(due + 2);
             tip = due;
         }
         if (tip == due) endEpoch(o.reading);
-        return true;
     }
 
     /// @dev Lets an attacker post the next old block just before each attempt of an aggregator, which retries in the

@@ -17,6 +17,7 @@ contract CoalitionTest is Campaign {
             h.delegate.selector,
             h.govern.selector,
             h.checkpoint.selector,
+            h.opening.selector,
             h.skipCheckpoint.selector,
             h.race.selector,
             h.resume.selector,
@@ -37,6 +38,7 @@ contract CoalitionTest is Campaign {
     function testTheCoalitionReachesEverySituation() public {
         situations = [
             "checkpoint",
+            "opening",
             "race",
             "resume",
             "rotated key",

@@ -8,7 +8,9 @@ import {Epochs} from "../../src/lib/Epochs.sol";
 import {Quorum} from "../../src/lib/Quorum.sol";
 import {StakeTable} from "../../src/lib/StakeTable.sol";
 import {Statements} from "../../src/lib/Statements.sol";
-import {BlockWords, Words} from "../../src/lib/Words.sol";
+import {BlockWords, Slot, Words} from "../../src/lib/Words.sol";
+import {LightClient as Arguments} from "../../src/light/Arguments.sol";
+import {Trees} from "../coalition/Trees.sol";
 
 /// @notice Checks C1 to C3 and C11. It posts valid and invalid checkpoints from random subsets of the committee across
 /// epochs, takes snapshots, and submits a Resume when all stake tables have expired.
@@ -19,6 +21,7 @@ abstract contract Posting is Model {
     bytes32 public finalHash;
     uint64 internal due; // The epoch whose root must be posted next.
     uint256 public checkpoints;
+    uint256 public openings;
     uint256 public resumptions;
 
     Book[] internal books;
@@ -57,7 +60,56 @@ abstract contract Posting is Model {
         if (!got) return;
         ++checkpoints;
         accept(h, Words.hashMemory(parent));
-        if (h != root) return;
+        if (h == root) learn(names, next);
+    }
+
+    /// @dev Posts a random opening from any era and lane, usually with the root that is due. Only the next epoch's
+    /// table and its expiry may count.
+    function opening(uint256 seed) external {
+        uint64 epoch = Epochs.epochOf(height + 1, EPOCH_BLOCKS) + (seed % 8 == 7 ? 1 : 0);
+        uint256 flaw = seed / 8 % 16;
+        Arguments.Commit[] memory list = new Arguments.Commit[](1);
+        Arguments.Commit memory k = list[0];
+        (k.parent.slot, k.parent.height) = (Slot(epoch, 1, 2, 3), (epoch + 1) * EPOCH_BLOCKS - (flaw == 1 ? 1 : 0));
+        Book memory next = bookNow();
+        bool names = seed / 128 % 2 == 0 && next.n != 0;
+        if (epoch >= due && flaw != 2) addRoot(k, names ? StakeTable.commitment(tableOf(next)) : bytes32(0));
+        if (flaw == 3) k.parent.flags = Words.CLOSING;
+        linkOpening(k.child, k.parent, seed / 256);
+        if (flaw == 4) k.child.justify.view_ = 1;
+        if (flaw == 5) k.child.parent = 0;
+        Book memory b = books[bookOf[flaw == 6 ? epoch : epoch + 1]];
+        uint256 signers = seed / 2 ** 16 % 2 == 0 ? 2 ** b.n - 1 : seed / 2 ** 17 % 2 ** b.n;
+        k.certificate = certificate(b, signers, commitDigest(k.child));
+        bool want = inParts(k.certificate, seed / 2 ** 32 % 6) && isQuorum(b, signers) && isLive(b, epoch + 1)
+            && (flaw == 0 || flaw > 5 || (flaw == 2 && epoch < due));
+        (bool got,) = address(light).call(abi.encodeCall(light.checkpoints, (list)));
+        law(got == want, "C2, C3: the contract and the rules disagree about an opening");
+        if (!got) return;
+        ++openings;
+        accept(k.parent.height, Words.hashMemory(k.parent));
+        if (epoch == due) learn(names, next);
+    }
+
+    /// @dev Returns whether the light client knows this table for an epoch, and it has not expired.
+    function isLive(Book memory b, uint64 epoch) private view returns (bool) {
+        (,, uint64 expires) = light.epochAge(epoch);
+        return epoch <= due + 1 && block.number <= expires
+            && StakeTable.commitment(tableOf(b)) == StakeTable.commitment(tableOf(books[bookOf[epoch]]));
+    }
+
+    /// @dev Makes the root that is due an ancestor of a checkpoint's parent.
+    function addRoot(Arguments.Commit memory k, bytes32 table) private view {
+        k.roots = new Arguments.Ancestor[](1);
+        BlockWords memory root = k.roots[0].words;
+        (root.height, root.nextTable) = (Epochs.rootOf(due, EPOCH_BLOCKS), table);
+        (root.l1Number, root.l1Hash) = (last(), blockhash(last()));
+        bytes32[] memory blocks = new bytes32[](k.parent.height);
+        blocks[root.height] = Words.hashMemory(root);
+        (k.parent.treeRoot, k.roots[0].path) = (Trees.root(blocks, 0, blocks.length), Trees.path(blocks, root.height));
+    }
+
+    function learn(bool names, Book memory next) private {
         if (names) books.push(next);
         bookOf[due + 2] = names ? books.length - 1 : bookOf[due + 1];
         ++due;
