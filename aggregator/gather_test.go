@@ -80,7 +80,8 @@ func (o shortSightedOperator) Final(ctx context.Context, h types.Height) (*aggre
 
 // No checkpoint exists from the root of epoch 0 until late in epoch 1, as if those blocks were from fallback eras.
 func TestAggregatorProvesARootLongBeforeTheNextCheckpoint(t *testing.T) {
-	w := newTestChainOf(t, avstest.Options{EpochBlocks: 1200})
+	var w *testChain
+	avstest.WithoutOpenings(func() { w = newTestChainOf(t, avstest.Options{EpochBlocks: 1200}) })
 	w.grow(t, 0)
 	root, tree := w.Start.Params.Root(0), types.EmptyTree()
 	first := root + 2*schema.MaxPath + 10

@@ -11,7 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
-	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/deployment"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -45,7 +45,10 @@ type l1State struct {
 	fund       *FundStatus   // Nil unless a fund is configured.
 	fundMaxAge time.Duration // The age of the oldest block that the fund pays for, or 0 if it has no limit.
 	strict     bool          // Whether a checkpoint must prove that it extends block.
+	openings   bool          // Whether the light client accepts the opening of an epoch as a checkpoint.
 }
+
+func (l *l1State) params() *types.Params { return &types.Params{EpochBlocks: uint64(l.epochBlocks)} }
 
 // readL1 returns the current L1 state. To save requests, it returns the cached state until a new L1 block is expected,
 // and rereads most of the light client's values only after a checkpoint.
@@ -103,10 +106,13 @@ func (a *Aggregator) readLightClient(ctx context.Context, head *gethtypes.Header
 // readConstants reads the values that never change, unless an earlier poll has.
 func (a *Aggregator) readConstants(at *bind.CallOpts, l *l1State) (err error) {
 	if old := a.seen; old != nil {
-		l.strict, l.fundMaxAge = old.strict, old.fundMaxAge
+		l.strict, l.openings, l.fundMaxAge = old.strict, old.openings, old.fundMaxAge
 		return nil
 	}
-	if l.strict, err = deploy.IsStrict(at, a.d.L1, a.d.LightClient); err != nil || l.fund == nil {
+	if l.openings, err = deployment.AcceptsOpenings(at, a.d.L1, a.d.LightClient); err != nil {
+		return err
+	}
+	if l.strict, err = deployment.IsStrict(at, a.d.L1, a.d.LightClient); err != nil || l.fund == nil {
 		return err
 	}
 	if l.fundMaxAge, err = a.readFundMaxAge(at); err != nil {

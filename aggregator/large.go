@@ -78,6 +78,8 @@ func (a *Aggregator) isObsolete(large *largePost, l1 *l1State) bool {
 		return true // Another aggregator has posted that height or a later one.
 	case large.Proof.Block.Height > l1.nextRoot:
 		return true // A reorg or a new light client has gone back to before an epoch root, which must come first.
+	case large.Proof.Checkpoint.IsOpening() && !l1.openings:
+		return true // The state file is from a run with a newer light client.
 	default:
 		// The parts of an ordinary checkpoint may be waiting for cheaper gas, and an epoch root must not wait for them.
 		return !large.Root && len(a.pendingRoots(l1)) > 0

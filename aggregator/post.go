@@ -52,7 +52,7 @@ func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 	if a.state.Large != nil {
 		return a.continueLarge(ctx, l1)
 	}
-	if root := a.roots[l1.nextRootEpoch]; l1.rootTableExpired && (root == nil || len(root.Path) == 0) {
+	if l1.rootTableExpired && !l1.acceptsRoot(a.roots[l1.nextRootEpoch]) {
 		return fmt.Errorf(
 			"the stake table of epoch %d has expired on L1; its root will be posted as an ancestor of the first "+
 				"block of epoch %d",
@@ -110,7 +110,10 @@ func (a *Aggregator) situation(l1 *l1State) Situation {
 // client needs next, oldest first.
 func (a *Aggregator) pendingRoots(l1 *l1State) (out []*Proof) {
 	for e := l1.nextRootEpoch; a.roots[e] != nil && len(out) < maxRoots; e++ {
-		out = append(out, a.roots[e])
+		p := a.roots[e]
+		if out = append(out, p); p.Checkpoint.Parent.Height == p.Block.Height+l1.epochBlocks {
+			break // This checkpoint is the next root, which must not be posted twice.
+		}
 	}
 	return out
 }

@@ -23,7 +23,16 @@ type Source interface {
 	String() string
 }
 
-var _ Source = Node{}
+// blockSource is a Source that also serves its decided blocks, from which the aggregator builds openings.
+type blockSource interface {
+	Height(ctx context.Context) (types.Height, error)
+	Block(ctx context.Context, height types.Height) (*types.Block, error)
+}
+
+var (
+	_ Source      = Node{}
+	_ blockSource = Node{}
+)
 
 // ErrNotFound means that the source has no such checkpoint yet.
 var ErrNotFound = operatorapi.ErrNothing
@@ -138,7 +147,7 @@ func decodeProof(body []byte) (*Proof, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Proof{Block: f.Header.Words(), Checkpoint: c}
+	p := &Proof{Block: f.Header.Words(), Path: f.TreePath, Checkpoint: c}
 	for i := 0; i+1 < len(f.Path); i++ { // The last element is the checkpoint's parent.
 		p.Between = append(p.Between, f.Path[i].Words())
 	}

@@ -143,21 +143,27 @@ func (tc *testChain) checkpoint(t testing.TB, h types.Height, without ...types.O
 	if c.Child.Slot.Epoch != c.Parent.Slot.Epoch || c.Child.Slot.View != c.Parent.Slot.View+1 {
 		return nil, false
 	}
-	c.Cert = types.QC{Slot: c.Child.Slot, Block: c.Child.Hash(), Justify: c.Parent.Slot.Rank()}
+	c.Cert = tc.certify(t, &c.Child, without...)
+	return c, true
+}
+
+func (tc *testChain) certify(t testing.TB, b *types.Words, without ...types.OperatorIndex) types.QC {
+	t.Helper()
+	q := types.QC{Slot: b.Slot, Block: b.Hash(), Justify: b.Justify.Rank()}
 	absent := types.NewBitmap(without...)
 	var sigs []types.Signature
 	for i := range tc.Start.Table {
 		if o := types.OperatorIndex(i); !absent.Has(o) {
-			c.Cert.Signers = c.Cert.Signers.With(o)
-			sigs = append(sigs, tc.Key(o).Sign(tc.Start.Domain.Digest(c.Cert.Vote())))
+			q.Signers = q.Signers.With(o)
+			sigs = append(sigs, tc.Key(o).Sign(tc.Start.Domain.Digest(q.Vote())))
 		}
 	}
 	sum, err := bls.Aggregate(sigs)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Cert.Sig = sum
-	return c, true
+	q.Sig = sum
+	return q
 }
 
 // honestOperator serves valid proofs, signed by all operators except those in without.

@@ -75,10 +75,29 @@ func (n *network) deregister(i int) {
 	devl1test.Mined(n.t, n.L1, tx)
 }
 
-// There are only fallback commits from the root of epoch 0 until epoch 2, whose table the light client cannot learn.
-func TestResumePassesEpochsWithoutASteadyCommit(t *testing.T) {
+// Only fallback eras commit from the root of epoch 0 on.
+func TestLightClientPassesEpochsWithoutASteadyCommit(t *testing.T) {
 	testsize.FullOnly(t)
 	n := newNetwork(t, 200*time.Millisecond)
+	n.faults.fallbackOnly = 100
+	n.startNodes(0, 1, 2, 3)
+	n.startAggregator()
+	for e := range types.Epoch(3) {
+		avstest.Until(t, func() bool { return n.posted() >= n.Start.Params.Last(e) })
+	}
+	if posted := n.posted(); uint64(posted)%n.Start.Params.EpochBlocks != 0 {
+		t.Fatalf("block %d has a steady commit", posted)
+	}
+	n.faults.change(func() { n.faults.fallbackOnly = 0 })
+	avstest.Until(t, func() bool { return n.posted() > n.Start.Params.First(5) })
+}
+
+// There are only fallback commits from the root of epoch 0 until epoch 2, whose table a light client of version 0.5.0
+// cannot learn.
+func TestResumePassesEpochsWithoutASteadyCommit(t *testing.T) {
+	testsize.FullOnly(t)
+	var n *network
+	avstest.WithoutOpenings(func() { n = newNetwork(t, 200*time.Millisecond) })
 	n.faults.fallbackOnly = 2
 	n.startNodes(0, 1, 2, 3)
 	avstest.Until(t, func() bool { return n.height() > n.Start.Params.First(2)+3 })
