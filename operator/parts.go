@@ -280,6 +280,7 @@ func (n *Node) openResumption() error {
 		Self: n.self, Params: n.deps.Start.Params, Window: n.deps.Start.Window, ApprovalFile: n.cfg.approvalFile(),
 		Disk: n.disk, Sign: n.signer.Sign, L1: source, Finalized: n.electedGate.Finalized, Requester: n.network,
 		Peers: n.connectedPeers, Hubs: n.tables.Hubs, Gather: n.gatherResume(), Log: n.deps.Log,
+		FetchBlock: n.blocks.Refetch,
 	})
 	n.network.Handle(resumption.Protocol, func(ctx context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.resumption.Serve(ctx, b)

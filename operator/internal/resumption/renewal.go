@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/eth/renewal"
 )
 
-// renewalTimeout limits the L1 requests for a renewed statement.
+// renewalTimeout limits the requests for a renewed statement.
 const renewalTimeout = 30 * time.Second
 
 // Source is an L1 that provides the values of a renewed statement.
@@ -60,6 +61,19 @@ func (r *tableRenewer) renew(ctx context.Context, s types.Resume, nextReadAt uin
 		s.Block = point.posted.Block
 	}
 	return s, nil
+}
+
+// postedInNextEpoch returns the light client's latest block if it is in the epoch after this node's tip, and the chain
+// has fixed the tables for a renewal there. It needs no approval, because the operator approves the tables that the
+// statement names.
+func (r *tableRenewer) postedInNextEpoch(ctx context.Context, a *hotshot.Agenda) (registry.Finality, bool) {
+	finalized := r.finalized()
+	if r.l1 == nil || finalized == nil || a.After.Table.IsZero() ||
+		!renewal.IsNeeded(r.window, max(a.Next.L1.Number, a.After.L1.Number), finalized.Number) {
+		return registry.Finality{}, false
+	}
+	point, err := r.read(ctx, *finalized) // If a renewal is approved, renew reports the error.
+	return point.posted, err == nil && r.params.EpochOf(point.posted.Height) == a.Next.Epoch
 }
 
 func (r *tableRenewer) read(ctx context.Context, finalized types.L1Ref) (renewalPoint, error) {

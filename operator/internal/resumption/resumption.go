@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rs/zerolog"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -38,6 +39,7 @@ type Service struct {
 	cfg     Config
 	renewer *tableRenewer
 	posted  atomic.Pointer[types.Block] // The light client's latest block, once a renewal has named it.
+	fetches singleflight.Group          // Public requests must not multiply the requests for that block.
 }
 
 // Config holds what a Service needs from the node.
@@ -52,9 +54,11 @@ type Config struct {
 	Finalized    func() *types.L1Ref // Returns nil until a finalized L1 block is known.
 	Requester    p2p.Requester
 	Peers        func() []types.Address // Returns the connected operators.
-	Hubs         func(types.Epoch) *committee.Hubs
-	Gather       *gather.Service // Collects the signatures in an epoch with hubs.
-	Log          zerolog.Logger
+	// FetchBlock requests a block from the peers. It returns nil if none has it.
+	FetchBlock func(context.Context, types.Hash) *types.Block
+	Hubs       func(types.Epoch) *committee.Hubs
+	Gather     *gather.Service // Collects the signatures in an epoch with hubs.
+	Log        zerolog.Logger
 }
 
 // New returns a service. The caller must pass the requests of Protocol to Serve.
@@ -67,31 +71,32 @@ func New(cfg Config) *Service {
 var errOtherEpoch = errors.New("this node is in another epoch")
 
 // Statement returns the message that authorizes restarting the L1 light client, for the epoch of the newest decided
-// block.
+// block. After a halt at the end of an epoch, it is for the next epoch if the light client has reached that.
 func (r *Service) Statement(ctx context.Context) (types.Resume, error) {
 	agenda, err := hotshot.DecodeAgenda(r.cfg.Disk.Tip().Agenda)
 	if err != nil {
 		return types.Resume{}, err
 	}
-	s, err := r.renewer.renew(ctx, types.Resume{
-		Epoch: agenda.Now.Epoch, Height: r.cfg.Params.First(agenda.Now.Epoch),
-		Table: agenda.Now.Table, NextTable: agenda.Next.Table, L1: agenda.Now.L1,
-	}, agenda.Next.L1.Number)
-	if err != nil {
+	now, next := agenda.Now, agenda.Next
+	s := types.Resume{Height: r.cfg.Params.First(now.Epoch)}
+	if posted, ok := r.renewer.postedInNextEpoch(ctx, &agenda); ok {
+		now, next, s.Height, s.Block = agenda.Next, agenda.After, posted.Height, posted.Block
+	}
+	s.Epoch, s.Table, s.NextTable, s.L1 = now.Epoch, now.Table, next.Table, now.L1
+	if s, err = r.renewer.renew(ctx, s, next.L1.Number); err != nil {
 		return types.Resume{}, fmt.Errorf("renew the stake tables: %w", err)
 	}
-	return r.withBlock(s)
+	return r.withBlock(ctx, s)
 }
 
 // withBlock sets the hashes of the block at the statement's height. The light client's latest block may be above this
-// node's tip, if operators posted a QC that they sent to no peer. This node has then stored the block without deciding
-// it, and the light client shows that it is final.
-func (r *Service) withBlock(s types.Resume) (types.Resume, error) {
+// node's tip, if operators posted a QC that they sent to no peer. The light client then shows that the block is final.
+func (r *Service) withBlock(ctx context.Context, s types.Resume) (types.Resume, error) {
 	b, err := r.cfg.Disk.BlockAt(s.Height)
 	if tip := r.cfg.Disk.Tip(); tip != nil && s.Height > tip.Height && !s.Block.IsZero() {
-		b, err = r.cfg.Disk.Block(s.Block)
+		b, err = r.undecidedBlock(ctx, s.Block)
 	}
-	if err != nil { // No block has been decided after genesis yet, or this node never received the block.
+	if err != nil { // No block has been decided after genesis yet, or no peer has the block.
 		return types.Resume{}, fmt.Errorf("block %d of epoch %d: %w", s.Height, s.Epoch, err)
 	}
 	if b.Hash() == s.Block {
@@ -99,6 +104,26 @@ func (r *Service) withBlock(s types.Resume) (types.Resume, error) {
 	}
 	s.Block, s.TreeRoot = b.Hash(), b.Header.TreeRoot
 	return s, nil
+}
+
+// undecidedBlock returns a block from the store or from a peer. It stores a fetched block, so that a hub can pass it on
+// to its leaves.
+func (r *Service) undecidedBlock(ctx context.Context, hash types.Hash) (*types.Block, error) {
+	if b, err := r.cfg.Disk.Block(hash); !errors.Is(err, store.ErrNotFound) {
+		return b, err
+	}
+	if _, err, _ := r.fetches.Do("", func() (any, error) {
+		// A peer's request may time out first. The search continues, so that the next request finds its result.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), renewalTimeout)
+		defer cancel()
+		if b := r.cfg.FetchBlock(ctx, hash); b != nil {
+			return nil, r.cfg.Disk.PutBlocks(b)
+		}
+		return nil, store.ErrNotFound
+	}); err != nil {
+		return nil, err
+	}
+	return r.cfg.Disk.Block(hash)
 }
 
 // PostedBlock returns the light client's latest block if it has height h and a renewal has named it, and otherwise nil.
