@@ -122,7 +122,7 @@ func NewCertificate(q *types.QC) Certificate {
 
 // NamespaceProof proves that a block is final, that it contains exactly these bytes for a namespace, and that its
 // payload was encoded correctly. It is self-contained, so it can be saved and later verified offline against the stake
-// table of its epoch.
+// tables of its block and its certificate.
 type NamespaceProof struct {
 	Height    uint64   `json:"height"`
 	Namespace uint64   `json:"namespace"`

@@ -98,6 +98,9 @@ func tableOnL1(c *cli.Context) (*trust, error) {
 // clientVerifier returns a verifier that checks responses against the latest checkpoint on Ethereum, or against the
 // stake table in --table. A saved proof is always checked against a stake table, because no node is queried.
 func clientVerifier(c *cli.Context) (*client.Verifier, error) {
+	if c.IsSet("next-table") {
+		return twoTableVerifier(c)
+	}
 	if usesCheckpoint(c) && !c.IsSet("proof") {
 		checkpoint, err := clientCheckpoint(c)
 		if err != nil {
@@ -198,6 +201,8 @@ func clientVerifyCommand() *cli.Command {
 					"certificate"},
 			&cli.StringFlag{Name: "proof", Usage: "Verify the proof in this `FILE`, as written by --save, without " +
 				"querying a node"},
+			&cli.StringFlag{Name: "next-table",
+				Usage: "`FILE` with the next epoch's stake table, if that epoch has certified the block in --proof"},
 			&cli.StringFlag{Name: "save", Usage: "Write the proof to this `FILE`"},
 		)...),
 		Action: clientVerify,
@@ -252,7 +257,8 @@ func proveNamespace(c *cli.Context, v *client.Verifier) (*client.Namespace, erro
 		}
 		n, err := v.Namespace(&p)
 		if errors.Is(err, client.ErrTable) {
-			err = fmt.Errorf("%w; `espresso client table --epoch` prints the table that the proof requires", err)
+			err = fmt.Errorf("%w; `espresso client table --epoch` prints the table that the proof requires; if "+
+				"that is the epoch after the block's, add it with --next-table", err)
 		}
 		return n, err
 	}
