@@ -35,7 +35,7 @@ type Client struct {
 	blobs         bool     // whether Follow delivers the transactions of blobs
 	verdicts      sync.Map // the last verdict of isStale for each nodeURL
 
-	beaconSearches sync.Map // the last beaconProgress for each nodeURL
+	beaconSearches sync.Map // the beaconProgress of each unfinished beaconQuery
 
 	accepted, failed atomic.Uint64 // the results of submissions
 	padded           atomic.Bool   // whether the client has verified a block with types.FlagPadded

@@ -55,26 +55,44 @@ type beaconSearch struct {
 	base     nodeURL
 	limits   schema.Limits
 	at       beaconProgress
+
+	mayStayOpen bool // see checkStaysOpen
 }
 
-// beaconProgress is the state of a search. The client retains it for each node, so that polling reads each header once.
+// beaconQuery identifies a search by its node and the argument of Randomness.
+type beaconQuery struct {
+	base  nodeURL
+	after types.Height
+}
+
+// beaconProgress is the state of a search. The client retains it until the output is found, so that polling reads each
+// header once.
 type beaconProgress struct {
-	after types.Height // the argument of Randomness
 	epoch types.Epoch  // the epoch whose root provides the input, unless an older input is still open at that root
 	next  types.Height // the first header that has not been searched
 }
 
 func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomness, error) {
 	params := &s.verifier.chain.params
-	s.at = beaconProgress{after: after, epoch: params.EpochOf(after)}
+	s.at = beaconProgress{epoch: params.EpochOf(after)}
 	if after > params.Root(s.at.epoch) {
 		s.at.epoch++
 	}
 	s.at.next = params.Root(s.at.epoch) + 2
-	stored, _ := s.nodes.beaconSearches.LoadAndDelete(s.base)
-	if earlier, ok := stored.(beaconProgress); ok && earlier.after == after {
+	query := beaconQuery{s.base, after}
+	stored, _ := s.nodes.beaconSearches.LoadAndDelete(query)
+	if earlier, ok := stored.(beaconProgress); ok {
 		s.at = earlier
 	}
+	found, err := s.search(ctx, after)
+	if found == nil {
+		s.nodes.beaconSearches.Store(query, s.at)
+	}
+	return found, err
+}
+
+func (s *beaconSearch) search(ctx context.Context, after types.Height) (*Randomness, error) {
+	params := &s.verifier.chain.params
 	var tip types.Height
 	if err := s.get(ctx, &tip, "/v0/status/block-height"); err != nil {
 		return nil, err
@@ -82,8 +100,12 @@ func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomne
 	if err := s.get(ctx, &s.limits, "/v0/availability/limits"); err != nil {
 		return nil, err
 	}
-	defer func() { s.nodes.beaconSearches.Store(s.base, s.at) }()
 	for tip >= max(after, s.at.next) {
+		if s.at.next > params.Last(s.at.epoch+1) && !s.mayStayOpen {
+			if err := s.checkStaysOpen(ctx); err != nil {
+				return nil, err
+			}
+		}
 		block, err := s.nextOutput(ctx, s.at.next+min(types.Height(max(s.limits.Headers, 1)), tip-s.at.next+1))
 		if err != nil {
 			return nil, err
@@ -98,6 +120,37 @@ func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomne
 	}
 	return nil, fmt.Errorf("%w: it is due after height %d, and the node is at height %d", ErrNoBeacon,
 		params.Root(s.at.epoch)+1, tip)
+}
+
+// checkStaysOpen returns ErrNoBeacon if the wanted input was dropped after one epoch. It can only have stayed open if
+// that epoch's first block commits to its schedule, as it does under protocol 6.
+func (s *beaconSearch) checkStaysOpen(ctx context.Context) error {
+	first, err := s.block(ctx, s.verifier.chain.params.First(s.at.epoch+1))
+	if err != nil {
+		return err
+	}
+	if s.mayStayOpen = !first.HubNote().Schedule.IsZero(); !s.mayStayOpen {
+		return s.missed()
+	}
+	return nil
+}
+
+func (s *beaconSearch) missed() error {
+	return fmt.Errorf("%w: the chain has passed the input at height %d without one", ErrNoBeacon,
+		s.verifier.chain.params.Root(s.at.epoch)+1)
+}
+
+// block returns the node's block at a height, without verifying it.
+func (s *beaconSearch) block(ctx context.Context, h types.Height) (*types.Block, error) {
+	var leaf schema.Leaf
+	if err := s.get(ctx, &leaf, "/v0/availability/leaf/%d", h); err != nil {
+		return nil, err
+	}
+	b, err := types.DecodeBlock(leaf.Bytes)
+	if err != nil {
+		return nil, unproven("block: %w", err)
+	}
+	return b, nil
 }
 
 // nextOutput advances the search to the next block below until that contains an output, and returns that block. It
@@ -137,8 +190,7 @@ func (s *beaconSearch) classify(ctx context.Context, block *types.Words) (*Rando
 		case e == s.at.epoch:
 			return &Randomness{beacon.Seed(e+2, block.Header.BeaconOutput), e + 2, params.Root(e), block.Height}, nil
 		default:
-			return nil, fmt.Errorf("%w: the chain has passed the input at height %d without one", ErrNoBeacon,
-				params.Root(s.at.epoch)+1)
+			return nil, s.missed()
 		}
 	}
 	s.at.epoch = block.Slot.Epoch
@@ -148,13 +200,9 @@ func (s *beaconSearch) classify(ctx context.Context, block *types.Words) (*Rando
 // inputOf verifies the output of the verifiable delay function in a finalized block, and returns the input that it was
 // computed from.
 func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.Hash, error) {
-	var leaf schema.Leaf
-	if err := s.get(ctx, &leaf, "/v0/availability/leaf/%d", block.Height); err != nil {
-		return types.Hash{}, err
-	}
-	whole, err := types.DecodeBlock(leaf.Bytes)
+	whole, err := s.block(ctx, block.Height)
 	if err != nil {
-		return types.Hash{}, unproven("block: %w", err)
+		return types.Hash{}, err
 	}
 	out, err := beacon.DecodeOutput(whole.Beacon)
 	if h := &block.Header; err != nil || out.Result.OutputHash() != h.BeaconOutput ||

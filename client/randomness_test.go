@@ -22,18 +22,22 @@ const beaconSteps = 777
 // 35, 55 and 75 (the epoch roots). The first output is so late that it falls into the range of blocks for the second.
 // The third output is missing.
 func beacons(t *testing.T) *apitest.Chain {
-	return chainWithOutputs(t, map[types.Height]types.Height{37: 16, 39: 36, 90: 76}, 99)
+	return chainWithOutputs(t, 5, map[types.Height]types.Height{37: 16, 39: 36, 90: 76}, 99)
 }
 
 // chainWithOutputs returns a chain with epochs of 20 blocks. carried maps the height of each output to that of its
 // input.
-func chainWithOutputs(t *testing.T, carried map[types.Height]types.Height, blocks int) *apitest.Chain {
+func chainWithOutputs(t *testing.T, protocol types.Protocol, carried map[types.Height]types.Height,
+	blocks int) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
 	c.Epochs.EpochBlocks, c.Epochs.BeaconSteps = 20, beaconSteps
 	c.Amend = func(b *types.Block) {
 		if b.Height == c.Epochs.Root(b.Slot.Epoch)+1 {
 			b.Header.BeaconInput = beacon.Input(&b.Cert)
+		}
+		if protocol >= types.ProtocolSchedule && b.Height == c.Epochs.First(b.Slot.Epoch) {
+			b.SetHubNote(types.HubNote{Schedule: types.Hash{1}})
 		}
 		if child, carries := carried[b.Height]; carries {
 			out := evaluated(t, c.Blocks[child].Header.BeaconInput)
@@ -127,7 +131,7 @@ func TestRandomnessRejectsForgedOutputs(t *testing.T) {
 
 // Under protocol 6, the first input stays open until epoch 3, so the inputs at heights 36 and 56 do not count.
 func TestRandomnessFollowsAnInputThatStaysOpen(t *testing.T) {
-	c := chainWithOutputs(t, map[types.Height]types.Height{65: 16, 110: 76, 125: 116}, 150)
+	c := chainWithOutputs(t, 6, map[types.Height]types.Height{65: 16, 110: 76, 125: 116}, 150)
 	honest, v := serve(t, node(c)).URL, fromTableFile(c)
 	for after, want := range map[types.Height]client.Randomness{
 		15: {Epoch: 2, After: 15, Height: 65},
@@ -149,7 +153,7 @@ func TestRandomnessFollowsAnInputThatStaysOpen(t *testing.T) {
 		pages.Add(1)
 		return bytes.ReplaceAll(body, []byte(hidden), []byte(types.Hash{}.String()))
 	}).URL)
-	for _, after := range []types.Height{16, 70, 130, 130} {
+	for _, after := range []types.Height{130, 16, 70, 130} {
 		pages.Store(0)
 		if got, err := liar.Randomness(t.Context(), v, after); !errors.Is(err, client.ErrNoBeacon) {
 			t.Errorf("after %d, with a hidden output: %+v, %v", after, got, err)
@@ -157,5 +161,21 @@ func TestRandomnessFollowsAnInputThatStaysOpen(t *testing.T) {
 	}
 	if pages.Load() > 0 {
 		t.Error("a repeated search read the same headers again")
+	}
+}
+
+func TestRandomnessOnlySearchesBeyondTheNextEpochUnderProtocol6(t *testing.T) {
+	for protocol, want := range map[types.Protocol]string{5: "has passed the input", 6: "it is due"} {
+		c := chainWithOutputs(t, protocol, nil, 60)
+		smallPages := tamperingServer(t, serve(t, node(c)).URL, func(path string, body []byte) []byte {
+			if strings.HasSuffix(path, "/limits") {
+				body, _ = json.Marshal(schema.Limits{Headers: 10})
+			}
+			return body
+		})
+		_, err := dial(t, smallPages.URL).Randomness(t.Context(), fromTableFile(c), 0)
+		if !errors.Is(err, client.ErrNoBeacon) || !strings.Contains(err.Error(), want) {
+			t.Errorf("protocol %d: got %v, want %q", protocol, err, want)
+		}
 	}
 }
