@@ -81,12 +81,21 @@ groups:
           description: >-
             The chain does not renew its stake table, and stops ordering transactions when the table expires. Check that
             this node can read Ethereum's state, and that the leaders' views succeed.
-      - alert: EspressoBeaconLate
-        expr: espresso_beacon_output_missed == 1 or espresso_beacon_wait_seconds > 12 * 3600
+      - alert: EspressoBeaconMissed
+        expr: espresso_beacon_output_missed == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has seen no output of the randomness beacon in time"
+          summary: "An epoch of {{ $labels.instance }} has begun without an output of the randomness beacon"
+          description: >-
+            Its leaders were predictable, and applications get no random value. That is expected under load before
+            protocol 6.
+      - alert: EspressoBeaconLate
+        expr: espresso_beacon_wait_seconds > 12 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has seen no output of the randomness beacon for 12 hours"
           description: >-
             The chain continues, but its leaders are predictable, and applications get no random value.
       - alert: EspressoOutdated

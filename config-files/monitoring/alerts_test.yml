@@ -622,4 +622,10 @@ tests:
         exp_samples: []
       - expr: count(ALERTS{alertname="EspressoBeaconLate", alertstate="firing"})
         eval_time: 80m
-        exp_samples: [{value: 2}]
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoBeaconMissed", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBeaconMissed", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{value: 1}]

@@ -9,7 +9,7 @@ import (
 )
 
 // sampleDraws is the number of draws that select the dealers of a sampled dealing. One third of the stake gets more
-// than half of them with a probability of 0.56%.
+// than half of them with a probability of 0.56%, if it cannot choose the seed.
 const sampleDraws = 48
 
 // WithSample returns the same table for sampled dealings. The seed draws their dealers by stake, and must not have been

@@ -57,6 +57,11 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
+// supports reports whether the node may run a protocol.
+func (c *Config) supports(p types.Protocol) bool {
+	return p <= types.ProtocolLatest && (c.Newest == 0 || p <= c.Newest)
+}
+
 // DiskState is the state that a node loads at startup. For a new key, set only Record, to the result of NewRecord.
 type DiskState struct {
 	// Record is nil if the safety record, which shows what the key has signed, is lost or corrupt. The machine then

@@ -1,7 +1,6 @@
 package hotshot
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -84,7 +83,7 @@ func (m *Machine) requestCommittee() error {
 			ErrState,
 			m.forks.tip.block.Height, a.Next.Epoch, m.rec.Epoch)
 	}
-	if p := a.Next.Protocol; p > min(cmp.Or(m.cfg.Newest, p), types.ProtocolLatest) {
+	if p := a.Next.Protocol; !m.cfg.supports(p) {
 		m.out.add(UnsupportedProtocol{Epoch: a.Next.Epoch, Protocol: p})
 		return nil
 	}

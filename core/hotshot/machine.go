@@ -76,7 +76,7 @@ type Machine struct {
 	l1          l1Chain
 	epochChange epochChange
 	roots       roots
-	beacons     map[types.Hash]beacon.Output // VDF results that this node has computed, by input
+	beacons     map[types.Hash]beacon.Output // VDF results of this node and its peers, by input
 }
 
 // New creates a machine from the state on the node's disk. The first input must be Start.
@@ -107,6 +107,9 @@ func newMachine(cfg Config, found DiskState, rules ruleset) (*Machine, error) {
 	m.resetEpoch()
 	com, ok := cfg.Committees.Committee(m.rec.Epoch)
 	switch first := cfg.Params.First(m.rec.Epoch); {
+	case ok && !cfg.supports(com.Protocol()):
+		return nil, fmt.Errorf("epoch %d uses protocol %d, which this release cannot run on this network; upgrade it",
+			m.rec.Epoch, com.Protocol())
 	case ok && m.forks.tip.block.Height+1 >= first:
 		m.joinCommittee(com)
 	case m.rec.Epoch == 0 || m.forks.tip.block.Height >= first:

@@ -87,3 +87,20 @@ func TestEncodeAgendaUsesOldVersionForBaseProtocol(t *testing.T) {
 		}
 	}
 }
+
+func TestMachineRunsNoProtocolAboveItsLimit(t *testing.T) {
+	h := newClusterWith(t, 4, epochBlocks, nil, types.ProtocolLatest-1)
+	h.silent, h.cfg.Newest = true, types.ProtocolLatest-1
+	for i := range types.OperatorIndex(4) {
+		h.restart(i)
+	}
+	h.startEpochs()
+	h.makeReady(0, types.ProtocolLatest)
+	if h.run(2 * epochBlocks); len(h.nodes[1].outdated) != 1 {
+		t.Errorf("at the activation, the node reports %v", h.nodes[1].outdated)
+	}
+	h.cfg.Committees, h.cfg.Newest = h.newTableSet(), types.ProtocolLatest-2
+	if _, err := hotshot.New(h.cfg, hotshot.DiskState{}); err == nil {
+		t.Error("a machine starts in an epoch with a newer protocol")
+	}
+}

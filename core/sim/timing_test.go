@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/sim"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testutil/knownfailures"
 	"github.com/espresso-avs/espresso/internal/testutil/testsize"
 )
 
@@ -113,4 +115,22 @@ func TestTimedFaultsFindBlocksWithoutANearbyProof(t *testing.T) {
 		}
 	}
 	t.Fatal("no seed has a block without a proof")
+}
+
+// Two operators with 2% of the stake have nearly all of the stake with a socket. They never propose the root.
+func TestHubsWithLittleStakeCannotKeepTheStakeTable(t *testing.T) {
+	root := (&types.Params{EpochBlocks: 16}).Root(0)
+	cfg := sim.Config{Operators: newOperators(t, 1000, 1000, 1, 25_000, 25_000, 25_000, 25_000), HubsFrom: 1,
+		NoSocket: []types.OperatorIndex{3, 4, 5, 6}, EpochBlocks: 16, Blocks: 14, Quiet: true, GapTau: 200}
+	cfg.Drop = func(d sim.Delivery) bool {
+		return delayed(d) && d.From < 2 && d.Message.(*types.ProposalMsg).Block.Height == root
+	}
+	var err error
+	cfg.Grown = func(_ uint64, d *hotshot.Decided) {
+		if d.Block.Height == root && d.Block.Header.NextTable.IsZero() {
+			err = errors.New("the root keeps the table")
+		}
+	}
+	runWithoutViolation(t, cfg, 1)
+	knownfailures.Expect(t, "hubs-keep-the-table", "keeps the table", err)
 }

@@ -13,8 +13,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// shareInterval is how often a node sends an output to its peers while no decided block has it.
-const shareInterval = time.Minute
+const (
+	// shareInterval is how often a node sends an output to its peers while no decided block has it.
+	shareInterval = time.Minute
+	// probeInterval is how often a waiting member takes one step to measure its speed.
+	probeInterval = 5 * time.Minute
+)
 
 // beaconEvaluator provides the output for the chain's open beacon input. It evaluates the verifiable delay function
 // (VDF) in the background if its turn comes, and otherwise waits for a peer's result. Consensus never waits for it,
@@ -47,6 +51,7 @@ type beaconJob struct {
 	started   bool // This node's turn has come.
 	delivered bool // The state machine has the output.
 	sharedAt  time.Time
+	probedAt  time.Time // When the node last took a step only to measure its speed.
 }
 
 func (b *beaconEvaluator) wake() {
@@ -85,6 +90,11 @@ func (b *beaconEvaluator) advance(ctx context.Context, deliver func(context.Cont
 		if j.work.Finished() {
 			return b.finish(ctx, j, deliver)
 		}
+		if j.started && j.work.spent-j.work.savedAt >= checkpointInterval {
+			if err := j.work.save(); err != nil {
+				return err
+			}
+		}
 	}
 	return b.publish(ctx, j, deliver)
 }
@@ -115,21 +125,27 @@ func (b *beaconEvaluator) followChain() (*beaconJob, error) {
 		b.job.Store(j)
 	}
 	if j.task.host != task.host {
-		j.position, j.member = beaconPosition(task.host, b.self, task.input)
+		j.position, j.member = beaconPosition(task.host, b.self, task.order())
 	}
 	j.task = task
 	return j, nil
 }
 
-// wantsStep reports whether this node should work on the VDF now. The first step only measures its speed.
+// wantsStep reports whether this node should work on the VDF now, or measure its speed.
 func (j *beaconJob) wantsStep() bool {
 	work, measured := j.work.remaining()
 	times := beaconTimes{open: time.Since(j.since), left: j.task.left, work: work}
-	if !j.member || !times.canFinish() {
+	switch {
+	case !j.member:
 		return false
+	case measured && times.canFinish() && (j.started || times.isTurn(j.position)):
+		j.started = true
+	case time.Since(j.probedAt) < probeInterval:
+		return false
+	default:
+		j.probedAt = time.Now()
 	}
-	j.started = j.started || measured && times.isTurn(j.position)
-	return j.started || !measured
+	return true
 }
 
 // finish verifies and publishes this node's own result.

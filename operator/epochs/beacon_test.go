@@ -3,6 +3,7 @@ package epochs
 import (
 	"context"
 	"errors"
+	"math/bits"
 	"os"
 	"path/filepath"
 	"sync"
@@ -114,7 +115,7 @@ func TestBeaconOfMainnetCostsLittleAndHasAnOutputIfItCan(t *testing.T) {
 				w := newBeaconNetwork(t, 64)
 				w.nodes = w.nodes[c.offline:]
 				evaluation, epoch := mainnetBeacon(max(c.rate, 1))
-				period := evaluation*time.Duration(10+6*c.offline)/10 + 2*time.Minute
+				period := evaluation*time.Duration(10+6*bits.Len(uint(c.offline)))/10 + 2*time.Minute
 				if c.rate > 0 {
 					w.deadline, period = time.Now().Add(epoch), epoch
 				}
@@ -132,6 +133,31 @@ func TestBeaconOfMainnetCostsLittleAndHasAnOutputIfItCan(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A proposer with a third of the stake can vary the input until its operators have about a dozen of the first places.
+func TestBeaconOutlastsManySilentEvaluators(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newBeaconNetwork(t, 16)
+		w.nodes = w.nodes[15:]
+		if evaluation, _ := mainnetBeacon(1); w.run(4*evaluation) > evaluation*35/10 {
+			t.Error("the 16th member did not start in the fourth turn")
+		}
+	})
+}
+
+func TestBeaconEvaluatorMeasuresAgainAfterASlowStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newBeaconNetwork(t, 1)
+		_, epoch := mainnetBeacon(1)
+		w.deadline = time.Now().Add(epoch)
+		w.nodes[0].slowdown *= 3
+		w.run(time.Minute)
+		w.nodes[0].job.Load().work.slowdown /= 3
+		if w.run(time.Until(w.deadline)); !w.isDone() {
+			t.Error("the node never started")
+		}
+	})
 }
 
 func TestBeaconEvaluatorResumesAfterARestartAndThenRemovesItsFile(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
 // startPeers maps each peer to the first block and the schedule that it serves.
@@ -82,6 +83,19 @@ func TestCommittedScheduleCannotBeReplacedByAgreement(t *testing.T) {
 				t.Errorf("got the schedule %q and the error %v, want %v", got, err, want)
 			}
 		})
+	}
+}
+
+func TestBackfillAcceptsNoAgreedRecordUnderProtocol6(t *testing.T) {
+	table := epochstest.NewGenesis(t, 1).Tables[0].WithEpoch(3, types.Hash{}).
+		WithTerms(committee.Terms{Protocol: types.ProtocolSchedule})
+	liar, params := table.Operator(0), types.Params{EpochBlocks: 16}
+	e := &Epochs{params: params, disk: storetest.New(t), tables: NewTables(types.Address{}, params, table),
+		requester: startPeers{liar: {meshStart, []byte("false")}},
+		peers:     func() []types.Address { return []types.Address{liar} }}
+	first := &types.Block{Words: types.Words{Slot: types.Slot{Epoch: 3}, Height: params.First(3)}}
+	if err := e.NewBackfill(nil).storeRecord(t.Context(), first); !errors.Is(err, ErrNotServed) {
+		t.Errorf("the false record was used: %v", err)
 	}
 }
 

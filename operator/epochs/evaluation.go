@@ -1,6 +1,7 @@
 package epochs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,8 +19,10 @@ import (
 const (
 	// squaringsPerStep is the most work between two checks of the chain and the context. It takes about 30 ms.
 	squaringsPerStep beacon.Squarings = 20_000
-	// minSteps keeps the first step, with which every member measures its speed, a small part of a short VDF.
-	minSteps = 256
+	// minSteps keeps the steps with which a member measures its speed a small part of a short VDF.
+	minSteps = 2048
+	// speedSteps is the number of steps over which the estimated speed adapts to a busier processor.
+	speedSteps = 256
 	// proofShare is the time for the proof, relative to that of the squarings (see package beacon).
 	proofShare = 0.2
 	// checkpointInterval is how often the progress is saved, and so the most that a crash can lose. A checkpoint is up
@@ -39,9 +42,9 @@ type evaluation struct {
 	path     string
 	slowdown time.Duration // See Config.SquaringDelay.
 
-	resumed beacon.Squarings // The squarings of earlier runs of the node.
-	spent   time.Duration    // The time of this run's steps.
-	savedAt time.Duration    // The value of spent at the last checkpoint.
+	squaringNs float64       // The estimated time per squaring, or 0 before the first step.
+	spent      time.Duration // The time of this run's steps.
+	savedAt    time.Duration // The value of spent at the last checkpoint.
 }
 
 // resumeEvaluation resumes the VDF from the file at path if that is for this input, and starts a new evaluation
@@ -57,10 +60,10 @@ func resumeEvaluation(path string, input types.Hash, delay beacon.Squarings) (*e
 			return nil, err
 		}
 	}
-	return &evaluation{Evaluation: at, path: path, resumed: at.Done()}, nil
+	return &evaluation{Evaluation: at, path: path}, nil
 }
 
-// step advances the evaluation, and saves it when that is due.
+// step advances the evaluation.
 func (e *evaluation) step(ctx context.Context) error {
 	began, before := time.Now(), e.Done()
 	select {
@@ -75,20 +78,31 @@ func (e *evaluation) step(ctx context.Context) error {
 			return err
 		}
 	}
-	if e.spent += time.Since(began); e.spent-e.savedAt < checkpointInterval {
-		return nil
+	took := time.Since(began)
+	e.noteSpeed(took, e.Done()-before)
+	e.spent += took
+	return nil
+}
+
+// noteSpeed updates the estimate with one step. It follows a faster step at once, and slower ones gradually, because a
+// single step can be slow for many reasons.
+func (e *evaluation) noteSpeed(took time.Duration, squarings beacon.Squarings) {
+	if squarings == 0 {
+		return
 	}
-	return e.save()
+	ns := float64(max(took, 1)) / float64(squarings)
+	before := cmp.Or(e.squaringNs, ns)
+	e.squaringNs = min(ns, before+(ns-before)/speedSteps)
 }
 
 // remaining estimates the time until the result. It returns false before the first step of this run, and 0 once only
 // the proof is missing.
 func (e *evaluation) remaining() (time.Duration, bool) {
-	if e.Done() == e.Delay() || e.Done() == e.resumed {
-		return 0, e.Done() == e.Delay()
+	if e.Done() == e.Delay() {
+		return 0, true
 	}
 	squarings := float64(e.Delay()-e.Done()) + proofShare*float64(e.Delay())
-	return time.Duration(squarings * float64(e.spent) / float64(e.Done()-e.resumed)), true
+	return time.Duration(squarings * e.squaringNs), e.squaringNs > 0
 }
 
 // save atomically replaces the saved progress.

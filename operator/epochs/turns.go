@@ -3,6 +3,7 @@ package epochs
 import (
 	"encoding/binary"
 	"math"
+	"math/bits"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
@@ -17,7 +18,7 @@ const (
 	noDeadline time.Duration = math.MaxInt64
 	// minTurn gives a result time to spread, even if the VDF is very short.
 	minTurn = time.Second
-	// turnsBeforeDeadline is the least number of members that start in time if the input has a deadline.
+	// turnsBeforeDeadline is the least number of turns that begin in time if the input has a deadline.
 	turnsBeforeDeadline = 4
 )
 
@@ -31,25 +32,25 @@ type beaconTimes struct {
 // canFinish reports whether the node would have the output in time.
 func (t beaconTimes) canFinish() bool { return t.work < t.left }
 
-// isTurn reports whether the member at a position in the order should have started. One more member starts after each
-// half of an evaluation, so an offline or dishonest one only delays the output by that much.
+// isTurn reports whether the member at a position in the order should have started. The number of evaluators doubles
+// after each half of an evaluation, so even many offline or dishonest ones at the front only cause a short delay.
 func (t beaconTimes) isTurn(position int) bool {
 	turn := max(t.work/2, minTurn)
 	if t.left != noDeadline {
 		turn = min(turn, (t.open+t.left-t.work)/turnsBeforeDeadline)
 	}
-	return t.open.Seconds() >= float64(position)*turn.Seconds()
+	return t.open.Seconds() >= float64(bits.Len(uint(position)))*turn.Seconds()
 }
 
 // beaconPosition returns the number of members that start before an operator, or false if it is not a member. The order
 // is drawn by stake. Each member's draw is independent of the others, so the order survives a change of the table.
-func beaconPosition(c *committee.Committee, operator types.Address, input types.Hash) (position int, member bool) {
+func beaconPosition(c *committee.Committee, operator types.Address, seed types.Hash) (position int, member bool) {
 	i, member := c.Index(operator)
 	if !member {
 		return 0, false
 	}
 	draw := func(m committee.Member) float64 {
-		hash := types.Keccak(input[:], m.Operator[:])
+		hash := types.Keccak(seed[:], m.Operator[:])
 		return -math.Log(float64(binary.BigEndian.Uint64(hash[:]))/(1<<64)) / float64(m.Weight)
 	}
 	own := draw(c.Member(i))
@@ -67,6 +68,15 @@ type beaconTask struct {
 	host   *committee.Committee // The current epoch's committee.
 	left   time.Duration        // See beaconTimes.
 	missed bool                 // The input for the current epoch's seed was dropped without an output.
+}
+
+// order returns the seed for beaconPosition. One proposer can vary the input, so it is only used if the order has to
+// last for several epochs, and a delay cannot lose the output.
+func (t beaconTask) order() types.Hash {
+	if t.left == noDeadline {
+		return t.input
+	}
+	return t.host.Seed()
 }
 
 // beaconTask returns the task at the newest decided block.

@@ -2,10 +2,14 @@ package epochs
 
 import (
 	"testing"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
+	"github.com/espresso-avs/espresso/operator/store"
+	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
 func TestBeaconPositionFollowsStakeAndSurvivesAChangeOfTheTable(t *testing.T) {
@@ -36,9 +40,32 @@ func TestBeaconPositionFollowsStakeAndSurvivesAChangeOfTheTable(t *testing.T) {
 
 func beaconHost(t *testing.T, members []committee.Member) *committee.Committee {
 	t.Helper()
-	host, err := committee.New(3, types.Hash{5}, members)
+	host, err := committee.New(3, testInput, members)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return host
+}
+
+// The chain has one block per second, and its epoch has ten blocks left.
+func TestBeaconTaskHasADeadlineBeforeProtocol6(t *testing.T) {
+	g, params := epochstest.NewGenesis(t, 1), types.Params{EpochBlocks: 16}
+	for protocol, want := range map[types.Protocol]time.Duration{5: 10 * time.Second, 6: noDeadline} {
+		e := &Epochs{params: params, disk: storetest.New(t), tables: NewTables(types.Address{}, params, g.Tables...)}
+		a, tree, next := hotshot.FirstAgenda(g.Block, protocol), types.EmptyTree(), *g.Block
+		a.Next.BeaconInput = testInput
+		for range 7 {
+			b, hash := next, next.Hash()
+			tree = tree.Append(hash)
+			decided := store.Decided{Block: &b, Hash: hash, Tree: tree, Agenda: hotshot.EncodeAgenda(a)}
+			if err := e.disk.Decide([]store.Decided{decided}, nil, types.QC{}); err != nil {
+				t.Fatal(err)
+			}
+			next.Height, next.Parent, next.Header.TreeRoot = b.Height+1, hash, tree.Root()
+			next.Cert.Block, next.Header.TimestampMs = hash, b.Header.TimestampMs+1000
+		}
+		if task, err := e.beaconTask(); err != nil || task.input != testInput || task.left != want {
+			t.Errorf("protocol %d: %v left, want %v: %v", protocol, task.left, want, err)
+		}
+	}
 }

@@ -124,7 +124,14 @@ type relation struct {
 func (d *deployment) tableRelations() []relation {
 	lag, alert := float64(d.params.RootLag)*l1Block, window/2*d.number(alerts, "espresso_stake_table_age_ratio")
 	resumable := (renewal.HistoryBlocks - d.number("internal/eth/renewal/renewal.go", "maxStride")) * l1Block
+	const reader, callTime = "avs/registry/reader.go", 0.2 // The time is assumed.
+	calls := 5 + d.operators/d.number(reader, "chunkMembers")/d.number(reader, "chunksAtOnce")
 	return []relation{
+		{"a table is read before its root counts as failed", calls * callTime,
+			d.Chain.L1Delay.Seconds() + (d.number("core/hotshot/escalate.go", "maxFailedViews")-1)*d.tau()},
+		{"withheld votes are sent before drawn lanes time out",
+			d.number("core/hotshot/renewal.go", "declineTaus") * d.tau(),
+			d.number("core/hotshot/gossip_eras.go", "laneTaus") * d.tau()},
 		{"a table that three roots keep does not expire", d.tableUse() + 3*d.epoch(), window / 2},
 		{"three kept tables raise no alert", lag + 4*d.epoch(), alert},
 		{"the alert leaves three days to renew a table", alert + 3*day + d.tableUse(), window / 2},
@@ -166,9 +173,9 @@ func (d *deployment) ethereumRelations() []relation {
 func (d *deployment) chainRelations() []relation {
 	steps, failed := float64(d.params.BeaconSteps), d.number("core/hotshot/escalate.go", "maxFailedViews")*d.tau()
 	return []relation{
-		{"no proposer learns the beacon's output while it can choose the input",
+		{"no mesh's proposer learns the beacon's output while it can choose the input",
 			d.number("core/hotshot/escalate.go", "maxIdleTaus") * d.tau(), steps * fastSquaring},
-		{"the fourth evaluator finishes the beacon before the alert", (1 + 3*0.6) * steps * slowSquaring,
+		{"the 16th evaluator finishes the beacon before the alert", (1 + 4*0.6) * steps * slowSquaring,
 			d.number(alerts, "espresso_beacon_wait_seconds")},
 		{"a key outlasts unresponsive collectors", failed, encrypted.ShareWindow / d.rate},
 		{"a blob's receipt outlasts slow signers", failed, blob.Window / d.rate},
