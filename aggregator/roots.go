@@ -50,18 +50,16 @@ func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed type
 	return nil
 }
 
-// acceptsRoot reports whether the verified proof of an epoch root can be posted. It must neither skip the next root,
-// nor depend on an expired table.
+// acceptsRoot reports whether the verified proof of an epoch root exists, and does not depend on an expired table.
 func (l *l1State) acceptsRoot(p *Proof) bool {
-	return p != nil && p.Checkpoint.Parent.Height <= p.Block.Height+l.epochBlocks &&
-		(!l.rootTableExpired || p.Checkpoint.Child.Slot.Epoch > l.nextRootEpoch)
+	return p != nil && (!l.rootTableExpired || p.Checkpoint.Child.Slot.Epoch > l.nextRootEpoch)
 }
 
 // proveRoot returns a proof of an epoch's root that the light client accepts. It prefers the first checkpoint after the
 // root, and otherwise needs a certificate of the next epoch.
 func (a *Aggregator) proveRoot(ctx context.Context, l1 *l1State, e types.Epoch, claimed types.Height) (*Proof, error) {
 	root, last := l1.params().Root(e), l1.params().Last(e)
-	p, err := a.fetchProof(ctx, root)
+	p, err := a.fetchProof(ctx, root, l1.params().Root(e+1))
 	if err == nil && l1.acceptsRoot(p) {
 		if len(p.Between) == 0 {
 			return p, nil
@@ -87,23 +85,24 @@ func (a *Aggregator) searchRootProof(ctx context.Context, l1 *l1State, e types.E
 	if a.search += schema.MaxPath; a.search < first+schema.MaxPath || a.search > last {
 		a.search = first
 	}
-	top, err := a.fetchProof(ctx, a.search)
+	top, err := a.fetchProof(ctx, a.search, last)
 	if err != nil {
 		return nil, err
-	}
-	if top.Checkpoint.Parent.Height > last {
-		return nil, fmt.Errorf("the checkpoint for height %d is after the next root", a.search)
 	}
 	return a.linkRoot(ctx, l1.params().Root(e), top.Checkpoint)
 }
 
-// fetchProof returns the finality proof for a height from the first operator that has a valid one.
-func (a *Aggregator) fetchProof(ctx context.Context, height types.Height) (*Proof, error) {
+// fetchProof returns the finality proof for a height from the first operator that has a valid one. Its checkpoint must
+// not be after the next epoch root, because the light client skips no root.
+func (a *Aggregator) fetchProof(ctx context.Context, height, nextRoot types.Height) (*Proof, error) {
 	var errs []error
 	request := func(limited context.Context, s Source) (*Proof, error) {
 		p, err := s.Final(limited, height)
 		if err == nil && p.Block.Height != height {
 			err = fmt.Errorf("requested height %d, got %d", height, p.Block.Height)
+		}
+		if err == nil && p.Checkpoint.Parent.Height > nextRoot {
+			err = fmt.Errorf("the checkpoint for height %d is after the next root", height)
 		}
 		if err == nil { // The requests for the stake table have their own timeouts.
 			err = errors.Join(p.checkLinks(), a.verifyCheckpoint(ctx, p.Checkpoint))

@@ -117,3 +117,34 @@ func TestAggregatorPostsALargeOpeningToBothChains(t *testing.T) {
 		t.Errorf("%d transactions, want two parts and two openings; the second chain has %+v", p.wire.sent, status)
 	}
 }
+
+// distantOperator proves every block with the steady commit at one height.
+type distantOperator struct {
+	*honestOperator
+	top types.Height
+}
+
+// Latest stays below the first root, so that the errors of the search for its proof count against other operators.
+func (o distantOperator) Latest(context.Context) (*types.Checkpoint, error) {
+	c, _ := o.w.checkpoint(o.t, params.Root(0)-1)
+	return c, nil
+}
+
+func (o distantOperator) Final(ctx context.Context, h types.Height) (*aggregator.Proof, error) {
+	c, _ := o.w.checkpoint(o.t, o.top)
+	path, err := o.Path(ctx, h, o.top)
+	return &aggregator.Proof{Block: o.w.blocks[h], Path: path, Checkpoint: c}, err
+}
+
+// The first operator's proof of the root of epoch 0 is valid, but the light client would reject it.
+func TestAggregatorIgnoresAProofThatSkipsTheNextRoot(t *testing.T) {
+	var w *testChain
+	avstest.WithoutOpenings(func() { w = newTestChain(t) })
+	w.growTo(t, params.Root(1)+1)
+	honest := &honestOperator{t: t, w: w}
+	p := w.newProcess(t, distantOperator{honest, w.height()}, honest)
+	p.start()
+	defer p.kill()
+	p.steps(6)
+	w.wantFinal(t, w.height())
+}
