@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -104,19 +105,14 @@ func reportsPruned(err error) bool {
 // sampledCertificate returns the verified QC that counts for a height, which is that of the next steady commit. If none
 // is near, it is the block's own QC, because one distant certificate would otherwise decide the rewards of an epoch.
 func (c *Client) sampledCertificate(ctx context.Context, v *Verifier, h, top types.Height) (*types.QC, error) {
-	proof, err := c.Finality(ctx, h)
-	if err != nil {
-		return nil, err
-	}
-	if err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) error {
-		return v.fetchTables(ctx, c, base, proof)
+	var proof *schema.Finality
+	if err := c.tryNodes(ctx, func(ctx context.Context, base nodeURL) (err error) {
+		proof, err = verifiedFinality(ctx, source{c, base}, v, h)
+		return err
 	}); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("height %d: %w", h, err)
 	}
-	_, checkpoint, err := v.checkLinks(proof)
-	if err == nil {
-		err = v.Checkpoint(checkpoint)
-	}
+	checkpoint, err := proof.Checkpoint.Decode()
 	if err != nil {
 		return nil, fmt.Errorf("height %d: %w", h, err)
 	}
@@ -134,6 +130,22 @@ func (c *Client) sampledCertificate(ctx context.Context, v *Verifier, h, top typ
 		return nil, fmt.Errorf("height %d: its certificate is not in a finalized block yet: retry shortly", h)
 	}
 	return &checkpoint.Cert, nil
+}
+
+// verifiedFinality returns one node's valid proof of the block at height h.
+func verifiedFinality(ctx context.Context, from source, v *Verifier, h types.Height) (*schema.Finality, error) {
+	var proof schema.Finality
+	if err := from.get(ctx, &proof, "/v0/checkpoint/%d", h); err != nil {
+		return nil, err
+	}
+	if proof.Height != uint64(h) {
+		return nil, unproven("%s: got a proof for height %d, want %d", from.base, proof.Height, h)
+	}
+	if err := v.fetchTables(ctx, from.nodes, from.base, &proof); err != nil {
+		return nil, err
+	}
+	_, err := v.Finality(&proof)
+	return &proof, err
 }
 
 func (c *Client) countSigners(ctx context.Context, full *fullSigners, p *Participation, h, top types.Height) error {

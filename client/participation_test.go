@@ -2,10 +2,15 @@ package client_test
 
 import (
 	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"path"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/api"
 )
@@ -88,5 +93,30 @@ func TestParticipationNeedsOnlyTheBlocksOfThePeriod(t *testing.T) {
 	_, err := nodes.Participation(t.Context(), verifier(c), at(22), at(32), 100)
 	if err == nil || !strings.Contains(err.Error(), "longer history") {
 		t.Errorf("a period whose start no node has: %v", err)
+	}
+}
+
+// A node could otherwise have one certificate of its choice counted for every sample.
+func TestParticipationRejectsTheProofOfAnotherHeight(t *testing.T) {
+	c := chain(t)
+	for range 30 {
+		c.Append()
+	}
+	honest := serve(t, node(c))
+	dishonest := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if path.Dir(r.URL.Path) == "/v0/checkpoint" {
+			r.URL.Path = "/v0/checkpoint/2"
+		}
+		honest.Config.Handler.ServeHTTP(w, r)
+	}))
+	defer dishonest.Close()
+	at := func(h int) time.Time { return time.UnixMilli(int64(c.Blocks[h].Header.TimestampMs)) }
+	_, err := dial(t, dishonest.URL).Participation(t.Context(), verifier(c), at(20), at(26), 100)
+	if !errors.Is(err, client.ErrProof) {
+		t.Errorf("got %v, want ErrProof", err)
+	}
+	p, err := dial(t, dishonest.URL, honest.URL).Participation(t.Context(), verifier(c), at(20), at(26), 100)
+	if err != nil || p.Blocks != 6 {
+		t.Errorf("with a second node: %+v, %v", p, err)
 	}
 }
