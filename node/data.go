@@ -69,6 +69,11 @@ func (f *follower) provenTip(ctx context.Context, s *source, entries []archive.E
 	if err == nil {
 		_, err = s.nodes.Blocks(ctx, client.NewFollower(chain), claimed, claimed+1)
 	}
+	if isUnavailable(err) {
+		if claimed = f.lastProvable(ctx, s); claimed > f.proven {
+			_, err = s.nodes.Blocks(ctx, client.NewFollower(chain), claimed, claimed+1)
+		}
+	}
 	if err != nil {
 		s.log.Debug().Err(err).Msg("an upstream node did not prove its height")
 		return f.proven

@@ -1,11 +1,13 @@
 package node_test
 
 import (
+	"context"
 	"net/http"
 	"testing"
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
@@ -70,4 +72,28 @@ func TestFullNodePrunesWithinALongFallbackEpoch(t *testing.T) {
 		})
 		verifyRange(t, url, client.NewChain(c.Domain, c.Epochs, c.Table(0)), 50, 53)
 	})
+}
+
+// The operator cannot prove its tip, and the first request for blocks ends within keep.blocks of the payload.
+func TestFullNodeSkipsOldPayloadsDuringFallbackEras(t *testing.T) {
+	c := apitest.NewChain(t, 1, 1)
+	c.Epochs.EpochBlocks, c.Fallback = 600, true
+	c.Append(payload.Transaction{Namespace: 42, Data: []byte("old")})
+	for c.Tip() < 604 {
+		c.Append()
+	}
+	url, _ := start(t, c, disk(t), node.Keep{Blocks: 550}, serve(t, unread{apitest.NewNode(c,
+		mempool.DefaultLimits()), t}))
+	await(t, url, 600)
+}
+
+// unread is an operator that fails the test if a payload is requested.
+type unread struct {
+	*apitest.Node
+	t *testing.T
+}
+
+func (u unread) Payload(ctx context.Context, h types.Height) ([]byte, error) {
+	u.t.Errorf("the node has requested the payload of block %d", h)
+	return u.Node.Payload(ctx, h)
 }
