@@ -109,6 +109,34 @@ func TestRunnerStopsAfterAFailedSetup(t *testing.T) {
 	c.run(".ci/run", 1, "", "setup failed in prepare")
 }
 
+func TestRunnerReportsNoSuccessForAStepThatItOmits(t *testing.T) {
+	for name, want := range map[string]struct {
+		command string
+		code    int
+		steps   string
+	}{
+		"two tiers":     {".ci/run --full --extended", 2, ""},
+		"a setup step":  {".ci/run --resume prepare", 0, "prepare"},
+		"flags of make": {"GNUMAKEFLAGS=-n .ci/run --full", 1, "prepare bad"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			newCheckout(t, `
+prepare | setup | shared | | | | TRACE
+bad | full | shared | | | | TRACE; false
+good | extended | shared | | | | TRACE
+`).run(want.command, want.code, want.steps)
+		})
+	}
+}
+
+// The extended tier shortens FOR, which a pass depends on.
+func TestRunnerPrintsACommandThatRepeatsAnExtendedStep(t *testing.T) {
+	c := newCheckout(t, "long | extended | alone | | | | TRACE; test -e bin/fixed && echo for $(FOR)")
+	c.run(".ci/run --extended >bin/out", 1, "long")
+	c.run("touch bin/fixed; $(sed -n 's/.*To repeat them, run: //p' bin/out)", 0, "long", "for 10m")
+	c.run(".ci/run --extended --resume", 0, "", "already passed")
+}
+
 // The first two steps wait for later ones, so they only end if they run in the background.
 func TestRunnerSharesTheMachineAsTheTableStates(t *testing.T) {
 	c := newCheckout(t, `
