@@ -23,14 +23,19 @@ func FinalityWith(crypto Crypto, d types.Domain, c Committee, p *types.Checkpoin
 		return rejectf(UnknownEpoch, "the committee is for epoch %d, but the block is from epoch %d", c.Epoch(),
 			p.Parent.Slot.Epoch)
 	}
-	w, err := c.Weight(p.Cert.Signers)
+	return signedByQuorum(crypto, d, c, &p.Cert)
+}
+
+// signedByQuorum checks the weight and the signature of a certificate.
+func signedByQuorum(crypto Crypto, d types.Domain, c Committee, q *types.QC) error {
+	w, err := c.Weight(q.Signers)
 	if err != nil {
 		return &Error{UnknownSigner, err}
 	}
 	if w < c.Quorum() {
 		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", w, c.Quorum())
 	}
-	if err := crypto.Verify(Claim{c, p.Cert.Signers, d.Digest(p.Cert.Vote()), p.Cert.Sig}); err != nil {
+	if err := crypto.Verify(Claim{c, q.Signers, d.Digest(q.Vote()), q.Sig}); err != nil {
 		return &Error{BadSignature, err}
 	}
 	return nil
@@ -50,7 +55,7 @@ func consecutive(p *types.Checkpoint) error {
 			parent.Slot)
 	case child.Parent != parent.Hash() || child.Justify != parent.Slot:
 		return rejectf(BadJustify, "the child does not carry the parent's certificate")
-	case p.Cert.Slot != child.Slot || p.Cert.Block != child.Hash() || p.Cert.Justify != parent.Slot.Rank():
+	case !certifies(&p.Cert, child):
 		return rejectf(BadJustify, "the certificate is not for the child")
 	}
 	return nil

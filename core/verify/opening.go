@@ -18,15 +18,5 @@ func Opening(crypto Crypto, d types.Domain, c Committee, p *types.Checkpoint) er
 	case c.Epoch() != epoch:
 		return rejectf(UnknownEpoch, "the committee is for epoch %d, but the child is from epoch %d", c.Epoch(), epoch)
 	}
-	w, err := c.Weight(p.Cert.Signers)
-	if err != nil {
-		return &Error{UnknownSigner, err}
-	}
-	if w < c.Quorum() {
-		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", w, c.Quorum())
-	}
-	if err := crypto.Verify(Claim{c, p.Cert.Signers, d.Digest(p.Cert.Vote()), p.Cert.Sig}); err != nil {
-		return &Error{BadSignature, err}
-	}
-	return nil
+	return signedByQuorum(crypto, d, c, &p.Cert)
 }
