@@ -149,11 +149,11 @@ func printAnchor(c *cli.Context, s *timelockSession) error {
 	}
 	epoch := types.Epoch(c.Uint64("epoch"))
 	if !c.IsSet("epoch") {
-		height, err := nodes.Height(c.Context)
+		latest, err := nodes.Latest(c.Context) // During fallback eras, the newest epoch has no proof yet.
 		if err != nil {
-			return fmt.Errorf("read the height of the chain: %w", err)
+			return fmt.Errorf("read the newest proven block: %w", err)
 		}
-		epoch = trusted.params.EpochOf(height)
+		epoch = trusted.params.EpochOf(latest.Header.Words().Height)
 	}
 	verifier := client.Trust(trusted.domain, trusted.params, trusted.table)
 	anchor, err := timelock.NewAnchor(trusted.params, genesis, epoch, func(h types.Height) (*types.Words, error) {
