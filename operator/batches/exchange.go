@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ethereum/go-ethereum/common/lru"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
 
@@ -158,6 +159,7 @@ type Exchange struct {
 	certifier *availability.Certifier
 	making    chan struct{} // one token per uncertified batch of this node
 	missing   chan *types.AvailabilityCert
+	announced *lru.Cache[types.Hash, bool] // whether each recently accepted certificate was verified, by its hash
 	watchers  []chan struct{}
 	freed     chan struct{} // signals that batches were finalized or the epoch changed
 
@@ -222,7 +224,7 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto),
 		making: make(chan struct{}, cfg.Making), supplies: make(chan supplyRequest, committee.ExchangeUpTo),
 		missing: make(chan *types.AvailabilityCert, wanted), freed: make(chan struct{}, 1),
-		kept: map[types.Hash]types.Epoch{}}
+		kept: map[types.Hash]types.Epoch{}, announced: lru.NewCache[types.Hash, bool](maxAnnounced)}
 	x.authorBytes = max(cfg.Room/max(operators, 1), minAuthorBytes)
 	x.pool = batch.NewPool(batch.Limits{AuthorBytes: x.authorBytes, AuthorCount: authorCount, Decided: cfg.Decided,
 		Blocks: blocks})

@@ -89,6 +89,9 @@ func (ex *Exchange) refreshDecided(b *batch.Batch) error {
 	return err
 }
 
+// maxAnnounced is the number of certificates whose repetition a node recognizes after their batches are gone.
+const maxAnnounced = 1024
+
 // receiveCertificate accepts an announced certificate. If the batch's author sent it, it is verified only when needed,
 // because the author can be penalized later. Otherwise it is verified immediately.
 func (ex *Exchange) receiveCertificate(from types.Address, encoded []byte) error {
@@ -101,7 +104,9 @@ func (ex *Exchange) receiveCertificate(from types.Address, encoded []byte) error
 		return err
 	}
 	b, known := ex.get(cert.Payload)
-	if known != nil {
+	id := types.Keccak(encoded)
+	verified, repeated := ex.announced.Get(id)
+	if known != nil || b == nil && repeated && !verified { // In the second case, the batch is no longer pending.
 		return nil
 	}
 	claim, err := ex.claim(com, cert)
@@ -110,10 +115,14 @@ func (ex *Exchange) receiveCertificate(from types.Address, encoded []byte) error
 	}
 	if author, ok := com.Index(from); b != nil && ok &&
 		b.Author == (batch.Author{Epoch: cert.Epoch, Operator: author}) {
+		ex.announced.Add(id, verified)
 		return ex.storeCertificate(cert)
 	}
-	if err := ex.cfg.Crypto.Verify(claim); err != nil {
-		return fmt.Errorf("%w: %w", ErrOffence, err)
+	if !verified {
+		if err := ex.cfg.Crypto.Verify(claim); err != nil {
+			return fmt.Errorf("%w: %w", ErrOffence, err)
+		}
+		ex.announced.Add(id, true)
 	}
 	if b != nil {
 		return ex.storeCertificate(cert)
