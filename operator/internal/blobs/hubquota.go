@@ -36,7 +36,9 @@ func (s *Service) seatOf(com *committee.Committee, hub types.OperatorIndex) int 
 func (s *Service) keep(id blob.ID, r blob.Receipt, account int, percent uint8, share []byte) error {
 	h := header{types.Address{18: 1, 19: byte(account)}, r.From, r.Until(&s.Params)}
 	part := float64(percent) / wholeQuota / committee.HubsPerGroup
-	return s.Store.keep(id, h, part, retainedBlocks/int(s.Params.EpochBlocks), share)
+	return s.storeOnce(id, r, share, func() error {
+		return s.Store.keep(id, h, part, retainedBlocks/int(s.Params.EpochBlocks), share)
+	})
 }
 
 // passKey identifies the requests of one author for one group.

@@ -1,6 +1,7 @@
 package blobs
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -57,7 +58,8 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	}
 	part := stakeOf(com, index)
 	if com.Hubs() == nil {
-		err = s.Store.put(r.ID(), header{author, r.From, r.Until(&s.Params)}, float64(percent)/wholeQuota*part, share)
+		h, fraction := header{author, r.From, r.Until(&s.Params)}, float64(percent)/wholeQuota*part
+		err = s.storeOnce(r.ID(), r, share, func() error { return s.Store.put(r.ID(), h, fraction, share) })
 	} else if seat := s.seatOf(com, index); seat >= 0 {
 		part, err = 1.0/committee.HubsPerGroup, s.keep(r.ID(), r, seat, percent, share)
 	} else {
@@ -76,6 +78,30 @@ func (s *Service) accept(ctx context.Context, author types.Address, r blob.Recei
 	}
 	s.warn(err, "failed to store a blob's share or to sign its receipt; check the disk and the signer")
 	return sig, fmt.Errorf("%w: operator %s cannot store or sign", api.ErrBlobBusy, s.Self)
+}
+
+// maxStoredShares is the number of recent shares whose repetition a node recognizes.
+const maxStoredShares = 4096
+
+// storedShare names a share's file, and the receipt for which it is durable.
+type storedShare struct {
+	id      blob.ID
+	receipt blob.Receipt
+}
+
+// storeOnce calls store, unless that has recently succeeded for the same receipt and the file is intact. A repeated
+// request then costs no write and no quota. It promises nothing new, because it gets the same signature.
+func (s *Service) storeOnce(id blob.ID, r blob.Receipt, share []byte, store func() error) error {
+	if s.stored.Contains(storedShare{id, r}) {
+		if held, err := s.Store.Share(id); err == nil && bytes.Equal(held, share) {
+			return nil
+		}
+	}
+	if err := store(); err != nil {
+		return err
+	}
+	s.stored.Add(storedShare{id, r}, struct{}{})
+	return nil
 }
 
 // checkWindow fails if a blob with this receipt can no longer be ordered.

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ethereum/go-ethereum/common/lru"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
@@ -73,6 +74,7 @@ type Service struct {
 	freeBytes *semaphore.Weighted
 	uploads   *semaphore.Weighted
 	signing   *semaphore.Weighted
+	stored    *lru.Cache[storedShare, struct{}] // See storeOnce.
 	warning   rate.Sometimes
 	health    health
 
@@ -104,6 +106,7 @@ func New(cfg Config) *Service {
 		freeBytes:   semaphore.NewWeighted(dispersalBytes),
 		uploads:     semaphore.NewWeighted(relayUploads),
 		signing:     semaphore.NewWeighted(1),
+		stored:      lru.NewCache[storedShare, struct{}](maxStoredShares),
 		warning:     rate.Sometimes{Interval: time.Minute},
 		missing:     newMissingList(filepath.Join(cfg.Store.dir, missingDir)),
 		ordered:     newOrderedList(filepath.Join(cfg.Store.dir, orderedDir)),
