@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,8 +54,9 @@ func (n *Node) findOperator() (err error) {
 func (n *Node) openTables() (err error) {
 	start := &n.deps.Start
 	n.tables = epochs.NewTables(n.self, start.Params, start.Tables...)
-	n.verifier = verify.New(verify.Config{Domain: start.Domain, Genesis: start.Genesis.Hash(), Committees: n.tables,
-		Crypto: n.deps.crypto(), Params: start.Params, Mascarpone: n.tables.Mascarpone})
+	n.verifier = verify.New(verify.Config{Domain: start.Domain, Genesis: start.Genesis.Hash(), Params: start.Params,
+		Committees: n.consensusTables(), Crypto: cmp.Or(n.deps.simulation.VerifierCrypto, n.deps.crypto()),
+		Mascarpone: n.tables.Mascarpone})
 	n.progress = progress.New(n.deps.Now)
 	n.progress.Traces = traces.New(traces.Config{Settings: n.cfg.Traces, Self: n.self, Version: n.deps.Version,
 		Checkpoints: func() []schema.L1Checkpoint { return n.l1Events.Latest().Checkpoints }, Now: n.deps.Now,
@@ -258,7 +260,7 @@ func (n *Node) openConsensus() (err error) {
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
 			Newest:   build.NewestProtocol(n.deps.Start.Domain),
 			Protocol: n.deps.Start.protocol(), HubsFrom: n.deps.Start.HubsFrom,
-			Dialable: n.deps.Start.Tables[0].Dialable(), Committees: n.tables, Crypto: n.deps.crypto(),
+			Dialable: n.deps.Start.Tables[0].Dialable(), Committees: n.consensusTables(), Crypto: n.deps.crypto(),
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
 			TreeFrom: n.deps.TreeFrom, ExchangeUpTo: timing.exchangeUpTo(), HasOtherKey: n.membership.HasOtherKey},
 		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,

@@ -41,6 +41,14 @@ func (d *Dependencies) crypto() verify.Crypto {
 	return d.simulation.Crypto
 }
 
+// consensusTables returns the stake tables for the verifier and the state machine.
+func (n *Node) consensusTables() verify.Committees {
+	if wrap := n.deps.simulation.Committees; wrap != nil {
+		return wrap(n.tables)
+	}
+	return n.tables
+}
+
 // peerCheck returns the component that decides which operators may connect.
 func (d *Dependencies) peerCheck(admitted p2p.Members) p2p.Members {
 	if d.simulation.Members == nil {

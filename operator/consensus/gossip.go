@@ -3,11 +3,11 @@ package consensus
 import (
 	"context"
 	"errors"
-	"sync"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
@@ -66,8 +66,8 @@ func (in *ingress) receiveGossip(ctx context.Context, from types.Address, topic 
 
 // decodeGossip verifies one message of each neighbor at a time, so that no neighbor can occupy all processors.
 func (in *ingress) decodeGossip(from types.Address, body []byte) (hotshot.Event, error) {
-	stored, _ := in.gossipLocks.LoadOrStore(from, new(sync.Mutex))
-	if lock, ok := stored.(*sync.Mutex); ok {
+	stored, _ := in.gossipLocks.LoadOrStore(from, new(disklock.Mutex))
+	if lock, ok := stored.(*disklock.Mutex); ok {
 		lock.Lock()
 		defer lock.Unlock()
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile/disklock"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
@@ -76,7 +77,7 @@ const maxVerifiedCopies = 8
 // verifiedCopies lets a leaf verify the signatures of a proposal once, although each of its hubs sends a copy. The
 // copies are still delivered, because the state machine may have ignored the first one.
 type verifiedCopies struct {
-	mu     sync.Mutex     // Guards recent. It is held during a verification, because the copies arrive together.
+	mu     disklock.Mutex // Guards recent. It is held during a verification, because the copies arrive together.
 	recent []verifiedCopy // Oldest first.
 }
 

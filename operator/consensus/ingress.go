@@ -39,7 +39,7 @@ type ingress struct {
 	signed       signedFrames
 	copies       verifiedCopies
 	observed     observedCertificates
-	gossipLocks  sync.Map                                            // Has a *sync.Mutex for each operator.
+	gossipLocks  sync.Map                                            // Has a *disklock.Mutex for each operator.
 	isSignedBy   func(operator types.Address, body, sig []byte) bool // Checks a signature by a network key.
 }
 

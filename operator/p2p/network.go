@@ -74,6 +74,7 @@ func New(cfg Config) (*Network, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("p2p configuration: %w", err)
 	}
+	cfg.interceptMessages()
 	m, err := newMetrics(cfg.Metrics)
 	if err != nil {
 		return nil, err

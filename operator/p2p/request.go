@@ -104,6 +104,7 @@ func (n *Network) Handle(p Protocol, serve Serve) {
 // HandleSized is like Handle, but also limits the memory that each peer can occupy.
 func (n *Network) HandleSized(p Protocol, sizes Sizes, serve Serve) {
 	slots := &requestSlots{limit: p.Concurrent}
+	serve = n.cfg.interceptRequests(p.Name, serve)
 	n.handle("request/"+p.Name, func(ctx context.Context, stream network.Stream) {
 		s := &servedStream{Stream: stream, offers: n.offers}
 		defer s.withdraw()

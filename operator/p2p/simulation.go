@@ -14,6 +14,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/transport"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
+
+	"github.com/espresso-avs/espresso/core/types"
 )
 
 // Simulation replaces the operating system's TCP sockets in tests and benchmarks. Streams, admission, queues and limits
@@ -23,6 +25,48 @@ type Simulation interface {
 	Dial(ctx context.Context, address string) (net.Conn, error)
 	// Security returns a replacement for TLS with the given identity, or nil to use TLS.
 	Security(crypto.PrivKey) sec.SecureTransport
+}
+
+// interceptor is a Simulation that can drop or repeat what a node receives.
+type interceptor interface {
+	// Intercept is called instead of the handler of a frame, a gossip message or a request. The kind is the name of its
+	// class or protocol. A frame's or message's handler returns no response.
+	Intercept(ctx context.Context, kind string, body []byte,
+		handle func(context.Context) ([]byte, error)) ([]byte, error)
+}
+
+// interceptMessages passes frames and gossip messages through the simulation, if that is an interceptor.
+func (c *Config) interceptMessages() {
+	in, ok := c.Simulation.(interceptor)
+	if !ok {
+		return
+	}
+	pass := func(ctx context.Context, kind string, body []byte, handle func(context.Context) error) error {
+		_, err := in.Intercept(ctx, kind, body, func(ctx context.Context) ([]byte, error) { return nil, handle(ctx) })
+		return err
+	}
+	frames, gossip := c.Handler, c.Gossip
+	c.Handler = func(ctx context.Context, from types.Address, class Class, body []byte) error {
+		return pass(ctx, class.String(), body, func(ctx context.Context) error { return frames(ctx, from, class, body) })
+	}
+	if gossip != nil {
+		c.Gossip = func(ctx context.Context, from types.Address, topic string, body []byte) error {
+			return pass(ctx, "topic", body, func(ctx context.Context) error { return gossip(ctx, from, topic, body) })
+		}
+	}
+}
+
+// interceptRequests is like interceptMessages, for the handler of one protocol.
+func (c *Config) interceptRequests(protocol string, serve Serve) Serve {
+	in, ok := c.Simulation.(interceptor)
+	if !ok {
+		return serve
+	}
+	return func(ctx context.Context, from Caller, request []byte) ([]byte, error) {
+		return in.Intercept(ctx, "request/"+protocol, request, func(ctx context.Context) ([]byte, error) {
+			return serve(ctx, from, request)
+		})
+	}
 }
 
 // connectTimeout limits the wait for a TCP connection, as libp2p's transport does. The kernel repeats its request at

@@ -1,7 +1,8 @@
 // Package disklock provides the mutex for code that holds a lock while it waits for the disk.
 //
 // The virtual time of testing/synctest stops while a goroutine waits for a sync.Mutex, so a test could not stall the
-// disk of such code. It continues while a goroutine waits for the mutex of this package.
+// disk of such code. It continues while a goroutine waits for the mutex of this package. The same applies to a
+// lock that is held while a consensus message is verified, for which the simulations charge virtual time.
 package disklock
 
 import "sync"

@@ -1,5 +1,5 @@
 // Package simdisk records which data in a directory has been synced, so that a test can simulate a power failure.
-// It can also stall the disk.
+// It can also slow down or stall the disk.
 //
 // The program still uses real files. The model only has what POSIX guarantees: a file's content is durable up to its
 // last sync, and a name is durable once its directory has been synced.

@@ -46,6 +46,7 @@ func diskOf(path string) (found *Disk) {
 // syncFile reads the whole file again, because the writes to an os.File cannot be observed.
 func syncFile(f *os.File) error {
 	d := diskOf(f.Name())
+	meterSync(f.Name())
 	d.await(f.Name())
 	info, err := f.Stat()
 	if d == nil || err != nil || info.Sys().(*syscall.Stat_t).Nlink == 0 { // A file without a name cannot survive.
@@ -135,6 +136,7 @@ func (f *file) WriteAt(b []byte, at int64) (int, error) {
 
 // Sync implements vfs.File.
 func (f *file) Sync() error {
+	meterSync(f.path)
 	f.disk.await(f.path)
 	return f.withDisk(func() error { return f.disk.sync(f.inode, f.path) })
 }

@@ -187,6 +187,13 @@ func (c *conn) Read(b []byte) (int, error) {
 	}
 }
 
+// Readable returns the number of bytes that Read can return without waiting.
+func (c *conn) Readable() int {
+	c.host.network.mu.Lock()
+	defer c.host.network.mu.Unlock()
+	return c.arrived
+}
+
 // take fills b with data that has arrived.
 func (c *conn) take(b []byte) (n int) {
 	for n < len(b) {

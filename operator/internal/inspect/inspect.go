@@ -52,6 +52,10 @@ type Hooks struct {
 	Buyer    proposer.Buyer                    // Replaces the client for block builders.
 	Builders http.RoundTripper                 // Carries the requests to block builders.
 
+	// VerifierCrypto replaces Crypto for consensus messages. Its callers hold no sync.Mutex, so it may sleep.
+	VerifierCrypto verify.Crypto
+	Committees     func(verify.Committees) verify.Committees // Wraps the stake tables that consensus uses.
+
 	PromisedPeriod uint64        // If it is not 0, it shortens the retention period, as a devnet does.
 	SquaringDelay  time.Duration // See epochs.Config.
 

@@ -45,7 +45,6 @@ func (s *sim) expectProgress(check func() error) { s.expect(simRecoveryLimit, ch
 func (s *sim) checkProgress() {
 	s.updateExcuses()
 	s.noteStates()
-	simTicks.Add(1)
 	for _, o := range s.operators {
 		if s.counts[simNodeSeconds]++; o.protected.isSettled() {
 			s.counts[simCheckedSeconds]++

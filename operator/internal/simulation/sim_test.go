@@ -169,8 +169,7 @@ func decodeKnownYAML(text string, into any) error {
 // runSimIfRequested does not return in a process that runSim has started.
 func runSimIfRequested(t *testing.T) {
 	if os.Getenv(operatortest.DirVariable) != "" {
-		go exitIfTimeStops()
-		operatortest.RunInVirtualTime(t, runSimProcess)
+		runWatched(t, runSimProcess)
 	}
 }
 

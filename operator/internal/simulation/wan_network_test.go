@@ -34,8 +34,8 @@ import (
 // memoryPerLink raises the memory limit for a large network. The garbage collector would otherwise run all the time.
 const memoryPerLink = 660 << 10
 
-// wan is a cluster of real nodes on simulated wide-area links, in virtual time. Computation and disk access take no
-// virtual time, so the results show what bandwidth and delays allow, on any machine.
+// wan is a cluster of real nodes on simulated wide-area links, in virtual time. Computation and disk access only
+// take the time that the settings charge for them, so the results are the same on any machine.
 type wan struct {
 	t       testing.TB
 	start   operator.Start
@@ -48,6 +48,9 @@ type wan struct {
 	nodes   []*inspect.Node // A node is nil while it is stopped.
 	stops   []context.CancelFunc
 	done    []chan error
+
+	machines []*machine
+	inboxes  []*inbox
 
 	setup   wanSettings
 	current atomic.Pointer[wanSettings] // The settings of the running phase.
@@ -74,7 +77,7 @@ func runWANWith(t *testing.T, settings string, change func(w *wan, i int, deps *
 		operatortest.RunInNewProcess(t)
 		return
 	}
-	operatortest.RunInVirtualTime(t, func(t *testing.T) { test(t, newWAN(t, settings, change)) })
+	runWatched(t, func(t *testing.T) { test(t, newWAN(t, settings, change)) })
 }
 
 // newWANHosts creates the links, the keys and the data directories. It starts no node.
@@ -101,7 +104,7 @@ func newWAN(t *testing.T, text string, change func(w *wan, i int, deps *operator
 	setup, n := w.setup, w.setup.operators
 	w.change = change
 	debug.SetMemoryLimit(max(debug.SetMemoryLimit(-1), int64(n*n)*memoryPerLink))
-	if setup.pairings == 0 { // Syncs take no virtual time, so they only matter where the CPU time is measured.
+	if setup.pairings == 0 { // Real syncs only matter where the CPU time is measured.
 		simdisk.SkipSyncs()
 	}
 	w.createGenesis()
@@ -168,6 +171,10 @@ func (w *wan) addOperator(i int, host *simnet.Host) {
 	w.must(err)
 	w.must(vault.Init(filepath.Join(dir, "vault"), key, w.start.Domain))
 	w.keys, w.dirs, w.hosts = append(w.keys, key), append(w.dirs, dir), append(w.hosts, host)
+	w.machines, w.inboxes = append(w.machines, &machine{}), append(w.inboxes, &inbox{})
+	if w.machines[i].setHardware(w.setup.hardware); !w.setup.isFree() {
+		w.machines[i].meterDisk(dir, "store")
+	}
 	w.members = append(w.members, committee.Member{Operator: types.Address{0xa0, byte(i >> 8), byte(i)},
 		Key: key.Public(), Weight: w.setup.stake(i)})
 	socket := fmt.Sprintf("/ip4/%s/tcp/9470", host.Addr())
@@ -182,8 +189,10 @@ func (w *wan) addOperator(i int, host *simnet.Host) {
 
 // apply changes the links and the faults, and starts or stops nodes.
 func (w *wan) apply(s wanSettings) {
+	w.must(errorIf(w.setup.isFree() && !s.isFree(), "a phase can only set cpu or sync if the network does"))
 	w.current.Store(&s)
 	for i, host := range w.hosts {
+		w.machines[i].setHardware(s.hardware)
 		host.SetUplink(s.uplink(i))
 		host.SetDownlink(s.downMbit)
 		if s.amongLast(i, s.down) {
@@ -234,6 +243,10 @@ func (w *wan) run(i int) {
 	if w.change != nil {
 		w.change(w, i, &deps)
 	}
+	if !w.setup.isFree() {
+		deps.Keeper = meteredSigner{deps.Keeper.(simKeeper), w.machines[i]}
+	}
+	w.wrapHooks(i, hooks)
 	deps.Listen = func() net.Listener { // Virtual time would stop while a goroutine waits on a real socket.
 		listener, err := w.hosts[i].Listen(w.hosts[i].Addr().String() + ":8770")
 		w.must(err)
@@ -252,6 +265,14 @@ func (w *wan) run(i int) {
 		}
 		done <- err
 	}()
+}
+
+// wrapHooks connects node i to its machine and its inbox.
+func (w *wan) wrapHooks(i int, hooks *inspect.Hooks) {
+	if !w.setup.isFree() {
+		w.machines[i].meter(hooks)
+	}
+	hooks.Network = interceptedNetwork{hooks.Network, w.inboxes[i]}
 }
 
 func (w *wan) stop(i int) {

@@ -47,6 +47,7 @@ type wanResult struct {
 type wanNodeResult struct {
 	Indexed, Upload, Download float64
 	Connections               int
+	Usage                     usage            // The totals of the phase. They are 0 in a network without costs.
 	Disk                      map[string]int64 // The bytes at the end, by directory and file extension.
 }
 
@@ -100,6 +101,7 @@ func (w *wan) play(text string) wanResult {
 		n, old := &r.Nodes[i], before[i]
 		n.Indexed, n.Disk = (n.Indexed-old.Indexed)/s.seconds, diskUsage(w.dirs[i])
 		n.Upload, n.Download = (n.Upload-old.Upload)/s.seconds, (n.Download-old.Download)/s.seconds
+		n.Usage = n.Usage.plus(-1, old.Usage)
 		if w.nodes[i] != nil && s.honest(i) {
 			r.Throughput = min(r.Throughput, n.Indexed)
 		}
@@ -187,7 +189,7 @@ func (w *wan) readNodes() []wanNodeResult {
 	for i, host := range w.hosts {
 		traffic := host.Traffic()
 		totals[i] = wanNodeResult{Upload: float64(traffic.Sent) / 1000, Download: float64(traffic.Received) / 1000,
-			Connections: traffic.Connections}
+			Connections: traffic.Connections, Usage: w.machines[i].usage()}
 		if w.nodes[i] != nil {
 			totals[i].Indexed = float64(w.status(i).Bytes) / 1000
 		}
@@ -289,6 +291,11 @@ func (r wanResult) String() string {
 	fmt.Fprintf(&b, "upload: median %.0f kB/s, highest %.0f kB/s (%.2f per ordered byte); "+
 		"disk: lowest %.1f MB, median %.1f MB, highest %.1f MB\n", upload, mostUpload, mostUpload/r.Throughput,
 		leastDisk, disk, mostDisk)
+	if _, cpu, mostCPU := r.spread(func(n wanNodeResult) float64 { return n.Usage.CPU.Seconds() }); mostCPU > 0 {
+		_, syncs, mostSyncs := r.spread(func(n wanNodeResult) float64 { return float64(n.Usage.Syncs) })
+		fmt.Fprintf(&b, "modeled CPU time: median %.2f s, highest %.2f s; syncs: median %.0f, highest %.0f\n", cpu,
+			mostCPU, syncs, mostSyncs)
+	}
 	if r.CaughtUp >= 0 {
 		fmt.Fprintf(&b, "the nodes that started in this phase reached the tip after %.1f s\n", r.CaughtUp)
 	}

@@ -56,12 +56,13 @@ type wanSettings struct {
 	cheating    int // The number of operators that send their own batches with authorFault.
 	authorFault int
 	cheatBytes  int // The size of the transaction that each of them submits every cheatInterval.
+	hardware        // A phase can only change it if the network has costs.
 }
 
 func defaultWANSettings() wanSettings {
 	return wanSettings{operators: 16, epochBlocks: 16_384, protocol: int(operatortest.NewestProtocol), seconds: 5,
 		txBytes: 4096, entryNodes: 4, mbit: 50, slowMbit: 10, cheatBytes: 200, config: map[string]string{},
-		blobBytes: 1e6, blobReaders: 1}
+		blobBytes: 1e6, blobReaders: 1, hardware: hardware{cores: 2}}
 }
 
 // with returns the settings after the changes in text. A key with a dot, such as "payload.max_bytes", is a setting of
@@ -75,7 +76,7 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		"withhold": &s.withholding, "corrupt": &s.corrupting, "bribed": &s.bribed, "protocol": &s.protocol,
 		"far": &s.far, "cheat": &s.cheating, "fault": &s.authorFault, "cheattx": &s.cheatBytes, "near": &s.near,
 		"draws": &s.daDraws, "bare": &s.bareSockets, "downmbit": &s.downMbit, "hubs": &s.hubsFrom,
-		"closed": &s.closed,
+		"closed": &s.closed, "cpu": &s.cpu, "cores": &s.cores, "sync": &s.syncMs,
 	}
 	for setting := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' }) {
 		key, value, _ := strings.Cut(setting, "=")
@@ -98,6 +99,9 @@ func (s wanSettings) with(text string) (wanSettings, error) {
 		s.downMbit < 0 || s.seconds <= 0 {
 		return s, fmt.Errorf("settings %q: want 1 <= entry <= n - down, sizes >= 8, mbit > 0, downmbit >= 0 and "+
 			"for > 0", text)
+	}
+	if s.cores < 1 || min(s.cpu, s.syncMs) < 0 {
+		return s, fmt.Errorf("settings %q: want cores >= 1, cpu >= 0 and sync >= 0", text)
 	}
 	return s, nil
 }
